@@ -136,7 +136,7 @@ internal sealed class NodeProcess : INodeLifeCycleListener
         {
             Fail(failure);
         }
-        else if (ShardReassignment.Record(_machine.Disk, outcome, life.Settings) is var (node, shard) && !_wasAskedToStop)
+        else if (ShardReassignment.Record(life.Node!.Disk, outcome, life.Settings) is var (node, shard) && !_wasAskedToStop)
         {
             NodeLog.ShardAssigned(life.Log, node, shard);
             EndRun();

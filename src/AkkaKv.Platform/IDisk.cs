@@ -23,6 +23,12 @@ public interface IDisk
     /// </summary>
     string GetMountId(string directory);
 
+    /// <summary>
+    /// Tells a directory from any other that has its path later, as long as a file in it stays open. Null if there is no such directory; empty if the system
+    /// gives no id.
+    /// </summary>
+    string? GetDirectoryId(string path);
+
     /// <summary>Opens a file, without a buffer.</summary>
     /// <param name="path">The path of the file to open.</param>
     /// <param name="mode">Whether the file is created or emptied. <see cref="FileMode.Append"/> is not supported.</param>

@@ -38,6 +38,19 @@ internal static partial class LinuxMountId
         }
     }
 
+    /// <summary>The device and inode numbers of a path, which are not reused while a file below it is open. Empty if they cannot be read.</summary>
+    public static string DeviceAndInodeOf(string path)
+    {
+        try
+        {
+            return Read(path) is { } status ? $"{status.DeviceMajor}:{status.DeviceMinor}:{status.Inode}" : "";
+        }
+        catch (EntryPointNotFoundException)
+        {
+            return "";
+        }
+    }
+
     private static string? OfSuperblock(string device, string format)
     {
         var inodes = SysfsDirectories(device, format).Select(path => Read(path)?.Inode).OfType<ulong>().Order().ToList();

@@ -47,12 +47,12 @@ public sealed class StateFile(IDisk disk, string directory, string name)
 
     private void EnsureDirectory()
     {
-        if (_isDirectoryDurable && disk.DirectoryExists(directory))
+        // A directory that has vanished is not created again: it may come back, with the old file.
+        if (_isDirectoryDurable)
         {
             return;
         }
 
-        _isDirectoryDurable = false;
         DurableFiles.CreateDirectory(disk, directory);
         _isDirectoryDurable = true;
     }

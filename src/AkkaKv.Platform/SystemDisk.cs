@@ -42,6 +42,9 @@ public sealed class SystemDisk : IDisk
     public string GetMountId(string directory) => OperatingSystem.IsLinux() ? LinuxMountId.Of(directory) : "";
 
     /// <inheritdoc/>
+    public string? GetDirectoryId(string path) => !DirectoryExists(path) ? null : OperatingSystem.IsLinux() ? LinuxMountId.DeviceAndInodeOf(path) : "";
+
+    /// <inheritdoc/>
     public IDiskFile Open(string path, FileMode mode, FileAccess access, FileShare share = FileShare.Read, FileOptions options = FileOptions.None,
         UnixFileMode? permissions = null)
     {

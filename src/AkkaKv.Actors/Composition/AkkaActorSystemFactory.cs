@@ -20,9 +20,14 @@ namespace AkkaKv.Actors.Composition;
 /// <param name="loggers">Where the node's log goes.</param>
 public sealed class AkkaActorSystemFactory(Config akka, ILoggerFactory loggers) : IActorSystemFactory
 {
+    private IDisk _disk = SystemDisk.Instance;
+
     /// <inheritdoc/>
-    public ActorSystem CreateLocal(NodeSettings settings) =>
-        ForwardLog(ActorSystem.Create(settings.Cluster.Name, ActorSystemConfiguration.Local(settings, akka)));
+    public ActorSystem CreateLocal(NodeSettings settings)
+    {
+        _disk = PinnedDirectoryDisk.Pin(SystemDisk.Instance, settings.StateDirectory);
+        return ForwardLog(ActorSystem.Create(settings.Cluster.Name, ActorSystemConfiguration.Local(settings, akka)));
+    }
 
     /// <inheritdoc/>
     public ActorSystem CreateCluster(NodeSettings settings, TlsContext tls, RejoinState memory)
@@ -67,8 +72,8 @@ public sealed class AkkaActorSystemFactory(Config akka, ILoggerFactory loggers) 
     public void Terminate(ActorSystem system, Action terminated) => _ = system.Terminate().ContinueWith(_ => terminated(), TaskScheduler.Default);
 
     /// <summary>Only a seed node could start a second cluster by mistake, so only seed nodes keep a file of the cluster members that they have known.</summary>
-    private static LastKnownMembersFile? FormerMembersOf(NodeSettings settings) =>
-        settings.Cluster.Seeds.Contains(settings.Cluster.Reachable) ? new LastKnownMembersFile(SystemDisk.Instance, settings.StateDirectory) : null;
+    private LastKnownMembersFile? FormerMembersOf(NodeSettings settings) =>
+        settings.Cluster.Seeds.Contains(settings.Cluster.Reachable) ? new LastKnownMembersFile(_disk, settings.StateDirectory) : null;
 
     private ActorSystem ForwardLog(ActorSystem system)
     {

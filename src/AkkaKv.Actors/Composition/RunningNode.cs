@@ -20,6 +20,8 @@ public sealed class RunningNode : INodeControl
     public RunningNode(NodeSettings settings, MachineServices machine, IActorSystemFactory systems, INodeLifeCycleListener listener)
     {
         Settings = settings;
+        Disk = PinnedDirectoryDisk.Pin(settings.OwnsDataDir ? PinnedDirectoryDisk.Pin(machine.Disk, settings.DataDir) : machine.Disk, settings.StateDirectory);
+        machine = machine with { Disk = Disk };
         _queue = new SerialQueue(machine.Workers, Fail);
         Status = new StatusCollector(this, machine.Clock);
         Actors = new NodeActors(new NodeContext(settings, machine, systems, _queue, this, Status));
@@ -28,6 +30,9 @@ public sealed class RunningNode : INodeControl
 
     /// <summary>The node's settings.</summary>
     public NodeSettings Settings { get; }
+
+    /// <summary>The disk as the node uses it, on which the node's directory is pinned.</summary>
+    public IDisk Disk { get; }
 
     /// <summary>The node's life-cycle state.</summary>
     public NodeLifeCycleState State => _lifeCycle.State;

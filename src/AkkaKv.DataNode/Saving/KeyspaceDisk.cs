@@ -55,6 +55,8 @@ internal sealed class KeyspaceDisk(IDisk disk, IClock clock) : IDisk
 
     public string GetMountId(string directory) => Watch(() => disk.GetMountId(directory));
 
+    public string? GetDirectoryId(string path) => Watch(() => disk.GetDirectoryId(path));
+
     public bool FileExists(string path) => Watch(() => disk.FileExists(path));
 
     public bool DirectoryExists(string path) => Watch(() => disk.DirectoryExists(path));

@@ -27,10 +27,10 @@ public sealed class StopWithoutSavingTests
     {
         using var node = await DataNode.StartAsync("akkakv.persistence.save=3600 1");
         await node.CallAsync("SET", "key", "value");
-        ReplaceWithFile(node.Folder);
+        Directory.Move(node.Folder, node.Folder + ".away");
         node.Process.Signal("TERM");
         await node.Process.LineAsync("does not stop");
-        File.Delete(node.Folder);
+        Directory.Move(node.Folder + ".away", node.Folder);
         node.Process.Signal("TERM");
         Assert.Equal(0, await node.Process.EndAsync());
         await node.RestartAsync();

@@ -8,6 +8,7 @@ internal sealed class MountedDisk(SimulatedDisk disk, FileTree tree, int process
     private const UnixFileMode UsualPermissions = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
     private readonly List<OpenFile> _openFiles = [];
+    private readonly Dictionary<DirectoryInode, string> _directoryIds = [];
 
     public string BootId { get; } = disk.BootId;
 
@@ -20,6 +21,17 @@ internal sealed class MountedDisk(SimulatedDisk disk, FileTree tree, int process
     private FileTree Tree => HasEnded ? throw DiskErrors.Unmounted() : tree;
 
     public string GetMountId(string directory) => disk.ShowsMountId ? disk.MountId : "";
+
+    public string? GetDirectoryId(string path)
+    {
+        if (LookUp(path) is not DirectoryInode directory)
+        {
+            return null;
+        }
+
+        _directoryIds.TryAdd(directory, $"directory-{_directoryIds.Count}");
+        return _directoryIds[directory];
+    }
 
     public IDiskFile Open(string path, FileMode mode, FileAccess access, FileShare share = FileShare.Read, FileOptions options = FileOptions.None,
         UnixFileMode? permissions = null)

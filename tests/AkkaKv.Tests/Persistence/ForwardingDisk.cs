@@ -11,6 +11,8 @@ internal abstract class ForwardingDisk : IDisk
 
     public string GetMountId(string directory) => _real.GetMountId(directory);
 
+    public string? GetDirectoryId(string path) => _real.GetDirectoryId(path);
+
     public int ProcessId => _real.ProcessId;
 
     public IDiskFile Open(string path, FileMode mode, FileAccess access, FileShare share, FileOptions options, UnixFileMode? permissions) =>

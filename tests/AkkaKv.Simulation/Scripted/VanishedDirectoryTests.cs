@@ -1,0 +1,99 @@
+using AkkaKv.Simulation.Clusters;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Scripted;
+
+/// <summary>A node whose directory has gone away records nothing, because the directory may come back with its old files.</summary>
+public sealed class VanishedDirectoryTests(ITestOutputHelper output) : ScriptedTestBase(output)
+{
+    private const string Gone = "is gone or has been replaced";
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public void A_replica_that_cannot_weaken_its_claim_confirms_nothing_until_its_directory_is_back(bool isResynchronised, bool leavesMountPoint)
+    {
+        Start(new());
+        var (master, replica, other) = (Master, Replicas[0], Replicas[1]);
+        World.Run(3_000);
+        TakeAway(replica, leavesMountPoint);
+        if (isResynchronised)
+        {
+            Assert.Equal("OK", Ask(master, "CONFIG", "SET", "repl-backlog-size", "16384"));
+            Pause(replica);
+            Ask(master, "CLIENT", "KILL", "TYPE", "replica");
+            AwaitReply("OK", master, "SET", "padding", new string('v', 1 << 20));
+            AwaitReply("OK", master, "SET", "padding", "");
+            Resume(replica);
+        }
+        else
+        {
+            Assert.Equal("OK", Ask(replica, "CONFIG", "SET", "appendonly", "no"));
+        }
+
+        World.Run(3_000);
+        Kill(other);
+        Assert.NotEqual("OK", Ask(master, "SET", "key", "value"));
+        Assert.Contains(Gone, Info(replica, "replication", "quorum_problem"));
+        AssertNothingWritten(replica, leavesMountPoint);
+
+        BringBack(replica, leavesMountPoint);
+        AwaitReply("OK", Router, "SET", "key", "value");
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_sentinel_does_not_save_its_state_in_another_directory(bool leavesMountPoint)
+    {
+        Start(new());
+        TakeAway(Sentinel, leavesMountPoint);
+        Assert.StartsWith("ERR Failed to save", Ask(Sentinel, "SENTINEL", "FLUSHCONFIG"));
+        AwaitLog(Sentinel, Gone);
+        AssertNothingWritten(Sentinel, leavesMountPoint);
+
+        BringBack(Sentinel, leavesMountPoint);
+        AwaitReply("OK", Sentinel, "SENTINEL", "FLUSHCONFIG");
+    }
+
+    [Theory]
+    [InlineData("SAVE")]
+    [InlineData("CONFIG REWRITE")]
+    public void A_command_does_not_report_a_file_as_saved_on_an_empty_mount_point(string command)
+    {
+        Start(new());
+        var replica = Replicas[0];
+        TakeAway(replica, leavesMountPoint: true);
+        Assert.StartsWith("ERR", Ask(replica, command.Split(' ')));
+        AssertNothingWritten(replica, leavesMountPoint: true);
+    }
+
+    private static void TakeAway(SimulatedHost host, bool leavesMountPoint)
+    {
+        var disk = host.Disk.Mount();
+        disk.MoveDirectory(host.Directory, "/away");
+        if (leavesMountPoint)
+        {
+            disk.CreateDirectory(host.Directory);
+        }
+    }
+
+    private static void BringBack(SimulatedHost host, bool leavesMountPoint)
+    {
+        var disk = host.Disk.Mount();
+        if (leavesMountPoint)
+        {
+            disk.DeleteDirectory(host.Directory);
+        }
+
+        disk.MoveDirectory("/away", host.Directory);
+    }
+
+    private static void AssertNothingWritten(SimulatedHost host, bool leavesMountPoint)
+    {
+        Assert.Equal(leavesMountPoint, host.Disk.Mount().DirectoryExists(host.Directory));
+        Assert.DoesNotContain(host.Disk.Files, file => file.Path.StartsWith(host.Directory + "/", StringComparison.Ordinal));
+    }
+}
