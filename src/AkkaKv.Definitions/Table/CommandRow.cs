@@ -205,11 +205,12 @@ public sealed class CommandRow
         _flagsOfRedis8 = Redis8CommandMetadataOverrides.Flags(FullName, _flags);
         Id = nextId++;
 
-        // Function libraries are replicated like keys, but Redis does not flag the commands that show them as reads.
-        bool showsFunctions = FullName is "function|list" or "function|dump";
-        (IsDataCommand, MayRevealData) = (IsDataCommand || showsFunctions, MayRevealData || showsFunctions);
-        IsPlainRead = (Has(CommandFlags.ReadOnly) && parent?.Name != "ft.cursor") || showsFunctions || FullName is "ping" or "echo" or "time" or "info";
-        ReadsOnlyItsKeys = IsPlainRead && !Has(CommandFlags.RunsScript) && Keys.Count > 0 && Keys.All(spec => spec.Begin is not KeyStartUnknown);
+        // These commands show keys, or function libraries, which are replicated like keys. Redis does not flag them as reads.
+        bool showsData = FullName is "function|list" or "function|dump" or "cluster|getkeysinslot" or "cluster|countkeysinslot" or "cluster|slot-stats";
+        (IsDataCommand, MayRevealData) = (IsDataCommand || showsData, MayRevealData || showsData);
+        IsPlainRead = (Has(CommandFlags.ReadOnly) && parent?.Name != "ft.cursor") || showsData || FullName is "ping" or "echo" or "time" or "info";
+        ReadsOnlyItsKeys = IsPlainRead && !Has(CommandFlags.RunsScript) && Keys.Count > 0
+            && Keys.All(spec => spec.Begin is not KeyStartUnknown && !spec.Flags.Contains("not_key", StringComparison.Ordinal));
         SingleKeyPosition = Keys is [{ Begin: KeyStartAtPosition first, Find: KeyArgumentRange { Last: 0 } }] && (Arity >= 0 ? Arity : -Arity) > first.Position
             ? first.Position
             : 0;
