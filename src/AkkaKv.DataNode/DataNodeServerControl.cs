@@ -59,7 +59,7 @@ internal sealed class DataNodeServerControl(DataNodeContext context, NodePersist
     public string? AofWriteError => aof.WriteError;
 
     /// <inheritdoc/>
-    public bool CannotWrite => persistence.RefusesWrites || aof.IsFailingOrStalled;
+    public bool CannotWrite => persistence.RefusesWrites || persistence.IsQueueStalled || aof.IsFailingOrStalled;
 
     /// <inheritdoc/>
     public bool CanForwardToSuccessor => true;

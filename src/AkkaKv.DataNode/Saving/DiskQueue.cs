@@ -20,6 +20,7 @@ internal sealed class DiskQueue(MachineServices machine, Action<Action> post)
     private readonly Lock _gate = new();
     private IBackgroundJobThread? _worker;
     private bool _isClosed;
+    private long _added;
     private long _completed;
 
     /// <summary>Creates the queue of a keyspace actor.</summary>
@@ -34,6 +35,9 @@ internal sealed class DiskQueue(MachineServices machine, Action<Action> post)
     /// <summary>How many operations have ended.</summary>
     public long Completed => Volatile.Read(ref _completed);
 
+    /// <summary>Whether an operation is waiting or running.</summary>
+    public bool IsBusy => Volatile.Read(ref _added) > Completed;
+
     /// <summary>Adds an operation. Safe from any thread.</summary>
     /// <param name="work">Uses the disk.</param>
     /// <param name="done">Called inside the actor, with the disk's error or null.</param>
@@ -44,6 +48,7 @@ internal sealed class DiskQueue(MachineServices machine, Action<Action> post)
         {
             if (!_isClosed)
             {
+                _added++;
                 _operations.Enqueue((work, done));
                 (_worker ??= machine.Workers.StartWorker("file-writer", Step)).Wake();
             }

@@ -20,6 +20,7 @@ internal sealed class NodePersistence
     private readonly SaveAndLoadServices _context;
     private readonly IClock _clock;
     private readonly ILog _log;
+    private readonly DiskStallDetector _queueStall;
     private readonly bool _checksum;
     private readonly SettingValues _settings;
     private readonly string _nodeDirectory;
@@ -48,6 +49,7 @@ internal sealed class NodePersistence
     public NodePersistence(SaveAndLoadServices context, SettingValues settings, string directory)
     {
         (_context, _clock, _log) = (context, context.Machine.Clock, context.Log);
+        _queueStall = new DiskStallDetector(_log, "a change of the node's files");
         (_settings, _nodeDirectory) = (settings, Path.GetFullPath(directory));
         SetFilePath(_nodeDirectory, settings.Get(Setting.DbFileName));
         SavePoints.TryParse(settings.Get(Setting.Save), out _savePoints);
@@ -80,6 +82,9 @@ internal sealed class NodePersistence
 
     /// <summary>Whether writes are refused because the last save failed and <c>stop-writes-on-bgsave-error</c> is on.</summary>
     public bool RefusesWrites => !_lastSaveOk && _stopWritesOnError && _savePoints.Count > 0;
+
+    /// <summary>Whether an operation of the <see cref="DiskQueue"/> hangs, so that no change of quorum.json could be recorded.</summary>
+    public bool IsQueueStalled => _queueStall.IsStalled;
 
     /// <summary>The status of RDB saving, as reported by INFO.</summary>
     public RdbSaveInfo Facts => new()
@@ -270,6 +275,7 @@ internal sealed class NodePersistence
     /// <summary>Starts a background save if a <c>save</c> rule is met or a client has scheduled one. Must be called several times a second.</summary>
     public void Cron()
     {
+        _queueStall.Observe(DiskQueue.IsBusy ? DiskQueue.Completed : null, _clock.MonotonicMs);
         Engine.DiskRequests.Cron(_clock.MonotonicMs);
         Engine.DiskReplies.CheckProgress(DiskQueue.Completed + (Running?.Chunks ?? 0), _clock.MonotonicMs);
         if (Running is not null || IsRewriting || !IsReady || (!_lastSaveOk && _clock.Since(_lastTryAt) < RetryDelay))

@@ -138,12 +138,13 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
             return Describe("RDB file", stopsWrites: Info["errorstat_MISCONF"].Length > 0, Cli("bgsave"));
         }
 
-        if (Info["slave_cannot_write"] == "1")
+        if (Info["aof_last_bgrewrite_status"] == "err")
         {
-            return Describe("it does not respond", stopsWrites: false, retry: null);
+            return Describe("rewrite of the append-only file", stopsWrites: false, Cli("bgrewriteaof"));
         }
 
-        return Info["aof_last_bgrewrite_status"] == "err" ? Describe("rewrite of the append-only file", stopsWrites: false, Cli("bgrewriteaof")) : null;
+        // A replica also reports each of the errors above in this field, so only a stall is left here.
+        return Info["slave_cannot_write"] == "1" ? Describe("it does not respond", stopsWrites: false, retry: null) : null;
 
         HealthFinding Describe(string file, bool stopsWrites, string? retry) =>
             new("disk_error", stopsWrites && node.IsMaster ? ProblemSeverity.Down : ProblemSeverity.Degraded, "A data node cannot write to its disk",

@@ -15,6 +15,12 @@ internal sealed class ShardHealthCheck(ObservedShard shard, ObservedCluster clus
 
     private string? LossPlan => HealthFinding.RedisCli(cluster.SentinelAddress, "sentinel", "accept-data-loss", shard.Name, "dryrun");
 
+    /// <summary>A member that cannot write confirms nothing, which looks to its master like a broken link.</summary>
+    private string? DiskAdvice => shard.Nodes.Any(node => node.IsResponding && shard.IsMember(node)
+        && (node.Info["slave_cannot_write"] == "1" || node.Info["quorum_problem"].Contains("quorum.json", StringComparison.Ordinal)))
+        ? "First repair the disk of the data node that cannot write."
+        : null;
+
     public IEnumerable<HealthFinding> Run() =>
         from finding in new[] { FindOutage() ?? FindLowRedundancy(), FindFailedElections(), FindMissingQuorum() }.OfType<HealthFinding>()
         select finding with { Shard = shard.Name, Subject = finding.Subject is { } detail ? $"{shard.Name} ({detail})" : shard.Name };
@@ -52,7 +58,7 @@ internal sealed class ShardHealthCheck(ObservedShard shard, ObservedCluster clus
         if (shard.Present < shard.Majority || Master.Info["quorum_serving"] == "0")
         {
             return new("no_majority", ProblemSeverity.Down, "The master is not confirmed by a majority of its data nodes",
-                "If this lasts, check the network between them, and replication.master-password.")
+                DiskAdvice ?? "If this lasts, check the network between them, and replication.master-password.")
             {
                 Commands = [HealthFinding.RedisCli(Master.Address, "info", "replication")],
             };
@@ -135,7 +141,8 @@ internal sealed class ShardHealthCheck(ObservedShard shard, ObservedCluster clus
 
         if (shard.Present <= shard.Majority)
         {
-            return new("no_failover", ProblemSeverity.Degraded, "The master reaches only a bare majority of its data nodes", "Check the network between them.");
+            return new("no_failover", ProblemSeverity.Degraded, "The master reaches only a bare majority of its data nodes",
+                DiskAdvice ?? "Check the network between them.");
         }
 
         // Report a problem if enough sentinels are running but one of them says that a failover would not get enough votes. This happens, for example, when

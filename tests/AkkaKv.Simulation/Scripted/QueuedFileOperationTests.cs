@@ -90,6 +90,28 @@ public sealed class QueuedFileOperationTests(ITestOutputHelper output) : Stalled
     }
 
     [Theory]
+    [InlineData("everysec", "the beginning of the append-only file")]
+    [InlineData(null, "a change of the node's files")]
+    public void A_replica_whose_disk_stalls_at_a_full_resynchronisation_says_so(string? policy, string work)
+    {
+        Start(new() { AppendFsync = policy });
+        var (master, replica) = (Master, Replicas[0]);
+        Assert.Equal("OK", Ask(master, "CONFIG", "SET", "repl-backlog-size", "16384"));
+        Pause(replica);
+        Ask(master, "CLIENT", "KILL", "TYPE", "replica");
+        AwaitReply("OK", master, "SET", "padding", new string('v', 1 << 20));
+        AwaitReply("OK", master, "SET", "padding", "");
+        replica.Hardware.IsDiskStalled = true;
+        Resume(replica);
+
+        AwaitLog(replica, $"The disk does not respond: {work}");
+        Assert.Equal("1", Info(replica, "replication", "slave_cannot_write"));
+
+        Repair(replica);
+        Await("the end of the report", () => Info(replica, "replication", "slave_cannot_write") != "1", timeoutMs: 2_000);
+    }
+
+    [Theory]
     [InlineData("SAVE")]
     [InlineData("FLUSHALL")]
     [InlineData("EVAL return(redis.call('FLUSHALL')) 0")]

@@ -155,6 +155,19 @@ public sealed class ClusterHealthDiagnosisTests
         Assert.Equal("redis-cli -h s1 -p 26379 sentinel accept-data-loss shard1 dryrun",
             LoseWrites(new ObservedClusterBuilder().KillSentinels(0)).Diagnose().Problems[0].Command);
 
+    [Theory]
+    [InlineData("slave_cannot_write:1", "it does not respond")]
+    [InlineData("slave_cannot_write:1|aof_last_bgrewrite_status:err", "rewrite of the append-only file")]
+    public void A_disk_that_answers_with_an_error_is_not_called_silent(string info, string text) =>
+        Assert.Contains(text, Assert.Single(new ObservedClusterBuilder().Info(1, info).Diagnose().Problems).Text);
+
+    [Theory]
+    [InlineData("quorum_nodes_present:2/3")]
+    [InlineData("quorum_nodes_present:1/3")]
+    public void The_network_is_not_blamed_for_a_member_that_cannot_write(string info) =>
+        Assert.All(new ObservedClusterBuilder().Info(0, info).Info(1, "slave_cannot_write:1").Diagnose().Problems,
+            problem => Assert.Contains("repair the disk", problem.Advice));
+
     [Fact]
     public void The_command_for_full_memory_lowers_no_limit() =>
         Assert.Equal("redis-cli -h n0 -p 6379 config set maxmemory 1mb",

@@ -18,6 +18,7 @@ internal sealed class NodeAof
     private readonly AofRewrite _rewrite;
     private readonly RewriteSchedule _schedule;
     private readonly AofCommitCoordinator _feed;
+    private readonly DiskStallDetector _firstBase;
 
     private AofState _state;
     private bool _suspendsFsync;
@@ -38,6 +39,7 @@ internal sealed class NodeAof
         _schedule = new RewriteSchedule { Percentage = settings.Get(Setting.AofRewritePercentage), MinSize = settings.Get(Setting.AofRewriteMinSize) };
         _rewrite = new AofRewrite(context, _directory, _schedule, switched: () => _otherFilesSize = _directory.SizeWithoutLast, OnRewriteFinished);
         _feed = new AofCommitCoordinator(context, settings.Get(Setting.AppendFsync), settings.Get(Setting.AofTimestamps), commits, ScheduleRepair);
+        _firstBase = new DiskStallDetector(_log, "the beginning of the append-only file");
     }
 
     /// <summary>Holds replies until their writes are in the append-only file.</summary>
@@ -61,8 +63,8 @@ internal sealed class NodeAof
     /// <summary>Whether the append-only files contain all of the node's data, so that appending a command to them makes it durable.</summary>
     public bool IsComplete => _state == AofState.On;
 
-    /// <summary>Whether the disk would now make a client's write fail or wait, or has kept the file from being begun.</summary>
-    public bool IsFailingOrStalled => Commits.AreWritesRefused || _feed.Stream is { IsStalled: true } || HasFailedToBegin;
+    /// <summary>Whether the disk would now make a client's write fail or wait, or keeps the file from being begun.</summary>
+    public bool IsFailingOrStalled => Commits.AreWritesRefused || _feed.Stream is { IsStalled: true } || HasFailedToBegin || _firstBase.IsStalled;
 
     /// <summary>Whether the files can be loaded: they are complete and in use, or BGREWRITEAOF wrote them while <c>appendonly</c> is off.</summary>
     public bool IsLoadable => IsComplete || (_state == AofState.Off && !_directory.Manifest.IsEmpty);
@@ -177,6 +179,7 @@ internal sealed class NodeAof
     public void Cron(long nowMs)
     {
         _feed.Cron(nowMs, isFsyncSuspended: _suspendsFsync && (IsRewriting || IsSaving));
+        _firstBase.Observe(FirstBaseProgress, MonotonicMs);
         while (_awaitsFlush is [var done, ..] && Stream is not { Writer.Error: null })
         {
             EndFlush(done);
@@ -286,6 +289,10 @@ internal sealed class NodeAof
     private bool IsRewriting => _rewrite.IsRunning || _opening is not null;
 
     private bool HasFailedToBegin => _state == AofState.AwaitsBase && _schedule.ConsecutiveFailures > 0;
+
+    /// <summary>Changes while the first base, or the save that it waits for, advances; null if neither is being written.</summary>
+    private long? FirstBaseProgress =>
+        _state == AofState.AwaitsBase && (IsRewriting || IsSaving) ? (_context.Running.AofBase ?? _context.Running.Rdb)?.Chunks ?? -1 : null;
 
     private bool IsSaving => _context.Running.Rdb is not null;
 
