@@ -32,6 +32,7 @@ internal sealed class DataNodeServerControl(DataNodeContext context, NodePersist
     private readonly IClock _clock = context.Machine.Clock;
     private readonly TrafficCounters _traffic = context.Traffic;
     private readonly SnapshotBeforeFlush _beforeFlush = new(context.Machine, persistence.DiskQueue, context.Log);
+    private readonly TlsFileReader _tlsFiles = new(context.Machine.Workers, context.Shell.Keyspace);
     private readonly ProcessStatistics _statistics = new(context.Settings, context.Machine, context.Traffic, tls);
 
     /// <inheritdoc/>
@@ -216,6 +217,12 @@ internal sealed class DataNodeServerControl(DataNodeContext context, NodePersist
     /// <inheritdoc/>
     public void Prepare(FilePreparation step, Action<FilePreparationResult> done)
     {
+        if (step.Kind is FilePreparationKind.ReadTlsFile or FilePreparationKind.ReadTlsDirectory)
+        {
+            _tlsFiles.Begin(step, done);
+            return;
+        }
+
         var disk = context.Machine.Disk;
         if (parts.DiskQueue.IsFull)
         {

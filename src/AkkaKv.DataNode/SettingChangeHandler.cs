@@ -57,7 +57,7 @@ internal sealed class SettingChangeHandler(
     }
 
     /// <summary>Called after one CONFIG SET has changed all its parameters. Returns an error text if the combination is invalid, or null.</summary>
-    public string? EndChanges() => tls.Apply(InForce);
+    public string? EndChanges() => tls.Apply(InForce, turn.Engine.DiskRequests.Results);
 
     /// <summary>Implements CONFIG REWRITE. Returns an error text, or null.</summary>
     public string? Rewrite() => _rewrite?.Rewrite();

@@ -38,6 +38,9 @@ public sealed class RequestsAwaitingDisk
         }
     }
 
+    /// <summary>The file operations that were done for the running request, with their results; null if there is no such request.</summary>
+    public IReadOnlyDictionary<FilePreparation, FilePreparationResult>? Results => Current?.Results;
+
     /// <summary>Begins the preparations of a request. Returns null if it needs none.</summary>
     internal BlockedOnPreparation? Begin(ClientSession session, CommandRow row, in RequestArguments request)
     {
@@ -48,10 +51,11 @@ public sealed class RequestsAwaitingDisk
 
         HashSet<FilePreparation> needed = [];
         string directory = _engine.Settings.Get(Setting.Dir);
-        AddNeeded(row, request, needed, ref directory);
+        Dictionary<ConfigParameter, string> tlsValues = [];
+        AddNeeded(row, request, needed, ref directory, tlsValues);
         foreach (QueuedCommand queued in row == _engine.ExecRow ? session.Transaction!.Commands : [])
         {
-            AddNeeded(queued.Row, queued.Arguments.View, needed, ref directory);
+            AddNeeded(queued.Row, queued.Arguments.View, needed, ref directory, tlsValues);
         }
 
         // CONFIG SET refuses such a client, so its path must not be looked up.
@@ -125,20 +129,32 @@ public sealed class RequestsAwaitingDisk
         return parameter != Setting.Dir ? null : new(FilePreparationKind.FindDirectory, value.Contains('\0') ? "" : Path.GetFullPath(value, directory));
     }
 
-    private void AddNeeded(CommandRow row, in RequestArguments request, HashSet<FilePreparation> needed, ref string directory)
+    private void AddNeeded(
+        CommandRow row, in RequestArguments request, HashSet<FilePreparation> needed, ref string directory, Dictionary<ConfigParameter, string> tlsValues)
     {
         if (row.FullName == "acl|load" && _engine.Settings.AclFile.Length > 0)
         {
             needed.Add(AclFileStep);
         }
 
+        bool loadsTlsFiles = false;
         for (int i = 2; row.FullName == "config|set" && i + 1 < request.Count; i += 2)
         {
-            if (NeededFor(ConfigTable.Find(Encoding.UTF8.GetString(request[i])), Encoding.UTF8.GetString(request[i + 1]), directory) is { } step)
+            (ConfigParameter? parameter, string value) = (ConfigTable.Find(Encoding.UTF8.GetString(request[i])), Encoding.UTF8.GetString(request[i + 1]));
+            if (NeededFor(parameter, value, directory) is { } step)
             {
                 needed.Add(step);
                 directory = step.Path.Length > 0 ? step.Path : directory;
             }
+            else if (parameter is not null && TlsFileSettings.Contains(parameter))
+            {
+                (tlsValues[parameter], loadsTlsFiles) = (value, true);
+            }
+        }
+
+        if (loadsTlsFiles)
+        {
+            needed.UnionWith(TlsFileSettings.ListReads(_engine.Settings, tlsValues));
         }
     }
 }

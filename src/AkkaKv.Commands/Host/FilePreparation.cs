@@ -14,6 +14,12 @@ public enum FilePreparationKind
 
     /// <summary>Waits until the append-only file has the writes so far.</summary>
     FlushAof,
+
+    /// <summary>Reads a certificate or key file.</summary>
+    ReadTlsFile,
+
+    /// <summary>Reads all files in a directory of certificates.</summary>
+    ReadTlsDirectory,
 }
 
 /// <summary>A file operation on whose result a command depends. It changes nothing that would have to be undone if the command fails.</summary>
@@ -22,4 +28,11 @@ public readonly record struct FilePreparation(FilePreparationKind Kind, string P
 /// <summary>The result of a <see cref="FilePreparation"/>.</summary>
 /// <param name="Error">Why the command must fail; null if it may run.</param>
 /// <param name="Text">The contents of a file that was read.</param>
-public readonly record struct FilePreparationResult(string? Error, string Text = "");
+public readonly record struct FilePreparationResult(string? Error, string Text = "")
+{
+    /// <summary>The contents of a directory's files by their paths; null unless a directory was read.</summary>
+    public IReadOnlyDictionary<string, string>? Files { get; init; }
+
+    /// <summary>Whether a file was a pipe, which cannot be read again.</summary>
+    public bool HasPipe { get; init; }
+}

@@ -52,21 +52,24 @@ public sealed class TlsContext
         }
     }
 
-    /// <summary>Raised after <see cref="Change"/> has applied new TLS settings, on the thread that called it.</summary>
+    /// <summary>Raised after <see cref="Change"/> or <see cref="ChangeOptions"/> has applied new TLS settings, on the thread that called it.</summary>
     public event Action? SettingsChanged;
 
     /// <summary>Raised on any thread with the reason for which a client's handshake failed.</summary>
     public event Action<string>? HandshakeFailed;
 
     /// <summary>
-    /// Applies new TLS settings and reloads all certificate and key files, even those whose paths are unchanged. On an error, the old settings stay in effect.
+    /// Applies new TLS settings and loads all certificates and keys again, even those whose paths are unchanged. On an error, the old settings stay in effect.
     /// </summary>
+    /// <param name="settings">The new settings.</param>
+    /// <param name="files">The contents of the files that they name.</param>
+    /// <param name="hasPipe">The new value of <see cref="HasPipe"/>.</param>
     /// <exception cref="TlsConfigurationException">A certificate, key or other TLS setting cannot be loaded.</exception>
-    public void Change(TlsSettings settings)
+    public void Change(TlsSettings settings, TlsFiles files, bool hasPipe)
     {
         lock (_changing)
         {
-            var state = LoadFromDisk(settings);
+            var state = Load(settings, files) with { HasPipe = hasPipe };
             if (_state.Server is not null && state.Server is null)
             {
                 throw new TlsConfigurationException("cert-file", "the TLS port needs a certificate");
@@ -74,6 +77,18 @@ public sealed class TlsContext
 
             ReloadedCertificateValidator.Check(_state.Credentials, state.Credentials, settings, DateTimeOffset.UtcNow);
             _state = state;
+        }
+
+        SettingsChanged?.Invoke();
+    }
+
+    /// <summary>Applies new TLS settings that name the same files, and keeps the loaded certificates. On an error, the old settings stay in effect.</summary>
+    /// <exception cref="TlsConfigurationException">A setting is invalid.</exception>
+    public void ChangeOptions(TlsSettings settings)
+    {
+        lock (_changing)
+        {
+            _state = Combine(settings, _state.Credentials) with { HasPipe = _state.HasPipe };
         }
 
         SettingsChanged?.Invoke();
@@ -196,22 +211,16 @@ public sealed class TlsContext
     private static LoadedTlsState LoadFromDisk(TlsSettings settings)
     {
         var hasPipe = false;
-        var state = Load(settings, new TlsFiles(Read, Directory.EnumerateFiles));
+        var state = Load(settings, TlsFiles.OnDisk(foundPipe: () => hasPipe = true));
         return state with { HasPipe = hasPipe };
-
-        string Read(string path)
-        {
-            using var file = File.OpenText(path);
-            hasPipe |= !file.BaseStream.CanSeek;
-            return file.ReadToEnd();
-        }
     }
 
-    private static LoadedTlsState Load(TlsSettings settings, TlsFiles files)
+    private static LoadedTlsState Load(TlsSettings settings, TlsFiles files) => Combine(settings, new TlsCredentialLoader(settings, files).Load());
+
+    private static LoadedTlsState Combine(TlsSettings settings, TlsCredentials credentials)
     {
         var versions = TlsProtocols.Versions(settings.Protocols);
         var suites = TlsProtocols.Suites(settings.Ciphers, settings.CipherSuites);
-        var credentials = new TlsCredentialLoader(settings, files).Load();
         if (credentials.Server is null)
         {
             return new LoadedTlsState(settings, credentials, suites, null);

@@ -75,4 +75,9 @@ public sealed record TlsSettings
 
     /// <summary>Whether any trusted certificate authorities are configured.</summary>
     public bool HasAuthorities => CaFile.Length > 0 || CaDir.Length > 0;
+
+    /// <summary>Whether other settings name the same files, with the same passwords.</summary>
+    public bool HasSameFilesAs(TlsSettings other) =>
+        (CertFile, KeyFile, KeyPassword, CaFile, CaDir) == (other.CertFile, other.KeyFile, other.KeyPassword, other.CaFile, other.CaDir)
+        && (ClientCertFile, ClientKeyFile, ClientKeyPassword) == (other.ClientCertFile, other.ClientKeyFile, other.ClientKeyPassword);
 }

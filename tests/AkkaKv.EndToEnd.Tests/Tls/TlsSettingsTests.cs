@@ -78,6 +78,43 @@ public sealed class TlsSettingsTests : IDisposable
         await Assert.ThrowsAnyAsync<Exception>(() => RespConnection.OnceAsync(_port, _authority.Client(), "PING"));
     }
 
+    [RequiresProgram("mkfifo")]
+    public async Task Only_the_caller_waits_for_a_certificate_file_and_other_settings_read_none()
+    {
+        using var node = await DataNode.StartAsync(_authority.Settings(_port, "akkakv.tls.auth-clients=no"));
+        var (fresh, pipe) = (_authority.Issue("fresh"), Path.Combine(_authority.Folder, "pipe"));
+        Assert.Equal(0, (await TestProcess.RunAsync("mkfifo", pipe)).ExitCode);
+        using var administrator = await RespConnection.OpenAsync(node.Port);
+        var change = administrator.CallAsync("CONFIG", "SET", "tls-cert-file", pipe, "tls-key-file", fresh.KeyFile);
+
+        // Opening the pipe returns when the node has opened it too. Its read then hangs, as on a stalled disk.
+        await using (var writer = await Task.Run(() => new FileStream(pipe, FileMode.Open, FileAccess.Write, FileShare.ReadWrite)))
+        {
+            Assert.Equal("OK", (await node.CallAsync("SET", "key", "value")).Text);
+            Assert.False(change.IsCompleted);
+            await writer.WriteAsync(await File.ReadAllBytesAsync(fresh.CertFile));
+        }
+
+        Assert.Equal("OK", (await change).Text);
+        Assert.Equal("OK", (await node.CallAsync("CONFIG", "SET", "tls-protocols", "TLSv1.3")).Text);
+        Assert.Equal("fresh", await SubjectAsync());
+    }
+
+    [Fact]
+    public async Task A_transaction_can_change_the_authorities_in_steps()
+    {
+        using var node = await DataNode.StartAsync(_authority.Settings(_port, "akkakv.gateway.users.default.rules=on nopass ~* &* +@all"));
+        var directory = Directory.CreateDirectory(Path.Combine(_authority.Folder, "authorities")).FullName;
+        File.Copy((await node.CallAsync("CONFIG", "GET", "tls-ca-cert-file"))[1].Text, Path.Combine(directory, "ca.crt"));
+        using var client = await RespConnection.OpenAsync(node.Port);
+        await client.CallAsync("MULTI");
+        await client.CallAsync("CONFIG", "SET", "tls-ca-cert-dir", directory);
+        await client.CallAsync("CONFIG", "SET", "tls-ca-cert-file", "");
+
+        Assert.Equal(["OK", "OK"], (await client.CallAsync("EXEC")).Items.Select(item => item.Text));
+        Assert.Equal("PONG", (await RespConnection.OnceAsync(_port, _authority.Client(_authority.Node), "PING")).Text);
+    }
+
     [Fact]
     public async Task The_plain_port_can_be_off()
     {
