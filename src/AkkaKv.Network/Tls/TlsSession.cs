@@ -71,6 +71,12 @@ public sealed class TlsSession : IDisposable
                 throw new AuthenticationException(refusal, e);
             }
 
+            // .NET has no type or code for an answer that is no TLS record.
+            if (e is AuthenticationException && e.Message.Contains("frame size", StringComparison.Ordinal))
+            {
+                throw new AuthenticationException("the server does not speak TLS on this port. Use its TLS port, or connect without TLS", e);
+            }
+
             throw;
         }
     }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Authentication;
 using System.Security.Cryptography;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.EndToEnd.Tests.Tls;
@@ -288,6 +289,20 @@ public sealed class TcpConnectionTests
             var failure = await Record.ExceptionAsync(() => connecting);
             Assert.True(failure is OperationCanceledException || (failure is null && !socket.SafeHandle.IsClosed), $"{failure}");
         }
+    }
+
+    [Fact]
+    public async Task A_handshake_with_a_plain_port_says_that_the_server_does_not_speak_TLS()
+    {
+        using var listener = ConnectionPair.Listen();
+        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        await socket.ConnectAsync(listener.LocalEndPoint!);
+        using var deadline = new CancellationTokenSource(Deadline);
+        var connecting = TlsSession.ConnectAsync(socket, "127.0.0.1", Tls.Value, deadline.Token);
+        using var peer = await listener.AcceptAsync();
+        peer.Send("-ERR unknown command\r\n"u8);
+
+        Assert.Contains("does not speak TLS", (await Assert.ThrowsAsync<AuthenticationException>(() => connecting)).Message);
     }
 
     /// <summary>How many times a race test is repeated. TLS gets fewer repetitions, because each opens a new connection and the handshake is slow.</summary>
