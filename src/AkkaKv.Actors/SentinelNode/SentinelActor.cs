@@ -16,6 +16,7 @@ using AkkaKv.Platform;
 using AkkaKv.Sentinel.Host;
 using AkkaKv.Sentinel.Messages;
 using AkkaKv.Settings;
+using AkkaKv.Slots;
 
 namespace AkkaKv.Actors.SentinelNode;
 
@@ -139,7 +140,8 @@ public sealed class SentinelActor : LightweightReceiveActor, IWithTimers
 
     /// <summary>Ignores messages from processes that belong to another cluster, so that they get no lease and their votes do not count.</summary>
     protected override bool AroundReceive(Receive receive, object message) =>
-        (message is NodeMessage or PeerMessage or LeaseMessage or SlotMessage && _foreign.Has(Sender.GetNode())) || base.AroundReceive(receive, message);
+        (message is NodeMessage or PeerMessage or LeaseMessage or ConsensusMessage<SlotMap> && _foreign.Has(Sender.GetNode()))
+        || base.AroundReceive(receive, message);
 
     private void ReceiveFromNodes(NodeReportRouter reports, SentinelLeases leases)
     {
@@ -156,7 +158,7 @@ public sealed class SentinelActor : LightweightReceiveActor, IWithTimers
         Receive<ShardLoadReport>(reports.OnLoad);
         Receive<BusyNodeHeartbeat>(reports.OnBusy);
         Receive<ShutdownPermissionRequest>(OnLeaveAsked);
-        Receive<SlotMessage>(message => _shards?.Step(message));
+        Receive<ConsensusMessage<SlotMap>>(message => _shards?.Step(message));
         Receive<SlotMapResponse>(recalled => _shards?.Handle(recalled));
         Receive<SlotChangeRequest>(asked => _shards?.Handle(asked));
         Receive<ClusterRecordUpdate>(OnCluster);

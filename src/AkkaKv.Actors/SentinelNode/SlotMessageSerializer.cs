@@ -2,12 +2,13 @@ using Akka.Actor;
 using Akka.Serialization;
 using AkkaKv.Cluster;
 using AkkaKv.Cluster.Consensus;
+using AkkaKv.Slots;
 
 namespace AkkaKv.Actors.SentinelNode;
 
 /// <summary>
-/// Serialises each <see cref="SlotMessage"/> in binary: fields in declaration order, integers little-endian, strings as UTF-8 with a 7-bit encoded length.
-/// Akka's manifest string selects one of a fixed set of layouts, and is never resolved as a type name.
+/// Serialises the slot map's <see cref="ConsensusMessage{T}"/>s in binary: fields in declaration order, integers little-endian, strings as UTF-8 with a 7-bit
+/// encoded length. Akka's manifest string selects one of a fixed set of layouts, and is never resolved as a type name.
 /// </summary>
 public sealed class SlotMessageSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
@@ -25,20 +26,20 @@ public sealed class SlotMessageSerializer(ExtendedActorSystem system) : Serializ
     /// <inheritdoc/>
     public override string Manifest(object o) => o switch
     {
-        SlotBallotOpened => OpenedManifest,
-        SlotBallotPromised => JoinedManifest,
-        SlotMapProposed => ProposedManifest,
-        SlotMapAccepted { PromisesNext: true } => AcceptedWithNextManifest,
-        SlotMapAccepted => AcceptedManifest,
-        SlotBallotRefused => RefusedManifest,
-        SlotMapChosen => ChosenManifest,
+        BallotOpened<SlotMap> => OpenedManifest,
+        BallotPromised<SlotMap> => JoinedManifest,
+        ValueProposed<SlotMap> => ProposedManifest,
+        ValueAccepted<SlotMap> { PromisesNext: true } => AcceptedWithNextManifest,
+        ValueAccepted<SlotMap> => AcceptedManifest,
+        BallotRefused<SlotMap> => RefusedManifest,
+        ValueChosen<SlotMap> => ChosenManifest,
         _ => throw new ArgumentException($"{o.GetType()} is not a message about slots.", nameof(o)),
     };
 
     /// <inheritdoc/>
     public override byte[] ToBinary(object obj)
     {
-        if (obj is not SlotMessage message)
+        if (obj is not ConsensusMessage<SlotMap> message)
         {
             throw new ArgumentException($"{obj.GetType()} is not a message about slots.", nameof(obj));
         }
@@ -48,28 +49,28 @@ public sealed class SlotMessageSerializer(ExtendedActorSystem system) : Serializ
         writer.Write(message.SenderId);
         switch (message)
         {
-            case SlotBallotOpened m:
+            case BallotOpened<SlotMap> m:
                 Write(writer, m.Ballot);
                 break;
-            case SlotBallotPromised m:
+            case BallotPromised<SlotMap> m:
                 Write(writer, m.Ballot);
                 Write(writer, m.AcceptedIn);
                 SlotMapLayout.Write(writer, m.Accepted);
                 break;
-            case SlotMapProposed m:
+            case ValueProposed<SlotMap> m:
                 Write(writer, m.Ballot);
-                SlotMapLayout.Write(writer, m.Map);
+                SlotMapLayout.Write(writer, m.Value);
                 break;
-            case SlotMapAccepted m:
+            case ValueAccepted<SlotMap> m:
                 Write(writer, m.Ballot);
                 break;
-            case SlotBallotRefused m:
+            case BallotRefused<SlotMap> m:
                 Write(writer, m.Ballot);
                 Write(writer, m.Promised);
                 break;
-            case SlotMapChosen m:
+            case ValueChosen<SlotMap> m:
                 Write(writer, m.Ballot);
-                SlotMapLayout.Write(writer, m.Map);
+                SlotMapLayout.Write(writer, m.Value);
                 break;
         }
 
@@ -83,13 +84,13 @@ public sealed class SlotMessageSerializer(ExtendedActorSystem system) : Serializ
         using var reader = new BinaryReader(new MemoryStream(bytes, writable: false));
         return manifest switch
         {
-            OpenedManifest => new SlotBallotOpened(reader.ReadString(), ReadBallot(reader)),
-            JoinedManifest => new SlotBallotPromised(reader.ReadString(), ReadBallot(reader), ReadBallot(reader), SlotMapLayout.Read(reader)),
-            ProposedManifest => new SlotMapProposed(reader.ReadString(), ReadBallot(reader), ReadMap(reader)),
-            AcceptedManifest => new SlotMapAccepted(reader.ReadString(), ReadBallot(reader)),
-            AcceptedWithNextManifest => new SlotMapAccepted(reader.ReadString(), ReadBallot(reader)) { PromisesNext = true },
-            RefusedManifest => new SlotBallotRefused(reader.ReadString(), ReadBallot(reader), ReadBallot(reader)),
-            ChosenManifest => new SlotMapChosen(reader.ReadString(), ReadBallot(reader), ReadMap(reader)),
+            OpenedManifest => new BallotOpened<SlotMap>(reader.ReadString(), ReadBallot(reader)),
+            JoinedManifest => new BallotPromised<SlotMap>(reader.ReadString(), ReadBallot(reader), ReadBallot(reader), SlotMapLayout.Read(reader)),
+            ProposedManifest => new ValueProposed<SlotMap>(reader.ReadString(), ReadBallot(reader), ReadMap(reader)),
+            AcceptedManifest => new ValueAccepted<SlotMap>(reader.ReadString(), ReadBallot(reader)),
+            AcceptedWithNextManifest => new ValueAccepted<SlotMap>(reader.ReadString(), ReadBallot(reader)) { PromisesNext = true },
+            RefusedManifest => new BallotRefused<SlotMap>(reader.ReadString(), ReadBallot(reader), ReadBallot(reader)),
+            ChosenManifest => new ValueChosen<SlotMap>(reader.ReadString(), ReadBallot(reader), ReadMap(reader)),
             _ => throw new ArgumentException($"Unknown message about slots '{manifest}'.", nameof(manifest)),
         };
     }
@@ -102,6 +103,6 @@ public sealed class SlotMessageSerializer(ExtendedActorSystem system) : Serializ
 
     private static Ballot ReadBallot(BinaryReader reader) => new(reader.ReadInt64(), reader.ReadString());
 
-    private static Slots.SlotMap ReadMap(BinaryReader reader) =>
+    private static SlotMap ReadMap(BinaryReader reader) =>
         SlotMapLayout.Read(reader) ?? throw new InvalidDataException("A message about a slot map has none.");
 }

@@ -3,13 +3,13 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Cluster.Consensus;
 
-/// <summary>The form of a <see cref="SlotConsensusState"/> in the sentinel's file.</summary>
+/// <summary>The form of a <see cref="ConsensusState{T}"/> in the sentinel's file.</summary>
 internal static class SlotConsensusStateCodec
 {
     /// <summary>The name of the JSON property that holds the slot map consensus state.</summary>
     public const string Name = "slots";
 
-    public static void Write(Utf8JsonWriter json, SlotConsensusState memory)
+    public static void Write(Utf8JsonWriter json, ConsensusState<SlotMap> memory)
     {
         json.WriteStartObject(Name);
         WriteBallot(json, "promised", memory.Promised);
@@ -43,12 +43,12 @@ internal static class SlotConsensusStateCodec
     }
 
     /// <exception cref="FormatException">The JSON is not a valid slot map.</exception>
-    public static SlotConsensusState Read(JsonElement slots)
+    public static ConsensusState<SlotMap> Read(JsonElement slots)
     {
         var promised = ReadBallot(slots.GetProperty("promised"));
         return slots.TryGetProperty("version", out _)
-            ? new SlotConsensusState(promised, ReadBallot(slots.GetProperty("accepted-in")), ReadMap(slots))
-            : new SlotConsensusState(promised, Ballot.None, null);
+            ? new ConsensusState<SlotMap>(promised, ReadBallot(slots.GetProperty("accepted-in")), ReadMap(slots))
+            : new ConsensusState<SlotMap>(promised, Ballot.None, null);
     }
 
     /// <exception cref="FormatException">The JSON is not a valid slot map.</exception>

@@ -6,6 +6,7 @@ using AkkaKv.Protocol;
 using AkkaKv.Sentinel.Requests;
 using AkkaKv.Sentinel.State;
 using AkkaKv.Settings;
+using AkkaKv.Slots;
 
 namespace AkkaKv.Sentinel.Host;
 
@@ -47,7 +48,8 @@ internal static class SentinelConfiguration
 
         var seed = (ulong)machine.Random.Next(int.MaxValue);
         return new SlotMapConsensus(
-            profile.MyId, voters, state.Slots ?? SlotConsensusState.Empty, [.. settings.Shards.Select(shard => shard.Name)], machine.Clock.SentinelMs(), seed)
+            profile.MyId, voters, state.Slots ?? ConsensusState<SlotMap>.Empty, [.. settings.Shards.Select(shard => shard.Name)],
+            machine.Clock.SentinelMs(), seed)
         {
             DataNodeReports = new ExistingClusterDetector(),
         };

@@ -50,7 +50,7 @@ internal sealed class SentinelShardCoordinator
     public IReadOnlyList<string> Explain() => [.. _scaleOut.Explain(Slots.View, Now), .. _assignments?.Explain(Slots.View, Now) ?? []];
 
     /// <summary>Handles another sentinel's message about the slot map, or a timer if the message is null.</summary>
-    public void Step(SlotMessage? message)
+    public void Step(ConsensusMessage<SlotMap>? message)
     {
         Slots.Step(message);
         ScheduleStep();

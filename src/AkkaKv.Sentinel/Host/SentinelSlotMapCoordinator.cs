@@ -26,8 +26,8 @@ internal sealed class SentinelSlotMapCoordinator(
     private const long ExplainAfterMs = 5_000;
     private const long ExplainEveryMs = 30_000;
 
-    private readonly Queue<SlotConsensusEffect> _todo = new();
-    private readonly List<SlotConsensusEffect> _outbox = [];
+    private readonly Queue<ConsensusEffect<SlotMap>> _todo = new();
+    private readonly List<ConsensusEffect<SlotMap>> _outbox = [];
     private readonly Dictionary<(string Host, int Port), string> _hostnames = [];
     private bool _isWriting;
     private long _explainAt = clock.SentinelMs() + ExplainAfterMs;
@@ -43,7 +43,7 @@ internal sealed class SentinelSlotMapCoordinator(
     public long NextDeadline => agreement.NextDeadline;
 
     /// <summary>Advances the consensus on the slot map with another sentinel's message, or after a timer if the message is null.</summary>
-    public void Step(SlotMessage? message)
+    public void Step(ConsensusMessage<SlotMap>? message)
     {
         agreement.Step(clock.SentinelMs(), message, _outbox);
         // Make the accepted slot map version visible to other threads before sending any message that reports the acceptance.
@@ -142,15 +142,15 @@ internal sealed class SentinelSlotMapCoordinator(
     public ShardLayoutUpdate? UpdateFor(long knows) => knows == View.Digest ? null : new ShardLayoutUpdate(View.Map, View.Shards) { IsWhole = true };
 
     /// <summary>Whether the cluster has never had a slot map.</summary>
-    public bool HasNoMap => agreement.HasNoSlotMap;
+    public bool HasNoMap => agreement.HasNoValue;
 
-    /// <inheritdoc cref="SlotMapConsensus.Accepted"/>
+    /// <inheritdoc cref="RegisterConsensus{T}.Accepted"/>
     public SlotMap? StoredMap => agreement.Accepted;
 
     /// <summary>Proposes the cluster's first slot map. Does nothing if there already is one.</summary>
     public void Bootstrap(SlotMap first)
     {
-        if (!agreement.MayPropose || !agreement.HasNoSlotMap || agreement.IsProposing)
+        if (!agreement.MayPropose || !agreement.HasNoValue || agreement.IsProposing)
         {
             return;
         }
@@ -196,22 +196,22 @@ internal sealed class SentinelSlotMapCoordinator(
         {
             switch (effect)
             {
-                case PersistSlotState remember:
+                case PersistConsensusState<SlotMap> remember:
                     _isWriting = true;
                     journal.Change(journal.State with { Slots = remember.Memory }, OnWritten);
                     writer.Schedule();
                     break;
-                case SendSlotMessage { SentinelId: { } id } one:
+                case SendConsensusMessage<SlotMap> { SentinelId: { } id } one:
                     peers.Tell(id, one.Message);
                     break;
-                case SendSlotMessage all:
+                case SendConsensusMessage<SlotMap> all:
                     peers.TellAll(all.Message);
                     break;
-                case SlotMapLearned learned:
-                    Learn(View.With(learned.Map), new ShardLayoutUpdate(learned.Map, []));
+                case ValueLearned<SlotMap> learned:
+                    Learn(View.With(learned.Value), new ShardLayoutUpdate(learned.Value, []));
                     _fence = _fence with { Published = View.Map };
-                    log.Info("The slot map has {0}", learned.Map);
-                    WarmUp(learned.Map);
+                    log.Info("The slot map has {0}", learned.Value);
+                    WarmUp(learned.Value);
                     break;
             }
         }

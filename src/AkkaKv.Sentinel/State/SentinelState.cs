@@ -1,5 +1,6 @@
 using AkkaKv.Cluster.Consensus;
 using AkkaKv.Sentinel.Requests;
+using AkkaKv.Slots;
 
 namespace AkkaKv.Sentinel.State;
 
@@ -16,7 +17,7 @@ public sealed record SentinelState(string MyId, IReadOnlyList<PersistedMasterSta
     public string? PeerPasswordMark { get; init; }
 
     /// <summary>The sentinel's state in the consensus on the slot map; null without shards.</summary>
-    public SlotConsensusState? Slots { get; init; }
+    public ConsensusState<SlotMap>? Slots { get; init; }
 
     /// <summary>
     /// Whether the cluster was created to be restored from a backup, and that restore has not finished. Startup scripts need this flag, because they cannot

@@ -66,8 +66,8 @@ public class SentinelStateTests
     public void The_slot_map_is_written_with_the_promises()
     {
         var map = SlotMap.Even(["a", "b c"]).With([new SlotRange(7, 7), new SlotRange(9, 20)], "b c");
-        foreach (var memory in (SlotConsensusState[])[new(new Ballot(7, "s2"), new Ballot(5, "s1"), map),
-            SlotConsensusState.Empty with { Promised = new Ballot(1, "s") }])
+        foreach (var memory in (ConsensusState<SlotMap>[])[new(new Ballot(7, "s2"), new Ballot(5, "s1"), map),
+            ConsensusState<SlotMap>.Empty with { Promised = new Ballot(1, "s") }])
         {
             Assert.Equal(memory, SentinelStateCodec.Decode(SentinelStateCodec.Encode(Full with { Slots = memory })).Slots);
         }

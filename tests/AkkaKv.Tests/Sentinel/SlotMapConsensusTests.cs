@@ -196,9 +196,9 @@ public sealed class SlotMapConsensusTests
         private readonly Random _random;
         private readonly DeclaredVoters _voters;
         private readonly SlotMapConsensus?[] _sentinels;
-        private readonly SlotConsensusState[] _disks;
+        private readonly ConsensusState<SlotMap>[] _disks;
         private readonly int[] _starts;
-        private readonly PriorityQueue<(int To, int Start, SlotMessage Message), long> _network = new();
+        private readonly PriorityQueue<(int To, int Start, ConsensusMessage<SlotMap> Message), long> _network = new();
         private readonly Dictionary<long, SlotMap> _chosen = [];
         private readonly bool _withWitnesses;
         private long _now = 1_000;
@@ -210,7 +210,7 @@ public sealed class SlotMapConsensusTests
             _voters = DeclaredVoters.Of([.. Enumerable.Range(0, sentinels).Select(Name)]);
             _sentinels = new SlotMapConsensus?[sentinels];
             _starts = new int[sentinels];
-            _disks = [.. Enumerable.Repeat(SlotConsensusState.Empty, sentinels)];
+            _disks = [.. Enumerable.Repeat(ConsensusState<SlotMap>.Empty, sentinels)];
             for (int i = 0; i < sentinels; i++)
             {
                 Start(i);
@@ -268,7 +268,7 @@ public sealed class SlotMapConsensusTests
             _starts[i]++;
         }
 
-        public void LoseDisk(int i) => _disks[i] = SlotConsensusState.Empty;
+        public void LoseDisk(int i) => _disks[i] = ConsensusState<SlotMap>.Empty;
 
         /// <summary>Makes the given sentinel propose a random slot map change, so that its proposal differs from those of the other sentinels.</summary>
         public void Propose(int i)
@@ -320,18 +320,18 @@ public sealed class SlotMapConsensusTests
 
         private static string Name(int i) => $"sentinel{i}";
 
-        private void Step(int i, SlotMessage? message)
+        private void Step(int i, ConsensusMessage<SlotMap>? message)
         {
             if (_sentinels[i] is not { } sentinel)
             {
                 return;
             }
 
-            var effects = new List<SlotConsensusEffect>();
+            var effects = new List<ConsensusEffect<SlotMap>>();
             sentinel.Step(_now, message, effects);
 
             int done = _random.Next(100) < CrashPercent ? _random.Next(effects.Count + 1) : effects.Count;
-            foreach (SlotConsensusEffect effect in effects.Take(done))
+            foreach (ConsensusEffect<SlotMap> effect in effects.Take(done))
             {
                 Perform(i, effect);
             }
@@ -343,18 +343,18 @@ public sealed class SlotMapConsensusTests
             }
         }
 
-        private void Perform(int i, SlotConsensusEffect effect)
+        private void Perform(int i, ConsensusEffect<SlotMap> effect)
         {
             switch (effect)
             {
-                case PersistSlotState remember:
+                case PersistConsensusState<SlotMap> remember:
                     _disks[i] = remember.Memory;
                     break;
-                case SlotMapLearned learned:
-                    Assert.True(_chosen.TryAdd(learned.Map.Version, learned.Map) || _chosen[learned.Map.Version].Equals(learned.Map),
-                        $"two maps of version {learned.Map.Version}");
+                case ValueLearned<SlotMap> learned:
+                    Assert.True(_chosen.TryAdd(learned.Value.Version, learned.Value) || _chosen[learned.Value.Version].Equals(learned.Value),
+                        $"two maps of version {learned.Value.Version}");
                     break;
-                case SendSlotMessage tell:
+                case SendConsensusMessage<SlotMap> tell:
                     for (int to = 0; to < Count; to++)
                     {
                         if (to != i && (tell.SentinelId is null || tell.SentinelId == Name(to)))
@@ -367,7 +367,7 @@ public sealed class SlotMapConsensusTests
             }
         }
 
-        private void Send(int to, SlotMessage message)
+        private void Send(int to, ConsensusMessage<SlotMap> message)
         {
             for (int copies = _random.Next(100) < 5 ? 2 : 1; copies > 0; copies--)
             {

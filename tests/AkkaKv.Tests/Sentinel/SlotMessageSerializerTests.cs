@@ -15,28 +15,28 @@ public sealed class SlotMessageSerializerTests : IDisposable
 
     public SlotMessageSerializerTests() => _serializer = new SlotMessageSerializer((ExtendedActorSystem)_system);
 
-    public static TheoryData<SlotMessage> Messages() =>
+    public static TheoryData<ConsensusMessage<SlotMap>> Messages() =>
     [
-        new SlotBallotOpened("s1", First),
-        new SlotBallotPromised("s1", Second, First, SlotMap.Even(["x", "y"]).With([new SlotRange(5, 7)], "z")),
-        new SlotBallotPromised("s1", Second, Ballot.None, null),
-        new SlotMapProposed("s1", First, SlotMap.Even(["x"])),
-        new SlotMapAccepted("s1", First),
-        new SlotMapAccepted("s1", First) { PromisesNext = true },
-        new SlotBallotRefused("s1", First, Second),
-        new SlotMapChosen("s1", First, SlotMap.Even(["x"])),
+        new BallotOpened<SlotMap>("s1", First),
+        new BallotPromised<SlotMap>("s1", Second, First, SlotMap.Even(["x", "y"]).With([new SlotRange(5, 7)], "z")),
+        new BallotPromised<SlotMap>("s1", Second, Ballot.None, null),
+        new ValueProposed<SlotMap>("s1", First, SlotMap.Even(["x"])),
+        new ValueAccepted<SlotMap>("s1", First),
+        new ValueAccepted<SlotMap>("s1", First) { PromisesNext = true },
+        new BallotRefused<SlotMap>("s1", First, Second),
+        new ValueChosen<SlotMap>("s1", First, SlotMap.Even(["x"])),
     ];
 
     public void Dispose() => _system.Dispose();
 
     [Theory]
     [MemberData(nameof(Messages))]
-    public void Messages_survive_a_round_trip(SlotMessage message) =>
+    public void Messages_survive_a_round_trip(ConsensusMessage<SlotMap> message) =>
         Assert.Equal(message, _serializer.FromBinary(_serializer.ToBinary(message), _serializer.Manifest(message)));
 
     [Theory]
     [MemberData(nameof(Messages))]
-    public void A_message_that_was_cut_is_an_error(SlotMessage message)
+    public void A_message_that_was_cut_is_an_error(ConsensusMessage<SlotMap> message)
     {
         byte[] bytes = _serializer.ToBinary(message);
         for (int length = 0; length < bytes.Length; length++)
@@ -48,7 +48,7 @@ public sealed class SlotMessageSerializerTests : IDisposable
     [Fact]
     public void A_map_whose_shards_share_a_slot_is_an_error()
     {
-        byte[] bytes = _serializer.ToBinary(new SlotMapProposed("s", First, SlotMap.Even(["x", "y"])));
+        byte[] bytes = _serializer.ToBinary(new ValueProposed<SlotMap>("s", First, SlotMap.Even(["x", "y"])));
 
         // Corrupt the serialized slot map so that its last range, 8192 to 16383, begins at 8191 and overlaps the first. The range is followed by an eight-byte
         // version.

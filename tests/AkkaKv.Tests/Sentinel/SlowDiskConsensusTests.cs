@@ -1,4 +1,5 @@
 using AkkaKv.Cluster.Consensus;
+using AkkaKv.Slots;
 
 namespace AkkaKv.Tests.Sentinel;
 
@@ -24,8 +25,8 @@ public sealed class SlowDiskConsensusTests
     {
         string[] names = [.. Enumerable.Range(0, count).Select(i => $"s{i}")];
         var sentinels = Array.ConvertAll(names, name => new SlotMapConsensus(
-            name, DeclaredVoters.Of(names), new SlotConsensusState(Ballot.None, Ballot.None, null), ["a"], 0, (ulong)random.NextInt64()));
-        var effects = Array.ConvertAll(names, _ => new List<SlotConsensusEffect>());
+            name, DeclaredVoters.Of(names), new ConsensusState<SlotMap>(Ballot.None, Ballot.None, null), ["a"], 0, (ulong)random.NextInt64()));
+        var effects = Array.ConvertAll(names, _ => new List<ConsensusEffect<SlotMap>>());
         var busyUntil = new long[count];
         long now = 0;
         for (; now < PatienceMs && sentinels.Any(sentinel => sentinel.Chosen is null); now += TickMs)
@@ -42,14 +43,14 @@ public sealed class SlowDiskConsensusTests
 
         return now;
 
-        void Perform(int from, SlotConsensusEffect effect)
+        void Perform(int from, ConsensusEffect<SlotMap> effect)
         {
-            if (effect is PersistSlotState)
+            if (effect is PersistConsensusState<SlotMap>)
             {
                 busyUntil[from] = now + fsyncMs;
             }
 
-            if (effect is not SendSlotMessage tell)
+            if (effect is not SendConsensusMessage<SlotMap> tell)
             {
                 return;
             }
