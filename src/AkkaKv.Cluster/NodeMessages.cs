@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using AkkaKv.Cluster.Catalog;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 
@@ -56,6 +57,9 @@ public sealed record NodeAnnouncement(ImmutableArray<string> Roles, string Host,
 
     /// <summary>From a sentinel: the feature level to which it is ready to raise the cluster.</summary>
     public int ReadyLevel { get; init; } = FeatureLevels.Initial;
+
+    /// <summary>From a data node: what it has of the catalog.</summary>
+    public CatalogReport? Catalog { get; init; }
 
     /// <summary>
     /// What the announcing node reports about its saved slot map (<see cref="Witness"/>). A data node of an earlier AkkaKv version reports nothing, and is

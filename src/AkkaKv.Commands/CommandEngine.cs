@@ -1,4 +1,5 @@
 using AkkaKv.Commands.Access;
+using AkkaKv.Commands.Catalog;
 using AkkaKv.Commands.Channels;
 using AkkaKv.Commands.Cluster;
 using AkkaKv.Commands.Execution;
@@ -82,6 +83,7 @@ public sealed class CommandEngine : IDisposable
         DemotedMasterClients = new DemotedMasterClients(this);
         SuccessorForwarder = new NewMasterForwarder(this);
         ShardSettings = new ShardWideUsersAndConfig(this);
+        Catalog = new CatalogRequests(this);
         ForeignKeys = new ForeignSlotKeys(this);
         MoveMarks = new SlotMoveWriteTagger(this);
         Slots = new SlotOwnership(this);
@@ -268,6 +270,9 @@ public sealed class CommandEngine : IDisposable
 
     /// <summary>The client whose request is running, also inside a script; null between requests.</summary>
     internal ClientSession? RunningSession => _executing ? _runner.RunningSession : null;
+
+    /// <summary>The requests that wait for the cluster's catalog, and the catalog's values.</summary>
+    public CatalogRequests Catalog { get; }
 
     /// <summary>Users and parameters that operators have set for the whole shard.</summary>
     internal ShardWideUsersAndConfig ShardSettings { get; }

@@ -1,5 +1,6 @@
 using AkkaKv.Commands;
 using AkkaKv.Commands.Execution;
+using AkkaKv.DataNode.Catalog;
 using AkkaKv.DataNode.Moves;
 using AkkaKv.DataNode.ReplicaLinks;
 using AkkaKv.DataNode.Saving;
@@ -101,6 +102,9 @@ internal sealed class DataNodeCompositionRoot : ISaveAndLoadHost, IReplicationLi
 
     public DataNodeShutdownSequence Stop { get; }
 
+    /// <summary>The node's side of the cluster's catalog; null without a cluster port, and until the settings are applied.</summary>
+    public DataNodeCatalog? Catalog { get; set; }
+
     bool ISaveAndLoadHost.AwaitsFsync => Replication.AwaitsFsync || Engine.Events.AwaitsFsync;
 
     bool ISaveAndLoadHost.HasQuorum => Replication.Quorum.IsOn;
@@ -113,7 +117,11 @@ internal sealed class DataNodeCompositionRoot : ISaveAndLoadHost, IReplicationLi
 
     void IReplicationListener.StatusChanged() => Status.Report();
 
-    void IReplicationListener.PromotedFrom(string host, int port) => Role.Promoted(host, port);
+    void IReplicationListener.PromotedFrom(string host, int port)
+    {
+        Role.Promoted(host, port);
+        Catalog?.OnPromoted();
+    }
 
     void IReplicationListener.LeadershipEnded() => Turn.GiveUpQuorum();
 
@@ -144,6 +152,7 @@ internal sealed class DataNodeCompositionRoot : ISaveAndLoadHost, IReplicationLi
     {
         DiskQueue.Drain();
         Role.OnLoaded();
+        Catalog?.OnLoaded();
         Turn.Disk?.DefectLog = _log;
     }
 }

@@ -1,5 +1,7 @@
 using AkkaKv.Cluster;
+using AkkaKv.Cluster.Catalog;
 using AkkaKv.Commands;
+using AkkaKv.DataNode.Catalog;
 using AkkaKv.DataNode.Durability;
 using AkkaKv.DataNode.Gateway;
 using AkkaKv.DataNode.ReplicaLinks;
@@ -49,6 +51,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
     {
         _replication.Start();
         _parts.Settings.Start();
+        _parts.Catalog = _context.Settings.Cluster.Enabled ? new DataNodeCatalog(_context, _engine, _parts.DiskQueue, _fence) : null;
 
         // In a cluster, keep expired keys for now, because it is not yet known which keys belong to slots being imported from another shard.
         _parts.Startup.Begin(dropExpired: !_replication.IsReplica && _engine.Cluster is null && !_engine.Settings.ImportMode);
@@ -171,6 +174,12 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
             case ClusterRecordUpdate update:
                 OnClusterRecord(update);
                 break;
+            case CatalogMessage catalog when !_parts.Stop.IsStopped:
+                _parts.Catalog?.Handle(catalog.Body, _turn.NowMs);
+                break;
+            case CatalogMessage:
+                // A node that has saved its data for the last time must not change its functions.
+                break;
             case ClusterView view:
                 OnShards(view);
                 break;
@@ -209,6 +218,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
             _turn.Lagging.Cron(_turn);
             _engine.Unconfirmed?.Trim();
             _replication.Cron();
+            _parts.Catalog?.Cron(_turn.NowMs);
             _parts.Mover?.Cron();
             _parts.Bootstrap?.Cron(_turn.NowMs);
             _aof.Cron(_turn.NowMs);
@@ -223,6 +233,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
     private void OnClusterRecord(ClusterRecordUpdate update)
     {
         (_replication.ClusterId, _replication.Quorum.FeatureLevel) = (update.ClusterId, update.FeatureLevel);
+        _parts.Catalog?.OnClusterRecord(update);
         if (_engine.Cluster is { } cluster)
         {
             cluster.DurableMapVersion = update.DurableMapVersion;

@@ -121,7 +121,16 @@ internal sealed class DataNodeServerControl(DataNodeContext context, NodePersist
     public string? EndSettings() => parts.Settings.EndChanges();
 
     /// <inheritdoc/>
-    public string? RewriteConfiguration() => parts.Settings.Rewrite();
+    public string? RewriteConfiguration()
+    {
+        parts.Catalog?.OnSaving(areUsers: false);
+        if (parts.Engine.Settings.AclFile.Length == 0)
+        {
+            parts.Catalog?.OnSaving(areUsers: true);
+        }
+
+        return parts.Settings.Rewrite();
+    }
 
     /// <inheritdoc/>
     public string? Shutdown(ShutdownOptions options) => parts.Stop.Shutdown(options);
@@ -259,6 +268,7 @@ internal sealed class DataNodeServerControl(DataNodeContext context, NodePersist
             return false;
         }
 
+        parts.Catalog?.OnSaving(areUsers: true);
         var (reply, recordPasswords) = (parts.Engine.DiskReplies.Delay(), parts.Passwords.PrepareRecord());
         return parts.DiskQueue.Add(Write, error =>
         {

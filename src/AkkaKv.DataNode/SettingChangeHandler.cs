@@ -33,7 +33,7 @@ internal sealed class SettingChangeHandler(
         }
 
         _rewrite = new ConfigurationRewrite(context.Machine.Disk, persistence.DiskQueue, context.Settings, turn.Engine, passwords.PrepareRecord);
-        if (context.Settings.HasShards)
+        if (context.Settings.Cluster.Enabled)
         {
             _rewrite.RecordSaved();
         }

@@ -12,6 +12,9 @@ public static class FeatureLevels
     /// <summary>A master without a lease serves while the members of its quorum confirm it.</summary>
     public const int ServingWithoutLease = 2;
 
+    /// <summary>The sentinels agree on a catalog of users, settings and functions.</summary>
+    public const int Catalog = 2;
+
     /// <summary>The highest level that this program supports.</summary>
     public const int Supported = ServingWithoutLease;
 }

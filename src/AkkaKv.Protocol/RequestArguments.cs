@@ -89,6 +89,18 @@ public struct RequestArguments
     /// <summary>A view of the request that starts at argument <paramref name="index"/>.</summary>
     public readonly RequestArguments From(int index) => new(_buffer, _ranges, _first + index, Count - index, _start, rawLength: 0);
 
+    /// <summary>Copies the arguments.</summary>
+    public readonly List<byte[]> ToList()
+    {
+        List<byte[]> words = new(Count);
+        for (int i = 0; i < Count; i++)
+        {
+            words.Add(this[i].ToArray());
+        }
+
+        return words;
+    }
+
     /// <summary>
     /// Copies another request into this struct; use it instead of assignment when the struct is a field of a heap object. It skips array references that are
     /// unchanged, as they usually are within a batch, and so avoids the garbage collector's write barrier.

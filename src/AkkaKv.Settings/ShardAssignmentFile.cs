@@ -94,7 +94,7 @@ public sealed class ShardAssignmentFile(IDisk disk, string directory)
         // Move only the data node's own files, because the directory may also hold a sentinel's or the user's. If a sentinel shares cluster.json, which holds
         // the cluster id, that file stays.
         List<string> names = [persistence.Get(Setting.DbFileName), persistence.Get(Setting.AppendDirName), persistence.Get(Setting.AppendFileName),
-            "quorum.json"];
+            "quorum.json", "catalog"];
         if (!disk.FileExists(Path.Combine(directory, "sentinel.json")))
         {
             names.Add("cluster.json");

@@ -4,8 +4,10 @@ using System.Text;
 using Akka.Actor;
 using Akka.Serialization;
 using AkkaKv.Cluster;
+using AkkaKv.Cluster.Catalog;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
+using Google.Protobuf;
 
 namespace AkkaKv.Actors.Cluster;
 
@@ -39,6 +41,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
     private const string SlotMapRequestManifest = "slot-map-asked/1";
     private const string SlotMapResponseManifest = "slot-map-recalled/1";
     private const string SettingsManifest = "settings-told/1";
+    private const string CatalogManifest = "catalog/1";
 
     /// <summary>
     /// Maximum length in bytes of a sentinel's status report (its view of the cluster). A sentinel with a hundred masters needs a twentieth of this.
@@ -75,6 +78,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
         ShutdownPermissionRequest => LeaveAskedManifest,
         ShutdownPermissionResponse => LeaveAnsweredManifest,
         ClusterSettingsReply => SettingsManifest,
+        CatalogMessage => CatalogManifest,
         SlotMapRequest => SlotMapRequestManifest,
         SlotMapResponse => SlotMapResponseManifest,
         _ => throw new ArgumentException($"{o.GetType()} is not a node message.", nameof(o)),
@@ -108,6 +112,8 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
             case ClusterSettingsReply m:
                 WriteRequests(writer, m.Requests);
                 break;
+            case CatalogMessage m:
+                return m.Body.ToByteArray();
             case SlotMapResponse m:
                 SlotMapLayout.Write(writer, m.Map);
                 break;
@@ -274,7 +280,9 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 SupportedLevel = HasMore(reader) ? reader.ReadInt32() : FeatureLevels.Initial,
                 FeatureLevel = HasMore(reader) ? reader.ReadInt32() : FeatureLevels.Initial,
                 ReadyLevel = HasMore(reader) ? reader.ReadInt32() : FeatureLevels.Initial,
+                Catalog = HasMore(reader) ? CatalogReport.Parser.ParseFrom(ReadBytes(reader)) : null,
             },
+            CatalogManifest => new CatalogMessage(CatalogEnvelope.Parser.ParseFrom(bytes)),
             SettingsManifest => new ClusterSettingsReply(ReadRequests(reader)),
             SlotMapRequestManifest => new SlotMapRequest(),
             SlotMapResponseManifest =>
@@ -346,6 +354,10 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
         writer.Write(announcement.SupportedLevel);
         writer.Write(announcement.FeatureLevel);
         writer.Write(announcement.ReadyLevel);
+        if (announcement.Catalog is { } report)
+        {
+            Write(writer, report.ToByteArray());
+        }
     }
 
     private static void WriteRequests(BinaryWriter writer, IReadOnlyList<byte[][]> requests)

@@ -4,6 +4,7 @@ using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Dispatch;
 using AkkaKv.Actors.Operations;
 using AkkaKv.Cluster;
+using AkkaKv.Cluster.Catalog;
 using AkkaKv.DataNode.Peers;
 using AkkaKv.DataNode.Placement;
 using AkkaKv.Network;
@@ -38,6 +39,7 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
     private readonly NodeMessenger _messenger;
     private readonly NodeAnnouncer _announcer;
     private readonly ClusterSettingsExchange? _settings;
+    private readonly CatalogRelay _catalog;
     private readonly TopologyUpdater _topology;
     private readonly FailoverDnsPrefetcher _addresses;
     private readonly PublishRelay _published;
@@ -60,6 +62,7 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
         _memory = PersistedClusterState.IsKeptBy(settings) ? new PersistedClusterState(settings, _workScheduler, machine, _log) : null;
         _messenger = new NodeMessenger(_links, _members, _memory);
         _announcer = new NodeAnnouncer(self, local, _members, _messenger, _memory, rejoin, machine.Clock);
+        _catalog = new CatalogRelay(local, _announcer);
         _settings = local.Keyspace is null
             ? null
             : new ClusterSettingsExchange(local.Keyspace, _announcer, _members, _messenger, rejoin, _workScheduler, machine);
@@ -82,6 +85,7 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
         Receive<FeatureLevelVote>(_announcer.OnVote);
         Receive<SlotMapRequest>(_ => OnMapAsked());
         Receive<ClusterSettingsReply>(told => _settings?.OnUpdate(told));
+        Receive<CatalogMessage>(OnCatalog);
         Receive<ActorIdentity>(OnProbeAnswered);
         Receive<DataNodeStatus>(OnStatus);
         Receive<MasterChanged>(OnMasterChanged);
@@ -200,6 +204,22 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
         }
 
         _sentinel.Tell(announcement, Sender);
+    }
+
+    private void OnCatalog(CatalogMessage message)
+    {
+        if (message.IsForDataNode)
+        {
+            _catalog.FromSentinel(message, ReplyTo);
+        }
+        else if (IsFromThisNode)
+        {
+            _catalog.FromKeyspace(message);
+        }
+        else
+        {
+            _sentinel.Tell(message, Sender);
+        }
     }
 
     private void OnMapAsked()

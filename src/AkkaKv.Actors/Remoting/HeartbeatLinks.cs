@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using AkkaKv.Cluster;
+using AkkaKv.Cluster.Catalog;
 using AkkaKv.Sentinel.Messages;
 
 namespace AkkaKv.Actors.Remoting;
@@ -18,8 +19,9 @@ internal sealed class HeartbeatLinks(ExtendedActorSystem system) : IExtension
     /// </summary>
     public static bool Carries(object message) =>
         message is PeerMessage or LeaseMessage or DataNodeStatus or NodeAnnouncement or MasterChanged or UpcomingHandoverAnnouncement or BusyNodeHeartbeat
-            or ShardLoadReport
-            or MembershipRequest;
+            or ShardLoadReport or MembershipRequest
+            or CatalogMessage { Body: { Report: not null } or { CheckReply: not null } }
+            or CatalogMessage { Body.Vote: { Step: CatalogVote.Types.Step.Chosen, Value: { BaseId: not 0, Entries.Count: 0 } } };
 
     /// <summary>The heartbeat link to the node with the given Akka address.</summary>
     public HeartbeatLink To(Address node) => _links.GetOrAdd(node, static (node, system) => new HeartbeatLink(system, node), system);

@@ -6,6 +6,7 @@ using AkkaKv.Actors.Operations;
 using AkkaKv.Cluster;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
+using AkkaKv.Node.Identity;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Platform;
 using AkkaKv.Router.Host;
@@ -34,6 +35,7 @@ public sealed class RouterActor : LightweightReceiveActor, IWithTimers
         _router = new RouterCore(
             settings, tls, hasShards, secret, Context.GetMachine(), Self.AsMailbox(), Context.GetActorLog().AsLog(), StatusCollector.Of(Context));
         Receive<MasterChanged>(_router.OnMasterChanged);
+        Receive<FeatureLevelReached>(_router.OnFeatureLevel);
         Receive<ClusterView>(_router.OnShards);
         Receive<MasterAddressComparisonResult>(_router.OnHostsCompared);
         Receive<UpcomingHandoverAnnouncement>(_router.OnMasterLeaves);

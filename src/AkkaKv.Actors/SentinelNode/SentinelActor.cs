@@ -5,6 +5,7 @@ using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Dispatch;
 using AkkaKv.Actors.Operations;
 using AkkaKv.Cluster;
+using AkkaKv.Cluster.Catalog;
 using AkkaKv.Cluster.Consensus;
 using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Table;
@@ -13,6 +14,7 @@ using AkkaKv.Network.Tls;
 using AkkaKv.Node.Identity;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Platform;
+using AkkaKv.Sentinel.Catalog;
 using AkkaKv.Sentinel.Host;
 using AkkaKv.Sentinel.Messages;
 using AkkaKv.Settings;
@@ -38,6 +40,7 @@ public sealed class SentinelActor : LightweightReceiveActor, IWithTimers
     private readonly WatchedMasters _masters;
     private readonly SentinelShardCoordinator? _shards;
     private readonly SentinelFeatureLevel _level;
+    private readonly SentinelCatalog? _catalog;
     private readonly SentinelEvents _events;
     private readonly SentinelClients _clients;
     private readonly SentinelPort _port;
@@ -67,6 +70,7 @@ public sealed class SentinelActor : LightweightReceiveActor, IWithTimers
         }
 
         _level = new SentinelFeatureLevel(settings, _profile, _masters, _shards, _journal, _writer, ownNode, machine.Clock);
+        _catalog = settings.Cluster.Enabled ? new SentinelCatalog(settings, _profile, _peers, _shards, turns, machine, _log) : null;
         _events = new SentinelEvents(machine.Clock, _log);
         var scripts = new SentinelScriptRunner(Self, turns, OnEvent, machine.Clock);
         var directory = new SentinelGlobalState(_profile, _masters, _journal, scripts, _shards, _level, machine);
@@ -77,7 +81,7 @@ public sealed class SentinelActor : LightweightReceiveActor, IWithTimers
         _passwordFiles = new SentinelPasswordFiles(_profile, _masters, _journal, turns, _log);
         _passwordFiles.Start(settings, users);
         _clients = new SentinelClients(_masters, directory, statistics, shutdown, users, machine.Clock) { Status = StatusCollector.Of(Context) };
-        _description = new SentinelViewBuilder(settings, _profile, _shards, _level);
+        _description = new SentinelViewBuilder(settings, _profile, _shards, _level, _catalog);
         _port = new SentinelPort(settings.Sentinel, _clients, Self.AsMailbox(), tls, traffic, machine.Network);
         var reports = new NodeReportRouter(_masters, _peers, _shards, ownNode);
 
@@ -136,6 +140,7 @@ public sealed class SentinelActor : LightweightReceiveActor, IWithTimers
         _passwordFiles.Dispose();
         _port.Close();
         _journal.Close();
+        _catalog?.Close();
     }
 
     /// <summary>Ignores messages from processes that belong to another cluster, so that they get no lease and their votes do not count.</summary>
@@ -150,9 +155,13 @@ public sealed class SentinelActor : LightweightReceiveActor, IWithTimers
         Receive<NodeAnnouncement>(announcement =>
         {
             _description.OnAnnouncement(announcement);
+
+            // A node gets the catalog before the master or slot map with which it could serve.
+            _catalog?.Handle(announcement, Sender.GetNode(), ReplyTo);
             reports.OnAnnouncement(announcement, Sender.GetNode(), ReplyTo);
             _level.OnAnnouncement(announcement, Sender.GetNode());
         });
+        Receive<CatalogMessage>(message => _catalog?.Handle(message.Body, Sender.GetNode(), ReplyTo));
         Receive<DataNodeStatus>(reports.OnStatus);
         Receive<ShardLayoutUpdate>(reports.OnNewerShardLayout);
         Receive<ShardLoadReport>(reports.OnLoad);

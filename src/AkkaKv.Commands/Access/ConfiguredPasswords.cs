@@ -1,7 +1,9 @@
 using System.Text;
+using AkkaKv.Commands.Catalog;
 using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Platform;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Access;
 
@@ -21,6 +23,7 @@ public sealed class ConfiguredPasswords(CommandEngine engine)
     private static readonly string DefaultUser = SubjectOf(AccessControl.DefaultName);
 
     private readonly Dictionary<string, string> _marks = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _ruleMarks = new(StringComparer.Ordinal);
     private readonly HashSet<string> _logged = new(StringComparer.Ordinal);
     private (string Subject, string Mark)? _label;
 
@@ -56,8 +59,18 @@ public sealed class ConfiguredPasswords(CommandEngine engine)
         foreach (AclUser user in AclFile.Parse(engine.Access, "users", userLines, out _))
         {
             _marks[SubjectOf(user.Name)] = user.NeedsNoPassword ? "" : PasswordFingerprint.Of(user);
+            _ruleMarks[user.Name] = PasswordFingerprint.Of(CatalogValues.RulesOf(user));
         }
     }
+
+    /// <summary>The fingerprint of a configured password or of a declared user's rules; empty if there is none, and null for any other key.</summary>
+    public string? MarkOf(CatalogKey key) => key.Kind switch
+    {
+        CatalogKind.User => _ruleMarks.GetValueOrDefault(key.Name, ""),
+        CatalogKind.Passwords => _marks.GetValueOrDefault(SubjectOf(key.Name), ""),
+        CatalogKind.Setting when SubjectOf(ConfigTable.Find(key.Name)) is { } subject => _marks.GetValueOrDefault(subject, ""),
+        _ => null,
+    };
 
     /// <summary>Makes <c>requirepass</c> the default user's only password.</summary>
     public void ResetDefaultUser() => engine.Access.SetDefaultPassword(engine.Settings.RequirePass);

@@ -64,7 +64,7 @@ internal static class SessionAccessControl
         || context.Engine.Access.MayReadAllKeys(context.Session.Account, context.Row, context.Args, context.Database.Index);
 
     /// <summary>Closes the connections of a deleted user. The connection that deleted it is closed after its reply.</summary>
-    public static void CloseSessionsOf(this CommandEngine engine, AclUser user, ClientSession current)
+    public static void CloseSessionsOf(this CommandEngine engine, AclUser user, ClientSession? current)
     {
         engine.Routers.UserRemoved(user.Name);
         foreach (ClientSession session in engine.Sessions.All)
@@ -120,6 +120,7 @@ internal static class SessionAccessControl
             users.Add(access.NewDefault());
         }
 
+        engine.Catalog.Values.Override(users);
         engine.Routers.UsersChanged();
         AclUser[] gone = [.. access.Users.Where(user => users.All(kept => kept.Name != user.Name))];
         foreach (AclUser user in gone)

@@ -18,33 +18,9 @@ internal static class AtomicConfigSetApplier
     public static ConfigSetError? Apply(CommandEngine engine, IReadOnlyList<(string Name, string Value)> values, ClientSession session)
     {
         values = [.. values.Where(value => !IsUnchangedFixedValue(engine, value.Name, value.Value))];
-        var parameters = new List<ConfigParameter>(values.Count);
-        var names = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
-        foreach ((string name, _) in values)
+        if (Validate(engine, values, session, out List<ConfigParameter> parameters) is { } invalid)
         {
-            if (ConfigTable.Find(name) is not { } parameter)
-            {
-                return new ConfigSetError(name, null);
-            }
-
-            // As in Redis, a parameter may be given under both its old and its new name; the last value wins.
-            bool isFixed = parameter.Is(SettingTraits.Fixed);
-            if (isFixed || !names.Add(name))
-            {
-                return new ConfigSetError(name, isFixed ? "can't set immutable config" : "duplicate parameter");
-            }
-
-            if (parameter.Is(SettingTraits.Protected) && !engine.Settings.ProtectedConfigs.Allows(session))
-            {
-                return new ConfigSetError(name, "can't set protected config");
-            }
-
-            if (engine.Definitions.Passwords.IsFromFile(parameter))
-            {
-                return new ConfigSetError(name, "it comes from a password file; change that file");
-            }
-
-            parameters.Add(parameter);
+            return invalid;
         }
 
         Action[] restore = [.. parameters.Select(parameter => parameter.CaptureUndo(engine.Settings))];
@@ -73,6 +49,93 @@ internal static class AtomicConfigSetApplier
         if (parameters.Contains(Setting.MaxMemory) || parameters.Contains(Setting.MaxMemoryPolicy))
         {
             engine.MemoryLimit.LimitChanged();
+        }
+
+        return null;
+    }
+
+    /// <summary>
+    /// Gives the parameters their values for a moment, and pushes the steps that undo that. Returns them, or none if the CONFIG SET would fail. Only the
+    /// effects that can be refused, and are harmless to undo, take place.
+    /// </summary>
+    public static List<ConfigParameter> Try(CommandEngine engine, IReadOnlyList<(string Name, string Value)> values, ClientSession session, Stack<Action> undo)
+    {
+        values = [.. values.Where(value => !IsUnchangedFixedValue(engine, value.Name, value.Value))];
+        if (Validate(engine, values, session, out List<ConfigParameter> parameters) is not null)
+        {
+            return [];
+        }
+
+        int before = undo.Count;
+        bool isValid = true;
+        undo.Push(() => engine.Server.EndSettings());
+        for (int i = 0; isValid && i < parameters.Count; i++)
+        {
+            ConfigParameter parameter = parameters[i];
+            bool mayBeRefused = parameter == Setting.MaxClients || parameter.Name.StartsWith("tls-", StringComparison.Ordinal);
+            undo.Push(() => _ = mayBeRefused ? engine.Server.ApplySetting(parameter) : null);
+            undo.Push(parameter.CaptureUndo(engine.Settings));
+            isValid = (parameter.Change(engine.Settings, values[i].Value) ?? engine.DiskRequests.Refusal(parameter, engine.Settings.Get(Setting.Dir))
+                ?? (mayBeRefused ? engine.Server.ApplySetting(parameter) : null)) is null;
+        }
+
+        if (isValid && engine.Server.EndSettings() is null)
+        {
+            return parameters;
+        }
+
+        while (undo.Count > before)
+        {
+            undo.Pop()();
+        }
+
+        return [];
+    }
+
+    /// <summary>
+    /// Sets one parameter to the value that the cluster's catalog has. Returns the problem, or null. The default user's password is left alone.
+    /// </summary>
+    public static string? ApplyOne(CommandEngine engine, ConfigParameter parameter, string value)
+    {
+        string? problem = Change(engine, parameter, value, parameter.CaptureUndo(engine.Settings));
+        if (parameter == Setting.MaxMemory || parameter == Setting.MaxMemoryPolicy)
+        {
+            engine.MemoryLimit.LimitChanged();
+        }
+
+        return problem;
+    }
+
+    private static ConfigSetError? Validate(
+        CommandEngine engine, IReadOnlyList<(string Name, string Value)> values, ClientSession session, out List<ConfigParameter> parameters)
+    {
+        parameters = new List<ConfigParameter>(values.Count);
+        var names = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
+        foreach ((string name, _) in values)
+        {
+            if (ConfigTable.Find(name) is not { } parameter)
+            {
+                return new ConfigSetError(name, null);
+            }
+
+            // As in Redis, a parameter may be given under both its old and its new name; the last value wins.
+            bool isFixed = parameter.Is(SettingTraits.Fixed);
+            if (isFixed || !names.Add(name))
+            {
+                return new ConfigSetError(name, isFixed ? "can't set immutable config" : "duplicate parameter");
+            }
+
+            if (parameter.Is(SettingTraits.Protected) && !engine.Settings.ProtectedConfigs.Allows(session))
+            {
+                return new ConfigSetError(name, "can't set protected config");
+            }
+
+            if (engine.Definitions.Passwords.IsFromFile(parameter))
+            {
+                return new ConfigSetError(name, "it comes from a password file; change that file");
+            }
+
+            parameters.Add(parameter);
         }
 
         return null;

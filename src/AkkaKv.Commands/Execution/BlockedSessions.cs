@@ -15,7 +15,7 @@ internal sealed class BlockedSessions(CommandEngine engine)
     private readonly SortedSet<(long DeadlineMs, long SessionId)> _deadlines = [];
     private readonly Queue<ClientSession> _ready = new();
     private readonly Queue<ClientSession> _throttled = new();
-    private readonly Queue<BlockedOnPreparation> _prepared = new();
+    private readonly Queue<QueuedForResume> _prepared = new();
     private int _heldBack;
     private bool _migrationEnded;
     private bool _slotsDecided;
@@ -197,8 +197,8 @@ internal sealed class BlockedSessions(CommandEngine engine)
         }
     }
 
-    /// <summary>Queues a request to run again, because its file operations have ended or are overdue.</summary>
-    public void Prepared(BlockedOnPreparation wait)
+    /// <summary>Queues a request to run again, because its wait for the disk or the catalog has ended.</summary>
+    public void Resume(QueuedForResume wait)
     {
         _prepared.Enqueue(wait);
         engine.Housekeeping.RequestTurn();
@@ -315,7 +315,7 @@ internal sealed class BlockedSessions(CommandEngine engine)
                 Run(TakeThrottled(), nowMs);
             }
 
-            while (_prepared.TryDequeue(out BlockedOnPreparation? wait))
+            while (_prepared.TryDequeue(out QueuedForResume? wait))
             {
                 Run(ReferenceEquals(wait.Session.Blocked, wait) ? [wait.Session] : [], nowMs);
             }
@@ -336,7 +336,7 @@ internal sealed class BlockedSessions(CommandEngine engine)
     }
 
     /// <summary>Whether <see cref="RunHeldBack"/> has to look for the request. The other held requests are resumed from queues of their own.</summary>
-    private static bool IsPolled(BlockedState blocked) => blocked is HeldBackRequest and not (BlockedByPause { IsThrottled: true } or BlockedOnPreparation);
+    private static bool IsPolled(BlockedState blocked) => blocked is HeldBackRequest and not (BlockedByPause { IsThrottled: true } or QueuedForResume);
 
     private void RunHeldBack(long nowMs)
     {
@@ -400,6 +400,7 @@ internal sealed class BlockedSessions(CommandEngine engine)
     private ExecutionResult ExecuteHeldBack(ClientSession session, HeldBackRequest request, long nowMs)
     {
         engine.DiskRequests.Current = request as BlockedOnPreparation;
+        engine.Catalog.Resumed = request is BlockedOnCatalog { IsAgreed: true } or BlockedOnCatalog { Error: not null } ? (BlockedOnCatalog)request : null;
         try
         {
             return engine.Execute(session, request.Request.View, nowMs);
@@ -412,7 +413,7 @@ internal sealed class BlockedSessions(CommandEngine engine)
         }
         finally
         {
-            engine.DiskRequests.Current = null;
+            (engine.DiskRequests.Current, engine.Catalog.Resumed) = (null, null);
         }
     }
 }

@@ -1,3 +1,4 @@
+using AkkaKv.Commands.Catalog;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Table;
@@ -37,6 +38,11 @@ internal sealed class RequestDispatcher(CommandEngine engine, CommandRunner runn
         if (!row.AcceptsCount(request.Count))
         {
             return _rejections.WrongArgumentCount(session, row);
+        }
+
+        if (_engine.Catalog.NeedsAttention && DispatchForCatalog(session, row, request, nowMs) is { } result)
+        {
+            return result;
         }
 
         ReadOnlySpan<byte> closed = _gates.Check(session, row, request, nowMs);
@@ -105,8 +111,70 @@ internal sealed class RequestDispatcher(CommandEngine engine, CommandRunner runn
             return ExecutionResult.Continue;
         }
 
-        bool mayUseFiles = row.Has(CommandFlags.Admin) || (session.Transaction is { } open && (open.AnyFlags & CommandFlags.Admin) != 0);
-        return mayUseFiles ? ExecuteWhenPrepared(session, row, request, nowMs) : _runner.Execute(session, row, request, nowMs);
+        bool mayWait = row.Has(CommandFlags.Admin) || row.ChangesCatalog
+            || (session.Transaction is { } open && ((open.AnyFlags & CommandFlags.Admin) != 0 || open.ChangesCatalog));
+        return mayWait ? ExecuteWhenPrepared(session, row, request, nowMs) : _runner.Execute(session, row, request, nowMs);
+    }
+
+    /// <summary>Holds a request until the catalog is checked, or ends one whose change of the catalog is decided. Returns null for any other.</summary>
+    private ExecutionResult? DispatchForCatalog(ClientSession session, CommandRow row, in RequestArguments request, long nowMs)
+    {
+        CatalogRequests catalog = _engine.Catalog;
+        if (catalog.Resumed is not { } decided)
+        {
+            return catalog.Holds(session, row, request, nowMs) is { } wait ? HoldBack(session, wait) : null;
+        }
+
+        catalog.Resumed = null;
+        try
+        {
+            return decided.Error is { } error ? Fail(session, row, error) : ExecuteAgreed(session, row, request, nowMs);
+        }
+        finally
+        {
+            if (decided.IsAgreed)
+            {
+                catalog.Host!.Ended(decided);
+            }
+        }
+    }
+
+    /// <summary>
+    /// Runs a request whose change the other nodes already have. It must not be refused in words that invite a retry, or wait and be planned again.
+    /// </summary>
+    private ExecutionResult ExecuteAgreed(ClientSession session, CommandRow row, in RequestArguments request, long nowMs)
+    {
+        const string Partial = "UNKNOWNOUTCOME The cluster has taken the change of users, settings or functions, but this node could not finish the request";
+        bool touchesData = row != _engine.ExecRow ? !row.Has(CommandFlags.Admin)
+            : session.Transaction!.Commands.Any(queued => !queued.Row.Has(CommandFlags.Admin));
+        if (touchesData && (!_gates.Check(session, row, request, nowMs).IsEmpty || _gates.MustWait(session, row, request, nowMs)
+            || (row == _engine.ExecRow && session.Watched.IsDirty)))
+        {
+            return Fail(session, row, Partial);
+        }
+
+        (long start, int errors) = (session.Output.Length, session.Reply.ErrorCount);
+        ExecutionResult result = _runner.Execute(session, row, request, nowMs);
+        if (row != _engine.ExecRow && session.Reply.ErrorCount > errors && session.Output.Length > start)
+        {
+            session.Output.Truncate(start);
+            session.Reply.Error(Partial);
+        }
+
+        return result;
+    }
+
+    private ExecutionResult Fail(ClientSession session, CommandRow row, string error)
+    {
+        if (row == _engine.ExecRow && error.StartsWith("UNKNOWNOUTCOME", StringComparison.Ordinal))
+        {
+            // EXECABORT would say that nothing has changed.
+            session.Transaction = null;
+            _engine.WatchedKeys.Unwatch(session);
+            return _rejections.Reject(session, null, System.Text.Encoding.ASCII.GetBytes(error));
+        }
+
+        return _rejections.Reject(session, row, System.Text.Encoding.ASCII.GetBytes(error));
     }
 
     private ExecutionResult ExecuteWhenPrepared(ClientSession session, CommandRow row, in RequestArguments request, long nowMs)
@@ -121,7 +189,7 @@ internal sealed class RequestDispatcher(CommandEngine engine, CommandRunner runn
         files.Current = wait;
         try
         {
-            return _runner.Execute(session, row, request, nowMs);
+            return _engine.Catalog.Submit(session, row, request) is { } change ? HoldBack(session, change) : _runner.Execute(session, row, request, nowMs);
         }
         finally
         {

@@ -33,7 +33,7 @@ public sealed class RequestsAwaitingDisk
         {
             if (monotonicMs - (wait.SinceMs ??= monotonicMs) >= RepliesAwaitingDisk.StallMaxMs)
             {
-                _engine.Waiting.Prepared(wait);
+                _engine.Waiting.Resume(wait);
             }
         }
     }
@@ -78,7 +78,7 @@ public sealed class RequestsAwaitingDisk
                 wait.Results.TryAdd(step, result);
                 if (--wait.Missing == 0 && ReferenceEquals(session.Blocked, wait))
                 {
-                    _engine.Waiting.Prepared(wait);
+                    _engine.Waiting.Resume(wait);
                 }
             });
         }

@@ -1,5 +1,6 @@
 using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
@@ -29,7 +30,7 @@ internal sealed class SavedUsersAndConfig(CommandEngine engine)
     /// <summary>Records a saved parameter, unless its value applies only to this node or shard, or to a restore in progress.</summary>
     public void Add(ConfigParameter parameter)
     {
-        if (!parameter.Is(SettingTraits.PerNode) && parameter != Setting.QuorumNodes && parameter != Setting.ImportMode && !_parameters.Contains(parameter))
+        if (parameter.IsClusterWide && !_parameters.Contains(parameter))
         {
             _parameters.Add(parameter);
         }
@@ -61,6 +62,15 @@ internal sealed class SavedUsersAndConfig(CommandEngine engine)
 
     /// <summary>Stops offering a parameter, because CONFIG SET has replaced the saved value.</summary>
     public void Remove(string parameter) => _parameters.Remove(ConfigTable.Find(parameter)!);
+
+    /// <summary>Returns the keys of the saved values, and forgets them.</summary>
+    public List<CatalogKey> Take()
+    {
+        List<CatalogKey> keys = [.. _parameters.SelectMany(ShardWideUsersAndConfig.KeysOf), .. _users.SelectMany(ShardWideUsersAndConfig.KeysOf)];
+        _parameters.Clear();
+        _users.Clear();
+        return keys;
+    }
 
     /// <summary>The saved users and parameters as requests that apply them on another node, followed by the end mark; empty if there are none.</summary>
     public IEnumerable<byte[][]> GetRequests()

@@ -1,5 +1,6 @@
 using System.Text;
 using AkkaKv.Commands.Access;
+using AkkaKv.Commands.Catalog;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Parameters;
@@ -12,6 +13,7 @@ namespace AkkaKv.Commands.Execution;
 /// Users and parameters set through a router. They apply to the whole shard, because the operator cannot know which node answers. The master replicates each
 /// change, and resends all of them to replicas that attach later; its successor does the same. Changes made directly on a node stay local, as in Redis.
 /// </summary>
+/// <remarks>In a cluster with a catalog, only the settings of one shard travel this way (<see cref="SettingTraits.PerShard"/>).</remarks>
 internal sealed class ShardWideUsersAndConfig(CommandEngine engine)
 {
     private readonly CommandRow[] _rows =
@@ -64,7 +66,12 @@ internal sealed class ShardWideUsersAndConfig(CommandEngine engine)
             }
 
             Saved.Remove(name);
-            if (IsForShard(by))
+            if (IsInCatalog(name))
+            {
+                Array.ForEach(KeysOf(ConfigTable.Find(name)!), key => ChangedWithCatalog(by, key));
+            }
+
+            if (IsForShard(by) && (IsNode(by) || !IsInCatalog(name)))
             {
                 _parameters[name] = value;
             }
@@ -74,9 +81,9 @@ internal sealed class ShardWideUsersAndConfig(CommandEngine engine)
             }
         }
 
-        if (AppliesToWholeShard(by))
+        if (AppliesToWholeShard(by) && values.Where(pair => !IsInCatalog(pair.Name)).ToList() is { Count: > 0 } replicated)
         {
-            Send(Encode(["CONFIG", "SET", .. values.SelectMany(pair => (string[])[pair.Name, pair.Value])], Encoding.UTF8.GetBytes));
+            Send(Encode(["CONFIG", "SET", .. replicated.SelectMany(pair => (string[])[pair.Name, pair.Value])], Encoding.UTF8.GetBytes));
         }
     }
 
@@ -98,14 +105,20 @@ internal sealed class ShardWideUsersAndConfig(CommandEngine engine)
     public void Changed(ClientSession by, AclUser user, bool hasNewPasswords)
     {
         engine.Routers.UsersChanged();
-        if (!IsForShard(by))
+        ChangedWithCatalog(by, new CatalogKey(CatalogKind.User, user.Name));
+        if (hasNewPasswords)
+        {
+            ChangedWithCatalog(by, new CatalogKey(CatalogKind.Passwords, user.Name));
+        }
+
+        if (!IsRecorded(by))
         {
             return;
         }
 
         _users.Add(user.Name);
         _removedUsers.Remove(user.Name);
-        if (AppliesToWholeShard(by))
+        if (AppliesToWholeShard(by) && !engine.Catalog.IsOn)
         {
             Array.ForEach(Passwords.Label(hasNewPasswords && by.IsRouted ? null : ConfiguredPasswords.SubjectOf(user.Name), Encode(user)), Send);
         }
@@ -114,14 +127,15 @@ internal sealed class ShardWideUsersAndConfig(CommandEngine engine)
     /// <summary>Records that ACL DELUSER has removed a user, and replicates the removal if it is shard-wide.</summary>
     public void Removed(ClientSession by, AclUser user)
     {
-        if (!IsForShard(by))
+        ChangedWithCatalog(by, new CatalogKey(CatalogKind.User, user.Name));
+        if (!IsRecorded(by))
         {
             return;
         }
 
         _users.Remove(user.Name);
         _removedUsers.Add(user.Name);
-        if (AppliesToWholeShard(by))
+        if (AppliesToWholeShard(by) && !engine.Catalog.IsOn)
         {
             Send(Encode(["ACL", "DELUSER", user.Name], AclByteStringConverter.Bytes));
         }
@@ -232,6 +246,51 @@ internal sealed class ShardWideUsersAndConfig(CommandEngine engine)
     /// </summary>
     public List<byte[][]> FindMissing(IReadOnlyList<byte[][]> requests) =>
         [.. requests.Where((request, at) => Lacks(ConfiguredPasswords.IsLabel(request) ? requests.ElementAtOrDefault(at + 1) ?? [] : request))];
+
+    /// <summary>Hands over the users and settings that belong in the catalog, and forgets them.</summary>
+    public List<(CatalogWrite Write, bool IsSaved)> TakeForCatalog()
+    {
+        List<(CatalogKey Key, bool IsSaved)> keys = [.. Saved.Take().Select(key => (key, true))];
+        foreach (string name in _parameters.Keys.Where(IsInCatalog).ToList())
+        {
+            _parameters.Remove(name);
+            keys.AddRange(KeysOf(ConfigTable.Find(name)!).Select(key => (key, false)));
+        }
+
+        keys.AddRange(_users.Concat(_removedUsers).SelectMany(KeysOf).Select(key => (key, false)));
+        _users.Clear();
+        _removedUsers.Clear();
+        return
+        [
+            .. keys.Select(one => (Write: new CatalogWrite(one.Key, engine.Catalog.Values.Read(one.Key)), one.IsSaved))
+                .Where(one => one.Write.Key.Kind != CatalogKind.Passwords || (one.Write.Value is not null && !engine.Access.Files.Has(one.Write.Key.Name))),
+        ];
+    }
+
+    /// <summary>The catalog's keys for a user.</summary>
+    public static CatalogKey[] KeysOf(string user) => [new(CatalogKind.User, user), new(CatalogKind.Passwords, user)];
+
+    /// <summary>The catalog's keys for a parameter.</summary>
+    public static CatalogKey[] KeysOf(ConfigParameter parameter) => parameter == Setting.RequirePass
+        ? [CatalogValues.KeyOf(parameter), new(CatalogKind.Passwords, AccessControl.DefaultName)]
+        : [CatalogValues.KeyOf(parameter)];
+
+    private bool IsInCatalog(string parameter) => engine.Catalog.IsOn && ConfigTable.Find(parameter) is { IsClusterWide: true };
+
+    /// <summary>With a catalog, only what a node without one sends is recorded, to be imported.</summary>
+    private bool IsRecorded(ClientSession by) => IsNode(by) || (by.IsRouted && !engine.Catalog.IsOn);
+
+    private void ChangedWithCatalog(ClientSession by, CatalogKey key)
+    {
+        if (IsNode(by))
+        {
+            engine.Catalog.Host?.Reapply(key);
+        }
+        else if (!by.IsRouted)
+        {
+            engine.Catalog.Host?.ChangedLocally(key);
+        }
+    }
 
     private bool Lacks(byte[][] request) => request is [_, var subcommand, var name, ..] && (subcommand.AsSpan().SequenceEqual("SET"u8)
         ? !_parameters.ContainsKey(Encoding.UTF8.GetString(name))

@@ -1,4 +1,5 @@
 using AkkaKv.Commands.Access;
+using AkkaKv.Commands.Catalog;
 using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Parameters;
 
@@ -26,6 +27,9 @@ public sealed class NonKeyStateTransfer(CommandEngine engine)
 
     /// <summary>The answer to a starting node: the saved users and settings, which only a new node takes, then <see cref="GetShardSettings"/>.</summary>
     public IEnumerable<byte[][]> GetSettingsForStartingNode() => engine.ShardSettings.Saved.GetRequests().Concat(GetShardSettings());
+
+    /// <summary>Hands over the users and settings that were set through a router, or saved, before the cluster had a catalog.</summary>
+    public List<(CatalogWrite Write, bool IsSaved)> TakeValuesBeforeCatalog() => engine.ShardSettings.TakeForCatalog();
 
     /// <summary>Records at startup that a parameter's value was saved by CONFIG REWRITE.</summary>
     public void RecordSavedParameter(ConfigParameter parameter) => engine.ShardSettings.Saved.Add(parameter);

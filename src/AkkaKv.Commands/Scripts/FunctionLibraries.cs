@@ -30,6 +30,9 @@ internal sealed class FunctionLibraries(RunningScript host, ServerSettings setti
     /// <summary>The memory of the function libraries' source code and entries, in bytes.</summary>
     public long Bytes { get; private set; }
 
+    /// <summary>A number that changes whenever a library does.</summary>
+    public long Version { get; private set; }
+
     /// <summary>The memory of the Lua state, in bytes.</summary>
     public long LuaMemory => _lua?.UsedMemory ?? 0;
 
@@ -56,6 +59,25 @@ internal sealed class FunctionLibraries(RunningScript host, ServerSettings setti
         Span<char> characters = stackalloc char[nameMax];
         int length = Encoding.Latin1.GetChars(name, characters);
         return _functions.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(characters[..length], out RegisteredFunction? function) ? function : null;
+    }
+
+    /// <summary>Finds a library by name; null if there is none.</summary>
+    public FunctionLibrary? FindLibrary(string name) => _libraries.GetValueOrDefault(name);
+
+    /// <summary>The names of a library's functions.</summary>
+    public static string[] FunctionNamesOf(FunctionLibrary library) => [.. library.Functions.Select(function => function.Name)];
+
+    /// <summary>The name and the functions that a library would have, without loading it; null if it is invalid.</summary>
+    public (string Name, string[] Functions)? Inspect(byte[] code)
+    {
+        if ((FunctionLibraryHeader.Read(code, out FunctionLibraryHeader header) ?? NativeLuaLoader.Problem) is not null
+            || Compile(code, header, out FunctionLibrary? library) is not null)
+        {
+            return null;
+        }
+
+        Release(library!);
+        return (header.Name, FunctionNamesOf(library!));
     }
 
     /// <summary>Loads a library and gives its name. Returns an error, or null.</summary>
@@ -151,6 +173,7 @@ internal sealed class FunctionLibraries(RunningScript host, ServerSettings setti
         _libraries.Clear();
         _functions.Clear();
         Bytes = 0;
+        Version++;
         return old;
     }
 
@@ -190,6 +213,7 @@ internal sealed class FunctionLibraries(RunningScript host, ServerSettings setti
     private void AddLibrary(FunctionLibrary library)
     {
         _libraries.Add(library.Name, library);
+        Version++;
         Bytes += library.Code.Length + EntryBytes;
         foreach (RegisteredFunction function in library.Functions)
         {
@@ -202,6 +226,7 @@ internal sealed class FunctionLibraries(RunningScript host, ServerSettings setti
     private void Remove(FunctionLibrary library)
     {
         _libraries.Remove(library.Name);
+        Version++;
         Bytes -= library.Code.Length + EntryBytes;
         foreach (RegisteredFunction function in library.Functions)
         {

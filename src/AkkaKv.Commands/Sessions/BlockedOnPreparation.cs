@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Sessions;
 
 /// <summary>The state of a session whose request is not executed yet, and waits in <see cref="Execution.RequestsAwaitingDisk"/>.</summary>
-internal sealed record BlockedOnPreparation(ClientSession Session, OwnedRequestArguments Request) : HeldBackRequest(Request)
+internal sealed record BlockedOnPreparation(ClientSession Session, OwnedRequestArguments Request) : QueuedForResume(Session, Request)
 {
     /// <summary>The results that have arrived.</summary>
     public Dictionary<FilePreparation, FilePreparationResult> Results { get; } = [];

@@ -24,6 +24,9 @@ public abstract record HeldBackRequest(OwnedRequestArguments Request) : BlockedS
     public override bool CanBeUnblocked => false;
 }
 
+/// <summary>A held request that runs again when the part that holds it queues it, so that nothing has to poll it.</summary>
+public abstract record QueuedForResume(ClientSession Session, OwnedRequestArguments Request) : HeldBackRequest(Request);
+
 /// <summary>A request that is held back by CLIENT PAUSE.</summary>
 public sealed record BlockedByPause(OwnedRequestArguments Request) : HeldBackRequest(Request)
 {

@@ -26,6 +26,9 @@ public sealed class Transaction
     /// <summary>The memory of the queued requests in bytes.</summary>
     public long QueuedBytes { get; private set; }
 
+    /// <summary>Whether a queued command has <see cref="CommandRow.ChangesCatalog"/>.</summary>
+    internal bool ChangesCatalog { get; private set; }
+
     /// <summary>The last SELECT command queued in the transaction; null if there is none.</summary>
     internal QueuedCommand? LastSelect { get; private set; }
 
@@ -41,6 +44,7 @@ public sealed class Transaction
         _commands.Add(new QueuedCommand(row, copy));
         LastSelect = row.FullName == "select" ? _commands[^1] : LastSelect;
         QueuedBytes += copy.Size;
+        ChangesCatalog |= row.ChangesCatalog;
         OnlyReads &= row.IsPlainRead;
         AnyFlags |= flags;
         CommonFlags &= flags;

@@ -121,9 +121,13 @@ internal sealed class AccessControl
     /// <summary>Applies requirepass: gives the default user one password, or none if the text is empty.</summary>
     public void SetDefaultPassword(string password)
     {
-        AclUserRules.ApplyAll(Default, ["resetpass", password.Length == 0 ? "nopass" : "#" + AclUser.Hash(Encoding.UTF8.GetBytes(password))], out _);
+        SetPassword(Default, password);
         _defaultChanged?.Invoke(Default);
     }
+
+    /// <summary>Gives a user one password, or none if the text is empty.</summary>
+    public static void SetPassword(AclUser user, string password) =>
+        AclUserRules.ApplyAll(user, ["resetpass", password.Length == 0 ? "nopass" : "#" + AclUser.Hash(Encoding.UTF8.GetBytes(password))], out _);
 
     /// <summary>
     /// Sets an ACL user's passwords to those read from the user's password file, which from now on determines them. Returns whether any earlier password was

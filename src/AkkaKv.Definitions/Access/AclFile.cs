@@ -91,9 +91,11 @@ public static class AclFile
 
     /// <summary>Formats all users as the text of an ACL file.</summary>
     internal static string Format(AccessControl access) =>
-        string.Concat(access.Users.Select(access.Files.ForSaving)
-            .Select(user => $"user {user.Name} "
-                + $"{AclUserRules.Describe(user, access.RepliesAsRedis8 ? AclRuleFormat.Given : AclRuleFormat.Portable, access.RepliesAsRedis8)}\n"));
+        string.Concat(access.Users.Select(access.Files.ForSaving).Select(user => $"user {user.Name} {RulesOf(access, user)}\n"));
+
+    /// <summary>Formats a user's rules as they are saved.</summary>
+    internal static string RulesOf(AccessControl access, AclUser user) =>
+        AclUserRules.Describe(user, access.RepliesAsRedis8 ? AclRuleFormat.Given : AclRuleFormat.Portable, access.RepliesAsRedis8);
 
     /// <summary>An error message quotes an ACL rule only if it names an unknown command or category; other rules might contain secrets.</summary>
     private static string Describe(string location, string rule, string error) =>

@@ -74,14 +74,36 @@ internal static class AclReplies
     /// <summary>Runs ACL SETUSER, which applies all rules or none. Returns the user, or null after an error.</summary>
     public static AclUser? SetUser(AccessControl access, in RequestArguments request, ReplyWriter reply, bool keepsPasswords = false)
     {
-        string name = AclByteStringConverter.Of(request[2]);
-        if (AclByteStringConverter.HasSpaces(name))
+        AclUser? known = access.Find(AclByteStringConverter.Of(request[2]));
+        if (ChangeUser(access, known, request, out string error) is not { } user)
         {
-            reply.Error("ERR Usernames can't contain spaces or null characters"u8);
+            reply.Error(error);
             return null;
         }
 
-        AclUser user = access.Find(name)?.Clone() ?? access.Create(name);
+        if (keepsPasswords && known is not null)
+        {
+            user.SetPasswords(known.PasswordHashes, known.NeedsNoPassword);
+        }
+
+        access.Put(user);
+        reply.Ok();
+        return access.Find(user.Name);
+    }
+
+    /// <summary>
+    /// Returns a copy of a user, or a new user, with the rules of an ACL SETUSER applied; null with the error reply if the request is invalid.
+    /// </summary>
+    public static AclUser? ChangeUser(AccessControl access, AclUser? known, in RequestArguments request, out string error)
+    {
+        string name = AclByteStringConverter.Of(request[2]);
+        if (AclByteStringConverter.HasSpaces(name))
+        {
+            error = "ERR Usernames can't contain spaces or null characters";
+            return null;
+        }
+
+        AclUser user = known?.Clone() ?? access.Create(name);
 
         // If a deleted user that has a password file is created again, start with the passwords from that file. Otherwise any ACL SETUSER rule would look like
         // a forbidden password change.
@@ -92,27 +114,10 @@ internal static class AclReplies
             rules.Add(AclByteStringConverter.Of(request[i]));
         }
 
-        if (AclUserRules.ApplyAll(user, rules, out string invalid) is { } error)
-        {
-            reply.Error(
-                error.StartsWith("Unmatched", StringComparison.Ordinal) ? $"ERR {error}" : $"ERR Error in ACL SETUSER modifier '{invalid}': {error}");
-            return null;
-        }
-
-        if (access.Files.Forbids(user, rules))
-        {
-            reply.Error($"ERR The password of the user '{name}' comes from a password file; change that file");
-            return null;
-        }
-
-        if (keepsPasswords && access.Find(name) is { } known)
-        {
-            user.SetPasswords(known.PasswordHashes, known.NeedsNoPassword);
-        }
-
-        access.Put(user);
-        reply.Ok();
-        return access.Find(name);
+        error = AclUserRules.ApplyAll(user, rules, out string invalid) is { } wrong
+            ? wrong.StartsWith("Unmatched", StringComparison.Ordinal) ? $"ERR {wrong}" : $"ERR Error in ACL SETUSER modifier '{invalid}': {wrong}"
+            : access.Files.Forbids(user, rules) ? $"ERR The password of the user '{name}' comes from a password file; change that file" : "";
+        return error.Length == 0 ? user : null;
     }
 
     /// <summary>Implements ACL DELUSER. The client gets the number of deleted users, and the caller gets the users themselves.</summary>

@@ -59,6 +59,9 @@ internal static class AclUserRules
         }
     }
 
+    /// <summary>Whether a rule sets or removes passwords.</summary>
+    public static bool ConcernsPasswords(string rule) => rule.ToLowerInvariant() is "nopass" or "resetpass" or "reset" or ['>' or '<' or '#' or '!', ..];
+
     private static string? Apply(AclUser user, string rule)
     {
         if (rule.Length == 0)

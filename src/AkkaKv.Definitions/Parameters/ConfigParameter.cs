@@ -18,6 +18,9 @@ public abstract class ConfigParameter(string name, string? alias, string? path, 
     /// <summary>Whether CONFIG SET can change the parameter and the change has an effect.</summary>
     public bool IsAdjustable => !Is(SettingTraits.Fixed | SettingTraits.NoEffect);
 
+    /// <summary>Whether a value that is set through a router applies to all shards, and so is kept in the cluster's catalog.</summary>
+    public bool IsClusterWide => !Is(SettingTraits.Fixed | SettingTraits.PerNode | SettingTraits.PerShard | SettingTraits.HoconOnly);
+
     /// <summary>The type of the parameter's values.</summary>
     public abstract SettingType Type { get; }
 

@@ -267,10 +267,10 @@ public static class Setting
     public static readonly Setting<TimeSpan> FullSyncDelay = Row("repl-diskless-sync-delay", Seconds(0), TimeSpan.Zero, "akkakv.replication.full-sync-delay");
     public static readonly Setting<int> FullSyncReplicas = Row("repl-diskless-sync-max-replicas", Integer(0), 0, "akkakv.replication.full-sync-replicas");
     public static readonly Setting<bool> AssumeNewestRedis = Row("repl-assume-newest-redis", YesNo, false, "akkakv.replication.assume-newest-redis");
-    public static readonly Setting<bool> ImportMode = Row("import-mode", YesNo, s => s.ImportMode, (s, v) => s.ImportMode = v);
+    public static readonly Setting<bool> ImportMode = Row("import-mode", YesNo, s => s.ImportMode, (s, v) => s.ImportMode = v, traits: PerShard);
     public static readonly Setting<string> ReplicaOf =
         Row("replicaof", MasterAddress, "", "akkakv.replication.replicaof", Fixed | PerNode | SeveralWords | AlwaysWritten, alias: "slaveof");
-    public static readonly Setting<string> QuorumNodes = Row("quorum-nodes", NodeList, "", "akkakv.replication.quorum.nodes");
+    public static readonly Setting<string> QuorumNodes = Row("quorum-nodes", NodeList, "", "akkakv.replication.quorum.nodes", PerShard);
     public static readonly Setting<TimeSpan> QuorumReplyTimeout =
         Row("quorum-reply-timeout", Milliseconds(100, 3_600_000), TimeSpan.FromSeconds(10), "akkakv.replication.quorum.reply-timeout");
 

@@ -42,4 +42,7 @@ public enum SettingTraits
 
     /// <summary>CONFIG GET shows the setting only when it is requested by its exact name.</summary>
     Hidden = 1 << 11,
+
+    /// <summary>The setting is state of one shard. Through a router it is set at each master, which sends it to its replicas.</summary>
+    PerShard = 1 << 12,
 }

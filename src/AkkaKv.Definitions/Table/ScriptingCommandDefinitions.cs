@@ -65,6 +65,7 @@ internal static class ScriptingCommandDefinitions
                 {
                     Categories = AclCategories.Scripting,
                     Routing = RoutingRules.ChangeAll,
+                    ChangesCatalog = true,
                     Summary = "Removes a library.",
                     Tips = "request_policy:all_shards response_policy:all_succeeded",
                     Syntax = "library-name",
@@ -81,6 +82,7 @@ internal static class ScriptingCommandDefinitions
                 {
                     Categories = AclCategories.Scripting,
                     Routing = RoutingRules.ChangeAll,
+                    ChangesCatalog = true,
                     Summary = "Removes all libraries.",
                     Tips = "request_policy:all_shards response_policy:all_succeeded",
                     Syntax = "[async(async!ASYNC|sync!SYNC)]",
@@ -114,6 +116,7 @@ internal static class ScriptingCommandDefinitions
                 {
                     Categories = AclCategories.Scripting,
                     Routing = RoutingRules.ChangeAll,
+                    ChangesCatalog = true,
                     Summary = "Adds a library.",
                     Tips = "request_policy:all_shards response_policy:all_succeeded",
                     Syntax = "[replace!REPLACE] function-code",
@@ -123,6 +126,7 @@ internal static class ScriptingCommandDefinitions
                 {
                     Categories = AclCategories.Scripting,
                     Routing = RoutingRules.ChangeAll,
+                    ChangesCatalog = true,
                     Summary = "Adds serialized libraries.",
                     Tips = "request_policy:all_shards response_policy:all_succeeded",
                     Syntax = "serialized-value [policy(flush!FLUSH|append!APPEND|replace!REPLACE)]",

@@ -23,6 +23,7 @@ internal static class ServerSecurityCommandDefinitions
                 new("deluser", -3, "6.0.0", Admin | NoScript | Loading | Stale)
                 {
                     Routing = RoutingRules.ChangeAll,
+                    ChangesCatalog = true,
                     Summary = "Removes users and closes their connections.",
                     Syntax = "username+",
                     Complexity = "O(1)",
@@ -82,6 +83,7 @@ internal static class ServerSecurityCommandDefinitions
                 new("setuser", -3, "6.0.0", Admin | NoScript | Loading | Stale)
                 {
                     Routing = RoutingRules.ChangeAll.And(RouterAction.Configure),
+                    ChangesCatalog = true,
                     Summary = "Creates a user or changes its rules.",
                     Syntax = "username [rule+]",
                     Complexity = "O(N)",

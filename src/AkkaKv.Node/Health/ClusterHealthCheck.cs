@@ -9,7 +9,7 @@ internal sealed class ClusterHealthCheck(HealthCheckInput facts, ObservedCluster
     private const string StartSentinels = "Start the sentinels (akkakv node FILE). If they run, check the network to their cluster port, and cluster.secret.";
 
     public IEnumerable<HealthFinding> Run() => cluster.Newest is { } view
-        ? [.. FindMissingSlots(view), .. FindMissingVotes(), .. CheckSentinels()]
+        ? [.. FindMissingSlots(view), .. FindMissingVotes(), .. CheckSentinels(), .. CheckCatalog()]
         : [DescribeNoSentinel() with { Shard = cluster.Shards.Count > 0 ? cluster.Shards[0].Name : null }];
 
     /// <summary>Runs the health checks on the local process, which is answering the status request.</summary>
@@ -160,6 +160,11 @@ internal sealed class ClusterHealthCheck(HealthCheckInput facts, ObservedCluster
             }
         }
     }
+
+    private IEnumerable<HealthFinding> CheckCatalog() => cluster.CatalogLaggards.Select(address => new HealthFinding(
+        "catalog_lagging", ProblemSeverity.Warning, "A data node has not applied or stored the newest users, settings and functions",
+        "Check its disk and its log. It catches up by itself.")
+    { Subject = address });
 
     private IEnumerable<HealthFinding> CheckSentinel(SentinelOutlook view)
     {

@@ -56,6 +56,12 @@ public sealed record ClusterStatus(
     /// <summary>Why the feature level does not rise; null if nothing keeps it back.</summary>
     public string? FeatureLevelObstacle { get; init; }
 
+    /// <summary>The version of the catalog of users, settings and functions; null if no sentinel has one.</summary>
+    public long? CatalogVersion { get; init; }
+
+    /// <summary>How many reachable data nodes lack that version.</summary>
+    public int CatalogLaggingNodes { get; init; }
+
     /// <summary>
     /// Returns a copy of the status for a client whose login cannot be checked: the health and its reasons, without addresses, names or figures.
     /// </summary>

@@ -36,6 +36,8 @@ internal static class ClusterStatusBuilder
         {
             FeatureLevel = level?.FeatureLevel,
             FeatureLevelObstacle = level?.FeatureLevelObstacle,
+            CatalogVersion = cluster.Views.Where(view => view.CatalogVersion > 0).Max(view => (long?)view.CatalogVersion),
+            CatalogLaggingNodes = cluster.CatalogLaggards.Count(),
         };
     }
 

@@ -36,6 +36,9 @@ internal sealed class ObservedCluster
 
     public IReadOnlyList<ObservedSentinel> Sentinels { get; }
 
+    /// <summary>The addresses of the data nodes that a sentinel reaches, and that lack its version of the catalog.</summary>
+    public IEnumerable<string> CatalogLaggards => Views.SelectMany(view => view.CatalogLaggards).Select(node => node.Address).Distinct();
+
     /// <summary>The address of a running sentinel, for use in the commands that health checks suggest to the operator.</summary>
     public string? SentinelAddress => Sentinels.FirstOrDefault(sentinel => sentinel.IsUp)?.Process.Address;
 

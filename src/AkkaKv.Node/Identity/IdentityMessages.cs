@@ -37,3 +37,6 @@ internal sealed record ClusterRecordUpdate(string ClusterId, long DurableMapVers
 /// <param name="Ready">The level for which this sentinel is ready.</param>
 /// <param name="Agreed">The level for which all sentinels are ready.</param>
 internal sealed record FeatureLevelVote(int Ready, int Agreed);
+
+/// <summary>Tells a node's router the cluster's feature level.</summary>
+internal sealed record FeatureLevelReached(int Level);

@@ -19,7 +19,7 @@ public sealed record SentinelOutlook(MasterOutlook[] Masters, EventOutlook[] Eve
     /// <summary>
     /// The version of the types in which a sentinel sends its view of the cluster. Increment it whenever a name, a field or the namespace in this file changes.
     /// </summary>
-    public const int Version = 3;
+    public const int Version = 4;
 
     private static readonly ProcessOutlook Nobody = new("", "", "", "");
 
@@ -63,6 +63,12 @@ public sealed record SentinelOutlook(MasterOutlook[] Masters, EventOutlook[] Eve
 
     /// <summary>Why the sentinel keeps the feature level from rising; null if it does not.</summary>
     public string? FeatureLevelObstacle { get; init; }
+
+    /// <summary>The version of the catalog that the sentinel knows to be chosen; 0 for none.</summary>
+    public long CatalogVersion { get; init; }
+
+    /// <summary>The data nodes that the sentinel reaches, and that have lacked that version for some seconds.</summary>
+    public ProcessOutlook[] CatalogLaggards { get; init => field = value ?? []; } = [];
 
     /// <summary>An example of a sentinel's cluster view that uses all the nested types, for warming up the serialiser.</summary>
     internal static SentinelOutlook Example => new(

@@ -1,4 +1,5 @@
 using AkkaKv.Cluster;
+using AkkaKv.Cluster.Catalog;
 using AkkaKv.Node.Identity;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
@@ -24,6 +25,7 @@ internal sealed class NodeAnnouncer(
 
     private ClusterRecordUpdate? _remembered;
     private DataNodeStatus? _status;
+    private CatalogReport? _catalog;
     private int _readyLevel = FeatureLevels.Initial;
 
     /// <summary>Whether this node has begun to leave the cluster.</summary>
@@ -39,6 +41,7 @@ internal sealed class NodeAnnouncer(
         {
             var current = self.ViewDigest is null ? self : self with { ViewDigest = rejoin.Shards.Digest };
             current = current with { SupportedLevel = FeatureLevels.Supported, FeatureLevel = rejoin.FeatureLevel, ReadyLevel = _readyLevel };
+            current = current with { Catalog = _catalog };
             return memory?.Describe(current) ?? current;
         }
     }
@@ -70,6 +73,17 @@ internal sealed class NodeAnnouncer(
         local.Sentinel?.Post(status);
         messenger.TellRole(RoleNames.Sentinel, status);
         TellSeeds(status);
+    }
+
+    /// <summary>Sends the sentinels what this node's keyspace has of the catalog. Older sentinels understand only the announcement that contains it.</summary>
+    public void Report(CatalogReport report)
+    {
+        var hasReported = _catalog is not null;
+        _catalog = report;
+        NodeMessage message = hasReported && rejoin.FeatureLevel >= FeatureLevels.Catalog ? new CatalogMessage(new() { Report = report }) : Announcement;
+        messenger.TellRole(RoleNames.Sentinel, message);
+        TellSeeds(message);
+        local.Sentinel?.Post(message);
     }
 
     /// <summary>Stores the feature level that this node's sentinel has found agreed, and passes its readiness on to the other sentinels.</summary>
@@ -107,7 +121,7 @@ internal sealed class NodeAnnouncer(
         else if (announcement.FeatureLevel <= FeatureLevels.Supported)
         {
             // A router has no directory, and learns the level again after each start.
-            rejoin.FeatureLevel = Math.Max(rejoin.FeatureLevel, announcement.FeatureLevel);
+            LearnLevel(Math.Max(rejoin.FeatureLevel, announcement.FeatureLevel));
         }
 
         if (announcement.ViewDigest is not null)
@@ -141,7 +155,7 @@ internal sealed class NodeAnnouncer(
 
         // Announce this node also to a sentinel in the same process, which must know the node's shard too. The sentinel replies with the slot map, which this
         // node may have missed if it was first sent before the node's actor existed.
-        if (self.ViewDigest is not null && (local.Keyspace ?? local.Router) is not null)
+        if (local.Keyspace is not null || (self.ViewDigest is not null && local.Router is not null))
         {
             local.Sentinel?.Post(announcement);
         }
@@ -160,7 +174,7 @@ internal sealed class NodeAnnouncer(
         }
 
         _remembered = now;
-        rejoin.FeatureLevel = now.FeatureLevel;
+        LearnLevel(now.FeatureLevel);
         local.Keyspace?.Post(now);
         local.Sentinel?.Post(now);
         if (before is null || (before.ClusterId == now.ClusterId && before.FeatureLevel == now.FeatureLevel) || local.Sentinel is null)
@@ -169,9 +183,18 @@ internal sealed class NodeAnnouncer(
         }
 
         var announcement = Announcement;
-        foreach (var node in members.With(RoleNames.Sentinel).Union(members.With(RoleNames.Data)))
+        foreach (var node in members.With(RoleNames.Sentinel).Union(members.With(RoleNames.Data)).Union(members.With(RoleNames.Gateway)))
         {
             messenger.Tell(node, announcement);
+        }
+    }
+
+    private void LearnLevel(int level)
+    {
+        if (level != rejoin.FeatureLevel)
+        {
+            rejoin.FeatureLevel = level;
+            local.Router?.Post(new FeatureLevelReached(level));
         }
     }
 

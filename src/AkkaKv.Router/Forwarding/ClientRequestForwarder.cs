@@ -262,7 +262,8 @@ internal sealed class ClientRequestForwarder
             return action != RouterAction.Caching;
         }
 
-        return action is RouterAction.Replication or RouterAction.FlushScripts || (to != RoutingTarget.SplitKeys && FanOut.Applies(request));
+        return action is RouterAction.Replication or RouterAction.FlushScripts || (_loop.Shards.HasSlots && request.Command.Row is { ChangesCatalog: true })
+            || (to != RoutingTarget.SplitKeys && FanOut.Applies(request));
     }
 
     /// <summary>

@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Node.Operations;
 using AkkaKv.Protocol;
@@ -22,6 +23,7 @@ internal sealed class ShardRequestFanOut(RoutedClient client)
     public bool Applies(RoutedRequest request) => Shards.HasSlots && request.Command.Rule.To switch
     {
         RoutingTarget.SplitKeys => request.Slot == RoutedRequest.SeveralSlots,
+        RoutingTarget.AllShards when request.Details?.Parts is null && IsForCatalog(request) => false,
         RoutingTarget.AllShards or RoutingTarget.LiveShards or RoutingTarget.WrittenShards or RoutingTarget.Cursor => request.Slot == RoutedRequest.NoSlot,
         RoutingTarget.Owners or RoutingTarget.Query or RoutingTarget.IndexDefinitions => true,
         _ => false,
@@ -106,6 +108,28 @@ internal sealed class ShardRequestFanOut(RoutedClient client)
 
         client.Replies.Answer(request, merged.Span);
         merged.Clear();
+    }
+
+    /// <summary>
+    /// Whether one master can make a change for all, through the catalog. A shard's own settings are not in it, and neither are the libraries that were loaded
+    /// at a master, which a flush must remove too.
+    /// </summary>
+    private bool IsForCatalog(RoutedRequest request)
+    {
+        if (request.Command.Row is not { ChangesCatalog: true } row || !client.Loop.Common.HasCatalog)
+        {
+            return false;
+        }
+
+        var arguments = Pool.Parse(request);
+        return row.Name switch
+        {
+            "flush" => false,
+            "restore" => !arguments.Is(arguments.Count - 1, "FLUSH"u8),
+            "set" => !arguments.ToList().Where((_, index) => index % 2 == 0)
+                .Any(name => ConfigTable.Find(Encoding.UTF8.GetString(name))?.Is(SettingTraits.PerShard) == true),
+            _ => true,
+        };
     }
 
     private static bool IsUnsent(RoutedRequest part) => part.State == RequestState.Unsent;

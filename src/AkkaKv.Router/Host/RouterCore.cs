@@ -3,6 +3,7 @@ using AkkaKv.Cluster;
 using AkkaKv.Definitions;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
+using AkkaKv.Node.Identity;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Node.Operations;
 using AkkaKv.Platform;
@@ -26,6 +27,7 @@ internal sealed class RouterCore
     private readonly ILog _log;
     private readonly RouterContext _context;
     private readonly RouterLoopHost[] _loops;
+    private readonly RouterSharedState _common;
     private readonly MasterTracker _masterTracker = new();
     private ClusterView _shards = ClusterView.Unknown;
     private IListener? _listener;
@@ -54,7 +56,7 @@ internal sealed class RouterCore
             ClientBytesMax = settings.ClientBytes,
             TotalBytesMax = settings.MaxBytes,
         };
-        var common = new RouterSharedState(limits, secret) { Status = status };
+        var common = _common = new RouterSharedState(limits, secret) { Status = status };
         _loops = [.. Enumerable.Range(0, machine.Network.SocketThreads).Select(thread => new RouterLoopHost(_context, common, hasShards, thread))];
     }
 
@@ -122,6 +124,9 @@ internal sealed class RouterCore
             host.Run(host.Lingering.Close);
         }
     }
+
+    /// <summary>Handles a rise of the cluster's feature level.</summary>
+    public void OnFeatureLevel(FeatureLevelReached reached) => _common.HasCatalog = reached.Level >= FeatureLevels.Catalog;
 
     /// <summary>Handles a change of the shards or their masters.</summary>
     public void OnShards(ClusterView view)

@@ -27,15 +27,4 @@ internal static class RouterRequestBuilder
 
     public static bool Is(this in RequestArguments request, int index, ReadOnlySpan<byte> word) =>
         index < request.Count && Ascii.EqualsIgnoreCase(request[index], word);
-
-    public static List<byte[]> ToList(this in RequestArguments request)
-    {
-        var arguments = new List<byte[]>(request.Count);
-        for (var i = 0; i < request.Count; i++)
-        {
-            arguments.Add(request[i].ToArray());
-        }
-
-        return arguments;
-    }
 }

@@ -1,6 +1,7 @@
 using AkkaKv.Cluster;
 using AkkaKv.Node.Operations;
 using AkkaKv.Protocol;
+using AkkaKv.Sentinel.Catalog;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Sentinel.Host;
@@ -9,7 +10,7 @@ namespace AkkaKv.Sentinel.Host;
 /// Builds the part of a sentinel's status that is not about masters: its identity, the voters and the spare nodes. It is only shown to operators.
 /// </summary>
 internal sealed class SentinelViewBuilder(
-    NodeSettings settings, SentinelIdentityAndSettings profile, SentinelShardCoordinator? shards, SentinelFeatureLevel level)
+    NodeSettings settings, SentinelIdentityAndSettings profile, SentinelShardCoordinator? shards, SentinelFeatureLevel level, SentinelCatalog? catalog)
 {
     private readonly Dictionary<string, NodeAnnouncement> _voters = new(StringComparer.Ordinal);
 
@@ -32,6 +33,8 @@ internal sealed class SentinelViewBuilder(
         IsBalancePaused = profile.Options.Balance == false,
         FeatureLevel = settings.Cluster.Enabled ? profile.FeatureLevel : 0,
         FeatureLevelObstacle = level.Obstacle,
+        CatalogVersion = catalog?.Chosen?.Version ?? 0,
+        CatalogLaggards = [.. (catalog?.LaggingNodes ?? []).Select(address => new ProcessOutlook("", "", address, ""))],
     };
 
     /// <summary>

@@ -143,7 +143,8 @@ public sealed class RecordedChainTests(ITestOutputHelper output) : BackupRecorde
     [Fact]
     public void A_password_that_is_set_through_a_router_is_not_recorded()
     {
-        Start(SingleServer with { Routers = 1 });
+        // Only a cluster without a catalog has settings in its replication stream.
+        Start(SingleServer with { Routers = 1, SentinelTuning = ["sentinel.hold-feature-level=on"] });
         Follow();
 
         Assert.Equal("OK", Ask(Router, "CONFIG", "SET", "maxmemory-samples", "7", "requirepass", "sesame"));

@@ -89,7 +89,8 @@ public sealed class PreparedRequestTests(ITestOutputHelper output) : StalledDisk
         Start(new() { AppendFsync = null });
         var replica = Replicas[0];
         replica.Disk.FailFsyncs = int.MaxValue;
-        Assert.Equal(["OK"], Send(Router, "CONFIG SET appendonly yes"));
+        Assert.Equal("OK", Ask(Router, "CONFIG", "SET", "appendonly", "yes"));
+        World.Run(500);
         Assert.Equal(("1", "err"), (Info(replica, "replication", "slave_cannot_write"), Info(replica, "persistence", "aof_last_bgrewrite_status")));
     }
 

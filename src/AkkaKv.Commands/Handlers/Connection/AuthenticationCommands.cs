@@ -143,7 +143,8 @@ internal static class AuthenticationCommands
         }
 
         // While this node still waits for the cluster-wide settings, do not report a wrong password: those settings may define the user.
-        context.Reply.Error(context.Engine.Cluster?.SettingsWait is { IsOn: true } && !StartupSettingsSyncGate.IsSource(context.Engine)
+        context.Reply.Error(context.Engine.Catalog.MayLackUsers
+            || (context.Engine.Cluster?.SettingsWait is { IsOn: true } && !StartupSettingsSyncGate.IsSource(context.Engine))
             ? StartupSettingsSyncGate.Error
             : CommonErrorReplies.WrongPass);
         return false;

@@ -96,6 +96,12 @@ internal static class TrustedRouterCommands
         // the user still has a password here.
         RouterReconnectHistory routers = context.Engine.Routers;
         bool isUnproven = context.IsWord(FirstArgument + 2, "NOPASS"u8) && !routers.HaveUsersChangedWithin(ageMs);
+        if (context.Engine.Access.Find(name) is null && context.Engine.Catalog.MayLackUsers)
+        {
+            context.Reply.Error(StartupSettingsSyncGate.Error);
+            return;
+        }
+
         if (context.Engine.Access.Find(name) is not { } user || routers.WasRemovedWithin(name, ageMs) || (isUnproven && !user.NeedsNoPassword))
         {
             context.Reply.Error(CommonErrorReplies.WrongPass);

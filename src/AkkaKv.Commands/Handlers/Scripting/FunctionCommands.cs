@@ -2,6 +2,7 @@ using System.Text;
 using AkkaKv.Commands.Scripts;
 using AkkaKv.Definitions;
 using AkkaKv.Persistence.Rdb;
+using AkkaKv.Protocol;
 using AkkaKv.Scripting.Runtime;
 
 namespace AkkaKv.Commands.Handlers.Scripting;
@@ -120,6 +121,24 @@ internal static class FunctionCommands
 
         context.SignalChanged();
         context.Reply.Ok();
+    }
+
+    /// <summary>What a FUNCTION LOAD, DELETE, FLUSH or RESTORE asks for; null if it is malformed.</summary>
+    public static LibraryChange? ReadChange(string subcommand, in RequestArguments request)
+    {
+        List<byte[]> arguments = [.. request.ToList().Skip(2)];
+        List<byte[]> sources = [];
+        string[] Options(IEnumerable<byte[]> words) => [.. words.Select(word => Encoding.Latin1.GetString(word).ToUpperInvariant())];
+        return subcommand switch
+        {
+            "load" when Options(arguments.SkipLast(1)) is var options && options.All(option => option == "REPLACE") =>
+                new([arguments[^1]]) { Replaces = options.Length > 0 },
+            "delete" => new([]) { Deleted = Encoding.Latin1.GetString(arguments[0]) },
+            "flush" when Options(arguments) is [] or ["SYNC" or "ASYNC"] => new([]) { Flushes = true },
+            "restore" when Options(arguments.Skip(1)) is ([] or ["FLUSH" or "APPEND" or "REPLACE"]) and var policy && DumpPayload.IsIntact(arguments[0])
+                && FunctionDumpPayload.TryRead(arguments[0], sources) => new(sources) { Flushes = policy is ["FLUSH"], Replaces = policy is ["REPLACE"] },
+            _ => null,
+        };
     }
 
     public static void Kill(CommandContext context) => ScriptCommands.Kill(context, isEval: false);
@@ -245,4 +264,18 @@ internal static class FunctionCommands
             context.Reply.Bulk(library.Code);
         }
     }
+}
+
+/// <summary>A change of function libraries.</summary>
+/// <param name="Sources">The libraries to load.</param>
+internal sealed record LibraryChange(IReadOnlyList<byte[]> Sources)
+{
+    /// <summary>Whether all libraries are deleted first.</summary>
+    public bool Flushes { get; init; }
+
+    /// <summary>Whether a library may replace one of the same name.</summary>
+    public bool Replaces { get; init; }
+
+    /// <summary>The name of a library to delete.</summary>
+    public string? Deleted { get; init; }
 }

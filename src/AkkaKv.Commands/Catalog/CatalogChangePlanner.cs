@@ -1,0 +1,183 @@
+using System.Text;
+using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Handlers.Scripting;
+using AkkaKv.Commands.Scripts;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Definitions.Access;
+using AkkaKv.Definitions.Parameters;
+using AkkaKv.Definitions.Table;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Catalog;
+
+/// <summary>
+/// Works out which entries of the catalog a request or transaction would write, without changing the server. A command that would fail writes none.
+/// </summary>
+/// <remarks>
+/// Users and settings belong to the catalog when they are changed through a router, and so do the function libraries of a cluster with shards. A library
+/// that is then changed at a master leaves the catalog, which would otherwise undo that change.
+/// </remarks>
+internal sealed class CatalogChangePlanner(CommandEngine engine, ClientSession session)
+{
+    private readonly SortedDictionary<CatalogKey, CatalogWrite> _writes = [];
+
+    /// <summary>The users that the earlier commands have changed; null for a deleted one.</summary>
+    private readonly Dictionary<string, AclUser?> _users = new(StringComparer.Ordinal);
+
+    /// <summary>Restores the settings, which are changed for the time of the planning because a value may depend on the previous one.</summary>
+    private readonly Stack<Action> _undo = new();
+
+    /// <summary>The names of the functions of each library, after the earlier commands.</summary>
+    private Dictionary<string, string[]>? _libraries;
+
+    private Dictionary<string, string[]> Libraries =>
+        _libraries ??= engine.Scripts.Functions.All.ToDictionary(library => library.Name, FunctionLibraries.FunctionNamesOf, StringComparer.Ordinal);
+
+    public static List<CatalogWrite> Plan(CommandEngine engine, ClientSession session, CommandRow row, in RequestArguments request)
+    {
+        var planner = new CatalogChangePlanner(engine, session);
+        try
+        {
+            if (row != engine.ExecRow)
+            {
+                planner.Add(row, request);
+            }
+            else if (session is { Transaction: { IsBroken: false } transaction, Watched.IsDirty: false })
+            {
+                foreach (QueuedCommand queued in transaction.Commands)
+                {
+                    planner.Add(queued.Row, queued.Arguments.View);
+                }
+            }
+        }
+        finally
+        {
+            while (planner._undo.TryPop(out Action? undo))
+            {
+                undo();
+            }
+        }
+
+        return [.. planner._writes.Values];
+    }
+
+    private void Add(CommandRow row, in RequestArguments request)
+    {
+        if (!row.ChangesCatalog || (session.Account is { } account && !engine.Access.Check(account, row, request, session.DatabaseIndex).IsAllowed))
+        {
+            return;
+        }
+
+        switch (row.FullName)
+        {
+            case "config|set" when session.IsRouted:
+                AddSettings(request);
+                break;
+            case "acl|setuser" when session.IsRouted:
+                AddUser(request);
+                break;
+            case "acl|deluser" when session.IsRouted:
+                DeleteUsers([.. request.ToList().Skip(2).Select(name => AclByteStringConverter.Of(name))]);
+                break;
+            case var _ when row.Parent?.Name == "function" && engine.Cluster is not null && (session.IsRouted || engine.Catalog.Libraries.Names.Any()):
+                AddLibraries(row.Name, request);
+                break;
+        }
+    }
+
+    private void AddSettings(in RequestArguments request)
+    {
+        List<(string Name, string Value)> values = [];
+        for (int i = 2; i < request.Count && request.Count % 2 == 0; i += 2)
+        {
+            values.Add((Encoding.UTF8.GetString(request[i]), Encoding.UTF8.GetString(request[i + 1])));
+        }
+
+        if (values.Exists(value => ConfigTable.Find(value.Name)?.Is(SettingTraits.PerNode) == true))
+        {
+            return;
+        }
+
+        foreach (ConfigParameter parameter in AtomicConfigSetApplier.Try(engine, values, session, _undo).Where(parameter => parameter.IsClusterWide))
+        {
+            Write(new CatalogWrite(CatalogValues.KeyOf(parameter), parameter.Show(engine.Settings)));
+            if (parameter == Setting.RequirePass)
+            {
+                AclUser user = _users[AccessControl.DefaultName] = FindUser(AccessControl.DefaultName)!.Clone();
+                AccessControl.SetPassword(user, engine.Settings.RequirePass);
+                Write(new CatalogWrite(new CatalogKey(CatalogKind.Passwords, user.Name), CatalogValues.PasswordsOf(user)));
+            }
+        }
+    }
+
+    private void AddUser(in RequestArguments request)
+    {
+        AclUser? known = FindUser(AclByteStringConverter.Of(request[2]));
+        if (AclReplies.ChangeUser(engine.Access, known, request, out _) is not { } user)
+        {
+            return;
+        }
+
+        _users[user.Name] = user;
+        Write(new CatalogWrite(new CatalogKey(CatalogKind.User, user.Name), CatalogValues.RulesOf(user)));
+        var passwords = new CatalogKey(CatalogKind.Passwords, user.Name);
+        bool isSet = known is null || _writes.GetValueOrDefault(passwords) is { IsImplied: false }
+            || request.ToList().Skip(3).Any(rule => AclUserRules.ConcernsPasswords(AclByteStringConverter.Of(rule)));
+        if (!engine.Access.Files.Has(user.Name))
+        {
+            Write(new CatalogWrite(passwords, CatalogValues.PasswordsOf(user)) { IsImplied = !isSet });
+        }
+    }
+
+    /// <summary>A user that this node lacks is deleted too, because another node may have it.</summary>
+    private void DeleteUsers(List<string> names)
+    {
+        foreach (string name in names.Contains(AccessControl.DefaultName) ? [] : names)
+        {
+            _users[name] = null;
+            Write(new CatalogWrite(new CatalogKey(CatalogKind.User, name), null));
+            Write(new CatalogWrite(new CatalogKey(CatalogKind.Passwords, name), null) { IsRemoval = true });
+        }
+    }
+
+    private void AddLibraries(string subcommand, in RequestArguments request)
+    {
+        if (FunctionCommands.ReadChange(subcommand, request) is not { } change)
+        {
+            return;
+        }
+
+        Dictionary<string, string[]> after = new(change.Flushes ? [] : Libraries, StringComparer.Ordinal);
+        Dictionary<string, string?> sources = (change.Flushes ? Libraries.Keys.Union(engine.Catalog.Libraries.Names) : [])
+            .ToDictionary(name => name, string? (_) => null, StringComparer.Ordinal);
+        if (change.Deleted is { } deleted)
+        {
+            sources[deleted] = null;
+            if (!after.Remove(deleted))
+            {
+                return;
+            }
+        }
+
+        foreach (byte[] code in change.Sources)
+        {
+            if (engine.Scripts.Functions.Inspect(code) is not var (name, functions) || (after.Remove(name) && !change.Replaces)
+                || after.Values.Any(others => others.Intersect(functions, StringComparer.OrdinalIgnoreCase).Any()))
+            {
+                return;
+            }
+
+            (after[name], sources[name]) = (functions, Encoding.Latin1.GetString(code));
+        }
+
+        _libraries = after;
+        foreach ((string name, string? source) in sources.Where(library => session.IsRouted || engine.Catalog.Libraries.Has(library.Key)))
+        {
+            Write(new CatalogWrite(new CatalogKey(CatalogKind.Library, name), source) { IsRemoval = !session.IsRouted });
+        }
+    }
+
+    private AclUser? FindUser(string name) => _users.TryGetValue(name, out AclUser? user) ? user : engine.Access.Find(name);
+
+    private void Write(CatalogWrite write) => _writes[write.Key] = write;
+}

@@ -1,0 +1,109 @@
+using System.Text;
+using AkkaKv.Commands.Scripts;
+
+namespace AkkaKv.Commands.Catalog;
+
+/// <summary>Keeps a master's function libraries equal to those of the catalog. Libraries that the catalog does not name belong to the shard.</summary>
+/// <remarks>Libraries are saved and replicated with the keys, so the master makes each change as a write, and its replicas take it from the stream.</remarks>
+public sealed class CatalogLibraries(CommandEngine engine)
+{
+    private const int WarningLevel = 3;
+
+    /// <summary>The source of each library that the catalog names; null for a deleted one.</summary>
+    private readonly SortedDictionary<string, byte[]?> _wanted = new(StringComparer.Ordinal);
+
+    /// <summary>The value of <see cref="FunctionLibraries.Version"/> when the libraries were last compared.</summary>
+    private long _comparedVersion;
+
+    /// <summary>Whether a library may differ from the catalog's.</summary>
+    internal bool AreStale
+    {
+        get;
+        private set
+        {
+            field = value;
+            engine.Catalog.Refresh();
+        }
+    }
+
+    internal IEnumerable<string> Names => _wanted.Keys;
+
+    private FunctionLibraries Functions => engine.Scripts.Functions;
+
+    /// <summary>Records an entry of the catalog.</summary>
+    public void Set(CatalogWrite entry)
+    {
+        _wanted[entry.Key.Name] = entry.Value is null ? null : Encoding.Latin1.GetBytes(entry.Value);
+        if (entry.IsRemoval)
+        {
+            _wanted.Remove(entry.Key.Name);
+        }
+
+        AreStale = true;
+    }
+
+    /// <summary>Notices libraries that a load, the stream or a slot import has replaced. Call it several times a second, and at a promotion.</summary>
+    public void Review(long nowMs, bool isPromoted = false)
+    {
+        AreStale = _wanted.Count > 0 && (isPromoted || (!engine.Replication.IsReplica && (AreStale || Functions.Version != _comparedVersion)));
+        if (!isPromoted)
+        {
+            CatchUp(nowMs);
+        }
+    }
+
+    internal bool Has(string name) => _wanted.ContainsKey(name);
+
+    /// <summary>Changes the libraries that differ from the catalog's, if the node may write.</summary>
+    internal void CatchUp(long nowMs)
+    {
+        if (!AreStale || !engine.MaySendToReplicas || !engine.ExpiresKeys(nowMs) || engine.Shard is not { Refusal: null, WriteRefusal: null })
+        {
+            return;
+        }
+
+        // A function may have moved to another library, so a library that cannot replace its predecessor is tried again when the others are out of the way.
+        List<string> refused = [.. _wanted.Keys.Where(name => !Write(name, _wanted[name], out _))];
+        refused.ForEach(name => Write(name, null, out _));
+        foreach (string name in refused)
+        {
+            if (!Write(name, _wanted[name], out string? error))
+            {
+                engine.Server.Log(WarningLevel, $"The cluster's function library {name} cannot be loaded on this shard: {error}");
+            }
+        }
+
+        engine.Propagation.Flush();
+        (_comparedVersion, AreStale) = (Functions.Version, false);
+    }
+
+    private bool Write(string name, byte[]? code, out string? error)
+    {
+        error = null;
+        byte[]? present = Functions.FindLibrary(name)?.Code;
+        if (code is null ? present is null : present is not null && (present == code || present.AsSpan().SequenceEqual(code)))
+        {
+            return true;
+        }
+
+        if (code is null)
+        {
+            Functions.Delete(name);
+            Propagate([.. "DELETE"u8], Encoding.Latin1.GetBytes(name));
+        }
+        else if ((error = Functions.Load(code, replace: true, out _)) is null)
+        {
+            Propagate([.. "LOAD"u8], [.. "REPLACE"u8], code);
+        }
+
+        return error is null;
+    }
+
+    private void Propagate(params byte[][] arguments)
+    {
+        engine.Propagation.Changes++;
+        engine.Propagation.AddRemoval(Math.Max(0, engine.Propagation.SelectedDatabase), 1 + arguments.Length);
+        engine.Propagation.AddArgument("FUNCTION"u8);
+        Array.ForEach(arguments, argument => engine.Propagation.AddArgument(argument));
+    }
+}

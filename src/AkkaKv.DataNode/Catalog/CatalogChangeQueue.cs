@@ -1,0 +1,222 @@
+using AkkaKv.Cluster.Catalog;
+using AkkaKv.Commands.Catalog;
+using AkkaKv.Platform;
+
+namespace AkkaKv.DataNode.Catalog;
+
+/// <summary>A change of the catalog that a master wants to make.</summary>
+internal interface ICatalogChangeSource
+{
+    /// <summary>Whether anyone still waits for the outcome.</summary>
+    bool IsWanted { get; }
+
+    /// <summary>The entries to write on top of the present catalog. Empty if there is nothing to change.</summary>
+    List<(CatalogWrite Write, CatalogOrigin Origin)> Plan();
+
+    /// <summary>Gives the outcome. Returns true if the change must not be applied here before <see cref="CatalogChangeQueue.OnEnded"/> is called.</summary>
+    bool Finish(bool isAgreed, string? error);
+}
+
+/// <summary>Takes a master's changes of the catalog through the sentinels, one at a time. Time is monotonic milliseconds.</summary>
+/// <remarks>
+/// A change names the version that it builds on. If another master's change becomes the next version, it is planned again. So changes have one order, and
+/// repeating a request cannot apply it twice.
+/// </remarks>
+internal sealed class CatalogChangeQueue(LocalCatalog local, IRandomSource random, Action<CatalogEnvelope> send, Action beginCheck)
+{
+    private const long StageMaxMs = 5_000;
+    private const long RepeatAfterMs = 500;
+
+    private const string NotAgreed =
+        "NOQUORUM A change of users, settings or functions needs a majority of the sentinels, and they have not agreed in time. Nothing was changed.";
+
+    private const string Undecided = "UNKNOWNOUTCOME The sentinels have not confirmed the change in time; it may still take effect";
+    private const string NotEverywhere = "UNKNOWNOUTCOME The change was made, but not every master has confirmed it; akkakv status shows those that lag";
+
+    private readonly Queue<(ICatalogChangeSource Source, long Since)> _waiting = new();
+    private Stage _stage;
+
+    /// <summary>The request for the first waiting change, from <see cref="Stage.Proposed"/> on.</summary>
+    private CatalogChange _request = new();
+    private long _baseVersion;
+    private long _stageSince;
+    private long _sentAt;
+    private int _attempts;
+
+    /// <summary>When a change last succeeded. The time of a change that waits behind successful ones does not run.</summary>
+    private long _progressAt = long.MinValue;
+
+    private enum Stage
+    {
+        /// <summary>The first waiting change, if any, has not begun.</summary>
+        Idle,
+
+        /// <summary>Nothing is proposed before a majority has answered a check, so that a cluster without one gives a certain error.</summary>
+        Checking,
+
+        /// <summary>The change may become the version after its base.</summary>
+        Proposed,
+
+        /// <summary>The change is in the catalog, and the sentinel waits for the other nodes.</summary>
+        Chosen,
+
+        /// <summary>The client's request is about to run.</summary>
+        Finishing,
+    }
+
+    /// <summary>The version that the waiting request will apply by running; null if the catalog may be applied as it comes.</summary>
+    public long? HeldVersion => _stage is Stage.Chosen or Stage.Finishing ? _baseVersion + 1 : null;
+
+    /// <summary>Whether a change waits for the replies to a check.</summary>
+    public bool AwaitsCheck => _stage == Stage.Checking;
+
+    /// <summary>Whether no change waits.</summary>
+    public bool IsEmpty => _waiting.Count == 0;
+
+    private ICatalogChangeSource First => _waiting.Peek().Source;
+
+    /// <summary>Adds a change. <see cref="Advance"/> begins it.</summary>
+    public void Add(ICatalogChangeSource source, long now) => _waiting.Enqueue((source, now));
+
+    /// <summary>Decides the outcome of the proposed change from a newer catalog. Call it before that catalog is applied.</summary>
+    public void OnCatalog(ClusterCatalog catalog, long now)
+    {
+        if (_stage != Stage.Proposed || catalog.Id == _request.BaseId)
+        {
+            return;
+        }
+
+        if (catalog.ChangeIds.Contains(_request.Id))
+        {
+            (_stage, _stageSince) = (Stage.Chosen, now);
+        }
+        else if (catalog.Version - _baseVersion <= catalog.ChangeIds.Length)
+        {
+            _stage = Stage.Checking;
+        }
+        else
+        {
+            Finish(isAgreed: false, Undecided);
+        }
+    }
+
+    /// <summary>Handles a sentinel's acknowledgement. One that overtakes its catalog is asked for again.</summary>
+    public void OnAcknowledged(ulong id, long now)
+    {
+        if (_stage == Stage.Chosen && id == _request.Id)
+        {
+            _progressAt = now;
+            Finish(isAgreed: true, null);
+        }
+    }
+
+    /// <summary>Called when the request of an agreed change has run.</summary>
+    public void OnEnded()
+    {
+        if (_stage == Stage.Finishing)
+        {
+            Dequeue();
+        }
+    }
+
+    /// <summary>Takes the first change as far as it can go, or ends it.</summary>
+    /// <param name="check">The latest check.</param>
+    /// <param name="now">The current time.</param>
+    public void Advance(Func<CatalogCheck> check, long now)
+    {
+        for (var before = -1; !IsEmpty && before != _waiting.Count;)
+        {
+            before = _waiting.Count;
+            if (!First.IsWanted && _stage != Stage.Proposed)
+            {
+                Dequeue();
+                local.Apply();
+            }
+            else if (_stage is Stage.Idle or Stage.Checking && now - Math.Max(_waiting.Peek().Since, _progressAt) >= StageMaxMs)
+            {
+                Finish(isAgreed: false, NotAgreed);
+            }
+            else if (_stage is Stage.Proposed or Stage.Chosen && now - _stageSince >= StageMaxMs)
+            {
+                Finish(isAgreed: false, _stage == Stage.Chosen ? NotEverywhere : Undecided);
+                local.Apply();
+            }
+            else if (_stage == Stage.Idle)
+            {
+                _stage = Stage.Checking;
+                beginCheck();
+            }
+            else if (_stage == Stage.Checking && local.Current is { } catalog && check().Confirms(catalog.Version))
+            {
+                Propose(catalog, check(), now);
+            }
+            else if (_stage is Stage.Proposed or Stage.Chosen && now - _sentAt >= RepeatAfterMs)
+            {
+                Send(check(), now);
+            }
+        }
+    }
+
+    private void Propose(ClusterCatalog catalog, CatalogCheck check, long now)
+    {
+        var change = new CatalogChange { Id = random.NextUInt64() | 1, BaseId = catalog.Id };
+        foreach (var (write, origin) in First.Plan().Where(planned => !planned.Write.IsImplied || !local.IsKnownElsewhere(planned.Write)))
+        {
+            var key = new GroupKey(local.Group, write.Key);
+            if (write.IsRemoval)
+            {
+                change.Removals.Add(CatalogEncoding.Encode(key));
+            }
+            else
+            {
+                change.Entries.Add(CatalogEncoding.Encode(key,
+                    new CatalogEntry(write.Value) { ConfiguredMark = local.ConfiguredMarkOf(write.Key), Origin = origin }));
+            }
+        }
+
+        if (change is { Entries.Count: 0, Removals.Count: 0 })
+        {
+            Finish(isAgreed: false, null);
+        }
+        else if (!catalog.HasRoomFor(change))
+        {
+            Finish(isAgreed: false,
+                $"ERR The users, settings and functions of a cluster may take at most {ClusterCatalog.BytesMax >> 20} MB. Nothing was changed.");
+        }
+        else
+        {
+            (_request, _baseVersion, _stage, _stageSince, _attempts) = (change, catalog.Version, Stage.Proposed, now, 0);
+            Send(check, now);
+        }
+    }
+
+    /// <summary>Each attempt goes to one sentinel, because several would make competing proposals.</summary>
+    private void Send(CatalogCheck check, long now)
+    {
+        _sentAt = now;
+        if (check.Sentinels.ToList() is { Count: > 0 } sentinels)
+        {
+            var request = _request.Clone();
+            request.SentinelId = sentinels[_attempts++ % sentinels.Count];
+            send(new CatalogEnvelope { Change = request });
+        }
+    }
+
+    private void Finish(bool isAgreed, string? error)
+    {
+        if (First.Finish(isAgreed, error))
+        {
+            _stage = Stage.Finishing;
+        }
+        else
+        {
+            Dequeue();
+        }
+    }
+
+    private void Dequeue()
+    {
+        _waiting.Dequeue();
+        _stage = Stage.Idle;
+    }
+}

@@ -1,0 +1,106 @@
+using System.Security.Cryptography;
+using System.Text;
+using AkkaKv.Cluster.Catalog;
+using AkkaKv.Commands.Catalog;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.DataNode.Catalog;
+
+/// <summary>
+/// Decides whether an entry of the catalog or a node's own files give a user or setting its value: the later change wins. For each entry the node notes
+/// which values its files may have had when the entry arrived. Any other value in them is an edit, or was set on this node and saved.
+/// </summary>
+internal sealed class CatalogPrecedence(CatalogValues values, IEnumerable<PrecedenceNote> stored)
+{
+    /// <summary>How many saved values of a key are remembered. Only the last is on the disk, unless saving fails.</summary>
+    private const int SavedMax = 8;
+
+    /// <summary>
+    /// The notes; an entry without one supersedes only the absence of a value. Notes are replaced, never changed, because another thread writes them.
+    /// </summary>
+    private readonly SortedDictionary<CatalogKey, PrecedenceNote> _notes = new(stored.DistinctBy(KeyOf).ToDictionary(KeyOf));
+
+    /// <summary>What the node's files gave at its start, or at the last ACL LOAD.</summary>
+    private readonly Dictionary<CatalogKey, string> _loaded = new(values.ReadSettings().Concat(values.ReadUsers()));
+    private readonly Dictionary<CatalogKey, List<string>> _saved = [];
+    private readonly HashSet<CatalogKey> _changedLocally = [];
+
+    /// <summary>The notes to store with the catalog.</summary>
+    public IEnumerable<PrecedenceNote> Notes => _notes.Values;
+
+    /// <summary>The value that the node's files gave a key; null if none.</summary>
+    public string? Loaded(CatalogKey key) => _loaded.GetValueOrDefault(key);
+
+    /// <summary>Whether the node has a value of its own in place of an entry.</summary>
+    public bool KeepsOwnValue(CatalogKey key) => _changedLocally.Contains(key) || _notes.GetValueOrDefault(key)?.KeepsOwnValue == true;
+
+    /// <summary>Whether the node's files were changed after it had received an entry.</summary>
+    public bool IsEditedSince(CatalogKey key, string? value) =>
+        Loaded(key) is { } own && own != value && !values.IsBlankUser(key, own) && _notes.GetValueOrDefault(key)?.Superseded.Contains(Fingerprint(own)) != true
+        && (value is null || own != values.AfterSaving(key, value));
+
+    /// <summary>Lets a new entry take precedence over all that the node's files may hold.</summary>
+    public void Supersede(CatalogKey key)
+    {
+        var saved = _saved.GetValueOrDefault(key) ?? [];
+        var own = saved.Concat(saved.Select(value => values.AfterSaving(key, value))).Append(Loaded(key)).OfType<string>().Select(Fingerprint).Distinct();
+        Forget(key);
+        if (new PrecedenceNote { Kind = (int)key.Kind, Name = key.Name, Superseded = { own } } is { Superseded.Count: > 0 } note)
+        {
+            _notes[key] = note;
+        }
+    }
+
+    /// <summary>Lets the node's files take precedence until the entry changes, even if an edit is taken back.</summary>
+    public void KeepOwnValue(CatalogKey key) => _notes[key] = new PrecedenceNote { Kind = (int)key.Kind, Name = key.Name, KeepsOwnValue = true };
+
+    /// <summary>Forgets an entry that the catalog no longer has.</summary>
+    public void Forget(CatalogKey key)
+    {
+        _notes.Remove(key);
+        _changedLocally.Remove(key);
+    }
+
+    /// <summary>Records that a client has changed an entry's value on this node alone. That lasts beyond a restart only if it is saved.</summary>
+    public void OnChangedLocally(CatalogKey key) => _changedLocally.Add(key);
+
+    /// <summary>Records values that are about to be written to the node's files. Returns whether a note has changed.</summary>
+    public bool OnSaving(Dictionary<CatalogKey, string> present, bool areUsers)
+    {
+        foreach (var (key, value) in present)
+        {
+            if (value != Loaded(key) && _saved.GetValueOrDefault(key)?[^1] != value)
+            {
+                _saved[key] = [.. (_saved.GetValueOrDefault(key) ?? []).TakeLast(SavedMax - 1), value];
+            }
+        }
+
+        var own = _changedLocally.Where(key => IsUser(key) == areUsers).ToList();
+        own.ForEach(KeepOwnValue);
+        _changedLocally.ExceptWith(own);
+        return own.Count > 0;
+    }
+
+    /// <summary>Records the users of an ACL file that is being loaded.</summary>
+    public void OnUsersLoaded(IReadOnlyDictionary<CatalogKey, string> users)
+    {
+        _changedLocally.RemoveWhere(IsUser);
+        foreach (var key in _loaded.Keys.Where(IsUser).ToList())
+        {
+            _loaded.Remove(key);
+        }
+
+        foreach (var (key, value) in users)
+        {
+            _loaded[key] = value;
+        }
+    }
+
+    /// <summary>Whether a key describes a user.</summary>
+    public static bool IsUser(CatalogKey key) => key.Kind is CatalogKind.User or CatalogKind.Passwords;
+
+    private static CatalogKey KeyOf(PrecedenceNote note) => new((CatalogKind)note.Kind, note.Name);
+
+    private static ulong Fingerprint(string value) =>
+        System.Buffers.Binary.BinaryPrimitives.ReadUInt64LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes(value)));
+}

@@ -1,0 +1,295 @@
+using AkkaKv.Cluster;
+using AkkaKv.Cluster.Catalog;
+using AkkaKv.Commands;
+using AkkaKv.Commands.Catalog;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.DataNode.Durability;
+using AkkaKv.DataNode.Saving;
+using AkkaKv.DataNode.Upgrade;
+using AkkaKv.Node.Identity;
+using AkkaKv.Node.LifeCycle;
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+using AkkaKv.Slots;
+
+namespace AkkaKv.DataNode.Catalog;
+
+/// <summary>
+/// Connects a data node's engine with the cluster's catalog. After its start and after a promotion, the node serves only when a <see cref="CatalogCheck"/> has
+/// shown that it has missed no change, or when the sentinels have not answered in time.
+/// </summary>
+internal sealed class DataNodeCatalog : ICatalogHost
+{
+    /// <summary>How long clients wait for a check. A node that reaches no sentinels then serves with what it has.</summary>
+    private const long HoldMaxMs = 2_000;
+
+    private const long AskAgainAfterMs = 250;
+    private const long RetryEveryMs = 1_000;
+
+    private readonly DataNodeContext _context;
+    private readonly CommandEngine _engine;
+    private readonly WriteFence? _fence;
+    private readonly LocalCatalog _local;
+    private readonly CatalogChangeQueue _changes;
+    private readonly CatalogImport _import;
+    private readonly Func<CatalogCheck> _getCheck;
+    private CatalogCheck _check = new(0);
+    private CatalogReport? _reported;
+    private string _clusterId;
+    private long _reportedAt;
+    private long _retryAt;
+    private long _holdsUntil;
+    private bool _hasHeldForLease;
+
+    /// <summary>Whether the actor that passes reports on to the sentinels has started.</summary>
+    private bool _hasJoined;
+
+    /// <summary>Applies the stored catalog. The engine must have the values of the node's own files, and no clients yet.</summary>
+    public DataNodeCatalog(DataNodeContext context, CommandEngine engine, DiskQueue queue, WriteFence? fence)
+    {
+        (_context, _engine, _fence) = (context, engine, fence);
+        var record = ReadClusterRecord(context);
+        _clusterId = record.ClusterId;
+        _local = new LocalCatalog(context, engine, queue, _clusterId, Advance);
+        _changes = new CatalogChangeQueue(_local, context.Machine.Random, Send, BeginCheck);
+        _import = new CatalogImport(context, engine, _local);
+        _getCheck = () => _check;
+        engine.Catalog.Host = this;
+        engine.Catalog.IsOn = record.FeatureLevel >= FeatureLevels.Catalog || _local.Current is not null;
+        _local.Apply();
+
+        // Sentinels of a cluster that is being upgraded may not answer.
+        Recheck(holds: engine.Catalog.IsOn || !ClusterIds.IsId(_clusterId));
+    }
+
+    private long Version => _local.Current?.Version ?? 0;
+
+    private CatalogRequests Requests => _engine.Catalog;
+
+    private long Now => _context.MonotonicMs;
+
+    /// <summary>Handles a sentinel's message.</summary>
+    public void Handle(CatalogEnvelope message, long nowMs)
+    {
+        if (message.Chosen is { } chosen)
+        {
+            Receive(chosen);
+        }
+        else if (message.CheckReply is { } reply)
+        {
+            _check.Record(reply);
+        }
+        else if (message.HasAcknowledged)
+        {
+            _changes.OnAcknowledged(message.Acknowledged, Now);
+        }
+        else if (message.Recall && _local.Current is { } catalog)
+        {
+            Send(new CatalogEnvelope { Recalled = CatalogEncoding.Encode(catalog) });
+        }
+
+        Advance();
+        Requests.Libraries.Review(nowMs);
+    }
+
+    /// <summary>Handles the node's cluster id and feature level, which also arrive whenever the node has joined or rejoined the cluster.</summary>
+    public void OnClusterRecord(ClusterRecordUpdate update)
+    {
+        if (_local.Current is { } catalog && ClusterIds.Conflict(catalog.ClusterId, update.ClusterId))
+        {
+            _local.Discard();
+        }
+
+        Requests.IsOn |= update.FeatureLevel >= FeatureLevels.Catalog;
+        if (Requests.IsUnchecked && (!_hasJoined || _clusterId != update.ClusterId) && (Requests.IsOn || !ClusterIds.IsId(update.ClusterId)))
+        {
+            _holdsUntil = Now + HoldMaxMs;
+        }
+
+        (_clusterId, _reported, _hasJoined) = (update.ClusterId, null, true);
+        Advance();
+    }
+
+    /// <summary>Called when the node has loaded its data files.</summary>
+    public void OnLoaded() => _local.IsLoaded = true;
+
+    /// <summary>Called when the node has become a master. As a replica it may have been out of the sentinels' reach.</summary>
+    public void OnPromoted()
+    {
+        if (Requests.IsOn)
+        {
+            Recheck(holds: true);
+            Requests.Libraries.Review(0, isPromoted: true);
+        }
+    }
+
+    /// <summary>Called before the node's settings or users are written to its own files.</summary>
+    public void OnSaving(bool areUsers) => _local.OnSaving(areUsers);
+
+    /// <summary>Called several times a second.</summary>
+    public void Cron(long nowMs)
+    {
+        if (Now >= _retryAt && _changes.HeldVersion is null)
+        {
+            _retryAt = Now + RetryEveryMs;
+            _local.Apply(retries: true);
+            _local.StoreAgain();
+        }
+
+        if ((_changes.AwaitsCheck || (Requests.IsUnchecked && HoldsClients())) && Now - _reportedAt >= AskAgainAfterMs)
+        {
+            _reported = null;
+        }
+
+        Advance();
+        Requests.Libraries.Review(nowMs);
+    }
+
+    /// <inheritdoc/>
+    public bool HoldsClients()
+    {
+        // A lease shows that a majority of the sentinels is within reach again.
+        if (!_hasHeldForLease && Requests.IsOn && !_engine.Replication.IsReplica && _fence?.Holds() == true)
+        {
+            (_hasHeldForLease, _holdsUntil) = (true, Now + HoldMaxMs);
+        }
+
+        return Now < _holdsUntil;
+    }
+
+    /// <inheritdoc/>
+    public void Submit(BlockedOnCatalog request)
+    {
+        TakeImports();
+        _changes.Add(new ClientChange(Requests, request), Now);
+        _context.Later(0, Advance);
+    }
+
+    /// <inheritdoc/>
+    public void Ended(BlockedOnCatalog request)
+    {
+        _changes.OnEnded();
+        _local.Apply();
+        _context.Later(0, Advance);
+    }
+
+    /// <inheritdoc/>
+    public void ChangedLocally(CatalogKey key) => _local.ChangedLocally(key);
+
+    /// <inheritdoc/>
+    public void Reapply(CatalogKey key)
+    {
+        _local.Reapply(key);
+        ApplyUnlessHeld();
+    }
+
+    /// <inheritdoc/>
+    public IEnumerable<CatalogWrite> OverrideUsers(IReadOnlyDictionary<CatalogKey, string> loaded) => _local.OverrideUsers(loaded);
+
+    private static ClusterRecord ReadClusterRecord(DataNodeContext context)
+    {
+        try
+        {
+            return new ClusterRecordFile(context.Machine.Disk, context.Settings.StateDirectory).Read(context.Settings.Membership);
+        }
+        catch (NodeStartException)
+        {
+            // The node's actor meets the same error, and stops the start.
+            return ClusterRecord.Blank;
+        }
+    }
+
+    private void Receive(EncodedCatalog encoded)
+    {
+        if (ClusterIds.Conflict(encoded.ClusterId, _clusterId) || encoded.Version < Version
+            || CatalogEncoding.Decode(encoded, _local.Current) is not { } catalog || catalog.Id == _local.Current?.Id)
+        {
+            return;
+        }
+
+        Requests.IsOn = true;
+        _import.Take();
+        _changes.OnCatalog(catalog, Now);
+        _local.Receive(catalog, _import);
+    }
+
+    private void Recheck(bool holds)
+    {
+        (Requests.IsUnchecked, _hasHeldForLease, _holdsUntil) = (true, false, holds ? Now + HoldMaxMs : 0);
+        BeginCheck();
+    }
+
+    private void BeginCheck()
+    {
+        _check = new CatalogCheck(_context.Machine.Random.NextUInt64() | 1);
+        Report();
+    }
+
+    private void ApplyUnlessHeld()
+    {
+        if (_changes.HeldVersion is null)
+        {
+            _local.Apply();
+        }
+    }
+
+    private void TakeImports()
+    {
+        if (Requests.IsOn && _import.Take() && _changes.IsEmpty)
+        {
+            _changes.Add(_import, Now);
+        }
+    }
+
+    private void Advance()
+    {
+        ApplyUnlessHeld();
+        TakeImports();
+        _changes.Advance(_getCheck, Now);
+        if (Requests.IsUnchecked && _changes.HeldVersion is null && _check.Confirms(Version))
+        {
+            Requests.IsUnchecked = false;
+        }
+
+        if (!Requests.IsUnchecked || !HoldsClients())
+        {
+            Requests.ReleaseHeld();
+        }
+
+        Report();
+    }
+
+    private void Report()
+    {
+        var report = new CatalogReport
+        {
+            ClusterId = _local.Current?.ClusterId ?? "",
+            Id = _local.Current?.Id ?? 0,
+            Version = Version,
+            AppliedVersion = _changes.HeldVersion ?? Version,
+            StoredVersion = _local.StoredVersion,
+            IsMaster = !_engine.Replication.IsReplica,
+            CheckId = (Requests.IsUnchecked || _changes.AwaitsCheck) && !_check.Confirms(Version) ? _check.Id : 0,
+        };
+        if (_hasJoined && !report.Equals(_reported))
+        {
+            (_reported, _reportedAt) = (report, Now);
+            Send(new CatalogEnvelope { Report = report });
+        }
+    }
+
+    private void Send(CatalogEnvelope message) => _context.Shell.Announcer.Post(new CatalogMessage(message));
+
+    private sealed class ClientChange(CatalogRequests requests, BlockedOnCatalog wait) : ICatalogChangeSource
+    {
+        public bool IsWanted => ReferenceEquals(wait.Session.Blocked, wait);
+
+        public List<(CatalogWrite Write, CatalogOrigin Origin)> Plan() => [.. requests.Plan(wait).Select(write => (write, CatalogOrigin.Command))];
+
+        public bool Finish(bool isAgreed, string? error)
+        {
+            requests.Resume(wait, isAgreed, error);
+            return isAgreed;
+        }
+    }
+}

@@ -1,0 +1,334 @@
+using AkkaKv.Cluster;
+using AkkaKv.Cluster.Catalog;
+using AkkaKv.Cluster.Consensus;
+using AkkaKv.Network;
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+using AkkaKv.Sentinel.Host;
+using AkkaKv.Settings;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Sentinel.Catalog;
+
+/// <summary>
+/// A sentinel's management of the catalog: proposes the masters' changes, stores the state of the consensus, and acknowledges a change when the data nodes have
+/// it. Used only inside the sentinel actor.
+/// </summary>
+internal sealed class SentinelCatalog
+{
+    /// <summary>How long a change is proposed or tracked after its master last asked for it.</summary>
+    private const long ChangeLifetimeMs = 3_000;
+
+    private const long ExplainEveryMs = 30_000;
+    private const long ReviewEveryMs = 100;
+    private const long WriteAgainAfterMs = 1_000;
+
+    /// <summary>Votes are dropped, as a network may drop them, while this many effects wait for the disk.</summary>
+    private const int EffectsMax = 64;
+
+    private readonly SentinelIdentityAndSettings _profile;
+    private readonly SentinelPeers _peers;
+    private readonly IActorWorkScheduler _scheduler;
+    private readonly MachineServices _machine;
+    private readonly ILog _log;
+    private readonly DeclaredVoters _voters;
+    private readonly CatalogFile _file;
+    private readonly CatalogFollowers _followers;
+    private readonly Queue<ConsensusEffect<ClusterCatalog>> _todo = new();
+    private readonly Dictionary<ulong, (long Since, long AskedAt, IMailbox Master)> _changes = [];
+
+    /// <summary>The state that is on the disk, or is being written.</summary>
+    private ConsensusState<ClusterCatalog> _state;
+
+    /// <summary>Null until the cluster has its id and the feature level, and a data node has reported.</summary>
+    private CatalogConsensus? _consensus;
+
+    /// <summary>The last announcement of a chosen catalog that this sentinel has made or taken, for sentinels that lack it.</summary>
+    private ValueChosen<ClusterCatalog>? _announced;
+    private long _explainAt;
+    private bool _isWriting;
+    private volatile bool _isFileBusy;
+    private bool _isFailing;
+
+    /// <summary>Reads the sentinel's copy of the catalog.</summary>
+    public SentinelCatalog(
+        NodeSettings settings, SentinelIdentityAndSettings profile, SentinelPeers peers, SentinelShardCoordinator? shards, IActorWorkScheduler scheduler,
+        MachineServices machine, ILog log)
+    {
+        (_profile, _peers, _scheduler, _machine, _log) = (profile, peers, scheduler, machine, log);
+
+        // Redis Sentinels among the voters have no catalog.
+        _voters = DeclaredVoters.Of(
+            settings.Sentinel.Voters.Where(name => !SentinelIds.Is(name)).DefaultIfEmpty(settings.Name)
+                .Select(name => SentinelIds.Of(settings.Cluster.Name, name)));
+        _followers = new CatalogFollowers(
+            () => shards is null ? [""] : shards.Slots.View.Map is { } map ? map.Shards.Where((_, index) => map.HasSlots(index)) : null, Now);
+        _file = new CatalogFile(machine.Disk, settings.StateDirectory, CatalogFile.SentinelName);
+        var (catalog, record) = _file.Read(log);
+        _state = new ConsensusState<ClusterCatalog>(CatalogEncoding.Decode(record.Promised), CatalogEncoding.Decode(record.AcceptedIn), catalog);
+    }
+
+    /// <summary>The newest catalog that a majority has on its disks, as far as this sentinel knows.</summary>
+    public ClusterCatalog? Chosen { get; private set; }
+
+    /// <summary>The client addresses of the data nodes that lag behind <see cref="Chosen"/>.</summary>
+    public IEnumerable<string> LaggingNodes => _followers.FindLagging(Now);
+
+    private long Now => _machine.Clock.SentinelMs();
+
+    private long AcceptedVersion => _consensus?.AcceptedVersion ?? _state.Accepted?.Version ?? 0;
+
+    /// <summary>Handles a node's announcement.</summary>
+    public void Handle(NodeAnnouncement announcement, HostPort node, IMailbox sender)
+    {
+        if (announcement.Catalog is { } report)
+        {
+            OnReport(report, announcement, node, sender);
+        }
+    }
+
+    /// <summary>Handles a message from a data node or another sentinel.</summary>
+    public void Handle(CatalogEnvelope message, HostPort node, IMailbox sender)
+    {
+        if (message.Report is { } report)
+        {
+            OnReport(report, null, node, sender);
+        }
+        else if (message.Change is { } change)
+        {
+            OnChange(change, sender);
+        }
+        else if (message.Vote is { } vote && _todo.Count < EffectsMax)
+        {
+            OnVote(vote, sender);
+        }
+        else if (message.Recalled is { } recalled && CatalogEncoding.Decode(recalled) is { } catalog && catalog.ClusterId == _profile.ClusterId
+            && catalog.Version > Math.Max(AcceptedVersion, _followers.Recalled?.Version ?? 0))
+        {
+            _followers.Recalled = catalog;
+            _consensus?.OnDataNodeReportsChanged(Now);
+            Step(null);
+        }
+    }
+
+    /// <summary>Waits for a running write, because the sentinel reads the file when it restarts.</summary>
+    public void Close() => _machine.Workers.WaitUntil(() => !_isFileBusy, Timeout.InfiniteTimeSpan);
+
+    private void OnReport(CatalogReport report, NodeAnnouncement? announcement, HostPort node, IMailbox sender)
+    {
+        if (report.Version > 0 && ClusterIds.Conflict(report.ClusterId, _profile.ClusterId))
+        {
+            return;
+        }
+
+        _followers.Expire(Now);
+        _followers.Record(node, sender, report, announcement, AcceptedVersion, Now);
+        if (report.CheckId != 0 && _voters.Includes(_profile.MyId))
+        {
+            var reply = new CatalogCheckReply
+            {
+                CheckId = report.CheckId,
+                SentinelId = _profile.MyId,
+                Majority = _voters.Majority,
+                NewestVersion = Math.Max(AcceptedVersion, _followers.NewestVersion),
+                LastProposer = _state.AcceptedIn.Proposer,
+            };
+            sender.Post(new CatalogMessage(new CatalogEnvelope { CheckReply = reply }));
+        }
+
+        if (Chosen is null || _changes.Count > 0)
+        {
+            Join()?.OnDataNodeReportsChanged(Now);
+            Step(null);
+        }
+    }
+
+    private void OnChange(CatalogChange change, IMailbox master)
+    {
+        if (_consensus is not { MayPropose: true } consensus || change.Id == 0)
+        {
+            return;
+        }
+
+        _changes[change.Id] = (_changes.TryGetValue(change.Id, out var known) ? known.Since : Now, Now, master);
+        if (!consensus.IsProposing && consensus.Chosen is { } catalog && catalog.Id == change.BaseId && _followers.NewestVersion <= catalog.Version)
+        {
+            consensus.Propose(catalog.After(change));
+        }
+
+        Step(null);
+    }
+
+    private void OnVote(CatalogVote vote, IMailbox sender)
+    {
+        if (Join() is not { } consensus || (vote.Value is { } value && value.ClusterId != _profile.ClusterId))
+        {
+            return;
+        }
+
+        _peers.RecordMailbox(vote.SenderId, sender);
+        if (vote.Step == CatalogVote.Types.Step.BaseMissing)
+        {
+            if (_announced is not null)
+            {
+                sender.Post(Wrap(CatalogConsensus.Encode(_announced with { SenderId = _profile.MyId }, known: null)));
+            }
+        }
+        else if (consensus.Decode(vote) is { } message)
+        {
+            _announced = message is ValueChosen<ClusterCatalog> news && !(news.Value.Version < _announced?.Value.Version) ? news : _announced;
+            Step(message);
+        }
+        else if (vote.Value?.Version > (Chosen?.Version ?? 0))
+        {
+            sender.Post(Wrap(new CatalogVote { Step = CatalogVote.Types.Step.BaseMissing, SenderId = _profile.MyId }));
+        }
+    }
+
+    private static CatalogMessage Wrap(CatalogVote vote) => new(new CatalogEnvelope { Vote = vote });
+
+    private CatalogConsensus? Join()
+    {
+        if (_consensus is not null || _profile.FeatureLevel < FeatureLevels.Catalog || !ClusterIds.IsId(_profile.ClusterId))
+        {
+            return _consensus;
+        }
+
+        if (_state.Accepted is { } stored && stored.ClusterId != _profile.ClusterId)
+        {
+            _state = ConsensusState<ClusterCatalog>.Empty;
+        }
+
+        // The last process may have been killed before its fsync, and this one is about to rely on what it has read.
+        _todo.Enqueue(new PersistConsensusState<ClusterCatalog>(_state));
+        _followers.KeepOnly(_profile.ClusterId);
+        _explainAt = Now + ExplainEveryMs;
+        var first = ClusterCatalog.First(_profile.ClusterId, _machine.Random.NextUInt64() | 1);
+        return _consensus = new CatalogConsensus(_profile.MyId, _voters, _state, first, _followers, Now, _machine.Random.NextUInt64());
+    }
+
+    private void Step(ConsensusMessage<ClusterCatalog>? message)
+    {
+        if (_consensus is not { } consensus)
+        {
+            return;
+        }
+
+        if (_todo.Count < EffectsMax)
+        {
+            List<ConsensusEffect<ClusterCatalog>> effects = [];
+            consensus.Step(Now, message, effects);
+            effects.ForEach(_todo.Enqueue);
+        }
+
+        Perform();
+        ReviewChanges();
+        if (Now >= _explainAt && consensus.Obstacle is { } obstacle)
+        {
+            _explainAt = Now + ExplainEveryMs;
+            _log.Warning("Users, settings and functions cannot be changed, because the sentinels have no catalog: {0}. Start the missing processes", obstacle);
+        }
+
+        var reviewAt = Now + ReviewEveryMs;
+        var deadline = _todo.Count >= EffectsMax ? reviewAt : _changes.Count > 0 ? Math.Min(reviewAt, consensus.NextDeadline) : consensus.NextDeadline;
+        _scheduler.SetDeadline(nameof(SentinelCatalog), deadline, Now, () => Step(null));
+    }
+
+    private void ReviewChanges()
+    {
+        _followers.Expire(Now);
+        foreach (var (id, change) in _changes)
+        {
+            if (Chosen?.ChangeIds.IndexOf(id) is >= 0 and var age && _followers.AllHave(Chosen.Version - age, change.Since, Now))
+            {
+                _changes.Remove(id);
+                change.Master.Post(new CatalogMessage(new CatalogEnvelope { Acknowledged = id }));
+            }
+            else if (Now - change.AskedAt >= ChangeLifetimeMs)
+            {
+                _changes.Remove(id);
+            }
+        }
+
+        if (_changes.Count == 0)
+        {
+            _consensus!.Withdraw();
+        }
+    }
+
+    private void Perform()
+    {
+        while (!_isWriting && _todo.TryDequeue(out var effect))
+        {
+            switch (effect)
+            {
+                case PersistConsensusState<ClusterCatalog> persist:
+                    (_isWriting, _state) = (true, persist.Memory);
+                    Write();
+                    break;
+                case SendConsensusMessage<ClusterCatalog> send:
+                    Send(send);
+                    break;
+                case ValueLearned<ClusterCatalog> learned:
+                    _followers.Publish(Chosen = learned.Value, Now);
+                    break;
+            }
+        }
+    }
+
+    private void Send(SendConsensusMessage<ClusterCatalog> send)
+    {
+        _announced = send.Message as ValueChosen<ClusterCatalog> ?? _announced;
+        var message = Wrap(CatalogConsensus.Encode(send.Message, Chosen));
+        if (send.SentinelId is { } id)
+        {
+            _peers.Tell(id, message);
+        }
+        else
+        {
+            _peers.TellAll(message);
+        }
+    }
+
+    private void Write()
+    {
+        var state = _state;
+        _isFileBusy = true;
+        _machine.Workers.Run(() =>
+        {
+            string? problem = null;
+            try
+            {
+                _file.Write(
+                    state.Accepted,
+                    new CatalogFileRecord { Promised = CatalogEncoding.Encode(state.Promised), AcceptedIn = CatalogEncoding.Encode(state.AcceptedIn) });
+            }
+            catch (Exception e)
+            {
+                // An unhandled exception on a worker thread would end the process.
+                problem = e.Message;
+            }
+
+            _isFileBusy = false;
+            _scheduler.Post(() => OnWritten(problem));
+        });
+    }
+
+    private void OnWritten(string? problem)
+    {
+        if (problem is not null && !_isFailing)
+        {
+            _log.Error("Cannot write {0}; this sentinel takes no part in changes of users, settings and functions until it can: {1}", _file.FilePath, problem);
+        }
+
+        _isWriting = _isFailing = problem is not null;
+        if (_isFailing)
+        {
+            _scheduler.StartTimer(CatalogFile.SentinelName, TimeSpan.FromMilliseconds(WriteAgainAfterMs), Write);
+        }
+        else
+        {
+            Step(null);
+        }
+    }
+}
