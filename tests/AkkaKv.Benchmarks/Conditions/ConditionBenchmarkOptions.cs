@@ -11,7 +11,8 @@ internal sealed record ConditionBenchmarkOptions(string AkkaKvProgram, string Be
         conditions [--akkakv PATH] [--before PATH] [--rows A,B] [--peers A,B|none] [--rounds N] [--base-port PORT] [--quick]
           --akkakv PATH      the akkakv program; by default the one that src/AkkaKv.Server was built to
           --before PATH      another build, for the row loopback
-          --rows A,B         round-trips, pipelines, reads, idle (needs 17,000 open files), disk (needs cc), snapshot, resync, move, memory, loopback (all)
+          --rows A,B         round-trips, pipelines, reads, idle (needs 17,000 open files), disk (needs cc), snapshot, resync, move, memory, catalog,
+                             loopback (all)
           --peers A,B        programs to compare with (Redis and Valkey)
           --rounds N         rounds of which the median is shown (3)
           --base-port PORT   first port of the clusters (7200)
@@ -26,7 +27,7 @@ internal sealed record ConditionBenchmarkOptions(string AkkaKvProgram, string Be
         var peers = arguments.List("--peers", [ComparedServerExecutables.Redis, ComparedServerExecutables.Valkey]);
         var options = new ConditionBenchmarkOptions(
             arguments.Text("--akkakv", SideBySideBenchmarkOptions.BuiltProgram), arguments.Text("--before", ""),
-            arguments.Choices("--rows", ["round-trips", "pipelines", "reads", "idle", "disk", "snapshot", "resync", "move", "memory", "loopback"]),
+            arguments.Choices("--rows", ["round-trips", "pipelines", "reads", "idle", "disk", "snapshot", "resync", "move", "memory", "catalog", "loopback"]),
             [.. peers.Where(peer => peer != "none" && ComparedServerExecutables.IsAvailable(peer))], arguments.Number("--rounds", quick ? 1 : 3, max: 100),
             arguments.Number("--base-port", 7200, max: 65_000), quick);
         arguments.End();
@@ -41,6 +42,7 @@ internal sealed record ConditionBenchmarkOptions(string AkkaKvProgram, string Be
             new DelayedNetworkBenchmark(this).Execute();
             new FailoverPauseBenchmark(this).Execute();
             new OverloadBenchmark(this).Execute();
+            new CatalogSizeBenchmark(this).Execute();
             new LoopbackComparison(this).Execute();
         }
 

@@ -27,6 +27,7 @@ internal sealed class ClusterSimulationRun
     private readonly PermanentFaultCheck? _lasting;
     private readonly NeedlessFailoverCheck? _harmless;
     private readonly BackupToolRun? _tool;
+    private readonly CatalogChecker? _catalog;
 
     private ClusterSimulationRun(ulong seed, ClusterSimulation world, IReadOnlyList<string>? faults)
     {
@@ -38,6 +39,7 @@ internal sealed class ClusterSimulationRun
         _lasting = PermanentFaultCheck.Draw(world.Options, _calmScene.Random);
         _harmless = NeedlessFailoverCheck.Draw(world.Options, _calmScene.Random);
         _tool = BackupToolRun.Draw(seed, world, _faults.Budget);
+        _catalog = CatalogChecker.Draw(seed, world, hasBackupTool: _tool is not null);
         SentinelProtocolChecker.Watch(world);
         OverlappingLeaseChecker.Watch(world);
         NodeShutdownChecker.Watch(world);
@@ -104,7 +106,7 @@ internal sealed class ClusterSimulationRun
         var run = new ClusterSimulationRun(seed, world, null);
         return new HashSet<string>(
             [.. world.Options.Features, .. run._faults.Features, .. run._lasting?.Features ?? [], .. run._harmless?.Features ?? [],
-                .. run._tool?.Plan.Features ?? []],
+                .. run._tool?.Plan.Features ?? [], .. run._catalog is null ? [] : (string[])["catalog"]],
             StringComparer.OrdinalIgnoreCase);
     }
 
@@ -120,6 +122,7 @@ internal sealed class ClusterSimulationRun
         NodeStatusConsistencyChecker.Start(_world);
         _world.Run(_world.Random.Between(500, 3_000));
         _tool?.Start();
+        _catalog?.Start();
         if (_harmless is not null)
         {
             _harmless.Check(_calmScene);
@@ -148,6 +151,8 @@ internal sealed class ClusterSimulationRun
             _recovery.Await();
         }
 
+        _catalog?.Check();
+        _catalog?.Stop();
         _tool?.PauseClients();
         var isVerified = false;
         _world.Workload.Verify(() => isVerified = true);
@@ -187,6 +192,7 @@ internal sealed class ClusterSimulationRun
         _recovery.Await();
         _world.MoveChecker.AwaitEnd();
         _tool?.Recover();
+        _catalog?.Check();
         if (backup is null)
         {
             return;

@@ -20,6 +20,8 @@ public sealed class ClusterHealthDiagnosisTests
         ["a replica does not count yet"] = ("Degraded node_syncing no_failover", c => c.Standing(1, "whole=0")),
         ["a replica has no link"] = ("Degraded link_down no_failover", c => c.Info(1, "master_link_status:down")),
         ["a replica has a wrong masterauth"] = ("Degraded login_mismatch", c => c.Info(1, "masterauth_mismatch:1")),
+        ["a replica lacks the newest catalog"] =
+            ("Healthy catalog_lagging", c => c.Views(view => view with { CatalogLaggards = [new("", "", "n1:6379", "")] })),
         ["a replica differs"] = ("Degraded data_may_differ", c => c.Info(1, "slave_data_may_differ:1")),
         ["the master does not hear a replica"] = ("Degraded no_failover", c => c.Info(0, "quorum_nodes_present:2/3")),
         ["the master hears no replica"] = ("Down no_majority", c => c.Info(0, "quorum_nodes_present:1/3")),

@@ -1,0 +1,98 @@
+using AkkaKv.Simulation.Clusters;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Scripted;
+
+/// <summary>At each node the latest change wins: one through a router, one at the node itself, or an edit of its files.</summary>
+public sealed class CatalogPrecedenceTests(ITestOutputHelper output) : CatalogTestBase(output)
+{
+    private const string AclFile = "/users.acl";
+
+    [Fact]
+    public void What_a_node_has_saved_does_not_override_a_later_change()
+    {
+        StartWithCatalog(new());
+        Order(Router, "ACL SETUSER app on >old +@read -keys +set", $"CONFIG SET {Setting} 1", "CONFIG REWRITE");
+        World.Run(1_000);
+        Order(Router, "ACL SETUSER app resetpass >new -set", $"CONFIG SET {Setting} 2");
+
+        RestartAll();
+
+        Assert.All(World.DataHosts, node => Assert.Equal(("2", false, true), (ValueAt(node), Accepts(node, "app", "old"), Accepts(node, "app", "new"))));
+        Assert.All(World.DataHosts, node => Assert.NotEqual("OK", Ask(node, "ACL", "DRYRUN", "app", "SET", "k", "v")));
+    }
+
+    [Fact]
+    public void An_edited_setting_takes_effect_at_the_next_start_and_at_new_nodes_until_a_router_changes_it_again()
+    {
+        StartWithCatalog(new());
+        Order(Router, $"CONFIG SET {Setting} 1 hz 20");
+        var (edited, replaced) = (Replicas[0], Replicas[1]);
+        edited.Tuning = replaced.Tuning = [$"{SettingPath}=2"];
+
+        StartAgain(edited);
+        Kill(replaced);
+        replaced.Wipe();
+        Restart(replaced);
+        AwaitOrder();
+
+        Assert.All([edited, replaced], node => Assert.Equal(("2", "20"), (ValueAt(node), ValueAt(node, "hz"))));
+        Order(Router, $"CONFIG SET {Setting} 1");
+        RestartAll();
+        Assert.All(World.DataHosts, node => Assert.Equal("1", ValueAt(node)));
+    }
+
+    [Theory]
+    [InlineData(false, "1")]
+    [InlineData(true, "10")]
+    public void A_value_set_at_one_node_outlasts_a_restart_only_if_it_is_saved(bool saves, string expected)
+    {
+        StartWithCatalog(new());
+        var node = Replicas[0];
+        Order(Router, $"CONFIG SET {Setting} 1");
+        Order(node, $"CONFIG SET {Setting} 10");
+        Order(Router, "CONFIG SET hz 20");
+        Assert.Equal("10", ValueAt(node));
+        Order(node, saves ? "CONFIG REWRITE" : "PING");
+
+        StartAgain(node);
+
+        Assert.Equal(expected, ValueAt(node));
+    }
+
+    [Fact]
+    public void ACL_LOAD_takes_the_edits_of_the_file_and_brings_no_revoked_user_back()
+    {
+        const string Users = "user revoked on >word\nuser edited on >old\n";
+        Launch(new() { DataTuning = [$"gateway.acl-file={AclFile}"] });
+        Assert.All(World.Hosts, host => WriteFile(host, AclFile, Users));
+        AwaitOrder();
+        AwaitFeatureLevel();
+        Order(Router, "ACL DELUSER revoked", "ACL SETUSER edited resetpass >routed", "ACL SETUSER added on >word");
+        var node = Replicas[0];
+
+        WriteFile(node, AclFile, Users.Replace(">old", ">new", StringComparison.Ordinal));
+        Order(node, "ACL LOAD");
+
+        AssertUsers();
+        StartAgain(node);
+        AssertUsers();
+
+        void AssertUsers() => Assert.Equal(
+            (false, true, false, true),
+            (Accepts(node, "revoked", "word"), Accepts(node, "edited", "new"), Accepts(node, "edited", "routed"), Accepts(node, "added", "word")));
+    }
+
+    [Fact]
+    public void An_append_only_file_that_a_router_has_turned_on_is_loaded_after_a_power_cut()
+    {
+        StartWithCatalog(new() { AppendFsync = null, NodesPerShard = 1, HasQuorum = false });
+        Order(Router, "CONFIG SET appendonly yes appendfsync always");
+        World.Run(2_000);
+        Order(Router, "SET key value");
+
+        RestartAll();
+
+        Assert.Equal("value", Ask(Router, "GET", "key"));
+    }
+}

@@ -1,0 +1,228 @@
+using AkkaKv.Protocol;
+using AkkaKv.Simulation.Clusters;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Scripted;
+
+/// <summary>An acknowledged change of a user, setting or function holds at every node, and is never undone.</summary>
+public sealed class CatalogTests(ITestOutputHelper output) : CatalogTestBase(output)
+{
+    private static readonly string[] DeclaredUser = ["gateway.users.app.rules=on >secret ~* +@all"];
+
+    [Fact]
+    public void A_change_is_at_every_node_when_it_is_acknowledged_and_outlasts_a_power_cut_without_being_saved()
+    {
+        StartWithCatalog(TwoShards with { DataTuning = DeclaredUser });
+        Order(Router, "ACL SETUSER new on >word ~* +get", $"CONFIG SET {Setting} 7", "ACL DELUSER app");
+        Assert.Equal("lib", Ask(Router, "FUNCTION", "LOAD", Library("lib", 1)));
+        AssertChanged();
+
+        RestartAll();
+
+        AssertChanged();
+
+        void AssertChanged()
+        {
+            Assert.All(World.DataHosts, node =>
+                Assert.Equal((true, false, "7"), (Accepts(node, "new", "word"), Accepts(node, "app", "secret"), ValueAt(node))));
+            Assert.All((string[])["a", "b"], key => Assert.Equal(1, Call(Router, "FCALL", "lib", "1", key).Integer));
+        }
+    }
+
+    [Fact]
+    public void Simultaneous_changes_through_two_routers_end_equal_at_all_nodes()
+    {
+        StartWithCatalog(TwoShards);
+        SimulatedHost[] routers = [.. World.Hosts.Where(host => host.HasRouter)];
+        for (var round = 0; round < 10; round++)
+        {
+            List<RespValue?> replies = [];
+            for (var client = 0; client < 4; client++)
+            {
+                var value = (round * 4) + client;
+                Connect(routers[client % 2]).Send(
+                    [["CONFIG", "SET", Setting, $"{value}"], ["ACL", "SETUSER", "app", $"~{value}"], ["FUNCTION", "LOAD", "REPLACE", Library("lib", value)]],
+                    PatienceMs, (answers, _) => replies.AddRange(answers));
+            }
+
+            Await("the replies", () => replies.Count == 12);
+            Assert.All(replies, reply => Assert.False(reply!.IsError, reply.ToString()));
+            Assert.Single(World.DataHosts.Select(node => (ValueAt(node), Call(node, "ACL", "LIST").ToString())).Distinct());
+            Assert.Equal(Call(Router, "FCALL", "lib", "1", "a").Integer, Call(Router, "FCALL", "lib", "1", "b").Integer);
+        }
+
+        Assert.Equal(40, Call(Node(1), "ACL", "LIST")[0].Text.Count(letter => letter == '~'));
+    }
+
+    [Fact]
+    public void A_user_is_revoked_while_a_shard_is_down_and_that_shard_never_serves_it()
+    {
+        StartWithCatalog(TwoShards with { DataTuning = DeclaredUser });
+        SimulatedHost[] down = [.. World.Monitoring.ShardOf(MasterOf("shard2"))];
+        Kill(down);
+        World.Run(3_000);
+
+        Assert.Equal(1, Call(Router, "ACL", "DELUSER", "app").Integer);
+
+        Restart(down);
+        var isServed = false;
+        for (var endMs = World.Queue.NowMs + 5_000; World.Queue.NowMs < endMs; World.Run(5))
+        {
+            foreach (var link in down.Select(Connect))
+            {
+                link.Send([["AUTH", "app", "secret"], ["DBSIZE"]], 3_000, (replies, _) =>
+                {
+                    isServed |= replies is [{ IsError: false }, { IsError: false }];
+                    link.Close();
+                });
+            }
+        }
+
+        AwaitOrder();
+        Assert.False(isServed);
+        Assert.All(down, node => Assert.False(Accepts(node, "app", "secret")));
+    }
+
+    [Fact]
+    public void A_replica_that_missed_a_revocation_serves_nobody_before_it_has_it_when_it_is_promoted()
+    {
+        StartWithCatalog(new() { DataTuning = DeclaredUser, HasQuorum = false });
+        var replica = Replicas[0];
+        var cut = Cut(replica, World.SentinelHosts, SimulatedClusterTopology.ClusterPort);
+        World.Run(3_000);
+        Order(Router, "ACL DELUSER app");
+        var link = Connect(replica);
+        Assert.Equal("OK", Ask(link, "AUTH", "app", "secret"));
+
+        Order(replica, "REPLICAOF NO ONE");
+        RespValue? read = null;
+        link.Call(["GET", "key"], PatienceMs, reply => read = reply);
+        World.Run(100);
+        World.Fabric.Remove(cut);
+        Await("the end of the connection", () => link.WasClosedByServer);
+
+        Assert.Null(read);
+    }
+
+    [Fact]
+    public void Without_a_majority_of_sentinels_a_change_is_refused_for_good_and_data_are_served()
+    {
+        StartWithCatalog(new());
+        SimulatedHost[] stopped = [.. World.SentinelHosts.Skip(1)];
+        Kill(stopped);
+        World.Run(3_000);
+
+        Assert.StartsWith("NOQUORUM", Ask(Router, "CONFIG", "SET", Setting, "7"));
+        Assert.Equal("OK", Ask(Router, "SET", "key", "value"));
+
+        Restart(stopped);
+        AwaitReply("OK", Router, "ACL", "SETUSER", "app");
+        Assert.All(World.DataHosts, node => Assert.Equal("10", ValueAt(node)));
+    }
+
+    [Fact]
+    public void Sentinels_without_disks_recover_the_newest_catalog_although_a_node_with_an_older_one_reports_first()
+    {
+        StartWithCatalog(new());
+        Order(Router, "ACL SETUSER app on >secret");
+        var (behind, others) = (Replicas[0], World.DataHosts.Except([Replicas[0]]).ToArray());
+        Kill(behind);
+        Order(Router, "ACL DELUSER app", $"CONFIG SET {Setting} 7");
+        SimulatedHost[] sentinels = [.. World.SentinelHosts];
+        Kill([.. others, .. sentinels]);
+        Array.ForEach(sentinels, sentinel => sentinel.Wipe());
+
+        Restart([behind, .. sentinels]);
+        AwaitLog(Sentinel, "the sentinels have no catalog");
+        Restart(others);
+        AwaitOrder();
+        AwaitReply("OK", Router, "ACL", "SETUSER", "later");
+
+        Assert.All(World.DataHosts, node => Assert.Equal(("7", false), (ValueAt(node), Accepts(node, "app", "secret"))));
+    }
+
+    [Fact]
+    public void A_shard_that_has_lost_all_its_disks_gets_the_users_and_functions_back()
+    {
+        StartWithCatalog(TwoShards with { HasQuorum = false, NodesPerShard = 1 });
+        Order(Router, "ACL SETUSER app on >secret");
+        Assert.Equal("lib", Ask(Router, "FUNCTION", "LOAD", Library("lib", 1)));
+        var lost = MasterOf("shard2");
+
+        Kill(lost);
+        lost.Wipe();
+        Restart(lost);
+        AwaitOrder();
+
+        Assert.True(Accepts(lost, "app", "secret"));
+        Assert.All((string[])["a", "b"], key => Assert.Equal(1, Call(Router, "FCALL", "lib", "1", key).Integer));
+    }
+
+    [Fact]
+    public void A_library_that_is_replaced_at_a_master_stays_so_after_a_failover()
+    {
+        StartWithCatalog(TwoShards);
+        Assert.Equal("lib", Ask(Router, "FUNCTION", "LOAD", Library("lib", 1)));
+        var master = MasterOf("shard1");
+        Assert.Equal("lib", Ask(master, "FUNCTION", "LOAD", "REPLACE", Library("lib", 2)));
+
+        Kill(master);
+        Await("another master", () => MasterOf("shard1") != master);
+        World.Run(2_000);
+
+        Assert.Equal((2, 1), (Call(Router, "FCALL", "lib", "1", "b").Integer, Call(Router, "FCALL", "lib", "1", "a").Integer));
+    }
+
+    [Fact]
+    public void A_transaction_sees_its_own_changes_and_a_failed_command_changes_nothing()
+    {
+        StartWithCatalog(new());
+        var link = Connect(Router);
+        RespValue?[] replies = [];
+        link.Send(
+            [["MULTI"], ["CONFIG", "SET", Setting, "7"], ["CONFIG", "GET", Setting], ["ACL", "SETUSER", "bad", "on", "+nonsense"],
+                ["CONFIG", "SET", "hz", "20", Setting, "no number"], ["ACL", "SETUSER", "good"], ["ACL", "DELUSER", "good", "none"], ["EXEC"]],
+            PatienceMs, (answers, _) => replies = answers);
+        Await("the replies", () => replies.Length > 0);
+
+        var results = replies[^1]!;
+        Assert.Equal(("7", true, true, 1), (results[1][1].Text, results[2].IsError, results[3].IsError, results[5].Integer));
+        Assert.All(World.DataHosts, node => Assert.Equal(("7", "10", 1), (ValueAt(node), ValueAt(node, "hz"), Call(node, "ACL", "USERS").Items.Count)));
+    }
+
+    [Fact]
+    public void A_stalled_disk_does_not_stop_a_change()
+    {
+        StartWithCatalog(new() { AppendFsync = null });
+        var replica = Replicas[0];
+        replica.Hardware.IsDiskStalled = true;
+
+        Order(Router, $"CONFIG SET {Setting} 7");
+
+        Assert.Equal("7", ValueAt(replica));
+        replica.Hardware.IsDiskStalled = false;
+        Await("the replica's file", () => ReadFile(replica, PathOf(replica, "catalog")).Contains(Setting, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Changes_made_while_the_level_was_held_are_imported_and_a_deletion_wins()
+    {
+        Start(TwoShards with { SentinelTuning = ["sentinel.hold-feature-level=on"], AppendFsync = "always" });
+        Order(Router, "ACL SETUSER kept on >word", "ACL SETUSER disputed on >word", $"CONFIG SET {Setting} 7");
+        var routed = Connect(MasterOf("shard2"));
+        Assert.Equal("OK", Ask(routed, "CLIENT", "ROUTED", "12345"));
+        Ask(routed, "ACL", "DELUSER", "disputed");
+
+        SimulatedHost[] sentinels = [.. World.SentinelHosts];
+        Kill(sentinels);
+        Array.ForEach(sentinels, sentinel => sentinel.Tuning = ["sentinel.hold-feature-level=off"]);
+        Restart(sentinels);
+        AwaitFeatureLevel();
+        AwaitLog(MasterOf("shard1"), "disagreed about the user disputed");
+        World.Run(2_000);
+        RestartAll();
+
+        Assert.All(World.DataHosts, node =>
+            Assert.Equal(("7", true, false), (ValueAt(node), Accepts(node, "kept", "word"), Accepts(node, "disputed", "word"))));
+    }
+}
