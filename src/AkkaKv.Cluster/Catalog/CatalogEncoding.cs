@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using AkkaKv.Cluster.Consensus;
 using AkkaKv.Protocol;
 
@@ -23,7 +22,7 @@ public static class CatalogEncoding
     {
         var encoded = new EncodedCatalog { ClusterId = catalog.ClusterId, Version = catalog.Version, BaseId = known?.Id ?? 0 };
         encoded.ChangeIds.Add(catalog.ChangeIds);
-        foreach (var (key, entry) in known?.Id == catalog.Id ? [] : catalog.ChangesSince(known))
+        foreach (var (key, entry) in catalog.ChangesSince(known))
         {
             if (entry is null)
             {
@@ -51,12 +50,10 @@ public static class CatalogEncoding
             return same;
         }
 
-        var entries = encoded.BaseId == 0
-            ? ImmutableSortedDictionary<GroupKey, CatalogEntry>.Empty
-            : Array.Find(known, catalog => catalog?.Id == encoded.BaseId)?.Entries;
-        return entries is null ? null : new ClusterCatalog(
-            encoded.ClusterId, encoded.Version, [.. encoded.ChangeIds],
-            entries.RemoveRange(encoded.Removals.Select(Decode)).SetItems(encoded.Entries.Select(Decode)));
+        var before = Array.Find(known, catalog => catalog?.Id == encoded.BaseId);
+        return before is null && encoded.BaseId != 0
+            ? null
+            : new ClusterCatalog(encoded.ClusterId, encoded.Version, [.. encoded.ChangeIds], before, Decode(encoded.Removals, encoded.Entries));
     }
 
     /// <summary>Encodes a key.</summary>
@@ -80,9 +77,12 @@ public static class CatalogEncoding
     /// <summary>Decodes a ballot.</summary>
     public static Ballot Decode(EncodedBallot? ballot) => ballot is null ? Ballot.None : new(ballot.Number, ballot.Proposer);
 
-    internal static GroupKey Decode(EncodedKey? key) => new(key?.Group ?? "", new CatalogKey((CatalogKind)(key?.Kind ?? 0), key?.Name ?? ""));
+    internal static List<(GroupKey Key, CatalogEntry? Entry)> Decode(IEnumerable<EncodedKey> removals, IEnumerable<EncodedEntry> entries) =>
+        [.. removals.Select(key => (Decode(key), (CatalogEntry?)null)), .. entries.Select(Decode)];
 
-    internal static KeyValuePair<GroupKey, CatalogEntry> Decode(EncodedEntry entry) => new(
+    private static GroupKey Decode(EncodedKey? key) => new(key?.Group ?? "", new CatalogKey((CatalogKind)(key?.Kind ?? 0), key?.Name ?? ""));
+
+    private static (GroupKey, CatalogEntry?) Decode(EncodedEntry entry) => (
         Decode(entry.Key),
         new CatalogEntry(entry.HasValue ? entry.Value : null)
         {

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Cluster.Catalog;
@@ -43,14 +44,13 @@ public sealed record CatalogEntry(string? Value)
 }
 
 /// <summary>One version of the state of a cluster that is not a key: users, settings and function libraries. Immutable.</summary>
-/// <param name="ClusterId">The cluster to which the catalog belongs.</param>
-/// <param name="Version">Counts the changes, from 1.</param>
-/// <param name="ChangeIds">The random ids of the latest changes, newest first. They tell a master the outcome of its change.</param>
-/// <param name="Entries">The entries.</param>
-public sealed record ClusterCatalog(string ClusterId, long Version, ImmutableArray<ulong> ChangeIds, ImmutableSortedDictionary<GroupKey, CatalogEntry> Entries)
+public sealed class ClusterCatalog
 {
     /// <summary>The limit of the size. A whole catalog must fit into one message between nodes, which has 8 MB.</summary>
     public const int BytesMax = 6 * 1024 * 1024;
+
+    /// <summary>How many deletions are kept at least. Applications that create temporary users would fill the catalog if all were.</summary>
+    public const int DeletionsKept = 10_000;
 
     /// <summary>The room beyond the limit that only deletions may take, so that a full catalog does not prevent a revocation.</summary>
     private const int DeletionReserveBytes = 1024 * 1024;
@@ -58,65 +58,90 @@ public sealed record ClusterCatalog(string ClusterId, long Version, ImmutableArr
     private const int ChangeIdsMax = 32;
     private const int EntryOverheadBytes = 48;
 
-    /// <summary>How many deletions are kept. Applications that create temporary users would otherwise fill the catalog.</summary>
-    private const int DeletionsMax = 10_000;
+    private readonly long _bytes;
+
+    /// <summary>The number of deletions that may be forgotten.</summary>
+    private readonly int _deletions;
+
+    /// <summary>The id of the catalog from which this one was made, and the keys that were written or removed; 0 and none for a whole one.</summary>
+    private readonly (ulong Id, GroupKey[] Keys) _base = (0, []);
+
+    /// <summary>Makes a catalog from another one, or from nothing. The cost depends on the difference alone.</summary>
+    /// <param name="clusterId">The cluster to which the catalog belongs.</param>
+    /// <param name="version">Counts the changes, from 1.</param>
+    /// <param name="changeIds">The ids of the latest changes, newest first.</param>
+    /// <param name="before">The catalog to start from.</param>
+    /// <param name="changes">The entries to write, with null for one to remove.</param>
+    internal ClusterCatalog(
+        string clusterId, long version, ImmutableArray<ulong> changeIds, ClusterCatalog? before, IReadOnlyList<(GroupKey Key, CatalogEntry? Entry)> changes)
+    {
+        (ClusterId, Version, ChangeIds, _bytes, _deletions) = (clusterId, version, changeIds, before?._bytes ?? 0, before?._deletions ?? 0);
+        var entries = before?.Entries.ToBuilder() ?? ImmutableSortedDictionary.CreateBuilder<GroupKey, CatalogEntry>();
+        foreach (var (key, entry) in changes)
+        {
+            var old = entries.GetValueOrDefault(key);
+            _bytes += SizeOf(key, entry) - SizeOf(key, old);
+            _deletions += (MayBeForgotten(entry) ? 1 : 0) - (MayBeForgotten(old) ? 1 : 0);
+            if (entry is null)
+            {
+                entries.Remove(key);
+            }
+            else
+            {
+                entries[key] = entry;
+            }
+        }
+
+        Entries = entries.ToImmutable();
+        _base = before is null ? _base : (before.Id, [.. changes.Select(change => change.Key).Distinct().Order()]);
+    }
+
+    /// <summary>The cluster to which the catalog belongs.</summary>
+    public string ClusterId { get; }
+
+    /// <summary>Counts the changes, from 1.</summary>
+    public long Version { get; }
+
+    /// <summary>The random ids of the latest changes, newest first. They tell a master the outcome of its change.</summary>
+    public ImmutableArray<ulong> ChangeIds { get; }
+
+    /// <summary>The entries.</summary>
+    public ImmutableSortedDictionary<GroupKey, CatalogEntry> Entries { get; }
 
     /// <summary>Identifies this version with its content; never 0.</summary>
     public ulong Id => ChangeIds[0];
 
     /// <summary>The first version of a cluster's catalog, which is empty.</summary>
-    public static ClusterCatalog First(string clusterId, ulong id) => new(clusterId, 1, [id], ImmutableSortedDictionary<GroupKey, CatalogEntry>.Empty);
+    public static ClusterCatalog First(string clusterId, ulong id) => new(clusterId, 1, [id], null, []);
 
     /// <summary>The version that a change makes of this one.</summary>
     public ClusterCatalog After(CatalogChange change)
     {
-        var entries = Entries.RemoveRange(change.Removals.Select(CatalogEncoding.Decode))
-            .SetItems(change.Entries.Select(CatalogEncoding.Decode)
-                .Select(entry => KeyValuePair.Create(entry.Key, entry.Value with { Version = Version + 1 })));
-        if (entries.Count > DeletionsMax && entries.Where(entry => entry.Value.Value is null).ToList() is { Count: > DeletionsMax } deletions)
-        {
-            // A deletion with a fingerprint hides a user of the configuration, and must stay.
-            entries = entries.RemoveRange(deletions.Where(entry => entry.Value.ConfiguredMark.Length == 0).OrderBy(entry => entry.Value.Version)
-                .Take(deletions.Count - DeletionsMax).Select(entry => entry.Key));
-        }
-
-        return new ClusterCatalog(ClusterId, Version + 1, [change.Id, .. ChangeIds.Take(ChangeIdsMax - 1)], entries);
+        // The oldest deletions are forgotten many at a time, because finding them takes a pass over all entries.
+        var forgotten = _deletions < DeletionsKept * 1.1 ? [] : Entries.Where(entry => MayBeForgotten(entry.Value)).OrderBy(entry => entry.Value.Version)
+            .Take(_deletions - DeletionsKept).Select(entry => (entry.Key, (CatalogEntry?)null));
+        var written = CatalogEncoding.Decode(change.Removals, change.Entries)
+            .Select(one => (one.Key, one.Entry is { } entry ? entry with { Version = Version + 1 } : null));
+        return new ClusterCatalog(ClusterId, Version + 1, [change.Id, .. ChangeIds.Take(ChangeIdsMax - 1)], this, [.. forgotten, .. written]);
     }
 
     /// <summary>Whether the catalog stays within its size with a change.</summary>
     public bool HasRoomFor(CatalogChange change) =>
-        After(change).Entries.Sum(entry => EntryOverheadBytes + Length(entry.Key.Group) + Length(entry.Key.Key.Name) + Length(entry.Value.Value ?? ""))
-        <= BytesMax + (change.Entries.Any(entry => entry.HasValue) ? 0 : DeletionReserveBytes);
+        After(change)._bytes <= BytesMax + (change.Entries.Any(entry => entry.HasValue) ? 0 : DeletionReserveBytes);
 
     /// <summary>The entries that are new or differ since another version, in their order, with null for one that was removed.</summary>
-    public IEnumerable<(GroupKey Key, CatalogEntry? Entry)> ChangesSince(ClusterCatalog? before)
-    {
-        using var old = (before?.Entries ?? ImmutableSortedDictionary<GroupKey, CatalogEntry>.Empty).AsEnumerable().GetEnumerator();
-        var hasOld = old.MoveNext();
-        foreach (var (key, entry) in Entries)
-        {
-            for (; hasOld && old.Current.Key.CompareTo(key) < 0; hasOld = old.MoveNext())
-            {
-                yield return (old.Current.Key, null);
-            }
-
-            var isKnown = hasOld && old.Current.Key == key;
-            if (!isKnown || old.Current.Value != entry)
-            {
-                yield return (key, entry);
-            }
-
-            hasOld = isKnown ? old.MoveNext() : hasOld;
-        }
-
-        for (; hasOld; hasOld = old.MoveNext())
-        {
-            yield return (old.Current.Key, null);
-        }
-    }
+    public IEnumerable<(GroupKey Key, CatalogEntry? Entry)> ChangesSince(ClusterCatalog? before) =>
+        (before?.Id == Id ? [] : before?.Id == _base.Id ? _base.Keys : Entries.Keys.Union(before?.Entries.Keys ?? []).Order().AsEnumerable())
+        .Select(key => (Key: key, Entry: Entries.GetValueOrDefault(key))).Where(one => one.Entry != before?.Entries.GetValueOrDefault(one.Key));
 
     /// <summary>Leaves out the entries, which may hold secrets.</summary>
     public override string ToString() => $"catalog version {Version}";
 
-    private static long Length(string text) => System.Text.Encoding.UTF8.GetByteCount(text);
+    /// <summary>A deletion with a mark hides a user of a node's files, and must stay.</summary>
+    private static bool MayBeForgotten(CatalogEntry? entry) => entry is { Value: null, ConfiguredMark.Length: 0 };
+
+    /// <summary>An upper bound of an entry's encoded size.</summary>
+    private static long SizeOf(GroupKey key, CatalogEntry? entry) => entry is null ? 0
+        : EntryOverheadBytes + entry.ConfiguredMark.Length + Encoding.UTF8.GetByteCount(key.Group + key.Key.Name)
+            + Encoding.UTF8.GetByteCount(entry.Value ?? "");
 }

@@ -169,8 +169,7 @@ internal sealed class CatalogChangeQueue(LocalCatalog local, IRandomSource rando
             }
             else
             {
-                change.Entries.Add(CatalogEncoding.Encode(key,
-                    new CatalogEntry(write.Value) { ConfiguredMark = local.ConfiguredMarkOf(write.Key), Origin = origin }));
+                change.Entries.Add(CatalogEncoding.Encode(key, local.EntryFor(write, origin)));
             }
         }
 

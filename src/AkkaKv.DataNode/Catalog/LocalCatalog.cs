@@ -78,11 +78,18 @@ internal sealed class LocalCatalog
     /// <summary>Whether the catalog or the node's files already give a key its present value, so that other nodes have one too.</summary>
     public bool IsKnownElsewhere(CatalogWrite write) => Find(write.Key) is not null || _precedence.Loaded(write.Key) == write.Value;
 
+    /// <summary>The entry that this master writes for a change. A deletion is marked if it hides a user of the node's files.</summary>
+    public CatalogEntry EntryFor(CatalogWrite write, CatalogOrigin origin) => new(write.Value)
+    {
+        Origin = origin,
+        ConfiguredMark = write.Value is null && _precedence.Loaded(write.Key) is not null ? "loaded" : ConfiguredMarkOf(write.Key),
+    };
+
     /// <summary>
     /// The fingerprint of what this node's configuration declares for a key; empty if nothing. Files that the server rewrites have none, because they differ
     /// between nodes without any edit.
     /// </summary>
-    public string ConfiguredMarkOf(CatalogKey key) => _engine.Definitions.Passwords.MarkOf(key)
+    private string ConfiguredMarkOf(CatalogKey key) => _engine.Definitions.Passwords.MarkOf(key)
         ?? (key.Kind != CatalogKind.Setting || Settings.ConfigFile is not null || ConfigTable.Find(key.Name) is not { } parameter
             ? ""
             : string.Concat(RedisParameters.ToSettings(parameter, parameter.Show(_engine.Settings))
@@ -279,7 +286,13 @@ internal sealed class LocalCatalog
         // This setting decides which files the next start loads, before the catalog is read. So it is saved like the node's own.
         if (write.Key == AppendOnly && !_refused.Contains(AppendOnly))
         {
-            _context.Later(0, () => _engine.Server.RewriteConfiguration());
+            _context.Later(0, () =>
+            {
+                if (_engine.Server.RewriteConfiguration() is { } error)
+                {
+                    _context.Log.Warning("The new value of appendonly cannot be saved, so put it into this node's configuration before a restart. {0}", error);
+                }
+            });
         }
 
         return _engine.Catalog.Values.Apply(write.Key, write.Value);

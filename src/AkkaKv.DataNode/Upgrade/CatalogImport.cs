@@ -22,7 +22,7 @@ internal sealed class CatalogImport(DataNodeContext context, CommandEngine engin
     private long? _catalogSince;
 
     /// <inheritdoc/>
-    public bool IsWanted => !engine.Replication.IsReplica;
+    public bool IsWanted => !engine.Replication.IsReplica && !context.Settings.IsSpare;
 
     /// <summary>Takes over the values that the engine has recorded. Returns whether this node has something to import now.</summary>
     public bool Take()

@@ -35,7 +35,7 @@ internal sealed class SentinelCatalog
     private readonly CatalogFile _file;
     private readonly CatalogFollowers _followers;
     private readonly Queue<ConsensusEffect<ClusterCatalog>> _todo = new();
-    private readonly Dictionary<ulong, (long Since, long AskedAt, IMailbox Master)> _changes = [];
+    private readonly Dictionary<ulong, (ulong BaseId, long Since, long AskedAt, IMailbox Master)> _changes = [];
 
     /// <summary>The state that is on the disk, or is being written.</summary>
     private ConsensusState<ClusterCatalog> _state;
@@ -150,7 +150,7 @@ internal sealed class SentinelCatalog
             return;
         }
 
-        _changes[change.Id] = (_changes.TryGetValue(change.Id, out var known) ? known.Since : Now, Now, master);
+        _changes[change.Id] = (change.BaseId, _changes.TryGetValue(change.Id, out var known) ? known.Since : Now, Now, master);
         if (!consensus.IsProposing && consensus.Chosen is { } catalog && catalog.Id == change.BaseId && _followers.NewestVersion <= catalog.Version)
         {
             consensus.Propose(catalog.After(change));
@@ -244,7 +244,7 @@ internal sealed class SentinelCatalog
                 _changes.Remove(id);
                 change.Master.Post(new CatalogMessage(new CatalogEnvelope { Acknowledged = id }));
             }
-            else if (Now - change.AskedAt >= ChangeLifetimeMs)
+            else if (Now - change.AskedAt >= ChangeLifetimeMs || (Chosen?.ChangeIds.IndexOf(change.BaseId) > 0 && !Chosen.ChangeIds.Contains(id)))
             {
                 _changes.Remove(id);
             }

@@ -27,7 +27,8 @@ public sealed class CatalogFileTests
 
         _disk.PowerCut();
         var read = CatalogFile.Decode(Bytes).Catalog!;
-        Assert.Equal((catalog.Id, 0), (read.Id, read.ChangesSince(catalog).Count()));
+        Assert.Equal(catalog.Id, read.Id);
+        Assert.Equal(catalog.Entries, read.Entries);
         Assert.InRange(Bytes.Length, 1, 100_000);
     }
 

@@ -1,0 +1,57 @@
+using AkkaKv.Cluster.Catalog;
+using AkkaKv.Protocol;
+using Google.Protobuf;
+
+namespace AkkaKv.Tests.Sentinel;
+
+/// <summary>The limits of a catalog, and its encoding as a difference.</summary>
+public sealed class ClusterCatalogTests
+{
+    private static readonly ClusterCatalog Empty = ClusterCatalog.First("id", 1);
+
+    [Fact]
+    public void A_full_catalog_fits_into_a_message_and_still_takes_a_deletion()
+    {
+        var catalog = Empty;
+        for (var size = 1 << 20; size > 0; size /= 2)
+        {
+            while (Change(catalog, ($"user{catalog.Version}", new CatalogEntry(new string('ä', size)))) is var change && catalog.HasRoomFor(change))
+            {
+                catalog = catalog.After(change);
+            }
+        }
+
+        Assert.InRange(CatalogEncoding.Encode(catalog).CalculateSize(), ClusterCatalog.BytesMax * 0.99, ClusterCatalog.BytesMax);
+        Assert.True(catalog.HasRoomFor(Change(catalog, ("another", new CatalogEntry(null)))));
+    }
+
+    [Fact]
+    public void Only_the_oldest_deletions_of_users_that_no_file_has_are_forgotten()
+    {
+        var catalog = Empty.After(Change(Empty, ("declared", new CatalogEntry(null) { ConfiguredMark = "mark" })));
+        for (var batch = 0; batch < 30; batch++)
+        {
+            catalog = catalog.After(Change(catalog, [.. Enumerable.Range(batch * 1_000, 1_000).Select(number => ($"user{number}", new CatalogEntry(null)))]));
+        }
+
+        Assert.InRange(catalog.Entries.Count, ClusterCatalog.DeletionsKept, ClusterCatalog.DeletionsKept * 1.2);
+        Assert.Equal([true, false, true], ((string[])["declared", "user0", "user20000"]).Select(name => catalog.Entries.ContainsKey(Key(name))));
+    }
+
+    [Fact]
+    public void A_difference_is_small_and_needs_its_base()
+    {
+        var before = Empty.After(Change(Empty, ("large", new CatalogEntry(new string('x', 100_000)))));
+        var after = before.After(Change(before, ("small", new CatalogEntry("on"))));
+        var bytes = CatalogEncoding.Encode(after, before).ToByteArray();
+
+        Assert.InRange(bytes.Length, 1, 100);
+        Assert.Null(CatalogEncoding.Decode(EncodedCatalog.Parser.ParseFrom(bytes), Empty));
+        Assert.Equal(after.Entries, CatalogEncoding.Decode(EncodedCatalog.Parser.ParseFrom(bytes), Empty, before)!.Entries);
+    }
+
+    private static GroupKey Key(string name) => new("", new CatalogKey(CatalogKind.User, name));
+
+    private static CatalogChange Change(ClusterCatalog catalog, params (string Name, CatalogEntry Entry)[] entries) =>
+        new() { Id = (ulong)catalog.Version + 1, Entries = { entries.Select(one => CatalogEncoding.Encode(Key(one.Name), one.Entry)) } };
+}
