@@ -175,7 +175,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
                 OnClusterRecord(update);
                 break;
             case CatalogMessage catalog when !_parts.Stop.IsStopped:
-                _parts.Catalog?.Handle(catalog.Body, _turn.NowMs);
+                _parts.Catalog?.Handle(catalog.Body);
                 break;
             case CatalogMessage:
                 // A node that has saved its data for the last time must not change its functions.
@@ -218,7 +218,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
             _turn.Lagging.Cron(_turn);
             _engine.Unconfirmed?.Trim();
             _replication.Cron();
-            _parts.Catalog?.Cron(_turn.NowMs);
+            _parts.Catalog?.Cron();
             _parts.Mover?.Cron();
             _parts.Bootstrap?.Cron(_turn.NowMs);
             _aof.Cron(_turn.NowMs);

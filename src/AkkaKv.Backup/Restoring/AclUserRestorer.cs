@@ -60,6 +60,7 @@ internal sealed class AclUserRestorer
             await target.BroadcastAsync(command, stop);
         }
 
+        var hasCatalog = target.HasCatalog;
         try
         {
             await target.BroadcastAsync(Encode(["ACL", "SAVE"]), stop);
@@ -69,7 +70,7 @@ internal sealed class AclUserRestorer
             var problem = e.Message.Contains("not configured to use an ACL file", StringComparison.Ordinal)
                 ? "The target uses no ACL file, so the restored users are not saved yet."
                 : "The target could not save its users to an ACL file.";
-            Warning = $"{problem} Run CONFIG REWRITE there, or add them to its configuration, so that they survive a restart.";
+            Warning = hasCatalog ? null : $"{problem} Run CONFIG REWRITE there, or add them to its configuration, so that they survive a restart.";
         }
     }
 

@@ -37,6 +37,9 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
         _sender = new TargetShardBatchSender(_masters, _claim, options);
     }
 
+    /// <inheritdoc/>
+    public bool HasCatalog => _masters.Shards.Any(shard => shard.MasterInfo.HasCatalog);
+
     public bool IsFull => _filling.IsFull;
 
     /// <summary>Connects to the masters of the restore's target cluster, without writing anything to them.</summary>

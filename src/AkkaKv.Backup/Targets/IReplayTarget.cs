@@ -11,6 +11,9 @@ namespace AkkaKv.Backup.Targets;
 /// </remarks>
 internal interface IReplayTarget : IKeyWriteTarget
 {
+    /// <summary>Whether the target keeps its users in a catalog, so that they outlast a restart without being saved.</summary>
+    bool HasCatalog => false;
+
     /// <summary>Executes a command that may be repeated, such as FUNCTION LOAD REPLACE or ACL SETUSER, on every shard.</summary>
     Task BroadcastAsync(OwnedRequestArguments command, CancellationToken stop);
 

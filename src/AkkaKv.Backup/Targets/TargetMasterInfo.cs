@@ -2,6 +2,7 @@ using System.Globalization;
 using AkkaKv.Backup.Servers;
 using AkkaKv.Client;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Targets;
 
@@ -23,6 +24,9 @@ internal sealed class TargetMasterInfo(ParsedInfoReply info, Dictionary<string, 
     public long UptimeMs => (long)info.Number("uptime_in_seconds") * 1000;
 
     public bool HasQuorum => info["quorum_standing"].Length > 0;
+
+    /// <inheritdoc cref="IReplayTarget.HasCatalog"/>
+    public bool HasCatalog => info.Number("feature_level") >= FeatureLevels.Catalog;
 
     public bool WasPromoted => info.Number("second_repl_offset") > 0;
 

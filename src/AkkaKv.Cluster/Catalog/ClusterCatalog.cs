@@ -13,7 +13,10 @@ public enum CatalogOrigin
     /// <summary>The change was made through a router before the cluster had a catalog.</summary>
     Imported = 1,
 
-    /// <summary>A master had saved the value before the cluster had a catalog. It may have been meant for that node alone, so only new nodes take it.</summary>
+    /// <summary>
+    /// A master had saved the value before the cluster had a catalog. It may have been meant for that node alone, so only new nodes take it. Of a function
+    /// library there is only a fingerprint, with which the other masters compare theirs.
+    /// </summary>
     ImportedForNewNodes = 2,
 }
 

@@ -115,12 +115,13 @@ internal static class SessionAccessControl
             return errors;
         }
 
-        if (users.All(user => user.Name != AccessControl.DefaultName))
+        bool namesDefault = users.Exists(user => user.Name == AccessControl.DefaultName);
+        if (!namesDefault)
         {
             users.Add(access.NewDefault());
         }
 
-        engine.Catalog.Values.Override(users);
+        engine.Catalog.Values.Override(users, namesDefault);
         engine.Routers.UsersChanged();
         AclUser[] gone = [.. access.Users.Where(user => users.All(kept => kept.Name != user.Name))];
         foreach (AclUser user in gone)

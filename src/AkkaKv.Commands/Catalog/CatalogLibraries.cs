@@ -1,5 +1,7 @@
+using System.Security.Cryptography;
 using System.Text;
 using AkkaKv.Commands.Scripts;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Catalog;
 
@@ -11,6 +13,8 @@ public sealed class CatalogLibraries(CommandEngine engine)
 
     /// <summary>The source of each library that the catalog names; null for a deleted one.</summary>
     private readonly SortedDictionary<string, byte[]?> _wanted = new(StringComparer.Ordinal);
+
+    private readonly List<CatalogKey> _refused = [];
 
     /// <summary>The value of <see cref="FunctionLibraries.Version"/> when the libraries were last compared.</summary>
     private long _comparedVersion;
@@ -26,6 +30,9 @@ public sealed class CatalogLibraries(CommandEngine engine)
         }
     }
 
+    /// <summary>The libraries that this master could not load.</summary>
+    public IEnumerable<CatalogKey> Refused => engine.Replication.IsReplica ? [] : _refused;
+
     internal IEnumerable<string> Names => _wanted.Keys;
 
     private FunctionLibraries Functions => engine.Scripts.Functions;
@@ -39,6 +46,7 @@ public sealed class CatalogLibraries(CommandEngine engine)
             _wanted.Remove(entry.Key.Name);
         }
 
+        _refused.Remove(entry.Key);
         AreStale = true;
     }
 
@@ -52,6 +60,10 @@ public sealed class CatalogLibraries(CommandEngine engine)
         }
     }
 
+    /// <summary>A fingerprint of each library that this node has.</summary>
+    public IEnumerable<CatalogWrite> ReadFingerprints() => Functions.All.Select(library =>
+        new CatalogWrite(new CatalogKey(CatalogKind.Library, library.Name), Convert.ToHexStringLower(SHA256.HashData(library.Code))));
+
     internal bool Has(string name) => _wanted.ContainsKey(name);
 
     /// <summary>Changes the libraries that differ from the catalog's, if the node may write.</summary>
@@ -64,12 +76,14 @@ public sealed class CatalogLibraries(CommandEngine engine)
 
         // A function may have moved to another library, so a library that cannot replace its predecessor is tried again when the others are out of the way.
         List<string> refused = [.. _wanted.Keys.Where(name => !Write(name, _wanted[name], out _))];
+        _refused.Clear();
         refused.ForEach(name => Write(name, null, out _));
         foreach (string name in refused)
         {
             if (!Write(name, _wanted[name], out string? error))
             {
-                engine.Server.Log(WarningLevel, $"The cluster's function library {name} cannot be loaded on this shard: {error}");
+                _refused.Add(new CatalogKey(CatalogKind.Library, name));
+                engine.Server.Log(WarningLevel, $"This shard cannot take the function library {name} from the cluster's catalog: {error}");
             }
         }
 

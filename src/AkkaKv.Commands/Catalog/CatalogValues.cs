@@ -35,6 +35,10 @@ public sealed class CatalogValues(CommandEngine engine)
     /// <summary>Whether a value is that of a user who may do nothing. CONFIG REWRITE saves a deleted user with a password file that way.</summary>
     public bool IsBlankUser(CatalogKey key, string value) => key.Kind == CatalogKind.User && value == RulesOf(Access.Create(key.Name));
 
+    /// <summary>Whether other nodes would read a value as it is meant.</summary>
+    public bool IsPortable(CatalogWrite write) => write is not { Key.Kind: CatalogKind.User, Value: { } rules }
+        || (Parse(write.Key.Name, rules, out _) is { } user && RulesOf(user) == rules);
+
     /// <summary>Sets a value. Returns why it cannot be set, or null. Call <see cref="Host.IServerControl.EndSettings"/> after the last one.</summary>
     public string? Apply(CatalogKey key, string? value)
     {
@@ -72,15 +76,22 @@ public sealed class CatalogValues(CommandEngine engine)
     {
         AclUser rules = user.Clone();
         rules.SetPasswords([], needsNone: false);
-        return AclUserRules.Describe(rules, AclRuleFormat.Given);
+        rules.Selectors.Clear();
+
+        // Each selector has a line of its own, because a pattern in it may end in a parenthesis.
+        return string.Join('\n', user.Selectors.Select(selector => $"({AclSelectorFormatter.Of(selector, AclRuleFormat.Given)})")
+            .Prepend(AclUserRules.Describe(rules, AclRuleFormat.Given)));
     }
 
     internal static string PasswordsOf(AclUser user) => user.NeedsNoPassword ? NoPassword : string.Join(' ', user.PasswordHashes);
 
     /// <summary>Changes the users of an ACL file by the entries that take precedence over it.</summary>
-    internal void Override(List<AclUser> users)
+    /// <param name="users">The users, including the default user.</param>
+    /// <param name="namesDefault">Whether the default user comes from the file.</param>
+    internal void Override(List<AclUser> users, bool namesDefault)
     {
-        foreach (CatalogWrite write in engine.Catalog.Host?.OverrideUsers(Describe(users)) ?? [])
+        Dictionary<CatalogKey, string> loaded = Describe(users.Where(user => namesDefault || user.Name != AccessControl.DefaultName));
+        foreach (CatalogWrite write in engine.Catalog.Host?.OverrideUsers(loaded) ?? [])
         {
             AclUser? known = users.Find(user => user.Name == write.Key.Name);
             AclUser? changed = Change(known, write.Key, write.Value, out string? error);
@@ -123,7 +134,8 @@ public sealed class CatalogValues(CommandEngine engine)
     private AclUser? Parse(string name, string rules, out string? error)
     {
         AclUser user = Access.Create(name);
-        error = AclUserRules.ApplyAll(user, AclFile.Words(rules), out _);
+        string[] lines = rules.Split('\n');
+        error = AclUserRules.ApplyAll(user, [.. AclFile.Words(lines[0]), .. lines.Skip(1)], out _);
         return error is null ? user : null;
     }
 

@@ -162,6 +162,12 @@ internal sealed class CatalogChangeQueue(LocalCatalog local, IRandomSource rando
         var change = new CatalogChange { Id = random.NextUInt64() | 1, BaseId = catalog.Id };
         foreach (var (write, origin) in First.Plan().Where(planned => !planned.Write.IsImplied || !local.IsKnownElsewhere(planned.Write)))
         {
+            if (origin == CatalogOrigin.Command && !local.IsPortable(write))
+            {
+                Finish(isAgreed: false, "ERR These ACL rules cannot be written as text for the other nodes. Nothing was changed.");
+                return;
+            }
+
             var key = new GroupKey(local.Group, write.Key);
             if (write.IsRemoval)
             {

@@ -85,7 +85,9 @@ internal sealed class CatalogPrecedence(CatalogValues values, IEnumerable<Preced
     public void OnUsersLoaded(IReadOnlyDictionary<CatalogKey, string> users)
     {
         _changedLocally.RemoveWhere(IsUser);
-        foreach (var key in _loaded.Keys.Where(IsUser).ToList())
+
+        // If the file does not name the default user, the next start gives it what the last one did.
+        foreach (var key in _loaded.Keys.Where(key => IsUser(key) && key.Name != "default").ToList())
         {
             _loaded.Remove(key);
         }

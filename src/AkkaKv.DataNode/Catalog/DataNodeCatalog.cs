@@ -69,7 +69,7 @@ internal sealed class DataNodeCatalog : ICatalogHost
     private long Now => _context.MonotonicMs;
 
     /// <summary>Handles a sentinel's message.</summary>
-    public void Handle(CatalogEnvelope message, long nowMs)
+    public void Handle(CatalogEnvelope message)
     {
         if (message.Chosen is { } chosen)
         {
@@ -89,7 +89,6 @@ internal sealed class DataNodeCatalog : ICatalogHost
         }
 
         Advance();
-        Requests.Libraries.Review(nowMs);
     }
 
     /// <summary>Handles the node's cluster id and feature level, which also arrive whenever the node has joined or rejoined the cluster.</summary>
@@ -127,7 +126,7 @@ internal sealed class DataNodeCatalog : ICatalogHost
     public void OnSaving(bool areUsers) => _local.OnSaving(areUsers);
 
     /// <summary>Called several times a second.</summary>
-    public void Cron(long nowMs)
+    public void Cron()
     {
         if (Now >= _retryAt && _changes.HeldVersion is null)
         {
@@ -142,7 +141,6 @@ internal sealed class DataNodeCatalog : ICatalogHost
         }
 
         Advance();
-        Requests.Libraries.Review(nowMs);
     }
 
     /// <inheritdoc/>
@@ -244,6 +242,7 @@ internal sealed class DataNodeCatalog : ICatalogHost
     private void Advance()
     {
         ApplyUnlessHeld();
+        Requests.Libraries.Review(_context.Machine.Clock.UnixMs());
         TakeImports();
         _changes.Advance(_getCheck, Now);
         if (Requests.IsUnchecked && _changes.HeldVersion is null && _check.Confirms(Version))
@@ -268,6 +267,7 @@ internal sealed class DataNodeCatalog : ICatalogHost
             Version = Version,
             AppliedVersion = _changes.HeldVersion ?? Version,
             StoredVersion = _local.StoredVersion,
+            RefusedVersion = _local.RefusedVersion,
             IsMaster = !_engine.Replication.IsReplica,
             CheckId = (Requests.IsUnchecked || _changes.AwaitsCheck) && !_check.Confirms(Version) ? _check.Id : 0,
         };

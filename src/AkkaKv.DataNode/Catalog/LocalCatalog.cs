@@ -61,6 +61,10 @@ internal sealed class LocalCatalog
     /// <summary>The version that is on the node's disk.</summary>
     public long StoredVersion { get; private set; }
 
+    /// <summary>The highest version among the entries that the engine has refused; 0 if there is none.</summary>
+    public long RefusedVersion =>
+        _refused.Where(_pending.ContainsKey).Concat(_engine.Catalog.Libraries.Refused).Select(key => Find(key)?.Version ?? 0).DefaultIfEmpty().Max();
+
     /// <summary>Whether the node has loaded its data files.</summary>
     public bool IsLoaded { get; set; }
 
@@ -70,13 +74,16 @@ internal sealed class LocalCatalog
     private NodeSettings Settings => _context.Settings;
 
     private IEnumerable<(CatalogKey Key, CatalogEntry Entry)> Entries =>
-        Current?.Entries.Where(entry => entry.Key.Group == Group).Select(entry => (entry.Key.Key, entry.Value)) ?? [];
+        Current?.Entries.Where(entry => IsForThisNode(entry.Key, entry.Value)).Select(entry => (entry.Key.Key, entry.Value)) ?? [];
 
     /// <summary>The entry for a key; null if the catalog has none.</summary>
     public CatalogEntry? Find(CatalogKey key) => Current?.Entries.GetValueOrDefault(new GroupKey(Group, key));
 
     /// <summary>Whether the catalog or the node's files already give a key its present value, so that other nodes have one too.</summary>
     public bool IsKnownElsewhere(CatalogWrite write) => Find(write.Key) is not null || _precedence.Loaded(write.Key) == write.Value;
+
+    /// <inheritdoc cref="CatalogValues.IsPortable"/>
+    public bool IsPortable(CatalogWrite write) => _engine.Catalog.Values.IsPortable(write);
 
     /// <summary>The entry that this master writes for a change. A deletion is marked if it hides a user of the node's files.</summary>
     public CatalogEntry EntryFor(CatalogWrite write, CatalogOrigin origin) => new(write.Value)
@@ -100,7 +107,7 @@ internal sealed class LocalCatalog
     {
         var before = Current;
         Current = catalog;
-        foreach (var ((_, key), entry) in catalog.ChangesSince(before).Where(change => change.Key.Group == Group))
+        foreach (var ((_, key), entry) in catalog.ChangesSince(before).Where(change => IsForThisNode(change.Key, change.Entry)))
         {
             _refused.Remove(key);
             if (key.Kind == CatalogKind.Library)
@@ -272,6 +279,9 @@ internal sealed class LocalCatalog
             _pending[passwords] = new CatalogWrite(passwords, known.Value);
         }
     }
+
+    private bool IsForThisNode(GroupKey key, CatalogEntry? entry) =>
+        key.Group == Group && (key.Key.Kind != CatalogKind.Library || entry?.Origin != CatalogOrigin.ImportedForNewNodes);
 
     private bool MustWait(CatalogKey key) => key == AppendOnly && (_file is null || !IsLoaded);
 

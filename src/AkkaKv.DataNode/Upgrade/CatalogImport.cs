@@ -20,6 +20,7 @@ internal sealed class CatalogImport(DataNodeContext context, CommandEngine engin
     /// <summary>What a node saves once it has a catalog may come from that catalog, and is not imported.</summary>
     private readonly bool _hadCatalog = local.Current is not null;
     private long? _catalogSince;
+    private bool _hasTakenLibraries;
 
     /// <inheritdoc/>
     public bool IsWanted => !engine.Replication.IsReplica && !context.Settings.IsSpare;
@@ -30,6 +31,15 @@ internal sealed class CatalogImport(DataNodeContext context, CommandEngine engin
         foreach (var (write, isSaved) in engine.Definitions.TakeValuesBeforeCatalog().Where(value => !value.IsSaved || !_hadCatalog))
         {
             _values[write.Key] = (write, isSaved ? CatalogOrigin.ImportedForNewNodes : CatalogOrigin.Imported);
+        }
+
+        if (!_hasTakenLibraries && local.IsLoaded)
+        {
+            _hasTakenLibraries = true;
+            foreach (var write in IsWanted && !_hadCatalog && engine.Cluster is not null ? engine.Catalog.Libraries.ReadFingerprints() : [])
+            {
+                _values[write.Key] = (write, CatalogOrigin.ImportedForNewNodes);
+            }
         }
 
         if (_values.Count == 0 || local.Current is null)
@@ -46,6 +56,11 @@ internal sealed class CatalogImport(DataNodeContext context, CommandEngine engin
             if (isStray && IsMissing(write) && write is { Key.Kind: CatalogKind.User, Value: not null })
             {
                 context.Log.Warning("This replica has saved {0}, but its master has not. If that user was deleted, repeat ACL DELUSER at a router", write.Key);
+            }
+
+            if (write.Key.Kind == CatalogKind.Library && local.Find(write.Key) is { Origin: not CatalogOrigin.Command } other && other.Value != write.Value)
+            {
+                context.Log.Warning("The nodes disagreed about {0} before the cluster had a catalog. This shard keeps its own. Load it at a router", write.Key);
             }
 
             if (isStray || !IsMissing(write))

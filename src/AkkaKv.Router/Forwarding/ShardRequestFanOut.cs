@@ -112,7 +112,7 @@ internal sealed class ShardRequestFanOut(RoutedClient client)
 
     /// <summary>
     /// Whether one master can make a change for all, through the catalog. A shard's own settings are not in it, and neither are the libraries that were loaded
-    /// at a master, which a flush must remove too.
+    /// at a master, which a flush or deletion must remove too.
     /// </summary>
     private bool IsForCatalog(RoutedRequest request)
     {
@@ -124,7 +124,7 @@ internal sealed class ShardRequestFanOut(RoutedClient client)
         var arguments = Pool.Parse(request);
         return row.Name switch
         {
-            "flush" => false,
+            "flush" or "delete" => false,
             "restore" => !arguments.Is(arguments.Count - 1, "FLUSH"u8),
             "set" => !arguments.ToList().Where((_, index) => index % 2 == 0)
                 .Any(name => ConfigTable.Find(Encoding.UTF8.GetString(name))?.Is(SettingTraits.PerShard) == true),
@@ -150,6 +150,7 @@ internal sealed class ShardRequestFanOut(RoutedClient client)
         var wanted = Shards.All.Where(shard => request.Command.Rule.To switch
         {
             RoutingTarget.LiveShards => shard is { IsInUse: true, IsUp: true },
+            _ when request.Command.Name == "function|delete" && client.Loop.Common.HasCatalog => shard is { IsInUse: true, IsUp: true },
             RoutingTarget.WrittenShards => shard.IsInUse && client.Routes.Of(shard).HasWrites,
             RoutingTarget.Owners => shard.HasSlots,
             _ => shard.IsInUse,

@@ -28,6 +28,12 @@ internal static class ReplyMerge
             replies.RemoveAll(IsError);
         }
 
+        // The first master that has a library deletes it for all, through the catalog.
+        if (request.Command.Name == "function|delete" && !replies.TrueForAll(IsUnknownLibrary))
+        {
+            replies.RemoveAll(IsUnknownLibrary);
+        }
+
         if (by == ReplyMergeMode.IndexInfo && replies.Find(IsUnknownIndex) is { } unknown && !replies.TrueForAll(IsError))
         {
             // Keep the usual "Unknown index name" prefix. A client that recognises the error then sends FT.CREATE, which creates the search index on the shards
@@ -112,6 +118,8 @@ internal static class ReplyMerge
     public static string ReasonOf(ReadOnlySpan<byte> error) => Encoding.UTF8.GetString(error[1..]).Split(ReasonEnds, StringSplitOptions.None)[0];
 
     private static bool IsError(ByteBuffer reply) => RouterErrors.IsError(reply.Span);
+
+    private static bool IsUnknownLibrary(ByteBuffer reply) => reply.Span.StartsWith("-ERR Library not found"u8);
 
     private static bool IsUnknownIndex(ByteBuffer reply) => reply.Span.StartsWith("-Unknown index name"u8);
 

@@ -39,7 +39,8 @@ internal sealed class CatalogFollowers(Func<IEnumerable<string>?> shardsWithSlot
     {
         var node = _nodes[address] = _nodes.GetValueOrDefault(address) ?? new Follower { SentAt = now - RepeatAfterMs, InStepAt = now };
         (node.Mailbox, node.Report, node.HeardAt, node.Announcement) = (mailbox, report, now, announcement ?? node.Announcement);
-        node.InStepAt = report.StoredVersion >= (_chosen?.Version ?? 0) && report.AppliedVersion >= report.StoredVersion ? now : node.InStepAt;
+        var isInStep = report.RefusedVersion == 0 && Math.Min(report.AppliedVersion, report.StoredVersion) >= (_chosen?.Version ?? 0);
+        node.InStepAt = isInStep ? now : node.InStepAt;
         if (now - node.SentAt < RepeatAfterMs)
         {
             return;
@@ -94,9 +95,10 @@ internal sealed class CatalogFollowers(Func<IEnumerable<string>?> shardsWithSlot
     }
 
     /// <summary>Whether a change that has waited since the given time may be acknowledged.</summary>
-    public bool AllHave(long version, long waitsSince, long now) => now - startedAt >= SilenceMaxMs && _nodes.Values.All(node =>
-        (node.Report.AppliedVersion >= version && node.Report.StoredVersion >= version)
-        || (now - waitsSince >= StorageWaitMs && (node.Report.AppliedVersion >= version || !node.Report.IsMaster)));
+    public bool AllHave(long version, long waitsSince, long now) => now - startedAt >= SilenceMaxMs && _nodes.Values.Select(node => node.Report).All(node =>
+        node.AppliedVersion >= version && node.RefusedVersion != version
+            ? node.StoredVersion >= version || now - waitsSince >= StorageWaitMs
+            : !node.IsMaster && now - waitsSince >= StorageWaitMs);
 
     /// <summary>The client addresses of the reachable nodes that have lacked the chosen version, in memory or on disk, for some seconds.</summary>
     public IEnumerable<string> FindLagging(long now) =>

@@ -49,9 +49,24 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : RestoreJobTestBa
     }
 
     [Fact]
-    public void A_restore_waits_for_its_target_and_says_that_users_are_unsaved_without_an_ACL_file()
+    public void A_restore_into_a_cluster_with_a_catalog_needs_no_save_of_its_users()
     {
         Start(SingleServer);
+        AwaitFeatureLevel();
+        Do(World, "ACL SETUSER app on nopass +get");
+        Create();
+        Do(World, "ACL DELUSER app");
+        Assert.Empty(Restore(World, new()).Warnings);
+
+        Kill(Node(1));
+        Restart(Node(1));
+        AwaitReply("OK", Node(1), "AUTH", "app", "any");
+    }
+
+    [Fact]
+    public void A_restore_waits_for_its_target_and_says_that_users_are_unsaved_without_an_ACL_file()
+    {
+        Start(SingleServer with { SentinelTuning = ["sentinel.hold-feature-level=on"] });
         Do(World, "ACL SETUSER app on nopass +get");
         Create();
         Do(World, "ACL DELUSER app");

@@ -69,11 +69,13 @@ public sealed class CatalogPrecedenceTests(ITestOutputHelper output) : CatalogTe
         AwaitOrder();
         AwaitFeatureLevel();
         Order(Router, "ACL DELUSER revoked", "ACL SETUSER edited resetpass >routed", "ACL SETUSER added on >word");
+        Order(Router, "ACL SETUSER default -lolwut");
         var node = Replicas[0];
 
         WriteFile(node, AclFile, Users.Replace(">old", ">new", StringComparison.Ordinal));
         Order(node, "ACL LOAD");
 
+        Assert.StartsWith("NOPERM", Ask(node, "LOLWUT"));
         AssertUsers();
         StartAgain(node);
         AssertUsers();
@@ -81,6 +83,21 @@ public sealed class CatalogPrecedenceTests(ITestOutputHelper output) : CatalogTe
         void AssertUsers() => Assert.Equal(
             (false, true, false, true),
             (Accepts(node, "revoked", "word"), Accepts(node, "edited", "new"), Accepts(node, "edited", "routed"), Accepts(node, "added", "word")));
+    }
+
+    [Fact]
+    public void ACL_LOAD_of_a_file_without_the_default_user_leaves_the_password_that_a_router_has_set()
+    {
+        Launch(new() { NodesPerShard = 1, HasQuorum = false, HasPassword = true, DataTuning = [$"gateway.acl-file={AclFile}"] });
+        Assert.All(World.Hosts, host => WriteFile(host, AclFile, ""));
+        AwaitOrder();
+        AwaitFeatureLevel();
+        Order(Router, "ACL SETUSER default >second");
+
+        Order(Node(1), "ACL LOAD");
+        StartAgain(Node(1));
+
+        Assert.Equal((true, false), (Accepts(Node(1), "default", "second"), Accepts(Node(1), "default", "any")));
     }
 
     [Fact]

@@ -174,6 +174,40 @@ public sealed class CatalogTests(ITestOutputHelper output) : CatalogTestBase(out
     }
 
     [Fact]
+    public void A_library_that_a_shard_cannot_take_is_not_acknowledged_and_one_that_a_single_shard_has_is_deleted()
+    {
+        StartWithCatalog(TwoShards);
+        Assert.Equal("own", Ask(MasterOf("shard2"), "FUNCTION", "LOAD", "#!lua name=own\nredis.register_function('lib', function() return 2 end)"));
+        var routed = Connect(MasterOf("shard1"));
+        Assert.Equal("OK", Ask(routed, "CLIENT", "ROUTED", "12345"));
+
+        Assert.StartsWith("UNKNOWNOUTCOME", Ask(routed, "FUNCTION", "LOAD", Library("lib", 1)));
+        Assert.Equal(("OK", "ERR Library not found"), (Ask(Router, "FUNCTION", "DELETE", "own"), Ask(Router, "FUNCTION", "DELETE", "own")));
+
+        Assert.All((string[])["a", "b"], key => Assert.Equal(1, Call(Router, "FCALL", "lib", "1", key).Integer));
+    }
+
+    [Fact]
+    public void A_selector_whose_pattern_ends_in_a_parenthesis_reaches_every_node()
+    {
+        StartWithCatalog(new());
+        Assert.Equal("OK", Ask(Router, "ACL", "SETUSER", "app", "on", "(+get ~f(1))", "(+set ~g)"));
+        Assert.All(World.DataHosts, node => Assert.Equal("OK", Ask(node, "ACL", "DRYRUN", "app", "GET", "f(1)")));
+    }
+
+    [Fact]
+    public void A_password_that_was_revoked_at_each_node_stays_so_after_a_change_through_a_router()
+    {
+        StartWithCatalog(TwoShards);
+        Order(Router, "ACL SETUSER app on >old");
+        Assert.All(World.DataHosts, node => Order(node, "ACL SETUSER app resetpass >new"));
+
+        Order(Router, "ACL SETUSER app +echo");
+
+        Assert.All(World.DataHosts, node => Assert.Equal((false, true), (Accepts(node, "app", "old"), Accepts(node, "app", "new"))));
+    }
+
+    [Fact]
     public void A_transaction_sees_its_own_changes_and_a_failed_command_changes_nothing()
     {
         StartWithCatalog(new());
@@ -212,6 +246,10 @@ public sealed class CatalogTests(ITestOutputHelper output) : CatalogTestBase(out
         var routed = Connect(MasterOf("shard2"));
         Assert.Equal("OK", Ask(routed, "CLIENT", "ROUTED", "12345"));
         Ask(routed, "ACL", "DELUSER", "disputed");
+        Assert.Equal("lib", Ask(MasterOf("shard1"), "FUNCTION", "LOAD", Library("lib", 1)));
+        Assert.Equal("lib", Ask(MasterOf("shard2"), "FUNCTION", "LOAD", Library("lib", 2)));
+        var differs = false;
+        World.Logged += (_, line) => differs |= line.Contains("disagreed about the function library lib", StringComparison.Ordinal);
 
         SimulatedHost[] sentinels = [.. World.SentinelHosts];
         Kill(sentinels);
@@ -219,6 +257,7 @@ public sealed class CatalogTests(ITestOutputHelper output) : CatalogTestBase(out
         Restart(sentinels);
         AwaitFeatureLevel();
         AwaitLog(MasterOf("shard1"), "disagreed about the user disputed");
+        Await("the warning about the library", () => differs);
         World.Run(2_000);
         RestartAll();
 
