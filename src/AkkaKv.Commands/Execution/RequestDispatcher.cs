@@ -1,4 +1,5 @@
 using AkkaKv.Commands.Catalog;
+using AkkaKv.Commands.Scripts;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Table;
@@ -142,7 +143,7 @@ internal sealed class RequestDispatcher(CommandEngine engine, CommandRunner runn
     /// <summary>
     /// Runs a request whose change the other nodes already have. It must not be refused in words that invite a retry, or wait and be planned again.
     /// </summary>
-    private ExecutionResult ExecuteAgreed(ClientSession session, CommandRow row, in RequestArguments request, long nowMs)
+    private ExecutionResult? ExecuteAgreed(ClientSession session, CommandRow row, in RequestArguments request, long nowMs)
     {
         const string Partial = "UNKNOWNOUTCOME The cluster has taken the change of users, settings or functions, but this node could not finish the request";
         bool touchesData = row != _engine.ExecRow ? !row.Has(CommandFlags.Admin)
@@ -150,7 +151,8 @@ internal sealed class RequestDispatcher(CommandEngine engine, CommandRunner runn
         if (touchesData && (!_gates.Check(session, row, request, nowMs).IsEmpty || _gates.MustWait(session, row, request, nowMs)
             || (row == _engine.ExecRow && session.Watched.IsDirty)))
         {
-            return Fail(session, row, Partial);
+            // A command that was sent directly has only released its library from the catalog, and is dispatched as usual.
+            return row == _engine.ExecRow ? Fail(session, row, Partial) : session.IsRouted ? AnswerLibraryChange(session, row, request) : null;
         }
 
         (long start, int errors) = (session.Output.Length, session.Reply.ErrorCount);
@@ -162,6 +164,21 @@ internal sealed class RequestDispatcher(CommandEngine engine, CommandRunner runn
         }
 
         return result;
+    }
+
+    /// <summary>Answers an agreed FUNCTION command without running it. The shard's next master that may write takes the change from the catalog.</summary>
+    private static ExecutionResult AnswerLibraryChange(ClientSession session, CommandRow row, in RequestArguments request)
+    {
+        if (row.Name == "load" && FunctionLibraryHeader.Read(request[^1].ToArray(), out FunctionLibraryHeader header) is null)
+        {
+            session.Reply.Bulk(header.Name);
+        }
+        else
+        {
+            session.Reply.Ok();
+        }
+
+        return ExecutionResult.Continue;
     }
 
     private ExecutionResult Fail(ClientSession session, CommandRow row, string error)

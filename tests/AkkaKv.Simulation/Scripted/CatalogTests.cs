@@ -1,5 +1,6 @@
 using AkkaKv.Protocol;
 using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Sessions;
 using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
@@ -185,6 +186,23 @@ public sealed class CatalogTests(ITestOutputHelper output) : CatalogTestBase(out
         Assert.Equal(("OK", "ERR Library not found"), (Ask(Router, "FUNCTION", "DELETE", "own"), Ask(Router, "FUNCTION", "DELETE", "own")));
 
         Assert.All((string[])["a", "b"], key => Assert.Equal(1, Call(Router, "FCALL", "lib", "1", key).Integer));
+    }
+
+    [Fact]
+    public void Libraries_are_loaded_and_deleted_without_an_error_while_masters_hand_over()
+    {
+        StartWithCatalog(TwoShards);
+        var faults = new SessionFaultInjector(World);
+        faults.Repeat(100, faults.HandOver);
+        var link = Connect(Router);
+        for (var number = 0; number < 400; number++)
+        {
+            Assert.Equal("lib", Ask(link, "FUNCTION", "LOAD", Library("lib", number)));
+            Assert.Equal(($"{number}", $"{number}"), (Result("a"), Result("b")));
+            Assert.Equal("OK", number % 2 == 0 ? Ask(link, "FUNCTION", "DELETE", "lib") : Ask(link, "FUNCTION", "FLUSH"));
+        }
+
+        string Result(string key) => Call(Router, "FCALL", "lib", "1", key) is { IsError: false } reply ? $"{reply.Integer}" : "error";
     }
 
     [Fact]
