@@ -36,6 +36,7 @@ public sealed class RepliesAwaitingDisk
         long position = session.Output.Length;
         wait.Operations++;
         wait.IsAboutData |= isWrite;
+        wait.MayFail |= !isWrite;
         return error =>
         {
             if (error is not null && !isWrite)
@@ -66,6 +67,21 @@ public sealed class RepliesAwaitingDisk
         }
 
         _progress = progress;
+    }
+
+    /// <summary>Answers the writes that have succeeded whatever the disk does. A master that is about to hand over could not answer them later.</summary>
+    public void AnswerWrites()
+    {
+        foreach (BlockedOnDisk wait in _waiting.FindAll(wait => !wait.MayFail && ReferenceEquals(wait.Session.Blocked, wait)))
+        {
+            if (wait.Session.Host.TryAnswerEarlierWrite())
+            {
+                _waiting.Remove(wait);
+                wait.Session.Output.Write(wait.Reply);
+                _engine.Unblock(wait.Session);
+                _engine.Housekeeping.RequestTurn();
+            }
+        }
     }
 
     /// <summary>Called after a request for which <see cref="Begun"/> is set, and whose reply begins at <paramref name="start"/> of the output.</summary>

@@ -18,6 +18,9 @@ internal sealed record BlockedOnDisk(ClientSession Session) : BlockedState
     /// <summary>Where <see cref="Reply"/> began in the session's output.</summary>
     public long Start { get; set; }
 
+    /// <summary>Whether the outcome of an operation decides a reply.</summary>
+    public bool MayFail { get; set; }
+
     /// <summary>The errors of failed operations, by where their command's reply began in the session's output.</summary>
     public SortedList<long, string> Errors { get; } = [];
 

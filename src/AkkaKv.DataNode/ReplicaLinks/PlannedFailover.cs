@@ -85,6 +85,7 @@ internal sealed class PlannedFailover(ReplicationContext context, ReplicationHis
             {
                 case FailoverEffect.PauseWrites:
                     context.Engine.Pause.IsForFailover = true;
+                    context.Engine.DiskReplies.AnswerWrites();
                     _mayAskOnce = true;
                     stream.RequestAcknowledgements();
                     break;

@@ -173,6 +173,21 @@ public sealed class QueuedFileOperationTests(ITestOutputHelper output) : Stalled
     }
 
     [Fact]
+    public void A_master_that_hands_over_answers_a_flush_that_waits_for_its_disk()
+    {
+        Start(new() { AppendFsync = null });
+        var master = Master;
+        master.Hardware.IsDiskStalled = true;
+        var answers = Send(Router, "FLUSHALL");
+        Assert.Empty(answers);
+
+        AwaitReply("OK", Sentinel, "SENTINEL", "FAILOVER", SimulatedClusterTopology.SingleMasterName, "COORDINATED");
+        Await("the reply", () => answers.Count > 0);
+
+        Assert.Equal(["OK"], answers);
+    }
+
+    [Fact]
     public void A_master_that_is_replaced_does_not_acknowledge_a_flush_that_waits_for_its_disk()
     {
         Start(new());
