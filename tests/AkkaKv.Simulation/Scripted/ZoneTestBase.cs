@@ -52,7 +52,9 @@ public abstract class ZoneTestBase(ITestOutputHelper output) : ScriptedTestBase(
         foreach (var (node, zone) in World.Monitoring.Masters.SelectMany(MembersOf).Zip(string.Concat(shards)).ToList())
         {
             node.Zone = $"{zone}";
-            Assert.Equal("OK", Ask(node, "CONFIG", "SET", "availability-zone", node.Zone));
+
+            // A replica that has just got its shard answers LOADING until it has the cluster's settings.
+            AwaitReply("OK", node, "CONFIG", "SET", "availability-zone", node.Zone);
         }
     }
 
