@@ -241,7 +241,13 @@ internal sealed class RestoreTargetLock(JobEventLoop loop, TargetMasters masters
             return "keys have expired after a restart";
         }
 
+        // A master that served between two that this run has seen may have been restarted, and so have had import-mode off.
         var hasFailedOver = old is null ? facts.WasPromoted : old.ReplicationId != shard.ReplicationId;
+        if (KeepsImportMode && old is not null && hasFailedOver && facts.WasPromoted && facts.FormerReplicationId != old.ReplicationId)
+        {
+            return "another master has served in between, and may have expired keys";
+        }
+
         return hasFailedOver && !facts.HasQuorum && !shard.Slots.Equals(old?.Slots) ? "it has failed over without a quorum while slots moved" : null;
     }
 

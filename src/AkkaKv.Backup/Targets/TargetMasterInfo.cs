@@ -30,6 +30,9 @@ internal sealed class TargetMasterInfo(ParsedInfoReply info, Dictionary<string, 
 
     public bool WasPromoted => info.Number("second_repl_offset") > 0;
 
+    /// <summary>The replication id of the master that this one has succeeded.</summary>
+    public string FormerReplicationId => info["master_replid2"];
+
     /// <summary>Whether the master's process has ever expired or evicted any data.</summary>
     public bool HasDroppedData => DropCounters.Any(name => info.Number(name) > 0);
 
