@@ -17,6 +17,10 @@ internal static partial class NodeLog
     [LoggerMessage(3, LogLevel.Critical, "{Name} ends because of an error")]
     public static partial void Failed(ILogger log, string name, Exception error);
 
+    /// <summary>The process ends because it cannot use its files.</summary>
+    [LoggerMessage(22, LogLevel.Critical, "{Name} ends because of a disk error: {Reason}")]
+    public static partial void DiskFailed(ILogger log, string name, string reason);
+
     /// <summary>A stop was refused, because it would lose data.</summary>
     [LoggerMessage(6, LogLevel.Error, "{Name} does not stop, because {Reason}. It keeps serving. A second signal stops it even if data are unsaved",
         EventName = "GoesOn")]

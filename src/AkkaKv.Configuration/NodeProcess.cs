@@ -155,6 +155,10 @@ internal sealed class NodeProcess : INodeLifeCycleListener
         {
             _environment.ReportError(error.Message);
         }
+        else if (error is IOException or UnauthorizedAccessException && _run is { } run)
+        {
+            NodeLog.DiskFailed(run.Log, run.Settings.Name, error.Message);
+        }
         else if (_run is { } life)
         {
             NodeLog.Failed(life.Log, life.Settings.Name, error);

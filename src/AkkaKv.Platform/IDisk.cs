@@ -29,6 +29,12 @@ public interface IDisk
     /// </summary>
     string? GetDirectoryId(string path);
 
+    /// <summary>
+    /// Tells a directory from a copy of it, also after a reboot: when the file system created it. Null if there is no such directory, or the system does not
+    /// say.
+    /// </summary>
+    string? GetBirthTime(string directory);
+
     /// <summary>Opens a file, without a buffer.</summary>
     /// <param name="path">The path of the file to open.</param>
     /// <param name="mode">Whether the file is created or emptied. <see cref="FileMode.Append"/> is not supported.</param>

@@ -12,6 +12,7 @@ internal static partial class LinuxMountId
 {
     private const int CurrentDirectory = -100;
     private const uint InodeField = 0x100;
+    private const uint BirthTimeField = 0x800;
 
     /// <summary>STATX_MNT_ID_UNIQUE, since Linux 6.8.</summary>
     private const uint UniqueMountField = 0x4000;
@@ -48,6 +49,19 @@ internal static partial class LinuxMountId
         catch (EntryPointNotFoundException)
         {
             return "";
+        }
+    }
+
+    /// <summary>The birth time of a path, in seconds since 1970. Null if the file system keeps none.</summary>
+    public static string? BirthTimeOf(string path)
+    {
+        try
+        {
+            return Read(path) is { } status && (status.Fields & BirthTimeField) != 0 ? $"{status.BirthSeconds}.{status.BirthNanoseconds:D9}" : null;
+        }
+        catch (EntryPointNotFoundException)
+        {
+            return null;
         }
     }
 
@@ -90,7 +104,8 @@ internal static partial class LinuxMountId
         return process[process.LastIndexOf(')')..].Split(' ').ElementAtOrDefault(StartTimeField) is { } start and not "0" ? $"root:{device}:{start}" : null;
     }
 
-    private static ExtendedStatus? Read(string path) => Statx(CurrentDirectory, path, 0, InodeField | UniqueMountField, out var status) == 0 ? status : null;
+    private static ExtendedStatus? Read(string path) =>
+        Statx(CurrentDirectory, path, 0, InodeField | BirthTimeField | UniqueMountField, out var status) == 0 ? status : null;
 
     [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Statx(int directory, string path, int flags, uint fields, out ExtendedStatus status);
@@ -104,6 +119,12 @@ internal static partial class LinuxMountId
 
         [FieldOffset(32)]
         public readonly ulong Inode;
+
+        [FieldOffset(80)]
+        public readonly long BirthSeconds;
+
+        [FieldOffset(88)]
+        public readonly uint BirthNanoseconds;
 
         [FieldOffset(136)]
         public readonly uint DeviceMajor;

@@ -3,7 +3,7 @@ namespace AkkaKv.Platform;
 /// <summary>A disk on which every call for a path in one directory fails while that directory is missing, or another one is in its place.</summary>
 /// <remarks>
 /// A volume that drops out leaves nothing or an empty mount point, and may come back later with its old files. A process that took those files for deleted, or
-/// wrote new ones elsewhere, would act on records that its next start does not find. Files that are already open stay usable, because they are the old ones.
+/// wrote new ones elsewhere, would act on records that its next start does not find. Files that are already open stay usable.
 /// </remarks>
 public sealed class PinnedDirectoryDisk : IDisk
 {
@@ -28,6 +28,9 @@ public sealed class PinnedDirectoryDisk : IDisk
 
     /// <inheritdoc/>
     public string? GetDirectoryId(string path) => Guard(path, () => _disk.GetDirectoryId(path));
+
+    /// <inheritdoc/>
+    public string? GetBirthTime(string directory) => Guard(directory, () => _disk.GetBirthTime(directory));
 
     /// <inheritdoc/>
     public IDiskFile Open(string path, FileMode mode, FileAccess access, FileShare share = FileShare.Read, FileOptions options = FileOptions.None,

@@ -45,6 +45,10 @@ public sealed class SystemDisk : IDisk
     public string? GetDirectoryId(string path) => !DirectoryExists(path) ? null : OperatingSystem.IsLinux() ? LinuxMountId.DeviceAndInodeOf(path) : "";
 
     /// <inheritdoc/>
+    /// <remarks>Only on Linux, where no program can set that time.</remarks>
+    public string? GetBirthTime(string directory) => OperatingSystem.IsLinux() && DirectoryExists(directory) ? LinuxMountId.BirthTimeOf(directory) : null;
+
+    /// <inheritdoc/>
     public IDiskFile Open(string path, FileMode mode, FileAccess access, FileShare share = FileShare.Read, FileOptions options = FileOptions.None,
         UnixFileMode? permissions = null)
     {

@@ -5,8 +5,8 @@ namespace AkkaKv.DataNode.Durability;
 /// still has every write it acknowledged.
 /// </summary>
 /// <remarks>
-/// <see cref="Earlier"/>, <see cref="KeptUntil"/> and <see cref="Mount"/> are optional fields that older releases neither write nor read, so they need no new
-/// format version.
+/// <see cref="Earlier"/>, <see cref="KeptUntil"/>, <see cref="Mount"/> and <see cref="AofBirthTime"/> are optional fields that older releases neither write nor
+/// read, so they need no new format version.
 /// </remarks>
 /// <param name="Format">The version of the file format.</param>
 /// <param name="Epoch">The last epoch that a master announced in the replication stream.</param>
@@ -24,6 +24,7 @@ namespace AkkaKv.DataNode.Durability;
 /// announcement or replication id.
 /// </param>
 /// <param name="Mount">The mount id of the node's volume when the file was written; empty if unknown.</param>
+/// <param name="AofBirthTime">The birth time of the directory in which the node appends; null if unknown, or if it has no append-only file.</param>
 internal sealed record QuorumFileContent(
     int Format,
     long Epoch,
@@ -37,7 +38,8 @@ internal sealed record QuorumFileContent(
     string Boot,
     long? KeptUntil = null,
     IReadOnlyList<QuorumMemberStateAtEpoch>? Earlier = null,
-    string? Mount = null)
+    string? Mount = null,
+    string? AofBirthTime = null)
 {
     public const int CurrentFormat = 1;
 

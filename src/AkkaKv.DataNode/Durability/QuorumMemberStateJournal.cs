@@ -17,13 +17,14 @@ namespace AkkaKv.DataNode.Durability;
 /// <param name="history">The node's replication history.</param>
 /// <param name="file">The file quorum.json.</param>
 /// <param name="cache">The page cache that holds the node's unsynced writes.</param>
+/// <param name="readAofBirthTime">Reads the birth time of the append-only directory from the disk.</param>
 /// <param name="text">Builds the log messages about the node's quorum member state.</param>
 /// <param name="log">The log for messages about the node's quorum member state.</param>
 /// <param name="queue">Writes the file.</param>
 /// <param name="outdated">Called when a write has been queued that the append-only file must not overtake.</param>
 internal sealed class QuorumMemberStateJournal(
-    QuorumMemberState standing, ReplicationHistory history, QuorumFile file, PageCacheId cache, QuorumStateLogMessages text, ILog log, DiskQueue queue,
-    Action outdated)
+    QuorumMemberState standing, ReplicationHistory history, QuorumFile file, PageCacheId cache, Func<string?> readAofBirthTime, QuorumStateLogMessages text,
+    ILog log, DiskQueue queue, Action outdated)
 {
     private const long RetryEveryMs = 1_000;
     private const int EarlierMax = 8;
@@ -32,6 +33,7 @@ internal sealed class QuorumMemberStateJournal(
     private static readonly TimeSpan OldFilesAge = TimeSpan.FromMinutes(10);
 
     private readonly QuorumFileContent? _savedState = file.Read();
+    private readonly string? _aofBirthTimeAtStart = readAofBirthTime();
     private readonly List<QuorumMemberStateAtEpoch> _earlierStates = [];
     private LoadedDataSummary _files;
     private QuorumMemberStateAtEpoch? _current;
@@ -54,6 +56,12 @@ internal sealed class QuorumMemberStateJournal(
 
     /// <summary>The outcome of the last write. Only the queue's operations use it.</summary>
     private (string? Problem, bool IsBlocked) _written;
+
+    /// <summary>
+    /// The birth time of the append-only directory when the node began to rely on it. It is not read again, because the open file stays the same if someone
+    /// replaces the directory. Only the queue's operations use it.
+    /// </summary>
+    private string? _aofBirthTime;
 
     private enum QuorumFileChangeKind
     {
@@ -101,7 +109,7 @@ internal sealed class QuorumMemberStateJournal(
     public StartupQuorumStateDecision Examine(LoadedDataSummary files)
     {
         _files = files;
-        return StartupQuorumStateDecision.Of(_savedState, files, cache);
+        return StartupQuorumStateDecision.Of(_savedState, files, cache, _aofBirthTimeAtStart);
     }
 
     /// <summary>
@@ -288,7 +296,8 @@ internal sealed class QuorumMemberStateJournal(
             || _written.Problem is not null;
         try
         {
-            file.Write(memory, isDurable);
+            _aofBirthTime = memory.KeptBy == DurabilityLevel.Memory ? null : _aofBirthTime ?? readAofBirthTime();
+            file.Write(memory with { AofBirthTime = _aofBirthTime }, isDurable);
             return (null, false);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

@@ -35,6 +35,7 @@ internal sealed class QuorumStateLogMessages(string shardName, string path)
             DescribePossibleLoss("the machine has restarted, and only appendfsync always keeps the last writes through a loss of power"),
         StartupDataCheckResult.VolumeRemounted => DescribePossibleLoss(
             "it did not shut down cleanly and its volume may have been mounted again, and only appendfsync always keeps the last writes when a volume fails"),
+        StartupDataCheckResult.Copied => DescribePossibleLoss("it did not shut down cleanly, and its files are a copy of those that it wrote"),
         StartupDataCheckResult.OtherFiles =>
             $"{DescribePossibleLoss("its data files are not the last ones that it wrote")} The data of a master will replace them. {RestoreSteps}",
         _ => $"the data files are not the ones that this node stopped with, and the other data nodes of the shard would overwrite them. {RestoreSteps} "

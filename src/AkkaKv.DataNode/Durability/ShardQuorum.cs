@@ -72,7 +72,9 @@ internal sealed class ShardQuorum : IWriteQuorumState
         try
         {
             var cache = PageCacheId.Read(machine.Disk, settings.DataHome, settings.Get(Setting.AppendDirName));
-            _journal = new QuorumMemberStateJournal(MemberState, history, _file, cache, _logMessages, log, host.DiskQueue, host.QuorumFileOutdated);
+            var aofDirectory = Path.Combine(settings.DataHome, settings.Get(Setting.AppendDirName));
+            _journal = new QuorumMemberStateJournal(
+                MemberState, history, _file, cache, () => machine.Disk.GetBirthTime(aofDirectory), _logMessages, log, host.DiskQueue, host.QuorumFileOutdated);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -37,6 +37,9 @@ internal enum StartupDataCheckResult
     /// <summary>The node confirmed writes before they were fsynced, and cannot prove that its volume has stayed mounted since.</summary>
     VolumeRemounted,
 
+    /// <summary>The node did not shut down cleanly, and its files are a copy, which may have been made while it still appended to the originals.</summary>
+    Copied,
+
     /// <summary>The node cannot verify that its data files are the ones that it last wrote; they may be an older copy.</summary>
     OtherFiles,
 
@@ -65,7 +68,8 @@ internal sealed record StartupQuorumStateDecision(StartupDataCheckResult Kind, Q
     /// <param name="memory">The content of quorum.json; null if the file is missing.</param>
     /// <param name="files">Describes the data files loaded at startup.</param>
     /// <param name="cache">The page cache that the node uses now.</param>
-    public static StartupQuorumStateDecision Of(QuorumFileContent? memory, LoadedDataSummary files, PageCacheId cache)
+    /// <param name="aofBirthTime">The birth time of the append-only directory that the node has found.</param>
+    public static StartupQuorumStateDecision Of(QuorumFileContent? memory, LoadedDataSummary files, PageCacheId cache, string? aofBirthTime)
     {
         if (memory is null or { Epoch: 0, IsWhole: false, Members.Count: 0 })
         {
@@ -79,6 +83,11 @@ internal sealed record StartupQuorumStateDecision(StartupDataCheckResult Kind, Q
 
         var standing = files.History is { } history ? memory.Find(history, files.Offset) : null;
         var kind = standing is null ? StartupDataCheckResult.OtherFiles : Compare(memory, files, cache);
+        if (kind == StartupDataCheckResult.Whole && memory is { EndedAt: null, AofBirthTime: { } recorded } && recorded != aofBirthTime)
+        {
+            kind = StartupDataCheckResult.Copied;
+        }
+
         if (kind == StartupDataCheckResult.OtherFiles && files.HasKeys && memory is { EndedAt: not null, IsWhole: true, KeptBy: not DurabilityLevel.Memory })
         {
             kind = StartupDataCheckResult.Replaced;

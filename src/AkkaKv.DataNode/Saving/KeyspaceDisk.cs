@@ -57,6 +57,8 @@ internal sealed class KeyspaceDisk(IDisk disk, IClock clock) : IDisk
 
     public string? GetDirectoryId(string path) => Watch(() => disk.GetDirectoryId(path));
 
+    public string? GetBirthTime(string directory) => Watch(() => disk.GetBirthTime(directory));
+
     public bool FileExists(string path) => Watch(() => disk.FileExists(path));
 
     public bool DirectoryExists(string path) => Watch(() => disk.DirectoryExists(path));

@@ -14,10 +14,11 @@ internal readonly record struct DirectoryEntry(DirectoryInode Directory, string 
 /// </summary>
 internal sealed class FileTree
 {
-    private readonly DirectoryInode _root = new();
+    private readonly DirectoryInode _root = new(0);
 
     /// <summary>The changes that are not durable yet, oldest first. A null inode removes the name.</summary>
     private readonly List<(DirectoryEntry Entry, Inode? Inode)[]> _journal = [];
+    private int _directoriesCreated;
 
     public Inode? Find(string path) => path.Length == 0 ? null : Find(Split(path));
 
@@ -49,7 +50,7 @@ internal sealed class FileTree
             var entry = new DirectoryEntry(directory, name);
             if (entry.Inode is null)
             {
-                Link(entry, new DirectoryInode());
+                Link(entry, new DirectoryInode(++_directoriesCreated));
             }
 
             directory = entry.Inode as DirectoryInode ?? throw DiskErrors.Exists(path);

@@ -33,6 +33,8 @@ internal sealed class MountedDisk(SimulatedDisk disk, FileTree tree, int process
         return _directoryIds[directory];
     }
 
+    public string? GetBirthTime(string directory) => (LookUp(directory) as DirectoryInode)?.BirthTime;
+
     public IDiskFile Open(string path, FileMode mode, FileAccess access, FileShare share = FileShare.Read, FileOptions options = FileOptions.None,
         UnixFileMode? permissions = null)
     {

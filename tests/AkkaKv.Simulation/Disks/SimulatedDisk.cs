@@ -152,13 +152,21 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
     public DiskSnapshot Snapshot() => new(
         [.. _tree.Walk().Where(found => found.Inode is DirectoryInode).Select(found => found.Path)],
         [.. _tree.WalkFiles()
-            .Select(found => new DiskSnapshot.DiskSnapshotFile(found.Path, found.File.Bytes.ToArray(), found.File.Permissions, found.File.LastWriteUtc))]);
+            .Select(found => new DiskSnapshot.DiskSnapshotFile(found.Path, found.File.Bytes.ToArray(), found.File.Permissions, found.File.LastWriteUtc))])
+    {
+        BirthTimes = _tree.Walk().Where(found => found.Inode is DirectoryInode)
+            .ToDictionary(found => found.Path, found => ((DirectoryInode)found.Inode).BirthTime),
+    };
 
-    /// <summary>Durably replaces the disk's whole content with a backup.</summary>
+    /// <summary>Durably replaces the disk's whole content with a snapshot of the volume, which keeps the directories' birth times.</summary>
     public void Restore(DiskSnapshot snapshot)
     {
         Wipe();
         Restore(snapshot, static _ => true);
+        foreach (var (path, time) in snapshot.BirthTimes)
+        {
+            ((DirectoryInode)_tree.Find(path)!).BirthTime = time;
+        }
     }
 
     /// <summary>

@@ -70,6 +70,32 @@ public sealed class VanishedDirectoryTests(ITestOutputHelper output) : ScriptedT
         AssertNothingWritten(replica, leavesMountPoint: true);
     }
 
+    [Theory]
+    [InlineData("everysec", "")]
+    [InlineData("always", "")]
+    [InlineData("everysec", "/appendonlydir")]
+    public void A_replica_whose_files_were_moved_to_another_file_system_and_back_does_not_count(string fsync, string subdirectory)
+    {
+        Start(new() { AppendFsync = fsync });
+        var (master, replica, other) = (Master, Replicas[0], Replicas[1]);
+        AwaitReply("OK", Router, "SET", "key", "old");
+        World.Run(3_000);
+        var (moved, copy) = (replica.Directory + subdirectory, replica.Disk.Snapshot());
+        replica.Disk.Mount().DeleteDirectory(moved, recursive: true);
+        Kill(other);
+        Assert.Equal("OK", Ask(master, "SET", "key", "new"));
+        Kill(master);
+        Kill(replica);
+
+        replica.Disk.Restore(copy, path => path.StartsWith(moved, StringComparison.Ordinal));
+        Restart(replica);
+        Restart(other);
+        AwaitLog(replica, "its files are a copy");
+        World.Run(20_000);
+        Restart(master);
+        AwaitReply("new", Router, "GET", "key");
+    }
+
     private static void TakeAway(SimulatedHost host, bool leavesMountPoint)
     {
         var disk = host.Disk.Mount();

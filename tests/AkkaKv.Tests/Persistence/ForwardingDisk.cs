@@ -13,6 +13,8 @@ internal abstract class ForwardingDisk : IDisk
 
     public string? GetDirectoryId(string path) => _real.GetDirectoryId(path);
 
+    public string? GetBirthTime(string directory) => _real.GetBirthTime(directory);
+
     public int ProcessId => _real.ProcessId;
 
     public IDiskFile Open(string path, FileMode mode, FileAccess access, FileShare share, FileOptions options, UnixFileMode? permissions) =>

@@ -9,6 +9,19 @@ public sealed class PinnedDirectoryDiskTests : IDisposable
 
     public void Dispose() => _root.Delete(recursive: true);
 
+    [Fact]
+    public void A_directory_keeps_its_birth_time_when_it_is_changed_and_renamed()
+    {
+        var directory = _root.CreateSubdirectory("node").FullName;
+        var time = SystemDisk.Instance.GetBirthTime(directory);
+        File.WriteAllText(Path.Combine(directory, "file"), "text");
+        Directory.SetLastWriteTimeUtc(directory, DateTime.UnixEpoch);
+        Directory.Move(directory, directory + ".away");
+
+        Assert.Equal(time, SystemDisk.Instance.GetBirthTime(directory + ".away"));
+        Assert.Null(SystemDisk.Instance.GetBirthTime(directory));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

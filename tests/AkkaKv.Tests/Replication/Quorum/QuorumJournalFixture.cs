@@ -26,7 +26,7 @@ internal sealed class QuorumJournalFixture
         var file = new QuorumFile(SystemDisk.Instance, directory);
         var queue = new DiskQueue(MachineServices.Real with { Workers = new ManualBackgroundWorkRunner() }, done => done());
         Journal = new QuorumMemberStateJournal(
-            Standing, History, file, new(boot, "mount"), new QuorumStateLogMessages("shard1", file.FilePath), _log, queue, outdated: () => { });
+            Standing, History, file, new(boot, "mount"), () => null, new QuorumStateLogMessages("shard1", file.FilePath), _log, queue, outdated: () => { });
         Journal.Begin();
     }
 
