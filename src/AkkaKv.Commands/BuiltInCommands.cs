@@ -1,9 +1,11 @@
+using AkkaKv.Commands.Catalog;
 using AkkaKv.Commands.Handlers;
 using AkkaKv.Commands.Handlers.Information;
 using AkkaKv.Commands.Handlers.Streams;
-using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Search;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Catalog;
+using AkkaKv.Engine.Host;
 using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands;
@@ -17,7 +19,7 @@ public static class BuiltInCommands
     public static CommandEngine CreateEngine(
         KeyValueStore store, ServerSettings settings, IServerControl server, IReplicationControl replication, IReplicationStream stream, ulong randomSeed)
     {
-        var engine = new CommandEngine(Handlers, store, settings, server, replication, stream, randomSeed);
+        var engine = new CommandEngine(Handlers, static engine => new CatalogRequests(engine), store, settings, server, replication, stream, randomSeed);
         var search = new SearchModule(engine, randomSeed);
         engine.Register(search);
         engine.KeyChanges.Register(search.Indexes.Updates);
@@ -27,6 +29,9 @@ public static class BuiltInCommands
 
     extension(CommandEngine engine)
     {
+        /// <summary>The requests that wait for the cluster's catalog, and the catalog's values.</summary>
+        public CatalogRequests Catalog => (CatalogRequests)engine.CatalogGate;
+
         /// <summary>The search indexes.</summary>
         public IndexCatalog Indexes => engine.Module<SearchModule>().Indexes;
 

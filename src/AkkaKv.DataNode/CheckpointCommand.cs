@@ -1,9 +1,9 @@
-using AkkaKv.Commands;
-using AkkaKv.Commands.Host;
-using AkkaKv.Commands.Sessions;
 using AkkaKv.DataNode.Gateway;
 using AkkaKv.DataNode.ReplicaLinks;
 using AkkaKv.DataNode.Saving.Aof;
+using AkkaKv.Engine;
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Slots;
 
 namespace AkkaKv.DataNode;

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using AkkaKv.Client;
-using AkkaKv.Commands.Cluster;
 using AkkaKv.DataNode.ReplicaLinks;
+using AkkaKv.Engine.Cluster;
 using AkkaKv.Network;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;

@@ -1,5 +1,5 @@
 using AkkaKv.Cluster;
-using AkkaKv.Commands;
+using AkkaKv.Engine;
 
 namespace AkkaKv.DataNode;
 

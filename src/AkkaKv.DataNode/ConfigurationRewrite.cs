@@ -1,7 +1,7 @@
 using System.Text;
-using AkkaKv.Commands;
 using AkkaKv.DataNode.Saving;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine;
 using AkkaKv.Platform;
 using AkkaKv.Settings;
 using AkkaKv.Settings.RedisConf;

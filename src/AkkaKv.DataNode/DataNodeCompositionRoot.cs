@@ -1,11 +1,12 @@
 using AkkaKv.Commands;
-using AkkaKv.Commands.Execution;
 using AkkaKv.DataNode.Catalog;
 using AkkaKv.DataNode.Moves;
 using AkkaKv.DataNode.ReplicaLinks;
 using AkkaKv.DataNode.Saving;
 using AkkaKv.DataNode.Saving.Aof;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine;
+using AkkaKv.Engine.Execution;
 using AkkaKv.Keyspace;
 using AkkaKv.Persistence.Aof;
 using AkkaKv.Persistence.Rdb;

@@ -1,12 +1,12 @@
 using AkkaKv.Cluster;
 using AkkaKv.Cluster.Catalog;
-using AkkaKv.Commands;
 using AkkaKv.DataNode.Catalog;
 using AkkaKv.DataNode.Durability;
 using AkkaKv.DataNode.Gateway;
 using AkkaKv.DataNode.ReplicaLinks;
 using AkkaKv.DataNode.Saving;
 using AkkaKv.DataNode.Saving.Aof;
+using AkkaKv.Engine;
 using AkkaKv.Node.Identity;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Node.Peers;

@@ -1,14 +1,14 @@
 using System.Text;
 using AkkaKv.Cluster;
-using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Host;
-using AkkaKv.Commands.Migrations;
 using AkkaKv.DataNode.Gateway;
 using AkkaKv.DataNode.Placement;
 using AkkaKv.DataNode.ReplicaLinks;
 using AkkaKv.DataNode.Saving;
 using AkkaKv.DataNode.Saving.Aof;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Migrations;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Node.LifeCycle;

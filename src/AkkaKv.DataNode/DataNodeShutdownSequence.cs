@@ -1,8 +1,8 @@
-using AkkaKv.Commands;
 using AkkaKv.DataNode.ReplicaLinks;
 using AkkaKv.DataNode.Saving;
 using AkkaKv.DataNode.Saving.Aof;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Platform;
 

@@ -1,5 +1,5 @@
 using System.Net;
-using AkkaKv.Commands.Cluster;
+using AkkaKv.Engine.Cluster;
 using AkkaKv.Settings;
 using AkkaKv.Slots;
 

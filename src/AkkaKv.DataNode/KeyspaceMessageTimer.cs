@@ -1,4 +1,4 @@
-using AkkaKv.Commands;
+using AkkaKv.Engine;
 using AkkaKv.Platform;
 
 namespace AkkaKv.DataNode;

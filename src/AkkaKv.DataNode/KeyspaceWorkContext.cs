@@ -1,8 +1,8 @@
-using AkkaKv.Commands;
 using AkkaKv.DataNode.Durability;
 using AkkaKv.DataNode.Gateway;
 using AkkaKv.DataNode.Saving;
 using AkkaKv.DataNode.Saving.Aof;
+using AkkaKv.Engine;
 using AkkaKv.Network;
 using AkkaKv.Platform;
 

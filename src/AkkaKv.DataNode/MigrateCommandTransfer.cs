@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using System.Text;
 using AkkaKv.Client;
-using AkkaKv.Commands.Migrations;
+using AkkaKv.Engine.Migrations;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Platform;

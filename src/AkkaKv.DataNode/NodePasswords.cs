@@ -1,6 +1,6 @@
 using System.Text;
-using AkkaKv.Commands;
-using AkkaKv.Commands.Access;
+using AkkaKv.Engine;
+using AkkaKv.Engine.Access;
 using AkkaKv.Platform;
 using AkkaKv.Settings;
 

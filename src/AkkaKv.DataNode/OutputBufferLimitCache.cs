@@ -1,5 +1,5 @@
-using AkkaKv.Commands.Sessions;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Sessions;
 
 namespace AkkaKv.DataNode;
 

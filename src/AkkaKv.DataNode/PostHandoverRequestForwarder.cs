@@ -1,5 +1,5 @@
 using AkkaKv.Client;
-using AkkaKv.Commands.Execution;
+using AkkaKv.Engine.Execution;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Platform;

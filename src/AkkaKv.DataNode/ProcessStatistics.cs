@@ -1,5 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
-using AkkaKv.Commands.Host;
+using AkkaKv.Engine.Host;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Platform;

@@ -1,7 +1,7 @@
 using AkkaKv.Cluster;
-using AkkaKv.Commands.Host;
 using AkkaKv.DataNode.ReplicaLinks;
 using AkkaKv.DataNode.Saving;
+using AkkaKv.Engine.Host;
 using AkkaKv.Node.Peers;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;

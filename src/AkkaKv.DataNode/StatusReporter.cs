@@ -1,7 +1,7 @@
 using AkkaKv.Cluster;
-using AkkaKv.Commands;
 using AkkaKv.DataNode.ReplicaLinks;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine;
 using AkkaKv.Node.Peers;
 
 namespace AkkaKv.DataNode;

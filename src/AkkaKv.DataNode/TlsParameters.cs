@@ -1,6 +1,6 @@
-using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Host;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Host;
 using AkkaKv.Network.Tls;
 using AkkaKv.Settings;
 

@@ -1,6 +1,6 @@
-using AkkaKv.Commands;
 using AkkaKv.DataNode.ReplicaLinks;
 using AkkaKv.DataNode.Saving.Aof;
+using AkkaKv.Engine;
 using AkkaKv.Replication;
 
 namespace AkkaKv.DataNode;

@@ -1,6 +1,5 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
-using AkkaKv.Commands;
 using AkkaKv.DataNode.Durability;
 using AkkaKv.DataNode.Fencing;
 using AkkaKv.DataNode.Gateway;
@@ -33,18 +32,17 @@ internal static class PromotionCodePreloader
     /// <summary>The command types to preload, listed by name because they are internal to their assembly.</summary>
     private static readonly string[] CommandTypes =
     [
-        "Handlers.Transactions.TransactionCommands", "Handlers.Server.ReplicationCommands", "Handlers.Connection.ClientKillCommand",
-        "Handlers.Connection.ClientFilter",
-        "Handlers.Connection.RoutedClientCommand", "Handlers.Connection.TrustedRouterCommands", "Sessions.RouterReconnectHistory", "Sessions.Transaction",
-        "Execution.CommandRunner", "Execution.WriteCommandPropagator", "Execution.BlockedSessions", "Execution.ShardWideUsersAndConfig",
-        "Scripts.ReplicatedScripts",
-        "Host.EngineHostEventHandler",
+        "Commands.Handlers.Transactions.TransactionCommands", "Commands.Handlers.Server.ReplicationCommands", "Commands.Handlers.Connection.ClientKillCommand",
+        "Commands.Handlers.Connection.ClientFilter", "Commands.Handlers.Connection.RoutedClientCommand", "Commands.Handlers.Connection.TrustedRouterCommands",
+        "Engine.Sessions.RouterReconnectHistory", "Engine.Sessions.Transaction", "Engine.Execution.CommandRunner", "Engine.Execution.WriteCommandPropagator",
+        "Engine.Execution.BlockedSessions", "Engine.Execution.ShardWideUsersAndConfig", "Engine.Scripts.ReplicatedScripts",
+        "Engine.Host.EngineHostEventHandler",
     ];
 
     /// <summary>Preloads the code that a new master runs first. Returns whether all listed types were found.</summary>
     public static bool Load()
     {
-        var commandTypes = CommandTypes.Select(name => typeof(CommandEngine).Assembly.GetType($"AkkaKv.Commands.{name}")).OfType<Type>().ToList();
+        var commandTypes = CommandTypes.Select(name => Type.GetType($"AkkaKv.{name}, AkkaKv.{name.Split('.')[0]}")).OfType<Type>().ToList();
         foreach (var type in NodeTypes.Concat(commandTypes))
         {
             Load(type);

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
-using AkkaKv.Commands.Scripts;
+using AkkaKv.Engine.Scripts;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
 

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text;
 using AkkaKv.Backup.Targets;
-using AkkaKv.Commands.Execution;
 using AkkaKv.Definitions;
+using AkkaKv.Engine.Execution;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Replay;

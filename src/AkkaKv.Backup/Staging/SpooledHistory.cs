@@ -1,8 +1,8 @@
 using System.Text;
 using AkkaKv.Backup.Replay;
 using AkkaKv.Backup.Targets;
-using AkkaKv.Commands.Execution;
 using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Execution;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 

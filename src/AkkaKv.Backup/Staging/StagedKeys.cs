@@ -1,9 +1,9 @@
 using System.Text;
 using AkkaKv.Backup.Replay;
 using AkkaKv.Backup.Targets;
-using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Search;
 using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Execution;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Persistence.Rdb;

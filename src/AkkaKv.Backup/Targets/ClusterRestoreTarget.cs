@@ -1,7 +1,7 @@
 using System.Text;
 using AkkaKv.Backup.Servers;
-using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Search;
+using AkkaKv.Engine.Execution;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Targets;

@@ -2,8 +2,8 @@ using System.Buffers;
 using System.Runtime.InteropServices;
 using System.Text;
 using AkkaKv.Backup.Replay;
-using AkkaKv.Commands.Execution;
 using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Execution;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
-using AkkaKv.Commands.Execution;
 using AkkaKv.Definitions;
+using AkkaKv.Engine.Execution;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 using AkkaKv.Backup.Servers;
-using AkkaKv.Commands.Execution;
+using AkkaKv.Engine.Execution;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;

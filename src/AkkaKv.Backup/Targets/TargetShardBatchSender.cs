@@ -1,5 +1,5 @@
 using System.Collections;
-using AkkaKv.Commands.Execution;
+using AkkaKv.Engine.Execution;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 

@@ -1,11 +1,12 @@
 using System.Text;
-using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Handlers.Scripting;
-using AkkaKv.Commands.Scripts;
-using AkkaKv.Commands.Sessions;
 using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Catalog;
+using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Scripts;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Catalog;

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
-using AkkaKv.Commands.Scripts;
+using AkkaKv.Engine.Catalog;
+using AkkaKv.Engine.Scripts;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Catalog;

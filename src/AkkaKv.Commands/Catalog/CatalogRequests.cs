@@ -1,5 +1,7 @@
-using AkkaKv.Commands.Sessions;
 using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Catalog;
+using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Catalog;
@@ -8,56 +10,18 @@ namespace AkkaKv.Commands.Catalog;
 /// Holds back the requests that depend on the cluster's catalog. A request that changes it waits until the other nodes have the change, and then runs here as
 /// on a single server. Requests for data wait while the node may have missed a change.
 /// </summary>
-public sealed class CatalogRequests
+public sealed class CatalogRequests : CatalogGate
 {
     private const CommandFlags DataFlags = CommandFlags.Write | CommandFlags.ReadOnly | CommandFlags.RunsScript;
 
     private readonly CommandEngine _engine;
     private readonly List<BlockedOnCatalog> _held = [];
 
-    internal CatalogRequests(CommandEngine engine) => (_engine, Values, Libraries) = (engine, new(engine), new(engine));
-
-    /// <summary>The node's side of the catalog; null without a cluster port.</summary>
-    public ICatalogHost? Host { get; set; }
-
-    /// <summary>This server's users and settings, in the catalog's form.</summary>
-    public CatalogValues Values { get; }
+    internal CatalogRequests(CommandEngine engine)
+        : base(engine) => (_engine, Libraries) = (engine, new(engine));
 
     /// <summary>The catalog's function libraries.</summary>
     public CatalogLibraries Libraries { get; }
-
-    /// <summary>Whether the cluster has the feature level of the catalog.</summary>
-    public bool IsOn { get; set; }
-
-    /// <summary>Whether the sentinels have yet to confirm that this node has every acknowledged change.</summary>
-    public bool IsUnchecked
-    {
-        get;
-        set
-        {
-            field = value;
-            Refresh();
-        }
-    }
-
-    /// <summary>
-    /// Whether the dispatcher must call <see cref="Holds"/>, or has a <see cref="Resumed"/> request. All other requests pay for this test alone.
-    /// </summary>
-    internal bool NeedsAttention { get; private set; }
-
-    /// <summary>The request that is being resumed; otherwise null.</summary>
-    internal BlockedOnCatalog? Resumed
-    {
-        get;
-        set
-        {
-            field = value;
-            Refresh();
-        }
-    }
-
-    /// <summary>Whether a refused login may be one that the catalog allows.</summary>
-    internal bool MayLackUsers => IsUnchecked && Host!.HoldsClients();
 
     /// <summary>What a waiting request would change if it ran now. Empty if it would fail.</summary>
     public IReadOnlyList<CatalogWrite> Plan(BlockedOnCatalog wait)
@@ -80,10 +44,32 @@ public sealed class CatalogRequests
         _held.Clear();
     }
 
-    internal void Refresh() => NeedsAttention = IsUnchecked || Resumed is not null || Libraries.AreStale;
+    internal override void Refresh() => NeedsAttention = IsUnchecked || Resumed is not null || Libraries.AreStale;
+
+    internal override ExecutionResult? Dispatch(RequestDispatcher dispatcher, ClientSession session, CommandRow row, in RequestArguments request, long nowMs)
+    {
+        if (Resumed is not { } decided)
+        {
+            return Holds(session, row, request, nowMs) is { } wait ? dispatcher.HoldBack(session, wait) : null;
+        }
+
+        Resumed = null;
+        try
+        {
+            var runner = new DecidedRequestRunner(_engine, dispatcher);
+            return decided.Error is { } error ? runner.Fail(session, row, error) : runner.ExecuteAgreed(session, row, request, nowMs);
+        }
+        finally
+        {
+            if (decided.IsAgreed)
+            {
+                Host!.Ended(decided);
+            }
+        }
+    }
 
     /// <summary>Returns the wait of a request that must not run before the catalog is checked; otherwise null.</summary>
-    internal BlockedOnCatalog? Holds(ClientSession session, CommandRow row, in RequestArguments request, long nowMs)
+    private BlockedOnCatalog? Holds(ClientSession session, CommandRow row, in RequestArguments request, long nowMs)
     {
         // A sentinel's PINGs would wait behind its hello, and a router learns at once that this node is no master.
         if (IsUnchecked && session is { Kind: SessionKind.Normal, Import: null } && !(session.IsRouted && _engine.Replication.IsReplica)
@@ -98,8 +84,7 @@ public sealed class CatalogRequests
         return null;
     }
 
-    /// <summary>Submits the change that a request makes. Returns its wait, or null if it makes none.</summary>
-    internal BlockedOnCatalog? Submit(ClientSession session, CommandRow row, in RequestArguments request)
+    internal override BlockedOnCatalog? Submit(ClientSession session, CommandRow row, in RequestArguments request)
     {
         if (!IsOn || session is not { Kind: SessionKind.Normal, Import: null } || CatalogChangePlanner.Plan(_engine, session, row, request).Count == 0)
         {

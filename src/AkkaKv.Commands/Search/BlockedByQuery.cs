@@ -1,5 +1,5 @@
-using AkkaKv.Commands.Sessions;
 using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Search;

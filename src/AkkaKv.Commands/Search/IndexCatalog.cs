@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Engine.Execution;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 using AkkaKv.Search;
@@ -119,7 +120,7 @@ public sealed class IndexCatalog : IDisposable
     /// <summary>Whether two search index definitions are equal, ignoring SKIPINITIALSCAN.</summary>
     internal static bool AreEqual(IndexDefinition left, IndexDefinition right) =>
         IndexDefinitionWriter.ToArguments(left with { SkipsInitialScan = false })
-            .SequenceEqual(IndexDefinitionWriter.ToArguments(right with { SkipsInitialScan = false }), Execution.ByteKeyComparer.Instance);
+            .SequenceEqual(IndexDefinitionWriter.ToArguments(right with { SkipsInitialScan = false }), ByteKeyComparer.Instance);
 
     internal bool HasAlias(string alias) => _byAlias.ContainsKey(alias);
 

@@ -1,6 +1,6 @@
-using AkkaKv.Commands.Sessions;
-using AkkaKv.Commands.Statistics;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.Statistics;
 using AkkaKv.Protocol;
 using AkkaKv.Search.Execution;
 

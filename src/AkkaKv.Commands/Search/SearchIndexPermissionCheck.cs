@@ -1,8 +1,8 @@
 using System.Text;
-using AkkaKv.Commands.Sessions;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Search;
 using AkkaKv.Search.Schema;
 

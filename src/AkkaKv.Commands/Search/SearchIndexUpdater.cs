@@ -1,6 +1,6 @@
 using System.Text;
-using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Sessions;
+using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Search;

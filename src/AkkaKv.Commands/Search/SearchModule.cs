@@ -1,5 +1,5 @@
-using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Sessions;
+using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Search;

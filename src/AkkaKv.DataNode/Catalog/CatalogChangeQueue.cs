@@ -1,5 +1,5 @@
 using AkkaKv.Cluster.Catalog;
-using AkkaKv.Commands.Catalog;
+using AkkaKv.Engine.Catalog;
 using AkkaKv.Platform;
 
 namespace AkkaKv.DataNode.Catalog;

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using AkkaKv.Cluster.Catalog;
-using AkkaKv.Commands.Catalog;
+using AkkaKv.Engine.Catalog;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.DataNode.Catalog;

@@ -1,9 +1,10 @@
 using AkkaKv.Cluster.Catalog;
 using AkkaKv.Commands;
-using AkkaKv.Commands.Catalog;
 using AkkaKv.DataNode.Saving;
 using AkkaKv.DataNode.Upgrade;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine;
+using AkkaKv.Engine.Catalog;
 using AkkaKv.Protocol;
 using AkkaKv.Settings;
 

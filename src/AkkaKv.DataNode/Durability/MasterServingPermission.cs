@@ -1,6 +1,6 @@
-using AkkaKv.Commands;
-using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Host;
+using AkkaKv.Engine;
+using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Host;
 
 namespace AkkaKv.DataNode.Durability;
 

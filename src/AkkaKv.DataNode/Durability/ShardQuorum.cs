@@ -1,8 +1,8 @@
 using AkkaKv.Cluster;
-using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Host;
 using AkkaKv.DataNode.Saving.Aof;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Host;
 using AkkaKv.Network;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;

@@ -1,5 +1,5 @@
-using AkkaKv.Commands.Host;
 using AkkaKv.DataNode.Fencing;
+using AkkaKv.Engine.Host;
 using AkkaKv.Platform;
 
 namespace AkkaKv.DataNode.Durability;

@@ -1,6 +1,6 @@
 using AkkaKv.Cluster;
-using AkkaKv.Commands.Host;
 using AkkaKv.DataNode.Durability;
+using AkkaKv.Engine.Host;
 using AkkaKv.Network;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;

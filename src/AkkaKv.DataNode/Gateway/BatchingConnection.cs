@@ -1,6 +1,6 @@
-using AkkaKv.Commands;
-using AkkaKv.Commands.Access;
-using AkkaKv.Commands.Sessions;
+using AkkaKv.Engine;
+using AkkaKv.Engine.Access;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Keyspace;
 using AkkaKv.Network;
 using AkkaKv.Platform;

@@ -1,4 +1,4 @@
-using AkkaKv.Commands.Sessions;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Network.Io;
 using AkkaKv.Platform;
 

@@ -1,6 +1,6 @@
-using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Host;
 using AkkaKv.DataNode.ReplicaLinks;
+using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Host;
 using AkkaKv.Network;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;

@@ -1,5 +1,5 @@
-using AkkaKv.Commands.Sessions;
 using AkkaKv.DataNode.Saving.Aof;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.DataNode.Gateway;

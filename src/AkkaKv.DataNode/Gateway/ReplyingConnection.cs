@@ -1,8 +1,8 @@
 using System.Text;
-using AkkaKv.Commands.Host;
-using AkkaKv.Commands.Sessions;
 using AkkaKv.DataNode.Saving.Aof;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Network;
 using AkkaKv.Protocol;
 

@@ -1,6 +1,6 @@
 using System.Text;
-using AkkaKv.Commands.Sessions;
 using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.DataNode.Gateway;

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text;
 using AkkaKv.Commands;
-using AkkaKv.Commands.Cluster;
 using AkkaKv.Commands.Search;
+using AkkaKv.Engine.Cluster;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;

@@ -1,8 +1,8 @@
 using AkkaKv.Cluster;
-using AkkaKv.Commands;
-using AkkaKv.Commands.Cluster;
 using AkkaKv.DataNode.Durability;
 using AkkaKv.DataNode.ReplicaLinks;
+using AkkaKv.Engine;
+using AkkaKv.Engine.Cluster;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Platform;

@@ -1,5 +1,5 @@
-using AkkaKv.Commands.Cluster;
-using AkkaKv.Commands.Host;
+using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Host;
 using AkkaKv.Platform;
 using AkkaKv.Slots;
 

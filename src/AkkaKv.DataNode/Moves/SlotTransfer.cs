@@ -1,4 +1,4 @@
-using AkkaKv.Commands.Host;
+using AkkaKv.Engine.Host;
 using AkkaKv.Network;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;

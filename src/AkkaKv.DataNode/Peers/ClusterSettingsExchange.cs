@@ -1,5 +1,5 @@
 using AkkaKv.Cluster;
-using AkkaKv.Commands.Cluster;
+using AkkaKv.Engine.Cluster;
 using AkkaKv.Network;
 using AkkaKv.Node.Peers;
 using AkkaKv.Platform;

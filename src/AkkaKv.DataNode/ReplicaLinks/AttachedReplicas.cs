@@ -1,8 +1,8 @@
 using System.Net;
 using System.Runtime.CompilerServices;
-using AkkaKv.Commands.Sessions;
 using AkkaKv.DataNode.Durability;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Network;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Platform;

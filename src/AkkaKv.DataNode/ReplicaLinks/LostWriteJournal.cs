@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Commands.Host;
+using AkkaKv.Engine.Host;
 using AkkaKv.Platform;
 
 namespace AkkaKv.DataNode.ReplicaLinks;

@@ -1,5 +1,5 @@
 using System.Net;
-using AkkaKv.Commands.Host;
+using AkkaKv.Engine.Host;
 using AkkaKv.Network;
 using AkkaKv.Protocol;
 

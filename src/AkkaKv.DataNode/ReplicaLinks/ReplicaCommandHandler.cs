@@ -1,7 +1,7 @@
 using System.Buffers.Text;
 using System.Text;
-using AkkaKv.Commands.Sessions;
 using AkkaKv.DataNode.Durability;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Node.Identity;
 using AkkaKv.Protocol;
 using AkkaKv.Replication;

@@ -1,6 +1,6 @@
-using AkkaKv.Commands;
 using AkkaKv.DataNode.Durability;
 using AkkaKv.DataNode.Saving;
+using AkkaKv.Engine;
 using AkkaKv.Network;
 using AkkaKv.Platform;
 using AkkaKv.Replication;

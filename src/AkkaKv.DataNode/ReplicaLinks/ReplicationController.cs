@@ -1,9 +1,9 @@
 using AkkaKv.Cluster;
-using AkkaKv.Commands.Host;
-using AkkaKv.Commands.Sessions;
 using AkkaKv.DataNode.Durability;
 using AkkaKv.DataNode.Saving;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Node.Identity;

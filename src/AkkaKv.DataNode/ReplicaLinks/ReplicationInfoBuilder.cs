@@ -1,5 +1,5 @@
-using AkkaKv.Commands.Host;
 using AkkaKv.DataNode.Durability;
+using AkkaKv.Engine.Host;
 using AkkaKv.Replication;
 
 namespace AkkaKv.DataNode.ReplicaLinks;

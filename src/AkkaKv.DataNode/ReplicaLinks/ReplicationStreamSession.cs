@@ -1,7 +1,7 @@
 using System.Buffers;
-using AkkaKv.Commands.Host;
-using AkkaKv.Commands.Sessions;
 using AkkaKv.DataNode.Durability;
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Replication;
 
 namespace AkkaKv.DataNode.ReplicaLinks;

@@ -1,5 +1,5 @@
-using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Search;
+using AkkaKv.Engine.Execution;
 using AkkaKv.Keyspace;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Replication;

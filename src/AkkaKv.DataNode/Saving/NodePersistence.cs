@@ -1,8 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
 using AkkaKv.Commands;
-using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Host;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine;
+using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Host;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Persistence.Files;

@@ -1,5 +1,5 @@
-using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Search;
+using AkkaKv.Engine.Host;
 using AkkaKv.Keyspace;
 using AkkaKv.Network;
 using AkkaKv.Persistence.Files;

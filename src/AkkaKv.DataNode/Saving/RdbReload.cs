@@ -1,6 +1,7 @@
 using AkkaKv.Commands;
-using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Search;
+using AkkaKv.Engine;
+using AkkaKv.Engine.Host;
 using AkkaKv.Keyspace;
 
 namespace AkkaKv.DataNode.Saving;

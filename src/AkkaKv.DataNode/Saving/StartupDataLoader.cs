@@ -1,9 +1,9 @@
 using AkkaKv.Commands;
-using AkkaKv.Commands.Host;
 using AkkaKv.DataNode.Durability;
 using AkkaKv.DataNode.ReplicaLinks;
 using AkkaKv.DataNode.Saving.Aof;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Host;
 using AkkaKv.Keyspace;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Platform;

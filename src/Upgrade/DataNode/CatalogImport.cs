@@ -1,7 +1,8 @@
 using AkkaKv.Cluster.Catalog;
 using AkkaKv.Commands;
-using AkkaKv.Commands.Catalog;
 using AkkaKv.DataNode.Catalog;
+using AkkaKv.Engine;
+using AkkaKv.Engine.Catalog;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.DataNode.Upgrade;

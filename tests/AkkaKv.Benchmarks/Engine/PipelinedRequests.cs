@@ -1,8 +1,9 @@
 using System.Buffers;
 using System.Text;
 using AkkaKv.Commands;
-using AkkaKv.Commands.Sessions;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Benchmarks.Engine;

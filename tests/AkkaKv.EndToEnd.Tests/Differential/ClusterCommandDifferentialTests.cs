@@ -1,5 +1,5 @@
-using AkkaKv.Commands.Cluster;
 using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.Engine.Cluster;
 using AkkaKv.Slots;
 using AkkaKv.Tests.Commands.Harness;
 

@@ -1,7 +1,7 @@
 using System.Text;
-using AkkaKv.Commands.Sessions;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 using AkkaKv.Tests.Commands.Harness;
 

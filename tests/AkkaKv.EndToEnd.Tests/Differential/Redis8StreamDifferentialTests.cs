@@ -1,8 +1,8 @@
 using System.Text;
-using AkkaKv.Commands.Sessions;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 using AkkaKv.Tests.Commands.Harness;
 

@@ -1,5 +1,5 @@
-using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Host;
+using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Host;
 using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;

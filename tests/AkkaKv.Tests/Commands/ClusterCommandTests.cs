@@ -1,6 +1,6 @@
 using AkkaKv.Commands;
-using AkkaKv.Commands.Cluster;
-using AkkaKv.Commands.Host;
+using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Host;
 using AkkaKv.Slots;
 using AkkaKv.Tests.Commands.Harness;
 

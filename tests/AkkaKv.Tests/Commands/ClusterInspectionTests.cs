@@ -1,7 +1,7 @@
-using AkkaKv.Commands.Cluster;
-using AkkaKv.Commands.Host;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Host;
 using AkkaKv.Slots;
 using AkkaKv.Tests.Commands.Harness;
 

@@ -1,6 +1,6 @@
-using AkkaKv.Commands.Cluster;
-using AkkaKv.Commands.Sessions;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Slots;
 using AkkaKv.Tests.Commands.Harness;
 

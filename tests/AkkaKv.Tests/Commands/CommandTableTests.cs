@@ -1,6 +1,6 @@
 using System.Text;
-using AkkaKv.Commands;
 using AkkaKv.Definitions.Table;
+using AkkaKv.Engine;
 using AkkaKv.Tests.Commands.Harness;
 using AkkaKv.Tests.Support;
 

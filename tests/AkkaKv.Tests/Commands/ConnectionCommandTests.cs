@@ -1,5 +1,5 @@
-using AkkaKv.Commands.Execution;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Execution;
 using AkkaKv.Protocol;
 using AkkaKv.Tests.Commands.Harness;
 
@@ -206,7 +206,7 @@ public sealed class ConnectionCommandTests : IDisposable
     {
         TestClient browser = _node.Connect();
         Assert.Empty(browser.DoMany(line.Split(' ')));
-        Assert.Equal(AkkaKv.Commands.Execution.ExecutionResult.Close, browser.LastResult);
+        Assert.Equal(AkkaKv.Engine.Execution.ExecutionResult.Close, browser.LastResult);
     }
 
     [Fact]

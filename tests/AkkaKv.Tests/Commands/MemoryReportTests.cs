@@ -1,6 +1,6 @@
 using System.Globalization;
-using AkkaKv.Commands.Host;
-using AkkaKv.Commands.Sessions;
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 using AkkaKv.Tests.Commands.Harness;

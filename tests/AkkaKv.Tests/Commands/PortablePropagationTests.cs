@@ -1,5 +1,5 @@
-using AkkaKv.Commands.Sessions;
 using AkkaKv.Definitions;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;

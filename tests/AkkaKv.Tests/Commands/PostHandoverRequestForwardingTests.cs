@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Commands.Execution;
+using AkkaKv.Engine.Execution;
 using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
@@ -126,7 +126,7 @@ public sealed class PostHandoverRequestForwardingTests : IDisposable
     {
         HandOver();
         TestClient master = _node.Connect();
-        master.Session.Kind = AkkaKv.Commands.Sessions.SessionKind.Master;
+        master.Session.Kind = AkkaKv.Engine.Sessions.SessionKind.Master;
         master.DoMany("SET", "key", "value");
         Assert.Null(master.CloseReason);
         Assert.Equal("value", _node.Connect().Line("GET key").Trim((char)34));

@@ -1,6 +1,6 @@
-using AkkaKv.Commands.Sessions;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;

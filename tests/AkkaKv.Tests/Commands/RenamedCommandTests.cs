@@ -1,7 +1,7 @@
-using AkkaKv.Commands.Sessions;
 using AkkaKv.DataNode.Saving.Aof;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Keyspace;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;

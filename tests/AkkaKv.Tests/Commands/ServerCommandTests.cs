@@ -1,5 +1,5 @@
-using AkkaKv.Commands.Host;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Host;
 using AkkaKv.Protocol;
 using AkkaKv.Tests.Commands.Harness;
 

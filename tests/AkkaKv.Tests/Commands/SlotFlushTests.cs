@@ -1,4 +1,4 @@
-using AkkaKv.Commands.Cluster;
+using AkkaKv.Engine.Cluster;
 using AkkaKv.Tests.Commands.Harness;
 using static AkkaKv.Tests.Commands.Imports.SlotMoveFixture;
 

@@ -1,5 +1,5 @@
-using AkkaKv.Commands.Cluster;
-using AkkaKv.Commands.Execution;
+using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Execution;
 using AkkaKv.Slots;
 using AkkaKv.Tests.Commands.Harness;
 

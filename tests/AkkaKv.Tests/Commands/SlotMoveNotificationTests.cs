@@ -1,4 +1,4 @@
-using AkkaKv.Commands.Cluster;
+using AkkaKv.Engine.Cluster;
 using AkkaKv.Slots;
 using AkkaKv.Tests.Commands.Harness;
 

@@ -1,4 +1,4 @@
-using AkkaKv.Commands.Cluster;
+using AkkaKv.Engine.Cluster;
 using AkkaKv.Persistence;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Platform;

@@ -1,5 +1,5 @@
-using AkkaKv.Commands.Execution;
 using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Execution;
 using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;

@@ -18,6 +18,7 @@ public sealed class ProjectDiagramTests
         ["Platform", "Protocol", "Network", "Client", "Hocon", "Slots"],
         ["Definitions"],
         ["Keyspace", "Persistence", "Scripting", "Replication", "Search"],
+        ["Engine"],
         ["Commands"],
         ["Cluster", "Settings", "Node"],
         ["DataNode", "Sentinel", "Router"],
@@ -62,7 +63,10 @@ public sealed class ProjectDiagramTests
     [InlineData("Sentinel")]
     [InlineData("Router")]
     [InlineData("Settings")]
-    public void A_project_that_holds_no_keys_does_not_depend_on_the_handlers(string project) => Assert.False(Reaches(project, "Commands"));
+    public void A_project_that_holds_no_keys_does_not_depend_on_the_engine(string project) => Assert.False(Reaches(project, "Engine"));
+
+    [Fact]
+    public void The_engine_does_not_depend_on_search() => Assert.False(Reaches("Engine", "Search"));
 
     private static bool Reaches(string source, string target) => References[source].Any(next => next == target || Reaches(next, target));
 

@@ -1,6 +1,6 @@
 using System.Text;
-using AkkaKv.Commands.Cluster;
 using AkkaKv.DataNode.Moves;
+using AkkaKv.Engine.Cluster;
 using AkkaKv.Slots;
 using AkkaKv.Tests.Commands.Harness;
 

@@ -1,5 +1,5 @@
 using AkkaKv.Commands;
-using AkkaKv.Commands.Cluster;
+using AkkaKv.Engine.Cluster;
 using AkkaKv.Slots;
 using AkkaKv.Tests.Commands.Harness;
 

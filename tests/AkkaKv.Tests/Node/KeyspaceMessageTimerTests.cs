@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using AkkaKv.Commands;
-using AkkaKv.Commands.Host;
 using AkkaKv.DataNode;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Host;
 using AkkaKv.Keyspace;
 using AkkaKv.Platform;
 

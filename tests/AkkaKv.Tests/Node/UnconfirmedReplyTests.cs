@@ -1,9 +1,9 @@
 using System.Text;
-using AkkaKv.Commands.Execution;
 using AkkaKv.DataNode;
 using AkkaKv.DataNode.Gateway;
 using AkkaKv.DataNode.Saving.Aof;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Execution;
 using AkkaKv.Network;
 using AkkaKv.Platform;
 using AkkaKv.Tests.Commands.Harness;

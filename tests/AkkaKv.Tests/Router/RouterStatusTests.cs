@@ -1,5 +1,5 @@
-using AkkaKv.Commands.Execution;
 using AkkaKv.Definitions;
+using AkkaKv.Engine.Execution;
 using AkkaKv.Node.Operations;
 using AkkaKv.Protocol;
 using AkkaKv.Tests.Router.Harness;

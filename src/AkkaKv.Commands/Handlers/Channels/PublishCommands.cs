@@ -1,5 +1,5 @@
-using AkkaKv.Commands.Sessions;
 using AkkaKv.Definitions;
+using AkkaKv.Engine.Sessions;
 
 namespace AkkaKv.Commands.Handlers.Channels;
 

@@ -1,4 +1,4 @@
-using AkkaKv.Commands.Channels;
+using AkkaKv.Engine.Channels;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Channels;

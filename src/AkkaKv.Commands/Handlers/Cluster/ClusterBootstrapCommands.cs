@@ -1,8 +1,8 @@
 using System.Net;
 using System.Text;
 using System.Text.Json.Nodes;
-using AkkaKv.Commands.Cluster;
 using AkkaKv.Definitions;
+using AkkaKv.Engine.Cluster;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 

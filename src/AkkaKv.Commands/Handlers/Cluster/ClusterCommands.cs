@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Text;
-using AkkaKv.Commands.Cluster;
-using AkkaKv.Commands.Host;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Host;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;

@@ -1,5 +1,5 @@
 using System.Globalization;
-using AkkaKv.Commands.Cluster;
+using AkkaKv.Engine.Cluster;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Handlers.Cluster;

@@ -1,7 +1,7 @@
 using System.Text;
-using AkkaKv.Commands.Cluster;
-using AkkaKv.Commands.Host;
 using AkkaKv.Definitions;
+using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Host;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 

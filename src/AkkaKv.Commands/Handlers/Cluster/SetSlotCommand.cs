@@ -1,8 +1,8 @@
 using System.Text;
-using AkkaKv.Commands.Cluster;
-using AkkaKv.Commands.Host;
-using AkkaKv.Commands.Sessions;
 using AkkaKv.Definitions;
+using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 

@@ -1,6 +1,6 @@
 using System.Text;
-using AkkaKv.Commands.Cluster;
 using AkkaKv.Definitions;
+using AkkaKv.Engine.Cluster;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 

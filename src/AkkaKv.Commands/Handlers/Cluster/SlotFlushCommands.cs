@@ -1,7 +1,7 @@
-using AkkaKv.Commands.Cluster;
-using AkkaKv.Commands.Execution;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Execution;
 using AkkaKv.Keyspace;
 using AkkaKv.Slots;
 

@@ -1,8 +1,8 @@
 using System.Text;
-using AkkaKv.Commands.Cluster;
 using AkkaKv.Commands.Handlers.Search;
-using AkkaKv.Commands.Host;
 using AkkaKv.Definitions;
+using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Host;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;

@@ -1,10 +1,10 @@
 using System.Text;
-using AkkaKv.Commands.Access;
-using AkkaKv.Commands.Cluster;
 using AkkaKv.Commands.Handlers.Server;
-using AkkaKv.Commands.Sessions;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Access;
+using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Connection;

@@ -1,6 +1,6 @@
 using System.Text;
-using AkkaKv.Commands.Sessions;
 using AkkaKv.Definitions;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Connection;

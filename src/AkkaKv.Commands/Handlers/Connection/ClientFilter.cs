@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
-using AkkaKv.Commands.Sessions;
 using AkkaKv.Definitions.Access;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Connection;

@@ -1,4 +1,4 @@
-using AkkaKv.Commands.Sessions;
+using AkkaKv.Engine.Sessions;
 
 namespace AkkaKv.Commands.Handlers.Connection;
 

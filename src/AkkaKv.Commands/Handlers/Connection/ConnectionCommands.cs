@@ -1,7 +1,7 @@
-using AkkaKv.Commands.Access;
 using AkkaKv.Commands.Handlers.Cluster;
 using AkkaKv.Commands.Handlers.Keys;
-using AkkaKv.Commands.Sessions;
+using AkkaKv.Engine.Access;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Keyspace;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;

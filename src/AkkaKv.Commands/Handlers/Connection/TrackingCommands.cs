@@ -1,6 +1,6 @@
 using System.Text;
-using AkkaKv.Commands.Tracking;
 using AkkaKv.Definitions;
+using AkkaKv.Engine.Tracking;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Connection;

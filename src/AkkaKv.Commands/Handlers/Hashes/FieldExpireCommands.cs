@@ -1,4 +1,5 @@
 using AkkaKv.Commands.Handlers.Keys;
+using AkkaKv.Engine.Execution;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Hashes;
 

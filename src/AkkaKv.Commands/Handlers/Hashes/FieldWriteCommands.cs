@@ -1,3 +1,4 @@
+using AkkaKv.Engine.Execution;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Hashes;
 

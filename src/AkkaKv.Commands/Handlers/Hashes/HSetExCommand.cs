@@ -1,5 +1,6 @@
 using AkkaKv.Commands.Handlers.Keys;
 using AkkaKv.Commands.Handlers.Strings;
+using AkkaKv.Engine.Execution;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Hashes;
 

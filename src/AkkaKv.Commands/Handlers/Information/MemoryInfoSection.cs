@@ -1,7 +1,7 @@
 using System.Globalization;
 using AkkaKv.Commands.Handlers.Server;
-using AkkaKv.Commands.Host;
-using AkkaKv.Commands.Scripts;
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Scripts;
 using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.Information;

@@ -1,6 +1,6 @@
 using System.Globalization;
-using AkkaKv.Commands.Host;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Host;
 
 namespace AkkaKv.Commands.Handlers.Information;
 

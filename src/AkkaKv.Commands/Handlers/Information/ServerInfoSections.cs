@@ -1,11 +1,11 @@
 using System.Globalization;
-using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Host;
-using AkkaKv.Commands.Sessions;
-using AkkaKv.Commands.Statistics;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.Statistics;
 using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.Information;

@@ -1,8 +1,8 @@
 using System.Globalization;
-using AkkaKv.Commands.Host;
-using AkkaKv.Commands.Statistics;
 using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Statistics;
 
 namespace AkkaKv.Commands.Handlers.Information;
 

@@ -1,6 +1,6 @@
 using System.Text;
-using AkkaKv.Commands.Cluster;
 using AkkaKv.Definitions;
+using AkkaKv.Engine.Cluster;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Protocol;

@@ -1,5 +1,5 @@
-using AkkaKv.Commands.Migrations;
-using AkkaKv.Commands.Sessions;
+using AkkaKv.Engine.Migrations;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Keyspace;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;

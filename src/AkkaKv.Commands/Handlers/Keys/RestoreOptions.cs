@@ -1,5 +1,5 @@
-using AkkaKv.Commands.Execution;
 using AkkaKv.Definitions;
+using AkkaKv.Engine.Execution;
 using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Commands.Handlers.Keys;

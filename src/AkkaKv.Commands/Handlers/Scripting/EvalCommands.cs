@@ -1,5 +1,5 @@
-using AkkaKv.Commands.Scripts;
 using AkkaKv.Definitions;
+using AkkaKv.Engine.Scripts;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Scripting;

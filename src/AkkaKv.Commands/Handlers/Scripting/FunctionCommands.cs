@@ -1,6 +1,6 @@
 using System.Text;
-using AkkaKv.Commands.Scripts;
 using AkkaKv.Definitions;
+using AkkaKv.Engine.Scripts;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
 using AkkaKv.Scripting.Runtime;

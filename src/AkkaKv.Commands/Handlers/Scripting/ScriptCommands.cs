@@ -1,6 +1,6 @@
-using AkkaKv.Commands.Scripts;
-using AkkaKv.Commands.Sessions;
 using AkkaKv.Definitions;
+using AkkaKv.Engine.Scripts;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Platform;
 
 namespace AkkaKv.Commands.Handlers.Scripting;

@@ -1,5 +1,5 @@
-using AkkaKv.Commands.Access;
 using AkkaKv.Definitions.Access;
+using AkkaKv.Engine.Access;
 
 namespace AkkaKv.Commands.Handlers.Server;
 

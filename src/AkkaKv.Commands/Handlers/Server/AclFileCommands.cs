@@ -1,6 +1,6 @@
-using AkkaKv.Commands.Access;
-using AkkaKv.Commands.Execution;
 using AkkaKv.Definitions.Access;
+using AkkaKv.Engine.Access;
+using AkkaKv.Engine.Execution;
 
 namespace AkkaKv.Commands.Handlers.Server;
 

@@ -1,4 +1,4 @@
-using AkkaKv.Commands.Host;
+using AkkaKv.Engine.Host;
 
 namespace AkkaKv.Commands.Handlers.Server;
 

@@ -1,9 +1,9 @@
 using System.Text;
-using AkkaKv.Commands.Access;
-using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Statistics;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Access;
+using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Statistics;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Server;

@@ -1,4 +1,4 @@
-using AkkaKv.Commands.Statistics;
+using AkkaKv.Engine.Statistics;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 

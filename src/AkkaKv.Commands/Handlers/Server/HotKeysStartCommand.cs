@@ -1,6 +1,6 @@
 using System.Collections;
-using AkkaKv.Commands.Statistics;
 using AkkaKv.Definitions;
+using AkkaKv.Engine.Statistics;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 

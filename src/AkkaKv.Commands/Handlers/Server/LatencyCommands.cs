@@ -1,6 +1,6 @@
 using System.Text;
-using AkkaKv.Commands.Statistics;
 using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Statistics;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Server;

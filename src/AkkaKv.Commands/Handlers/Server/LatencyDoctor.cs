@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text;
-using AkkaKv.Commands.Statistics;
+using AkkaKv.Engine.Statistics;
 
 namespace AkkaKv.Commands.Handlers.Server;
 

@@ -1,7 +1,7 @@
-using AkkaKv.Commands.Execution.Eviction;
 using AkkaKv.Commands.Handlers.Connection;
-using AkkaKv.Commands.Host;
-using AkkaKv.Commands.Sessions;
+using AkkaKv.Engine.Execution.Eviction;
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.Server;

@@ -1,9 +1,9 @@
 using System.Text;
-using AkkaKv.Commands.Cluster;
 using AkkaKv.Commands.Handlers.Connection;
-using AkkaKv.Commands.Host;
-using AkkaKv.Commands.Sessions;
 using AkkaKv.Definitions;
+using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Server;

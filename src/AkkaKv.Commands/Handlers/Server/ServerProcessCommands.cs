@@ -1,8 +1,8 @@
 using System.Text;
-using AkkaKv.Commands.Host;
-using AkkaKv.Commands.Sessions;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Server;

@@ -1,5 +1,5 @@
-using AkkaKv.Commands.Access;
 using AkkaKv.Definitions;
+using AkkaKv.Engine.Access;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 

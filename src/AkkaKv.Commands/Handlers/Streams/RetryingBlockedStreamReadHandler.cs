@@ -1,4 +1,4 @@
-using AkkaKv.Commands.Execution;
+using AkkaKv.Engine.Execution;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Streams;
 

@@ -1,6 +1,6 @@
-using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Sessions;
 using AkkaKv.Definitions;
+using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Sessions;
 
 namespace AkkaKv.Commands.Handlers.Transactions;
 

@@ -1,4 +1,4 @@
-using AkkaKv.Commands.Cluster;
+using AkkaKv.Engine.Cluster;
 using AkkaKv.Search;
 using AkkaKv.Search.Execution;
 using AkkaKv.Slots;

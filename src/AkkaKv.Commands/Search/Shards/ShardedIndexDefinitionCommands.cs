@@ -1,5 +1,5 @@
 using AkkaKv.Commands.Handlers.Search;
-using AkkaKv.Commands.Sessions;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Search;
 using AkkaKv.Search.Schema;
 

@@ -1,6 +1,6 @@
-using AkkaKv.Commands.Cluster;
 using AkkaKv.Commands.Handlers.Search;
 using AkkaKv.Definitions;
+using AkkaKv.Engine.Cluster;
 using AkkaKv.Protocol;
 using AkkaKv.Search;
 using AkkaKv.Search.Execution;

@@ -1,5 +1,5 @@
-using AkkaKv.Commands;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine;
 using AkkaKv.Platform;
 
 namespace AkkaKv.DataNode.Saving.Aof;

@@ -1,11 +1,12 @@
 using System.Globalization;
 using System.Text;
 using AkkaKv.Commands;
-using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Search;
-using AkkaKv.Commands.Sessions;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine;
+using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Keyspace;
 using AkkaKv.Persistence.Aof;
 using AkkaKv.Platform;

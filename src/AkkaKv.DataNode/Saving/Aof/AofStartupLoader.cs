@@ -1,7 +1,7 @@
 using System.Text;
-using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Search;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Host;
 using AkkaKv.Keyspace;
 using AkkaKv.Network;
 using AkkaKv.Persistence.Aof;

@@ -1,6 +1,6 @@
-using AkkaKv.Commands.Host;
 using AkkaKv.DataNode.Durability;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Host;
 using AkkaKv.Persistence.Aof;
 using AkkaKv.Platform;
 

@@ -8,9 +8,9 @@ namespace AkkaKv.Proof.Fuzz.Coverage;
 internal sealed class CoverageInstrumentedBuild : IDisposable
 {
     private static readonly string[] Instrumented =
-        ["AkkaKv.Protocol", "AkkaKv.Persistence", "AkkaKv.Replication", "AkkaKv.Sentinel", "AkkaKv.Commands", "AkkaKv.Scripting", "AkkaKv.Network",
-            "AkkaKv.Hocon", "AkkaKv.Node", "AkkaKv.Actors", "AkkaKv.Backup", "AkkaKv.Search", "AkkaKv.Client", "AkkaKv.Cluster", "AkkaKv.DataNode",
-            "AkkaKv.Router", "AkkaKv.Definitions"];
+        ["AkkaKv.Protocol", "AkkaKv.Persistence", "AkkaKv.Replication", "AkkaKv.Sentinel", "AkkaKv.Engine", "AkkaKv.Commands", "AkkaKv.Scripting",
+            "AkkaKv.Network", "AkkaKv.Hocon", "AkkaKv.Node", "AkkaKv.Actors", "AkkaKv.Backup", "AkkaKv.Search", "AkkaKv.Client", "AkkaKv.Cluster",
+            "AkkaKv.DataNode", "AkkaKv.Router", "AkkaKv.Definitions"];
 
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("akkakv-fuzz-");
 

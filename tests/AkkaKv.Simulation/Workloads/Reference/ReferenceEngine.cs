@@ -1,8 +1,9 @@
 using System.Text;
 using AkkaKv.Commands;
-using AkkaKv.Commands.Sessions;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Keyspace;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;

@@ -1,6 +1,6 @@
-using AkkaKv.Commands.Host;
-using AkkaKv.Commands.Sessions;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Simulation.Workloads.Reference;

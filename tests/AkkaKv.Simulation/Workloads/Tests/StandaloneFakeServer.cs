@@ -1,8 +1,9 @@
 using System.Text;
 using AkkaKv.Commands;
-using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Sessions;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine;
+using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 using AkkaKv.Simulation.Engine;

@@ -1,7 +1,7 @@
-using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Host;
-using AkkaKv.Commands.Migrations;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Migrations;
 
 namespace AkkaKv.Tests.Commands.Harness;
 

@@ -1,5 +1,6 @@
 using AkkaKv.Commands;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 

@@ -1,4 +1,4 @@
-using AkkaKv.Commands.Host;
+using AkkaKv.Engine.Host;
 using AkkaKv.Keyspace;
 using AkkaKv.Slots;
 using AkkaKv.Tests.Commands.Harness;

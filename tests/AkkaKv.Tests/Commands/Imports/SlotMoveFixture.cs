@@ -1,5 +1,5 @@
-using AkkaKv.Commands.Cluster;
-using AkkaKv.Commands.Sessions;
+using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 using AkkaKv.Tests.Commands.Harness;

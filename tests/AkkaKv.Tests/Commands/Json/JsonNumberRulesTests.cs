@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Text;
-using AkkaKv.Commands.Sessions;
 using AkkaKv.DataNode.Saving.Aof;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Json;
 using AkkaKv.Persistence.Aof;

@@ -47,7 +47,7 @@ public sealed class KeyCommandTests : IDisposable
     {
         _node.Line("SET k v");
         _node.Replication.IsReplica = true;
-        _node.Client.Session.Kind = AkkaKv.Commands.Sessions.SessionKind.Master;
+        _node.Client.Session.Kind = AkkaKv.Engine.Sessions.SessionKind.Master;
         _node.Client.DoMany("PEXPIREAT", "k", "1");
         Assert.True(_node.Store[0].Find("k"u8).Exists);
     }

@@ -1,6 +1,6 @@
 using System.Text;
-using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Migrations;
+using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Migrations;
 using AkkaKv.Protocol;
 using AkkaKv.Tests.Commands.Harness;
 

@@ -1,4 +1,4 @@
-using AkkaKv.Commands.Sessions;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands.Keys;

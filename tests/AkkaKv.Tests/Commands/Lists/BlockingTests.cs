@@ -1,4 +1,4 @@
-using AkkaKv.Commands.Execution;
+using AkkaKv.Engine.Execution;
 using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands.Lists;
@@ -109,7 +109,7 @@ public sealed class BlockingTests : IDisposable
         Assert.Equal("[(nil), (nil), (nil)]", _node.Line("EXEC"));
 
         TestClient master = _node.Connect();
-        master.Session.Kind = AkkaKv.Commands.Sessions.SessionKind.Master;
+        master.Session.Kind = AkkaKv.Engine.Sessions.SessionKind.Master;
         Assert.Empty(master.DoMany("BLPOP", "a", "0"));
         Assert.Equal(ExecutionResult.Continue, master.LastResult);
     }

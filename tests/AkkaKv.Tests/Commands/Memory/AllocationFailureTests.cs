@@ -1,4 +1,4 @@
-using AkkaKv.Commands.Sessions;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Keyspace;
 using AkkaKv.Tests.Commands.Harness;
 using AkkaKv.Tests.Keyspace;

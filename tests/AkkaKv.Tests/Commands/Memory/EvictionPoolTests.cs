@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Commands.Execution.Eviction;
+using AkkaKv.Engine.Execution.Eviction;
 
 namespace AkkaKv.Tests.Commands.Memory;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using AkkaKv.Commands.Host;
+using AkkaKv.Engine.Host;
 using AkkaKv.Keyspace;
 using AkkaKv.Tests.Commands.Harness;
 using AkkaKv.Tests.Protocol;

@@ -1,4 +1,4 @@
-using AkkaKv.Commands.Execution;
+using AkkaKv.Engine.Execution;
 
 namespace AkkaKv.Tests.Commands.Memory;
 

@@ -1,5 +1,5 @@
-using AkkaKv.Commands.Host;
-using AkkaKv.Commands.Sessions;
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 using AkkaKv.Tests.Commands.Harness;
 

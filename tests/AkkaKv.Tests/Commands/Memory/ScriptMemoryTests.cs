@@ -1,6 +1,6 @@
 using System.Text;
-using AkkaKv.Commands.Scripts;
 using AkkaKv.Definitions;
+using AkkaKv.Engine.Scripts;
 using AkkaKv.Protocol;
 using AkkaKv.Tests.Commands.Harness;
 using AkkaKv.Tests.Commands.Imports;

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text;
-using AkkaKv.Commands.Sessions;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Persistence;
 using AkkaKv.Persistence.Rdb;

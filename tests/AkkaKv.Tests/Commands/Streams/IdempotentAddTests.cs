@@ -1,7 +1,7 @@
 using System.Text;
-using AkkaKv.Commands.Sessions;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands.Streams;

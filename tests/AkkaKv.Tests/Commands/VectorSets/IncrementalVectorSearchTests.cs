@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Commands.Cluster;
+using AkkaKv.Engine.Cluster;
 using AkkaKv.Keyspace.Values.VectorSets;
 using AkkaKv.Keyspace.Vectors;
 using AkkaKv.Protocol;

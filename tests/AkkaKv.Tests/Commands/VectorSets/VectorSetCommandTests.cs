@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Commands.Sessions;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 using AkkaKv.Tests.Commands.Harness;
 using AkkaKv.Tests.Support;

@@ -1,8 +1,9 @@
 using AkkaKv.Commands;
-using AkkaKv.Commands.Host;
 using AkkaKv.DataNode.Saving;
 using AkkaKv.DataNode.Saving.Aof;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine;
+using AkkaKv.Engine.Host;
 using AkkaKv.Keyspace;
 using AkkaKv.Persistence.Aof;
 using AkkaKv.Persistence.Rdb;

@@ -1,7 +1,7 @@
 using System.Text;
-using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Host;
-using AkkaKv.Commands.Sessions;
+using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Tests.Router.Harness;

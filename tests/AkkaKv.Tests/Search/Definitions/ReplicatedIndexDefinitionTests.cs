@@ -1,8 +1,8 @@
 using System.Text;
 using AkkaKv.Commands;
-using AkkaKv.Commands.Cluster;
 using AkkaKv.Commands.Search;
-using AkkaKv.Commands.Sessions;
+using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 using AkkaKv.Tests.Commands.Harness;

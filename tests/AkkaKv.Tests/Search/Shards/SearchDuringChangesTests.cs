@@ -1,4 +1,4 @@
-using AkkaKv.Commands.Cluster;
+using AkkaKv.Engine.Cluster;
 
 namespace AkkaKv.Tests.Search.Shards;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using AkkaKv.Commands;
-using AkkaKv.Commands.Sessions;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 using AkkaKv.Tests.Router.Harness;
 

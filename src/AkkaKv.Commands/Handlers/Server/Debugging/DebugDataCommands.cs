@@ -1,6 +1,6 @@
 using System.Text;
-using AkkaKv.Commands.Host;
 using AkkaKv.Definitions;
+using AkkaKv.Engine.Host;
 using AkkaKv.Keyspace;
 using AkkaKv.Persistence;
 using AkkaKv.Protocol;

@@ -1,5 +1,6 @@
 using System.Buffers.Text;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Execution;
 
 namespace AkkaKv.Commands.Handlers.Server.Debugging;
 
@@ -73,7 +74,7 @@ internal static class DebugSwitchCommands
     /// <summary>REPLICATE command [argument ...]: propagates the command unchecked, in the replication stream's current database.</summary>
     public static void Replicate(CommandContext context)
     {
-        Execution.WriteCommandPropagator propagation = context.Engine.Propagation;
+        WriteCommandPropagator propagation = context.Engine.Propagation;
         context.PropagateNothing();
         propagation.Add(Math.Max(propagation.SelectedDatabase, 0), context.Args.Count - 2);
         for (int i = 2; i < context.Args.Count; i++)

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text;
-using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Handlers.Keys;
 using AkkaKv.Definitions;
+using AkkaKv.Engine.Execution;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Hashes;

@@ -1,0 +1,68 @@
+using System.Text;
+using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Scripts;
+using AkkaKv.Engine.Sessions;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Catalog;
+
+/// <summary>Ends a request whose change of the catalog the sentinels have agreed on or refused.</summary>
+internal readonly struct DecidedRequestRunner(CommandEngine engine, RequestDispatcher dispatcher)
+{
+    /// <summary>
+    /// Runs a request whose change the other nodes already have. It must not be refused in words that invite a retry, or wait and be planned again.
+    /// </summary>
+    public ExecutionResult? ExecuteAgreed(ClientSession session, CommandRow row, in RequestArguments request, long nowMs)
+    {
+        const string Partial = "UNKNOWNOUTCOME The cluster has taken the change of users, settings or functions, but this node could not finish the request";
+        CommandPreconditions gates = dispatcher.Preconditions;
+        bool touchesData = row != engine.ExecRow ? !row.Has(CommandFlags.Admin)
+            : session.Transaction!.Commands.Any(queued => !queued.Row.Has(CommandFlags.Admin));
+        if (touchesData && (!gates.Check(session, row, request, nowMs).IsEmpty || gates.MustWait(session, row, request, nowMs)
+            || (row == engine.ExecRow && session.Watched.IsDirty)))
+        {
+            // A command that was sent directly has only released its library from the catalog, and is dispatched as usual.
+            return row == engine.ExecRow ? Fail(session, row, Partial) : session.IsRouted ? AnswerLibraryChange(session, row, request) : null;
+        }
+
+        (long start, int errors) = (session.Output.Length, session.Reply.ErrorCount);
+        ExecutionResult result = dispatcher.Runner.Execute(session, row, request, nowMs);
+        if (row != engine.ExecRow && session.Reply.ErrorCount > errors && session.Output.Length > start)
+        {
+            session.Output.Truncate(start);
+            session.Reply.Error(Partial);
+        }
+
+        return result;
+    }
+
+    /// <summary>Answers an agreed FUNCTION command without running it. The shard's next master that may write takes the change from the catalog.</summary>
+    private static ExecutionResult AnswerLibraryChange(ClientSession session, CommandRow row, in RequestArguments request)
+    {
+        if (row.Name == "load" && FunctionLibraryHeader.Read(request[^1].ToArray(), out FunctionLibraryHeader header) is null)
+        {
+            session.Reply.Bulk(header.Name);
+        }
+        else
+        {
+            session.Reply.Ok();
+        }
+
+        return ExecutionResult.Continue;
+    }
+
+    /// <summary>Answers a request with an error instead of running it.</summary>
+    public ExecutionResult Fail(ClientSession session, CommandRow row, string error)
+    {
+        if (row == engine.ExecRow && error.StartsWith("UNKNOWNOUTCOME", StringComparison.Ordinal))
+        {
+            // EXECABORT would say that nothing has changed.
+            session.Transaction = null;
+            engine.WatchedKeys.Unwatch(session);
+            return dispatcher.Rejections.Reject(session, null, Encoding.ASCII.GetBytes(error));
+        }
+
+        return dispatcher.Rejections.Reject(session, row, Encoding.ASCII.GetBytes(error));
+    }
+}

@@ -1,0 +1,162 @@
+using AkkaKv.Definitions.Access;
+using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Channels;
+using AkkaKv.Engine.Sessions;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Engine.Access;
+
+/// <summary>
+/// Applies ACL users to connections: logs connections in and out, checks their requests' permissions, and closes them if their user is deleted or loses access
+/// to a subscribed channel.
+/// </summary>
+internal static class SessionAccessControl
+{
+    /// <summary>Resets the connection to the default user. It counts as authenticated if that user needs no password.</summary>
+    public static void LogOut(this CommandEngine engine, ClientSession session)
+    {
+        session.Account = engine.Access.Default;
+        session.IsAuthenticated = engine.Access.Default.IsOpen;
+    }
+
+    /// <summary>Logs the connection in. Returns false, and adds an ACL LOG entry, if the name or password is rejected.</summary>
+    public static bool TryLogIn(this CommandContext context, ReadOnlySpan<byte> user, ReadOnlySpan<byte> password)
+    {
+        string name = AclByteStringConverter.Of(user);
+        ClientSession session = context.Session;
+        if (context.Engine.Access.Authenticate(name, password) is { } account)
+        {
+            session.Account = account;
+            session.IsAuthenticated = true;
+            return true;
+        }
+
+        AclRequestOrigin origin = session.Transaction is null && !context.IsInTransaction ? AclRequestOrigin.TopLevel : AclRequestOrigin.Transaction;
+        context.Engine.LogDenial(session, new AclLogEntry(AclDenialReason.Login, origin, AclByteStringConverter.Of(context.Args[0]), name), context.NowMs);
+        return false;
+    }
+
+    /// <summary>Checks a request against the connection's user, and records a denial in ACL LOG.</summary>
+    public static AclDenial CheckAccess(this CommandEngine engine, ClientSession session, CommandRow row, in RequestArguments request, AclRequestOrigin origin)
+    {
+        if (session.Account is not { } user)
+        {
+            return default;
+        }
+
+        AclDenial denial = engine.Access.Check(
+            user, row, request, origin == AclRequestOrigin.Script ? engine.Scripts.Running.DatabaseIndex : NextDatabase(engine, session));
+        if (!denial.IsAllowed)
+        {
+            string subject = denial.Argument == 0 ? row.FullName : AclByteStringConverter.Of(request[denial.Argument]);
+            engine.LogDenial(session, new AclLogEntry(denial.Reason, origin, subject, user.Name), session.LastInteractionMs);
+        }
+
+        return denial;
+    }
+
+    /// <summary>
+    /// Whether the current user may read every key. SORT's BY and GET need this, because the ACL check cannot know which keys their patterns name.
+    /// </summary>
+    public static bool MayReadAllKeys(this CommandContext context) =>
+        context.Session.Account is null or { HasAllPermissions: true } || context.IsFromMaster
+        || context.Engine.Access.MayReadAllKeys(context.Session.Account, context.Row, context.Args, context.Database.Index);
+
+    /// <summary>Closes the connections of a deleted user. The connection that deleted it is closed after its reply.</summary>
+    public static void CloseSessionsOf(this CommandEngine engine, AclUser user, ClientSession? current)
+    {
+        engine.Routers.UserRemoved(user.Name);
+        foreach (ClientSession session in engine.Sessions.All)
+        {
+            if (session.Account != user)
+            {
+                continue;
+            }
+
+            engine.LogOut(session);
+            session.IsAuthenticated = false;
+            if (session == current)
+            {
+                engine.Routers.RecordDeliberateClose(session);
+                session.IsClosing = true;
+            }
+            else
+            {
+                engine.Closing.AbortWithoutReconnect(session, "its user was removed");
+            }
+        }
+    }
+
+    /// <summary>After an ACL change, closes the user's connections that subscribe to a channel that is now forbidden.</summary>
+    public static void CloseRefusedListeners(this CommandEngine engine, AclUser user)
+    {
+        if (user.HasAllPermissions)
+        {
+            return;
+        }
+
+        foreach (ClientSession session in engine.Sessions.All)
+        {
+            if (session.Account == user && session.Subscriptions is { Count: > 0 } subscriptions && !MayKeepSubscriptions(user, subscriptions))
+            {
+                engine.Closing.AbortWithoutReconnect(session, "its user may not listen to one of its channels any more");
+            }
+        }
+    }
+
+    /// <summary>Replaces all users with those of an ACL file. Returns null, or the file's errors, in which case nothing changes.</summary>
+    public static string? ReplaceUsers(this CommandEngine engine, string path, string text, ClientSession current)
+    {
+        AccessControl access = engine.Access;
+        List<AclUser> users = AclFile.Parse(access, path, text, out string errors);
+        if (errors.Length > 0)
+        {
+            return errors;
+        }
+
+        bool namesDefault = users.Exists(user => user.Name == AccessControl.DefaultName);
+        if (!namesDefault)
+        {
+            users.Add(access.NewDefault());
+        }
+
+        engine.CatalogGate.Values.Override(users, namesDefault);
+        engine.Routers.UsersChanged();
+        AclUser[] gone = [.. access.Users.Where(user => users.All(kept => kept.Name != user.Name))];
+        foreach (AclUser user in gone)
+        {
+            access.Remove(user.Name);
+            engine.CloseSessionsOf(user, current);
+        }
+
+        foreach (AclUser user in users)
+        {
+            access.Put(user);
+            engine.CloseRefusedListeners(access.Find(user.Name)!);
+        }
+
+        return null;
+    }
+
+    /// <summary>
+    /// The database in which the connection's next command will run. In a transaction, the last queued SELECT determines it. EXEC repeats the ACL check for
+    /// each command.
+    /// </summary>
+    private static int NextDatabase(CommandEngine engine, ClientSession session) =>
+        session.Transaction?.LastSelect is { } select && AclDatabaseRules.TryRead(select.Arguments.View[1], engine.Access.DatabaseCount, out int database)
+            ? database
+            : session.DatabaseIndex;
+
+    private static bool MayKeepSubscriptions(AclUser user, Subscriptions subscriptions) =>
+        subscriptions.Channels.All(channel => AccessControl.MayUseChannel(user, channel, isPattern: false))
+        && subscriptions.ShardChannels.All(channel => AccessControl.MayUseChannel(user, channel, isPattern: false))
+        && subscriptions.Patterns.All(pattern => AccessControl.MayUseChannel(user, pattern, isPattern: true));
+
+    /// <summary>Adds a refusal to ACL LOG.</summary>
+    public static void LogDenial(this CommandEngine engine, ClientSession session, AclLogEntry entry, long nowMs)
+    {
+        System.Text.StringBuilder client = new();
+        ClientDescription.Append(client, session, nowMs);
+        engine.Access.Log.Add(entry, client.ToString(), nowMs, engine.Settings.AclLogMaxLength);
+    }
+}

@@ -1,0 +1,56 @@
+using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Sessions;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Engine.Catalog;
+
+/// <summary>Where the dispatcher hands requests to the cluster's catalog. The subclass knows which commands change which entries.</summary>
+public abstract class CatalogGate(CommandEngine engine)
+{
+    /// <summary>The node's side of the catalog; null without a cluster port.</summary>
+    public ICatalogHost? Host { get; set; }
+
+    /// <summary>This server's users and settings, in the catalog's form.</summary>
+    public CatalogValues Values { get; } = new(engine);
+
+    /// <summary>Whether the cluster has the feature level of the catalog.</summary>
+    public bool IsOn { get; set; }
+
+    /// <summary>Whether the sentinels have yet to confirm that this node has every acknowledged change.</summary>
+    public bool IsUnchecked
+    {
+        get;
+        set
+        {
+            field = value;
+            Refresh();
+        }
+    }
+
+    /// <summary>Whether the dispatcher must call <see cref="Dispatch"/>. All other requests pay for this test alone.</summary>
+    internal bool NeedsAttention { get; private protected set; }
+
+    /// <summary>The request that is being resumed; otherwise null.</summary>
+    internal BlockedOnCatalog? Resumed
+    {
+        get;
+        set
+        {
+            field = value;
+            Refresh();
+        }
+    }
+
+    /// <summary>Whether a refused login may be one that the catalog allows.</summary>
+    internal bool MayLackUsers => IsUnchecked && Host!.HoldsClients();
+
+    /// <summary>Recomputes <see cref="NeedsAttention"/>.</summary>
+    internal abstract void Refresh();
+
+    /// <summary>Holds a request until the catalog is checked, or ends one whose change of the catalog is decided. Returns null for any other.</summary>
+    internal abstract ExecutionResult? Dispatch(RequestDispatcher dispatcher, ClientSession session, CommandRow row, in RequestArguments request, long nowMs);
+
+    /// <summary>Submits the change that a request makes. Returns its wait, or null if it makes none.</summary>
+    internal abstract BlockedOnCatalog? Submit(ClientSession session, CommandRow row, in RequestArguments request);
+}

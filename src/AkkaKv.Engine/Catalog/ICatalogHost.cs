@@ -1,0 +1,41 @@
+using AkkaKv.Engine.Sessions;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Engine.Catalog;
+
+/// <summary>The data node's side of the catalog, which the engine calls.</summary>
+public interface ICatalogHost
+{
+    /// <summary>Whether clients must wait, because the node may have missed a change. Asked only while <see cref="CatalogGate.IsUnchecked"/>.</summary>
+    bool HoldsClients();
+
+    /// <summary>Has the sentinels agree on a request's change, and then resumes the request.</summary>
+    void Submit(BlockedOnCatalog request);
+
+    /// <summary>Called when a resumed request has run or was refused, before any other request runs.</summary>
+    void Ended(BlockedOnCatalog request);
+
+    /// <summary>Called after a client has changed a value on this node alone.</summary>
+    void ChangedLocally(CatalogKey key);
+
+    /// <summary>Applies the catalog's entry again, if it has one, because a node without the catalog has overwritten the value.</summary>
+    void Reapply(CatalogKey key);
+
+    /// <summary>Returns the entries that take precedence over the users of an ACL file that is being loaded.</summary>
+    IEnumerable<CatalogWrite> OverrideUsers(IReadOnlyDictionary<CatalogKey, string> loaded);
+}
+
+/// <summary>A value for an entry of the catalog.</summary>
+/// <param name="Key">The entry.</param>
+/// <param name="Value">The value, as <see cref="CatalogKind"/> describes it.</param>
+public sealed record CatalogWrite(CatalogKey Key, string? Value)
+{
+    /// <summary>Whether the entry is to be removed, so that the catalog says nothing about the key.</summary>
+    public bool IsRemoval { get; init; }
+
+    /// <summary>Whether the request leaves the value as it is, and other nodes need it only if they have no way to know it.</summary>
+    public bool IsImplied { get; init; }
+
+    /// <summary>Leaves out the value, which may be a secret.</summary>
+    public override string ToString() => Key.ToString();
+}

@@ -1,0 +1,187 @@
+using System.Text;
+using AkkaKv.Definitions.Table;
+using AkkaKv.Keyspace;
+using AkkaKv.Persistence.Rdb;
+using AkkaKv.Protocol;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Engine.Cluster;
+
+/// <summary>
+/// Filters the replication stream during a slot move down to the writes that the target must apply. The target cannot execute a command that also names keys of
+/// other slots, so the resulting values of the moving keys are sent instead.
+/// </summary>
+public sealed class SlotMoveStream
+{
+    private const int BufferKept = 256 * 1024;
+
+    private readonly CommandEngine _engine;
+    private readonly SlotMove _move;
+    private readonly KeyCommandWriter _commands;
+    private readonly RequestParser _parser = new() { BulkLengthMax = int.MaxValue };
+    private readonly RequestBatch _batch = new();
+    private readonly List<(int Position, KeySpec Spec)> _keys = [];
+    private byte[] _bytes = new byte[4096];
+    private int _length;
+    private int _database;
+    private bool _areFunctionsChanged;
+
+    /// <summary>Starts filtering the replication stream for a slot move. The next propagated command must be preceded by SELECT.</summary>
+    public SlotMoveStream(CommandEngine engine, SlotMove move)
+    {
+        (_engine, _move) = (engine, move);
+        _commands = new KeyCommandWriter(Output);
+    }
+
+    private enum MovingKeyOverlap
+    {
+        None,
+        Whole,
+        Partly,
+    }
+
+    /// <summary>The commands that have not yet been sent to the slot move's target shard.</summary>
+    public OutputBuffer Output { get; } = new();
+
+    /// <summary>The number of commands written to <see cref="Output"/> for the slot move's target shard.</summary>
+    public long CommandCount => _commands.Count;
+
+    /// <summary>Whether the slot move must restart, because a command without key arguments (FLUSHALL, SWAPDB) has changed keys.</summary>
+    public bool IsBroken { get; private set; }
+
+    /// <summary>Whether a function library was loaded or removed since the last call.</summary>
+    public bool TakeFunctionChange()
+    {
+        bool areChanged = _areFunctionsChanged;
+        _areFunctionsChanged = false;
+        return areChanged;
+    }
+
+    /// <summary>Buffers a piece of the replication stream.</summary>
+    public void Append(ReadOnlySpan<byte> bytes)
+    {
+        if (_bytes.Length - _length < bytes.Length)
+        {
+            Array.Resize(ref _bytes, Math.Max(_length + bytes.Length, _bytes.Length * 2));
+        }
+
+        bytes.CopyTo(_bytes.AsSpan(_length));
+        _length += bytes.Length;
+    }
+
+    /// <summary>
+    /// Passes on to the slot move's target those buffered writes that affect the moving keys. The buffer must hold complete commands that this node has
+    /// executed.
+    /// </summary>
+    public void EndOfCommand()
+    {
+        if (_length == 0)
+        {
+            return;
+        }
+
+        _batch.Clear();
+        if (_parser.Parse(_bytes, 0, _length, _batch, out _) != ParseStatus.Ok)
+        {
+            throw new InvalidOperationException("What is propagated ends within a command.");
+        }
+
+        int databaseBefore = _database;
+        bool isPartly = false;
+        for (int i = 0; i < _batch.Count && !isPartly; i++)
+        {
+            isPartly = Follow(_batch[i]) == MovingKeyOverlap.Partly;
+        }
+
+        _database = databaseBefore;
+        for (int i = 0; i < _batch.Count; i++)
+        {
+            MovingKeyOverlap concern = Follow(_batch[i]);
+            if (concern != MovingKeyOverlap.None && isPartly)
+            {
+                // Send the slot move's target the current values of the keys instead of the command. Those values already reflect the whole batch of commands,
+                // so any command from the batch that was sent as well would take effect twice.
+                SendValues(_batch[i]);
+            }
+            else if (concern != MovingKeyOverlap.None)
+            {
+                _commands.Select(_database);
+                _commands.Write(_batch[i]);
+            }
+        }
+
+        _batch.Clear();
+        _length = 0;
+        if (_bytes.Length > BufferKept)
+        {
+            _bytes = new byte[4096];
+        }
+    }
+
+    private MovingKeyOverlap Follow(in RequestArguments request)
+    {
+        if (Ascii.EqualsIgnoreCase(request[0], "SELECT"u8))
+        {
+            DecimalNumber.TryParse(request[1], out long number);
+            _database = (int)number;
+            return MovingKeyOverlap.None;
+        }
+
+        if (CommandTable.Default.FindForCall(request) is not { } row)
+        {
+            return MovingKeyOverlap.None;
+        }
+
+        if (row.Parent?.Name == "function")
+        {
+            _areFunctionsChanged = true;
+            return MovingKeyOverlap.None;
+        }
+
+        // Do not forward search commands to the slot move's target. Index definitions are sent separately, in full, and FT.DROPINDEX DD propagates each key's
+        // deletion as a command of its own.
+        if (row.Module == BuiltInModule.Search)
+        {
+            return MovingKeyOverlap.None;
+        }
+
+        _keys.Clear();
+        CommandKeyExtractor.TryFind(row, request, _keys);
+        IsBroken |= row.Keys.Count == 0 && row.Has(CommandFlags.Write);
+        int moving = 0;
+        foreach ((int position, _) in _keys)
+        {
+            moving += _move.Has(KeySlot.Of(request[position])) ? 1 : 0;
+        }
+
+        return moving == 0 ? MovingKeyOverlap.None : moving == _keys.Count ? MovingKeyOverlap.Whole : MovingKeyOverlap.Partly;
+    }
+
+    private void SendValues(in RequestArguments request)
+    {
+        foreach ((int position, _) in _keys)
+        {
+            ReadOnlySpan<byte> key = request[position];
+            if (!_move.Has(KeySlot.Of(key)))
+            {
+                continue;
+            }
+
+            // Look for the key in every database, because COPY may have written it to a database other than the selected one.
+            for (int i = 0; i < _engine.Store.DatabaseCount; i++)
+            {
+                KeyValueEntry entry = _engine.Store[i].Find(key);
+                if (entry.Exists)
+                {
+                    _commands.Select(i);
+                    _commands.Write(entry);
+                }
+                else if (i == _database)
+                {
+                    _commands.Select(i);
+                    _commands.Remove(key);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,176 @@
+using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Sessions;
+
+namespace AkkaKv.Engine.Execution;
+
+/// <summary>Why a parameter cannot be set.</summary>
+/// <param name="Name">The parameter's name, as the client spelled it.</param>
+/// <param name="Reason">Redis's error text; null if there is no such parameter.</param>
+public sealed record ConfigSetError(string Name, string? Reason);
+
+/// <summary>Applies a CONFIG SET atomically: all parameters or none. Effects that depend on several parameters run once, at the end.</summary>
+internal static class AtomicConfigSetApplier
+{
+    /// <summary>Sets the parameters, and rolls all of them back on failure. Returns the problem, or null.</summary>
+    /// <param name="engine">The engine whose settings change.</param>
+    /// <param name="values">The names and new values of the parameters to set.</param>
+    /// <param name="session">The client that sent CONFIG SET.</param>
+    public static ConfigSetError? Apply(CommandEngine engine, IReadOnlyList<(string Name, string Value)> values, ClientSession session)
+    {
+        values = [.. values.Where(value => !IsUnchangedFixedValue(engine, value.Name, value.Value))];
+        if (Validate(engine, values, session, out List<ConfigParameter> parameters) is { } invalid)
+        {
+            return invalid;
+        }
+
+        Action[] restore = [.. parameters.Select(parameter => parameter.CaptureUndo(engine.Settings))];
+        for (int i = 0; i < parameters.Count; i++)
+        {
+            if (Change(engine, parameters[i], values[i].Value, restore[i]) is { } wrong)
+            {
+                RollBack(engine, parameters, restore, i);
+                return new ConfigSetError(values[i].Name, wrong);
+            }
+        }
+
+        if (engine.Server.EndSettings() is { } problem)
+        {
+            RollBack(engine, parameters, restore, parameters.Count);
+            engine.Server.EndSettings();
+            return new ConfigSetError(values[^1].Name, problem);
+        }
+
+        // The default user's password is set last, because a rollback of requirepass could not restore passwords that ACL SETUSER gave that user.
+        if (parameters.Contains(Setting.RequirePass))
+        {
+            engine.Access.SetDefaultPassword(engine.Settings.RequirePass);
+        }
+
+        if (parameters.Contains(Setting.MaxMemory) || parameters.Contains(Setting.MaxMemoryPolicy))
+        {
+            engine.MemoryLimit.LimitChanged();
+        }
+
+        return null;
+    }
+
+    /// <summary>
+    /// Gives the parameters their values for a moment, and pushes the steps that undo that. Returns them, or none if the CONFIG SET would fail. Only the
+    /// effects that can be refused, and are harmless to undo, take place.
+    /// </summary>
+    public static List<ConfigParameter> Try(CommandEngine engine, IReadOnlyList<(string Name, string Value)> values, ClientSession session, Stack<Action> undo)
+    {
+        values = [.. values.Where(value => !IsUnchangedFixedValue(engine, value.Name, value.Value))];
+        if (Validate(engine, values, session, out List<ConfigParameter> parameters) is not null)
+        {
+            return [];
+        }
+
+        int before = undo.Count;
+        bool isValid = true;
+        undo.Push(() => engine.Server.EndSettings());
+        for (int i = 0; isValid && i < parameters.Count; i++)
+        {
+            ConfigParameter parameter = parameters[i];
+            bool mayBeRefused = parameter == Setting.MaxClients || parameter.Name.StartsWith("tls-", StringComparison.Ordinal);
+            undo.Push(() => _ = mayBeRefused ? engine.Server.ApplySetting(parameter) : null);
+            undo.Push(parameter.CaptureUndo(engine.Settings));
+            isValid = (parameter.Change(engine.Settings, values[i].Value) ?? engine.DiskRequests.Refusal(parameter, engine.Settings.Get(Setting.Dir))
+                ?? (mayBeRefused ? engine.Server.ApplySetting(parameter) : null)) is null;
+        }
+
+        if (isValid && engine.Server.EndSettings() is null)
+        {
+            return parameters;
+        }
+
+        while (undo.Count > before)
+        {
+            undo.Pop()();
+        }
+
+        return [];
+    }
+
+    /// <summary>
+    /// Sets one parameter to the value that the cluster's catalog has. Returns the problem, or null. The default user's password is left alone.
+    /// </summary>
+    public static string? ApplyOne(CommandEngine engine, ConfigParameter parameter, string value)
+    {
+        string? problem = Change(engine, parameter, value, parameter.CaptureUndo(engine.Settings));
+        if (parameter == Setting.MaxMemory || parameter == Setting.MaxMemoryPolicy)
+        {
+            engine.MemoryLimit.LimitChanged();
+        }
+
+        return problem;
+    }
+
+    private static ConfigSetError? Validate(
+        CommandEngine engine, IReadOnlyList<(string Name, string Value)> values, ClientSession session, out List<ConfigParameter> parameters)
+    {
+        parameters = new List<ConfigParameter>(values.Count);
+        var names = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
+        foreach ((string name, _) in values)
+        {
+            if (ConfigTable.Find(name) is not { } parameter)
+            {
+                return new ConfigSetError(name, null);
+            }
+
+            // As in Redis, a parameter may be given under both its old and its new name; the last value wins.
+            bool isFixed = parameter.Is(SettingTraits.Fixed);
+            if (isFixed || !names.Add(name))
+            {
+                return new ConfigSetError(name, isFixed ? "can't set immutable config" : "duplicate parameter");
+            }
+
+            if (parameter.Is(SettingTraits.Protected) && !engine.Settings.ProtectedConfigs.Allows(session))
+            {
+                return new ConfigSetError(name, "can't set protected config");
+            }
+
+            if (engine.Definitions.Passwords.IsFromFile(parameter))
+            {
+                return new ConfigSetError(name, "it comes from a password file; change that file");
+            }
+
+            parameters.Add(parameter);
+        }
+
+        return null;
+    }
+
+    /// <summary>
+    /// Whether the request sets bind, port or tls-port to its current value. Unlike Redis, AkkaKv cannot change these at run time, but it accepts a request
+    /// that changes nothing.
+    /// </summary>
+    private static bool IsUnchangedFixedValue(CommandEngine engine, string name, string value) =>
+        ConfigTable.Find(name) is { Name: "bind" or "port" or "tls-port" } parameter && parameter.Show(engine.Settings) == value;
+
+    private static string? Change(CommandEngine engine, ConfigParameter parameter, string value, Action restore)
+    {
+        string directory = engine.Settings.Get(Setting.Dir);
+        if (parameter.Change(engine.Settings, value) is { } wrong)
+        {
+            return wrong;
+        }
+
+        string? refusal = engine.DiskRequests.Refusal(parameter, directory) ?? engine.Server.ApplySetting(parameter);
+        if (refusal is not null)
+        {
+            restore();
+        }
+
+        return refusal;
+    }
+
+    private static void RollBack(CommandEngine engine, List<ConfigParameter> parameters, Action[] restore, int count)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            restore[i]();
+            engine.Server.ApplySetting(parameters[i]);
+        }
+    }
+}

@@ -1,0 +1,419 @@
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Migrations;
+using AkkaKv.Engine.Sessions;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Engine.Execution;
+
+/// <summary>
+/// Tracks blocked client sessions and the order in which they resume. An unblocked session's connection is notified only between commands, because it reacts by
+/// executing the session's next requests.
+/// </summary>
+internal sealed class BlockedSessions(CommandEngine engine)
+{
+    private readonly LinkedList<ClientSession> _waiting = [];
+    private readonly SortedSet<(long DeadlineMs, long SessionId)> _deadlines = [];
+    private readonly Queue<ClientSession> _ready = new();
+    private readonly Queue<ClientSession> _throttled = new();
+    private readonly Queue<QueuedForResume> _prepared = new();
+    private int _heldBack;
+    private bool _migrationEnded;
+    private bool _slotsDecided;
+    private int _forFsync;
+    private bool _resuming;
+
+    /// <summary>The number of blocked client sessions. As in Redis, it includes sessions that wait for a client pause or a key migration to end.</summary>
+    public int Count => _waiting.Count;
+
+    /// <summary>Whether a session is blocked in WAITAOF.</summary>
+    public bool AwaitsFsync => _forFsync > 0;
+
+    public int TimedCount => _deadlines.Count;
+
+    private bool MayRunThrottled => engine.Throttle is not { IsOn: true, Refusal: null };
+
+    /// <summary>The earliest timeout in Unix milliseconds, or <see cref="long.MaxValue"/>.</summary>
+    public long NextDeadlineMs { get; private set; } = long.MaxValue;
+
+    /// <summary>Registers a session whose <see cref="ClientSession.Blocked"/> state is set.</summary>
+    public void Add(ClientSession session)
+    {
+        BlockedState blocked = session.Blocked!;
+        blocked.ListNode = _waiting.AddLast(session);
+        if (blocked is BlockedByPause { IsThrottled: true })
+        {
+            _throttled.Enqueue(session);
+        }
+
+        _heldBack += IsPolled(blocked) ? 1 : 0;
+        _forFsync += blocked is BlockedForFsync ? 1 : 0;
+        if (blocked.DeadlineMs != long.MaxValue)
+        {
+            _deadlines.Add((blocked.DeadlineMs, session.Id));
+            NextDeadlineMs = _deadlines.Min.DeadlineMs;
+        }
+    }
+
+    /// <summary>Removes a session from the blocked set; false if it was not blocked.</summary>
+    public bool Remove(ClientSession session)
+    {
+        if (session.Blocked is not { ListNode: { } node } blocked)
+        {
+            return false;
+        }
+
+        session.Blocked = null;
+        blocked.ListNode = null;
+        _waiting.Remove(node);
+        _heldBack -= IsPolled(blocked) ? 1 : 0;
+        _forFsync -= blocked is BlockedForFsync ? 1 : 0;
+        if (blocked.DeadlineMs != long.MaxValue)
+        {
+            _deadlines.Remove((blocked.DeadlineMs, session.Id));
+            NextDeadlineMs = _deadlines.Count == 0 ? long.MaxValue : _deadlines.Min.DeadlineMs;
+        }
+
+        if (blocked is BlockedOnKeys onKeys)
+        {
+            engine.AwaitedKeys.Remove(onKeys);
+        }
+        else if (blocked is BlockedOnForwardedRequest late)
+        {
+            late.Request.GiveUp();
+        }
+        else if (blocked is BlockedOnBackgroundJob job)
+        {
+            job.Forget();
+        }
+
+        engine.Sessions.Recount(session);
+        return true;
+    }
+
+    /// <summary>Unblocks a session whose reply, if any, has been written, and queues it to resume.</summary>
+    public void Finish(ClientSession session)
+    {
+        if (Remove(session))
+        {
+            _ready.Enqueue(session);
+        }
+    }
+
+    /// <summary>Shifts all deadlines after a wall clock jump, so that the remaining times are unchanged.</summary>
+    public void ClockWasSet(long byMs)
+    {
+        _deadlines.Clear();
+        foreach (ClientSession session in _waiting)
+        {
+            BlockedState blocked = session.Blocked!;
+            if (blocked.DeadlineMs != long.MaxValue)
+            {
+                blocked.DeadlineMs += byMs;
+                _deadlines.Add((blocked.DeadlineMs, session.Id));
+            }
+        }
+
+        NextDeadlineMs = _deadlines.Count == 0 ? long.MaxValue : _deadlines.Min.DeadlineMs;
+    }
+
+    /// <summary>Times out overdue sessions with their command's timeout reply.</summary>
+    public void EndOverdue(long nowMs)
+    {
+        while (nowMs >= NextDeadlineMs)
+        {
+            ClientSession session = engine.Sessions.Find(_deadlines.Min.SessionId)!;
+            TimeOut(session, session.Blocked!);
+        }
+    }
+
+    /// <summary>Sends <paramref name="session"/> its command's timeout reply and unblocks it.</summary>
+    public void TimeOut(ClientSession session, BlockedState blocked)
+    {
+        switch (blocked)
+        {
+            case BlockedForReplicas wait:
+                session.Reply.Integer(engine.Replication.CountReplicasAt(wait.Offset));
+                break;
+            case BlockedForFsync wait:
+                ReplyFsyncs(session, wait);
+                break;
+            case BlockedOnKeys:
+                session.Reply.NullArray();
+                engine.Calls.RecordAbortedWait(session, failed: false);
+                break;
+        }
+
+        Finish(session);
+    }
+
+    /// <summary>Ends the WAITs for which enough replicas have acknowledged.</summary>
+    public void CheckReplicas()
+    {
+        for (LinkedListNode<ClientSession>? node = _waiting.First, next; node is not null; node = next)
+        {
+            next = node.Next;
+            ClientSession session = node.Value;
+            if (session.Blocked is BlockedForReplicas wait)
+            {
+                int acknowledged = engine.Replication.CountReplicasAt(wait.Offset);
+                if (acknowledged >= wait.Replicas)
+                {
+                    session.Reply.Integer(acknowledged);
+                    Finish(session);
+                }
+            }
+        }
+    }
+
+    /// <summary>Replies to the client of a finished MIGRATE, and retries the requests that waited for the migrating keys.</summary>
+    public void EndMigration(RunningKeyMigration migration, Action<ReplyWriter> answer)
+    {
+        _migrationEnded = true;
+        ClientSession? session = _waiting.FirstOrDefault(session => session.Blocked is BlockedOnMigrateTarget wait && wait.Migration == migration);
+        if (session is null)
+        {
+            // The client that sent MIGRATE has disconnected, so no reply is needed.
+            return;
+        }
+
+        int errors = session.Reply.ErrorCount;
+        answer(session.Reply);
+        if (session.Reply.ErrorCount > errors)
+        {
+            engine.Statistics.RecordError(session.Reply.LastErrorCode);
+        }
+
+        session.WriteOffset = engine.Replication.Offset;
+        Finish(session);
+    }
+
+    /// <summary>Answers the clients whose SHUTDOWN was aborted.</summary>
+    public void FailShutdowns()
+    {
+        foreach (ClientSession session in _waiting.Where(session => session.Blocked is BlockedByShutdown).ToList())
+        {
+            session.Reply.Error("ERR Errors trying to SHUTDOWN. Check logs."u8);
+            Finish(session);
+        }
+    }
+
+    /// <summary>Queues a request to run again, because its wait for the disk or the catalog has ended.</summary>
+    public void Resume(QueuedForResume wait)
+    {
+        _prepared.Enqueue(wait);
+        engine.Housekeeping.RequestTurn();
+    }
+
+    /// <summary>Marks the requests that wait for a decision on slot ownership as ready to be retried.</summary>
+    public void SlotsDecided() => _slotsDecided = true;
+
+    /// <summary>
+    /// Suspends the clients that are blocked on keys in the given hash slots. Their requests run again once it is decided which shard owns those slots.
+    /// </summary>
+    public void HoldBack(Func<int, bool> isConcerned)
+    {
+        List<ClientSession> concerned =
+            [.. _waiting.Where(session => session.Blocked is BlockedOnKeys wait && wait.Keys.Exists(awaited => isConcerned(Slots.KeySlot.Of(awaited.Key))))];
+        foreach (ClientSession session in concerned)
+        {
+            HoldBack(session, ((BlockedOnKeys)session.Blocked!).Request);
+        }
+    }
+
+    /// <summary>
+    /// Stops a blocked client's wait for keys without replying, and keeps the client blocked until slot ownership is decided. Its request runs again after the
+    /// next <see cref="SlotsDecided"/>.
+    /// </summary>
+    public void HoldBack(ClientSession session, OwnedRequestArguments request)
+    {
+        Remove(session);
+        session.Blocked = new BlockedBySlotMove(request) { DeadlineMs = long.MaxValue };
+        Add(session);
+    }
+
+    /// <summary>Completes each WAITAOF whose writes enough nodes have fsynced.</summary>
+    public void CheckFsyncs()
+    {
+        for (LinkedListNode<ClientSession>? node = _forFsync == 0 ? null : _waiting.First, next; node is not null; node = next)
+        {
+            next = node.Next;
+            ClientSession session = node.Value;
+            if (session.Blocked is BlockedForFsync wait && CountFsyncs(wait) is var (local, replicas)
+                && local >= (wait.Local ? 1 : 0) && replicas >= wait.Replicas)
+            {
+                ReplyFsyncs(session, wait);
+                Finish(session);
+            }
+        }
+    }
+
+    /// <summary>
+    /// Whether this node (0 or 1), and how many replicas, have fsynced the writes of a WAITAOF. An AOF whose base snapshot is incomplete does not count.
+    /// </summary>
+    public (int Local, int Replicas) CountFsyncs(BlockedForFsync wait)
+    {
+        AofStatusInfo aof = engine.Server.GetAof();
+        return (aof.IsComplete && aof.FsyncedOffset >= wait.FileOffset ? 1 : 0, engine.Replication.CountReplicasFsyncedAt(wait.Offset));
+    }
+
+    /// <summary>Replies to a WAITAOF with the number of local nodes (0 or 1) and of replicas that have fsynced the client's writes so far.</summary>
+    public void ReplyFsyncs(ClientSession session, BlockedForFsync wait)
+    {
+        (int local, int replicas) = CountFsyncs(wait);
+        session.Reply.Array(2);
+        session.Reply.Integer(local);
+        session.Reply.Integer(replicas);
+    }
+
+    /// <summary>
+    /// Disconnects blocked clients after a demotion, so that they look for the new master. Redis sends an error first, but that terminates workers that would
+    /// survive a lost connection. A router gets the error, which shows that nothing was executed, and retries on the new master.
+    /// </summary>
+    public void DisconnectAll()
+    {
+        for (LinkedListNode<ClientSession>? node = _waiting.First, next; node is not null; node = next)
+        {
+            next = node.Next;
+            ClientSession session = node.Value;
+            if (session.Blocked is HeldBackRequest or BlockedOnForwardedRequest or BlockedOnDisk { IsAboutData: false })
+            {
+                continue;
+            }
+
+            if (!session.IsRouted || session.Blocked is BlockedOnDisk)
+            {
+                engine.Closing.Close(session, "its command was blocked when the server became a replica");
+                continue;
+            }
+
+            session.Reply.Error("UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)"u8);
+            engine.Statistics.RecordError(session.Reply.LastErrorCode);
+            Finish(session);
+        }
+    }
+
+    /// <summary>
+    /// Resumes unblocked sessions, and reruns the requests that need no longer wait for a client pause, a MIGRATE, a slot's owner, room or the disk.
+    /// </summary>
+    public void ResumeReady(long nowMs)
+    {
+        if (_resuming || (_ready.Count == 0 && _heldBack == 0 && _throttled.Count == 0 && _prepared.Count == 0))
+        {
+            return;
+        }
+
+        _resuming = true;
+        try
+        {
+            if (_heldBack > 0 && (!engine.Pause.IsActive(nowMs) || _migrationEnded || _slotsDecided))
+            {
+                RunHeldBack(nowMs);
+            }
+
+            if (_throttled.Count > 0 && MayRunThrottled)
+            {
+                Run(TakeThrottled(), nowMs);
+            }
+
+            while (_prepared.TryDequeue(out QueuedForResume? wait))
+            {
+                Run(ReferenceEquals(wait.Session.Blocked, wait) ? [wait.Session] : [], nowMs);
+            }
+
+            while (_ready.TryDequeue(out ClientSession? session))
+            {
+                if (!session.IsClosing)
+                {
+                    session.Host.OutputReady();
+                    session.RaiseUnblocked();
+                }
+            }
+        }
+        finally
+        {
+            _resuming = false;
+        }
+    }
+
+    /// <summary>Whether <see cref="RunHeldBack"/> has to look for the request. The other held requests are resumed from queues of their own.</summary>
+    private static bool IsPolled(BlockedState blocked) => blocked is HeldBackRequest and not (BlockedByPause { IsThrottled: true } or QueuedForResume);
+
+    private void RunHeldBack(long nowMs)
+    {
+        bool isPaused = engine.Pause.IsActive(nowMs);
+        (bool migrationEnded, bool slotsDecided) = (_migrationEnded, _slotsDecided);
+        (_migrationEnded, _slotsDecided) = (false, false);
+        List<ClientSession> heldBack =
+        [
+            .. _waiting.Where(session => (session.Blocked is BlockedByPause { IsThrottled: false } && !isPaused)
+                || (session.Blocked is BlockedByMigration && migrationEnded)
+                || (session.Blocked is BlockedBySlotMove && slotsDecided)),
+        ];
+        Run(heldBack, nowMs);
+    }
+
+    /// <summary>Yields the throttled sessions in their order of arrival, until their writes have used up the room.</summary>
+    private IEnumerable<ClientSession> TakeThrottled()
+    {
+        for (int left = _throttled.Count; left > 0 && MayRunThrottled; left--)
+        {
+            yield return _throttled.Dequeue();
+        }
+    }
+
+    private void Run(IEnumerable<ClientSession> heldBack, long nowMs)
+    {
+        long begunAt = engine.Server.TimestampNanoseconds;
+        foreach (ClientSession session in heldBack)
+        {
+            if (session.Blocked is not HeldBackRequest request)
+            {
+                // Skip a session that was closed by a request that this loop ran earlier.
+                continue;
+            }
+
+            Remove(session);
+            long elapsedMs = (engine.Server.TimestampNanoseconds - begunAt) / 1_000_000;
+            bool maySkipMajority = !IsPolled(request) && session.Output.Length == 0;
+            session.HasTouchedData &= !maySkipMajority;
+            switch (ExecuteHeldBack(session, request, nowMs + elapsedMs))
+            {
+                case ExecutionResult.Continue when maySkipMajority && !session.HasTouchedData && !session.IsClosing:
+                    // A reply that tells nothing about data leaves with its batch. Announced output would wait for the majority, and could end in doubt.
+                    session.RaiseUnblocked();
+                    break;
+                case ExecutionResult.Continue:
+                    _ready.Enqueue(session);
+                    break;
+                case ExecutionResult.Close:
+                    session.Host.OutputReady();
+                    session.Host.Close("closed by its own command");
+                    break;
+            }
+        }
+    }
+
+    /// <summary>
+    /// Runs a postponed request. If it throws, only its own client is disconnected; the other postponed requests and the client currently being served are not
+    /// affected.
+    /// </summary>
+    private ExecutionResult ExecuteHeldBack(ClientSession session, HeldBackRequest request, long nowMs)
+    {
+        engine.DiskRequests.Current = request as BlockedOnPreparation;
+        engine.CatalogGate.Resumed = request is BlockedOnCatalog wait && (wait.IsAgreed || wait.Error is not null) ? wait : null;
+        try
+        {
+            return engine.Execute(session, request.Request.View, nowMs);
+        }
+        catch (Exception e)
+        {
+            engine.Server.Log(3, $"A request that was held back failed inside the server; its client is disconnected: {e}");
+            engine.Closing.Abort(session, "an internal error occurred");
+            return ExecutionResult.Blocked;
+        }
+        finally
+        {
+            (engine.DiskRequests.Current, engine.CatalogGate.Resumed) = (null, null);
+        }
+    }
+}

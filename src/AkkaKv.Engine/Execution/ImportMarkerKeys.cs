@@ -1,0 +1,43 @@
+using System.Text;
+using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Sessions;
+using AkkaKv.Protocol;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Engine.Execution;
+
+/// <summary>
+/// The marker keys that a restore or copy writes to its target server while it is in progress. Each transaction of the restore or copy sets one.
+/// </summary>
+public static class ImportMarkerKeys
+{
+    /// <summary>Begins the names under which a restore builds large values, so that clients never find half a value under its own name.</summary>
+    internal static ReadOnlySpan<byte> PartialValuePrefix => "akkakv:restore-part:{"u8;
+
+    /// <summary>The marker key in slot 0, which every restore keeps from its beginning to its end.</summary>
+    private static ReadOnlySpan<byte> FirstRestoreKey => "akkakv:restore-incomplete:{3560}"u8;
+
+    /// <summary>Whether a key is the marker that a restore or copy writes while it is in progress.</summary>
+    public static bool IsKey(ReadOnlySpan<byte> key) => key.StartsWith("akkakv:copy-in-progress:{"u8) || IsOfRestore(key);
+
+    /// <summary>Whether a key is the marker that shows that a restore is incomplete.</summary>
+    public static bool IsOfRestore(ReadOnlySpan<byte> key) => key.StartsWith("akkakv:restore-incomplete:{"u8);
+
+    internal static bool IsPartialValue(ReadOnlySpan<byte> key) => key.StartsWith(PartialValuePrefix);
+
+    internal static byte[] PartialValueIn(int slot) => [.. PartialValuePrefix, .. Encoding.ASCII.GetBytes($"{SlotHashTags.Of(slot)}}}")];
+
+    /// <summary>Whether a restore relies on the key. Evicting it would hide an unfinished restore, or cut the beginning off a large value.</summary>
+    internal static bool IsNeverEvicted(ReadOnlySpan<byte> key) => IsOfRestore(key) || IsPartialValue(key);
+
+    /// <summary>Whether this node has slot 0 of a cluster in which a restore is running or was interrupted.</summary>
+    internal static bool ShowsUnfinishedRestore(CommandEngine engine) =>
+        engine.Server.Loading is null && engine.Owns(FirstRestoreKey) && engine.Store[0].Find(FirstRestoreKey).Exists;
+
+    /// <summary>
+    /// Whether a backup tool's command is exempt from the maxmemory check when it is queued, so that the tool can clear or promote a target server that is
+    /// full. Scripts and commands that add data are not exempt, except for a SET of the tool's own progress marker key.
+    /// </summary>
+    internal static bool PassesMemoryLimit(ClientSession session, CommandRow row, in RequestArguments request) =>
+        session.IsBackupTool && (!row.Has(CommandFlags.DenyOom | CommandFlags.RunsScript) || (row.FullName == "set" && IsKey(request[1])));
+}

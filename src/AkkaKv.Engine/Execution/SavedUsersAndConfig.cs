@@ -1,0 +1,85 @@
+using AkkaKv.Definitions.Access;
+using AkkaKv.Definitions.Parameters;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Engine.Execution;
+
+/// <summary>
+/// The users and parameters that override this node's configuration because CONFIG REWRITE saved them before the last start. A master offers them to new nodes,
+/// which have no other way to learn them once all nodes have restarted.
+/// </summary>
+/// <remarks>
+/// They are kept apart from <see cref="ShardWideUsersAndConfig"/>, whose values replace those of any node. A saved value may be older than another node's value
+/// or configuration, and the file does not record whether it was set through a router. So only a node without files of its own takes it.
+/// </remarks>
+internal sealed class SavedUsersAndConfig(CommandEngine engine)
+{
+    /// <summary>The request that follows the saved values in a master's answer. Earlier releases skip it, because it names no user or parameter.</summary>
+    private static readonly byte[][] EndMark = [[.. "ECHO"u8], [.. "end-of-saved-settings"u8]];
+
+    private readonly List<ConfigParameter> _parameters = [];
+    private readonly SortedSet<string> _users = new(StringComparer.Ordinal);
+
+    /// <summary>Splits a master's answer into the saved values and those that were set through a router.</summary>
+    public static (byte[][][] Saved, byte[][][] Changed) Split(IReadOnlyList<byte[][]> requests)
+    {
+        int end = requests.ToList().FindIndex(request => request is [_, var word] && word.AsSpan().SequenceEqual(EndMark[1]));
+        return ([.. requests.Take(end)], [.. requests.Skip(end + 1)]);
+    }
+
+    /// <summary>Records a saved parameter, unless its value applies only to this node or shard, or to a restore in progress.</summary>
+    public void Add(ConfigParameter parameter)
+    {
+        if (parameter.IsClusterWide && !_parameters.Contains(parameter))
+        {
+            _parameters.Add(parameter);
+        }
+    }
+
+    /// <summary>Records a user that was saved, or whose removal was saved.</summary>
+    public void AddUser(string name) => _users.Add(name);
+
+    /// <summary>
+    /// Records the users that differ from those in the configuration. CONFIG REWRITE saves the unchanged ones too, but they must not replace the users in a new
+    /// node's configuration, which may be newer.
+    /// </summary>
+    public void AddChangedUsers(string declaredLines)
+    {
+        AccessControl access = engine.Access;
+        AccessControl declared = AccessControl.Of(
+            new ServerSettings
+            {
+                RequirePass = engine.Settings.RequirePass,
+                UserLines = declaredLines,
+                AclAllChannelsByDefault = engine.Settings.AclAllChannelsByDefault,
+            },
+            access.Table);
+        _users.UnionWith(access.Users.Concat(declared.Users).Select(user => user.Name).Where(name => RulesOf(access, name) != RulesOf(declared, name)));
+
+        string? RulesOf(AccessControl users, string name) =>
+            users.Find(name) is { } user ? AclUserRules.Describe(access.Files.ForSaving(user), AclRuleFormat.Portable, access.RepliesAsRedis8) : null;
+    }
+
+    /// <summary>Stops offering a parameter, because CONFIG SET has replaced the saved value.</summary>
+    public void Remove(string parameter) => _parameters.Remove(ConfigTable.Find(parameter)!);
+
+    /// <summary>Returns the keys of the saved values, and forgets them.</summary>
+    public List<CatalogKey> Take()
+    {
+        List<CatalogKey> keys = [.. _parameters.SelectMany(ShardWideUsersAndConfig.KeysOf), .. _users.SelectMany(ShardWideUsersAndConfig.KeysOf)];
+        _parameters.Clear();
+        _users.Clear();
+        return keys;
+    }
+
+    /// <summary>The saved users and parameters as requests that apply them on another node, followed by the end mark; empty if there are none.</summary>
+    public IEnumerable<byte[][]> GetRequests()
+    {
+        List<byte[][]> requests =
+        [
+            .. _parameters.SelectMany(parameter => engine.ShardSettings.RequestsFor(parameter.Name, parameter.Show(engine.Settings))),
+            .. _users.SelectMany(engine.ShardSettings.RequestsFor),
+        ];
+        return requests.Count == 0 ? [] : [.. requests, EndMark];
+    }
+}

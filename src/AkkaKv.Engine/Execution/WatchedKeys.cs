@@ -1,0 +1,182 @@
+using AkkaKv.Engine.Sessions;
+using AkkaKv.Keyspace;
+
+namespace AkkaKv.Engine.Execution;
+
+/// <summary>One session's watched keys.</summary>
+public sealed class SessionWatchedKeys
+{
+    internal List<WatchedKey> Keys { get; } = [];
+
+    /// <summary>The number of keys that the session watches with WATCH.</summary>
+    public int Count => Keys.Count;
+
+    /// <summary>The memory used by the watched keys.</summary>
+    internal long Bytes { get; set; }
+
+    /// <summary>Whether a watched key was changed since WATCH.</summary>
+    public bool IsDirty { get; internal set; }
+}
+
+/// <summary>A key that a client session watches with WATCH.</summary>
+internal sealed class WatchedKey(ClientSession session, int database, byte[] key, bool wasExpired)
+{
+    public ClientSession Session { get; } = session;
+
+    public int Database { get; } = database;
+
+    public byte[] Key { get; } = key;
+
+    /// <summary>Whether the key had already expired at WATCH, so that its removal is not a change.</summary>
+    public bool WasExpired { get; set; } = wasExpired;
+}
+
+/// <summary>Which sessions watch which keys. With no watched key, reporting a change costs one comparison.</summary>
+public sealed class WatchedKeys
+{
+    private readonly Dictionary<byte[], List<WatchedKey>>[] _byDatabase;
+    private int _count;
+
+    internal WatchedKeys(int databaseCount)
+    {
+        _byDatabase = new Dictionary<byte[], List<WatchedKey>>[databaseCount];
+        for (int i = 0; i < databaseCount; i++)
+        {
+            _byDatabase[i] = new Dictionary<byte[], List<WatchedKey>>(ByteKeyComparer.Instance);
+        }
+    }
+
+    /// <summary>Whether any session is watching a key with WATCH.</summary>
+    public bool Any => _count > 0;
+
+    /// <summary>How many different keys are watched.</summary>
+    internal int KeyCount => _byDatabase.Sum(keys => keys.Count);
+
+    internal void Watch(ClientSession session, Database database, ReadOnlySpan<byte> key, long nowMs)
+    {
+        foreach (WatchedKey watched in session.Watched.Keys)
+        {
+            if (watched.Database == database.Index && key.SequenceEqual(watched.Key))
+            {
+                return;
+            }
+        }
+
+        KeyValueEntry entry = database.Find(key);
+        var added = new WatchedKey(session, database.Index, key.ToArray(), entry.Exists && entry.IsExpired(nowMs));
+        session.Watched.Keys.Add(added);
+        session.Watched.Bytes += SessionMemoryEstimator.OfWatchedKey(key.Length);
+        Dictionary<byte[], List<WatchedKey>> keys = _byDatabase[database.Index];
+        if (!keys.TryGetValue(added.Key, out List<WatchedKey>? watchers))
+        {
+            keys.Add(added.Key, watchers = []);
+        }
+
+        watchers.Add(added);
+        _count++;
+    }
+
+    /// <summary>Unwatches all keys of <paramref name="session"/> and clears its dirty flag, as UNWATCH does.</summary>
+    internal void Unwatch(ClientSession session)
+    {
+        foreach (WatchedKey watched in session.Watched.Keys)
+        {
+            Dictionary<byte[], List<WatchedKey>> keys = _byDatabase[watched.Database];
+            List<WatchedKey> watchers = keys[watched.Key];
+            watchers.Remove(watched);
+            if (watchers.Count == 0)
+            {
+                keys.Remove(watched.Key);
+            }
+
+            _count--;
+        }
+
+        session.Watched.Keys.Clear();
+        session.Watched.Bytes = 0;
+        session.Watched.IsDirty = false;
+    }
+
+    /// <summary>When a key is changed or removed, marks the sessions that WATCH it as dirty, so that their EXEC fails.</summary>
+    internal void Touch(Database database, ReadOnlySpan<byte> key)
+    {
+        if (_count == 0
+            || !_byDatabase[database.Index].GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(key, out List<WatchedKey>? watchers))
+        {
+            return;
+        }
+
+        foreach (WatchedKey watched in watchers)
+        {
+            if (watched.WasExpired)
+            {
+                // For WATCH, deleting a key that had already expired does not count as a change, but creating it again does.
+                watched.WasExpired = false;
+                if (!database.Find(key).Exists)
+                {
+                    continue;
+                }
+            }
+
+            watched.Session.Watched.IsDirty = true;
+        }
+    }
+
+    /// <summary>
+    /// Marks the sessions that WATCH an affected key as dirty, so that their EXEC fails, when <paramref name="database"/> is flushed or is swapped with
+    /// <paramref name="replacement"/>.
+    /// </summary>
+    internal void TouchAll(Database database, Database? replacement, long nowMs)
+    {
+        if (_count == 0)
+        {
+            return;
+        }
+
+        foreach (List<WatchedKey> watchers in _byDatabase[database.Index].Values)
+        {
+            foreach (WatchedKey watched in watchers)
+            {
+                bool existed = database.Find(watched.Key).Exists;
+                KeyValueEntry other = replacement?.Find(watched.Key) ?? default;
+                if (watched.WasExpired && (replacement is null || !other.Exists || other.IsExpired(nowMs)))
+                {
+                    watched.WasExpired = replacement is not null && other.Exists;
+                    continue;
+                }
+
+                if (!watched.WasExpired && !existed && other.Exists && other.IsExpired(nowMs))
+                {
+                    // A watched key that was missing before the databases were swapped, and is expired after it, does not count as changed.
+                    watched.WasExpired = true;
+                    continue;
+                }
+
+                if (existed || other.Exists)
+                {
+                    watched.Session.Watched.IsDirty = true;
+                }
+            }
+        }
+    }
+
+    /// <summary>Whether any key that <paramref name="session"/> watches has expired since the WATCH command.</summary>
+    internal static bool HasExpired(ClientSession session, KeyValueStore store, long nowMs)
+    {
+        foreach (WatchedKey watched in session.Watched.Keys)
+        {
+            if (watched.WasExpired)
+            {
+                continue;
+            }
+
+            KeyValueEntry entry = store[watched.Database].Find(watched.Key);
+            if (entry.Exists && entry.IsExpired(nowMs))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+}

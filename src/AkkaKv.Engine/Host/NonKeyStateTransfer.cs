@@ -1,0 +1,49 @@
+using AkkaKv.Definitions.Access;
+using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Access;
+using AkkaKv.Engine.Catalog;
+
+namespace AkkaKv.Engine.Host;
+
+/// <summary>
+/// Exports and imports the state other than keys (users, functions, scripts and settings) for files, replicas and other shards.
+/// </summary>
+public sealed class NonKeyStateTransfer(CommandEngine engine)
+{
+    /// <summary>The passwords set in the node's configuration.</summary>
+    public ConfiguredPasswords Passwords { get; } = new(engine);
+
+    /// <summary>The current users in ACL file format, one line "user NAME rules" each; each character is one byte.</summary>
+    public string GetUserLines() => AclFile.Format(engine.Access);
+
+    /// <summary>The source of all function libraries, for a file or a replica.</summary>
+    public IReadOnlyList<byte[]> GetFunctionLibraries() => [.. engine.Scripts.Functions.All.Select(library => library.Code)];
+
+    /// <summary>The source of the scripts that routers' clients run with EVALSHA, to be sent to a shard that takes over slots.</summary>
+    public IEnumerable<byte[]> GetSharedScripts() => engine.Scripts.Shared.GetSources();
+
+    /// <summary>The commands that give a new shard the cluster-wide users and settings.</summary>
+    public IEnumerable<byte[][]> GetShardSettings() => engine.ShardSettings.GetRequests(forOtherShard: true);
+
+    /// <summary>The answer to a starting node: the saved users and settings, which only a new node takes, then <see cref="GetShardSettings"/>.</summary>
+    public IEnumerable<byte[][]> GetSettingsForStartingNode() => engine.ShardSettings.Saved.GetRequests().Concat(GetShardSettings());
+
+    /// <summary>Hands over the users and settings that were set through a router, or saved, before the cluster had a catalog.</summary>
+    public List<(CatalogWrite Write, bool IsSaved)> TakeValuesBeforeCatalog() => engine.ShardSettings.TakeForCatalog();
+
+    /// <summary>Records at startup that a parameter's value was saved by CONFIG REWRITE.</summary>
+    public void RecordSavedParameter(ConfigParameter parameter) => engine.ShardSettings.Saved.Add(parameter);
+
+    /// <summary>Records at startup that the users were saved by CONFIG REWRITE, in place of those that the configuration declares.</summary>
+    public void RecordSavedUsers(string declaredLines) => engine.ShardSettings.Saved.AddChangedUsers(declaredLines);
+
+    /// <summary>Replaces all function libraries, outside of any command. Returns null, or the error in a library, in which case nothing changes.</summary>
+    public string? ReplaceFunctionLibraries(IReadOnlyList<byte[]> libraries) => LoadFunctionLibraries(libraries, keepsOthers: false, replaces: false);
+
+    /// <summary>Loads function libraries, outside of any command. Returns an error, or null.</summary>
+    /// <param name="libraries">The libraries' source code.</param>
+    /// <param name="keepsOthers">Whether existing libraries are kept.</param>
+    /// <param name="replaces">Whether a library replaces an existing one of the same name.</param>
+    public string? LoadFunctionLibraries(IReadOnlyList<byte[]> libraries, bool keepsOthers, bool replaces) =>
+        engine.Scripts.Functions.LoadAll(libraries, keepsOthers, replaces, out _);
+}

@@ -1,0 +1,308 @@
+using System.Text;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Access;
+using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Access;
+using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Sessions;
+using AkkaKv.Protocol;
+using AkkaKv.Scripting.Runtime;
+
+namespace AkkaKv.Engine.Scripts;
+
+/// <summary>
+/// The running script or function: its permissions, its progress, and the internal session on which it calls commands. Only one runs at a time.
+/// </summary>
+internal sealed class RunningScript : IScriptHost, ISessionHost
+{
+    /// <summary>The time limit for a library to register its functions, as in Redis.</summary>
+    private const long LoadLimitMs = 500;
+
+    private const int ReplicateToReplicas = 2;
+
+    private readonly CommandEngine _engine;
+    private readonly CommandRunner _runner;
+    private readonly long _createdNanoseconds;
+    private ClientSession? _session;
+    private ScriptFlags _flags;
+    private bool _isReadOnly;
+    private string? _killReason;
+    private long _startedNanoseconds;
+    private readonly SlotOwnershipCheck _slots;
+    private OwnedRequestArguments? _request;
+
+    /// <summary>In a cluster: the slot of the keys that the script used last; -1 if it has used none.</summary>
+    private int _slot;
+
+    public RunningScript(CommandEngine engine, CommandRunner runner)
+    {
+        _engine = engine;
+        _runner = runner;
+        _slots = new SlotOwnershipCheck(engine);
+        _createdNanoseconds = engine.Server.TimestampNanoseconds;
+    }
+
+    /// <summary>The script's digest or the function's name; null when nothing runs.</summary>
+    public string? Name { get; private set; }
+
+    /// <summary>Whether an EVAL script is running, rather than a function.</summary>
+    public bool IsEval { get; private set; }
+
+    /// <summary>Whether the script has exceeded busy-reply-threshold, so that other clients get BUSY.</summary>
+    public bool IsBusy { get; private set; }
+
+    /// <summary>Whether the script has run a write command.</summary>
+    public bool HasWritten { get; private set; }
+
+    /// <summary>The client that runs the script; null while a library is being loaded.</summary>
+    public ClientSession? Caller { get; private set; }
+
+    /// <summary>The database that the script has selected.</summary>
+    public int DatabaseIndex => Session.DatabaseIndex;
+
+    /// <summary>The request that started the script; null until the script has run longer than <c>busy-reply-threshold</c>.</summary>
+    public OwnedRequestArguments? Request => _request;
+
+    /// <summary>The version of the protocol in which the script wants and gives replies.</summary>
+    public int RespVersion => Session.Reply.RespVersion;
+
+    /// <inheritdoc/>
+    public bool ShortestDoubles => _engine.Settings.RepliesAsRedis8;
+
+    /// <summary>How long the script has been running.</summary>
+    public long ElapsedMs => (_engine.Server.TimestampNanoseconds - _startedNanoseconds) / 1_000_000;
+
+    /// <inheritdoc/>
+    public double ClockSeconds => (_engine.Server.TimestampNanoseconds - _createdNanoseconds) / 1e9;
+
+    ConnectionBufferSizes ISessionHost.Buffers => default;
+
+    /// <summary>The internal session on which the script's commands run.</summary>
+    private ClientSession Session => _session ??= new ClientSession(0, this, "lua", "", 0) { IsAuthenticated = true };
+
+    /// <summary>Starts the run of a script or function for <paramref name="caller"/>.</summary>
+    public void Begin(ClientSession caller, string name, bool isEval, ScriptFlags flags, bool isReadOnly)
+    {
+        Caller = caller;
+        Name = name;
+        IsEval = isEval;
+        _flags = flags;
+        _isReadOnly = isReadOnly || (flags & ScriptFlags.NoWrites) != 0;
+        ClientSession session = Session;
+        session.Kind = caller.Kind;
+        session.Commands = caller.Commands;
+        session.DatabaseIndex = caller.DatabaseIndex;
+        session.Account = caller.Account;
+        session.IsNoTouch = caller.IsNoTouch;
+        session.IsImportSource = caller.IsImportSource;
+        session.WriteOffset = caller.WriteOffset;
+        session.Reply.RespVersion = 2;
+        session.Reply.Muted = false;
+        session.Reply.ShortestDoubles = ShortestDoubles;
+        _slot = _engine.Cluster is { } cluster ? _slots.SlotOf(cluster, _runner.RunningRow, _runner.RunningRequest) : -1;
+        Start();
+    }
+
+    /// <summary>Starts executing a function library's top-level code, which registers its functions.</summary>
+    public void BeginLoad()
+    {
+        Caller = null;
+        Name = "";
+        Start();
+    }
+
+    /// <summary>Forgets the script's name, caller and request when it ends.</summary>
+    public void End()
+    {
+        Name = null;
+        Caller = null;
+        _request = null;
+        IsBusy = false;
+        _engine.Propagation.IsSuspended = false;
+        _session?.Output.Restart();
+    }
+
+    /// <summary>Ends the script at the next opportunity.</summary>
+    public void Kill(string reason) => _killReason = reason;
+
+    /// <inheritdoc/>
+    public ReadOnlySpan<byte> Call(in RequestArguments request)
+    {
+        ClientSession session = Session;
+        OutputBuffer output = session.Output;
+        output.Restart();
+        CommandRow? row = session.Commands.FindForCall(request);
+        ReadOnlySpan<byte> refusal = row is null ? "ERR Unknown Redis command called from script"u8 : CheckCall(row, request);
+        if (!refusal.IsEmpty)
+        {
+            session.Reply.Error(refusal);
+            _engine.Statistics.RecordError(session.Reply.LastErrorCode);
+            if (row is not null)
+            {
+                _engine.Statistics.RecordRejected(row);
+            }
+        }
+        else
+        {
+            HasWritten |= row!.Has(CommandFlags.Write);
+            _runner.CallFromScript(session, row, request);
+        }
+
+        if (output.IsEmpty)
+        {
+            throw new InvalidOperationException($"'{row?.FullName}' gave a script no reply.");
+        }
+
+        return output.IsSingleSegment ? output.First.Span : output.ToArray();
+    }
+
+    /// <inheritdoc/>
+    public void Log(int level, ReadOnlySpan<byte> message) => _engine.Server.Log(level, Encoding.UTF8.GetString(message));
+
+    /// <inheritdoc/>
+    public void SetRespVersion(int version) => Session.Reply.RespVersion = version;
+
+    /// <inheritdoc/>
+    public void SetReplication(int flags) => _engine.Propagation.IsSuspended = (flags & ReplicateToReplicas) == 0;
+
+    /// <inheritdoc/>
+    public bool? MayRun(in RequestArguments request)
+    {
+        if (Session.Commands.FindForCall(request) is not { } row || !row.AcceptsCount(request.Count))
+        {
+            return null;
+        }
+
+        return Caller?.Account is not { } user || _engine.Access.Check(user, row, request, DatabaseIndex).IsAllowed;
+    }
+
+    /// <inheritdoc/>
+    public string? Tick()
+    {
+        long elapsedMs = ElapsedMs;
+        if (Caller is null)
+        {
+            return elapsedMs >= LoadLimitMs ? "ERR FUNCTION LOAD timeout" : null;
+        }
+
+        long thresholdMs = _engine.Settings.BusyReplyThresholdMs;
+        if (thresholdMs > 0 && elapsedMs >= thresholdMs)
+        {
+            if (!IsBusy)
+            {
+                IsBusy = true;
+                _request = new OwnedRequestArguments(_runner.RunningRequest);
+                _engine.Server.Log(
+                    3, $"Slow script detected: still in execution after {elapsedMs} milliseconds. Its name is {Name}; SCRIPT KILL or FUNCTION KILL ends it.");
+            }
+
+            _engine.Server.ServeWhileBusy();
+        }
+
+        return _killReason;
+    }
+
+    void ISessionHost.OutputReady()
+    {
+        // Does nothing, because a script reads each command's reply directly and has no connection to send it on.
+    }
+
+    void ISessionHost.Close(string reason)
+    {
+        // Does nothing, because a script's session has no connection.
+    }
+
+    private void Start()
+    {
+        _killReason = null;
+        HasWritten = false;
+        IsBusy = false;
+        _startedNanoseconds = _engine.Server.TimestampNanoseconds;
+    }
+
+    /// <summary>Checks a command called by a script, in the order of Redis's scriptCall. Returns the error; empty if it may run.</summary>
+    private ReadOnlySpan<byte> CheckCall(CommandRow row, in RequestArguments request)
+    {
+        if (!row.AcceptsCount(request.Count))
+        {
+            return "ERR Wrong number of args calling Redis command from script"u8;
+        }
+
+        if ((row.FlagsAt(_engine.Settings.RedisVersion) & CommandFlags.NoScript) != 0 && !_engine.Settings.AllowsDeniedInScripts)
+        {
+            return "ERR This Redis command is not allowed from script"u8;
+        }
+
+        IReplicationControl replication = _engine.Replication;
+        bool fromMaster = Caller!.Kind == SessionKind.Master;
+        if (!row.Has(CommandFlags.Stale) && replication.IsReplica && !replication.IsMasterLinkUp && !_engine.Settings.ReplicaServeStaleData && !fromMaster)
+        {
+            return "ERR Can not execute the command on a stale replica"u8;
+        }
+
+        if (!fromMaster && _engine.CheckAccess(Caller, row, request, AclRequestOrigin.Script) is { IsAllowed: false } denial)
+        {
+            return AclByteStringConverter.Bytes(denial.ErrorInScript());
+        }
+
+        if (_isReadOnly && row.Has(CommandFlags.Write | CommandFlags.MayReplicate))
+        {
+            return "ERR Write commands are not allowed from read-only scripts."u8;
+        }
+
+        if (_engine.Cluster is { } cluster && !fromMaster
+            && _slots.CheckScriptCall(cluster, Caller, _flags, ref _slot, row, request) is { IsEmpty: false } foreign)
+        {
+            return foreign;
+        }
+
+        // Once a script has written, skip the checks of the server's state and memory: the script must continue, because its writes cannot be rolled back.
+        if (HasWritten || fromMaster)
+        {
+            return default;
+        }
+
+        if (row.Has(CommandFlags.Write))
+        {
+            ReadOnlySpan<byte> refusal = WhyNoWrites();
+            if (!refusal.IsEmpty)
+            {
+                return refusal;
+            }
+        }
+
+        bool memoryMatters = (row.FlagsAt(_engine.Settings.RedisVersion) & CommandFlags.DenyOom) != 0 && (_flags & ScriptFlags.AllowOutOfMemory) == 0;
+        return memoryMatters && _engine.Settings.MaxMemory > 0 && _engine.MemoryLimit.IsOutOfMemory ? CommonErrorReplies.OutOfMemory : default;
+    }
+
+    /// <summary>The error if the server's state forbids writes; otherwise empty.</summary>
+    public ReadOnlySpan<byte> WhyNoWrites()
+    {
+        IReplicationControl replication = _engine.Replication;
+        if (replication.IsReplica)
+        {
+            return _engine.Settings.ReplicaReadOnly ? CommonErrorReplies.ReadOnly : default;
+        }
+
+        if (replication.IsFenced)
+        {
+            return CommonErrorReplies.Fenced;
+        }
+
+        if (_engine.Server.RefusesWrites)
+        {
+            return CommonErrorReplies.SavingFails;
+        }
+
+        if (_engine.Server.AofWriteError is { } error)
+        {
+            return System.Text.Encoding.UTF8.GetBytes(error);
+        }
+
+        int needed = _engine.Settings.MinReplicasToWrite;
+        int lag = _engine.Settings.MinReplicasMaxLagSeconds;
+        return needed > 0 && lag > 0 && replication.CountReplicasWithin(lag) < needed ? CommonErrorReplies.NoReplicas : default;
+    }
+}

@@ -1,0 +1,209 @@
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Execution;
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+using AkkaKv.Scripting.Runtime;
+
+namespace AkkaKv.Engine.Scripts;
+
+/// <summary>Holds the scripts and functions, checks whether one may run, and runs it.</summary>
+internal sealed class ScriptEngine : IDisposable
+{
+    private const long ReleaseIntervalMs = 1_000;
+
+    private readonly CommandEngine _engine;
+    private readonly CommandRunner _runner;
+    private long _releasedAtMs;
+
+    public ScriptEngine(CommandEngine engine, CommandRunner runner)
+    {
+        _engine = engine;
+        _runner = runner;
+        Running = new RunningScript(engine, runner);
+        Cache = new ScriptCache(Running, engine);
+        Functions = new FunctionLibraries(Running, engine.Settings);
+        Shared = new ReplicatedScripts(engine);
+    }
+
+    /// <summary>The script that runs now.</summary>
+    public RunningScript Running { get; }
+
+    /// <summary>The cache of compiled EVAL scripts.</summary>
+    public ScriptCache Cache { get; }
+
+    /// <summary>The cached scripts that are also sent to the replicas.</summary>
+    public ReplicatedScripts Shared { get; }
+
+    /// <summary>The function libraries loaded with FUNCTION LOAD.</summary>
+    public FunctionLibraries Functions { get; }
+
+    /// <summary>Frees the memory that scripts no longer need. Called several times a second, while none runs.</summary>
+    public void Cron(long nowMs)
+    {
+        Cache.EvictSurplus();
+        if (Math.Abs(nowMs - _releasedAtMs) < ReleaseIntervalMs)
+        {
+            return;
+        }
+
+        _releasedAtMs = nowMs;
+        if (Cache.ReleaseWorkingMemory() + Functions.ReleaseWorkingMemory() is > 0 and long freedBytes)
+        {
+            MallocTrimmer.NoteSurplus(freedBytes);
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        Cache.Clear()?.Dispose();
+        Functions.Clear()?.Dispose();
+    }
+
+    /// <summary>
+    /// The command flags for a request that runs a script: derived from the script's declared flags, or the command's own if it declares none.
+    /// </summary>
+    public CommandFlags FlagsOf(CommandRow row, in RequestArguments request)
+    {
+        ScriptFlags flags = ScriptFlagsOf(row, request);
+        if ((flags & ScriptFlags.Compatibility) != 0)
+        {
+            return row.Flags;
+        }
+
+        CommandFlags result = row.Flags & ~(CommandFlags.MayReplicate | CommandFlags.Stale);
+        result |= (flags & (ScriptFlags.NoWrites | ScriptFlags.AllowOutOfMemory)) == 0 ? CommandFlags.DenyOom : 0;
+        result |= (flags & ScriptFlags.NoWrites) == 0 ? CommandFlags.Write : 0;
+        result |= (flags & ScriptFlags.AllowStale) != 0 ? CommandFlags.Stale : 0;
+        return result;
+    }
+
+    /// <summary>Runs a compiled script or a function and writes the reply.</summary>
+    /// <param name="context">The running command, EVAL or FCALL.</param>
+    /// <param name="lua">The Lua state in which the script or function runs.</param>
+    /// <param name="reference">The Lua reference to the script or function.</param>
+    /// <param name="name">The script's digest or the function's name, for error messages.</param>
+    /// <param name="flags">The flags that the script declares.</param>
+    /// <param name="keyCount">The number of key arguments, which start at the request's fourth argument.</param>
+    /// <param name="isEval">True for an EVAL script, false for a function.</param>
+    /// <param name="mayTakeLong">Whether the script can run long enough to need busy-reply-threshold checks.</param>
+    public void Run(CommandContext context, LuaRuntime lua, int reference, string name, ScriptFlags flags, int keyCount, bool isEval, bool mayTakeLong)
+    {
+        const int firstKey = 3;
+        bool isReadOnly = context.Row.Has(CommandFlags.ReadOnly);
+        if (!MayBegin(context, flags, isReadOnly))
+        {
+            return;
+        }
+
+        Running.Begin(context.Session, name, isEval, flags, isReadOnly);
+        try
+        {
+            RequestArguments request = context.Args;
+            bool isWatched = mayTakeLong && _engine.Settings.BusyReplyThresholdMs > 0;
+            _runner.BeginScript();
+            ScriptResult result;
+            try
+            {
+                result = isEval
+                    ? lua.RunScript(reference, request, firstKey, keyCount, isWatched)
+                    : lua.RunFunction(reference, request, firstKey, keyCount, isWatched);
+            }
+            finally
+            {
+                _runner.EndScript();
+            }
+
+            if (result.Error is null)
+            {
+                _runner.ErrorIsCounted = lua.WriteValue(context.Reply, Running.RespVersion);
+            }
+            else
+            {
+                WriteError(context, name, result);
+            }
+        }
+        finally
+        {
+            Running.End();
+        }
+    }
+
+    private static bool Refuse(CommandContext context, ReadOnlySpan<byte> error)
+    {
+        context.Reply.Error(error);
+        return false;
+    }
+
+    private ScriptFlags ScriptFlagsOf(CommandRow row, in RequestArguments request)
+    {
+        if (request.Count < 2)
+        {
+            return ScriptFlags.Compatibility;
+        }
+
+        switch (row.Name)
+        {
+            case "eval" or "eval_ro":
+                Shebang shebang = Shebang.Read(request[1]);
+                return shebang.Error is null ? shebang.Flags : ScriptFlags.Compatibility;
+            case "evalsha" or "evalsha_ro":
+                return Cache.Find(request[1])?.Flags ?? ScriptFlags.Compatibility;
+            default:
+                return Functions.Find(request[1]) is { } function ? function.Flags : ScriptFlags.Compatibility;
+        }
+    }
+
+    /// <summary>
+    /// Checks whether a script may run, given its flags and the server's state. These are the script-specific checks of Redis's scriptPrepareForRun.
+    /// </summary>
+    private bool MayBegin(CommandContext context, ScriptFlags flags, bool isReadOnly)
+    {
+        bool fromMaster = context.IsFromMaster;
+        bool isStale = _engine.Replication.IsReplica && !_engine.Replication.IsMasterLinkUp && !_engine.Settings.ReplicaServeStaleData && !fromMaster;
+        if ((flags & ScriptFlags.Compatibility) != 0)
+        {
+            return !isStale || Refuse(context, CommonErrorReplies.MasterDown);
+        }
+
+        if (isStale && (flags & ScriptFlags.AllowStale) == 0)
+        {
+            return Refuse(
+                context,
+                "MASTERDOWN Link with MASTER is down, replica-serve-stale-data is set to 'no' and 'allow-stale' flag is not set on the script."u8);
+        }
+
+        if ((flags & ScriptFlags.NoWrites) == 0 && !fromMaster)
+        {
+            if (_engine.Replication.IsReplica && _engine.Settings.ReplicaReadOnly)
+            {
+                return Refuse(context, "READONLY Can not run script with write flag on readonly replica."u8);
+            }
+
+            if (isReadOnly)
+            {
+                return Refuse(context, "ERR Can not execute a script with write flag using *_ro command."u8);
+            }
+
+            ReadOnlySpan<byte> refusal = Running.WhyNoWrites();
+            if (!refusal.IsEmpty)
+            {
+                return Refuse(context, refusal);
+            }
+        }
+
+        bool memoryMatters = (flags & (ScriptFlags.AllowOutOfMemory | ScriptFlags.NoWrites)) == 0 && !fromMaster;
+        return !memoryMatters || _engine.Settings.MaxMemory == 0 || !_engine.MemoryLimit.IsOutOfMemory
+            || Refuse(context, "OOM allow-oom flag is not set on the script, can not run it when used memory > 'maxmemory'"u8);
+    }
+
+    private void WriteError(CommandContext context, string name, in ScriptResult result)
+    {
+        context.Reply.Error(result.Source is null ? result.Error! : $"{result.Error} script: {name}, on {result.Source}:{result.Line}.");
+        if (result.IsCounted)
+        {
+            _runner.ErrorIsCounted = true;
+        }
+    }
+}

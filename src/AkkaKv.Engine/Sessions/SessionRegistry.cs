@@ -1,0 +1,77 @@
+using AkkaKv.Engine.Host;
+
+namespace AkkaKv.Engine.Sessions;
+
+/// <summary>The open connections, in the order in which they came.</summary>
+public sealed class SessionRegistry
+{
+    private readonly Dictionary<long, ClientSession> _sessions = [];
+    private long _lastId;
+    private long _stateBytes;
+
+    /// <summary>How many connections are open, those of replicas and of the master included.</summary>
+    public int Count => _sessions.Count;
+
+    /// <summary>The memory of all sessions, excluding connection buffers.</summary>
+    internal long Bytes => (_sessions.Count * SessionMemoryEstimator.SessionBytes) + _stateBytes;
+
+    /// <summary>The id that the newest connection was given.</summary>
+    internal long LastId => _lastId;
+
+    /// <summary>The number of ordinary client connections.</summary>
+    public int ClientCount => _sessions.Values.Count(session => session.Kind == SessionKind.Normal);
+
+    /// <summary>A copy of the list of open connections, by ascending id, which may be iterated while connections are closed.</summary>
+    public IReadOnlyList<ClientSession> All => [.. _sessions.Values.OrderBy(session => session.Id)];
+
+    /// <summary>Finds an open connection by client id; null if there is none.</summary>
+    public ClientSession? Find(long id) => _sessions.GetValueOrDefault(id);
+
+    internal ClientSession Add(ISessionHost host, string address, string localAddress, long nowMs)
+    {
+        var session = new ClientSession(++_lastId, host, address, localAddress, nowMs);
+        _sessions.Add(session.Id, session);
+        return session;
+    }
+
+    /// <summary>
+    /// Changes a session's client id. Returns false if the new id is taken, or if the session uses CLIENT TRACKING, whose table may already refer to the old
+    /// id.
+    /// </summary>
+    internal bool TryRename(ClientSession session, long id)
+    {
+        if (session.Id != id && (session.Tracking is not null || !_sessions.TryAdd(id, session)))
+        {
+            return false;
+        }
+
+        if (session.Id != id)
+        {
+            _sessions.Remove(session.Id);
+            session.Id = id;
+        }
+
+        return true;
+    }
+
+    internal bool Remove(ClientSession session)
+    {
+        _stateBytes -= session.CountedStateBytes;
+        session.CountedStateBytes = 0;
+        return _sessions.Remove(session.Id);
+    }
+
+    /// <summary>Updates the memory counted for a session's state.</summary>
+    internal void Recount(ClientSession session)
+    {
+        long bytes = SessionMemoryEstimator.OfState(session);
+        if (bytes != session.CountedStateBytes)
+        {
+            _stateBytes += bytes - session.CountedStateBytes;
+            session.CountedStateBytes = bytes;
+        }
+    }
+
+    /// <summary>Enumerates the open connections without copying the list. No connection may be added or removed during the enumeration.</summary>
+    internal Dictionary<long, ClientSession>.ValueCollection InAnyOrder => _sessions.Values;
+}
