@@ -87,7 +87,7 @@ internal sealed class ReplicationStreamSession(
         commands.AckRequestedAt = -1;
         var engine = context.Engine;
         var batch = commands.Connection.Commands;
-        for (var index = 0; index < batch.Count; index++)
+        for (var (index, lookAheadAt) = (0, 0); index < batch.Count; index++)
         {
             var request = batch[index];
             if (request.Raw.IsEmpty)
@@ -96,10 +96,15 @@ internal sealed class ReplicationStreamSession(
                 return false;
             }
 
+            if (index == lookAheadAt)
+            {
+                lookAheadAt = engine.LookAhead(session, batch, index);
+            }
+
             _ackRequested = false;
             _isExecuting = true;
             var errors = session.Reply.ErrorCount;
-            engine.Execute(session, request, nowMs);
+            engine.Execute(session, request, nowMs, follows: index > 0);
             _isExecuting = false;
             if (session.Reply.ErrorCount != errors)
             {
