@@ -46,12 +46,12 @@ internal sealed class ConfigurationRewrite
     {
         foreach (var parameter in RewritableParameters().Where(WasRewritten))
         {
-            _engine.Definitions.RecordSavedParameter(parameter);
+            _engine.BeforeCatalog.Saved.Add(parameter);
         }
 
         if (WereUsersRewritten && _settings.Get(Setting.AclFile).Length == 0)
         {
-            _engine.Definitions.RecordSavedUsers(_settings.DeclaredUserLines);
+            _engine.BeforeCatalog.Saved.AddChangedUsers(_settings.DeclaredUserLines);
         }
     }
 

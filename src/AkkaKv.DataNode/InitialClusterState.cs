@@ -1,5 +1,6 @@
 using System.Net;
 using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Upgrade;
 using AkkaKv.Settings;
 using AkkaKv.Slots;
 

@@ -14,6 +14,7 @@ using AkkaKv.Engine.Scripts;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Engine.Statistics;
 using AkkaKv.Engine.Tracking;
+using AkkaKv.Engine.Upgrade;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
@@ -82,7 +83,8 @@ public sealed class CommandEngine : IDisposable
         (DiskRequests, DiskReplies) = (new RequestsAwaitingDisk(this), new RepliesAwaitingDisk(this));
         DemotedMasterClients = new DemotedMasterClients(this);
         SuccessorForwarder = new NewMasterForwarder(this);
-        ShardSettings = new ShardWideUsersAndConfig(this);
+        ShardSettings = new ShardSettings(this);
+        BeforeCatalog = new ShardWideUsersAndConfig(this);
         CatalogGate = createCatalogGate(this);
         ForeignKeys = new ForeignSlotKeys(this);
         MoveMarks = new SlotMoveWriteTagger(this);
@@ -274,8 +276,11 @@ public sealed class CommandEngine : IDisposable
     /// <summary>The requests that wait for the cluster's catalog, and the catalog's values.</summary>
     public CatalogGate CatalogGate { get; }
 
-    /// <summary>Users and parameters that operators have set for the whole shard.</summary>
-    internal ShardWideUsersAndConfig ShardSettings { get; }
+    /// <summary>Passes changes of users and settings on to the catalog and the replicas.</summary>
+    internal ShardSettings ShardSettings { get; }
+
+    /// <summary>Spreads users and settings below the feature level of the catalog.</summary>
+    public ShardWideUsersAndConfig BeforeCatalog { get; }
 
     /// <summary>The clients that are disconnected when the server stops being a master.</summary>
     internal DemotedMasterClients DemotedMasterClients { get; }

@@ -35,8 +35,8 @@ internal static class PromotionCodePreloader
         "Commands.Handlers.Transactions.TransactionCommands", "Commands.Handlers.Server.ReplicationCommands", "Commands.Handlers.Connection.ClientKillCommand",
         "Commands.Handlers.Connection.ClientFilter", "Commands.Handlers.Connection.RoutedClientCommand", "Commands.Handlers.Connection.TrustedRouterCommands",
         "Engine.Sessions.RouterReconnectHistory", "Engine.Sessions.Transaction", "Engine.Execution.CommandRunner", "Engine.Execution.WriteCommandPropagator",
-        "Engine.Execution.BlockedSessions", "Engine.Execution.ShardWideUsersAndConfig", "Engine.Scripts.ReplicatedScripts",
-        "Engine.Host.EngineHostEventHandler",
+        "Engine.Execution.BlockedSessions", "Engine.Execution.ShardSettings", "Engine.Upgrade.ShardWideUsersAndConfig",
+        "Engine.Scripts.ReplicatedScripts", "Engine.Host.EngineHostEventHandler",
     ];
 
     /// <summary>Preloads the code that a new master runs first. Returns whether all listed types were found.</summary>

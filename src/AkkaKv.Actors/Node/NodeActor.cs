@@ -7,6 +7,7 @@ using AkkaKv.Cluster;
 using AkkaKv.Cluster.Catalog;
 using AkkaKv.DataNode.Peers;
 using AkkaKv.DataNode.Placement;
+using AkkaKv.DataNode.Upgrade;
 using AkkaKv.Network;
 using AkkaKv.Node.Identity;
 using AkkaKv.Node.LifeCycle;

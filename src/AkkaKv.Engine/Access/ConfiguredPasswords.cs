@@ -7,25 +7,16 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Engine.Access;
 
-/// <summary>The passwords in a data node's configuration. They take precedence over passwords received from other nodes.</summary>
-/// <remarks>
-/// Settings made through a router are passed from node to node as long as any node is running, so a rolling restart with a new password would bring the old
-/// password back. Each forwarded password is therefore preceded by a label that holds the fingerprint of the sender's configured password. A node with a
-/// different configured password keeps its own. A password that an operator sets directly has no label. The label is an ACL DELUSER of an impossible user name,
-/// which Redis and earlier releases ignore.
-/// </remarks>
+/// <summary>The passwords in a data node's configuration. Their fingerprints show when an operator has edited one.</summary>
 public sealed class ConfiguredPasswords(CommandEngine engine)
 {
-    private const string LabelWord = "configured-password";
-    private const string FileMark = "file";
-    private const int NoticeLevel = 2;
+    /// <summary>Stands for the fingerprint of a password that comes from a file.</summary>
+    internal const string FileMark = "file";
 
     private static readonly string DefaultUser = SubjectOf(AccessControl.DefaultName);
 
     private readonly Dictionary<string, string> _marks = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string> _ruleMarks = new(StringComparer.Ordinal);
-    private readonly HashSet<string> _logged = new(StringComparer.Ordinal);
-    private (string Subject, string Mark)? _label;
 
     /// <summary>The fingerprint of the default user's passwords as CONFIG REWRITE or ACL SAVE would write them.</summary>
     public string SavedDefaultMark => PasswordFingerprint.Of(engine.Access.Files.ForSaving(engine.Access.Default));
@@ -96,49 +87,15 @@ public sealed class ConfiguredPasswords(CommandEngine engine)
         engine.Server.ApplySetting(Setting.MasterPassword);
     }
 
-    /// <summary>Returns the name by which nodes identify an ACL user's passwords when they exchange password fingerprints.</summary>
+    /// <summary>The name under which an ACL user's passwords have their fingerprint.</summary>
     internal static string SubjectOf(string user) => $"user:{user}";
 
-    /// <summary>
-    /// Returns the name by which nodes identify a CONFIG password parameter when they exchange password fingerprints; null if the parameter is not a password.
-    /// </summary>
+    /// <summary>The name under which a parameter has its fingerprint; null if the parameter is not a password.</summary>
     internal static string? SubjectOf(ConfigParameter? parameter) =>
         parameter == Setting.RequirePass ? DefaultUser : parameter == Setting.MasterPassword ? parameter.Name : null;
 
-    internal static bool IsLabel(byte[][] request) =>
-        request is [_, _, var name] && AclByteStringConverter.Of(name).StartsWith(LabelWord + " ", StringComparison.Ordinal);
-
     internal bool IsFromFile(ConfigParameter? parameter) => SubjectOf(parameter) is { } subject && _marks.GetValueOrDefault(subject) == FileMark;
 
-    /// <summary>
-    /// Returns the requests that forward a change to another node. A password change is preceded by a request that carries the fingerprint of this node's
-    /// configured password, unless no configured passwords have been recorded.
-    /// </summary>
-    internal byte[][][] Label(string? subject, byte[][] request) => subject is null || _marks.Count == 0
-        ? [request]
-        : [[[.. "ACL"u8], [.. "DELUSER"u8], AclByteStringConverter.Bytes($"{LabelWord} {subject} {_marks.GetValueOrDefault(subject)}")], request];
-
-    /// <summary>
-    /// Parses and stores the fingerprint of another node's configured password. That node sends the fingerprint as the user name of an ACL DELUSER, just before
-    /// it forwards a password change.
-    /// </summary>
-    internal void ReadLabel(string name) => _label = name.Split(' ') is [LabelWord, var subject, var mark] ? (subject, mark) : null;
-
-    /// <summary>
-    /// Whether this node ignores a password sent by another node and keeps its own configured password. Also clears the fingerprint of the sender's configured
-    /// password, which arrived just before and is used for this decision.
-    /// </summary>
-    internal bool Overrules(string subject)
-    {
-        string own = _marks.GetValueOrDefault(subject, "");
-        bool differs = _label is { } label && label.Subject == subject && own.Length > 0 && label.Mark != own;
-        _label = null;
-        if (differs && _logged.Add(subject))
-        {
-            engine.Server.Log(NoticeLevel, $"Ignoring the password for {subject} sent by another node, because the two nodes are configured with different "
-                + $"passwords. Unless a password change is under way, configure the same one on both");
-        }
-
-        return differs || own == FileMark;
-    }
+    /// <summary>The fingerprint of a configured password; empty if there is none, and null if nothing was declared.</summary>
+    internal string? MarkOf(string subject) => _marks.Count == 0 ? null : _marks.GetValueOrDefault(subject, "");
 }

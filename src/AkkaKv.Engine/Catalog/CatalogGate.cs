@@ -45,6 +45,9 @@ public abstract class CatalogGate(CommandEngine engine)
     /// <summary>Whether a refused login may be one that the catalog allows.</summary>
     internal bool MayLackUsers => IsUnchecked && Host!.HoldsClients();
 
+    /// <summary>The error for clients while the node waits for the cluster's settings. Clients treat it like LOADING at any start.</summary>
+    internal static ReadOnlySpan<byte> LacksUsers => "LOADING This node does not have the users and settings of its cluster yet"u8;
+
     /// <summary>Recomputes <see cref="NeedsAttention"/>.</summary>
     internal abstract void Refresh();
 

@@ -72,6 +72,10 @@ public sealed class CatalogValues(CommandEngine engine)
 
     internal static CatalogKey KeyOf(ConfigParameter parameter) => new(CatalogKind.Setting, parameter.Name);
 
+    /// <summary>The entries that setting a parameter changes.</summary>
+    internal static CatalogKey[] KeysOf(ConfigParameter parameter) =>
+        parameter == Setting.RequirePass ? [KeyOf(parameter), new(CatalogKind.Passwords, AccessControl.DefaultName)] : [KeyOf(parameter)];
+
     internal static string RulesOf(AclUser user)
     {
         AclUser rules = user.Clone();

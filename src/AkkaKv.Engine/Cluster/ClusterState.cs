@@ -1,3 +1,4 @@
+using AkkaKv.Engine.Upgrade;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Engine.Cluster;

@@ -6,6 +6,7 @@ using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Access;
+using AkkaKv.Engine.Catalog;
 using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Sessions;
@@ -79,7 +80,7 @@ internal sealed class CommandPreconditions
 
             if (cluster.SettingsWait is { IsOn: true } wait && wait.Refuses(_engine, session, row, any))
             {
-                return StartupSettingsSyncGate.Error;
+                return CatalogGate.LacksUsers;
             }
         }
 

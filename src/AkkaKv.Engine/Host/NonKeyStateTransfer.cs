@@ -1,7 +1,5 @@
 using AkkaKv.Definitions.Access;
-using AkkaKv.Definitions.Parameters;
 using AkkaKv.Engine.Access;
-using AkkaKv.Engine.Catalog;
 
 namespace AkkaKv.Engine.Host;
 
@@ -24,18 +22,6 @@ public sealed class NonKeyStateTransfer(CommandEngine engine)
 
     /// <summary>The commands that give a new shard the cluster-wide users and settings.</summary>
     public IEnumerable<byte[][]> GetShardSettings() => engine.ShardSettings.GetRequests(forOtherShard: true);
-
-    /// <summary>The answer to a starting node: the saved users and settings, which only a new node takes, then <see cref="GetShardSettings"/>.</summary>
-    public IEnumerable<byte[][]> GetSettingsForStartingNode() => engine.ShardSettings.Saved.GetRequests().Concat(GetShardSettings());
-
-    /// <summary>Hands over the users and settings that were set through a router, or saved, before the cluster had a catalog.</summary>
-    public List<(CatalogWrite Write, bool IsSaved)> TakeValuesBeforeCatalog() => engine.ShardSettings.TakeForCatalog();
-
-    /// <summary>Records at startup that a parameter's value was saved by CONFIG REWRITE.</summary>
-    public void RecordSavedParameter(ConfigParameter parameter) => engine.ShardSettings.Saved.Add(parameter);
-
-    /// <summary>Records at startup that the users were saved by CONFIG REWRITE, in place of those that the configuration declares.</summary>
-    public void RecordSavedUsers(string declaredLines) => engine.ShardSettings.Saved.AddChangedUsers(declaredLines);
 
     /// <summary>Replaces all function libraries, outside of any command. Returns null, or the error in a library, in which case nothing changes.</summary>
     public string? ReplaceFunctionLibraries(IReadOnlyList<byte[]> libraries) => LoadFunctionLibraries(libraries, keepsOthers: false, replaces: false);

@@ -61,6 +61,9 @@ public sealed class ClientSession
     /// <summary>Whether a router opened this connection for its clients (CLIENT ROUTED). Only a master may serve it.</summary>
     public bool IsRouted { get; internal set; }
 
+    /// <summary>Whether the requests come from another data node: this node's master, or the source of a slot move.</summary>
+    internal bool IsOtherNode => Import is not null || Kind == SessionKind.Master;
+
     /// <summary>Whether the client is a backup tool: it has sent CHECKPOINT MARK, which needs administrator permissions.</summary>
     internal bool IsBackupTool { get; set; }
 

@@ -1,6 +1,7 @@
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.Upgrade;
 using AkkaKv.Slots;
 using AkkaKv.Tests.Commands.Harness;
 
@@ -79,7 +80,7 @@ public sealed class ClusterSettingsWaitTests : IDisposable
         Assert.True(early.Session.IsClosing);
         Assert.Equal("OK", _new.Connect().Line("AUTH saved"));
         Assert.Empty(_new.Engine.Definitions.GetShardSettings());
-        Assert.Equal(_old.Engine.Definitions.GetSettingsForStartingNode(), _new.Engine.Definitions.GetSettingsForStartingNode());
+        Assert.Equal(_old.Engine.BeforeCatalog.GetSettingsForStartingNode(), _new.Engine.BeforeCatalog.GetSettingsForStartingNode());
     }
 
     [Fact]
@@ -137,8 +138,8 @@ public sealed class ClusterSettingsWaitTests : IDisposable
     private void SavePassword()
     {
         Assert.Equal("OK", _old.Line("CONFIG SET requirepass saved"));
-        _old.Engine.Definitions.RecordSavedParameter(Setting.RequirePass);
+        _old.Engine.BeforeCatalog.Saved.Add(Setting.RequirePass);
     }
 
-    private void Fetch() => _new.Engine.Cluster!.SettingsWait!.Receive(_new.Engine, [.. _old.Engine.Definitions.GetSettingsForStartingNode()], _new.NowMs);
+    private void Fetch() => _new.Engine.Cluster!.SettingsWait!.Receive(_new.Engine, [.. _old.Engine.BeforeCatalog.GetSettingsForStartingNode()], _new.NowMs);
 }

@@ -3,6 +3,7 @@ using AkkaKv.Commands.Handlers.Server;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Engine.Access;
+using AkkaKv.Engine.Catalog;
 using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
@@ -143,9 +144,8 @@ internal static class AuthenticationCommands
         }
 
         // While this node still waits for the cluster-wide settings, do not report a wrong password: those settings may define the user.
-        context.Reply.Error(context.Engine.Catalog.MayLackUsers
-            || (context.Engine.Cluster?.SettingsWait is { IsOn: true } && !StartupSettingsSyncGate.IsSource(context.Engine))
-            ? StartupSettingsSyncGate.Error
+        context.Reply.Error(context.Engine.Catalog.MayLackUsers || context.Engine.BeforeCatalog.IsWaitingForUsers
+            ? CatalogGate.LacksUsers
             : CommonErrorReplies.WrongPass);
         return false;
     }

@@ -4,6 +4,7 @@ using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Access;
+using AkkaKv.Engine.Catalog;
 using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Scripts;
@@ -98,7 +99,7 @@ internal static class TrustedRouterCommands
         bool isUnproven = context.IsWord(FirstArgument + 2, "NOPASS"u8) && !routers.HaveUsersChangedWithin(ageMs);
         if (context.Engine.Access.Find(name) is null && context.Engine.Catalog.MayLackUsers)
         {
-            context.Reply.Error(StartupSettingsSyncGate.Error);
+            context.Reply.Error(CatalogGate.LacksUsers);
             return;
         }
 
@@ -134,10 +135,10 @@ internal static class TrustedRouterCommands
 
     private static bool IsWaitingForUsers(CommandContext context)
     {
-        bool waits = context.Engine.Cluster?.SettingsWait is { IsOn: true } && !StartupSettingsSyncGate.IsSource(context.Engine);
+        bool waits = context.Engine.BeforeCatalog.IsWaitingForUsers;
         if (waits)
         {
-            context.Reply.Error(StartupSettingsSyncGate.Error);
+            context.Reply.Error(CatalogGate.LacksUsers);
         }
 
         return waits;

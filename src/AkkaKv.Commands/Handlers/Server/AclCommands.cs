@@ -23,7 +23,7 @@ internal static class AclCommands
     {
         string name = AclByteStringConverter.Of(context.Args[2]);
         string? markBefore = context.Engine.Access.Find(name) is { } known ? PasswordFingerprint.Of(known) : null;
-        bool keepsPasswords = context.Engine.ShardSettings.KeepsPassword(context.Session, ConfiguredPasswords.SubjectOf(name));
+        bool keepsPasswords = context.Engine.BeforeCatalog.Labels.KeepsPassword(context.Session, ConfiguredPasswords.SubjectOf(name));
         if (AclReplies.SetUser(context.Engine.Access, context.Args, context.Reply, keepsPasswords) is { } user)
         {
             context.Engine.ShardSettings.Changed(context.Session, user, hasNewPasswords: PasswordFingerprint.Of(user) != markBefore);
@@ -34,7 +34,7 @@ internal static class AclCommands
     /// <summary>ACL DELUSER name…: the number of users removed. Closes their connections.</summary>
     public static void DeleteUser(CommandContext context)
     {
-        context.Engine.ShardSettings.ReadLabel(context.Session, context.Args[2]);
+        context.Engine.BeforeCatalog.Labels.Read(context.Session, context.Args[2]);
         foreach (AclUser user in AclReplies.DeleteUsers(context.Engine.Access, context.Args, context.Reply))
         {
             context.Engine.ShardSettings.Removed(context.Session, user);

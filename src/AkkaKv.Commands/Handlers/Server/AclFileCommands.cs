@@ -16,7 +16,7 @@ internal static class AclFileCommands
             return;
         }
 
-        if (ShardWideUsersAndConfig.Refusal(context.Session, "aclfile") is { } refusal)
+        if (ShardSettings.Refusal(context.Session, "aclfile") is { } refusal)
         {
             context.Reply.Error(refusal);
             return;

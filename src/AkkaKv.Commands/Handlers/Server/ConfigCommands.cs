@@ -45,14 +45,14 @@ internal static class ConfigCommands
         for (int i = 2; i < args.Count; i += 2)
         {
             values.Add((Encoding.UTF8.GetString(args[i]), Encoding.UTF8.GetString(args[i + 1])));
-            if (ShardWideUsersAndConfig.Refusal(context.Session, values[^1].Name) is { } refusal)
+            if (ShardSettings.Refusal(context.Session, values[^1].Name) is { } refusal)
             {
                 context.Reply.Error(refusal);
                 return;
             }
         }
 
-        values.RemoveAll(value => context.Engine.ShardSettings.KeepsPassword(context.Session, ConfiguredPasswords.SubjectOf(ConfigTable.Find(value.Name))));
+        values.RemoveAll(value => context.Engine.BeforeCatalog.Labels.KeepsPassword(context.Session, ConfiguredPasswords.SubjectOf(ConfigTable.Find(value.Name))));
         if (values.Count == 0)
         {
             context.Reply.Ok();

@@ -1,11 +1,10 @@
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
-using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 
-namespace AkkaKv.Engine.Cluster;
+namespace AkkaKv.Engine.Upgrade;
 
 /// <summary>
 /// Makes a newly started data node wait for the cluster-wide users and settings, which were set through a router and may be missing from its own files. While
@@ -57,9 +56,6 @@ public sealed class StartupSettingsSyncGate : ISessionHost
     /// <inheritdoc/>
     ConnectionBufferSizes ISessionHost.Buffers => default;
 
-    /// <summary>The error for clients while the node waits for the cluster's settings. Clients treat it like LOADING at any start.</summary>
-    internal static ReadOnlySpan<byte> Error => "LOADING This node does not have the users and settings of its cluster yet"u8;
-
     /// <summary>Whether this node's users and settings are authoritative, because routers send changes of users and settings to this node.</summary>
     public static bool IsSource(CommandEngine engine) =>
         !engine.Replication.IsReplica && engine.Server.Loading is null && engine.Cluster is { View.Map: { } map } cluster
@@ -99,7 +95,7 @@ public sealed class StartupSettingsSyncGate : ISessionHost
         if (takesSaved)
         {
             _hasSavedValues = true;
-            engine.ShardSettings.ApplySaved(saved, missing => Execute(engine, missing, nowMs));
+            engine.BeforeCatalog.ApplySaved(saved, missing => Execute(engine, missing, nowMs));
             engine.Server.Log(NoticeLevel, "This node is new, and has taken the users and settings that CONFIG REWRITE saved on a master");
         }
 
@@ -107,7 +103,7 @@ public sealed class StartupSettingsSyncGate : ISessionHost
         if (!_isReceived)
         {
             _isReceived = true;
-            Execute(engine, engine.ShardSettings.FindMissing(changed), nowMs);
+            Execute(engine, engine.BeforeCatalog.FindMissing(changed), nowMs);
         }
 
         // A new node has missed every earlier CONFIG REWRITE. Without this one, it would lack users and settings that the others keep over a full restart.

@@ -1,11 +1,11 @@
 using AkkaKv.Cluster;
-using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Upgrade;
 using AkkaKv.Network;
 using AkkaKv.Node.Peers;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 
-namespace AkkaKv.DataNode.Peers;
+namespace AkkaKv.DataNode.Upgrade;
 
 /// <summary>
 /// Fetches the cluster's users and settings from other data nodes while the keyspace needs them, and answers such requests; see
@@ -68,7 +68,7 @@ internal sealed class ClusterSettingsExchange(
         {
             if (StartupSettingsSyncGate.IsSource(turn.Engine) && !turn.Engine.Replication.IsFenced)
             {
-                Asker.Post(new ClusterSettingsReply([.. turn.Engine.Definitions.GetSettingsForStartingNode()]));
+                Asker.Post(new ClusterSettingsReply([.. turn.Engine.BeforeCatalog.GetSettingsForStartingNode()]));
             }
         }
     }

@@ -1,8 +1,9 @@
 using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Catalog;
 using AkkaKv.Protocol;
 
-namespace AkkaKv.Engine.Execution;
+namespace AkkaKv.Engine.Upgrade;
 
 /// <summary>
 /// The users and parameters that override this node's configuration because CONFIG REWRITE saved them before the last start. A master offers them to new nodes,
@@ -12,7 +13,7 @@ namespace AkkaKv.Engine.Execution;
 /// They are kept apart from <see cref="ShardWideUsersAndConfig"/>, whose values replace those of any node. A saved value may be older than another node's value
 /// or configuration, and the file does not record whether it was set through a router. So only a node without files of its own takes it.
 /// </remarks>
-internal sealed class SavedUsersAndConfig(CommandEngine engine)
+public sealed class SavedUsersAndConfig(CommandEngine engine)
 {
     /// <summary>The request that follows the saved values in a master's answer. Earlier releases skip it, because it names no user or parameter.</summary>
     private static readonly byte[][] EndMark = [[.. "ECHO"u8], [.. "end-of-saved-settings"u8]];
@@ -61,12 +62,12 @@ internal sealed class SavedUsersAndConfig(CommandEngine engine)
     }
 
     /// <summary>Stops offering a parameter, because CONFIG SET has replaced the saved value.</summary>
-    public void Remove(string parameter) => _parameters.Remove(ConfigTable.Find(parameter)!);
+    public void Remove(ConfigParameter parameter) => _parameters.Remove(parameter);
 
     /// <summary>Returns the keys of the saved values, and forgets them.</summary>
     public List<CatalogKey> Take()
     {
-        List<CatalogKey> keys = [.. _parameters.SelectMany(ShardWideUsersAndConfig.KeysOf), .. _users.SelectMany(ShardWideUsersAndConfig.KeysOf)];
+        List<CatalogKey> keys = [.. _parameters.SelectMany(CatalogValues.KeysOf), .. _users.SelectMany(ShardWideUsersAndConfig.KeysOf)];
         _parameters.Clear();
         _users.Clear();
         return keys;
@@ -77,8 +78,8 @@ internal sealed class SavedUsersAndConfig(CommandEngine engine)
     {
         List<byte[][]> requests =
         [
-            .. _parameters.SelectMany(parameter => engine.ShardSettings.RequestsFor(parameter.Name, parameter.Show(engine.Settings))),
-            .. _users.SelectMany(engine.ShardSettings.RequestsFor),
+            .. _parameters.SelectMany(parameter => engine.BeforeCatalog.RequestsFor(parameter.Name, parameter.Show(engine.Settings))),
+            .. _users.SelectMany(engine.BeforeCatalog.RequestsFor),
         ];
         return requests.Count == 0 ? [] : [.. requests, EndMark];
     }
