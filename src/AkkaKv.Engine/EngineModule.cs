@@ -1,3 +1,4 @@
+using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
@@ -33,6 +34,9 @@ internal abstract class EngineModule : IDisposable
     public virtual void EndSlice(long nowMs)
     {
     }
+
+    /// <summary>Whether a propagated write without key arguments changes only the module's state, so that a slot move can skip it.</summary>
+    public virtual bool ChangesNoKeys(CommandRow row) => false;
 
     /// <summary>Handles a command that is not in the command table; null if it is not the module's.</summary>
     public virtual ExecutionResult? DispatchUnknown(RequestDispatcher dispatcher, ClientSession session, in RequestArguments request, long nowMs) => null;

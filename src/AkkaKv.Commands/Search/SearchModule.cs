@@ -1,3 +1,4 @@
+using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
@@ -32,6 +33,9 @@ internal sealed class SearchModule(CommandEngine engine, ulong randomSeed) : Eng
             engine.Waiting.ResumeReady(nowMs);
         }
     }
+
+    /// <summary>Index definitions reach a move's target separately, and FT.DROPINDEX DD propagates each key's deletion as a command of its own.</summary>
+    public override bool ChangesNoKeys(CommandRow row) => row.Module == BuiltInModule.Search;
 
     public override ExecutionResult? DispatchUnknown(RequestDispatcher dispatcher, ClientSession session, in RequestArguments request, long nowMs) =>
         session.Kind == SessionKind.Master && ReplicatedSearchCommands.IsCommand(request[0]) ? _replicated.Dispatch(dispatcher, session, request, nowMs) : null;

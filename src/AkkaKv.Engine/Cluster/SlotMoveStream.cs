@@ -138,16 +138,9 @@ public sealed class SlotMoveStream
             return MovingKeyOverlap.None;
         }
 
-        // Do not forward search commands to the slot move's target. Index definitions are sent separately, in full, and FT.DROPINDEX DD propagates each key's
-        // deletion as a command of its own.
-        if (row.Module == BuiltInModule.Search)
-        {
-            return MovingKeyOverlap.None;
-        }
-
         _keys.Clear();
         CommandKeyExtractor.TryFind(row, request, _keys);
-        IsBroken |= row.Keys.Count == 0 && row.Has(CommandFlags.Write);
+        IsBroken |= row.Keys.Count == 0 && row.Has(CommandFlags.Write) && !ChangesOnlyModule(row);
         int moving = 0;
         foreach ((int position, _) in _keys)
         {
@@ -156,6 +149,8 @@ public sealed class SlotMoveStream
 
         return moving == 0 ? MovingKeyOverlap.None : moving == _keys.Count ? MovingKeyOverlap.Whole : MovingKeyOverlap.Partly;
     }
+
+    private bool ChangesOnlyModule(CommandRow row) => Array.Exists(_engine.Modules, module => module.ChangesNoKeys(row));
 
     private void SendValues(in RequestArguments request)
     {
