@@ -1,6 +1,5 @@
 using AkkaKv.Commands.Catalog;
 using AkkaKv.Commands.Handlers;
-using AkkaKv.Commands.Handlers.Information;
 using AkkaKv.Commands.Handlers.Streams;
 using AkkaKv.Commands.Search;
 using AkkaKv.Definitions.Parameters;
@@ -13,17 +12,16 @@ namespace AkkaKv.Commands;
 /// <summary>Registers all handlers and modules with a <see cref="CommandEngine"/>, and finds the modules' state in it.</summary>
 public static class BuiltInCommands
 {
-    private static readonly CommandHandlerTable Handlers = new([.. DataTypeHandlers.All, .. ServerHandlers.All, .. ModuleHandlers.All]);
-
     /// <summary>Creates an engine that runs all commands on <paramref name="store"/>.</summary>
     public static CommandEngine CreateEngine(
         KeyValueStore store, ServerSettings settings, IServerControl server, IReplicationControl replication, IReplicationStream stream, ulong randomSeed)
     {
-        var engine = new CommandEngine(Handlers, static engine => new CatalogRequests(engine), store, settings, server, replication, stream, randomSeed);
+        var engine = new CommandEngine(static engine => new CatalogRequests(engine), store, settings, server, replication, stream, randomSeed);
         var search = new SearchModule(engine, randomSeed);
         engine.Register(search);
         engine.KeyChanges.Register(search.Indexes.Updates);
         engine.Register(new BlockedClaimReaders(engine));
+        engine.Handlers.Bind([.. DataTypeHandlers.For(engine), .. ServerHandlers.For(engine), .. ModuleHandlers.For(engine)]);
         return engine;
     }
 
@@ -39,6 +37,15 @@ public static class BuiltInCommands
         internal QueryScheduler Queries => engine.Module<SearchModule>().Queries;
 
         /// <summary>Returns the text of INFO EVERYTHING, for callers that are not executing a command.</summary>
-        public string Describe(long nowMs) => InfoCommand.Everything(new CommandContext(engine) { NowMs = nowMs });
+        public string Describe(long nowMs) => ServerHandlers.CreateInfo(engine).Everything(new CommandContext(engine) { NowMs = nowMs });
+    }
+
+    extension(CommandContext context)
+    {
+        /// <summary>The search indexes.</summary>
+        internal IndexCatalog Indexes => context.Module<SearchModule>().Indexes;
+
+        /// <summary>Runs long search queries in short time slices between other requests.</summary>
+        internal QueryScheduler Queries => context.Module<SearchModule>().Queries;
     }
 }

@@ -2,10 +2,12 @@ using System.Runtime.CompilerServices;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Execution.Eviction;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.Statistics;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Hashes;
 using AkkaKv.Protocol;
@@ -13,17 +15,19 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Engine;
 
 /// <summary>
-/// Everything a command handler needs: the request, the reply writer, the data, and key lookups that apply expiry and statistics. Each engine reuses one
-/// instance for every command, so a handler must not keep any of it after returning.
+/// What any command may need: the request, the reply writer, the data, and key lookups that apply expiry and statistics. Each engine reuses one instance for
+/// every command, so a handler must not keep any of it after returning.
 /// </summary>
+/// <remarks>It does not give access to the engine. A handler that needs another part of the server gets that part in its constructor.</remarks>
 public sealed class CommandContext
 {
+    private readonly CommandEngine _engine;
     private RequestArguments _args;
 
     internal CommandContext(CommandEngine engine)
     {
-        Engine = engine;
-        ChangedFields = new ChangedHashFieldTracker(this);
+        _engine = engine;
+        ChangedFields = new ChangedHashFieldTracker(this, engine.PubSub);
 
         // Use a placeholder session until the first command, so that command handlers never need to check it for null.
         Session = new ClientSession(0, new NullSessionHost(), "", "", 0);
@@ -31,14 +35,11 @@ public sealed class CommandContext
         Database = engine.Store[0];
     }
 
-    /// <summary>The engine that runs the command.</summary>
-    public CommandEngine Engine { get; }
-
     /// <summary>The store that holds all databases.</summary>
-    public KeyValueStore Store => Engine.Store;
+    public KeyValueStore Store => _engine.Store;
 
     /// <summary>The server's current settings.</summary>
-    public ServerSettings Settings => Engine.Settings;
+    public ServerSettings Settings => _engine.Settings;
 
     /// <summary>The connection that the command came from.</summary>
     public ClientSession Session { get; internal set; }
@@ -94,6 +95,55 @@ public sealed class CommandContext
 
     /// <summary>Whether the command may block: not in a transaction or script, and never on the link from a master.</summary>
     public bool MayWait => !IsInTransaction && !IsInScript && !IsFromMaster;
+
+    /// <summary>The cluster that this node is a part of; null if there are no shards.</summary>
+    internal ClusterState? Cluster => _engine.Cluster;
+
+    /// <summary>The cluster as the session sees it: null for a router's client, which expects a single server.</summary>
+    internal ClusterState? VisibleCluster => Session.IsRouted ? null : Cluster;
+
+    internal bool IsOnReplica => _engine.Replication.IsReplica;
+
+    internal bool MustAuthenticate => _engine.MustAuthenticate(Session);
+
+    /// <summary>Whether the user may read every key. SORT's BY and GET need this, because the ACL check cannot know which keys their patterns name.</summary>
+    internal bool MayReadAllKeys =>
+        Session.Account is null or { HasAllPermissions: true } || IsFromMaster || _engine.Access.MayReadAllKeys(Session.Account, Row, Args, Database.Index);
+
+    /// <summary>The bytes that count towards maxmemory now.</summary>
+    internal long CountedBytes => _engine.MemoryLimit.CountedBytes;
+
+    internal AccessClockConverter KeyUse => _engine.KeyUseAt(NowMs);
+
+    internal ServerStatistics Statistics => _engine.Statistics;
+
+    internal WriteCommandPropagator Propagation => _engine.Propagation;
+
+    internal KeyChangeNotifier KeyChanges => _engine.KeyChanges;
+
+    internal BlockingKeyWaitQueues AwaitedKeys => _engine.AwaitedKeys;
+
+    internal LazyFree LazyFree => _engine.LazyFree;
+
+    /// <summary>What this server lacks of its master's data.</summary>
+    internal LostWriteList LostWrites => _engine.LostWrites;
+
+    /// <summary>The state of the handler's own family of commands.</summary>
+    internal T Module<T>()
+        where T : EngineModule => _engine.Module<T>();
+
+    internal ulong NextRandom() => _engine.Random.Next();
+
+    /// <inheritdoc cref="CommandEngine.Owns"/>
+    internal bool Owns(ReadOnlySpan<byte> key) => _engine.Owns(key);
+
+    /// <inheritdoc cref="CommandEngine.Block"/>
+    internal void Block(BlockedState state) => _engine.Block(Session, state);
+
+    /// <inheritdoc cref="CommandEngine.RunTransaction"/>
+    internal void RunTransaction(Transaction transaction) => _engine.RunTransaction(transaction);
+
+    internal void RemoveExpiredField(ReadOnlySpan<byte> key, ReadOnlySpan<byte> field) => _engine.Expiry.Fields.Remove(Database, key, field, NowMs);
 
     /// <summary>
     /// Sets the connection, the request and the database for the next command. Unchanged references are not reassigned, because a comparison is cheaper than
@@ -182,7 +232,7 @@ public sealed class CommandContext
     /// For multi-key commands: prefetches the key at argument <paramref name="first"/> and the following ones, which are <paramref name="step"/> arguments
     /// apart. Returns the argument index at which to prefetch again.
     /// </summary>
-    internal int LookAhead(int first, int step) => Engine.LookAhead(Database, Args, first, step);
+    internal int LookAhead(int first, int step) => _engine.LookAhead(Database, Args, first, step);
 
     /// <summary>
     /// Reports that <paramref name="key"/> was created, changed or removed in the selected database. Notifies watching and blocked clients, and makes the
@@ -199,7 +249,7 @@ public sealed class CommandContext
             LeastRecentlyModifiedClock.Set(this, database, key);
         }
 
-        Engine.KeyChanges.KeyChanged(Session, database, key);
+        _engine.KeyChanges.KeyChanged(Session, database, key);
     }
 
     /// <summary>Reports a change that is not tied to one key (FLUSHALL, SWAPDB), so that the command is propagated.</summary>
@@ -214,7 +264,7 @@ public sealed class CommandContext
     {
         if ((Settings.NotifyKeyspaceEvents & kind) != 0)
         {
-            Engine.PubSub.PublishKeyspaceEvent(Settings.NotifyKeyspaceEvents, name, key, database.Index);
+            _engine.PubSub.PublishKeyspaceEvent(Settings.NotifyKeyspaceEvents, name, key, database.Index);
         }
     }
 
@@ -226,7 +276,7 @@ public sealed class CommandContext
     {
         if (before is { } type)
         {
-            Engine.KeyChanges.AnnounceOverwrite(database, key, type);
+            _engine.KeyChanges.AnnounceOverwrite(database, key, type);
         }
     }
 
@@ -235,16 +285,16 @@ public sealed class CommandContext
     /// for overwritten keys are off.
     /// </summary>
     internal DataType? TypeAt(Database database, ReadOnlySpan<byte> key) =>
-        Engine.KeyChanges.AnnouncesOverwrites && database.Find(key) is { Exists: true } entry ? entry.Type : null;
+        _engine.KeyChanges.AnnouncesOverwrites && database.Find(key) is { Exists: true } entry ? entry.Type : null;
 
     /// <summary>Keeps the running command from being propagated, whatever it changed.</summary>
-    public void PropagateNothing() => Engine.Propagation.Suppress();
+    public void PropagateNothing() => _engine.Propagation.Suppress();
 
     /// <summary>Propagates the running command unchanged even though it changed no key (FLUSHALL on an empty store).</summary>
-    public void PropagateVerbatim() => Engine.Propagation.Force();
+    public void PropagateVerbatim() => _engine.Propagation.Force();
 
     /// <summary>Sends the running command unchanged to replicas but not to the AOF, because it changes no data (PUBLISH).</summary>
-    public void PropagateToReplicas() => Engine.Propagation.ForceToReplicas();
+    public void PropagateToReplicas() => _engine.Propagation.ForceToReplicas();
 
     /// <summary>
     /// Propagates another command instead of the running one. Add its <paramref name="argumentCount"/> arguments, including the name, with
@@ -255,15 +305,15 @@ public sealed class CommandContext
     /// <summary>Propagates another command in the given database instead of the running command; see <see cref="PropagateInstead(int)"/>.</summary>
     public void PropagateInstead(Database database, int argumentCount)
     {
-        Engine.Propagation.Suppress();
-        Engine.Propagation.Add(database.Index, argumentCount);
+        _engine.Propagation.Suppress();
+        _engine.Propagation.Add(database.Index, argumentCount);
     }
 
     /// <summary>Adds an argument to the command started by <see cref="PropagateInstead(int)"/>.</summary>
-    public void PropagateArgument(ReadOnlySpan<byte> argument) => Engine.Propagation.AddArgument(argument);
+    public void PropagateArgument(ReadOnlySpan<byte> argument) => _engine.Propagation.AddArgument(argument);
 
     /// <summary>Adds a decimal argument to the command started by <see cref="PropagateInstead(int)"/>.</summary>
-    public void PropagateArgument(long argument) => Engine.Propagation.AddArgument(argument);
+    public void PropagateArgument(long argument) => _engine.Propagation.AddArgument(argument);
 
     /// <summary>Propagates <paramref name="command"/> on <paramref name="key"/> instead of the running command.</summary>
     public void PropagateInstead(ReadOnlySpan<byte> command, ReadOnlySpan<byte> key)
@@ -352,7 +402,7 @@ public sealed class CommandContext
 
         ServerSettings settings = Settings;
         entry.AccessClock = settings.MaxMemoryPolicy.IsLfu
-            ? LfuCounter.Used(entry.AccessClock, NowMs, settings.LfuDecayMinutes, settings.LfuLogFactor, Engine.Random.Next())
+            ? LfuCounter.Used(entry.AccessClock, NowMs, settings.LfuDecayMinutes, settings.LfuLogFactor, _engine.Random.Next())
             : KeyLastAccessClock.At(NowMs);
     }
 
@@ -361,7 +411,7 @@ public sealed class CommandContext
     /// being moved to another shard.
     /// </summary>
     internal bool MayExpire(ReadOnlySpan<byte> key) =>
-        Engine.ExpiresKeys(NowMs) && (Row.Has(CommandFlags.Write) && !IsReadInImportMode() ? Engine.Owns(key) : Engine.Expiry.IsResponsibleFor(key));
+        _engine.ExpiresKeys(NowMs) && (Row.Has(CommandFlags.Write) && !IsReadInImportMode() ? _engine.Owns(key) : _engine.Expiry.IsResponsibleFor(key));
 
     /// <summary>
     /// Whether the command only reads while the server is in import-mode. Such a command must not remove an expired key, because the server being imported from
@@ -385,11 +435,11 @@ public sealed class CommandContext
         KeyValueEntry entry = Lookup(key);
         if (entry.Exists)
         {
-            Engine.Statistics.KeyspaceHits++;
+            _engine.Statistics.KeyspaceHits++;
         }
         else
         {
-            Engine.Statistics.KeyspaceMisses++;
+            _engine.Statistics.KeyspaceMisses++;
             NotifyKeyspaceEvent(KeyspaceEvents.KeyMiss, "keymiss"u8, key);
         }
 
@@ -412,10 +462,10 @@ public sealed class CommandContext
             return entry;
         }
 
-        if (MayExpire(key) || (Engine.Replication.IsReplica && Row.Has(CommandFlags.Write)))
+        if (MayExpire(key) || (_engine.Replication.IsReplica && Row.Has(CommandFlags.Write)))
         {
             // Remove the expired key. A writable replica does so too, so that a write does not modify an expired value.
-            Engine.Expiry.Remove(database, key);
+            _engine.Expiry.Remove(database, key);
         }
 
         return default;
@@ -438,7 +488,7 @@ public sealed class CommandContext
         }
 
         MayDropFields = false;
-        return Engine.Expiry.Fields.RemoveSome(database, key, NowMs);
+        return _engine.Expiry.Fields.RemoveSome(database, key, NowMs);
     }
 
     private sealed class NullSessionHost : ISessionHost

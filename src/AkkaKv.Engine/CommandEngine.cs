@@ -36,12 +36,12 @@ public sealed class CommandEngine : IDisposable
 
     /// <summary>Creates a command engine that works on <paramref name="store"/>.</summary>
     public CommandEngine(
-        CommandHandlerTable handlers, Func<CommandEngine, CatalogGate> createCatalogGate, KeyValueStore store, ServerSettings settings, IServerControl server,
+        Func<CommandEngine, CatalogGate> createCatalogGate, KeyValueStore store, ServerSettings settings, IServerControl server,
         IReplicationControl replication, IReplicationStream stream, ulong randomSeed)
     {
-        Handlers = handlers;
         Store = store;
         Settings = settings;
+        Statistics = new ServerStatistics(Table.IdCount);
         PubSub = new PubSubHub(IsForeign);
         Random = new RandomSequence(randomSeed);
         Closing = new ClientSessionCloser(this);
@@ -49,17 +49,16 @@ public sealed class CommandEngine : IDisposable
         KeyChanges = new KeyChangeNotifier(this);
         Events = new EngineHostEventHandler(this);
         Definitions = new NonKeyStateTransfer(this);
-        LostWrites = new LostWriteList(this);
+        LostWrites = new LostWriteList(server, Statistics);
         store.Limits.CopyFrom(settings.Encodings);
         settings.Encodings = store.Limits;
         Access = AccessControl.Of(settings, Table.WithCategories(settings.Get(Setting.HasRedisAclCategories)));
         settings.NotifyKeyspaceEventsChanged += KeyChanges.WatchNewKeys;
         KeyChanges.WatchNewKeys();
         Server = server;
-        Routers = new RouterReconnectHistory(this);
-        Admission = new ConnectionAdmission(this);
+        Routers = new RouterReconnectHistory(server);
+        Admission = new ConnectionAdmission(server, settings, Statistics);
         Replication = replication;
-        Statistics = new ServerStatistics(Table.IdCount);
         SlowLog = new CommandLog(settings, Setting.SlowLogMaxLength);
         Calls = new CommandCallRecorder(this);
         Propagation = new WriteCommandPropagator(stream, replication, areRenamed: settings.Commands != Table);
@@ -97,8 +96,8 @@ public sealed class CommandEngine : IDisposable
     /// <summary>The commands under their Redis names. <see cref="ServerSettings.Commands"/> has the names after rename-command.</summary>
     public CommandTable Table { get; } = CommandTable.Default;
 
-    /// <summary>The handlers of the rows of <see cref="Table"/>.</summary>
-    internal CommandHandlerTable Handlers { get; }
+    /// <summary>The handlers of the rows of <see cref="Table"/>, which the engine's creator binds before the first request.</summary>
+    internal CommandHandlerTable Handlers { get; } = new();
 
     /// <summary>The modules, in the order in which they were registered.</summary>
     internal EngineModule[] Modules { get; private set; } = [];
@@ -129,6 +128,9 @@ public sealed class CommandEngine : IDisposable
 
     /// <summary>The ACL users and their permissions.</summary>
     internal AccessControl Access { get; }
+
+    /// <summary>Applies the ACL users to connections.</summary>
+    internal SessionAccessControl Logins => new(this);
 
     /// <summary>The server process that hosts the engine.</summary>
     public IServerControl Server { get; }
@@ -201,11 +203,6 @@ public sealed class CommandEngine : IDisposable
 
     /// <summary>Tracks which writes in the replication stream belong to a slot move.</summary>
     internal SlotMoveWriteTagger MoveMarks { get; }
-
-    /// <summary>
-    /// The cluster as a session sees it: null for a router's client, which expects a single server. Pass a null session for the node's own view.
-    /// </summary>
-    internal ClusterState? VisibleCluster(ClientSession? session) => session is { IsRouted: true } ? null : Cluster;
 
     /// <summary>Writes executed commands to the replication stream.</summary>
     public WriteCommandPropagator Propagation { get; }
@@ -320,7 +317,7 @@ public sealed class CommandEngine : IDisposable
         ClientSession session = Sessions.Add(host, address, localAddress, nowMs);
         session.Commands = Settings.Commands;
         session.Reply.ShortestDoubles = Settings.RepliesAsRedis8;
-        this.LogOut(session);
+        Logins.LogOut(session);
         return session;
     }
 
@@ -496,9 +493,6 @@ public sealed class CommandEngine : IDisposable
         Waiting.Add(session);
         _runner.HasBlocked = true;
     }
-
-    /// <summary>Unblocks a client session whose reply has been written. The session's connection is notified when the running command ends.</summary>
-    internal void Unblock(ClientSession session) => Waiting.Finish(session);
 
     /// <summary>
     /// Whether commands that change no data may be sent to replicas. False on a replica, which only relays; during a planned failover, when the replication

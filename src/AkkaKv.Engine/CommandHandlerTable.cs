@@ -6,12 +6,12 @@ namespace AkkaKv.Engine;
 public delegate void CommandHandler(CommandContext context);
 
 /// <summary>The handler of each runnable row of <see cref="CommandTable.Default"/>.</summary>
-public readonly struct CommandHandlerTable
+public readonly struct CommandHandlerTable()
 {
     private readonly CommandHandler[] _byRowId = new CommandHandler[CommandTable.Default.IdCount];
 
     /// <summary>Binds handlers to rows by their full names. Throws unless every runnable row, and no other, has exactly one.</summary>
-    public CommandHandlerTable((string Name, CommandHandler Handler)[] handlers)
+    public void Bind((string Name, CommandHandler Handler)[] handlers)
     {
         var unbound = new Dictionary<string, CommandHandler>(handlers.Length, StringComparer.OrdinalIgnoreCase);
         foreach ((string name, CommandHandler handler) in handlers)

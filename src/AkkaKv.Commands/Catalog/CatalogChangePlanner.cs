@@ -99,7 +99,8 @@ internal sealed class CatalogChangePlanner(CommandEngine engine, ClientSession s
             return;
         }
 
-        foreach (ConfigParameter parameter in AtomicConfigSetApplier.Try(engine, values, session, _undo).Where(parameter => parameter.IsClusterWide))
+        List<ConfigParameter> changed = new AtomicConfigSetApplier(engine).Try(values, session, _undo);
+        foreach (ConfigParameter parameter in changed.Where(parameter => parameter.IsClusterWide))
         {
             Write(new CatalogWrite(CatalogValues.KeyOf(parameter), parameter.Show(engine.Settings)));
             if (parameter == Setting.RequirePass)

@@ -31,10 +31,10 @@ public static class BlockingCommandExtensions
         var blocked = new BlockedOnKeys(new OwnedRequestArguments(context.Args), context.Row, context.Database.Index, wait) { DeadlineMs = deadlineMs };
         for (int i = firstKey; i < firstKey + keyCount; i++)
         {
-            context.Engine.AwaitedKeys.Add(context.Session, blocked, context.Args[i]);
+            context.AwaitedKeys.Add(context.Session, blocked, context.Args[i]);
         }
 
-        context.Engine.Block(context.Session, blocked);
+        context.Block(blocked);
         return true;
     }
 

@@ -25,7 +25,7 @@ internal static class LargeAllocationCheck
         }
 
         bool countsOnlyValue = settings.MaxMemoryPolicy.Order != EvictionOrder.None || context.IsInTransaction || context.IsInScript;
-        long staying = countsOnlyValue ? bytes : context.Engine.MemoryLimit.CountedBytes - context.Store.ReclaimBytes;
+        long staying = countsOnlyValue ? bytes : context.CountedBytes - context.Store.ReclaimBytes;
         return staying + addedBytes - ToleratedExcessBytes <= settings.MaxMemory;
     }
 

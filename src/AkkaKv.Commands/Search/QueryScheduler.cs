@@ -201,7 +201,7 @@ internal sealed class QueryScheduler(CommandEngine engine)
         session.Traffic.ReplyBytes += replyBytes;
         engine.Calls.RecordCompletedCall(
             session, blocked.Row, request, new CommandCallCost(blocked.Nanoseconds, CommandCallCost.SizeOf(request), replyBytes), failed, nowMs);
-        engine.Unblock(session);
+        engine.Waiting.Finish(session);
         _hasFinished = true;
     }
 }

@@ -30,7 +30,7 @@ public static class CertificateLogin
         }
         else
         {
-            engine.LogDenial(session, CertifiedUsers.Refusal(names), nowMs);
+            engine.Logins.LogDenial(session, CertifiedUsers.Refusal(names), nowMs);
         }
     }
 

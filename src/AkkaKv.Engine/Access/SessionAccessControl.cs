@@ -10,21 +10,21 @@ namespace AkkaKv.Engine.Access;
 /// Applies ACL users to connections: logs connections in and out, checks their requests' permissions, and closes them if their user is deleted or loses access
 /// to a subscribed channel.
 /// </summary>
-internal static class SessionAccessControl
+internal readonly struct SessionAccessControl(CommandEngine engine)
 {
     /// <summary>Resets the connection to the default user. It counts as authenticated if that user needs no password.</summary>
-    public static void LogOut(this CommandEngine engine, ClientSession session)
+    public void LogOut(ClientSession session)
     {
         session.Account = engine.Access.Default;
         session.IsAuthenticated = engine.Access.Default.IsOpen;
     }
 
     /// <summary>Logs the connection in. Returns false, and adds an ACL LOG entry, if the name or password is rejected.</summary>
-    public static bool TryLogIn(this CommandContext context, ReadOnlySpan<byte> user, ReadOnlySpan<byte> password)
+    public bool TryLogIn(CommandContext context, ReadOnlySpan<byte> user, ReadOnlySpan<byte> password)
     {
         string name = AclByteStringConverter.Of(user);
         ClientSession session = context.Session;
-        if (context.Engine.Access.Authenticate(name, password) is { } account)
+        if (engine.Access.Authenticate(name, password) is { } account)
         {
             session.Account = account;
             session.IsAuthenticated = true;
@@ -32,12 +32,12 @@ internal static class SessionAccessControl
         }
 
         AclRequestOrigin origin = session.Transaction is null && !context.IsInTransaction ? AclRequestOrigin.TopLevel : AclRequestOrigin.Transaction;
-        context.Engine.LogDenial(session, new AclLogEntry(AclDenialReason.Login, origin, AclByteStringConverter.Of(context.Args[0]), name), context.NowMs);
+        LogDenial(session, new AclLogEntry(AclDenialReason.Login, origin, AclByteStringConverter.Of(context.Args[0]), name), context.NowMs);
         return false;
     }
 
     /// <summary>Checks a request against the connection's user, and records a denial in ACL LOG.</summary>
-    public static AclDenial CheckAccess(this CommandEngine engine, ClientSession session, CommandRow row, in RequestArguments request, AclRequestOrigin origin)
+    public AclDenial CheckAccess(ClientSession session, CommandRow row, in RequestArguments request, AclRequestOrigin origin)
     {
         if (session.Account is not { } user)
         {
@@ -45,25 +45,18 @@ internal static class SessionAccessControl
         }
 
         AclDenial denial = engine.Access.Check(
-            user, row, request, origin == AclRequestOrigin.Script ? engine.Scripts.Running.DatabaseIndex : NextDatabase(engine, session));
+            user, row, request, origin == AclRequestOrigin.Script ? engine.Scripts.Running.DatabaseIndex : NextDatabase(session));
         if (!denial.IsAllowed)
         {
             string subject = denial.Argument == 0 ? row.FullName : AclByteStringConverter.Of(request[denial.Argument]);
-            engine.LogDenial(session, new AclLogEntry(denial.Reason, origin, subject, user.Name), session.LastInteractionMs);
+            LogDenial(session, new AclLogEntry(denial.Reason, origin, subject, user.Name), session.LastInteractionMs);
         }
 
         return denial;
     }
 
-    /// <summary>
-    /// Whether the current user may read every key. SORT's BY and GET need this, because the ACL check cannot know which keys their patterns name.
-    /// </summary>
-    public static bool MayReadAllKeys(this CommandContext context) =>
-        context.Session.Account is null or { HasAllPermissions: true } || context.IsFromMaster
-        || context.Engine.Access.MayReadAllKeys(context.Session.Account, context.Row, context.Args, context.Database.Index);
-
     /// <summary>Closes the connections of a deleted user. The connection that deleted it is closed after its reply.</summary>
-    public static void CloseSessionsOf(this CommandEngine engine, AclUser user, ClientSession? current)
+    public void CloseSessionsOf(AclUser user, ClientSession? current)
     {
         engine.Routers.UserRemoved(user.Name);
         foreach (ClientSession session in engine.Sessions.All)
@@ -73,7 +66,7 @@ internal static class SessionAccessControl
                 continue;
             }
 
-            engine.LogOut(session);
+            LogOut(session);
             session.IsAuthenticated = false;
             if (session == current)
             {
@@ -88,7 +81,7 @@ internal static class SessionAccessControl
     }
 
     /// <summary>After an ACL change, closes the user's connections that subscribe to a channel that is now forbidden.</summary>
-    public static void CloseRefusedListeners(this CommandEngine engine, AclUser user)
+    public void CloseRefusedListeners(AclUser user)
     {
         if (user.HasAllPermissions)
         {
@@ -105,7 +98,7 @@ internal static class SessionAccessControl
     }
 
     /// <summary>Replaces all users with those of an ACL file. Returns null, or the file's errors, in which case nothing changes.</summary>
-    public static string? ReplaceUsers(this CommandEngine engine, string path, string text, ClientSession current)
+    public string? ReplaceUsers(string path, string text, ClientSession current)
     {
         AccessControl access = engine.Access;
         List<AclUser> users = AclFile.Parse(access, path, text, out string errors);
@@ -126,13 +119,13 @@ internal static class SessionAccessControl
         foreach (AclUser user in gone)
         {
             access.Remove(user.Name);
-            engine.CloseSessionsOf(user, current);
+            CloseSessionsOf(user, current);
         }
 
         foreach (AclUser user in users)
         {
             access.Put(user);
-            engine.CloseRefusedListeners(access.Find(user.Name)!);
+            CloseRefusedListeners(access.Find(user.Name)!);
         }
 
         return null;
@@ -142,7 +135,7 @@ internal static class SessionAccessControl
     /// The database in which the connection's next command will run. In a transaction, the last queued SELECT determines it. EXEC repeats the ACL check for
     /// each command.
     /// </summary>
-    private static int NextDatabase(CommandEngine engine, ClientSession session) =>
+    private int NextDatabase(ClientSession session) =>
         session.Transaction?.LastSelect is { } select && AclDatabaseRules.TryRead(select.Arguments.View[1], engine.Access.DatabaseCount, out int database)
             ? database
             : session.DatabaseIndex;
@@ -153,7 +146,7 @@ internal static class SessionAccessControl
         && subscriptions.Patterns.All(pattern => AccessControl.MayUseChannel(user, pattern, isPattern: true));
 
     /// <summary>Adds a refusal to ACL LOG.</summary>
-    public static void LogDenial(this CommandEngine engine, ClientSession session, AclLogEntry entry, long nowMs)
+    public void LogDenial(ClientSession session, AclLogEntry entry, long nowMs)
     {
         System.Text.StringBuilder client = new();
         ClientDescription.Append(client, session, nowMs);

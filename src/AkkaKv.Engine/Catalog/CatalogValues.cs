@@ -1,6 +1,5 @@
 using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Parameters;
-using AkkaKv.Engine.Access;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
@@ -51,7 +50,7 @@ public sealed class CatalogValues(CommandEngine engine)
         {
             return ConfigTable.Find(key.Name) is not { IsClusterWide: true } parameter || value is null ? "this program has no such setting"
                 : engine.Definitions.Passwords.IsFromFile(parameter) ? null
-                : AtomicConfigSetApplier.ApplyOne(engine, parameter, value);
+                : new AtomicConfigSetApplier(engine).ApplyOne(parameter, value);
         }
 
         AclUser? known = Access.Find(key.Name);
@@ -59,12 +58,12 @@ public sealed class CatalogValues(CommandEngine engine)
         {
             Access.Put(changed);
             engine.Routers.UsersChanged();
-            engine.CloseRefusedListeners(Access.Find(key.Name)!);
+            engine.Logins.CloseRefusedListeners(Access.Find(key.Name)!);
             CloseEarlyLogins(key, known);
         }
         else if (error is null && known is not null && Access.Remove(key.Name))
         {
-            engine.CloseSessionsOf(known, current: null);
+            engine.Logins.CloseSessionsOf(known, current: null);
         }
 
         return error;

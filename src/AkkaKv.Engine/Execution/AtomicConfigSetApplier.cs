@@ -9,16 +9,15 @@ namespace AkkaKv.Engine.Execution;
 public sealed record ConfigSetError(string Name, string? Reason);
 
 /// <summary>Applies a CONFIG SET atomically: all parameters or none. Effects that depend on several parameters run once, at the end.</summary>
-internal static class AtomicConfigSetApplier
+internal sealed class AtomicConfigSetApplier(CommandEngine engine)
 {
     /// <summary>Sets the parameters, and rolls all of them back on failure. Returns the problem, or null.</summary>
-    /// <param name="engine">The engine whose settings change.</param>
     /// <param name="values">The names and new values of the parameters to set.</param>
     /// <param name="session">The client that sent CONFIG SET.</param>
-    public static ConfigSetError? Apply(CommandEngine engine, IReadOnlyList<(string Name, string Value)> values, ClientSession session)
+    public ConfigSetError? Apply(IReadOnlyList<(string Name, string Value)> values, ClientSession session)
     {
-        values = [.. values.Where(value => !IsUnchangedFixedValue(engine, value.Name, value.Value))];
-        if (Validate(engine, values, session, out List<ConfigParameter> parameters) is { } invalid)
+        values = [.. values.Where(value => !IsUnchangedFixedValue(value.Name, value.Value))];
+        if (Validate(values, session, out List<ConfigParameter> parameters) is { } invalid)
         {
             return invalid;
         }
@@ -26,16 +25,16 @@ internal static class AtomicConfigSetApplier
         Action[] restore = [.. parameters.Select(parameter => parameter.CaptureUndo(engine.Settings))];
         for (int i = 0; i < parameters.Count; i++)
         {
-            if (Change(engine, parameters[i], values[i].Value, restore[i]) is { } wrong)
+            if (Change(parameters[i], values[i].Value, restore[i]) is { } wrong)
             {
-                RollBack(engine, parameters, restore, i);
+                RollBack(parameters, restore, i);
                 return new ConfigSetError(values[i].Name, wrong);
             }
         }
 
         if (engine.Server.EndSettings() is { } problem)
         {
-            RollBack(engine, parameters, restore, parameters.Count);
+            RollBack(parameters, restore, parameters.Count);
             engine.Server.EndSettings();
             return new ConfigSetError(values[^1].Name, problem);
         }
@@ -58,10 +57,10 @@ internal static class AtomicConfigSetApplier
     /// Gives the parameters their values for a moment, and pushes the steps that undo that. Returns them, or none if the CONFIG SET would fail. Only the
     /// effects that can be refused, and are harmless to undo, take place.
     /// </summary>
-    public static List<ConfigParameter> Try(CommandEngine engine, IReadOnlyList<(string Name, string Value)> values, ClientSession session, Stack<Action> undo)
+    public List<ConfigParameter> Try(IReadOnlyList<(string Name, string Value)> values, ClientSession session, Stack<Action> undo)
     {
-        values = [.. values.Where(value => !IsUnchangedFixedValue(engine, value.Name, value.Value))];
-        if (Validate(engine, values, session, out List<ConfigParameter> parameters) is not null)
+        values = [.. values.Where(value => !IsUnchangedFixedValue(value.Name, value.Value))];
+        if (Validate(values, session, out List<ConfigParameter> parameters) is not null)
         {
             return [];
         }
@@ -95,9 +94,9 @@ internal static class AtomicConfigSetApplier
     /// <summary>
     /// Sets one parameter to the value that the cluster's catalog has. Returns the problem, or null. The default user's password is left alone.
     /// </summary>
-    public static string? ApplyOne(CommandEngine engine, ConfigParameter parameter, string value)
+    public string? ApplyOne(ConfigParameter parameter, string value)
     {
-        string? problem = Change(engine, parameter, value, parameter.CaptureUndo(engine.Settings));
+        string? problem = Change(parameter, value, parameter.CaptureUndo(engine.Settings));
         if (parameter == Setting.MaxMemory || parameter == Setting.MaxMemoryPolicy)
         {
             engine.MemoryLimit.LimitChanged();
@@ -106,8 +105,7 @@ internal static class AtomicConfigSetApplier
         return problem;
     }
 
-    private static ConfigSetError? Validate(
-        CommandEngine engine, IReadOnlyList<(string Name, string Value)> values, ClientSession session, out List<ConfigParameter> parameters)
+    private ConfigSetError? Validate(IReadOnlyList<(string Name, string Value)> values, ClientSession session, out List<ConfigParameter> parameters)
     {
         parameters = new List<ConfigParameter>(values.Count);
         var names = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
@@ -145,10 +143,10 @@ internal static class AtomicConfigSetApplier
     /// Whether the request sets bind, port or tls-port to its current value. Unlike Redis, AkkaKv cannot change these at run time, but it accepts a request
     /// that changes nothing.
     /// </summary>
-    private static bool IsUnchangedFixedValue(CommandEngine engine, string name, string value) =>
+    private bool IsUnchangedFixedValue(string name, string value) =>
         ConfigTable.Find(name) is { Name: "bind" or "port" or "tls-port" } parameter && parameter.Show(engine.Settings) == value;
 
-    private static string? Change(CommandEngine engine, ConfigParameter parameter, string value, Action restore)
+    private string? Change(ConfigParameter parameter, string value, Action restore)
     {
         string directory = engine.Settings.Get(Setting.Dir);
         if (parameter.Change(engine.Settings, value) is { } wrong)
@@ -165,7 +163,7 @@ internal static class AtomicConfigSetApplier
         return refusal;
     }
 
-    private static void RollBack(CommandEngine engine, List<ConfigParameter> parameters, Action[] restore, int count)
+    private void RollBack(List<ConfigParameter> parameters, Action[] restore, int count)
     {
         for (int i = 0; i < count; i++)
         {

@@ -1,4 +1,5 @@
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Channels;
 
 namespace AkkaKv.Engine.Execution;
 
@@ -6,7 +7,7 @@ namespace AkkaKv.Engine.Execution;
 /// The fields that the running command has changed in the hash at argument 1, stored as argument indexes. They are used for field-level keyspace events and for
 /// the propagated commands.
 /// </summary>
-internal sealed class ChangedHashFieldTracker(CommandContext context)
+internal sealed class ChangedHashFieldTracker(CommandContext context, PubSubHub pubSub)
 {
     /// <summary>The largest capacity at which the list of changed hash fields is reused for the next command instead of being released.</summary>
     private const int RetainedCapacityMax = 4096;
@@ -45,10 +46,9 @@ internal sealed class ChangedHashFieldTracker(CommandContext context)
         ReadOnlySpan<byte> key = context.Args[1];
         context.NotifyKeyspaceEvent(KeyspaceEvents.Hash, name, key);
         KeyspaceEvents configured = context.Settings.NotifyKeyspaceEvents;
-        if (context.Engine.PubSub.WantsFieldEvents(configured))
+        if (pubSub.WantsFieldEvents(configured))
         {
-            context.Engine.PubSub.PublishFieldEvent(
-                configured, name, key, _arguments.ConvertAll(argument => context.Args[argument].ToArray()), context.Database.Index);
+            pubSub.PublishFieldEvent(configured, name, key, _arguments.ConvertAll(argument => context.Args[argument].ToArray()), context.Database.Index);
         }
     }
 

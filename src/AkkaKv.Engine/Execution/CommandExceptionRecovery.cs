@@ -70,7 +70,7 @@ internal static class CommandExceptionRecovery
             }
 
             // The failed command may have stored some fields without signalling the change.
-            context.Engine.KeyChanges.KeyMayHaveChanged(context.Args[position]);
+            context.KeyChanges.KeyMayHaveChanged(context.Args[position]);
         }
     }
 }

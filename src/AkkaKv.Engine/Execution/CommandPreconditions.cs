@@ -5,7 +5,6 @@ using AkkaKv.Definitions;
 using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
-using AkkaKv.Engine.Access;
 using AkkaKv.Engine.Catalog;
 using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.Host;
@@ -218,7 +217,7 @@ internal sealed class CommandPreconditions
         // Skip the ACL check for a user who has all permissions.
         if (session.Account is { HasAllPermissions: false } && !fromMaster)
         {
-            AclDenial denial = _engine.CheckAccess(
+            AclDenial denial = _engine.Logins.CheckAccess(
                 session, row, request, session.Transaction is null ? AclRequestOrigin.TopLevel : AclRequestOrigin.Transaction);
             if (!denial.IsAllowed)
             {

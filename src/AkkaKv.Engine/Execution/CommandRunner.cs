@@ -1,7 +1,6 @@
 using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
-using AkkaKv.Engine.Access;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Engine.Statistics;
 using AkkaKv.Engine.Tracking;
@@ -157,7 +156,7 @@ internal sealed class CommandRunner
             return true;
         }
 
-        AclDenial denial = _engine.CheckAccess(session, queued.Row, queued.Arguments.View, AclRequestOrigin.Transaction);
+        AclDenial denial = _engine.Logins.CheckAccess(session, queued.Row, queued.Arguments.View, AclRequestOrigin.Transaction);
         if (!denial.IsAllowed)
         {
             session.Reply.Error(denial.ErrorInExec());
@@ -247,7 +246,7 @@ internal sealed class CommandRunner
             bool failed = RecordErrors(session.Reply);
             ObserveLatency(blocked.Row, nanoseconds);
             _calls.EndedWait(session, blocked, nanoseconds, session.Output.Length - replied, failed, nowMs);
-            _engine.Unblock(session);
+            _engine.Waiting.Finish(session);
         }
     }
 
@@ -262,7 +261,7 @@ internal sealed class CommandRunner
     private bool ServeFrom(BlockedOnKeys blocked, ReadOnlySpan<byte> key)
     {
         if (_engine.Settings.RepliesAsRedis8 && _context.Session.Account is { HasAllPermissions: false }
-            && _engine.CheckAccess(_context.Session, blocked.Row, _context.Args, AclRequestOrigin.TopLevel) is { IsAllowed: false } denial)
+            && _engine.Logins.CheckAccess(_context.Session, blocked.Row, _context.Args, AclRequestOrigin.TopLevel) is { IsAllowed: false } denial)
         {
             _context.Reply.Error(AclByteStringConverter.Bytes(denial.Error(blocked.Row)));
             return true;

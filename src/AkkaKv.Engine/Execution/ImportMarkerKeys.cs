@@ -31,8 +31,7 @@ public static class ImportMarkerKeys
     internal static bool IsNeverEvicted(ReadOnlySpan<byte> key) => IsOfRestore(key) || IsPartialValue(key);
 
     /// <summary>Whether this node has slot 0 of a cluster in which a restore is running or was interrupted.</summary>
-    internal static bool ShowsUnfinishedRestore(CommandEngine engine) =>
-        engine.Server.Loading is null && engine.Owns(FirstRestoreKey) && engine.Store[0].Find(FirstRestoreKey).Exists;
+    internal static bool ShowsUnfinishedRestore(CommandContext context) => context.Owns(FirstRestoreKey) && context.Store[0].Find(FirstRestoreKey).Exists;
 
     /// <summary>
     /// Whether a backup tool's command is exempt from the maxmemory check when it is queued, so that the tool can clear or promote a target server that is

@@ -78,7 +78,7 @@ public sealed class RepliesAwaitingDisk
             {
                 _waiting.Remove(wait);
                 wait.Session.Output.Write(wait.Reply);
-                _engine.Unblock(wait.Session);
+                _engine.Waiting.Finish(wait.Session);
                 _engine.Housekeeping.RequestTurn();
             }
         }

@@ -1,3 +1,4 @@
+using AkkaKv.Engine.Statistics;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
 
@@ -7,14 +8,11 @@ namespace AkkaKv.Engine.Host;
 /// What a replica lacks of its master's data: parts of a snapshot that it left out, and commands that it skipped or that failed. While the list has a line, the
 /// data match no replication offset.
 /// </summary>
-public sealed class LostWriteList
+public sealed class LostWriteList(IServerControl server, ServerStatistics statistics)
 {
     private const int LinesMax = 100;
 
-    private readonly CommandEngine _engine;
     private readonly List<string> _lines = [];
-
-    internal LostWriteList(CommandEngine engine) => _engine = engine;
 
     /// <summary>One sentence for each loss, without repetitions.</summary>
     public IReadOnlyList<string> Lines => _lines;
@@ -60,10 +58,10 @@ public sealed class LostWriteList
     /// <summary>Records, counts and logs a master's command that is lost without an error reply.</summary>
     internal void Report(string line)
     {
-        _engine.Statistics.UnexpectedErrorReplies++;
+        statistics.UnexpectedErrorReplies++;
         if (Add(line))
         {
-            _engine.Server.Log(3, _lines[^1]);
+            server.Log(3, _lines[^1]);
         }
     }
 }

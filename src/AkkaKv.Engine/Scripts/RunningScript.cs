@@ -2,7 +2,6 @@ using System.Text;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Table;
-using AkkaKv.Engine.Access;
 using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
@@ -242,7 +241,7 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
             return "ERR Can not execute the command on a stale replica"u8;
         }
 
-        if (!fromMaster && _engine.CheckAccess(Caller, row, request, AclRequestOrigin.Script) is { IsAllowed: false } denial)
+        if (!fromMaster && _engine.Logins.CheckAccess(Caller, row, request, AclRequestOrigin.Script) is { IsAllowed: false } denial)
         {
             return AclByteStringConverter.Bytes(denial.ErrorInScript());
         }

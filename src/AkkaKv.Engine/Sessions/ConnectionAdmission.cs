@@ -1,5 +1,8 @@
 using System.Text;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Statistics;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Engine.Sessions;
@@ -20,7 +23,7 @@ internal enum ConnectionPlace : byte
 /// They use the clients' port, so a connection beyond the limit is accepted as a candidate, which may only log in and introduce itself. Routers can take half
 /// of the reserve, and the others another quarter. The rest is for candidates, and for connections that are opening or closing.
 /// </remarks>
-public sealed class ConnectionAdmission(CommandEngine engine)
+public sealed class ConnectionAdmission(IServerControl server, ServerSettings settings, ServerStatistics statistics)
 {
     private const long CandidateMaxMs = 2_000;
     private const int CandidateRequestsMax = 8;
@@ -31,16 +34,16 @@ public sealed class ConnectionAdmission(CommandEngine engine)
 
     private static ReadOnlySpan<byte> Full => "ERR max number of clients reached"u8;
 
-    private int Reserve => engine.Settings.ReservedConnections;
+    private int Reserve => settings.ReservedConnections;
 
-    private long MonotonicMs => engine.Server.TimestampNanoseconds / 1_000_000;
+    private long MonotonicMs => server.TimestampNanoseconds / 1_000_000;
 
     /// <summary>Gives a new connection its place.</summary>
     /// <param name="session">The connection's session.</param>
     /// <param name="isCrowded">Whether <c>maxclients</c> sockets were open. During a long script, sessions outlive their sockets.</param>
     public void Admit(ClientSession session, bool isCrowded)
     {
-        if (!isCrowded || _clients < engine.Settings.MaxClients)
+        if (!isCrowded || _clients < settings.MaxClients)
         {
             session.Place = ConnectionPlace.Client;
             _clients++;
@@ -144,7 +147,7 @@ public sealed class ConnectionAdmission(CommandEngine engine)
 
     private void Reject(ClientSession session)
     {
-        engine.Statistics.ConnectionsRejected++;
+        statistics.ConnectionsRejected++;
         session.IsClosing = true;
         Release(session);
     }

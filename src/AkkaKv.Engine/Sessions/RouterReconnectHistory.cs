@@ -1,10 +1,12 @@
+using AkkaKv.Engine.Host;
+
 namespace AkkaKv.Engine.Sessions;
 
 /// <summary>
 /// Remembers recent deliberate disconnects and ACL user changes. A router that reconnects to this node uses them to decide whether its own client may stay
 /// connected.
 /// </summary>
-public sealed class RouterReconnectHistory(CommandEngine engine)
+public sealed class RouterReconnectHistory(IServerControl server)
 {
     /// <summary>
     /// How many ids of deliberately disconnected clients are remembered. A router asks about a closed connection within milliseconds, so only the newest ids
@@ -19,9 +21,9 @@ public sealed class RouterReconnectHistory(CommandEngine engine)
     private readonly HashSet<long> _closedIds = [];
     private readonly Queue<long> _closedIdsInOrder = new();
     private readonly Dictionary<string, long> _removedUsersAtMs = new(StringComparer.Ordinal);
-    private long _usersChangedAtMs = engine.Server.TimestampNanoseconds / 1_000_000;
+    private long _usersChangedAtMs = server.TimestampNanoseconds / 1_000_000;
 
-    private long MonotonicMs => engine.Server.TimestampNanoseconds / 1_000_000;
+    private long MonotonicMs => server.TimestampNanoseconds / 1_000_000;
 
     /// <summary>
     /// Whether a connection is listed as a client for the session <paramref name="asker"/>. If that session comes through a router, each routed client is

@@ -22,6 +22,8 @@ internal sealed class CommandCallRecorder(CommandEngine engine)
     /// <summary>The hot key collection that HOTKEYS START began, running or stopped; null if there is none.</summary>
     public HotKeys? HotKeys { get; set; }
 
+    public void StartHotKeys(HotKeysOptions options, long nowMs) => HotKeys = new HotKeys(engine, options, nowMs);
+
     /// <summary>
     /// Records a command call in the statistics and command logs. Used for a command that has replied, or that has blocked without waiting for keys.
     /// </summary>

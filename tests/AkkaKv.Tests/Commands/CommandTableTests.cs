@@ -137,10 +137,13 @@ public sealed class CommandTableTests
     {
         (string, CommandHandler)[] all = [.. Table.RowsAndSubcommands.Where(row => row.IsRunnable).Select(row => (row.FullName, (CommandHandler)(_ => { })))];
 
-        Assert.NotNull(new CommandHandlerTable(all)[Table.Find("get"u8)!]);
-        Assert.Throws<ArgumentException>(() => new CommandHandlerTable(all[1..]));
-        Assert.Throws<ArgumentException>(() => new CommandHandlerTable([.. all, all[0]]));
-        Assert.Throws<ArgumentException>(() => new CommandHandlerTable([.. all, ("config", all[0].Item2)]));
+        var handlers = new CommandHandlerTable();
+        handlers.Bind(all);
+
+        Assert.NotNull(handlers[Table.Find("get"u8)!]);
+        Assert.Throws<ArgumentException>(() => handlers.Bind(all[1..]));
+        Assert.Throws<ArgumentException>(() => handlers.Bind([.. all, all[0]]));
+        Assert.Throws<ArgumentException>(() => handlers.Bind([.. all, ("config", all[0].Item2)]));
     }
 
     [Fact]

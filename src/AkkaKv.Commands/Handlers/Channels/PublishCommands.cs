@@ -1,52 +1,54 @@
 using AkkaKv.Definitions;
+using AkkaKv.Engine.Channels;
+using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Sessions;
 
 namespace AkkaKv.Commands.Handlers.Channels;
 
 /// <summary>PUBLISH, SPUBLISH and the PUBSUB subcommands.</summary>
-internal static class PublishCommands
+internal sealed class PublishCommands(IServerControl server, PubSubHub pubSub)
 {
-    public static void Publish(CommandContext context)
+    public void Publish(CommandContext context)
     {
-        context.Reply.Integer(context.Engine.PubSub.Publish(context.Args[1], context.Args[2]));
+        context.Reply.Integer(pubSub.Publish(context.Args[1], context.Args[2]));
         context.PropagateToReplicas();
-        if (context.Engine.Cluster is not null && context.Session.Kind == SessionKind.Normal)
+        if (context.Cluster is not null && context.Session.Kind == SessionKind.Normal)
         {
-            context.Engine.Server.PublishElsewhere(context.Args[1], context.Args[2]);
+            server.PublishElsewhere(context.Args[1], context.Args[2]);
         }
     }
 
-    public static void PublishToShard(CommandContext context)
+    public void PublishToShard(CommandContext context)
     {
-        context.Reply.Integer(context.Engine.PubSub.PublishToShard(context.Args[1], context.Args[2]));
+        context.Reply.Integer(pubSub.PublishToShard(context.Args[1], context.Args[2]));
         context.PropagateToReplicas();
     }
 
-    public static void Channels(CommandContext context) => WriteNames(context, context.Engine.PubSub.Channels);
+    public void Channels(CommandContext context) => WriteNames(context, pubSub.Channels);
 
-    public static void ShardChannels(CommandContext context) => WriteNames(context, context.Engine.PubSub.ShardChannels);
+    public void ShardChannels(CommandContext context) => WriteNames(context, pubSub.ShardChannels);
 
-    public static void CountSubscribers(CommandContext context)
+    public void CountSubscribers(CommandContext context)
     {
         context.Reply.Array((context.Args.Count - 2) * 2L);
         for (int i = 2; i < context.Args.Count; i++)
         {
             context.Reply.Bulk(context.Args[i]);
-            context.Reply.Integer(context.Engine.PubSub.CountListeners(context.Args[i]));
+            context.Reply.Integer(pubSub.CountListeners(context.Args[i]));
         }
     }
 
-    public static void CountShardSubscribers(CommandContext context)
+    public void CountShardSubscribers(CommandContext context)
     {
         context.Reply.Array((context.Args.Count - 2) * 2L);
         for (int i = 2; i < context.Args.Count; i++)
         {
             context.Reply.Bulk(context.Args[i]);
-            context.Reply.Integer(context.Engine.PubSub.CountShardListeners(context.Args[i]));
+            context.Reply.Integer(pubSub.CountShardListeners(context.Args[i]));
         }
     }
 
-    public static void CountPatterns(CommandContext context) => context.Reply.Integer(context.Engine.PubSub.PatternCount);
+    public void CountPatterns(CommandContext context) => context.Reply.Integer(pubSub.PatternCount);
 
     private static void WriteNames(CommandContext context, IReadOnlyCollection<byte[]> names)
     {

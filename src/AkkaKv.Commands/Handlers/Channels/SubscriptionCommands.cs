@@ -1,61 +1,47 @@
 using AkkaKv.Engine.Channels;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Channels;
 
 /// <summary>SUBSCRIBE, PSUBSCRIBE, SSUBSCRIBE and their UNSUBSCRIBE forms. Each sends one confirmation message per channel.</summary>
-internal static class SubscriptionCommands
+internal sealed class SubscriptionCommands(PubSubHub pubSub)
 {
-    private delegate bool SubscriptionChangeAction(CommandContext context, ReadOnlySpan<byte> name);
+    private delegate bool SubscriptionChangeAction(PubSubHub hub, ClientSession session, ReadOnlySpan<byte> name);
 
-    public static void Subscribe(CommandContext context) =>
-        Each(context, "subscribe"u8, static (c, name) => c.Engine.PubSub.Subscribe(c.Session, name), PlainCount);
+    public void Subscribe(CommandContext context) =>
+        Each(context, "subscribe"u8, static (hub, by, name) => hub.Subscribe(by, name), PlainCount);
 
-    public static void SubscribePattern(CommandContext context) =>
-        Each(context, "psubscribe"u8, static (c, name) => c.Engine.PubSub.SubscribePattern(c.Session, name), PlainCount);
+    public void SubscribePattern(CommandContext context) =>
+        Each(context, "psubscribe"u8, static (hub, by, name) => hub.SubscribePattern(by, name), PlainCount);
 
-    public static void SubscribeShard(CommandContext context) =>
-        Each(context, "ssubscribe"u8, static (c, name) => c.Engine.PubSub.SubscribeShard(c.Session, name), ShardCount);
+    public void SubscribeShard(CommandContext context) =>
+        Each(context, "ssubscribe"u8, static (hub, by, name) => hub.SubscribeShard(by, name), ShardCount);
 
-    public static void Unsubscribe(CommandContext context) =>
-        EachOrAll(
-            context,
-            "unsubscribe"u8,
-            context.Session.Subscriptions?.Channels,
-            static (c, name) => c.Engine.PubSub.Unsubscribe(c.Session, name),
-            PlainCount);
+    public void Unsubscribe(CommandContext context) => EachOrAll(
+        context, "unsubscribe"u8, context.Session.Subscriptions?.Channels, static (hub, by, name) => hub.Unsubscribe(by, name), PlainCount);
 
-    public static void UnsubscribePattern(CommandContext context) =>
-        EachOrAll(
-            context,
-            "punsubscribe"u8,
-            context.Session.Subscriptions?.Patterns,
-            static (c, name) => c.Engine.PubSub.UnsubscribePattern(c.Session, name),
-            PlainCount);
+    public void UnsubscribePattern(CommandContext context) => EachOrAll(
+        context, "punsubscribe"u8, context.Session.Subscriptions?.Patterns, static (hub, by, name) => hub.UnsubscribePattern(by, name), PlainCount);
 
-    public static void UnsubscribeShard(CommandContext context) =>
-        EachOrAll(
-            context,
-            "sunsubscribe"u8,
-            context.Session.Subscriptions?.ShardChannels,
-            static (c, name) => c.Engine.PubSub.UnsubscribeShard(c.Session, name),
-            ShardCount);
+    public void UnsubscribeShard(CommandContext context) => EachOrAll(
+        context, "sunsubscribe"u8, context.Session.Subscriptions?.ShardChannels, static (hub, by, name) => hub.UnsubscribeShard(by, name), ShardCount);
 
     private static int PlainCount(Subscriptions? subscriptions) =>
         subscriptions is null ? 0 : subscriptions.ChannelCount + subscriptions.PatternCount;
 
     private static int ShardCount(Subscriptions? subscriptions) => subscriptions?.ShardChannelCount ?? 0;
 
-    private static void Each(CommandContext context, ReadOnlySpan<byte> kind, SubscriptionChangeAction change, Func<Subscriptions?, int> count)
+    private void Each(CommandContext context, ReadOnlySpan<byte> kind, SubscriptionChangeAction change, Func<Subscriptions?, int> count)
     {
         for (int i = 1; i < context.Args.Count; i++)
         {
-            change(context, context.Args[i]);
+            change(pubSub, context.Session, context.Args[i]);
             Confirm(context, kind, context.Args[i], count);
         }
     }
 
-    private static void EachOrAll(
+    private void EachOrAll(
         CommandContext context, ReadOnlySpan<byte> kind, HashSet<byte[]>? all, SubscriptionChangeAction change, Func<Subscriptions?, int> count)
     {
         if (context.Args.Count > 1)
@@ -75,7 +61,7 @@ internal static class SubscriptionCommands
 
         foreach (byte[] name in all.ToArray())
         {
-            change(context, name);
+            change(pubSub, context.Session, name);
             Confirm(context, kind, name, count);
         }
     }

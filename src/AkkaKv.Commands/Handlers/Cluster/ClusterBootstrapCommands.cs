@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using AkkaKv.Definitions;
 using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Host;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 
@@ -12,7 +13,7 @@ namespace AkkaKv.Commands.Handlers.Cluster;
 /// The commands with which <c>redis-cli --cluster create</c> bootstraps a cluster, with Redis's error texts; see <see cref="ClusterBootstrap"/>. They change
 /// nothing in an existing cluster.
 /// </summary>
-internal static class ClusterBootstrapCommands
+internal sealed class ClusterBootstrapCommands(IServerControl server)
 {
     /// <summary>CLUSTER ADDSLOTS slot [slot …].</summary>
     public static void AddSlots(CommandContext context) => Change(context, inRanges: false, adds: true);
@@ -112,7 +113,7 @@ internal static class ClusterBootstrapCommands
     }
 
     /// <summary>Introduces another node to this one. If the cluster already exists, the other node joins it.</summary>
-    public static void Meet(CommandContext context, ClusterState cluster, ShardNode other)
+    public void Meet(CommandContext context, ClusterState cluster, ShardNode other)
     {
         if (cluster.Bootstrap is { } gathering)
         {
@@ -120,7 +121,7 @@ internal static class ClusterBootstrapCommands
         }
         else if (cluster.Bootstrapped is not null)
         {
-            context.Engine.Server.Greet(other);
+            server.Greet(other);
         }
     }
 

@@ -14,7 +14,7 @@ namespace AkkaKv.Commands.Handlers.Cluster;
 /// CLUSTER, READONLY, READWRITE and ASKING. A node without shards replies that cluster support is disabled, in the wording that clients check for. A router's
 /// client always gets that reply, because it must see a single server.
 /// </summary>
-internal static class ClusterCommands
+internal sealed class ClusterCommands(IServerControl server, IReplicationControl replication, ClusterInfoFormatter clusterInfoFormatter)
 {
     private static ReadOnlySpan<byte> NotKnownYet => "CLUSTERDOWN This node has not heard yet which shard has which slots"u8;
 
@@ -26,12 +26,12 @@ internal static class ClusterCommands
         }
     }
 
-    public static void Info(CommandContext context)
+    public void Info(CommandContext context)
     {
         if (FindKnown(context) is { } cluster)
         {
             string info = ClusterInfoFormatter.Info(cluster, context.Settings.RequiresFullCoverage)
-                + (context.Settings.RepliesAsRedis8 ? ClusterInfoFormatter.MigrationInfo(context.Engine) : "");
+                + (context.Settings.RepliesAsRedis8 ? clusterInfoFormatter.MigrationInfo(context) : "");
             context.Reply.Verbatim(Encoding.ASCII.GetBytes(info), "txt"u8);
         }
     }
@@ -64,12 +64,12 @@ internal static class ClusterCommands
             reply.Integer(range.Last);
             foreach (ShardNode node in nodes)
             {
-                WriteEndpoint(reply, context.Engine.Settings.PreferredEndpoint, shard, node);
+                WriteEndpoint(reply, context.Settings.PreferredEndpoint, shard, node);
             }
         }
     }
 
-    public static void Shards(CommandContext context)
+    public void Shards(CommandContext context)
     {
         if (FindKnown(context) is not { } cluster)
         {
@@ -77,7 +77,7 @@ internal static class ClusterCommands
         }
 
         ReplyWriter reply = context.Reply;
-        IReadOnlyList<ConnectedReplicaInfo> replicas = context.Engine.Replication.GetFacts().Replicas;
+        IReadOnlyList<ConnectedReplicaInfo> replicas = replication.GetFacts().Replicas;
         reply.Array(cluster.View.Shards.Count);
         foreach (Shard shard in cluster.View.Shards)
         {
@@ -104,7 +104,7 @@ internal static class ClusterCommands
                 reply.Bulk("ip"u8);
                 reply.Bulk(node.Host);
                 reply.Bulk("endpoint"u8);
-                reply.Bulk(context.Engine.Settings.PreferredEndpoint.HostOf(shard, node) ?? "");
+                reply.Bulk(context.Settings.PreferredEndpoint.HostOf(shard, node) ?? "");
                 if (hostname.Length > 0)
                 {
                     reply.Bulk("hostname"u8);
@@ -114,7 +114,7 @@ internal static class ClusterCommands
                 reply.Bulk("role"u8);
                 reply.Bulk(node == shard.Master ? "master"u8 : "replica"u8);
                 reply.Bulk("replication-offset"u8);
-                reply.Integer(node.Id == cluster.Self.Id ? context.Engine.Replication.Offset : OffsetOf(node, replicas));
+                reply.Integer(node.Id == cluster.Self.Id ? replication.Offset : OffsetOf(node, replicas));
                 reply.Bulk("health"u8);
                 reply.Bulk(node.IsDown ? "fail"u8 : "online"u8);
             }
@@ -196,10 +196,10 @@ internal static class ClusterCommands
             return;
         }
 
-        context.Reply.Integer(context.Engine.Cluster!.Owns(slot) ? context.Database.CountOfGroup(slot) : 0);
+        context.Reply.Integer(context.Cluster!.Owns(slot) ? context.Database.CountOfGroup(slot) : 0);
     }
 
-    public static void GetKeys(CommandContext context)
+    public void GetKeys(CommandContext context)
     {
         if (Find(context) is null || !TryReadSlot(context, "ERR Invalid slot or number of keys"u8, out int slot))
         {
@@ -215,7 +215,7 @@ internal static class ClusterCommands
         var found = new List<byte[]>();
         var keys = new SlotKeyCollector { Slot = slot, NowMs = context.NowMs, CountMax = max, Found = found };
         // Keys of a slot that is being moved are not listed, so that tools do not also migrate them key by key.
-        if (max > 0 && context.Engine.Cluster!.Owns(slot) && context.Database.CountOfGroup(slot) > 0 && !context.Engine.Server.IsMoving(slot))
+        if (max > 0 && context.Cluster!.Owns(slot) && context.Database.CountOfGroup(slot) > 0 && !server.IsMoving(slot))
         {
             keys.Walk(context.Database);
         }
@@ -237,7 +237,7 @@ internal static class ClusterCommands
     }
 
     /// <summary>Rejects a CLUSTER subcommand for assembling a Redis Cluster by hand, because the sentinels manage this cluster's shards.</summary>
-    internal static void RefuseManualSetup(CommandContext context) => context.Reply.Error(context.Engine.Cluster!.IsAssignedBySentinels
+    internal static void RefuseManualSetup(CommandContext context) => context.Reply.Error(context.Cluster!.IsAssignedBySentinels
         ? "ERR The sentinels manage the shards and their slots, so this command is not supported"u8
         : "ERR The shards and their nodes are declared in akkakv.shards, and the sentinels manage them, so this command is not supported"u8);
 
@@ -301,7 +301,7 @@ internal static class ClusterCommands
     /// <summary>The cluster state visible to this client. If there is none, writes the error and returns null.</summary>
     internal static ClusterState? Find(CommandContext context)
     {
-        ClusterState? cluster = context.Engine.VisibleCluster(context.Session);
+        ClusterState? cluster = context.VisibleCluster;
         if (cluster is null)
         {
             context.Reply.Error("ERR This instance has cluster support disabled"u8);

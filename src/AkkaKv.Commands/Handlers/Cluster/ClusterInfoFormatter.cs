@@ -1,11 +1,12 @@
 using System.Globalization;
 using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Host;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Handlers.Cluster;
 
 /// <summary>Formats the replies of CLUSTER INFO and CLUSTER NODES, which client libraries parse.</summary>
-internal static class ClusterInfoFormatter
+internal sealed class ClusterInfoFormatter(IServerControl server, ForeignSlotKeys foreignKeys)
 {
     /// <summary>CLUSTER INFO. There is no cluster bus, so its counters are zero.</summary>
     /// <param name="cluster">The cluster state to describe.</param>
@@ -36,12 +37,12 @@ internal static class ClusterInfoFormatter
     }
 
     /// <summary>Formats the Redis 8 fields of CLUSTER INFO that tools poll to see when a slot migration has finished.</summary>
-    public static string MigrationInfo(CommandEngine engine)
+    public string MigrationInfo(CommandContext context)
     {
-        int tasks = engine.Server.SlotTasks?.GetAll().Count(task => task.EndedAtMs is null) ?? 0;
+        int tasks = server.SlotTasks?.GetAll().Count(task => task.EndedAtMs is null) ?? 0;
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"cluster_slot_migration_active_tasks:{tasks}\r\ncluster_slot_migration_active_trim_running:{(engine.ForeignKeys.IsRemoving ? 1 : 0)}\r\n");
+            $"cluster_slot_migration_active_tasks:{tasks}\r\ncluster_slot_migration_active_trim_running:{(foreignKeys.IsRemoving ? 1 : 0)}\r\n");
     }
 
     /// <summary>CLUSTER NODES, one line per node.</summary>

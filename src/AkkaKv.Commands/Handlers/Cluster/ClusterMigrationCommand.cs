@@ -11,7 +11,7 @@ namespace AkkaKv.Commands.Handlers.Cluster;
 /// Redis's atomic slot migration, which an operator starts at the target. The target only requests an ordinary slot move from the source and reports its
 /// progress, so the source still decides when the slots change owner.
 /// </summary>
-internal static class ClusterMigrationCommand
+internal sealed class ClusterMigrationCommand(IServerControl server)
 {
     private const int TaskIdLength = 40;
 
@@ -20,14 +20,14 @@ internal static class ClusterMigrationCommand
     private static ReadOnlySpan<byte> NotOnReplica => "ERR slot migration not allowed on replica."u8;
 
     /// <summary>CLUSTER MIGRATION IMPORT first last [first last ...], CANCEL ID id | ALL, or STATUS ID id | ALL.</summary>
-    public static void Run(CommandContext context)
+    public void Run(CommandContext context)
     {
         if (ClusterCommands.FindKnown(context) is not { } cluster)
         {
             return;
         }
 
-        ISlotMigrationTasks? tasks = context.Engine.Server.SlotTasks;
+        ISlotMigrationTasks? tasks = server.SlotTasks;
         bool isCancel = context.IsWord(2, "CANCEL"u8);
         if (context.IsWord(2, "IMPORT"u8))
         {
@@ -53,7 +53,7 @@ internal static class ClusterMigrationCommand
     /// <summary>
     /// Handles CLUSTER EXPORTSLOTS task-id shard first last [first last ...], with which the target of a slot migration asks the source to move the slots.
     /// </summary>
-    public static void Export(CommandContext context)
+    public void Export(CommandContext context)
     {
         if (ClusterCommands.FindKnown(context) is not { } cluster || FindTasks(context) is not { } tasks || ReadSlots(context, 4) is not { } slots)
         {
@@ -96,9 +96,9 @@ internal static class ClusterMigrationCommand
         }
     }
 
-    private static ISlotMigrationTasks? FindTasks(CommandContext context)
+    private ISlotMigrationTasks? FindTasks(CommandContext context)
     {
-        ISlotMigrationTasks? tasks = context.Engine.Server.SlotTasks;
+        ISlotMigrationTasks? tasks = server.SlotTasks;
         if (tasks is null)
         {
             context.Reply.Error("ERR This host moves no slots"u8);
@@ -116,7 +116,7 @@ internal static class ClusterMigrationCommand
         }
 
         List<SlotRange>? slots = SlotArguments.ReadRanges(context, first);
-        if (slots is not null && context.Engine.Replication.IsReplica)
+        if (slots is not null && context.IsOnReplica)
         {
             context.Reply.Error(NotOnReplica);
             return null;
@@ -125,14 +125,14 @@ internal static class ClusterMigrationCommand
         return slots;
     }
 
-    private static void Import(CommandContext context, ClusterState cluster)
+    private void Import(CommandContext context, ClusterState cluster)
     {
         if (ReadSlots(context, 3) is not { } slots)
         {
             return;
         }
 
-        if (FindRefusal(cluster, context.Engine.Server.SlotTasks, slots) is { } refusal)
+        if (FindRefusal(cluster, server.SlotTasks, slots) is { } refusal)
         {
             context.Reply.Error(refusal);
         }

@@ -24,7 +24,7 @@ internal static class ClusterScanCommand
     /// </summary>
     public static void Run(CommandContext context)
     {
-        if (context.Engine.Cluster is not { View.Map: { } map } cluster)
+        if (context.Cluster is not { View.Map: { } map } cluster)
         {
             context.Reply.Error("ERR This instance has cluster support disabled"u8);
             return;

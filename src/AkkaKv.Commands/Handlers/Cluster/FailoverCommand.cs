@@ -1,4 +1,5 @@
 using AkkaKv.Definitions;
+using AkkaKv.Engine.Host;
 
 namespace AkkaKv.Commands.Handlers.Cluster;
 
@@ -6,9 +7,9 @@ namespace AkkaKv.Commands.Handlers.Cluster;
 /// CLUSTER FAILOVER [FORCE|TAKEOVER], sent to a replica: the master hands over its role, and no write is lost. Only the sentinels replace a dead master, based
 /// on the replicas' data; this command cannot force that.
 /// </summary>
-internal static class FailoverCommand
+internal sealed class FailoverCommand(IServerControl server, IReplicationControl replication)
 {
-    public static void Run(CommandContext context)
+    public void Run(CommandContext context)
     {
         if (ClusterCommands.FindKnown(context) is null)
         {
@@ -19,7 +20,7 @@ internal static class FailoverCommand
         {
             context.Reply.Error(CommonErrorReplies.Syntax);
         }
-        else if (context.Engine.Replication.GetFacts().Master is not { } master)
+        else if (replication.GetFacts().Master is not { } master)
         {
             context.Reply.Error("ERR You should send CLUSTER FAILOVER to a replica"u8);
         }
@@ -29,7 +30,7 @@ internal static class FailoverCommand
         }
         else
         {
-            context.Engine.Server.AskForRole(master.Host, master.Port);
+            server.AskForRole(master.Host, master.Port);
             context.Reply.Ok();
         }
     }

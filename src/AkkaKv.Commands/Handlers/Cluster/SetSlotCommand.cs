@@ -12,9 +12,9 @@ namespace AkkaKv.Commands.Handlers.Cluster;
 /// CLUSTER SETSLOT, which tools such as <c>redis-cli --cluster reshard</c> use to move a slot key by key. In AkkaKv, SETSLOT MIGRATING starts moving the whole
 /// slot, together with any slots requested shortly afterwards. The tool therefore finds no keys to migrate, and SETSLOT NODE only confirms the move.
 /// </summary>
-internal static class SetSlotCommand
+internal sealed class SetSlotCommand(IServerControl server)
 {
-    public static void Run(CommandContext context)
+    public void Run(CommandContext context)
     {
         // Valkey replicates a slot's state with CLUSTER SETSLOT, which changes no key.
         if (context.IsFromMaster)
@@ -33,7 +33,7 @@ internal static class SetSlotCommand
         {
             if (cluster.Owns(slot))
             {
-                context.Engine.Server.CancelSlotMove(slot);
+                server.CancelSlotMove(slot);
             }
 
             context.Reply.Ok();
@@ -100,14 +100,14 @@ internal static class SetSlotCommand
     /// <summary>
     /// SETSLOT NODE is a resharding tool's last command for a slot, so it waits until the target has accepted the move, and fails if the target has not.
     /// </summary>
-    private static void ConfirmMove(CommandContext context, int slot)
+    private void ConfirmMove(CommandContext context, int slot)
     {
-        SlotMoveReport? newest = context.Engine.Server.GetSlotMoves().FirstOrDefault(report => report.Move.Has(slot));
+        SlotMoveReport? newest = server.GetSlotMoves().FirstOrDefault(report => report.Move.Has(slot));
         if (newest is { IsBeingChecked: true } && !context.IsInTransaction && !context.IsInScript)
         {
-            context.Engine.Block(context.Session, new BlockedBySlotMove(new OwnedRequestArguments(context.Args)) { DeadlineMs = long.MaxValue });
+            context.Block(new BlockedBySlotMove(new OwnedRequestArguments(context.Args)) { DeadlineMs = long.MaxValue });
         }
-        else if (context.Engine.Server.IsMoving(slot))
+        else if (server.IsMoving(slot))
         {
             context.Reply.Ok();
         }
@@ -122,13 +122,13 @@ internal static class SetSlotCommand
         }
     }
 
-    private static void Migrate(CommandContext context, ClusterState cluster, int slot, Shard target)
+    private void Migrate(CommandContext context, ClusterState cluster, int slot, Shard target)
     {
         if (!cluster.Owns(slot))
         {
             context.Reply.Error($"ERR I'm not the owner of hash slot {slot}");
         }
-        else if (context.Engine.Server.MoveSlots([([new SlotRange(slot, slot)], target.Name)], joinsWaiting: true) is { } error)
+        else if (server.MoveSlots([([new SlotRange(slot, slot)], target.Name)], joinsWaiting: true) is { } error)
         {
             context.Reply.Error(error);
         }

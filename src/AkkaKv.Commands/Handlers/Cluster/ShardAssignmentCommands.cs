@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Definitions;
 using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Host;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 
@@ -10,10 +11,10 @@ namespace AkkaKv.Commands.Handlers.Cluster;
 /// The commands with which <c>redis-cli --cluster add-node</c> and <c>del-node</c> assign nodes to shards. They work only if the sentinels manage the shard
 /// assignments, not if the configuration declares them.
 /// </summary>
-internal static class ShardAssignmentCommands
+internal sealed class ShardAssignmentCommands(IServerControl server, ClusterBootstrapCommands clusterBootstrap)
 {
     /// <summary>CLUSTER MEET host port [port]. In a running cluster it is not needed: nodes with the cluster's secret and seeds find each other.</summary>
-    public static void Meet(CommandContext context)
+    public void Meet(CommandContext context)
     {
         if (FindSentinelManagedCluster(context) is not { } cluster)
         {
@@ -26,12 +27,12 @@ internal static class ShardAssignmentCommands
             return;
         }
 
-        ClusterBootstrapCommands.Meet(context, cluster, new ShardNode(Encoding.UTF8.GetString(context.Args[2]), (int)port));
+        clusterBootstrap.Meet(context, cluster, new ShardNode(Encoding.UTF8.GetString(context.Args[2]), (int)port));
         context.Reply.Ok();
     }
 
     /// <summary>CLUSTER REPLICATE id: this node belongs to the shard of that master from now on. With NO ONE a replica leaves its shard.</summary>
-    public static void Replicate(CommandContext context)
+    public void Replicate(CommandContext context)
     {
         if (context.Args.Count > 3)
         {
@@ -71,7 +72,7 @@ internal static class ShardAssignmentCommands
         {
             if (found.Name != cluster.ShardName)
             {
-                context.Engine.Server.ChangeAssignment(found.Name, [.. found.Nodes.Where(node => !node.IsDown), cluster.Self]);
+                server.ChangeAssignment(found.Name, [.. found.Nodes.Where(node => !node.IsDown), cluster.Self]);
             }
 
             context.Reply.Ok();
@@ -79,7 +80,7 @@ internal static class ShardAssignmentCommands
     }
 
     /// <summary>CLUSTER RESET [HARD or SOFT]: this node belongs to no shard any more.</summary>
-    public static void Reset(CommandContext context)
+    public void Reset(CommandContext context)
     {
         if (FindSentinelManagedCluster(context) is not { } cluster)
         {
@@ -105,7 +106,7 @@ internal static class ShardAssignmentCommands
         }
         else if (cluster.ShardName.Length > 0)
         {
-            context.Engine.Server.ChangeAssignment("", []);
+            server.ChangeAssignment("", []);
         }
 
         context.Reply.Ok();
@@ -138,7 +139,7 @@ internal static class ShardAssignmentCommands
     /// Executes CLUSTER REPLICATE NO ONE. As in Valkey, this is not a failover: the replica leaves its shard and starts over without slots or keys. On a master
     /// it has no effect.
     /// </summary>
-    private static void ReplicateNoOne(CommandContext context)
+    private void ReplicateNoOne(CommandContext context)
     {
         if (context.Args.Count != 4 || !context.IsWord(2, "NO"u8) || !context.IsWord(3, "ONE"u8))
         {
@@ -156,16 +157,16 @@ internal static class ShardAssignmentCommands
             gathering.Replicate("", context.NowMs);
             ClusterBootstrapCommands.PublishView(cluster, gathering);
         }
-        else if (cluster.ShardName.Length > 0 && context.Engine.Replication.IsReplica)
+        else if (cluster.ShardName.Length > 0 && context.IsOnReplica)
         {
-            context.Engine.Server.ChangeAssignment("", []);
+            server.ChangeAssignment("", []);
         }
 
         context.Reply.Ok();
     }
 
     private static bool HasSlots(ClusterState cluster, CommandContext context) =>
-        !context.Engine.Replication.IsReplica && cluster.View.Map is { } map && map.RangesOf(cluster.ShardName).Count > 0;
+        !context.IsOnReplica && cluster.View.Map is { } map && map.RangesOf(cluster.ShardName).Count > 0;
 
     private static ClusterState? FindSentinelManagedCluster(CommandContext context)
     {

@@ -11,12 +11,12 @@ namespace AkkaKv.Commands.Handlers.Cluster;
 /// Implements CLUSTER FLUSHSLOT and TRIMSLOTS. A client can remove only keys in slots that this shard owns; <see cref="ForeignSlotKeys"/> handles the keys of
 /// other slots. When the command comes from the replication stream or a file, it removes the keys of all named slots, even on a node that is not sharded.
 /// </summary>
-internal static class SlotFlushCommands
+internal sealed class SlotFlushCommands(ForeignSlotKeys foreignKeys)
 {
     private const int KeysPerCommand = 128;
 
     /// <summary>CLUSTER FLUSHSLOT slot [ASYNC | SYNC].</summary>
-    public static void FlushSlot(CommandContext context)
+    public void FlushSlot(CommandContext context)
     {
         ClusterState? cluster = null;
         if (!context.IsFromMaster && (cluster = ClusterCommands.FindKnown(context)) is null)
@@ -58,7 +58,7 @@ internal static class SlotFlushCommands
     }
 
     /// <summary>TRIMSLOTS RANGES count first last [first last ...].</summary>
-    public static void Trim(CommandContext context)
+    public void Trim(CommandContext context)
     {
         ClusterState? cluster = null;
         if ((!context.IsFromMaster && (cluster = ClusterCommands.FindKnown(context)) is null) || ReadRanges(context) is not { } ranges)
@@ -107,10 +107,9 @@ internal static class SlotFlushCommands
     /// Replies to a request to flush slots that another shard owns. Keys left behind by a slot move are already being removed, so the reply is OK. Any other
     /// key in those slots may be the only copy, so it causes an error.
     /// </summary>
-    private static void ReplyForForeignSlots(CommandContext context, ClusterState cluster, IEnumerable<int> slots)
+    private void ReplyForForeignSlots(CommandContext context, ClusterState cluster, IEnumerable<int> slots)
     {
-        ForeignSlotKeys foreign = context.Engine.ForeignKeys;
-        int needed = slots.FirstOrDefault(slot => foreign.CountOf(slot) > 0 && !foreign.DeletionTracker.AllowsRemoval(slot), -1);
+        int needed = slots.FirstOrDefault(slot => foreignKeys.CountOf(slot) > 0 && !foreignKeys.DeletionTracker.AllowsRemoval(slot), -1);
         if (needed < 0)
         {
             context.Reply.Ok();
@@ -139,7 +138,7 @@ internal static class SlotFlushCommands
         for (int index = 0; index < context.Store.DatabaseCount; index++)
         {
             Database database = context.Store[index];
-            if (database.Count == 0 || (context.Engine.Cluster is not null && SlotArguments.Each(ranges).All(slot => database.CountOfGroup(slot) == 0)))
+            if (database.Count == 0 || (context.Cluster is not null && SlotArguments.Each(ranges).All(slot => database.CountOfGroup(slot) == 0)))
             {
                 continue;
             }
@@ -159,13 +158,13 @@ internal static class SlotFlushCommands
 
     private static void RemoveFound(CommandContext context, Database database, List<byte[]> keys, bool inBackground, bool publishesEvents)
     {
-        WriteCommandPropagator propagation = context.Engine.Propagation;
+        WriteCommandPropagator propagation = context.Propagation;
         propagation.Add(database.Index, 1 + keys.Count);
         propagation.AddArgument(inBackground ? "UNLINK"u8 : "DEL"u8);
         foreach (byte[] key in keys)
         {
             propagation.AddArgument(key);
-            if (!context.Engine.LazyFree.Remove(database, key, inBackground))
+            if (!context.LazyFree.Remove(database, key, inBackground))
             {
                 continue;
             }

@@ -3,6 +3,7 @@ using AkkaKv.Commands.Handlers.Search;
 using AkkaKv.Definitions;
 using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
@@ -10,10 +11,11 @@ using AkkaKv.Slots;
 namespace AkkaKv.Commands.Handlers.Cluster;
 
 /// <summary>The commands that move slots to other shards, named as in Valkey 9, and the command with which the target imports them.</summary>
-internal static class SlotMoveCommands
+internal sealed class SlotMoveCommands(
+    IServerControl server, IReplicationControl replication, ForeignSlotKeys foreignKeys, SlotOwnership ownership, ConnectionAdmission admission)
 {
     /// <summary>CLUSTER MIGRATESLOTS SLOTSRANGE first last [first last ...] NODE id [SLOTSRANGE ... NODE id ...].</summary>
-    public static void Move(CommandContext context)
+    public void Move(CommandContext context)
     {
         if (ClusterCommands.FindKnown(context) is not { } cluster || RefusesAsReplica(context))
         {
@@ -31,7 +33,7 @@ internal static class SlotMoveCommands
             wanted.Add(job);
         }
 
-        if (context.Engine.Server.MoveSlots(wanted) is { } error)
+        if (server.MoveSlots(wanted) is { } error)
         {
             context.Reply.Error(error);
             return;
@@ -41,7 +43,7 @@ internal static class SlotMoveCommands
     }
 
     /// <summary>CLUSTER GETSLOTMIGRATIONS: the moves that this node has begun, the newest one first.</summary>
-    public static void Show(CommandContext context)
+    public void Show(CommandContext context)
     {
         if (ClusterCommands.Find(context) is not { } cluster)
         {
@@ -49,8 +51,8 @@ internal static class SlotMoveCommands
         }
 
         // Include slot moves that have not begun yet, as Valkey does. valkey-cli gives up if the move that it requested is not listed.
-        IReadOnlyList<SlotMoveReport>? waiting = context.Settings.RepliesAsRedis8 ? context.Engine.Server.SlotTasks?.GetWaitingMoves() : null;
-        IReadOnlyList<SlotMoveReport> reports = [.. waiting ?? [], .. context.Engine.Server.GetSlotMoves()];
+        IReadOnlyList<SlotMoveReport>? waiting = context.Settings.RepliesAsRedis8 ? server.SlotTasks?.GetWaitingMoves() : null;
+        IReadOnlyList<SlotMoveReport> reports = [.. waiting ?? [], .. server.GetSlotMoves()];
         ReplyWriter reply = context.Reply;
         reply.Array(reports.Count);
         foreach (SlotMoveReport report in reports)
@@ -73,17 +75,17 @@ internal static class SlotMoveCommands
     }
 
     /// <summary>CLUSTER CANCELSLOTMIGRATIONS.</summary>
-    public static void Cancel(CommandContext context)
+    public void Cancel(CommandContext context)
     {
         if (ClusterCommands.Find(context) is not null)
         {
-            context.Engine.Server.CancelSlotMoves();
+            server.CancelSlotMoves();
             context.Reply.Ok();
         }
     }
 
     /// <summary>CLUSTER LEAVE ON or OFF.</summary>
-    public static void Leave(CommandContext context)
+    public void Leave(CommandContext context)
     {
         if (ClusterCommands.FindKnown(context) is null || RefusesAsReplica(context))
         {
@@ -97,20 +99,20 @@ internal static class SlotMoveCommands
             return;
         }
 
-        if (leaves && context.Engine.Server.MoveRefusal is { } refusal)
+        if (leaves && server.MoveRefusal is { } refusal)
         {
             context.Reply.Error(refusal);
             return;
         }
 
-        context.Engine.Server.LeaveCluster(leaves);
+        server.LeaveCluster(leaves);
         context.Reply.Ok();
     }
 
     /// <summary>
     /// CLUSTER IMPORTSLOTS START id and END id. The source of a slot move sends them before and after the keys that it transfers on this connection.
     /// </summary>
-    public static void Import(CommandContext context)
+    public void Import(CommandContext context)
     {
         if (ClusterCommands.Find(context) is null || RefusesAsReplica(context))
         {
@@ -125,9 +127,8 @@ internal static class SlotMoveCommands
             return;
         }
 
-        context.Engine.Admission.Recognize(context.Session);
-        SlotOwnership slots = context.Engine.Slots;
-        if ((isStart ? slots.BeginImport(context.Session, id) : slots.Imports.Complete(context.Session, id)) is { } error)
+        admission.Recognize(context.Session);
+        if ((isStart ? ownership.BeginImport(context.Session, id) : ownership.Imports.Complete(context.Session, id)) is { } error)
         {
             context.Reply.Error(error);
             return;
@@ -146,7 +147,7 @@ internal static class SlotMoveCommands
     /// </summary>
     public static void ApplyKeyAttributes(CommandContext context)
     {
-        if (CopiedKeyMetadataBatch.TryApply(context.Args[1], context.Database, context.Engine.KeyUseAt(context.NowMs).Adopt))
+        if (CopiedKeyMetadataBatch.TryApply(context.Args[1], context.Database, context.KeyUse.Adopt))
         {
             context.Reply.Ok();
         }
@@ -159,7 +160,7 @@ internal static class SlotMoveCommands
     /// <summary>
     /// CLUSTER DELSTRAYKEYS: removes, in the background, the keys of other shards' slots that no move accounts for. Answers how many there are.
     /// </summary>
-    public static void DeleteStrayKeys(CommandContext context)
+    public void DeleteStrayKeys(CommandContext context)
     {
         if (ClusterCommands.FindKnown(context) is null)
         {
@@ -168,25 +169,25 @@ internal static class SlotMoveCommands
 
         // Refuse unless this node is a master with a valid lease. Otherwise its slot map may be stale, and keys that seem to belong to other shards may be part
         // of a slot import.
-        if (context.Engine.Replication.IsReplica || context.Engine.Replication.IsFenced)
+        if (context.IsOnReplica || replication.IsFenced)
         {
             context.Reply.Error("ERR Only a master that holds its lease can remove stray keys. Run this command on the shard's current master"u8);
             return;
         }
 
-        List<int> slots = [.. context.Engine.ForeignKeys.StraySlots];
-        if (context.Engine.Slots.DiscardKeys(slots) is { } error)
+        List<int> slots = [.. foreignKeys.StraySlots];
+        if (ownership.DiscardKeys(slots) is { } error)
         {
             context.Reply.Error(error);
             return;
         }
 
-        context.Reply.Integer(slots.Sum(context.Engine.ForeignKeys.CountOf));
+        context.Reply.Integer(slots.Sum(foreignKeys.CountOf));
     }
 
     private static bool RefusesAsReplica(CommandContext context)
     {
-        if (context.Engine.Replication.IsReplica)
+        if (context.IsOnReplica)
         {
             context.Reply.Error("ERR Slots are moved by masters, and this node is a replica"u8);
             return true;

@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
@@ -8,43 +9,42 @@ using AkkaKv.Slots;
 namespace AkkaKv.Commands.Handlers.Cluster;
 
 /// <summary>CLUSTER SLOT-STATS, for the slots of this node's shard.</summary>
-internal static class SlotStatsCommand
+internal sealed class SlotStatsCommand(ForeignSlotKeys foreignKeys, SlotOwnership ownership)
 {
     /// <summary>The metrics of CLUSTER SLOT-STATS, in the order in which Redis lists them.</summary>
-    private static readonly SlotStatsMetric[] Metrics =
+    private readonly SlotStatsMetric[] _metrics =
     [
-        new("key-count", SlotMetrics.None, (engine, _, slot) => engine.ForeignKeys.CountOf(slot)),
-        new("memory-bytes", SlotMetrics.Memory, (_, bytes, slot) => bytes[slot]),
-        new("cpu-usec", SlotMetrics.Cpu, (engine, _, slot) => engine.Slots.Usage.Of(slot).Nanoseconds / 1000),
-        new("network-bytes-in", SlotMetrics.Network, (engine, _, slot) => engine.Slots.Usage.Of(slot).BytesIn),
-        new("network-bytes-out", SlotMetrics.Network, (engine, _, slot) => engine.Slots.Usage.Of(slot).BytesOut),
+        new("key-count", SlotMetrics.None, (_, slot) => foreignKeys.CountOf(slot)),
+        new("memory-bytes", SlotMetrics.Memory, (bytes, slot) => bytes[slot]),
+        new("cpu-usec", SlotMetrics.Cpu, (_, slot) => ownership.Usage.Of(slot).Nanoseconds / 1000),
+        new("network-bytes-in", SlotMetrics.Network, (_, slot) => ownership.Usage.Of(slot).BytesIn),
+        new("network-bytes-out", SlotMetrics.Network, (_, slot) => ownership.Usage.Of(slot).BytesOut),
     ];
 
     /// <summary>CLUSTER SLOT-STATS SLOTSRANGE first last, or ORDERBY metric [LIMIT n] [ASC | DESC].</summary>
-    public static void Run(CommandContext context)
+    public void Run(CommandContext context)
     {
         if (ClusterCommands.FindKnown(context) is not { } cluster)
         {
             return;
         }
 
-        CommandEngine engine = context.Engine;
-        SlotStatsMetric[] shown = Array.FindAll(Metrics, metric => engine.Settings.SlotMetrics.HasFlag(metric.Needs));
+        SlotStatsMetric[] shown = Array.FindAll(_metrics, metric => context.Settings.SlotMetrics.HasFlag(metric.Needs));
         if (ReadQuery(context, shown) is not { } query)
         {
             return;
         }
 
-        long[]? bytes = engine.Settings.SlotMetrics.HasFlag(SlotMetrics.Memory) ? engine.Slots.Memory.Find(context.NowMs, context.MayWait) : [];
+        long[]? bytes = context.Settings.SlotMetrics.HasFlag(SlotMetrics.Memory) ? ownership.Memory.Find(context.NowMs, context.MayWait) : [];
         if (bytes is null)
         {
-            engine.Block(context.Session, new BlockedBySlotMove(new OwnedRequestArguments(context.Args)) { DeadlineMs = long.MaxValue });
+            context.Block(new BlockedBySlotMove(new OwnedRequestArguments(context.Args)) { DeadlineMs = long.MaxValue });
             return;
         }
 
         IEnumerable<int> owned = Enumerable.Range(query.Range.First, query.Range.Count).Where(cluster.Owns);
         List<int> slots = query.Order is { } order
-            ? [.. owned.OrderBy(slot => (query.IsAscending ? 1 : -1) * order.Read(engine, bytes, slot)).Take(query.Limit)]
+            ? [.. owned.OrderBy(slot => (query.IsAscending ? 1 : -1) * order.Read(bytes, slot)).Take(query.Limit)]
             : [.. owned];
         ReplyWriter reply = context.Reply;
         reply.Array(slots.Count);
@@ -56,7 +56,7 @@ internal static class SlotStatsCommand
             foreach (SlotStatsMetric metric in shown)
             {
                 reply.Bulk(metric.Name);
-                reply.Integer(metric.Read(engine, bytes, slot));
+                reply.Integer(metric.Read(bytes, slot));
             }
         }
     }
@@ -134,10 +134,8 @@ internal static class SlotStatsCommand
 
     /// <param name="Name">The metric's field name in the reply.</param>
     /// <param name="Needs">The statistics that must be enabled for this metric.</param>
-    /// <param name="Read">
-    /// Computes the metric's value for one slot. Its arguments are the command engine, the memory usage of all slots, and the slot number.
-    /// </param>
-    private sealed record SlotStatsMetric(string Name, SlotMetrics Needs, Func<CommandEngine, long[], int, long> Read);
+    /// <param name="Read">Computes the metric's value from the memory usage of all slots and the slot number.</param>
+    private sealed record SlotStatsMetric(string Name, SlotMetrics Needs, Func<long[], int, long> Read);
 
     private sealed record SlotStatsQuery(SlotRange Range, SlotStatsMetric? Order = null, int Limit = KeySlot.Count, bool IsAscending = false);
 }

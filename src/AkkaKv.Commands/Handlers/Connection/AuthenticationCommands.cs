@@ -1,23 +1,25 @@
 using System.Text;
+using AkkaKv.Commands.Catalog;
 using AkkaKv.Commands.Handlers.Server;
 using AkkaKv.Definitions;
+using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Engine.Access;
 using AkkaKv.Engine.Catalog;
-using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.Upgrade;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Connection;
 
 /// <summary>AUTH and HELLO. The password of the default user is <c>requirepass</c>, unless its rules say otherwise.</summary>
-internal static class AuthenticationCommands
+internal sealed class AuthenticationCommands(AccessControl access, SessionAccessControl logins, ShardWideUsersAndConfig beforeCatalog, CatalogRequests catalog)
 {
-    public static void Auth(CommandContext context)
+    public void Auth(CommandContext context)
     {
         switch (context.Args.Count)
         {
-            case 2 when context.Engine.Access.Default.NeedsNoPassword:
+            case 2 when access.Default.NeedsNoPassword:
                 context.Reply.Error(
                     "ERR AUTH <password> called without any password configured for the default user. Are you sure your configuration is correct?"u8);
                 return;
@@ -41,7 +43,7 @@ internal static class AuthenticationCommands
         }
     }
 
-    public static void Hello(CommandContext context)
+    public void Hello(CommandContext context)
     {
         ClientSession session = context.Session;
         RequestArguments args = context.Args;
@@ -92,7 +94,7 @@ internal static class AuthenticationCommands
             }
         }
 
-        if (context.Engine.MustAuthenticate(session))
+        if (context.MustAuthenticate)
         {
             context.Reply.Error(
                 "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO AUTH <user> <pass> option can be used to "u8
@@ -119,12 +121,12 @@ internal static class AuthenticationCommands
         reply.Bulk("id"u8);
         reply.Integer(session.Id);
         reply.Bulk("mode"u8);
-        reply.Bulk(context.Engine.VisibleCluster(session) is null ? "standalone"u8 : "cluster"u8);
+        reply.Bulk(context.VisibleCluster is null ? "standalone"u8 : "cluster"u8);
         reply.Bulk("role"u8);
 
         // Always report "master" to a client that comes through a router. It may have reached a master that was just demoted, and "replica" would make its
         // client library stop writing.
-        reply.Bulk(context.Engine.Replication.IsReplica && session.Router is null ? "replica"u8 : "master"u8);
+        reply.Bulk(context.IsOnReplica && session.Router is null ? "replica"u8 : "master"u8);
         reply.Bulk("modules"u8);
         ModuleCommands.List(context);
         if (zone.Length == 0)
@@ -136,15 +138,15 @@ internal static class AuthenticationCommands
         reply.Bulk(zone);
     }
 
-    private static bool Authenticate(CommandContext context, ReadOnlySpan<byte> user, ReadOnlySpan<byte> password)
+    private bool Authenticate(CommandContext context, ReadOnlySpan<byte> user, ReadOnlySpan<byte> password)
     {
-        if (context.TryLogIn(user, password))
+        if (logins.TryLogIn(context, user, password))
         {
             return true;
         }
 
         // While this node still waits for the cluster-wide settings, do not report a wrong password: those settings may define the user.
-        context.Reply.Error(context.Engine.Catalog.MayLackUsers || context.Engine.BeforeCatalog.IsWaitingForUsers
+        context.Reply.Error(catalog.MayLackUsers || beforeCatalog.IsWaitingForUsers
             ? CatalogGate.LacksUsers
             : CommonErrorReplies.WrongPass);
         return false;

@@ -1,12 +1,13 @@
 using System.Text;
 using AkkaKv.Definitions;
+using AkkaKv.Definitions.Access;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Connection;
 
 /// <summary>The CLIENT subcommands that describe and configure connections. KILL, PAUSE, UNPAUSE and UNBLOCK are in other classes.</summary>
-internal static class ClientCommands
+internal sealed class ClientCommands(SessionRegistry sessions, AccessControl access, ConnectionAdmission admission)
 {
     public static void Id(CommandContext context) => context.Reply.Integer(context.Session.Id);
 
@@ -17,10 +18,10 @@ internal static class ClientCommands
         context.Reply.Verbatim(Encoding.UTF8.GetBytes(text.Append('\n').ToString()), "txt"u8);
     }
 
-    public static void List(CommandContext context)
+    public void List(CommandContext context)
     {
         RequestArguments args = context.Args;
-        IEnumerable<ClientSession> sessions;
+        IEnumerable<ClientSession> listed;
         if (ListsOnlyIds(context))
         {
             var chosen = new List<ClientSession>();
@@ -32,17 +33,17 @@ internal static class ClientCommands
                     return;
                 }
 
-                if (context.Engine.Sessions.Find(id) is { } session)
+                if (sessions.Find(id) is { } session)
                 {
                     chosen.Add(session);
                 }
             }
 
-            sessions = chosen;
+            listed = chosen;
         }
-        else if (ClientFilter.Read(context, skipsOwn: false) is { } filter)
+        else if (ClientFilter.Read(context, access, skipsOwn: false) is { } filter)
         {
-            sessions = context.Engine.Sessions.All.Where(filter.Matches);
+            listed = sessions.All.Where(filter.Matches);
         }
         else
         {
@@ -53,7 +54,7 @@ internal static class ClientCommands
 
         // A router opens connections to several shards for one client, and normally only one shard shows that client in CLIENT LIST. List the client's
         // connection to another shard too while that connection is blocked, so that the router can report the client as blocked.
-        foreach (ClientSession session in sessions.Where(
+        foreach (ClientSession session in listed.Where(
             session => RouterReconnectHistory.IsListedFor(context.Session, session)
                 || session is { Router.Role: RouterConnectionRole.Extra, Blocked: not null }))
         {
@@ -76,7 +77,7 @@ internal static class ClientCommands
         }
     }
 
-    public static void SetName(CommandContext context)
+    public void SetName(CommandContext context)
     {
         if (!ClientNameValidator.TryRead(context.Args[2], out string name))
         {
@@ -87,7 +88,7 @@ internal static class ClientCommands
         context.Session.Name = name;
         if (context.Session is { IsSentinel: true, IsRouted: false })
         {
-            context.Engine.Admission.Recognize(context.Session);
+            admission.Recognize(context.Session);
         }
 
         context.Reply.Ok();

@@ -22,15 +22,16 @@ internal sealed class ClientFilter
     private static readonly string[] Names = [.. Negatable, .. Negatable.Select(name => Negation + name), "MAXAGE", "IDLE", "SKIPME"];
 
     private readonly CommandContext _context;
+    private readonly AccessControl _access;
     private readonly Dictionary<string, Func<ClientSession, bool>> _tests = new(StringComparer.Ordinal);
     private readonly long _callerId;
     private readonly long _nowMs;
     private int _index = FirstArgument;
     private bool _skipsCaller;
 
-    private ClientFilter(CommandContext context, bool skipsOwn)
+    private ClientFilter(CommandContext context, AccessControl access, bool skipsOwn)
     {
-        _context = context;
+        (_context, _access) = (context, access);
         (_callerId, _nowMs) = (context.Session.Id, context.NowMs);
         _skipsCaller = skipsOwn;
     }
@@ -44,9 +45,9 @@ internal sealed class ClientFilter
     /// <summary>Parses the filters of a CLIENT KILL or CLIENT LIST command. If they are invalid, writes an error reply and returns null.</summary>
     /// <param name="context">The running CLIENT KILL or CLIENT LIST command.</param>
     /// <param name="skipsOwn">The default for SKIPME.</param>
-    public static ClientFilter? Read(CommandContext context, bool skipsOwn)
+    public static ClientFilter? Read(CommandContext context, AccessControl access, bool skipsOwn)
     {
-        var filter = new ClientFilter(context, skipsOwn);
+        var filter = new ClientFilter(context, access, skipsOwn);
         while (filter._index < context.Args.Count)
         {
             if (filter.ReadOne() is { } error)
@@ -92,7 +93,7 @@ internal sealed class ClientFilter
             "TYPE" => ClientTypeClassifier.TryParse(value, out ClientType type)
                 ? Add(name, session => ClientTypeClassifier.Of(session) == type)
                 : $"ERR Unknown client type '{Encoding.Latin1.GetString(value)}'",
-            "USER" => _context.Engine.Access.Find(AclByteStringConverter.Of(value)) is { } user
+            "USER" => _access.Find(AclByteStringConverter.Of(value)) is { } user
                 ? Add(name, session => session.Account == user)
                 : $"ERR No such user '{Encoding.Latin1.GetString(value)}'",
             "ADDR" => Add(name, session => session.ShownAddress == text),

@@ -1,13 +1,16 @@
 using System.Text;
+using AkkaKv.Definitions.Access;
+using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Connection;
 
 /// <summary>CLIENT KILL: by address as in old versions, or by filters that must all hold.</summary>
-internal static class ClientKillCommand
+internal sealed class ClientKillCommand(
+    SessionRegistry sessions, AccessControl access, RouterReconnectHistory routers, DemotedMasterClients demotedClients, ClientSessionCloser closer)
 {
-    public static void Run(CommandContext context)
+    public void Run(CommandContext context)
     {
         RequestArguments args = context.Args;
         if (args.Count == 3)
@@ -25,7 +28,7 @@ internal static class ClientKillCommand
             return;
         }
 
-        if (ClientFilter.Read(context, skipsOwn: true) is not { } filter)
+        if (ClientFilter.Read(context, access, skipsOwn: true) is not { } filter)
         {
             return;
         }
@@ -37,18 +40,18 @@ internal static class ClientKillCommand
         context.Reply.Integer(Close(
             context,
             filter.WantsBlocked,
-            session => filter.Matches(session) && !(isFromSentinel && (session.DetectsRoleChanges || context.Engine.DemotedMasterClients.KnowsRole(session)))));
+            session => filter.Matches(session) && !(isFromSentinel && (session.DetectsRoleChanges || demotedClients.KnowsRole(session)))));
     }
 
-    private static int Close(CommandContext context, bool wantsBlocked, Func<ClientSession, bool> chosen)
+    private int Close(CommandContext context, bool wantsBlocked, Func<ClientSession, bool> chosen)
     {
         if (!context.Session.IsSentinel)
         {
-            context.Engine.Routers.RecordKill(chosen);
+            routers.RecordKill(chosen);
         }
 
         int closed = 0;
-        foreach (ClientSession session in context.Engine.Sessions.All)
+        foreach (ClientSession session in sessions.All)
         {
             // CLIENT KILL normally matches a router's client only on the shard that shows it in CLIENT LIST. A filter for blocked clients must match on other
             // shards too, because only the shard where the client is blocked knows that it is.
@@ -63,12 +66,12 @@ internal static class ClientKillCommand
             if (session == context.Session)
             {
                 // A client that kills itself still gets the reply.
-                context.Engine.Routers.RecordDeliberateClose(session);
+                routers.RecordDeliberateClose(session);
                 session.IsClosing = true;
             }
             else
             {
-                context.Engine.Closing.AbortWithoutReconnect(session, "CLIENT KILL");
+                closer.AbortWithoutReconnect(session, "CLIENT KILL");
             }
         }
 

@@ -1,13 +1,14 @@
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.Statistics;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Connection;
 
 /// <summary>CLIENT PAUSE, UNPAUSE and UNBLOCK.</summary>
-internal static class ClientPauseCommands
+internal sealed class ClientPauseCommands(SessionRegistry sessions, CommandCallRecorder calls, BlockedSessions blockedSessions, CommandPauseState pause)
 {
-    public static void Pause(CommandContext context)
+    public void Pause(CommandContext context)
     {
         bool allCommands = true;
         if (context.Args.Count > 4)
@@ -32,17 +33,17 @@ internal static class ClientPauseCommands
         }
 
         long untilMs = timeoutMs > long.MaxValue - context.NowMs ? long.MaxValue : context.NowMs + timeoutMs;
-        context.Engine.Pause.Begin(untilMs, allCommands, context.NowMs);
+        pause.Begin(untilMs, allCommands, context.NowMs);
         context.Reply.Ok();
     }
 
-    public static void Unpause(CommandContext context)
+    public void Unpause(CommandContext context)
     {
-        context.Engine.Pause.End();
+        pause.End();
         context.Reply.Ok();
     }
 
-    public static void Unblock(CommandContext context)
+    public void Unblock(CommandContext context)
     {
         bool withError = false;
         if (context.Args.Count == 4)
@@ -65,7 +66,7 @@ internal static class ClientPauseCommands
             return;
         }
 
-        ClientSession? session = context.Engine.Sessions.Find(id);
+        ClientSession? session = sessions.Find(id);
         if (session?.Blocked is not { CanBeUnblocked: true } blocked)
         {
             context.Reply.Integer(0);
@@ -75,13 +76,13 @@ internal static class ClientPauseCommands
         if (withError)
         {
             session.Reply.Error("UNBLOCKED client unblocked via CLIENT UNBLOCK"u8);
-            context.Engine.Statistics.RecordError(session.Reply.LastErrorCode);
-            context.Engine.Calls.RecordAbortedWait(session, failed: true);
-            context.Engine.Unblock(session);
+            context.Statistics.RecordError(session.Reply.LastErrorCode);
+            calls.RecordAbortedWait(session, failed: true);
+            blockedSessions.Finish(session);
         }
         else
         {
-            context.Engine.Waiting.TimeOut(session, blocked);
+            blockedSessions.TimeOut(session, blocked);
         }
 
         context.Reply.Integer(1);

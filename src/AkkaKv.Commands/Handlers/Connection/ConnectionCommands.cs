@@ -1,7 +1,11 @@
 using AkkaKv.Commands.Handlers.Cluster;
 using AkkaKv.Commands.Handlers.Keys;
 using AkkaKv.Engine.Access;
+using AkkaKv.Engine.Channels;
+using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.Tracking;
 using AkkaKv.Keyspace;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
@@ -9,7 +13,8 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Handlers.Connection;
 
 /// <summary>PING, ECHO, SELECT, QUIT, RESET.</summary>
-internal static class ConnectionCommands
+internal sealed class ConnectionCommands(
+    SessionAccessControl logins, PubSubHub pubSub, TrackingTable trackingTable, SlotOwnership ownership, WatchedKeys watchedKeys, MonitorModeSessions monitors)
 {
     public static void Ping(CommandContext context)
     {
@@ -62,18 +67,18 @@ internal static class ConnectionCommands
         context.Session.IsClosing = true;
     }
 
-    public static void Reset(CommandContext context)
+    public void Reset(CommandContext context)
     {
         ClientSession session = context.Session;
         ReplyWriter reply = session.Reply;
         session.Transaction = null;
-        context.Engine.WatchedKeys.Unwatch(session);
-        context.Engine.PubSub.RemoveSession(session);
-        context.Engine.Tracking.Disable(session);
-        context.Engine.Slots.Notices.Set(session, wants: false);
+        watchedKeys.Unwatch(session);
+        pubSub.RemoveSession(session);
+        trackingTable.Disable(session);
+        ownership.Notices.Set(session, wants: false);
         if (session.IsMonitor)
         {
-            context.Engine.Monitors.Remove(session);
+            monitors.Remove(session);
         }
 
         session.DatabaseIndex = 0;
@@ -83,7 +88,7 @@ internal static class ConnectionCommands
         session.ReadsReplicas = false;
         session.IsImportSource = false;
         session.ReplyMode = ReplyMode.On;
-        context.Engine.LogOut(session);
+        logins.LogOut(session);
         reply.Muted = false;
         reply.RespVersion = 2;
         reply.SimpleString("RESET"u8);

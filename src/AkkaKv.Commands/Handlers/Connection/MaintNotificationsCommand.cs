@@ -1,4 +1,5 @@
 using AkkaKv.Definitions;
+using AkkaKv.Engine.Cluster;
 
 namespace AkkaKv.Commands.Handlers.Connection;
 
@@ -6,12 +7,12 @@ namespace AkkaKv.Commands.Handlers.Connection;
 /// CLIENT MAINT_NOTIFICATIONS ON|OFF [MOVING-ENDPOINT-TYPE type], a command of Redis's commercial servers that many libraries send when they connect. The
 /// endpoint type is ignored: clients get the addresses that the nodes announce.
 /// </summary>
-internal static class MaintNotificationsCommand
+internal sealed class MaintNotificationsCommand(SlotOwnership ownership)
 {
     private static readonly byte[][] EndpointTypes = ["internal-ip"u8.ToArray(), "external-ip"u8.ToArray(), "internal-fqdn"u8.ToArray(),
         "external-fqdn"u8.ToArray(), "none"u8.ToArray()];
 
-    public static void Run(CommandContext context)
+    public void Run(CommandContext context)
     {
         bool wants = context.IsWord(2, "ON"u8);
         bool hasType = context.Args.Count == 5 && context.IsWord(3, "MOVING-ENDPOINT-TYPE"u8);
@@ -31,7 +32,7 @@ internal static class MaintNotificationsCommand
         {
             // Do not enable slot move notifications for a client that is connected through a router. Such a client never sees hash slots, and gets its
             // maintenance notifications from the router.
-            context.Engine.Slots.Notices.Set(context.Session, wants && !context.Session.IsRouted);
+            ownership.Notices.Set(context.Session, wants && !context.Session.IsRouted);
             context.Reply.Ok();
         }
     }

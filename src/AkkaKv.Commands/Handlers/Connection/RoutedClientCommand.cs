@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Access;
+using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 
@@ -10,11 +11,13 @@ namespace AkkaKv.Commands.Handlers.Connection;
 /// Implements CLIENT ROUTED, with which a router identifies a connection as its own. Once the router has authenticated with the CHALLENGE and TRUST
 /// subcommands, it may use <see cref="TrustedRouterCommands"/>.
 /// </summary>
-internal static class RoutedClientCommand
+internal sealed class RoutedClientCommand(
+    IServerControl server, IReplicationControl replication, SessionRegistry sessions, RouterReconnectHistory routers, ConnectionAdmission admission,
+    ClientSessionCloser closer, TrustedRouterCommands trustedRouter)
 {
     private const int ChallengeBytes = 16;
 
-    public static void Run(CommandContext context)
+    public void Run(CommandContext context)
     {
         // Refuse CLIENT ROUTED if CLIENT was renamed with rename-command. A router must keep its own clients from sending this command, and would not recognize
         // it under another name.
@@ -30,7 +33,7 @@ internal static class RoutedClientCommand
         {
             Trust(context);
         }
-        else if (context.Session.Router is not { } link || !TrustedRouterCommands.TryRun(context, link))
+        else if (context.Session.Router is not { } link || !trustedRouter.TryRun(context, link))
         {
             MarkRouted(context);
         }
@@ -40,7 +43,7 @@ internal static class RoutedClientCommand
     /// CLIENT ROUTED id: marks the connection as coming from a router, and sets its client id, so that the router's client has the same id on every master.
     /// Only masters serve routed connections: a replica refuses their requests, and the router retries them on the new master.
     /// </summary>
-    private static void MarkRouted(CommandContext context)
+    private void MarkRouted(CommandContext context)
     {
         if (context.Args.Count != 3)
         {
@@ -60,8 +63,8 @@ internal static class RoutedClientCommand
 
         // The router's client may already have written over the router's other connections, so a later WAIT on this session must cover all writes up to the
         // current replication offset.
-        context.Session.WriteOffset = context.Engine.Replication.Offset;
-        if (!context.Engine.Sessions.TryRename(context.Session, id))
+        context.Session.WriteOffset = replication.Offset;
+        if (!sessions.TryRename(context.Session, id))
         {
             context.Reply.Error("ERR another connection has that client-id, or this one is in use already"u8);
             return;
@@ -70,16 +73,16 @@ internal static class RoutedClientCommand
         context.Reply.Ok();
     }
 
-    private static void Challenge(CommandContext context)
+    private void Challenge(CommandContext context)
     {
-        if (!context.Engine.Settings.ClusterSecret.Value.IsSet)
+        if (!context.Settings.ClusterSecret.Value.IsSet)
         {
             context.Reply.Error("ERR This node has no cluster secret"u8);
             return;
         }
 
         Span<byte> random = stackalloc byte[ChallengeBytes];
-        context.Engine.Server.FillRandom(random);
+        server.FillRandom(random);
         context.Session.RouterChallenge = Convert.ToHexStringLower(random);
         context.Reply.Bulk(context.Session.RouterChallenge);
     }
@@ -89,12 +92,12 @@ internal static class RoutedClientCommand
     /// if many clients share the connection. The reply contains the node's run id, whether the node had deliberately disconnected that client, and whether the
     /// node is a replica.
     /// </summary>
-    private static void Trust(CommandContext context)
+    private void Trust(CommandContext context)
     {
-        (ClientSession session, CommandEngine engine, RequestArguments args) = (context.Session, context.Engine, context.Args);
+        (ClientSession session, RequestArguments args) = (context.Session, context.Args);
         string? challenge = session.RouterChallenge;
         session.RouterChallenge = null;
-        if (challenge is null || !RouterChallengeResponse.IsValid(args[3], engine.Settings.ClusterSecret.Value, challenge))
+        if (challenge is null || !RouterChallengeResponse.IsValid(args[3], context.Settings.ClusterSecret.Value, challenge))
         {
             context.Reply.Error("WRONGPASS The router's cluster secret differs from this node's"u8);
             return;
@@ -105,11 +108,11 @@ internal static class RoutedClientCommand
             return;
         }
 
-        if (!engine.Sessions.TryRename(session, id))
+        if (!sessions.TryRename(session, id))
         {
-            if (engine.Sessions.Find(id) is { IsRouted: true } former)
+            if (sessions.Find(id) is { IsRouted: true } former)
             {
-                engine.Closing.Abort(former, "its router has replaced the connection");
+                closer.Abort(former, "its router has replaced the connection");
             }
 
             context.Reply.Error("TRYAGAIN The client's former connection is being closed"u8);
@@ -118,12 +121,12 @@ internal static class RoutedClientCommand
 
         if (args[5].IsEmpty)
         {
-            engine.Admission.Recognize(session);
+            admission.Recognize(session);
         }
 
         if (session.Place == ConnectionPlace.Candidate)
         {
-            engine.Admission.Refuse(session);
+            admission.Refuse(session);
             return;
         }
 
@@ -133,8 +136,8 @@ internal static class RoutedClientCommand
             Role = args[5].IsEmpty ? RouterConnectionRole.Shared : RouterConnectionRole.Extra,
         };
         context.Reply.Array(3);
-        context.Reply.Bulk(engine.Server.Facts.RunId);
-        context.Reply.Integer(engine.Routers.WasClosedDeliberately(id) ? 1 : 0);
-        context.Reply.Integer(engine.Replication.IsReplica ? 1 : 0);
+        context.Reply.Bulk(server.Facts.RunId);
+        context.Reply.Integer(routers.WasClosedDeliberately(id) ? 1 : 0);
+        context.Reply.Integer(context.IsOnReplica ? 1 : 0);
     }
 }

@@ -1,15 +1,16 @@
 using System.Text;
 using AkkaKv.Definitions;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Engine.Tracking;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Connection;
 
 /// <summary>CLIENT TRACKING, CACHING, TRACKINGINFO and GETREDIR: client-side caching. The errors are those of Redis 7.0's clientCommand.</summary>
-internal static class TrackingCommands
+internal sealed class TrackingCommands(SessionRegistry sessions, TrackingTable trackingTable)
 {
     /// <summary>CLIENT TRACKING ON|OFF [REDIRECT id] [PREFIX prefix …] [BCAST] [OPTIN] [OPTOUT] [NOLOOP].</summary>
-    public static void Tracking(CommandContext context)
+    public void Tracking(CommandContext context)
     {
         if (!TryReadOptions(context, out ClientTrackingOptions options))
         {
@@ -18,7 +19,7 @@ internal static class TrackingCommands
 
         if (context.IsWord(2, "OFF"u8))
         {
-            context.Engine.Tracking.Disable(context.Session);
+            trackingTable.Disable(context.Session);
             context.Reply.Ok();
             return;
         }
@@ -35,7 +36,7 @@ internal static class TrackingCommands
             options.Prefixes.Add([]);
         }
 
-        context.Engine.Tracking.Enable(context.Session, new SessionKeyTrackingState
+        trackingTable.Enable(context.Session, new SessionKeyTrackingState
         {
             IsBroadcast = options.Broadcast,
             IsNoLoop = options.NoLoop,
@@ -138,7 +139,7 @@ internal static class TrackingCommands
         return flags;
     }
 
-    private static bool TryReadOptions(CommandContext context, out ClientTrackingOptions options)
+    private bool TryReadOptions(CommandContext context, out ClientTrackingOptions options)
     {
         options = new ClientTrackingOptions();
         for (int i = 3; i < context.Args.Count; i++)
@@ -181,7 +182,7 @@ internal static class TrackingCommands
         return true;
     }
 
-    private static bool TryReadRedirection(CommandContext context, int index, ClientTrackingOptions options)
+    private bool TryReadRedirection(CommandContext context, int index, ClientTrackingOptions options)
     {
         if (options.Redirect != 0)
         {
@@ -196,7 +197,7 @@ internal static class TrackingCommands
 
         // Accept an unknown REDIRECT id while a router restores its clients' state after a failover, because the client with that id may not have been restored
         // on the new master yet.
-        if (context.Engine.Sessions.Find(id) is null && context.Session.Router is not { IsReplaying: true })
+        if (sessions.Find(id) is null && context.Session.Router is not { IsReplaying: true })
         {
             context.Reply.Error("ERR The client ID you want redirect to does not exist"u8);
             return false;

@@ -1,3 +1,4 @@
+using AkkaKv.Commands.Catalog;
 using AkkaKv.Commands.Handlers.Streams;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Access;
@@ -5,10 +6,11 @@ using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Access;
 using AkkaKv.Engine.Catalog;
-using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Scripts;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.Upgrade;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Streams;
 using AkkaKv.Protocol;
@@ -19,12 +21,14 @@ namespace AkkaKv.Commands.Handlers.Connection;
 /// The CLIENT ROUTED subcommands that a router uses to maintain its clients' state on this node. The router must know the cluster's secret; the connection's
 /// user needs no ACL permission for them.
 /// </summary>
-internal static class TrustedRouterCommands
+internal sealed class TrustedRouterCommands(
+    IServerControl server, IReplicationControl replication, SessionRegistry sessions, ScriptEngine scripts, AccessControl access, SessionAccessControl logins,
+    ShardWideUsersAndConfig beforeCatalog, RouterReconnectHistory routers, QuorumAccessState quorum, CatalogRequests catalog, CommandHandlerTable handlers)
 {
     private const int FirstArgument = 3;
 
     /// <summary>Runs a CLIENT ROUTED subcommand that is reserved for trusted routers. Returns false for any other request.</summary>
-    public static bool TryRun(CommandContext context, RouterConnectionState link)
+    public bool TryRun(CommandContext context, RouterConnectionState link)
     {
         int count = context.Args.Count - FirstArgument;
         if (count == 3 && context.IsWord(2, "USER"u8))
@@ -47,7 +51,7 @@ internal static class TrustedRouterCommands
         }
         else if (count == 1 && context.IsWord(2, "KILLED"u8) && DecimalNumber.TryParse(context.Args[FirstArgument], out long unlistedMs))
         {
-            context.Reply.Integer(context.Engine.Routers.WasKilledWithin(context.Session, unlistedMs) ? 1 : 0);
+            context.Reply.Integer(routers.WasKilledWithin(context.Session, unlistedMs) ? 1 : 0);
         }
         else if (count > 0 && context.IsWord(2, "DO"u8))
         {
@@ -85,7 +89,7 @@ internal static class TrustedRouterCommands
     /// CLIENT ROUTED USER name age-ms PASSWORD|NOPASS: logs the connection in as a user that the router's client authenticated as age-ms ago. As in Redis, a
     /// password change since then does not invalidate the login.
     /// </summary>
-    private static void LogIn(CommandContext context)
+    private void LogIn(CommandContext context)
     {
         string name = AclByteStringConverter.Of(context.Args[FirstArgument]);
         if (IsWaitingForUsers(context) || !context.TryReadInteger(FirstArgument + 1, out long ageMs))
@@ -95,15 +99,14 @@ internal static class TrustedRouterCommands
 
         // A shard that lost its passwords in a restart accepts any login. So a login that was accepted without a password must not be honoured on this shard if
         // the user still has a password here.
-        RouterReconnectHistory routers = context.Engine.Routers;
         bool isUnproven = context.IsWord(FirstArgument + 2, "NOPASS"u8) && !routers.HaveUsersChangedWithin(ageMs);
-        if (context.Engine.Access.Find(name) is null && context.Engine.Catalog.MayLackUsers)
+        if (access.Find(name) is null && catalog.MayLackUsers)
         {
             context.Reply.Error(CatalogGate.LacksUsers);
             return;
         }
 
-        if (context.Engine.Access.Find(name) is not { } user || routers.WasRemovedWithin(name, ageMs) || (isUnproven && !user.NeedsNoPassword))
+        if (access.Find(name) is not { } user || routers.WasRemovedWithin(name, ageMs) || (isUnproven && !user.NeedsNoPassword))
         {
             context.Reply.Error(CommonErrorReplies.WrongPass);
             return;
@@ -114,14 +117,14 @@ internal static class TrustedRouterCommands
     }
 
     /// <summary>CLIENT ROUTED WHOAMI: replies with the user's name and whether it has a password, or null before a login.</summary>
-    private static void ReplyWithUser(CommandContext context)
+    private void ReplyWithUser(CommandContext context)
     {
         if (IsWaitingForUsers(context))
         {
             return;
         }
 
-        if (context.Engine.MustAuthenticate(context.Session))
+        if (context.MustAuthenticate)
         {
             context.Reply.NullBulk();
         }
@@ -133,9 +136,9 @@ internal static class TrustedRouterCommands
         }
     }
 
-    private static bool IsWaitingForUsers(CommandContext context)
+    private bool IsWaitingForUsers(CommandContext context)
     {
-        bool waits = context.Engine.BeforeCatalog.IsWaitingForUsers;
+        bool waits = beforeCatalog.IsWaitingForUsers;
         if (waits)
         {
             context.Reply.Error(CatalogGate.LacksUsers);
@@ -147,7 +150,7 @@ internal static class TrustedRouterCommands
     /// <summary>
     /// CLIENT ROUTED DO <c>command</c>: runs the given command, which changes the connection's state. It runs at once, even inside a transaction.
     /// </summary>
-    private static void Replay(CommandContext context, RouterConnectionState link)
+    private void Replay(CommandContext context, RouterConnectionState link)
     {
         RequestArguments whole = context.Args;
         RequestArguments request = whole.From(FirstArgument);
@@ -160,7 +163,7 @@ internal static class TrustedRouterCommands
         (context.Args, link.IsReplaying) = (request, true);
         try
         {
-            context.Engine.Handlers[row](context);
+            handlers[row](context);
         }
         finally
         {
@@ -171,18 +174,18 @@ internal static class TrustedRouterCommands
     /// <summary>
     /// CLIENT ROUTED CHECK <c>command</c>: replies OK if the ACL allows the connection's user to run the given command. The command is not executed.
     /// </summary>
-    private static void Check(CommandContext context)
+    private void Check(CommandContext context)
     {
         RequestArguments request = context.Args.From(FirstArgument);
         if (CommandTable.Default.FindForCall(request) is not { } row || !row.AcceptsCount(request.Count))
         {
             context.Reply.Error(CommonErrorReplies.Syntax);
         }
-        else if (context.Engine.MustAuthenticate(context.Session))
+        else if (context.MustAuthenticate)
         {
             context.Reply.Error(CommonErrorReplies.NoAuth);
         }
-        else if (context.Engine.CheckAccess(context.Session, row, request, AclRequestOrigin.TopLevel) is { IsAllowed: false } denial)
+        else if (logins.CheckAccess(context.Session, row, request, AclRequestOrigin.TopLevel) is { IsAllowed: false } denial)
         {
             context.Reply.Error(AclByteStringConverter.Bytes(denial.Error(row)));
         }
@@ -195,7 +198,7 @@ internal static class TrustedRouterCommands
     /// <summary>
     /// CLIENT ROUTED SCRIPT text: caches a script that a client has loaded on another shard. The script is sent to replicas only when it is called.
     /// </summary>
-    private static void LoadScript(CommandContext context)
+    private void LoadScript(CommandContext context)
     {
         if (context.IsInScript)
         {
@@ -203,7 +206,7 @@ internal static class TrustedRouterCommands
             return;
         }
 
-        ScriptCache cache = context.Engine.Scripts.Cache;
+        ScriptCache cache = scripts.Cache;
         ScriptDigest digest = ScriptDigest.Of(context.Args[FirstArgument]);
         if (cache.Find(digest) is null && cache.Add(digest, context.Args[FirstArgument], isEvictable: true, out string? error) is null)
         {
@@ -215,9 +218,9 @@ internal static class TrustedRouterCommands
     }
 
     /// <summary>CLIENT ROUTED KEEPSCRIPT sha1: exempts a script from eviction, because a client has loaded it with SCRIPT LOAD.</summary>
-    private static void KeepScript(CommandContext context)
+    private void KeepScript(CommandContext context)
     {
-        ScriptCache cache = context.Engine.Scripts.Cache;
+        ScriptCache cache = scripts.Cache;
         if (cache.Find(context.Args[FirstArgument]) is { } script)
         {
             cache.Keep(script);
@@ -230,10 +233,10 @@ internal static class TrustedRouterCommands
     /// CLIENT ROUTED LASTID key: replies with the id that <c>$</c> currently stands for in XREAD, so that the router can resume the blocked read on another
     /// master. Null if this node does not serve the key.
     /// </summary>
-    private static void ReplyWithLastId(CommandContext context)
+    private void ReplyWithLastId(CommandContext context)
     {
         ReadOnlySpan<byte> key = context.Args[FirstArgument];
-        if (context.IsInScript || context.Engine.Replication.IsReplica || context.Engine.Server.Loading is not null || !context.Engine.Owns(key))
+        if (context.IsInScript || context.IsOnReplica || server.Loading is not null || !context.Owns(key))
         {
             context.Reply.NullBulk();
             return;
@@ -248,29 +251,28 @@ internal static class TrustedRouterCommands
     /// reply contains the settings that the router must apply to its clients, followed by flags that describe this master's ACL rules and say whether it serves
     /// reads and writes.
     /// </summary>
-    private static void Report(CommandContext context)
+    private void Report(CommandContext context)
     {
-        CommandEngine engine = context.Engine;
         for (int i = FirstArgument; i < context.Args.Count; i += 2)
         {
-            if (DecimalNumber.TryParse(context.Args[i], out long id) && engine.Sessions.Find(id) is { Router: not null, Blocked: null } session)
+            if (DecimalNumber.TryParse(context.Args[i], out long id) && sessions.Find(id) is { Router: not null, Blocked: null } session)
             {
                 session.LastInteractionMs = context.NowMs;
-                session.ReportedCommand = engine.Table.FindServed(context.Args[i + 1]);
+                session.ReportedCommand = CommandTable.Default.FindServed(context.Args[i + 1]);
             }
         }
 
-        ClientOutputLimit normal = ClientOutputLimits.Of(engine.Settings, "normal");
-        ClientOutputLimit pubSub = ClientOutputLimits.Of(engine.Settings, "pubsub");
+        ClientOutputLimit normal = ClientOutputLimits.Of(context.Settings, "normal");
+        ClientOutputLimit pubSub = ClientOutputLimits.Of(context.Settings, "pubsub");
         ReadOnlySpan<long> settings =
         [
-            engine.Settings.IdleTimeoutSeconds, engine.Settings.ProtoMaxBulkLength, engine.Settings.QueryBufferLimit,
+            context.Settings.IdleTimeoutSeconds, context.Settings.ProtoMaxBulkLength, context.Settings.QueryBufferLimit,
             normal.HardBytes, normal.SoftBytes, normal.SoftSeconds, pubSub.HardBytes, pubSub.SoftBytes, pubSub.SoftSeconds,
-            engine.Access.Users.Any(user => user.Selectors.Count > 0 || user.Root is { AllKeys: false, Keys.Count: > 0 }) ? 1 : 0,
-            engine.Shard.Refusal is not null ? 1 : 0,
-            engine.Shard is { Refusal: null, WriteRefusal: null }
-                && engine.Replication.GetFacts() is { Lease: null or { Right: MasterWritePermission.Granted } } or { Quorum.ServesWithoutLease: true } ? 1 : 0,
-            engine.Access.Find("default") is { IsOpen: true, HasAllPermissions: true } ? 1 : 0,
+            access.Users.Any(user => user.Selectors.Count > 0 || user.Root is { AllKeys: false, Keys.Count: > 0 }) ? 1 : 0,
+            quorum.Refusal is not null ? 1 : 0,
+            quorum is { Refusal: null, WriteRefusal: null }
+                && replication.GetFacts() is { Lease: null or { Right: MasterWritePermission.Granted } } or { Quorum.ServesWithoutLease: true } ? 1 : 0,
+            access.Find("default") is { IsOpen: true, HasAllPermissions: true } ? 1 : 0,
         ];
         context.Reply.Array(settings.Length);
         foreach (long setting in settings)

@@ -103,7 +103,7 @@ internal static class FieldExpireCommands
 
         if (ExpiryChange.IsAlreadyPast(context, expireAtMs))
         {
-            context.Engine.Statistics.ExpiredFields += changed.Count;
+            context.Statistics.ExpiredFields += changed.Count;
             changed.EndRemoval(isEmptied);
             return;
         }

@@ -34,7 +34,7 @@ internal static class FieldGetAndChangeCommands
         bool hasTime = options.ExpireAtMs != Database.NoExpiry;
         if (hasTime && ExpiryChange.IsAlreadyPast(context, options.ExpireAtMs))
         {
-            context.Engine.Statistics.ExpiredFields += ReplyAndRemove(context, entry, options.First, options.End);
+            context.Statistics.ExpiredFields += ReplyAndRemove(context, entry, options.First, options.End);
             return;
         }
 

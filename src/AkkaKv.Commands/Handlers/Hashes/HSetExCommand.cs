@@ -90,7 +90,7 @@ internal static class HSetExCommand
     {
         for (int i = options.First; i < options.End && hash.View.Count > 0; i += 2)
         {
-            context.Engine.Statistics.ExpiredFields += hash.Remove(context.Args[i]) ? 1 : 0;
+            context.Statistics.ExpiredFields += hash.Remove(context.Args[i]) ? 1 : 0;
         }
 
         changed.PropagateRemoval();

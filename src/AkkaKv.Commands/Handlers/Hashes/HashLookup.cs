@@ -41,7 +41,7 @@ internal static class HashLookup
 
         for (int i = first; i < context.Args.Count; i += step)
         {
-            context.Engine.Expiry.Fields.Remove(context.Database, key, context.Args[i], context.NowMs);
+            context.RemoveExpiredField(key, context.Args[i]);
         }
 
         return context.Database.Find(key);

@@ -48,7 +48,7 @@ internal static class RandomFieldCommand
             Begin(context, -count, withValues);
             for (; count < 0; count++)
             {
-                Write(context, hash.Random(context.Engine.Random.Next()), withValues);
+                Write(context, hash.Random(context.NextRandom()), withValues);
             }
         }
         else
@@ -75,7 +75,7 @@ internal static class RandomFieldCommand
 
         if (entry.Exists && context.ReadHash(entry).Count > 0)
         {
-            context.Reply.Bulk(context.ReadHash(entry).Random(context.Engine.Random.Next()).Name);
+            context.Reply.Bulk(context.ReadHash(entry).Random(context.NextRandom()).Name);
         }
         else
         {
@@ -91,7 +91,7 @@ internal static class RandomFieldCommand
         long left = hash.Count;
         foreach (HashField field in hash)
         {
-            if (wanted == left || (long)Math.BigMul(context.Engine.Random.Next(), (ulong)left, out _) < wanted)
+            if (wanted == left || (long)Math.BigMul(context.NextRandom(), (ulong)left, out _) < wanted)
             {
                 Write(context, field, withValues);
                 if (--wanted == 0)
@@ -111,7 +111,7 @@ internal static class RandomFieldCommand
         Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
         while (drawn.Count < wanted)
         {
-            HashField field = hash.Random(context.Engine.Random.Next());
+            HashField field = hash.Random(context.NextRandom());
             if (names.Add(field.Name.AsBytes(scratch)))
             {
                 Write(context, field, withValues);

@@ -87,7 +87,7 @@ internal static class HyperLogLogInspection
         Span<byte> element = stackalloc byte[sizeof(ulong)];
         for (int added = 1, next = 1; added <= SelfTestElements; added++)
         {
-            BinaryPrimitives.WriteUInt64LittleEndian(element, context.Engine.Random.Next());
+            BinaryPrimitives.WriteUInt64LittleEndian(element, context.NextRandom());
             (int register, byte value) = HyperLogLogElementHash.Of(element);
             DenseRegisters.Raise(dense, register, value);
             plain[register] = Math.Max(plain[register], value);

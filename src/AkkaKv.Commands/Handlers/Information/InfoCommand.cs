@@ -4,36 +4,38 @@ using AkkaKv.Definitions;
 namespace AkkaKv.Commands.Handlers.Information;
 
 /// <summary>Implements INFO: writes the requested sections in the same order as Redis.</summary>
-internal static class InfoCommand
+internal sealed class InfoCommand(
+    Func<IClusterStatusSource?> getStatus, ReplicationInfoSection replicationInfoSection, PortAndTlsInfoFields portAndTlsInfoFields,
+    ServerInfoSections serverInfoSections, StatisticsInfoSections statisticsInfoSections, MemoryInfoSection memoryInfoSection)
 {
-    private static readonly (string Name, bool IsDefault, Action<CommandContext, InfoText> Write)[] Sections =
+    private readonly (string Name, bool IsDefault, Action<CommandContext, InfoText> Write)[] _sections =
     [
-        ("server", true, ServerInfoSections.WriteServer),
-        ("tls", true, PortAndTlsInfoFields.WriteCertificates),
-        ("clients", true, ServerInfoSections.WriteClients),
-        ("memory", true, MemoryInfoSection.Write),
-        ("persistence", true, ServerInfoSections.WritePersistence),
-        ("stats", true, StatisticsInfoSections.WriteStatistics),
-        ("replication", true, ReplicationInfoSection.Write),
-        ("cpu", true, ServerInfoSections.WriteProcessor),
+        ("server", true, serverInfoSections.WriteServer),
+        ("tls", true, portAndTlsInfoFields.WriteCertificates),
+        ("clients", true, serverInfoSections.WriteClients),
+        ("memory", true, memoryInfoSection.Write),
+        ("persistence", true, serverInfoSections.WritePersistence),
+        ("stats", true, statisticsInfoSections.WriteStatistics),
+        ("replication", true, replicationInfoSection.Write),
+        ("cpu", true, serverInfoSections.WriteProcessor),
         ("modules", true, ServerInfoSections.WriteModules),
         ("commandstats", false, StatisticsInfoSections.WriteCommands),
         ("errorstats", true, StatisticsInfoSections.WriteErrors),
         ("latencystats", false, StatisticsInfoSections.WriteLatencies),
-        ("cluster", true, ServerInfoSections.WriteCluster),
-        ("keyspace", true, ServerInfoSections.WriteKeyspace),
+        ("cluster", true, serverInfoSections.WriteCluster),
+        ("keyspace", true, serverInfoSections.WriteKeyspace),
         (SearchInfoSections.Name, false, SearchInfoSections.Write),
     ];
 
-    public static void Run(CommandContext context)
+    public void Run(CommandContext context)
     {
-        if (context.Args.Count == 2 && Ascii.EqualsIgnoreCase(context.Args[1], IClusterStatusSource.Section) && context.Engine.Status is { } status)
+        if (context.Args.Count == 2 && Ascii.EqualsIgnoreCase(context.Args[1], IClusterStatusSource.Section) && getStatus() is { } status)
         {
             context.Reply.Verbatim(Encoding.UTF8.GetBytes(status.Describe(isRedacted: false)), "txt"u8);
             return;
         }
 
-        var chosen = new bool[Sections.Length];
+        var chosen = new bool[_sections.Length];
         if (context.Args.Count == 1)
         {
             Choose(chosen, section => section.IsDefault);
@@ -60,32 +62,32 @@ internal static class InfoCommand
     }
 
     /// <summary>The text of INFO EVERYTHING. Needs neither a request nor a session.</summary>
-    public static string Everything(CommandContext context)
+    public string Everything(CommandContext context)
     {
-        var chosen = new bool[Sections.Length];
+        var chosen = new bool[_sections.Length];
         Array.Fill(chosen, true);
         return Write(context, chosen);
     }
 
-    private static string Write(CommandContext context, bool[] chosen)
+    private string Write(CommandContext context, bool[] chosen)
     {
         var text = new InfoText();
-        for (int i = 0; i < Sections.Length; i++)
+        for (int i = 0; i < _sections.Length; i++)
         {
             if (chosen[i])
             {
-                Sections[i].Write(context, text);
+                _sections[i].Write(context, text);
             }
         }
 
         return text.ToString();
     }
 
-    private static void Choose(bool[] chosen, Func<(string Name, bool IsDefault, Action<CommandContext, InfoText> Write), bool> condition)
+    private void Choose(bool[] chosen, Func<(string Name, bool IsDefault, Action<CommandContext, InfoText> Write), bool> condition)
     {
-        for (int i = 0; i < Sections.Length; i++)
+        for (int i = 0; i < _sections.Length; i++)
         {
-            chosen[i] |= condition(Sections[i]);
+            chosen[i] |= condition(_sections[i]);
         }
     }
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using AkkaKv.Commands.Handlers.Server;
+using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Scripts;
 using AkkaKv.Keyspace;
@@ -7,20 +8,19 @@ using AkkaKv.Keyspace;
 namespace AkkaKv.Commands.Handlers.Information;
 
 /// <summary>INFO's section on memory; <see cref="MemoryBreakdown"/> says what is counted.</summary>
-internal static class MemoryInfoSection
+internal sealed class MemoryInfoSection(IServerControl server, ScriptEngine scripts, Defragmentation defragmentation, MemoryMeter meter)
 {
-    public static void Write(CommandContext context, InfoText text)
+    public void Write(CommandContext context, InfoText text)
     {
-        CommandEngine engine = context.Engine;
-        ProcessCounters counters = engine.Server.GetCounters();
-        var memory = MemoryBreakdown.Of(engine);
+        ProcessCounters counters = server.GetCounters();
+        var memory = meter.Measure(context);
         StoreMemoryUsage store = memory.Store;
         text.Section("Memory");
         text.Memory("used_memory", memory.Used);
         text.Memory("used_memory_rss", memory.Resident);
-        text.Memory("used_memory_peak", engine.Statistics.PeakMemory);
-        text.Field("used_memory_peak_perc", Percent(MemoryBreakdown.Ratio(memory.Used, engine.Statistics.PeakMemory)));
-        text.Field("used_memory_peak_time", engine.Statistics.PeakMemoryAtSeconds);
+        text.Memory("used_memory_peak", context.Statistics.PeakMemory);
+        text.Field("used_memory_peak_perc", Percent(MemoryBreakdown.Ratio(memory.Used, context.Statistics.PeakMemory)));
+        text.Field("used_memory_peak_time", context.Statistics.PeakMemoryAtSeconds);
         text.Field("used_memory_overhead", memory.Overhead);
         text.Field("used_memory_startup", memory.Startup);
         text.Field("used_memory_dataset", memory.DataSet);
@@ -28,13 +28,13 @@ internal static class MemoryInfoSection
         text.Field("allocator_allocated", store.Used);
         text.Field("allocator_active", store.Active);
         text.Field("allocator_resident", store.Resident);
-        text.Memory("total_system_memory", engine.Server.Facts.SystemMemory);
+        text.Memory("total_system_memory", server.Facts.SystemMemory);
         text.Field("used_memory_managed", counters.ManagedBytes);
         text.Field("used_memory_managed_held", counters.ManagedHeldBytes);
         text.Field("used_memory_snapshots", memory.Snapshots);
-        WriteScripts(engine.Scripts, text);
-        text.Memory("maxmemory", engine.Settings.MaxMemory);
-        text.Field("maxmemory_policy", engine.Settings.MaxMemoryPolicy.Name);
+        WriteScripts(scripts, text);
+        text.Memory("maxmemory", context.Settings.MaxMemory);
+        text.Field("maxmemory_policy", context.Settings.MaxMemoryPolicy.Name);
         text.Fraction("allocator_frag_ratio", memory.Fragmentation);
         text.Field("allocator_frag_bytes", store.Active - store.Used);
         text.Fraction("allocator_rss_ratio", MemoryBreakdown.Ratio(store.Resident, store.Active));
@@ -49,11 +49,11 @@ internal static class MemoryInfoSection
         text.Field("mem_clients_slaves", memory.ReplicaClients);
         text.Field("mem_clients_normal", memory.NormalClients);
         text.Field("mem_cluster_links", 0);
-        text.Field("mem_aof_buffer", context.Engine.Server.GetAof().BufferMemory);
+        text.Field("mem_aof_buffer", server.GetAof().BufferMemory);
         text.Field("mem_allocator", "akkakv");
-        text.Field("active_defrag_running", engine.Defragmentation.RunningPercent);
-        text.Field("lazyfree_pending_objects", engine.LazyFree.PendingObjects);
-        text.Field("lazyfreed_objects", engine.LazyFree.FreedObjects);
+        text.Field("active_defrag_running", defragmentation.RunningPercent);
+        text.Field("lazyfree_pending_objects", context.LazyFree.PendingObjects);
+        text.Field("lazyfreed_objects", context.LazyFree.FreedObjects);
     }
 
     private static void WriteScripts(ScriptEngine scripts, InfoText text)

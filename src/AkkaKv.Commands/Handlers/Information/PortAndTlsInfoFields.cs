@@ -5,7 +5,7 @@ using AkkaKv.Engine.Host;
 namespace AkkaKv.Commands.Handlers.Information;
 
 /// <summary>Writes the INFO fields that describe the node's listening ports and TLS certificates.</summary>
-internal static class PortAndTlsInfoFields
+internal sealed class PortAndTlsInfoFields(IServerControl server)
 {
     /// <summary>
     /// Writes INFO's listener fields. As in Redis, TCP is always listener0, the Unix socket listener1 and TLS listener2, and the addresses are shown as
@@ -34,9 +34,9 @@ internal static class PortAndTlsInfoFields
     /// Writes INFO's TLS section, which describes the certificates as Valkey does. A node without certificates omits it, so that its INFO has the same sections
     /// as Redis's.
     /// </summary>
-    public static void WriteCertificates(CommandContext context, InfoText text)
+    public void WriteCertificates(CommandContext context, InfoText text)
     {
-        TlsCertificatesInfo facts = context.Engine.Server.Certificates;
+        TlsCertificatesInfo facts = server.Certificates;
         if (facts == default)
         {
             return;

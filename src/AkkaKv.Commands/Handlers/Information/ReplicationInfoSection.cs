@@ -6,11 +6,11 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Handlers.Information;
 
 /// <summary>INFO's replication section, with the fields of Redis 7.0, because both our sentinels and Redis's parse it.</summary>
-internal static class ReplicationInfoSection
+internal sealed class ReplicationInfoSection(IServerControl server, IReplicationControl replication, NonKeyStateTransfer definitions)
 {
-    public static void Write(CommandContext context, InfoText text)
+    public void Write(CommandContext context, InfoText text)
     {
-        ReplicationStatusInfo facts = context.Engine.Replication.GetFacts();
+        ReplicationStatusInfo facts = replication.GetFacts();
         ServerSettings settings = context.Settings;
         text.Section("Replication");
         text.Field("role", facts.Master is null ? "master" : "slave");
@@ -22,7 +22,7 @@ internal static class ReplicationInfoSection
         text.Field("connected_slaves", facts.Replicas.Count);
         if (settings.MinReplicasToWrite > 0 && settings.MinReplicasMaxLagSeconds > 0)
         {
-            text.Field("min_slaves_good_slaves", context.Engine.Replication.CountReplicasWithin(settings.MinReplicasMaxLagSeconds));
+            text.Field("min_slaves_good_slaves", replication.CountReplicasWithin(settings.MinReplicasMaxLagSeconds));
 
             // Redis has no min_replicas_to_write field, so write it only if it is above 1. The presence of min_slaves_good_slaves already implies a value of at
             // least 1.
@@ -42,7 +42,7 @@ internal static class ReplicationInfoSection
                     $"ip={replica.Host},port={replica.Port},state={replica.State},offset={replica.Offset},lag={replica.LagSeconds}"));
         }
 
-        if ((facts.Master is not null || facts.Replicas.Count > 0) && context.Engine.Definitions.Passwords.RefusesOwnLogin)
+        if ((facts.Master is not null || facts.Replicas.Count > 0) && definitions.Passwords.RefusesOwnLogin)
         {
             text.Flag("masterauth_mismatch", true);
         }
@@ -100,7 +100,7 @@ internal static class ReplicationInfoSection
         }
     }
 
-    private static void WriteMaster(CommandContext context, InfoText text, ReplicationStatusInfo facts, MasterLinkInfo master)
+    private void WriteMaster(CommandContext context, InfoText text, ReplicationStatusInfo facts, MasterLinkInfo master)
     {
         ServerSettings settings = context.Settings;
         bool isUp = master.State == "connected";
@@ -132,12 +132,12 @@ internal static class ReplicationInfoSection
             text.Flag("slave_data_may_differ", true);
         }
 
-        if (context.Engine.Server.CannotWrite)
+        if (server.CannotWrite)
         {
             text.Flag("slave_cannot_write", true);
         }
 
-        text.Field("slave_priority", settings.PromotionPriority(context.Engine.Cluster is not null));
+        text.Field("slave_priority", settings.PromotionPriority(context.Cluster is not null));
         text.Flag("slave_read_only", settings.ReplicaReadOnly);
         text.Flag("replica_announced", settings.ReplicaAnnounced);
     }

@@ -11,7 +11,7 @@ internal static class SearchInfoSections
 
     public static void Write(CommandContext context, InfoText text)
     {
-        IndexCatalog catalog = context.Engine.Indexes;
+        IndexCatalog catalog = context.Indexes;
         IndexStatistics[] indexes = [.. catalog.All.Select(entry => entry.Index.Statistics).DefaultIfEmpty(new IndexStatistics())];
         text.Section("search_version");
         text.Field("search_version", "8.8.0");

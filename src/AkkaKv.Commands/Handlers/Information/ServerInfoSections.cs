@@ -2,29 +2,33 @@ using System.Globalization;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Engine.Statistics;
+using AkkaKv.Engine.Tracking;
 using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.Information;
 
 /// <summary>INFO's sections on the process: server, clients, persistence, cpu, modules, cluster, keyspace.</summary>
-internal static class ServerInfoSections
+internal sealed class ServerInfoSections(
+    IServerControl server, SessionRegistry sessions, ForeignSlotKeys foreignKeys, TrackingTable trackingTable, BlockedSessions blockedSessions,
+    WatchedKeys watchedKeys, CommandPauseState pause, Func<IClusterStatusSource?> getStatus, NonResettableCounterReader counterReader)
 {
-    public static void WriteServer(CommandContext context, InfoText text)
+    public void WriteServer(CommandContext context, InfoText text)
     {
-        ServerProcessInfo facts = context.Engine.Server.Facts;
+        ServerProcessInfo facts = server.Facts;
         long uptimeSeconds = Math.Max(0, (context.NowMs - facts.StartedAtMs) / 1000);
         text.Section("Server");
         text.Field("redis_version", context.Settings.RedisVersion.Number());
         text.Field("redis_git_sha1", "00000000");
         text.Field("redis_git_dirty", 0);
         text.Field("redis_build_id", facts.BuildId);
-        text.Field("redis_mode", context.Engine.VisibleCluster(context.Session) is null ? "standalone" : "cluster");
+        text.Field("redis_mode", context.VisibleCluster is null ? "standalone" : "cluster");
         text.Field("akkakv_version", facts.ProductVersion);
-        (bool expiresSoon, bool hasReloadFailed) = context.Engine.Status?.CredentialWarnings ?? default;
+        (bool expiresSoon, bool hasReloadFailed) = getStatus()?.CredentialWarnings ?? default;
         if (expiresSoon || hasReloadFailed)
         {
             text.Flag("certificate_expires_soon", expiresSoon);
@@ -38,7 +42,7 @@ internal static class ServerInfoSections
         text.Field("process_supervised", "no");
         text.Field("run_id", facts.RunId);
         text.Field("tcp_port", facts.Port);
-        text.Field("server_time_usec", context.Engine.Server.UnixTimeMicroseconds);
+        text.Field("server_time_usec", server.UnixTimeMicroseconds);
         text.Field("uptime_in_seconds", uptimeSeconds);
         text.Field("uptime_in_days", uptimeSeconds / 86400);
         text.Field("hz", context.Settings.Hz);
@@ -51,15 +55,14 @@ internal static class ServerInfoSections
         PortAndTlsInfoFields.WriteListeners(context.Settings, text);
     }
 
-    public static void WriteClients(CommandContext context, InfoText text)
+    public void WriteClients(CommandContext context, InfoText text)
     {
-        CommandEngine engine = context.Engine;
         long maxInput = 0;
         long maxOutput = 0;
         int subscribed = 0;
         int watching = 0;
         HashSet<AwaitedKey> awaitedForLoss = [];
-        foreach (ClientSession session in engine.Sessions.All)
+        foreach (ClientSession session in sessions.All)
         {
             maxInput = Math.Max(maxInput, session.Host.Buffers.Received);
             maxOutput = Math.Max(maxOutput, session.Host.Buffers.Unsent + session.Output.Length);
@@ -73,21 +76,21 @@ internal static class ServerInfoSections
 
         text.Section("Clients");
         text.Field("connected_clients", context.Session.Router is null
-            ? engine.Sessions.ClientCount
-            : engine.Sessions.All.Count(session => session.Kind == SessionKind.Normal && RouterReconnectHistory.IsListedFor(context.Session, session)));
+            ? sessions.ClientCount
+            : sessions.All.Count(session => session.Kind == SessionKind.Normal && RouterReconnectHistory.IsListedFor(context.Session, session)));
         text.Field("cluster_connections", 0);
-        text.Field("maxclients", engine.Settings.MaxClients);
+        text.Field("maxclients", context.Settings.MaxClients);
         text.Field("client_recent_max_input_buffer", maxInput);
         text.Field("client_recent_max_output_buffer", maxOutput);
-        text.Field("blocked_clients", engine.Waiting.Count);
-        text.Field("tracking_clients", engine.Tracking.ClientCount);
+        text.Field("blocked_clients", blockedSessions.Count);
+        text.Field("tracking_clients", trackingTable.ClientCount);
         text.Field("pubsub_clients", subscribed);
         text.Field("watching_clients", watching);
-        text.Field("clients_in_timeout_table", engine.Waiting.TimedCount);
-        text.Field("total_watched_keys", engine.WatchedKeys.KeyCount);
-        text.Field("total_blocking_keys", engine.AwaitedKeys.Count);
+        text.Field("clients_in_timeout_table", blockedSessions.TimedCount);
+        text.Field("total_watched_keys", watchedKeys.KeyCount);
+        text.Field("total_blocking_keys", context.AwaitedKeys.Count);
         text.Field("total_blocking_keys_on_nokey", awaitedForLoss.Count);
-        WritePause(engine.Pause, context.NowMs, text);
+        WritePause(pause, context.NowMs, text);
     }
 
     /// <summary>
@@ -103,19 +106,18 @@ internal static class ServerInfoSections
         text.Field("paused_timeout_milliseconds", remainingMs);
     }
 
-    public static void WritePersistence(CommandContext context, InfoText text)
+    public void WritePersistence(CommandContext context, InfoText text)
     {
-        CommandEngine engine = context.Engine;
-        RdbSaveInfo facts = engine.Server.GetPersistence();
-        LoadingProgressInfo? loading = engine.Server.Loading;
-        NonResettableCounters counted = NonResettableCounters.SinceReset(engine);
+        RdbSaveInfo facts = server.GetPersistence();
+        LoadingProgressInfo? loading = server.Loading;
+        NonResettableCounters counted = counterReader.SinceReset(context);
         text.Section("Persistence");
         text.Flag("loading", loading is not null);
         text.Field("async_loading", 0);
-        text.Flag("restore_incomplete", ImportMarkerKeys.ShowsUnfinishedRestore(engine));
+        text.Flag("restore_incomplete", loading is null && ImportMarkerKeys.ShowsUnfinishedRestore(context));
         text.Field("current_save_keys_processed", facts.CurrentSaveKeys);
         text.Field("current_save_keys_total", facts.CurrentSaveKeysTotal);
-        text.Field("rdb_changes_since_last_save", engine.Propagation.Changes - facts.ChangesAtLastSave);
+        text.Field("rdb_changes_since_last_save", context.Propagation.Changes - facts.ChangesAtLastSave);
         text.Flag("rdb_bgsave_in_progress", facts.SaveInProgress);
         text.Field("rdb_last_save_time", facts.LastSaveSeconds);
         text.Field("rdb_last_bgsave_status", facts.LastSaveOk ? "ok" : "err");
@@ -124,7 +126,7 @@ internal static class ServerInfoSections
         text.Field("rdb_saves", counted.Saves);
         text.Field("rdb_last_load_keys_expired", facts.ExpiredKeysAtLoad);
         text.Field("rdb_last_load_keys_loaded", facts.LoadedKeys);
-        WriteAof(engine.Server.GetAof(), counted, text);
+        WriteAof(server.GetAof(), counted, text);
         if (loading is null)
         {
             return;
@@ -163,9 +165,9 @@ internal static class ServerInfoSections
         text.Field("aof_delayed_fsync", counted.DelayedFsyncs);
     }
 
-    public static void WriteProcessor(CommandContext context, InfoText text)
+    public void WriteProcessor(CommandContext context, InfoText text)
     {
-        ProcessCounters counters = context.Engine.Server.GetCounters();
+        ProcessCounters counters = server.GetCounters();
         text.Section("CPU");
         text.Fraction("used_cpu_sys", counters.SystemCpuSeconds, 6);
         text.Fraction("used_cpu_user", counters.UserCpuSeconds, 6);
@@ -180,7 +182,7 @@ internal static class ServerInfoSections
     public static void WriteModules(CommandContext context, InfoText text)
     {
         text.Section("Modules");
-        bool isForRouter = context.Engine.Cluster is not null && context.Session is { IsRouted: true };
+        bool isForRouter = context.Cluster is not null && context.Session is { IsRouted: true };
         foreach ((int index, BuiltInModule module) in BuiltInModule.All.Index())
         {
             text.Field(isForRouter ? $"module{index}" : "module",
@@ -188,24 +190,24 @@ internal static class ServerInfoSections
         }
     }
 
-    public static void WriteCluster(CommandContext context, InfoText text)
+    public void WriteCluster(CommandContext context, InfoText text)
     {
         text.Section("Cluster");
-        text.Flag("cluster_enabled", context.Engine.VisibleCluster(context.Session) is not null);
-        if (context.Engine.VisibleCluster(context.Session) is not null)
+        text.Flag("cluster_enabled", context.VisibleCluster is not null);
+        if (context.VisibleCluster is not null)
         {
-            text.Field("cluster_foreign_keys", context.Engine.ForeignKeys.CountAll());
-            text.Field("cluster_stray_keys", context.Engine.ForeignKeys.CountStray());
+            text.Field("cluster_foreign_keys", foreignKeys.CountAll());
+            text.Field("cluster_stray_keys", foreignKeys.CountStray());
         }
     }
 
-    public static void WriteKeyspace(CommandContext context, InfoText text)
+    public void WriteKeyspace(CommandContext context, InfoText text)
     {
         text.Section("Keyspace");
         for (int i = 0; i < context.Store.DatabaseCount; i++)
         {
             Database database = context.Store[i];
-            long keys = database.Count - context.Engine.ForeignKeys.CountIn(database);
+            long keys = database.Count - foreignKeys.CountIn(database);
             if (keys > 0)
             {
                 string facts = string.Create(
@@ -233,7 +235,7 @@ internal static class ServerInfoSections
         long sum = 0;
         for (int i = 0; i < samples; i++)
         {
-            sum += Math.Max(0, database.RandomExpiringEntry(context.Engine.Random.Next()).ExpireAtMs - context.NowMs) / samples;
+            sum += Math.Max(0, database.RandomExpiringEntry(context.NextRandom()).ExpireAtMs - context.NowMs) / samples;
         }
 
         return sum;

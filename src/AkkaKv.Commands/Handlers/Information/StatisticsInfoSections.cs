@@ -1,20 +1,25 @@
 using System.Globalization;
 using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Channels;
+using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Execution.Eviction;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Statistics;
+using AkkaKv.Engine.Tracking;
 
 namespace AkkaKv.Commands.Handlers.Information;
 
 /// <summary>INFO's sections stats, commandstats, errorstats and latencystats.</summary>
-internal static class StatisticsInfoSections
+internal sealed class StatisticsInfoSections(
+    IServerControl server, AccessControl access, PubSubHub pubSub, TrackingTable trackingTable, MaxMemoryEnforcer memoryLimit, ExpiredKeyRemover expiry,
+    Defragmentation defragmentation, NonResettableCounterReader counterReader)
 {
-    public static void WriteStatistics(CommandContext context, InfoText text)
+    public void WriteStatistics(CommandContext context, InfoText text)
     {
-        CommandEngine engine = context.Engine;
-        ServerStatistics statistics = engine.Statistics;
-        ProcessCounters counters = engine.Server.GetCounters();
-        NonResettableCounters counted = NonResettableCounters.SinceReset(engine);
+        ServerStatistics statistics = context.Statistics;
+        ProcessCounters counters = server.GetCounters();
+        NonResettableCounters counted = counterReader.SinceReset(context);
         text.Section("Stats");
         text.Field("total_connections_received", statistics.ConnectionsReceived);
         text.Field("total_commands_processed", statistics.CommandsProcessed);
@@ -34,32 +39,32 @@ internal static class StatisticsInfoSections
         text.Field("expired_keys", statistics.ExpiredKeys);
         text.Field("expired_subkeys", statistics.ExpiredFields);
         text.Field("expired_fields", statistics.ExpiredFields);
-        text.Fraction("expired_stale_perc", engine.Expiry.EstimateStalePercent(context.NowMs));
+        text.Fraction("expired_stale_perc", expiry.EstimateStalePercent(context.NowMs));
         text.Field("expired_time_cap_reached_count", statistics.ExpiryCyclesCutShort);
         text.Field("expire_cycle_cpu_milliseconds", statistics.ExpiryCycleNanoseconds / 1_000_000);
         text.Field("evicted_keys", statistics.EvictedKeys);
         text.Field("evicted_clients", statistics.EvictedClients);
-        text.Field("evicted_scripts", context.Engine.Statistics.EvictedScripts);
-        text.Field("total_eviction_exceeded_time", engine.MemoryLimit.ExceededMs);
-        text.Field("current_eviction_exceeded_time", engine.MemoryLimit.CurrentlyExceededMs);
+        text.Field("evicted_scripts", context.Statistics.EvictedScripts);
+        text.Field("total_eviction_exceeded_time", memoryLimit.ExceededMs);
+        text.Field("current_eviction_exceeded_time", memoryLimit.CurrentlyExceededMs);
         text.Field("keyspace_hits", statistics.KeyspaceHits);
         text.Field("keyspace_misses", statistics.KeyspaceMisses);
-        text.Field("pubsub_channels", engine.PubSub.Channels.Count);
-        text.Field("pubsub_patterns", engine.PubSub.PatternCount);
-        text.Field("pubsubshard_channels", engine.PubSub.ShardChannels.Count);
+        text.Field("pubsub_channels", pubSub.Channels.Count);
+        text.Field("pubsub_patterns", pubSub.PatternCount);
+        text.Field("pubsubshard_channels", pubSub.ShardChannels.Count);
         text.Field("latest_fork_usec", 0);
         text.Field("total_forks", 0);
         text.Field("migrate_cached_sockets", 0);
-        text.Field("slave_expires_tracked_keys", engine.Expiry.WritableReplicaExpiry.Count);
+        text.Field("slave_expires_tracked_keys", expiry.WritableReplicaExpiry.Count);
         text.Field("active_defrag_hits", counted.DefragmentationMoves);
         text.Field("active_defrag_misses", counted.DefragmentationMisses);
         text.Field("active_defrag_key_hits", counted.DefragmentationMoves);
         text.Field("active_defrag_key_misses", counted.DefragmentationMisses);
         text.Field("total_active_defrag_time", counted.DefragmentationMs);
-        text.Field("current_active_defrag_time", engine.Defragmentation.CurrentMs);
-        text.Field("tracking_total_keys", engine.Tracking.KeyCount);
-        text.Field("tracking_total_items", engine.Tracking.ItemCount);
-        text.Field("tracking_total_prefixes", engine.Tracking.PrefixCount);
+        text.Field("current_active_defrag_time", defragmentation.CurrentMs);
+        text.Field("tracking_total_keys", trackingTable.KeyCount);
+        text.Field("tracking_total_items", trackingTable.ItemCount);
+        text.Field("tracking_total_prefixes", trackingTable.PrefixCount);
         text.Field("unexpected_error_replies", statistics.UnexpectedErrorReplies);
         text.Field("total_error_replies", statistics.ErrorReplies);
         text.Field("dump_payload_sanitizations", 0);
@@ -75,12 +80,12 @@ internal static class StatisticsInfoSections
         text.Field("eventloop_duration_sum", (long)statistics.TurnTime.TotalMicroseconds);
         text.Field("instantaneous_eventloop_cycles_per_sec", statistics.Turns.PerSecond);
         text.Field("instantaneous_eventloop_duration_usec", statistics.TurnMicroseconds.PerSecond / Math.Max(1, statistics.Turns.PerSecond));
-        text.Field("acl_access_denied_auth", engine.Access.Log.TotalOf(AclDenialReason.Login));
-        text.Field("acl_access_denied_cmd", engine.Access.Log.TotalOf(AclDenialReason.Command));
-        text.Field("acl_access_denied_key", engine.Access.Log.TotalOf(AclDenialReason.Key));
-        text.Field("acl_access_denied_channel", engine.Access.Log.TotalOf(AclDenialReason.Channel));
-        text.Field("acl_access_denied_db", engine.Access.Log.TotalOf(AclDenialReason.Database));
-        text.Field("acl_access_denied_tls_cert", engine.Access.Log.TotalOf(AclDenialReason.Certificate));
+        text.Field("acl_access_denied_auth", access.Log.TotalOf(AclDenialReason.Login));
+        text.Field("acl_access_denied_cmd", access.Log.TotalOf(AclDenialReason.Command));
+        text.Field("acl_access_denied_key", access.Log.TotalOf(AclDenialReason.Key));
+        text.Field("acl_access_denied_channel", access.Log.TotalOf(AclDenialReason.Channel));
+        text.Field("acl_access_denied_db", access.Log.TotalOf(AclDenialReason.Database));
+        text.Field("acl_access_denied_tls_cert", access.Log.TotalOf(AclDenialReason.Certificate));
 
         // Fields that Redis lacks: the number of garbage collections and their pause times.
         text.Field("gc_collections", counters.Collections);
@@ -96,9 +101,9 @@ internal static class StatisticsInfoSections
     public static void WriteCommands(CommandContext context, InfoText text)
     {
         text.Section("Commandstats");
-        foreach (CommandRow row in context.Engine.Table.RowsAndSubcommands)
+        foreach (CommandRow row in CommandTable.Default.RowsAndSubcommands)
         {
-            CommandStatistics figures = context.Engine.Statistics.Of(row);
+            CommandStatistics figures = context.Statistics.Of(row);
             if (figures.Calls == 0 && figures.Rejected == 0)
             {
                 continue;
@@ -118,9 +123,9 @@ internal static class StatisticsInfoSections
     public static void WriteLatencies(CommandContext context, InfoText text)
     {
         text.Section("Latencystats");
-        foreach (CommandRow row in context.Engine.Table.RowsAndSubcommands)
+        foreach (CommandRow row in CommandTable.Default.RowsAndSubcommands)
         {
-            if (context.Engine.Statistics.HistogramOf(row) is not { } histogram)
+            if (context.Statistics.HistogramOf(row) is not { } histogram)
             {
                 continue;
             }
@@ -134,7 +139,7 @@ internal static class StatisticsInfoSections
     public static void WriteErrors(CommandContext context, InfoText text)
     {
         text.Section("Errorstats");
-        foreach ((string code, long count) in context.Engine.Statistics.Errors.OrderBy(pair => pair.Key, StringComparer.Ordinal))
+        foreach ((string code, long count) in context.Statistics.Errors.OrderBy(pair => pair.Key, StringComparer.Ordinal))
         {
             // Replace '#' and ':' in the error code, because a script can return any code, and those characters would break INFO's line format.
             text.Field("errorstat_" + code.Replace('#', '_').Replace(':', '_'), string.Create(CultureInfo.InvariantCulture, $"count={count}"));

@@ -127,7 +127,7 @@ internal readonly ref struct JsonCommandContext(CommandContext context)
     {
         if (Context.IsFromMaster)
         {
-            Context.Engine.LostWrites.Report(
+            Context.LostWrites.Report(
                 $"The command {IncompatibleKey.Quote(Context.Args[0])} for {IncompatibleKey.Quote(Context.Args[keyIndex])} found nothing to change here");
         }
     }

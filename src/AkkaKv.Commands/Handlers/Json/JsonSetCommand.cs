@@ -18,7 +18,7 @@ internal static class JsonSetCommand
             return;
         }
 
-        bool propagatesResult = precision != FloatPrecision.AsWritten && context.Engine.Propagation.IsEnabled;
+        bool propagatesResult = precision != FloatPrecision.AsWritten && context.Propagation.IsEnabled;
         if (propagatesResult)
         {
             request.Writer.Write(value);

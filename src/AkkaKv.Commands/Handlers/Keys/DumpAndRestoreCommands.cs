@@ -86,8 +86,8 @@ internal static class DumpAndRestoreCommands
     {
         do
         {
-            BitConverter.TryWriteBytes(name, context.Engine.Random.Next());
-            BitConverter.TryWriteBytes(name[sizeof(ulong)..], context.Engine.Random.Next());
+            BitConverter.TryWriteBytes(name, context.NextRandom());
+            BitConverter.TryWriteBytes(name[sizeof(ulong)..], context.NextRandom());
         }
         while (context.Database.Find(name).Exists);
     }

@@ -15,7 +15,7 @@ internal static class ExpiryChange
     /// loading, where the key stays until the master's DEL arrives.
     /// </summary>
     public static bool IsAlreadyPast(CommandContext context, long expireAtMs) =>
-        expireAtMs <= context.NowMs && !context.IgnoresExpiry && !context.Engine.Replication.IsReplica;
+        expireAtMs <= context.NowMs && !context.IgnoresExpiry && !context.IsOnReplica;
 
     /// <summary>Removes an existing key because its new expiry lies in the past; propagated as DEL or UNLINK.</summary>
     public static void Delete(CommandContext context, ReadOnlySpan<byte> key)
@@ -27,7 +27,7 @@ internal static class ExpiryChange
     }
 
     /// <summary>Counts a value that was not stored because its expiry lies in the past. Redis 8 counts it as expired, whether or not the key existed.</summary>
-    public static void CountUnstored(CommandContext context) => context.Engine.Statistics.ExpiredKeys += context.Settings.RepliesAsRedis8 ? 1 : 0;
+    public static void CountUnstored(CommandContext context) => context.Statistics.ExpiredKeys += context.Settings.RepliesAsRedis8 ? 1 : 0;
 
     /// <summary>Sets the expiry of an existing key.</summary>
     public static void Set(CommandContext context, ReadOnlySpan<byte> key, long expireAtMs)

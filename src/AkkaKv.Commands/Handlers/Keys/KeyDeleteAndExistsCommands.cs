@@ -50,7 +50,7 @@ internal static class KeyDeleteAndExistsCommands
         for (int i = 1; i < context.Args.Count; i++)
         {
             ReadOnlySpan<byte> key = context.Args[i];
-            if (context.LookupWrite(key).Exists && context.Engine.LazyFree.Remove(context.Database, key, inBackground))
+            if (context.LookupWrite(key).Exists && context.LazyFree.Remove(context.Database, key, inBackground))
             {
                 context.SignalModified(key);
                 context.NotifyKeyspaceEvent(KeyspaceEvents.Generic, "del"u8, key);

@@ -8,7 +8,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Handlers.Keys;
 
 /// <summary>KEYS, SCAN and RANDOMKEY.</summary>
-internal static class KeyListingCommands
+internal sealed class KeyListingCommands(ForeignSlotKeys foreignKeys)
 {
     private const long DefaultCount = 10;
 
@@ -19,7 +19,7 @@ internal static class KeyListingCommands
     private const int RandomTriesMax = 100;
 
     /// <summary>KEYS pattern.</summary>
-    public static void Keys(CommandContext context)
+    public void Keys(CommandContext context)
     {
         DeferredLengthReply array = context.Reply.BeginArray();
         KeyCollector collector = new()
@@ -27,7 +27,7 @@ internal static class KeyListingCommands
             Reply = context.Reply,
             Pattern = context.Args[1],
             NowMs = ExpiryClockMs(context),
-            Foreign = context.Engine.ForeignKeys,
+            Foreign = foreignKeys,
         };
         ulong cursor = 0;
         do
@@ -39,16 +39,16 @@ internal static class KeyListingCommands
     }
 
     /// <summary>SCAN cursor [MATCH pattern] [COUNT n] [TYPE name].</summary>
-    public static void Scan(CommandContext context)
+    public void Scan(CommandContext context)
     {
-        context.Engine.Propagation.SendSeparately();
+        context.Propagation.SendSeparately();
         if (!ScanCursor.TryParse(context.Args[1], context.Settings.RepliesAsRedis8, out ulong cursor))
         {
             context.Reply.Error("ERR invalid cursor"u8);
             return;
         }
 
-        KeyCollector collector = new() { Reply = context.Reply, Pattern = "*"u8, NowMs = ExpiryClockMs(context), Foreign = context.Engine.ForeignKeys };
+        KeyCollector collector = new() { Reply = context.Reply, Pattern = "*"u8, NowMs = ExpiryClockMs(context), Foreign = foreignKeys };
         if (!TryParseScanOptions(context, ref collector, out long count))
         {
             return;
@@ -83,19 +83,18 @@ internal static class KeyListingCommands
     }
 
     /// <summary>RANDOMKEY: null when there is none.</summary>
-    public static void RandomKey(CommandContext context)
+    public void RandomKey(CommandContext context)
     {
-        context.Engine.Propagation.SendSeparately();
+        context.Propagation.SendSeparately();
         Database database = context.Database;
-        ForeignSlotKeys foreign = context.Engine.ForeignKeys;
-        long hidden = foreign.CountIn(database);
+        long hidden = foreignKeys.CountIn(database);
 
         // A replica keeps an expired key until its master removes it, so every key in the database may be expired.
         bool mayFindNone = database.ExpiringCount + hidden >= database.Count;
         for (int tries = 0; database.Count > hidden;)
         {
-            KeyValueEntry entry = database.RandomEntry(context.Engine.Random.Next());
-            if (foreign.Hides(entry.Key))
+            KeyValueEntry entry = database.RandomEntry(context.NextRandom());
+            if (foreignKeys.Hides(entry.Key))
             {
                 continue;
             }

@@ -1,3 +1,4 @@
+using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Migrations;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Keyspace;
@@ -10,9 +11,9 @@ namespace AkkaKv.Commands.Handlers.Keys;
 /// MIGRATE: moves keys to another server with RESTORE. The client waits for the target. Other clients are served meanwhile, except for writes to these keys
 /// (<see cref="MigratingKeys"/>).
 /// </summary>
-internal static class MigrateCommand
+internal sealed class MigrateCommand(IServerControl server, MigratingKeys migratingKeys)
 {
-    public static void Run(CommandContext context)
+    public void Run(CommandContext context)
     {
         if (!MigrationRequest.TryRead(context, out MigrationRequest request))
         {
@@ -39,15 +40,15 @@ internal static class MigrateCommand
             Retry = RetryForValkey(context, request, keys),
             CompactRequest = CompactRequest(context, request, keys),
         };
-        if (!context.Engine.Server.BeginMigration(migration))
+        if (!server.BeginMigration(migration))
         {
             output.Clear();
             context.Reply.Error(MigrationErrors.Of(MigrationFailure.Connecting));
             return;
         }
 
-        context.Engine.MigratingKeys.Add(migration);
-        context.Engine.Block(context.Session, new BlockedOnMigrateTarget(migration) { DeadlineMs = long.MaxValue });
+        migratingKeys.Add(migration);
+        context.Block(new BlockedOnMigrateTarget(migration) { DeadlineMs = long.MaxValue });
     }
 
     /// <summary>Writes the commands that MIGRATE sends before the keys: AUTH, if there is a password, and SELECT. Returns how many it wrote.</summary>

@@ -61,7 +61,7 @@ internal readonly record struct RestoreOptions(bool Replace, bool IsAbsolute, lo
     /// </summary>
     public uint ClockAt(CommandContext context)
     {
-        AccessClockConverter use = context.Engine.KeyUseAt(context.NowMs);
+        AccessClockConverter use = context.KeyUse;
         return use.TryGetClock(new RdbKeyMetadata(RdbKeyMetadata.None, IdleSeconds, (int)Frequency), out uint clock) ? clock : use.NewClock;
     }
 

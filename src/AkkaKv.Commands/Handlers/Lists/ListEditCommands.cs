@@ -125,7 +125,7 @@ internal static class ListEditCommands
             context.SignalChanged(removed - 1);
             if (count == long.MinValue)
             {
-                context.Engine.Propagation.RewriteAsDecimal(2, 0);
+                context.Propagation.RewriteAsDecimal(2, 0);
             }
         }
 
@@ -172,7 +172,7 @@ internal static class ListEditCommands
         else
         {
             // An LTRIM that removes nothing is not propagated, but as in Redis the key still counts as changed for WATCH and client tracking.
-            context.Engine.KeyChanges.KeyChanged(context.Session, context.Database, key);
+            context.KeyChanges.KeyChanged(context.Session, context.Database, key);
         }
 
         context.Reply.Ok();

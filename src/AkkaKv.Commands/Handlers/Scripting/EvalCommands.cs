@@ -5,18 +5,17 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Handlers.Scripting;
 
 /// <summary>EVAL, EVALSHA, FCALL and their read-only forms. The command table's row identifies the form.</summary>
-internal static class EvalCommands
+internal sealed class EvalCommands(ScriptEngine scripts)
 {
     private const int FirstKey = 3;
 
-    public static void Eval(CommandContext context)
+    public void Eval(CommandContext context)
     {
         if (!TryReadKeyCount(context, CommonErrorReplies.NotAnInteger, out int keyCount))
         {
             return;
         }
 
-        ScriptEngine scripts = context.Engine.Scripts;
         CachedScript? script = scripts.Cache.FindBySource(context.Args[1]);
         if (script is null)
         {
@@ -34,9 +33,8 @@ internal static class EvalCommands
         scripts.Run(context, scripts.Cache.Lua, script.Reference, script.Name, script.Flags, keyCount, isEval: true, script.MayTakeLong);
     }
 
-    public static void EvalSha(CommandContext context)
+    public void EvalSha(CommandContext context)
     {
-        ScriptEngine scripts = context.Engine.Scripts;
         if (context.Args[1].Length != ScriptDigest.HexLength)
         {
             context.Reply.Error("NOSCRIPT No matching script. Please use EVAL."u8);
@@ -59,9 +57,8 @@ internal static class EvalCommands
         scripts.Run(context, scripts.Cache.Lua, script.Reference, script.Name, script.Flags, keyCount, isEval: true, script.MayTakeLong);
     }
 
-    public static void Call(CommandContext context)
+    public void Call(CommandContext context)
     {
-        ScriptEngine scripts = context.Engine.Scripts;
         if (scripts.Functions.Find(context.Args[1]) is not { } function)
         {
             context.Reply.Error("ERR Function not found"u8);

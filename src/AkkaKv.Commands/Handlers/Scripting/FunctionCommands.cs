@@ -1,5 +1,6 @@
 using System.Text;
 using AkkaKv.Definitions;
+using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Scripts;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
@@ -8,9 +9,9 @@ using AkkaKv.Scripting.Runtime;
 namespace AkkaKv.Commands.Handlers.Scripting;
 
 /// <summary>FUNCTION LOAD, DELETE, FLUSH, LIST, STATS, KILL.</summary>
-internal static class FunctionCommands
+internal sealed class FunctionCommands(ScriptEngine scripts, NonKeyStateTransfer definitions, ScriptCommands script)
 {
-    public static void Load(CommandContext context)
+    public void Load(CommandContext context)
     {
         bool replace = false;
         int next = 2;
@@ -26,7 +27,7 @@ internal static class FunctionCommands
             next++;
         }
 
-        string? error = context.Engine.Scripts.Functions.Load(context.Args[next].ToArray(), replace, out string name);
+        string? error = scripts.Functions.Load(context.Args[next].ToArray(), replace, out string name);
         if (error is not null)
         {
             context.Reply.Error(error);
@@ -37,9 +38,9 @@ internal static class FunctionCommands
         context.Reply.Bulk(name);
     }
 
-    public static void Delete(CommandContext context)
+    public void Delete(CommandContext context)
     {
-        if (!context.Engine.Scripts.Functions.Delete(Encoding.Latin1.GetString(context.Args[2])))
+        if (!scripts.Functions.Delete(Encoding.Latin1.GetString(context.Args[2])))
         {
             context.Reply.Error("ERR Library not found"u8);
             return;
@@ -49,7 +50,7 @@ internal static class FunctionCommands
         context.Reply.Ok();
     }
 
-    public static void Flush(CommandContext context)
+    public void Flush(CommandContext context)
     {
         if (context.Args.Count > 3)
         {
@@ -63,17 +64,17 @@ internal static class FunctionCommands
             return;
         }
 
-        int count = context.Engine.Scripts.Functions.FunctionCount;
-        ScriptCommands.Free(context, context.Engine.Scripts.Functions.Clear(), count, inBackground);
+        int count = scripts.Functions.FunctionCount;
+        ScriptCommands.Free(context, scripts.Functions.Clear(), count, inBackground);
         context.SignalChanged();
         context.Reply.Ok();
     }
 
-    public static void Dump(CommandContext context) =>
-        context.Reply.Bulk(FunctionDumpPayload.Create(context.Engine.Definitions.GetFunctionLibraries()).Span);
+    public void Dump(CommandContext context) =>
+        context.Reply.Bulk(FunctionDumpPayload.Create(definitions.GetFunctionLibraries()).Span);
 
     /// <summary>FUNCTION RESTORE payload [FLUSH | APPEND | REPLACE]. It is atomic: if one library cannot be loaded, none is.</summary>
-    public static void Restore(CommandContext context)
+    public void Restore(CommandContext context)
     {
         bool flush = context.Args.Count == 4 && context.IsWord(3, "FLUSH"u8);
         bool replace = context.Args.Count == 4 && context.IsWord(3, "REPLACE"u8);
@@ -102,7 +103,7 @@ internal static class FunctionCommands
             return;
         }
 
-        if (context.Engine.Scripts.Functions.LoadAll(sources, keepsOthers: !flush, replace, out string name) is { } error)
+        if (scripts.Functions.LoadAll(sources, keepsOthers: !flush, replace, out string name) is { } error)
         {
             // In FUNCTION RESTORE's "already exists" error, Redis puts no quotes around the name, so remove them.
             context.Reply.Error(error.Replace($"'{name}' already", $"{name} already", StringComparison.Ordinal));
@@ -141,9 +142,9 @@ internal static class FunctionCommands
         };
     }
 
-    public static void Kill(CommandContext context) => ScriptCommands.Kill(context, isEval: false);
+    public void Kill(CommandContext context) => script.Kill(context, isEval: false);
 
-    public static void List(CommandContext context)
+    public void List(CommandContext context)
     {
         bool withCode = false;
         byte[]? pattern = null;
@@ -172,7 +173,7 @@ internal static class FunctionCommands
 
         FunctionLibrary[] libraries =
         [
-            .. context.Engine.Scripts.Functions.All
+            .. scripts.Functions.All
                 .Where(library => pattern is null || GlobPattern.IsMatch(pattern, Encoding.Latin1.GetBytes(library.Name), ignoreCase: true)),
         ];
         context.Reply.Array(libraries.Length);
@@ -182,9 +183,8 @@ internal static class FunctionCommands
         }
     }
 
-    public static void Statistics(CommandContext context)
+    public void Statistics(CommandContext context)
     {
-        ScriptEngine scripts = context.Engine.Scripts;
         RunningScript running = scripts.Running;
         if (running is { Name: not null, IsEval: true })
         {

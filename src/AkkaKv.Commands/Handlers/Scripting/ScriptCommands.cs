@@ -6,11 +6,11 @@ using AkkaKv.Platform;
 namespace AkkaKv.Commands.Handlers.Scripting;
 
 /// <summary>SCRIPT LOAD, EXISTS, SHOW, FLUSH, KILL and DEBUG, plus helpers that the FUNCTION subcommands also use.</summary>
-internal static class ScriptCommands
+internal sealed class ScriptCommands(ScriptEngine scripts)
 {
-    public static void Load(CommandContext context)
+    public void Load(CommandContext context)
     {
-        ScriptCache cache = context.Engine.Scripts.Cache;
+        ScriptCache cache = scripts.Cache;
         ScriptDigest digest = ScriptDigest.Of(context.Args[2]);
         CachedScript? script = cache.Find(digest);
         if (script is null)
@@ -24,23 +24,23 @@ internal static class ScriptCommands
         }
 
         cache.Keep(script);
-        context.Engine.Scripts.Shared.Used(context.Session, script);
+        scripts.Shared.Used(context.Session, script);
         context.Reply.Bulk(script.Name);
     }
 
-    public static void Exists(CommandContext context)
+    public void Exists(CommandContext context)
     {
         context.Reply.Array(context.Args.Count - 2);
         for (int i = 2; i < context.Args.Count; i++)
         {
             context.Reply.Integer(
-                ScriptDigest.TryParse(context.Args[i], out ScriptDigest digest) && context.Engine.Scripts.Cache.Find(digest) is not null ? 1 : 0);
+                ScriptDigest.TryParse(context.Args[i], out ScriptDigest digest) && scripts.Cache.Find(digest) is not null ? 1 : 0);
         }
     }
 
-    public static void Show(CommandContext context)
+    public void Show(CommandContext context)
     {
-        if (context.Engine.Scripts.Cache.Find(context.Args[2]) is { } script)
+        if (scripts.Cache.Find(context.Args[2]) is { } script)
         {
             context.Reply.Bulk(script.Source);
         }
@@ -50,7 +50,7 @@ internal static class ScriptCommands
         }
     }
 
-    public static void Flush(CommandContext context)
+    public void Flush(CommandContext context)
     {
         if (!TryReadFlushMode(context, out bool inBackground))
         {
@@ -58,19 +58,19 @@ internal static class ScriptCommands
             return;
         }
 
-        int count = context.Engine.Scripts.Cache.Count;
-        MallocTrimmer.NoteSurplus(context.Engine.Scripts.Cache.LuaMemory);
-        Free(context, context.Engine.Scripts.Cache.Clear(), count, inBackground);
-        context.Engine.Scripts.Shared.Flushed(context.Session);
+        int count = scripts.Cache.Count;
+        MallocTrimmer.NoteSurplus(scripts.Cache.LuaMemory);
+        Free(context, scripts.Cache.Clear(), count, inBackground);
+        scripts.Shared.Flushed(context.Session);
         context.Reply.Ok();
     }
 
-    public static void Kill(CommandContext context) => Kill(context, isEval: true);
+    public void Kill(CommandContext context) => Kill(context, isEval: true);
 
     /// <summary>Implements SCRIPT KILL and FUNCTION KILL, which stop the running Lua script or function.</summary>
-    public static void Kill(CommandContext context, bool isEval)
+    public void Kill(CommandContext context, bool isEval)
     {
-        RunningScript running = context.Engine.Scripts.Running;
+        RunningScript running = scripts.Running;
         if (running.Caller is not { } caller)
         {
             context.Reply.Error("NOTBUSY No scripts in execution right now."u8);
@@ -139,7 +139,7 @@ internal static class ScriptCommands
     {
         if (lua is not null && inBackground)
         {
-            context.Engine.LazyFree.FreeInBackground(lua, count);
+            context.LazyFree.FreeInBackground(lua, count);
         }
         else
         {

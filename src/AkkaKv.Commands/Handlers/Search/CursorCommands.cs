@@ -9,14 +9,14 @@ internal static class CursorCommands
     /// <summary>Runs FT.CURSOR READ. It has no timeout, because aborting in the middle of a batch of rows would close the cursor.</summary>
     public static void Read(CommandContext context)
     {
-        (IndexCatalog indexes, string index, string user) = (context.Engine.Indexes, IndexName(context), OwnerOf(context));
+        (IndexCatalog indexes, string index, string user) = (context.Indexes, IndexName(context), OwnerOf(context));
         var request = new OwnedRequestArguments(context.Args);
-        context.Engine.Queries.Run(context, entry: null, timeoutMs: 0, (reply, _) => indexes.Cursors.Read(request.View, index, user, reply));
+        context.Queries.Run(context, entry: null, timeoutMs: 0, (reply, _) => indexes.Cursors.Read(request.View, index, user, reply));
     }
 
     public static void Delete(CommandContext context)
     {
-        context.Engine.Indexes.Cursors.Delete(context.Args, IndexName(context), OwnerOf(context));
+        context.Indexes.Cursors.Delete(context.Args, IndexName(context), OwnerOf(context));
         context.Reply.Ok();
     }
 

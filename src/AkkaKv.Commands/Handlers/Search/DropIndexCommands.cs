@@ -18,7 +18,7 @@ internal static class DropIndexCommands
     /// <summary>Drops a search index if it exists. Only a master sends this command, and it propagates the document deletions separately.</summary>
     public static void DropIfExists(CommandContext context)
     {
-        if (context.Engine.Indexes.Find(context.Name(1)) is null)
+        if (context.Indexes.Find(context.Name(1)) is null)
         {
             context.Reply.Ok();
             return;
@@ -48,7 +48,7 @@ internal static class DropIndexCommands
             keys = FindKeys(context, entry);
         }
 
-        context.Engine.Indexes.Drop(entry);
+        context.Indexes.Drop(entry);
 
         // Propagate the index drop and each key's deletion as separate commands, because a replica's index may still be building and so may not list all the
         // keys.
@@ -56,7 +56,7 @@ internal static class DropIndexCommands
         Keyspace.Database database = context.Store[0];
         foreach (byte[] key in keys)
         {
-            context.Engine.LazyFree.Remove(database, key, inBackground: true);
+            context.LazyFree.Remove(database, key, inBackground: true);
             context.SignalModified(database, key);
             context.NotifyKeyspaceEvent(KeyspaceEvents.Generic, "del"u8, key, database);
             context.PropagateInstead(database, 2);
@@ -83,7 +83,7 @@ internal static class DropIndexCommands
         {
             NowMs = context.NowMs,
             Reply = context.Reply,
-            Slots = context.Engine.Cluster is { } cluster ? cluster.Owns : null,
+            Slots = context.Cluster is { } cluster ? cluster.Owns : null,
         };
         using var matcher = new QueryMatcher(entry.Index, new Query(new MatchAllQueryNode(), Nearest: null), scope, Scorer.None);
         foreach (WorkYieldPoint _ in matcher.Run(Add))

@@ -1,28 +1,29 @@
 using AkkaKv.Commands.Search;
+using AkkaKv.Engine.Host;
 using AkkaKv.Search;
 using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Commands.Handlers.Search;
 
 /// <summary>FT.CREATE, FT.ALTER and the alias commands, with the forms in which Redis sends them to its replicas.</summary>
-internal static class IndexDefinitionCommands
+internal sealed class IndexDefinitionCommands(IServerControl server)
 {
     private const long FirstSliceNanoseconds = 500_000;
 
-    public static void Create(CommandContext context)
+    public void Create(CommandContext context)
     {
         if (context.Database.Index != 0)
         {
             throw new SearchException("Cannot create index on db != 0");
         }
 
-        BuildFirstSlice(context, context.Engine.Indexes.Create(IndexDefinitionParser.Parse(context.Args)));
+        BuildFirstSlice(context, context.Indexes.Create(IndexDefinitionParser.Parse(context.Args)));
         context.Changed();
     }
 
-    public static void CreateIfMissing(CommandContext context)
+    public void CreateIfMissing(CommandContext context)
     {
-        if (context.Engine.Indexes.Find(context.Name(1)) is null)
+        if (context.Indexes.Find(context.Name(1)) is null)
         {
             Create(context);
             return;
@@ -31,15 +32,15 @@ internal static class IndexDefinitionCommands
         context.Reply.Ok();
     }
 
-    public static void Alter(CommandContext context)
+    public void Alter(CommandContext context)
     {
         SearchIndexCatalogEntry entry = context.FindIndex(1, SearchCommand.UnknownIndex);
-        context.Engine.Indexes.Rebuild(entry, IndexDefinitionParser.Alter(entry.Definition, context.Args));
+        context.Indexes.Rebuild(entry, IndexDefinitionParser.Alter(entry.Definition, context.Args));
         BuildFirstSlice(context, entry);
         context.Changed();
     }
 
-    public static void AlterIfMissing(CommandContext context)
+    public void AlterIfMissing(CommandContext context)
     {
         IndexDefinition index = context.FindIndex(1, SearchCommand.UnknownIndex).Definition;
         int first = context.IndexOfWord(2, "ADD"u8) + 1;
@@ -55,7 +56,7 @@ internal static class IndexDefinitionCommands
 
     public static void AddAlias(CommandContext context)
     {
-        if (context.Engine.Indexes.HasAlias(context.Name(1)))
+        if (context.Indexes.HasAlias(context.Name(1)))
         {
             throw new SearchException("Alias already exists");
         }
@@ -66,13 +67,13 @@ internal static class IndexDefinitionCommands
     public static void UpdateAlias(CommandContext context)
     {
         context.FindIndex(2, "Unknown index name (or name is an alias itself)");
-        if (context.Engine.Indexes.HasAlias(context.Name(1)))
+        if (context.Indexes.HasAlias(context.Name(1)))
         {
             // Updating an alias removes it from the search index that it currently points to, so check that the user may access that index too.
             context.FindIndex(1, SearchCommand.UnknownIndex);
         }
 
-        context.Engine.Indexes.SetAlias(context.Name(1), context.Name(2));
+        context.Indexes.SetAlias(context.Name(1), context.Name(2));
         context.Changed();
     }
 
@@ -80,7 +81,7 @@ internal static class IndexDefinitionCommands
     {
         const string unknown = "Alias does not exist";
         context.FindIndex(1, unknown);
-        if (!context.Engine.Indexes.RemoveAlias(context.Name(1)))
+        if (!context.Indexes.RemoveAlias(context.Name(1)))
         {
             throw new SearchException(unknown);
         }
@@ -90,7 +91,7 @@ internal static class IndexDefinitionCommands
 
     public static void DeleteAliasIfExists(CommandContext context)
     {
-        if (context.Engine.Indexes.HasAlias(context.Name(1)))
+        if (context.Indexes.HasAlias(context.Name(1)))
         {
             DeleteAlias(context);
             return;
@@ -103,10 +104,10 @@ internal static class IndexDefinitionCommands
     /// Spends a short time indexing keys for a new search index before replying, so that an index over few keys is already complete when the client gets the
     /// reply.
     /// </summary>
-    private static void BuildFirstSlice(CommandContext context, SearchIndexCatalogEntry entry)
+    private void BuildFirstSlice(CommandContext context, SearchIndexCatalogEntry entry)
     {
-        long until = context.Engine.Server.TimestampNanoseconds + FirstSliceNanoseconds;
-        while (!entry.IsBuilt && context.Engine.Server.TimestampNanoseconds < until && context.Engine.Indexes.Updates.WorkSome(context.NowMs))
+        long until = server.TimestampNanoseconds + FirstSliceNanoseconds;
+        while (!entry.IsBuilt && server.TimestampNanoseconds < until && context.Indexes.Updates.WorkSome(context.NowMs))
         {
         }
     }

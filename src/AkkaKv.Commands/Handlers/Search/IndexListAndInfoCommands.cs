@@ -11,7 +11,7 @@ internal static class IndexListAndInfoCommands
 {
     public static void List(CommandContext context)
     {
-        IReadOnlyCollection<SearchIndexCatalogEntry> all = context.Engine.Indexes.All;
+        IReadOnlyCollection<SearchIndexCatalogEntry> all = context.Indexes.All;
         context.Reply.Set(all.Count);
         foreach (SearchIndexCatalogEntry entry in all)
         {
@@ -30,8 +30,8 @@ internal static class IndexListAndInfoCommands
     public static void Info(CommandContext context)
     {
         SearchIndexCatalogEntry entry = context.FindIndex(1, SearchCommand.UnknownIndex);
-        context.Engine.Indexes.Updates.CatchUp(context.NowMs);
-        CursorTable cursors = context.Engine.Indexes.Cursors;
+        context.Indexes.Updates.CatchUp(context.NowMs);
+        CursorTable cursors = context.Indexes.Cursors;
         int capacity = (int)Math.Min(QuerySettings.CursorsMax, context.Settings.Get(Setting.SearchIndexCursorsMax));
         var usage = new IndexQueryStatistics(entry.Queries, cursors.CountOf(entry.Definition.Name), capacity, cursors.Count);
         IndexInfoReply.Write(context.Reply, entry.Definition, entry.Index.Statistics, entry.BuildProgress, usage);

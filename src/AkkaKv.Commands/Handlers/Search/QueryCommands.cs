@@ -28,7 +28,7 @@ internal static class QueryCommands
         SearchRequest.Parse(request, index, SettingsOf(context.Settings));
 
     private static IQueryRequest ReadAggregate(CommandContext context, in RequestArguments request, IndexDefinition index) =>
-        AggregateRequest.Parse(request, index, SettingsOf(context.Settings), context.Engine.Indexes.Cursors, CursorCommands.OwnerOf(context));
+        AggregateRequest.Parse(request, index, SettingsOf(context.Settings), context.Indexes.Cursors, CursorCommands.OwnerOf(context));
 
     private static QuerySettings SettingsOf(ServerSettings settings) => new(settings.Get(Setting.SearchDefaultDialect))
     {
@@ -42,7 +42,7 @@ internal static class QueryCommands
 
     private static void Run(CommandContext context, RequestReader read)
     {
-        if (context.Engine.Cluster is { } cluster)
+        if (context.Cluster is { } cluster)
         {
             ShardedSearchQueryHandler.Run(context, cluster, read);
             return;
@@ -51,7 +51,7 @@ internal static class QueryCommands
         SearchIndexCatalogEntry entry = FindIndex(context);
         IQueryRequest request = read(context, context.Args, entry.Definition);
         entry.Queries++;
-        QueryScheduler queries = context.Engine.Queries;
+        QueryScheduler queries = context.Queries;
         queries.Run(context, entry, request.TimeoutMs, (reply, nowMs) => request.Answer(entry.Index, queries.ScopeOf(reply, nowMs)));
     }
 }

@@ -56,17 +56,17 @@ internal static class RestoreIndexDefinitionsCommand
         }
     }
 
-    private static IndexDefinitionSet CurrentDefinitions(CommandContext context) => IndexDefinitionSet.Of(context.Engine.Indexes.GetDefinitionRequests());
+    private static IndexDefinitionSet CurrentDefinitions(CommandContext context) => IndexDefinitionSet.Of(context.Indexes.GetDefinitionRequests());
 
     private static bool HasSlots(CommandContext context) =>
-        context.Engine.Cluster is { View.Map: { } map } cluster && map.RangesOf(cluster.ShardName).Count > 0;
+        context.Cluster is { View.Map: { } map } cluster && map.RangesOf(cluster.ShardName).Count > 0;
 
     /// <summary>
     /// Replaces the current search index definitions with <paramref name="wanted"/>, and propagates only the differences, as ordinary commands.
     /// </summary>
     private static void Replace(CommandContext context, IndexDefinitionSet present, IndexDefinitionSet wanted)
     {
-        context.Engine.Indexes.ReplaceDefinitions(wanted.Requests);
+        context.Indexes.ReplaceDefinitions(wanted.Requests);
         foreach (byte[][] change in wanted.ChangesFrom(present))
         {
             context.SignalChanged();

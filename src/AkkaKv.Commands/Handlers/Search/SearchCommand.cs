@@ -35,7 +35,7 @@ internal static class SearchCommand
     /// </summary>
     public static SearchIndexCatalogEntry FindIndex(this CommandContext context, int position, string unknown)
     {
-        SearchIndexCatalogEntry entry = context.Engine.Indexes.Find(context.Name(position)) ?? throw new SearchException(unknown);
+        SearchIndexCatalogEntry entry = context.Indexes.Find(context.Name(position)) ?? throw new SearchException(unknown);
         SearchIndexPermissionCheck.Require(context.Session, context.Row, entry.Definition, KeyPermissions.Read);
         return entry;
     }
@@ -56,7 +56,7 @@ internal static class SearchCommand
     {
         if (context.IsFromMaster)
         {
-            context.Engine.LostWrites.Report(ReplicatedSearchCommands.DescribeSkippedCommand(context.Args, error));
+            context.LostWrites.Report(ReplicatedSearchCommands.DescribeSkippedCommand(context.Args, error));
             context.Reply.Ok();
         }
         else

@@ -1,14 +1,16 @@
 using AkkaKv.Definitions.Access;
 using AkkaKv.Engine.Access;
 using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Host;
 
 namespace AkkaKv.Commands.Handlers.Server;
 
 /// <summary>ACL LOAD and ACL SAVE, which read and write the ACL file that defines the users.</summary>
-internal static class AclFileCommands
+internal sealed class AclFileCommands(
+    IServerControl server, AccessControl access, SessionAccessControl logins, ShardSettings shardSettings, RequestsAwaitingDisk diskRequests)
 {
     /// <summary>ACL LOAD: replaces the users with those in the file. Changes nothing if the file is invalid.</summary>
-    public static void Load(CommandContext context)
+    public void Load(CommandContext context)
     {
         string path = context.Settings.AclFile;
         if (!HasFile(context, path))
@@ -22,12 +24,12 @@ internal static class AclFileCommands
             return;
         }
 
-        (string? error, string text) = context.Engine.DiskRequests.GetAclFile();
+        (string? error, string text) = diskRequests.GetAclFile();
         if (error is not null)
         {
             context.Reply.Error($"ERR Error loading ACLs, opening file '{path}': {error}");
         }
-        else if (context.Engine.ReplaceUsers(path, text, context.Session) is { } errors)
+        else if (logins.ReplaceUsers(path, text, context.Session) is { } errors)
         {
             context.Reply.Error($"ERR {errors}");
         }
@@ -38,7 +40,7 @@ internal static class AclFileCommands
     }
 
     /// <summary>ACL SAVE.</summary>
-    public static void Save(CommandContext context)
+    public void Save(CommandContext context)
     {
         string path = context.Settings.AclFile;
         if (!HasFile(context, path))
@@ -46,11 +48,11 @@ internal static class AclFileCommands
             return;
         }
 
-        string text = AclFile.Format(context.Engine.Access);
-        if (context.Engine.Server.TryWriteAclFile(path, text))
+        string text = AclFile.Format(access);
+        if (server.TryWriteAclFile(path, text))
         {
-            context.Engine.DiskRequests.AclFileReplaced(text);
-            context.Engine.ShardSettings.ForwardSave(context.Session, context.Row);
+            diskRequests.AclFileReplaced(text);
+            shardSettings.ForwardSave(context.Session, context.Row);
             context.Reply.Ok();
         }
         else

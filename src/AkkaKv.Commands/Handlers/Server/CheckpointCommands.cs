@@ -3,11 +3,11 @@ using AkkaKv.Engine.Host;
 namespace AkkaKv.Commands.Handlers.Server;
 
 /// <summary>CHECKPOINT, with which a backup finds mutually consistent offsets in the replication streams of all shards.</summary>
-internal static class CheckpointCommands
+internal sealed class CheckpointCommands(IServerControl server)
 {
     private const int HoldMaxMs = 1000;
 
-    public static void Mark(CommandContext context)
+    public void Mark(CommandContext context)
     {
         if (!context.TryReadInteger(2, out long holdMs))
         {
@@ -30,13 +30,13 @@ internal static class CheckpointCommands
         }
     }
 
-    public static void Commit(CommandContext context) => Find(context)?.Commit(context.Session);
+    public void Commit(CommandContext context) => Find(context)?.Commit(context.Session);
 
-    public static void Nodes(CommandContext context) => Find(context)?.ListNodes(context.Session);
+    public void Nodes(CommandContext context) => Find(context)?.ListNodes(context.Session);
 
-    private static ICheckpointCommandHost? Find(CommandContext context)
+    private ICheckpointCommandHost? Find(CommandContext context)
     {
-        ICheckpointCommandHost? checkpoints = context.Engine.Server.Checkpoints;
+        ICheckpointCommandHost? checkpoints = server.Checkpoints;
         if (checkpoints is null)
         {
             context.Reply.Error("ERR This host has no checkpoints"u8);

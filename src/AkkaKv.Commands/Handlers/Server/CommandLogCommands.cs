@@ -4,12 +4,12 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Handlers.Server;
 
 /// <summary>SLOWLOG and Valkey's COMMANDLOG. COMMANDLOG shows the slow log, and also the logs of large requests and large replies.</summary>
-internal static class CommandLogCommands
+internal sealed class CommandLogCommands(CommandCallRecorder calls, CommandLog slowLog)
 {
     private const int DefaultCount = 10;
 
     /// <summary>SLOWLOG GET [count].</summary>
-    public static void GetSlow(CommandContext context)
+    public void GetSlow(CommandContext context)
     {
         long count = DefaultCount;
         if (context.Args.Count > 3)
@@ -18,22 +18,22 @@ internal static class CommandLogCommands
         }
         else if (context.Args.Count == 2 || TryReadCount(context, out count))
         {
-            Write(context.Reply, context.Engine.SlowLog, count);
+            Write(context.Reply, slowLog, count);
         }
     }
 
     /// <summary>SLOWLOG LEN.</summary>
-    public static void LengthOfSlow(CommandContext context) => context.Reply.Integer(context.Engine.SlowLog.Count);
+    public void LengthOfSlow(CommandContext context) => context.Reply.Integer(slowLog.Count);
 
     /// <summary>SLOWLOG RESET.</summary>
-    public static void ResetSlow(CommandContext context)
+    public void ResetSlow(CommandContext context)
     {
-        context.Engine.SlowLog.Clear();
+        slowLog.Clear();
         context.Reply.Ok();
     }
 
     /// <summary>COMMANDLOG GET count type.</summary>
-    public static void Get(CommandContext context)
+    public void Get(CommandContext context)
     {
         if (TryReadCount(context, out long count) && FindLog(context, 3) is { } log)
         {
@@ -42,7 +42,7 @@ internal static class CommandLogCommands
     }
 
     /// <summary>COMMANDLOG LEN type.</summary>
-    public static void Length(CommandContext context)
+    public void Length(CommandContext context)
     {
         if (FindLog(context, 2) is { } log)
         {
@@ -51,7 +51,7 @@ internal static class CommandLogCommands
     }
 
     /// <summary>COMMANDLOG RESET type.</summary>
-    public static void Reset(CommandContext context)
+    public void Reset(CommandContext context)
     {
         if (FindLog(context, 2) is { } log)
         {
@@ -72,11 +72,11 @@ internal static class CommandLogCommands
     }
 
     /// <summary>Returns the command log whose type an argument names. For an unknown type, writes an error and returns null.</summary>
-    private static CommandLog? FindLog(CommandContext context, int index)
+    private CommandLog? FindLog(CommandContext context, int index)
     {
-        CommandLog? log = context.IsWord(index, "SLOW"u8) ? context.Engine.SlowLog
-            : context.IsWord(index, "LARGE-REQUEST"u8) ? context.Engine.Calls.LargeRequests
-            : context.IsWord(index, "LARGE-REPLY"u8) ? context.Engine.Calls.LargeReplies
+        CommandLog? log = context.IsWord(index, "SLOW"u8) ? slowLog
+            : context.IsWord(index, "LARGE-REQUEST"u8) ? calls.LargeRequests
+            : context.IsWord(index, "LARGE-REPLY"u8) ? calls.LargeReplies
             : null;
         if (log is null)
         {

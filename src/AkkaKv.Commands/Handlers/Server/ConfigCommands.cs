@@ -1,15 +1,20 @@
 using System.Text;
+using AkkaKv.Commands.Handlers.Information;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Engine.Access;
+using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.Execution;
-using AkkaKv.Engine.Statistics;
+using AkkaKv.Engine.Execution.Eviction;
+using AkkaKv.Engine.Upgrade;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Server;
 
 /// <summary>The CONFIG subcommands.</summary>
-internal static class ConfigCommands
+internal sealed class ConfigCommands(
+    SlotOwnership ownership, ShardSettings shardSettings, ShardWideUsersAndConfig beforeCatalog, MaxMemoryEnforcer memoryLimit, AtomicConfigSetApplier applier,
+    NonResettableCounterReader counterReader)
 {
     public static void Get(CommandContext context)
     {
@@ -32,7 +37,7 @@ internal static class ConfigCommands
     }
 
     /// <summary>CONFIG SET is atomic: a failure rolls back the parameters already set.</summary>
-    public static void Set(CommandContext context)
+    public void Set(CommandContext context)
     {
         RequestArguments args = context.Args;
         if (args.Count % 2 != 0)
@@ -52,14 +57,14 @@ internal static class ConfigCommands
             }
         }
 
-        values.RemoveAll(value => context.Engine.BeforeCatalog.Labels.KeepsPassword(context.Session, ConfiguredPasswords.SubjectOf(ConfigTable.Find(value.Name))));
+        values.RemoveAll(value => beforeCatalog.Labels.KeepsPassword(context.Session, ConfiguredPasswords.SubjectOf(ConfigTable.Find(value.Name))));
         if (values.Count == 0)
         {
             context.Reply.Ok();
         }
-        else if (AtomicConfigSetApplier.Apply(context.Engine, values, context.Session) is not { } problem)
+        else if (applier.Apply(values, context.Session) is not { } problem)
         {
-            context.Engine.ShardSettings.Changed(context.Session, values);
+            shardSettings.Changed(context.Session, values);
             context.Reply.Ok();
         }
         else if (problem.Reason is null)
@@ -72,24 +77,24 @@ internal static class ConfigCommands
         }
     }
 
-    public static void ResetStatistics(CommandContext context)
+    public void ResetStatistics(CommandContext context)
     {
-        context.Engine.Statistics.Reset(NonResettableCounters.Read(context.Engine));
-        context.Engine.LazyFree.ResetStatistics();
-        context.Engine.MemoryLimit.ResetStatistics();
-        context.Engine.Slots.Usage.Reset();
+        context.Statistics.Reset(counterReader.Read());
+        context.LazyFree.ResetStatistics();
+        memoryLimit.ResetStatistics();
+        ownership.Usage.Reset();
         context.Reply.Ok();
     }
 
-    public static void Rewrite(CommandContext context)
+    public void Rewrite(CommandContext context)
     {
-        if (context.Engine.ShardSettings.Save() is { } error)
+        if (shardSettings.Save() is { } error)
         {
             context.Reply.Error(error);
             return;
         }
 
-        context.Engine.ShardSettings.ForwardSave(context.Session, context.Row);
+        shardSettings.ForwardSave(context.Session, context.Row);
         context.Reply.Ok();
     }
 

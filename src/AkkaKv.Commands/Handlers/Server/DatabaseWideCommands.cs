@@ -1,24 +1,28 @@
 using AkkaKv.Definitions;
+using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Tracking;
 using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.Server;
 
 /// <summary>DBSIZE, FLUSHDB, FLUSHALL, SWAPDB, TIME.</summary>
-internal static class DatabaseWideCommands
+internal sealed class DatabaseWideCommands(
+    IServerControl server, ForeignSlotKeys foreignKeys, TrackingTable trackingTable, FlushAuditRecorder flushAuditRecorder)
 {
-    public static void DatabaseSize(CommandContext context) =>
-        context.Reply.Integer(context.Database.Count - context.Engine.ForeignKeys.CountIn(context.Database));
+    public void DatabaseSize(CommandContext context) =>
+        context.Reply.Integer(context.Database.Count - foreignKeys.CountIn(context.Database));
 
-    public static void Time(CommandContext context)
+    public void Time(CommandContext context)
     {
-        long microseconds = context.Engine.Server.UnixTimeMicroseconds;
+        long microseconds = server.UnixTimeMicroseconds;
         context.Reply.Array(2);
         context.Reply.BulkInteger(microseconds / 1_000_000);
         context.Reply.BulkInteger(microseconds % 1_000_000);
     }
 
-    public static void FlushDatabase(CommandContext context)
+    public void FlushDatabase(CommandContext context)
     {
         if (!TryReadMode(context, out bool inBackground))
         {
@@ -26,43 +30,43 @@ internal static class DatabaseWideCommands
         }
 
         Database database = context.Database;
-        FlushAuditRecorder.Record(context, $"FLUSHDB of database {database.Index}", database.Count);
+        flushAuditRecorder.Record(context, $"FLUSHDB of database {database.Index}", database.Count);
         if (database.Index == 0)
         {
             DropIndexes(context);
         }
 
-        context.Engine.KeyChanges.AllKeysChanged(database, replacement: null, context.NowMs);
+        context.KeyChanges.AllKeysChanged(database, replacement: null, context.NowMs);
         context.SignalChanged(database.Count);
-        context.Engine.LazyFree.Free(database.ClearDetached(), inBackground);
-        context.Engine.AwaitedKeys.SignalAll(database);
-        context.Engine.Tracking.InvalidateAll();
+        context.LazyFree.Free(database.ClearDetached(), inBackground);
+        context.AwaitedKeys.SignalAll(database);
+        trackingTable.InvalidateAll();
         Finish(context);
     }
 
-    public static void FlushAll(CommandContext context)
+    public void FlushAll(CommandContext context)
     {
         if (!TryReadMode(context, out bool inBackground))
         {
             return;
         }
 
-        FlushAuditRecorder.Record(context, "FLUSHALL", Enumerable.Range(0, context.Store.DatabaseCount).Sum(index => (long)context.Store[index].Count));
+        flushAuditRecorder.Record(context, "FLUSHALL", Enumerable.Range(0, context.Store.DatabaseCount).Sum(index => (long)context.Store[index].Count));
         DropIndexes(context);
         for (int i = 0; i < context.Store.DatabaseCount; i++)
         {
-            context.Engine.KeyChanges.AllKeysChanged(context.Store[i], replacement: null, context.NowMs);
+            context.KeyChanges.AllKeysChanged(context.Store[i], replacement: null, context.NowMs);
             context.SignalChanged(context.Store[i].Count);
         }
 
-        context.Engine.LazyFree.Free(context.Store.ClearDetached(), inBackground);
+        context.LazyFree.Free(context.Store.ClearDetached(), inBackground);
         for (int i = 0; i < context.Store.DatabaseCount; i++)
         {
-            context.Engine.AwaitedKeys.SignalAll(context.Store[i]);
+            context.AwaitedKeys.SignalAll(context.Store[i]);
         }
 
-        context.Engine.Tracking.InvalidateAll();
-        context.Engine.Server.DataSetFlushed();
+        trackingTable.InvalidateAll();
+        server.DataSetFlushed();
         Finish(context);
     }
 
@@ -82,11 +86,11 @@ internal static class DatabaseWideCommands
 
         if (first != second)
         {
-            context.Engine.KeyChanges.AllKeysChanged(context.Store[first], context.Store[second], context.NowMs);
-            context.Engine.KeyChanges.AllKeysChanged(context.Store[second], context.Store[first], context.NowMs);
+            context.KeyChanges.AllKeysChanged(context.Store[first], context.Store[second], context.NowMs);
+            context.KeyChanges.AllKeysChanged(context.Store[second], context.Store[first], context.NowMs);
             context.Store.Swap(first, second);
-            context.Engine.AwaitedKeys.SignalAll(context.Store[first]);
-            context.Engine.AwaitedKeys.SignalAll(context.Store[second]);
+            context.AwaitedKeys.SignalAll(context.Store[first]);
+            context.AwaitedKeys.SignalAll(context.Store[second]);
         }
 
         context.SignalChanged();
@@ -96,8 +100,8 @@ internal static class DatabaseWideCommands
     /// <summary>As in Redis, a flush also drops the search indexes.</summary>
     private static void DropIndexes(CommandContext context)
     {
-        context.SignalChanged(context.Engine.Indexes.All.Count);
-        context.Engine.Indexes.DropAll();
+        context.SignalChanged(context.Indexes.All.Count);
+        context.Indexes.DropAll();
     }
 
     private static bool TryReadMode(CommandContext context, out bool inBackground)

@@ -1,15 +1,13 @@
 using System.Text;
 using AkkaKv.Engine.Host;
-using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Server;
 
 /// <summary>FAILOVER [TO host port [FORCE]] [ABORT] [TIMEOUT milliseconds], with Redis 7.0's error texts.</summary>
-internal static class FailoverCommand
+internal sealed class FailoverCommand(IReplicationControl replication)
 {
-    public static void Run(CommandContext context)
+    public void Run(CommandContext context)
     {
-        IReplicationControl replication = context.Engine.Replication;
         if (replication.RefusesOrder(context.Session) is { } refusal)
         {
             context.Reply.Error(refusal);

@@ -5,13 +5,13 @@ using AkkaKv.Slots;
 namespace AkkaKv.Commands.Handlers.Server;
 
 /// <summary>HOTKEYS STOP, RESET and GET.</summary>
-internal static class HotKeysCommands
+internal sealed class HotKeysCommands(CommandCallRecorder calls)
 {
     private const int NanosecondsPerMicrosecond = 1000;
 
-    public static void Stop(CommandContext context)
+    public void Stop(CommandContext context)
     {
-        if (context.Engine.Calls.HotKeys is { } hot && hot.IsActive(context.NowMs))
+        if (calls.HotKeys is { } hot && hot.IsActive(context.NowMs))
         {
             hot.Stop(context.NowMs);
             context.Reply.Ok();
@@ -22,25 +22,25 @@ internal static class HotKeysCommands
         }
     }
 
-    public static void Reset(CommandContext context)
+    public void Reset(CommandContext context)
     {
-        if (context.Engine.Calls.HotKeys?.IsActive(context.NowMs) == true)
+        if (calls.HotKeys?.IsActive(context.NowMs) == true)
         {
             context.Reply.Error("ERR hotkey tracking session in progress, stop tracking first"u8);
             return;
         }
 
-        context.Engine.Calls.HotKeys = null;
+        calls.HotKeys = null;
         context.Reply.Ok();
     }
 
     /// <summary>
     /// Implements HOTKEYS GET. The reply is an array that holds this node's report, so that a router can concatenate the replies of all shards.
     /// </summary>
-    public static void Get(CommandContext context)
+    public void Get(CommandContext context)
     {
         ReplyWriter reply = context.Reply;
-        if (context.Engine.Calls.HotKeys is not { } hot)
+        if (calls.HotKeys is not { } hot)
         {
             reply.NullBulk();
             return;
@@ -106,9 +106,8 @@ internal static class HotKeysCommands
     /// </summary>
     private static void WriteSlots(CommandContext context, HotKeysOptions options)
     {
-        CommandEngine engine = context.Engine;
         List<SlotRange> ranges = SlotRange.Join(Enumerable.Range(0, KeySlot.Count)
-            .Where(slot => options.Slots?[slot] ?? engine.Cluster?.Owns(slot) ?? true)
+            .Where(slot => options.Slots?[slot] ?? context.Cluster?.Owns(slot) ?? true)
             .Select(slot => new SlotRange(slot, slot)));
         context.Reply.Array(ranges.Count);
         foreach (SlotRange range in ranges)

@@ -7,16 +7,15 @@ using AkkaKv.Slots;
 namespace AkkaKv.Commands.Handlers.Server;
 
 /// <summary>HOTKEYS START METRICS count [CPU] [NET] [COUNT k] [DURATION seconds] [SAMPLE ratio] [SLOTS count slot…].</summary>
-internal static class HotKeysStartCommand
+internal sealed class HotKeysStartCommand(CommandCallRecorder calls)
 {
     private const int FirstMetric = 4;
     private const int MetricsMax = 2;
     private const int CountMax = 64;
     private const int DurationSecondsMax = 1_000_000;
 
-    public static void Run(CommandContext context)
+    public void Run(CommandContext context)
     {
-        CommandCallRecorder calls = context.Engine.Calls;
         if (calls.HotKeys?.IsActive(context.NowMs) == true)
         {
             context.Reply.Error("ERR hotkey tracking session already in progress"u8);
@@ -37,7 +36,7 @@ internal static class HotKeysStartCommand
             return;
         }
 
-        calls.HotKeys = new HotKeys(context.Engine, options, context.NowMs);
+        calls.StartHotKeys(options, context.NowMs);
         context.Reply.Ok();
     }
 
@@ -111,7 +110,7 @@ internal static class HotKeysStartCommand
     /// <summary>Parses the SLOTS option of HOTKEYS START; <paramref name="index"/> is the argument after the slot count.</summary>
     private static string? ReadSlots(CommandContext context, HotKeysOptions options, ref int index)
     {
-        if (context.Engine.VisibleCluster(context.Session) is not { } cluster)
+        if (context.VisibleCluster is not { } cluster)
         {
             return "ERR SLOTS parameter cannot be used in non-cluster mode";
         }

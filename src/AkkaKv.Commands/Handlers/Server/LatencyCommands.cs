@@ -6,12 +6,12 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Handlers.Server;
 
 /// <summary>The LATENCY subcommands.</summary>
-internal static class LatencyCommands
+internal sealed class LatencyCommands(LatencyMonitor latencyMonitor, LatencyDoctor latencyDoctor)
 {
     /// <summary>LATENCY LATEST: the latest and the longest sample of each event.</summary>
-    public static void Latest(CommandContext context)
+    public void Latest(CommandContext context)
     {
-        IReadOnlyCollection<LatencyEvent> events = context.Engine.LatencyMonitor.Events;
+        IReadOnlyCollection<LatencyEvent> events = latencyMonitor.Events;
         context.Reply.Array(events.Count);
         foreach (LatencyEvent happened in events)
         {
@@ -24,7 +24,7 @@ internal static class LatencyCommands
     }
 
     /// <summary>LATENCY HISTORY event: its samples; none if it has not occurred.</summary>
-    public static void History(CommandContext context)
+    public void History(CommandContext context)
     {
         IReadOnlyList<(long TimeSeconds, long Milliseconds)> samples = Find(context)?.Samples ?? [];
         context.Reply.Array(samples.Count);
@@ -37,25 +37,25 @@ internal static class LatencyCommands
     }
 
     /// <summary>LATENCY RESET [event …]: how many events were forgotten.</summary>
-    public static void Reset(CommandContext context)
+    public void Reset(CommandContext context)
     {
         if (context.Args.Count == 2)
         {
-            context.Reply.Integer(context.Engine.LatencyMonitor.ForgetAll());
+            context.Reply.Integer(latencyMonitor.ForgetAll());
             return;
         }
 
         long forgotten = 0;
         for (int i = 2; i < context.Args.Count; i++)
         {
-            forgotten += context.Engine.LatencyMonitor.Forget(Encoding.Latin1.GetString(context.Args[i])) ? 1 : 0;
+            forgotten += latencyMonitor.Forget(Encoding.Latin1.GetString(context.Args[i])) ? 1 : 0;
         }
 
         context.Reply.Integer(forgotten);
     }
 
     /// <summary>LATENCY GRAPH event: its samples as a drawing.</summary>
-    public static void Graph(CommandContext context)
+    public void Graph(CommandContext context)
     {
         if (Find(context) is not { } happened)
         {
@@ -67,8 +67,8 @@ internal static class LatencyCommands
     }
 
     /// <summary>LATENCY DOCTOR: a readable report on slow events.</summary>
-    public static void Doctor(CommandContext context) =>
-        context.Reply.Verbatim(Encoding.ASCII.GetBytes(LatencyDoctor.Report(context)), "txt"u8);
+    public void Doctor(CommandContext context) =>
+        context.Reply.Verbatim(Encoding.ASCII.GetBytes(latencyDoctor.Report(context)), "txt"u8);
 
     /// <summary>LATENCY HISTOGRAM [command …]: how run times are distributed; without names, of all commands that have run.</summary>
     public static void Histogram(CommandContext context)
@@ -88,12 +88,12 @@ internal static class LatencyCommands
             }
         }
 
-        chosen.RemoveAll(row => context.Engine.Statistics.HistogramOf(row) is null);
+        chosen.RemoveAll(row => context.Statistics.HistogramOf(row) is null);
         ReplyWriter reply = context.Reply;
         reply.Map(chosen.Count);
         foreach (CommandRow row in chosen)
         {
-            LatencyHistogram histogram = context.Engine.Statistics.HistogramOf(row)!;
+            LatencyHistogram histogram = context.Statistics.HistogramOf(row)!;
             reply.Bulk(row.FullName);
             reply.Map(2);
             reply.Bulk("calls"u8);
@@ -115,5 +115,5 @@ internal static class LatencyCommands
         return bar < 0 ? table.Find(name) : table.Find(name[..bar])?.FindSubcommand(name[(bar + 1)..]);
     }
 
-    private static LatencyEvent? Find(CommandContext context) => context.Engine.LatencyMonitor.Find(Encoding.Latin1.GetString(context.Args[2]));
+    private LatencyEvent? Find(CommandContext context) => latencyMonitor.Find(Encoding.Latin1.GetString(context.Args[2]));
 }

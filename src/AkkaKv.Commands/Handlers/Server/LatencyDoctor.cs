@@ -5,17 +5,17 @@ using AkkaKv.Engine.Statistics;
 namespace AkkaKv.Commands.Handlers.Server;
 
 /// <summary>LATENCY DOCTOR: each event with its statistics and the usual remedy.</summary>
-internal static class LatencyDoctor
+internal sealed class LatencyDoctor(LatencyMonitor latencyMonitor)
 {
     /// <summary>Builds the text of LATENCY DOCTOR's report.</summary>
-    public static string Report(CommandContext context)
+    public string Report(CommandContext context)
     {
         if (context.Settings.LatencyMonitorThresholdMs == 0)
         {
             return "Latency monitoring is off. Turn it on with CONFIG SET latency-monitor-threshold <milliseconds>.\n";
         }
 
-        IReadOnlyCollection<LatencyEvent> events = context.Engine.LatencyMonitor.Events;
+        IReadOnlyCollection<LatencyEvent> events = latencyMonitor.Events;
         if (events.Count == 0)
         {
             return string.Create(

@@ -1,7 +1,3 @@
-using AkkaKv.Commands.Handlers.Connection;
-using AkkaKv.Engine.Execution.Eviction;
-using AkkaKv.Engine.Host;
-using AkkaKv.Engine.Sessions;
 using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.Server;
@@ -73,58 +69,6 @@ internal sealed record MemoryBreakdown
 
     /// <summary>The ratio of the memory in active pages to the memory in use.</summary>
     public double Fragmentation => Ratio(Store.Active, Store.Used);
-
-    /// <summary>Measures the engine's current memory usage.</summary>
-    public static MemoryBreakdown Of(CommandEngine engine)
-    {
-        ReplicationStatusInfo replication = engine.Replication.GetFacts();
-        long backlog = MaxMemoryAccounting.BacklogOf(replication);
-        long normal = 0;
-        long replicas = replication.BufferBytes - backlog;
-        foreach (ClientSession session in engine.Sessions.InAnyOrder)
-        {
-            if (session.Kind == SessionKind.Replica)
-            {
-                replicas += ClientMemoryUsage.Of(session);
-            }
-            else
-            {
-                normal += ClientMemoryUsage.Of(session);
-            }
-        }
-
-        long keys = 0;
-        long tables = 0;
-        long expiryIndexes = 0;
-        for (int i = 0; i < engine.Store.DatabaseCount; i++)
-        {
-            keys += engine.Store[i].Count;
-            tables += engine.Store[i].TableMemory;
-            expiryIndexes += engine.Store[i].ExpiryMemory;
-        }
-
-        StoreMemoryUsage store = engine.Store.DescribeMemory();
-        ProcessCounters process = engine.Server.GetCounters();
-        var figures = new MemoryBreakdown
-        {
-            Store = store with { Resident = store.Resident + process.RetainedBytes },
-            Startup = engine.StartupMemory,
-            Snapshots = engine.Store.SnapshotMemory,
-            PendingFree = engine.LazyFree.PendingBytes,
-            NormalClients = normal,
-            ReplicaClients = replicas,
-            Backlog = backlog,
-            AofBuffer = engine.Server.GetAof().BufferMemory,
-            TrackingAndScripts = MaxMemoryAccounting.SharedOverhead(engine),
-            ReplicationBuffers = replication.BufferBytes,
-            Tables = tables,
-            ExpiryIndexes = expiryIndexes,
-            Keys = keys,
-            Resident = process.ResidentBytes,
-        };
-        engine.Statistics.RecordMemory(figures.Used, engine.Server.UnixTimeMicroseconds / 1_000_000);
-        return figures;
-    }
 
     /// <summary>The ratio of a part to a whole, or 0 if the whole is 0.</summary>
     public static double Ratio(long part, long whole) => whole == 0 ? 0 : (double)part / whole;

@@ -1,29 +1,31 @@
 using System.Globalization;
 using System.Text;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Execution.Eviction;
+using AkkaKv.Engine.Host;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Server;
 
 /// <summary>MEMORY DOCTOR: checks the memory statistics and gives the operator advice.</summary>
-internal static class MemoryDoctor
+internal sealed class MemoryDoctor(IServerControl server, MaxMemoryEnforcer memoryLimit, MemoryMeter meter)
 {
     private const long Mega = 1024 * 1024;
 
     // MEMORY DOCTOR ignores amounts of memory below this size, because their ratios are meaningless.
     private const long SignificantBytes = 5 * Mega;
 
-    public static void Run(CommandContext context) =>
-        context.Reply.Verbatim(Encoding.ASCII.GetBytes(Examine(context.Engine)), "txt"u8);
+    public void Run(CommandContext context) =>
+        context.Reply.Verbatim(Encoding.ASCII.GetBytes(Examine(context)), "txt"u8);
 
-    private static string Examine(CommandEngine engine)
+    private string Examine(CommandContext context)
     {
-        var memory = MemoryBreakdown.Of(engine);
+        var memory = meter.Measure(context);
         var findings = new List<string>();
-        AddLimit(engine, memory, findings);
+        AddLimit(context, memory, findings);
         if (memory.Used >= SignificantBytes)
         {
-            AddDistribution(engine, memory, findings);
+            AddDistribution(context, memory, findings);
         }
 
         string state = string.Create(
@@ -35,20 +37,20 @@ internal static class MemoryDoctor
             : state + string.Concat(findings.Select(finding => "* " + finding + "\n"));
     }
 
-    private static void AddLimit(CommandEngine engine, MemoryBreakdown memory, List<string> findings)
+    private void AddLimit(CommandContext context, MemoryBreakdown memory, List<string> findings)
     {
-        long limit = engine.Settings.MaxMemory;
+        long limit = context.Settings.MaxMemory;
         long counted = memory.Used - memory.NotCounted;
-        bool evicts = engine.Settings.MaxMemoryPolicy.Order != EvictionOrder.None;
+        bool evicts = context.Settings.MaxMemoryPolicy.Order != EvictionOrder.None;
         if (limit == 0)
         {
-            if (engine.Server.Facts.SystemMemory > 0 && memory.Resident > engine.Server.Facts.SystemMemory * 3 / 4)
+            if (server.Facts.SystemMemory > 0 && memory.Resident > server.Facts.SystemMemory * 3 / 4)
             {
                 findings.Add(
                     "The process has more than three quarters of the machine's memory and no limit: set maxmemory, or the operating system may kill it.");
             }
         }
-        else if (engine.MemoryLimit.IsOutOfMemory)
+        else if (memoryLimit.IsOutOfMemory)
         {
             findings.Add(
                 evicts
@@ -64,9 +66,9 @@ internal static class MemoryDoctor
         }
     }
 
-    private static void AddDistribution(CommandEngine engine, MemoryBreakdown memory, List<string> findings)
+    private static void AddDistribution(CommandContext context, MemoryBreakdown memory, List<string> findings)
     {
-        long peak = engine.Statistics.PeakMemory;
+        long peak = context.Statistics.PeakMemory;
         if (peak > memory.Used * 3 / 2)
         {
             findings.Add(
@@ -78,7 +80,7 @@ internal static class MemoryDoctor
         {
             findings.Add(
                 $"{ByteSizeFormatter.Format(memory.Store.Active - memory.Store.Used)} are lost to fragmentation, because many keys were removed. "
-                + (engine.Settings.ActiveDefrag ? "Defragmentation is reclaiming them." : "Reclaim them with CONFIG SET activedefrag yes."));
+                + (context.Settings.ActiveDefrag ? "Defragmentation is reclaiming them." : "Reclaim them with CONFIG SET activedefrag yes."));
         }
 
         if (memory.Store.Resident - memory.Store.Active > Math.Max(10 * Mega, memory.Store.Active / 10))

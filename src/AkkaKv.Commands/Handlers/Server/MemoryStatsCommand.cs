@@ -1,18 +1,19 @@
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Scripts;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Server;
 
 /// <summary>MEMORY STATS: the figures of INFO's memory section under the names that Redis uses for this command, plus figures for each database.</summary>
-internal static class MemoryStatsCommand
+internal sealed class MemoryStatsCommand(IServerControl server, ScriptEngine scripts, MemoryMeter meter)
 {
     private const int PlainFields = 28;
     private const int FieldsOfRedis8 = 2;
 
-    public static void Run(CommandContext context)
+    public void Run(CommandContext context)
     {
-        CommandEngine engine = context.Engine;
-        var memory = MemoryBreakdown.Of(engine);
+        var memory = meter.Measure(context);
         StoreMemoryUsage store = memory.Store;
         ReplyWriter reply = context.Reply;
         bool asRedis8 = context.Settings.RepliesAsRedis8;
@@ -25,19 +26,19 @@ internal static class MemoryStatsCommand
         }
 
         reply.Map(PlainFields + (asRedis8 ? FieldsOfRedis8 : 0) + databases);
-        Write(reply, "peak.allocated", engine.Statistics.PeakMemory);
+        Write(reply, "peak.allocated", context.Statistics.PeakMemory);
         Write(reply, "total.allocated", memory.Used);
         Write(reply, "startup.allocated", memory.Startup);
         Write(reply, "replication.backlog", memory.Backlog);
         Write(reply, "clients.slaves", memory.ReplicaClients);
         Write(reply, "clients.normal", memory.NormalClients);
         Write(reply, "cluster.links", 0);
-        Write(reply, "aof.buffer", context.Engine.Server.GetAof().BufferMemory);
-        Write(reply, "lua.caches", asRedis8 ? engine.Scripts.Cache.Bytes : 0);
-        Write(reply, "functions.caches", asRedis8 ? engine.Scripts.Functions.Bytes : 0);
+        Write(reply, "aof.buffer", server.GetAof().BufferMemory);
+        Write(reply, "lua.caches", asRedis8 ? scripts.Cache.Bytes : 0);
+        Write(reply, "functions.caches", asRedis8 ? scripts.Functions.Bytes : 0);
         if (asRedis8)
         {
-            Write(reply, "script.VMs", engine.Scripts.Cache.LuaMemory + engine.Scripts.Functions.LuaMemory);
+            Write(reply, "script.VMs", scripts.Cache.LuaMemory + scripts.Functions.LuaMemory);
         }
 
         Write(reply, "snapshots", memory.Snapshots);
@@ -56,7 +57,7 @@ internal static class MemoryStatsCommand
         Write(reply, "keys.bytes-per-key", memory.Keys == 0 ? 0 : (memory.Used - memory.Startup) / memory.Keys);
         Write(reply, "dataset.bytes", memory.DataSet);
         Write(reply, "dataset.percentage", memory.DataSetShare * 100);
-        Write(reply, "peak.percentage", MemoryBreakdown.Ratio(memory.Used, engine.Statistics.PeakMemory) * 100);
+        Write(reply, "peak.percentage", MemoryBreakdown.Ratio(memory.Used, context.Statistics.PeakMemory) * 100);
         Write(reply, "allocator.allocated", store.Used);
         Write(reply, "allocator.active", store.Active);
         Write(reply, "allocator.resident", store.Resident);

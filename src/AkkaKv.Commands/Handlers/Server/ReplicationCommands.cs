@@ -2,18 +2,22 @@ using System.Text;
 using AkkaKv.Commands.Handlers.Connection;
 using AkkaKv.Definitions;
 using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Scripts;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Server;
 
 /// <summary>ROLE, REPLICAOF and WAIT, plus PSYNC, SYNC and REPLCONF, which are passed on to the server's replication code.</summary>
-internal static class ReplicationCommands
+internal sealed class ReplicationCommands(
+    IServerControl server, IReplicationControl replication, ScriptEngine scripts, BlockedSessions blockedSessions, ConnectionAdmission admission,
+    DemotedMasterClients demotedClients, SlotMoveWriteTagger moveMarks)
 {
-    public static void Role(CommandContext context)
+    public void Role(CommandContext context)
     {
-        ReplicationStatusInfo facts = context.Engine.Replication.GetFacts();
+        ReplicationStatusInfo facts = replication.GetFacts();
         ReplyWriter reply = context.Reply;
         if (facts.Master is { } master)
         {
@@ -40,9 +44,8 @@ internal static class ReplicationCommands
         }
     }
 
-    public static void ReplicaOf(CommandContext context)
+    public void ReplicaOf(CommandContext context)
     {
-        IReplicationControl replication = context.Engine.Replication;
         if (replication.RefusesOrder(context.Session) is { } refusal)
         {
             context.Reply.Error(refusal);
@@ -56,7 +59,7 @@ internal static class ReplicationCommands
         }
 
         string? error;
-        context.Engine.DemotedMasterClients.RoleChangeClient = context.Session;
+        demotedClients.RoleChangeClient = context.Session;
         if (context.IsWord(1, "NO"u8) && context.IsWord(2, "ONE"u8))
         {
             error = replication.ReplicaOf(null, 0);
@@ -89,7 +92,7 @@ internal static class ReplicationCommands
     /// </summary>
     private static string? CheckMasterShard(CommandContext context, string host, int port)
     {
-        if (context.Engine.Cluster is not { } cluster)
+        if (context.Cluster is not { } cluster)
         {
             return null;
         }
@@ -112,30 +115,29 @@ internal static class ReplicationCommands
     /// lost. A sentinel's REPLICAOF is allowed, because it may name a cluster node that this node does not know yet.
     /// </summary>
     private static string? CheckExternalMaster(CommandContext context, ClusterState cluster, string host, int port) =>
-        context.Engine.Replication.IsReplica || context.Session.IsSentinel || cluster.View.Find(cluster.ShardName)?.Master.Id != cluster.Self.Id
+        context.IsOnReplica || context.Session.IsSentinel || cluster.View.Find(cluster.ShardName)?.Master.Id != cluster.Self.Id
         || !cluster.View.HasOrAwaitsSlots(cluster.ShardName) || cluster.View.Shards.Any(shard => shard.Has(host, port))
             ? null
             : $"ERR This node is the master of {cluster.ShardName} and cannot follow a server outside of its cluster. "
                 + $"To bring in that server's data, use 'akkakv copy'";
 
-    public static void Synchronize(CommandContext context) => context.Engine.Replication.BeginSync(context.Session, context.Args);
+    public void Synchronize(CommandContext context) => replication.BeginSync(context.Session, context.Args);
 
-    public static void Configure(CommandContext context)
+    public void Configure(CommandContext context)
     {
         if (context.Args.Count > 2 && context.IsWord(1, "listening-port"u8) && !context.Session.IsRouted)
         {
-            context.Engine.Admission.Recognize(context.Session);
+            admission.Recognize(context.Session);
         }
 
-        if (!context.Engine.MoveMarks.TryTake(context.Session, context.Args) && !context.Engine.Scripts.Shared.TryTakeMark(context.Session, context.Args))
+        if (!moveMarks.TryTake(context.Session, context.Args) && !scripts.Shared.TryTakeMark(context.Session, context.Args))
         {
-            context.Engine.Replication.ReplicaConfiguration(context.Session, context.Args);
+            replication.ReplicaConfiguration(context.Session, context.Args);
         }
     }
 
-    public static void Wait(CommandContext context)
+    public void Wait(CommandContext context)
     {
-        IReplicationControl replication = context.Engine.Replication;
         if (replication.IsReplica)
         {
             context.Reply.Error("ERR WAIT cannot be used with replica instances."u8);
@@ -156,13 +158,12 @@ internal static class ReplicationCommands
         }
 
         long deadlineMs = timeoutMs == 0 || timeoutMs > long.MaxValue - context.NowMs ? long.MaxValue : context.NowMs + timeoutMs;
-        context.Engine.Block(session, new BlockedForReplicas((int)Math.Min(replicas, int.MaxValue), session.WriteOffset) { DeadlineMs = deadlineMs });
+        context.Block(new BlockedForReplicas((int)Math.Min(replicas, int.MaxValue), session.WriteOffset) { DeadlineMs = deadlineMs });
         replication.RequestAcknowledgements();
     }
 
-    public static void WaitAof(CommandContext context)
+    public void WaitAof(CommandContext context)
     {
-        IReplicationControl replication = context.Engine.Replication;
         if (!context.TryReadInteger(1, out long local) || !context.TryReadInteger(2, out long replicas))
         {
             return;
@@ -192,7 +193,7 @@ internal static class ReplicationCommands
             return;
         }
 
-        AofStatusInfo aof = context.Engine.Server.GetAof();
+        AofStatusInfo aof = server.GetAof();
         if (local > 0 && !aof.IsEnabled)
         {
             context.Reply.Error("ERR WAITAOF cannot be used when numlocal is set but appendonly is disabled."u8);
@@ -205,15 +206,15 @@ internal static class ReplicationCommands
         // WAITAOF waits until the append-only file is fsynced up to its current end. That includes later writes by other clients, but one fsync covers them
         // all.
         var wait = new BlockedForFsync(local > 0, (int)Math.Min(replicas, int.MaxValue), aof.EndOffset, session.WriteOffset) { DeadlineMs = deadlineMs };
-        (int localNow, int replicasNow) = context.Engine.Waiting.CountFsyncs(wait);
+        (int localNow, int replicasNow) = blockedSessions.CountFsyncs(wait);
         if ((localNow >= local && replicasNow >= replicas) || !context.MayWait)
         {
-            context.Engine.Waiting.ReplyFsyncs(session, wait);
+            blockedSessions.ReplyFsyncs(session, wait);
             return;
         }
 
-        context.Engine.Block(session, wait);
-        context.Engine.Server.AwaitFsync();
+        context.Block(wait);
+        server.AwaitFsync();
         if (replicas > 0)
         {
             replication.RequestAcknowledgements();

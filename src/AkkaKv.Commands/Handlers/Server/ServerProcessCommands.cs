@@ -1,16 +1,19 @@
 using System.Text;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Scripts;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Server;
 
 /// <summary>The commands on the process as a whole: SHUTDOWN, SAVE, BGSAVE, BGREWRITEAOF, LASTSAVE, MONITOR, LOLWUT.</summary>
-internal static class ServerProcessCommands
+internal sealed class ServerProcessCommands(
+    IServerControl server, ScriptEngine scripts, BlockedSessions blockedSessions, CommandPauseState pause, MonitorModeSessions monitors)
 {
-    public static void Shutdown(CommandContext context)
+    public void Shutdown(CommandContext context)
     {
         bool? save = null;
         bool now = false;
@@ -62,33 +65,33 @@ internal static class ServerProcessCommands
             return;
         }
 
-        if (safe && !force && IsMasterOfSlots(context.Engine))
+        if (safe && !force && IsMasterOfSlots(context))
         {
-            context.Engine.Server.Log(3, "SHUTDOWN SAFE is refused, because this node is the master of a shard with slots. Fail over first, or add FORCE.");
+            server.Log(3, "SHUTDOWN SAFE is refused, because this node is the master of a shard with slots. Fail over first, or add FORCE.");
             context.Reply.Error("ERR Errors trying to SHUTDOWN. Check logs."u8);
             return;
         }
 
-        bool killsScript = context.Engine.Scripts.Running.IsBusy;
-        string? error = context.Engine.Server.Shutdown(new ShutdownOptions(save, now, force, abort) { KillsScript = killsScript });
+        bool killsScript = scripts.Running.IsBusy;
+        string? error = server.Shutdown(new ShutdownOptions(save, now, force, abort) { KillsScript = killsScript });
         if (error is not null)
         {
             context.Reply.Error(error);
         }
         else if (abort)
         {
-            context.Engine.Waiting.FailShutdowns();
+            blockedSessions.FailShutdowns();
             context.Reply.Ok();
         }
-        else if (context.Engine.Pause.IsForShutdown && !killsScript)
+        else if (pause.IsForShutdown && !killsScript)
         {
-            context.Engine.Block(context.Session, new BlockedByShutdown { DeadlineMs = long.MaxValue });
+            context.Block(new BlockedByShutdown { DeadlineMs = long.MaxValue });
         }
     }
 
-    public static void Save(CommandContext context)
+    public void Save(CommandContext context)
     {
-        if (context.Engine.Server.Save(SaveKind.Foreground).Error is { } error)
+        if (server.Save(SaveKind.Foreground).Error is { } error)
         {
             context.Reply.Error(error);
             return;
@@ -97,7 +100,7 @@ internal static class ServerProcessCommands
         context.Reply.Ok();
     }
 
-    public static void SaveInBackground(CommandContext context)
+    public void SaveInBackground(CommandContext context)
     {
         if (context.Args.Count == 2 && context.IsWord(1, "CANCEL"u8))
         {
@@ -114,7 +117,7 @@ internal static class ServerProcessCommands
         // Inside a transaction, BGSAVE is only scheduled. A transaction enters the replication stream when it ends, so a snapshot taken halfway through would
         // match no replication offset.
         SaveKind kind = context.Args.Count == 2 ? SaveKind.BackgroundOrLater : SaveKind.Background;
-        SaveResult result = context.Engine.Server.Save(context.IsInTransaction ? SaveKind.Later : kind);
+        SaveResult result = server.Save(context.IsInTransaction ? SaveKind.Later : kind);
         if (result.Error is { } error)
         {
             context.Reply.Error(error);
@@ -124,9 +127,9 @@ internal static class ServerProcessCommands
         context.Reply.SimpleString(result.IsScheduled ? "Background saving scheduled"u8 : "Background saving started"u8);
     }
 
-    public static void RewriteAof(CommandContext context)
+    public void RewriteAof(CommandContext context)
     {
-        SaveResult result = context.Engine.Server.RewriteAof();
+        SaveResult result = server.RewriteAof();
         if (result.Error is { } error)
         {
             context.Reply.Error(error);
@@ -137,9 +140,9 @@ internal static class ServerProcessCommands
             result.IsScheduled ? "Background append only file rewriting scheduled"u8 : "Background append only file rewriting started"u8);
     }
 
-    public static void LastSave(CommandContext context) => context.Reply.Integer(context.Engine.Server.GetPersistence().LastSaveSeconds);
+    public void LastSave(CommandContext context) => context.Reply.Integer(server.GetPersistence().LastSaveSeconds);
 
-    public static void Monitor(CommandContext context)
+    public void Monitor(CommandContext context)
     {
         if (context.IsInTransaction)
         {
@@ -149,13 +152,13 @@ internal static class ServerProcessCommands
 
         if (!context.Session.IsMonitor)
         {
-            context.Engine.Monitors.Add(context.Session);
+            monitors.Add(context.Session);
         }
 
         context.Reply.Ok();
     }
 
-    public static void Lolwut(CommandContext context)
+    public void Lolwut(CommandContext context)
     {
         if (context.Args.Count > 2 && context.IsWord(1, "VERSION"u8) && !DecimalNumber.TryParse(context.Args[2], out _))
         {
@@ -163,16 +166,16 @@ internal static class ServerProcessCommands
             return;
         }
 
-        string text = $"AkkaKv {context.Engine.Server.Facts.ProductVersion}, speaking Redis {context.Settings.RedisVersion.Number()}\n";
+        string text = $"AkkaKv {server.Facts.ProductVersion}, speaking Redis {context.Settings.RedisVersion.Number()}\n";
         context.Reply.Verbatim(Encoding.ASCII.GetBytes(text), "txt"u8);
     }
 
-    private static bool IsMasterOfSlots(CommandEngine engine) =>
-        !engine.Replication.IsReplica && engine.Cluster is { } cluster && cluster.View.HasOrAwaitsSlots(cluster.ShardName);
+    private static bool IsMasterOfSlots(CommandContext context) =>
+        !context.IsOnReplica && context.Cluster is { } cluster && cluster.View.HasOrAwaitsSlots(cluster.ShardName);
 
-    private static void CancelSave(CommandContext context)
+    private void CancelSave(CommandContext context)
     {
-        SaveResult result = context.Engine.Server.CancelSave();
+        SaveResult result = server.CancelSave();
         if (result.Error is { } error)
         {
             context.Reply.Error(error);

@@ -94,7 +94,7 @@ internal static class PopCommand
     /// <summary>Pops one random member from the set, writes it to the reply, and propagates the removal as SREM.</summary>
     private static void TakeOne(CommandContext context, ReadOnlySpan<byte> key, SetEditor set)
     {
-        CollectionElement member = set.View.Random(context.Engine.Random.Next());
+        CollectionElement member = set.View.Random(context.NextRandom());
         Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
         context.Reply.Bulk(member);
         context.PropagateInstead("SREM"u8, key, member.AsBytes(scratch));

@@ -26,7 +26,7 @@ internal static class RandomMemberCommand
         }
         else if (context.TryReadSet(context.Args[1], out SetView set, out bool isMissing))
         {
-            context.Reply.Bulk(set.Random(context.Engine.Random.Next()));
+            context.Reply.Bulk(set.Random(context.NextRandom()));
         }
         else if (isMissing)
         {
@@ -66,7 +66,7 @@ internal static class RandomMemberCommand
         context.Reply.Array(count);
         for (long i = 0; i < count; i++)
         {
-            context.Reply.Bulk(set.Random(context.Engine.Random.Next()));
+            context.Reply.Bulk(set.Random(context.NextRandom()));
         }
     }
 
@@ -75,7 +75,7 @@ internal static class RandomMemberCommand
         context.Reply.Array(count);
         if (count == 1)
         {
-            context.Reply.Bulk(set.Random(context.Engine.Random.Next()));
+            context.Reply.Bulk(set.Random(context.NextRandom()));
         }
         else if (set.IsCompact || count > set.Count / FullScanDivisor)
         {
@@ -96,7 +96,7 @@ internal static class RandomMemberCommand
         long left = set.Count;
         foreach (CollectionElement member in set)
         {
-            if (Math.BigMul(context.Engine.Random.Next(), (ulong)left--, out _) < (ulong)count)
+            if (Math.BigMul(context.NextRandom(), (ulong)left--, out _) < (ulong)count)
             {
                 context.Reply.Bulk(member);
                 count--;
@@ -113,7 +113,7 @@ internal static class RandomMemberCommand
         using SetBuilder drawn = context.Database.BuildSet();
         while (count > 0)
         {
-            CollectionElement member = set.Random(context.Engine.Random.Next());
+            CollectionElement member = set.Random(context.NextRandom());
             if (drawn.Editor.Add(member))
             {
                 context.Reply.Bulk(member);

@@ -113,5 +113,5 @@ internal static class RandomMemberCommand
         context.WriteMember(walk, withScores);
     }
 
-    private static long RandomBelow(CommandContext context, long limit) => (long)Math.BigMul(context.Engine.Random.Next(), (ulong)limit, out _);
+    private static long RandomBelow(CommandContext context, long limit) => (long)Math.BigMul(context.NextRandom(), (ulong)limit, out _);
 }

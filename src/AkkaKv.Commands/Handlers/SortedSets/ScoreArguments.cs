@@ -83,7 +83,7 @@ internal static class ScoreArguments
     {
         if (!DoubleReader.IsPortable(text))
         {
-            context.Engine.Propagation.RewriteAsDecimal(index, value);
+            context.Propagation.RewriteAsDecimal(index, value);
         }
     }
 

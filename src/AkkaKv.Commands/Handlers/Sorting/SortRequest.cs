@@ -1,7 +1,5 @@
 using AkkaKv.Definitions;
-using AkkaKv.Engine.Access;
 using AkkaKv.Keyspace;
-using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Sorting;
 
@@ -70,13 +68,13 @@ internal sealed class SortRequest
             {
                 request.WeightPattern = ++i;
                 request.IsUnsorted |= !SortPattern.HasAsterisk(context.Args[i]);
-                if (SortPattern.HasAsterisk(context.Args[i]) && context.Engine.Cluster is not null)
+                if (SortPattern.HasAsterisk(context.Args[i]) && context.Cluster is not null)
                 {
                     context.Reply.Error("ERR BY option of SORT denied in Cluster mode."u8);
                     return null;
                 }
 
-                if (SortPattern.HasAsterisk(context.Args[i]) && !context.MayReadAllKeys())
+                if (SortPattern.HasAsterisk(context.Args[i]) && !context.MayReadAllKeys)
                 {
                     context.Reply.Error("ERR BY option of SORT denied due to insufficient ACL permissions."u8);
                     return null;
@@ -84,13 +82,13 @@ internal sealed class SortRequest
             }
             else if (left >= 1 && context.IsWord(i, "GET"u8))
             {
-                if (context.Engine.Cluster is not null)
+                if (context.Cluster is not null)
                 {
                     context.Reply.Error("ERR GET option of SORT denied in Cluster mode."u8);
                     return null;
                 }
 
-                if (!context.MayReadAllKeys())
+                if (!context.MayReadAllKeys)
                 {
                     context.Reply.Error("ERR GET option of SORT denied due to insufficient ACL permissions."u8);
                     return null;

@@ -159,7 +159,7 @@ internal static class StreamReadCommands
         context.WaitForKeys(wait, request.FirstKey, request.KeyCount, request.DeadlineMs);
         if (request.Claims && context.MayWait)
         {
-            context.Engine.Module<BlockedClaimReaders>().Add(context.Session, request, wait);
+            context.Module<BlockedClaimReaders>().Add(context.Session, request, wait);
         }
     }
 }

@@ -87,7 +87,7 @@ internal static class StreamWriteCommands
             context.NotifyKeyspaceEvent(KeyspaceEvents.Stream, "xtrim"u8, key);
         }
 
-        if (options.IsKnownToRedis70 && (options.Trim.IsApproximate || options.IsAutomatic || !options.HasSequence) && context.Engine.Propagation.IsEnabled)
+        if (options.IsKnownToRedis70 && (options.Trim.IsApproximate || options.IsAutomatic || !options.HasSequence) && context.Propagation.IsEnabled)
         {
             Propagate(context, options, stream.View, id);
         }

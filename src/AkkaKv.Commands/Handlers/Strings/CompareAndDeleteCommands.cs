@@ -82,7 +82,7 @@ internal static class CompareAndDeleteCommands
         {
             ReadOnlySpan<byte> key = context.Args[1];
             bool lazily = context.Settings.LazyFreeLazyUserDel;
-            context.Engine.LazyFree.Remove(context.Database, key, lazily);
+            context.LazyFree.Remove(context.Database, key, lazily);
             context.SignalModified(key);
             context.NotifyKeyspaceEvent(KeyspaceEvents.Generic, "del"u8, key);
             DeterministicPropagation.Delete(context, key, lazily);

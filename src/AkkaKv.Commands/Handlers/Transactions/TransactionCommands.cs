@@ -5,7 +5,7 @@ using AkkaKv.Engine.Sessions;
 namespace AkkaKv.Commands.Handlers.Transactions;
 
 /// <summary>MULTI, EXEC, DISCARD, WATCH, UNWATCH.</summary>
-internal static class TransactionCommands
+internal sealed class TransactionCommands(WatchedKeys watchedKeys)
 {
     public static void Multi(CommandContext context)
     {
@@ -19,7 +19,7 @@ internal static class TransactionCommands
         context.Reply.Ok();
     }
 
-    public static void Discard(CommandContext context)
+    public void Discard(CommandContext context)
     {
         if (context.Session.Transaction is null)
         {
@@ -31,7 +31,7 @@ internal static class TransactionCommands
         context.Reply.Ok();
     }
 
-    public static void Exec(CommandContext context)
+    public void Exec(CommandContext context)
     {
         ClientSession session = context.Session;
         if (session.Transaction is not { } transaction)
@@ -56,10 +56,10 @@ internal static class TransactionCommands
         }
 
         context.Reply.Array(transaction.Commands.Count);
-        context.Engine.RunTransaction(transaction);
+        context.RunTransaction(transaction);
     }
 
-    public static void Watch(CommandContext context)
+    public void Watch(CommandContext context)
     {
         if (context.Session.Transaction is not null)
         {
@@ -72,22 +72,22 @@ internal static class TransactionCommands
         {
             for (int i = 1; i < context.Args.Count; i++)
             {
-                context.Engine.WatchedKeys.Watch(context.Session, context.Database, context.Args[i], context.NowMs);
+                watchedKeys.Watch(context.Session, context.Database, context.Args[i], context.NowMs);
             }
         }
 
         context.Reply.Ok();
     }
 
-    public static void Unwatch(CommandContext context)
+    public void Unwatch(CommandContext context)
     {
-        context.Engine.WatchedKeys.Unwatch(context.Session);
+        watchedKeys.Unwatch(context.Session);
         context.Reply.Ok();
     }
 
-    private static void End(CommandContext context)
+    private void End(CommandContext context)
     {
         context.Session.Transaction = null;
-        context.Engine.WatchedKeys.Unwatch(context.Session);
+        watchedKeys.Unwatch(context.Session);
     }
 }

@@ -21,7 +21,7 @@ internal sealed class IncrementalSimilaritySearch
     private const int ResultsPerStep = 256;
     private const int ReplyBytesPerStep = 256 * 1024;
 
-    private readonly CommandEngine _engine;
+    private readonly KeyValueStore _store;
     private readonly int _database;
     private readonly byte[] _key;
     private readonly long _identity;
@@ -33,13 +33,13 @@ internal sealed class IncrementalSimilaritySearch
     private IncrementalSimilaritySearch(
         CommandContext context, VectorSetView set, ReadOnlySpan<float> query, VectorSearchLimits limits, in VectorSimilarityOptions options)
     {
-        (_engine, _database, _key, _identity) = (context.Engine, context.Database.Index, context.Args[1].ToArray(), set.GetIdentity());
+        (_store, _database, _key, _identity) = (context.Store, context.Database.Index, context.Args[1].ToArray(), set.GetIdentity());
         (_query, _limits, _options) = (query.ToArray(), limits, options);
         _filter = options.HasFilter ? VectorCommandScratchBuffers.ForCurrentThread.Filter.Text.ToArray() : null;
     }
 
     private VectorSetView Set =>
-        _engine.Store[_database].Find(_key) is { Exists: true, Type: DataType.VectorSet } entry && entry.ReadVectorSet().GetIdentity() == _identity
+        _store[_database].Find(_key) is { Exists: true, Type: DataType.VectorSet } entry && entry.ReadVectorSet().GetIdentity() == _identity
             ? entry.ReadVectorSet()
             : throw new QueryRestartException();
 
@@ -48,7 +48,7 @@ internal sealed class IncrementalSimilaritySearch
         CommandContext context, VectorSetView set, ReadOnlySpan<float> query, VectorSearchLimits limits, in VectorSimilarityOptions options)
     {
         var search = new IncrementalSimilaritySearch(context, set, query, limits, options);
-        context.Engine.Queries.Run(context, entry: null, timeoutMs: 0, (reply, _) => search.Answer(reply));
+        context.Queries.Run(context, entry: null, timeoutMs: 0, (reply, _) => search.Answer(reply));
     }
 
     private IEnumerable<WorkYieldPoint> Answer(ReplyWriter reply)

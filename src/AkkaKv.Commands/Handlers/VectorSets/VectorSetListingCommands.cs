@@ -75,7 +75,7 @@ internal static class VectorSetListingCommands
 
     private static bool IsBound(ReadOnlySpan<byte> bound) => bound is [(byte)'-' or (byte)'+'] or [(byte)'[' or (byte)'(', _, ..];
 
-    private static int Draw(CommandContext context, int below) => (int)Math.BigMul(context.Engine.Random.Next(), (ulong)below, out _);
+    private static int Draw(CommandContext context, int below) => (int)Math.BigMul(context.NextRandom(), (ulong)below, out _);
 
     private static void ReplyOne(CommandContext context, VectorSetView set) => context.Reply.Bulk(set.ElementAt(Draw(context, set.Count)).Name);
 

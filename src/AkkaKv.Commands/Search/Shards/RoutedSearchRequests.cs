@@ -19,7 +19,7 @@ internal static class RoutedSearchRequests
     /// </summary>
     public static CommandHandler OnlyOnSlotOwners(CommandHandler handler) => SearchCommand.Of(context =>
     {
-        if (context is { Session.IsRouted: true, Engine.Cluster.HasSlots: false })
+        if (context is { Session.IsRouted: true, Cluster.HasSlots: false })
         {
             throw new SearchException("TRYAGAIN This node has not heard of any slots of its own; nothing was executed");
         }

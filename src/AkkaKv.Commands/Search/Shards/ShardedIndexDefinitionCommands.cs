@@ -24,7 +24,7 @@ internal static class ShardedIndexDefinitionCommands
         CommandHandler usual = SearchCommand.Of(change);
         return context =>
         {
-            if (context.Engine.Cluster is not { } cluster || IsInternal(context.Session))
+            if (context.Cluster is not { } cluster || IsInternal(context.Session))
             {
                 usual(context);
             }
@@ -48,23 +48,23 @@ internal static class ShardedIndexDefinitionCommands
 
     /// <summary>Whether an identical search index already exists, so that FT.CREATE has nothing left to do.</summary>
     public static bool HasIndex(CommandContext context) =>
-        context.Engine.Indexes.Find(context.Name(1)) is { } entry && IndexCatalog.AreEqual(entry.Definition, IndexDefinitionParser.Parse(context.Args));
+        context.Indexes.Find(context.Name(1)) is { } entry && IndexCatalog.AreEqual(entry.Definition, IndexDefinitionParser.Parse(context.Args));
 
     /// <summary>Whether the search index already has all the fields that FT.ALTER would add.</summary>
-    public static bool HasFields(CommandContext context) => context.Engine.Indexes.Find(context.Name(1))?.Definition is { } index
+    public static bool HasFields(CommandContext context) => context.Indexes.Find(context.Name(1))?.Definition is { } index
         && IndexDefinitionParser.Alter(index with { Fields = [] }, context.Args).Fields
             .All(added => index.FindField(added.Name) is { } present
                 && IndexCatalog.AreEqual(index with { Fields = [present] }, index with { Fields = [added] }));
 
     /// <summary>Whether the named search index does not exist, so that FT.DROPINDEX has nothing left to do.</summary>
-    public static bool LacksIndex(CommandContext context) => context.Engine.Indexes.Find(context.Name(1)) is null;
+    public static bool LacksIndex(CommandContext context) => context.Indexes.Find(context.Name(1)) is null;
 
     /// <summary>Whether the alias already points to the named search index, so that FT.ALIASADD has nothing left to do.</summary>
     public static bool HasAlias(CommandContext context) =>
-        !LacksAlias(context) && context.Engine.Indexes.Find(context.Name(1))!.Definition.Name == context.Name(2);
+        !LacksAlias(context) && context.Indexes.Find(context.Name(1))!.Definition.Name == context.Name(2);
 
     /// <summary>Whether the named search index alias does not exist, so that FT.ALIASDEL has nothing left to do.</summary>
-    public static bool LacksAlias(CommandContext context) => !context.Engine.Indexes.HasAlias(context.Name(1));
+    public static bool LacksAlias(CommandContext context) => !context.Indexes.HasAlias(context.Name(1));
 
     /// <summary>
     /// Whether a session is internal: it replays a replication stream or a file, imports a slot move, or belongs to a restore. A restore sends index

@@ -35,7 +35,7 @@ internal static class ShardedSearchQueryHandler
         }
 
         SearchedSlots? slots = stage.Name == ShardQueryProtocol.Merge ? null : new(cluster);
-        SearchIndexCatalogEntry? entry = context.Engine.Indexes.Find(context.Name(1)) is null ? null : QueryCommands.FindIndex(context);
+        SearchIndexCatalogEntry? entry = context.Indexes.Find(context.Name(1)) is null ? null : QueryCommands.FindIndex(context);
         string fingerprint = entry is null ? "" : ShardQueryStageRequest.FingerprintOf(entry.Definition);
         if (stage.Name != ShardQueryProtocol.Begin && (entry is null || fingerprint != stage.Fingerprint))
         {
@@ -77,7 +77,7 @@ internal static class ShardedSearchQueryHandler
         SearchIndexCatalogEntry entry = QueryCommands.FindIndex(context);
         IQueryRequest request = read(context, context.Args, entry.Definition);
         entry.Queries++;
-        QueryScheduler queries = context.Engine.Queries;
+        QueryScheduler queries = context.Queries;
         queries.Run(context, entry, request.TimeoutMs, (reply, nowMs) => slots.Guard(request.Answer(entry.Index, queries.ScopeOf(reply, nowMs))));
     }
 
@@ -87,7 +87,7 @@ internal static class ShardedSearchQueryHandler
         bool givesStatistics = stage.Name == ShardQueryProtocol.Begin && request.UsesScores;
         (IndexDefinition definition, long bytesMax) = (entry.Definition, Math.Min(PartBytesMax, context.Settings.ProtoMaxBulkLength));
         entry.Queries += givesStatistics ? 0 : 1;
-        QueryScheduler queries = context.Engine.Queries;
+        QueryScheduler queries = context.Queries;
         queries.Run(context, entry, request.TimeoutMs, Steps);
 
         IEnumerable<WorkYieldPoint> Steps(ReplyWriter reply, long nowMs)
@@ -128,7 +128,7 @@ internal static class ShardedSearchQueryHandler
     private static void Merge(CommandContext context, ClusterState cluster, ShardQueryStageRequest stage, IQueryRequest request)
     {
         SearchedSlots.RequireAny(cluster);
-        QueryScheduler queries = context.Engine.Queries;
+        QueryScheduler queries = context.Queries;
         queries.Run(context, entry: null, request.TimeoutMs,
             (reply, nowMs) => request.Merge(stage.Inputs, queries.ScopeOf(reply, nowMs) with { Slots = cluster.Owns }));
     }

@@ -38,6 +38,9 @@ internal sealed class MaxMemoryEnforcer
     /// <summary>The bytes that count towards maxmemory.</summary>
     public long CountedBytes => MaxMemoryAccounting.Of(_engine);
 
+    /// <inheritdoc cref="MaxMemoryAccounting.SharedOverhead"/>
+    public long SharedOverhead => MaxMemoryAccounting.SharedOverhead(_engine);
+
     /// <summary>The total time that memory was above the limit, including during eviction, in milliseconds.</summary>
     public long ExceededMs => (_exceededNanoseconds + CurrentNanoseconds) / 1_000_000;
 

@@ -8,7 +8,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Handlers.Server.Debugging;
 
 /// <summary>The DEBUG subcommands that digest, reload or generate data.</summary>
-internal static class DebugDataCommands
+internal sealed class DebugDataCommands(IServerControl server)
 {
     /// <summary>DEBUG DIGEST: replies with a digest of the whole data set.</summary>
     public static void Digest(CommandContext context) =>
@@ -27,7 +27,7 @@ internal static class DebugDataCommands
     }
 
     /// <summary>DEBUG RELOAD [MERGE] [NOFLUSH] [NOSAVE].</summary>
-    public static void Reload(CommandContext context)
+    public void Reload(CommandContext context)
     {
         var options = new DebugReloadOptions(Saves: true, Flushes: true, Merges: false);
         for (int i = 2; i < context.Args.Count; i++)
@@ -51,7 +51,7 @@ internal static class DebugDataCommands
             }
         }
 
-        if (context.Engine.Server.Reload(options) is { } error)
+        if (server.Reload(options) is { } error)
         {
             context.Reply.Error(error);
             return;
@@ -61,9 +61,9 @@ internal static class DebugDataCommands
     }
 
     /// <summary>DEBUG LOADAOF: reloads the data from the append-only file.</summary>
-    public static void LoadAof(CommandContext context)
+    public void LoadAof(CommandContext context)
     {
-        if (context.Engine.Server.LoadAof() is { } error)
+        if (server.LoadAof() is { } error)
         {
             context.Reply.Error(error);
             return;

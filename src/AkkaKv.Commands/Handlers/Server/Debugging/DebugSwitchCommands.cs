@@ -1,11 +1,12 @@
 using System.Buffers.Text;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Host;
 
 namespace AkkaKv.Commands.Handlers.Server.Debugging;
 
 /// <summary>The subcommands of DEBUG that change how the server behaves.</summary>
-internal static class DebugSwitchCommands
+internal sealed class DebugSwitchCommands(IServerControl server, IReplicationControl replication)
 {
     /// <summary>Redis's maximum for QUICKLIST-PACKED-THRESHOLD: a little below the 32-bit length limit of a plain node.</summary>
     private const long PackedThresholdMax = (1L << 32) - (1L << 20);
@@ -13,11 +14,11 @@ internal static class DebugSwitchCommands
     private const double SleepMaxSeconds = 86400;
 
     /// <summary>DEBUG SLEEP seconds. As in Redis, a non-numeric argument means 0.</summary>
-    public static void Sleep(CommandContext context)
+    public void Sleep(CommandContext context)
     {
         if (Utf8Parser.TryParse(context.Args[2], out double seconds, out _) && seconds > 0)
         {
-            context.Engine.Server.Sleep(TimeSpan.FromSeconds(Math.Min(seconds, SleepMaxSeconds)));
+            server.Sleep(TimeSpan.FromSeconds(Math.Min(seconds, SleepMaxSeconds)));
         }
 
         context.Reply.Ok();
@@ -65,16 +66,16 @@ internal static class DebugSwitchCommands
     }
 
     /// <summary>DEBUG CHANGE-REPL-ID: gives the node a new replication id.</summary>
-    public static void ChangeReplicationId(CommandContext context)
+    public void ChangeReplicationId(CommandContext context)
     {
-        context.Engine.Replication.Diverged();
+        replication.Diverged();
         context.Reply.Ok();
     }
 
     /// <summary>REPLICATE command [argument ...]: propagates the command unchecked, in the replication stream's current database.</summary>
     public static void Replicate(CommandContext context)
     {
-        WriteCommandPropagator propagation = context.Engine.Propagation;
+        WriteCommandPropagator propagation = context.Propagation;
         context.PropagateNothing();
         propagation.Add(Math.Max(propagation.SelectedDatabase, 0), context.Args.Count - 2);
         for (int i = 2; i < context.Args.Count; i++)

@@ -3,6 +3,7 @@ using System.Text;
 using AkkaKv.Commands.Handlers.Keys;
 using AkkaKv.Definitions;
 using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Host;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Hashes;
@@ -13,7 +14,7 @@ using AkkaKv.Persistence.Rdb;
 namespace AkkaKv.Commands.Handlers.Server.Debugging;
 
 /// <summary>The subcommands of DEBUG that show the inside of one value, or write to the log.</summary>
-internal static class DebugValueCommands
+internal sealed class DebugValueCommands(IServerControl server)
 {
     private const int WarningLevel = 3;
     private const int EncodedListpackOverhead = 7;
@@ -46,7 +47,7 @@ internal static class DebugValueCommands
     }
 
     /// <summary>DEBUG LISTPACK key: writes a value's listpack to the log.</summary>
-    public static void LogListpack(CommandContext context)
+    public void LogListpack(CommandContext context)
     {
         if (!TryFind(context, out KeyValueEntry entry))
         {
@@ -83,7 +84,7 @@ internal static class DebugValueCommands
     }
 
     /// <summary>DEBUG QUICKLIST key [0|1]: writes a list's nodes to the log.</summary>
-    public static void LogQuicklist(CommandContext context)
+    public void LogQuicklist(CommandContext context)
     {
         if (!TryFind(context, out KeyValueEntry entry))
         {
@@ -118,7 +119,7 @@ internal static class DebugValueCommands
     }
 
     /// <summary>DEBUG LOG text: writes the text to the server's log.</summary>
-    public static void Log(CommandContext context)
+    public void Log(CommandContext context)
     {
         Log(context, Encoding.UTF8.GetString(context.Args[2]));
         context.Reply.Ok();
@@ -179,7 +180,7 @@ internal static class DebugValueCommands
         return entry.Exists;
     }
 
-    private static void Log(CommandContext context, string text) => context.Engine.Server.Log(WarningLevel, "DEBUG LOG: " + text);
+    private void Log(CommandContext context, string text) => server.Log(WarningLevel, "DEBUG LOG: " + text);
 
     private static void Append(StringBuilder text, CollectionElement element) =>
         text.Append(' ').Append(Encoding.Latin1.GetString(element.AsBytes(stackalloc byte[CollectionElement.ScratchSize])));
