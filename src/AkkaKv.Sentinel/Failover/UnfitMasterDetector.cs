@@ -23,6 +23,12 @@ internal sealed class UnfitMasterDetector(MasterMonitorState monitor)
     /// <summary>How long a master that missed its leases is given none. If no failover succeeds in that time, it gets another chance.</summary>
     private const long LeaseWithheldMaxMs = 15_000;
 
+    /// <summary>
+    /// How long a master may take to get a lease again after the sentinels themselves were frozen, stopped or too few. Its connections have timed out by then,
+    /// and some nodes may have to rejoin the membership.
+    /// </summary>
+    private const long ReconnectMs = 20_000;
+
     private const long SecondAttemptMs = 30_000;
     private const int DoublingsMax = 4;
 
@@ -31,8 +37,13 @@ internal sealed class UnfitMasterDetector(MasterMonitorState monitor)
     private long _troubledAt;
     private long _blockedEpoch;
     private long? _missedGrantAt;
+
+    /// <summary>When the sentinels last could not grant a lease; null if the master has reported one since.</summary>
+    private long? _unableToGrantAt = monitor.StartedAt;
     private bool _hasTried;
     private int _attempts;
+
+    private bool HasMostSentinels => monitor.LiveVotingPeers + 1 >= monitor.Voters.Majority;
 
     /// <summary>Whether the master must be replaced although it answers PING. Call this each time the sentinel re-evaluates the master's state.</summary>
     public bool Check()
@@ -52,6 +63,9 @@ internal sealed class UnfitMasterDetector(MasterMonitorState monitor)
             (_attempts, _hasTried) = (0, false);
         }
 
+        _unableToGrantAt = monitor.InTilt || !HasMostSentinels ? monitor.Now
+            : !master.HasLostLease && master.RefreshedAt > _unableToGrantAt ? null
+            : _unableToGrantAt;
         var answers = master is { ReportedRole: InstanceRole.Master, Link.IsUp: true };
         var obstacle = answers ? UnfitReasonAfterGrace(master) : null;
         var reason = obstacle ?? (answers && master.Quorum is not null ? MemberAheadReason() : null) ?? (master.HasLeftShard ? LeftShardReason() : null);
@@ -122,7 +136,8 @@ internal sealed class UnfitMasterDetector(MasterMonitorState monitor)
         var isGranting = monitor.LeaseHolder == master.Address && !monitor.HasUnknownLeaseHolder;
         var isWithholding = master.IsBlocked && _missedGrantAt is { } at && monitor.Now - at < LeaseWithheldMaxMs;
         _missedGrantAt = !master.HasLostLease ? null : isGranting ? monitor.Now : _missedGrantAt;
-        return master.HasLostLease && (!master.PushesStatus || ((isGranting || isWithholding) && monitor.LiveVotingPeers + 1 >= monitor.Voters.Majority));
+        var mayBeReconnecting = monitor.Now - _unableToGrantAt < ReconnectMs;
+        return master.HasLostLease && !mayBeReconnecting && (!master.PushesStatus || ((isGranting || isWithholding) && HasMostSentinels));
     }
 
     private bool HasSuccessorWithClusterPort(WatchedMaster master) => master.Quorum is { } quorum

@@ -42,6 +42,24 @@ public sealed class UnfitNodeTests(ITestOutputHelper output) : ScriptedTestBase(
     }
 
     [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_master_has_time_to_reconnect_to_sentinels_that_were_away(bool wereFrozen)
+    {
+        Start(new());
+        var (master, sentinels) = (Master, World.SentinelHosts.ToArray());
+        (wereFrozen ? Pause : (Action<SimulatedHost[]>)Kill)(sentinels);
+        World.Run(15_000);
+        World.Fabric.Add(sentinels.Select(sentinel => Block(master, sentinel)));
+
+        (wereFrozen ? Resume : (Action<SimulatedHost[]>)Restart)(sentinels);
+
+        World.Run(18_000);
+        Assert.Equal(master, Master);
+        Await("another master", () => Master != master);
+    }
+
+    [Theory]
     [InlineData("FAILOVER", 0)]
     [InlineData("FAILOVER", 1)]
     [InlineData("SENTINEL FAILOVER", 0)]
