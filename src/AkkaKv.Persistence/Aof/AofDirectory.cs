@@ -34,6 +34,9 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
     private volatile AofManifest _manifest = AofManifest.Empty;
     private int _baseCount;
 
+    /// <summary>The id of the directory in which the increment that is in use was opened.</summary>
+    private string? _id;
+
     /// <summary>The full path of the append-only directory.</summary>
     public string DirectoryPath { get; } = Path.Combine(Path.GetFullPath(nodeDirectory), directoryName);
 
@@ -42,6 +45,12 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
 
     /// <summary>The current manifest. Reading it does not wait for a manifest that is being written.</summary>
     public AofManifest Manifest => _manifest;
+
+    /// <summary>
+    /// Whether <see cref="BeginIncrement"/> has found that someone has removed or replaced the directory. The files of the manifest are then elsewhere, and
+    /// only <see cref="BeginFresh"/> can make new ones.
+    /// </summary>
+    public bool IsLost { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
     /// <summary>The manifest's path.</summary>
     public string ManifestPath => PathOf(Names.Manifest);
@@ -103,6 +112,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
     {
         lock (_gate)
         {
+            Adopt();
             return _manifest.Increments.Count > 0 ? AofFile.Open(disk, PathOf(_manifest.Increments[^1].Name)) : AddIncrement();
         }
     }
@@ -124,7 +134,8 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
                 throw new IOException("the append-only file was replaced meanwhile");
             }
 
-            return AddIncrement();
+            IsLost = disk.GetDirectoryId(DirectoryPath) != _id;
+            return IsLost ? throw new IOException($"the directory {DirectoryPath} is gone or has been replaced") : AddIncrement();
         }
     }
 
@@ -137,7 +148,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
     {
         lock (_gate)
         {
-            Ensure();
+            Adopt();
             return Recreate(PathOf(Names.TemporaryIncrement));
         }
     }
@@ -210,7 +221,6 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
     private AofFile AddIncrement()
     {
         var next = _manifest.WithIncrement(Names);
-        Ensure();
         var file = Recreate(PathOf(next.Increments[^1].Name));
         try
         {
@@ -226,6 +236,12 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
     }
 
     private void Ensure() => DurableFiles.CreateDirectory(disk, DirectoryPath);
+
+    private void Adopt()
+    {
+        Ensure();
+        (_id, IsLost) = (disk.GetDirectoryId(DirectoryPath), false);
+    }
 
     private void SyncFiles()
     {

@@ -96,6 +96,34 @@ public sealed class VanishedDirectoryTests(ITestOutputHelper output) : ScriptedT
         AwaitReply("new", Router, "GET", "key");
     }
 
+    [Theory]
+    [InlineData(false, "has every write that it ever confirmed")]
+    [InlineData(true, "may not have every write")]
+    public void A_rewrite_replaces_a_removed_append_only_directory_and_only_the_new_one_counts(bool isOldOnePutBack, string verdict)
+    {
+        Start(new());
+        var replica = Replicas[0];
+        var (disk, directory) = (replica.Disk.Mount(), replica.Directory + "/appendonlydir");
+        AwaitReply("OK", Router, "SET", "key", "old");
+        World.Run(3_000);
+        disk.MoveDirectory(directory, "/away");
+        Ask(replica, "BGREWRITEAOF");
+        AwaitLog(replica, "rewrite finished successfully");
+        AwaitReply("OK", Router, "SET", "key", "new");
+        World.Run(3_000);
+        Kill(replica);
+        if (isOldOnePutBack)
+        {
+            disk = replica.Disk.Mount();
+            disk.DeleteDirectory(directory, recursive: true);
+            disk.MoveDirectory("/away", directory);
+        }
+
+        Restart(replica);
+
+        AwaitLog(replica, verdict);
+    }
+
     private static void TakeAway(SimulatedHost host, bool leavesMountPoint)
     {
         var disk = host.Disk.Mount();

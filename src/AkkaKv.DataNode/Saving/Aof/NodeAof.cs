@@ -160,18 +160,9 @@ internal sealed class NodeAof
     /// </summary>
     public void DataReplaced()
     {
-        if (_state == AofState.Off)
+        if (_state != AofState.Off)
         {
-            return;
-        }
-
-        CancelRewrite();
-        _feed.Close();
-        _state = AofState.AwaitsBase;
-        _schedule.IsScheduled = true;
-        if (!IsSaving)
-        {
-            BeginRewrite();
+            BeginAnew();
         }
     }
 
@@ -348,6 +339,19 @@ internal sealed class NodeAof
         _state = AofState.Off;
     }
 
+    /// <summary>Gives up the present files. Until the new ones are complete, the node has its data only in memory.</summary>
+    private void BeginAnew()
+    {
+        CancelRewrite();
+        _feed.Close();
+        _state = AofState.AwaitsBase;
+        _schedule.IsScheduled = true;
+        if (!IsSaving)
+        {
+            BeginRewrite();
+        }
+    }
+
     private void CancelRewrite()
     {
         _opening = null;
@@ -455,6 +459,10 @@ internal sealed class NodeAof
         if (succeeded)
         {
             _baseSize = CurrentSize;
+        }
+        else if (_state == AofState.On && _directory.IsLost)
+        {
+            BeginAnew();
         }
     }
 
