@@ -21,7 +21,7 @@ public static class BuiltInCommands
         engine.Register(search);
         engine.KeyChanges.Register(search.Indexes.Updates);
         engine.Register(new BlockedClaimReaders(engine));
-        engine.Handlers.Bind([.. DataTypeHandlers.For(engine), .. ServerHandlers.For(engine), .. ModuleHandlers.For(engine)]);
+        engine.Handlers.Bind([.. DataTypeHandlers.For(engine), .. ServerHandlers.For(engine), .. ModuleHandlers.All]);
         return engine;
     }
 

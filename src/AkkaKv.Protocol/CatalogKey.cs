@@ -16,11 +16,17 @@ public enum CatalogKind
 
     /// <summary>The source of a function library, one character for each byte; no value if the library is deleted.</summary>
     Library = 3,
+
+    /// <summary>The FT.CREATE or FT.ALIASADD that defines a name, in RESP, one character for each byte; no value if the index or alias is deleted.</summary>
+    Index = 4,
 }
 
 /// <summary>Names an entry of the catalog, which holds the state of a cluster that is not a key.</summary>
 public readonly record struct CatalogKey(CatalogKind Kind, string Name) : IComparable<CatalogKey>
 {
+    /// <summary>Whether the value is saved and replicated with the keys. No node has one of its own in a configuration file.</summary>
+    public bool IsWrittenByMasters => Kind is CatalogKind.Library or CatalogKind.Index;
+
     /// <inheritdoc/>
     public int CompareTo(CatalogKey other) => Kind != other.Kind ? Kind - other.Kind : string.CompareOrdinal(Name, other.Name);
 
@@ -30,6 +36,7 @@ public readonly record struct CatalogKey(CatalogKind Kind, string Name) : ICompa
         CatalogKind.Setting => $"the setting {Name}",
         CatalogKind.User => $"the user {Name}",
         CatalogKind.Passwords => $"the password of the user {Name}",
+        CatalogKind.Index => $"the search index or alias {Name.ReplaceLineEndings(" ")}",
         _ => $"the function library {Name}",
     };
 }

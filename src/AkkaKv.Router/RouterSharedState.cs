@@ -2,7 +2,7 @@ using AkkaKv.Definitions;
 using AkkaKv.Platform;
 using AkkaKv.Router.Clients;
 using AkkaKv.Router.Forwarding;
-using AkkaKv.Router.Searching;
+using AkkaKv.Router.Upgrade;
 
 namespace AkkaKv.Router;
 

@@ -6,11 +6,12 @@ namespace AkkaKv.Backup.Targets;
 /// <summary>Gives functions and search indexes to a shard that has lost them with its keys, without changing those of the other shards.</summary>
 internal sealed class LostShardDefinitions(TargetMasters masters, RestoreTargetLock claim, SlotSet slots)
 {
-    /// <summary>Functions come from another shard, because they may be newer than the backup. Indexes come from the backup.</summary>
+    /// <summary>Functions come from another shard, because they may be newer than the backup. The backup names the indexes.</summary>
     public Task SupplyAsync(IndexDefinitionSet indexes, CancellationToken stop) => claim.RetryAsync(
         async () =>
         {
-            await SupplyAsync(["FT._LIST"], _ => Task.FromResult(indexes.ToCommand(keepsOthers: true)), stop);
+            await SupplyAsync(["FT._LIST"], healthy =>
+                Task.FromResult(healthy.MasterInfo.HasCatalog ? indexes.ToCommandForReleased() : indexes.ToCommand(keepsOthers: true)), stop);
             await SupplyAsync(["FUNCTION", "LIST"], healthy => ReadFunctionsAsync(healthy, stop), stop);
         },
         stop);

@@ -46,7 +46,7 @@ public sealed record CatalogEntry(string? Value)
     public override string ToString() => $"entry of version {Version}";
 }
 
-/// <summary>One version of the state of a cluster that is not a key: users, settings and function libraries. Immutable.</summary>
+/// <summary>One version of the state of a cluster that is not a key: users, settings, function libraries and search indexes. Immutable.</summary>
 public sealed class ClusterCatalog
 {
     /// <summary>The limit of the size. A whole catalog must fit into one message between nodes, which has 8 MB.</summary>

@@ -1,5 +1,8 @@
 using System.Text;
 using AkkaKv.Commands.Handlers.Scripting;
+using AkkaKv.Commands.Handlers.Server;
+using AkkaKv.Commands.Search;
+using AkkaKv.Commands.Search.Shards;
 using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
@@ -8,6 +11,7 @@ using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Scripts;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
+using AkkaKv.Search;
 
 namespace AkkaKv.Commands.Catalog;
 
@@ -16,7 +20,7 @@ namespace AkkaKv.Commands.Catalog;
 /// </summary>
 /// <remarks>
 /// Users and settings belong to the catalog when they are changed through a router, and so do the function libraries of a cluster with shards. A library
-/// that is then changed at a master leaves the catalog, which would otherwise undo that change.
+/// that is then changed at a master leaves the catalog, which would otherwise undo that change. The search indexes of such a cluster always belong to it.
 /// </remarks>
 internal sealed class CatalogChangePlanner(CommandEngine engine, ClientSession session)
 {
@@ -31,6 +35,9 @@ internal sealed class CatalogChangePlanner(CommandEngine engine, ClientSession s
     /// <summary>The names of the functions of each library, after the earlier commands.</summary>
     private Dictionary<string, string[]>? _libraries;
 
+    private readonly IndexChangePlan _indexes = new(engine.Indexes, session, buildsOnCatalog: true);
+    private int _database = session.DatabaseIndex;
+
     private Dictionary<string, string[]> Libraries =>
         _libraries ??= engine.Scripts.Functions.All.ToDictionary(library => library.Name, FunctionLibraries.FunctionNamesOf, StringComparer.Ordinal);
 
@@ -41,13 +48,13 @@ internal sealed class CatalogChangePlanner(CommandEngine engine, ClientSession s
         {
             if (row != engine.ExecRow)
             {
-                planner.Add(row, request);
+                planner.Add(row, request, isQueued: false);
             }
             else if (session is { Transaction: { IsBroken: false } transaction, Watched.IsDirty: false })
             {
                 foreach (QueuedCommand queued in transaction.Commands)
                 {
-                    planner.Add(queued.Row, queued.Arguments.View);
+                    planner.Add(queued.Row, queued.Arguments.View, isQueued: true);
                 }
             }
         }
@@ -59,18 +66,35 @@ internal sealed class CatalogChangePlanner(CommandEngine engine, ClientSession s
             }
         }
 
+        foreach ((string name, IndexOrAlias? value) in planner._indexes.Writes)
+        {
+            planner.Write(CatalogIndexes.WriteOf(name, value));
+        }
+
         return [.. planner._writes.Values];
     }
 
-    private void Add(CommandRow row, in RequestArguments request)
+    private void Add(CommandRow row, in RequestArguments request, bool isQueued)
     {
-        if (!row.ChangesCatalog || (session.Account is { } account && !engine.Access.Check(account, row, request, session.DatabaseIndex).IsAllowed))
+        if (!(row.ChangesCatalog || row.Name == "select")
+            || (session.Account is { } account && !engine.Access.Check(account, row, request, _database).IsAllowed))
         {
             return;
         }
 
         switch (row.FullName)
         {
+            case "select" when DecimalNumber.TryParse(request[1], out long index) && index >= 0 && index < engine.Store.DatabaseCount:
+                _database = (int)index;
+                break;
+            case "flushall" or "flushdb" when engine.Cluster is { } cluster && (row.Name == "flushall" || _database == 0)
+                && DatabaseWideCommands.IsValidFlush(request):
+                AddFlush(isForAll: session.IsRouted || cluster.OwnsAll, cluster.HasSlots);
+                break;
+            case var _ when row.Module == BuiltInModule.Search && engine.Cluster is not null
+                && ShardedIndexDefinitionCommands.FindRefusal(engine.Cluster, hasCatalog: true, session, row, request, isQueued) is null:
+                AddIndexChange(row, request);
+                break;
             case "config|set" when session.IsRouted:
                 AddSettings(request);
                 break;
@@ -176,6 +200,33 @@ internal sealed class CatalogChangePlanner(CommandEngine engine, ClientSession s
         foreach ((string name, string? source) in sources.Where(library => session.IsRouted || engine.Catalog.Libraries.Has(library.Key)))
         {
             Write(new CatalogWrite(new CatalogKey(CatalogKind.Library, name), source) { IsRemoval = !session.IsRouted });
+        }
+    }
+
+    /// <summary>A shard without slots gets its indexes back, because no query depends on them.</summary>
+    private void AddFlush(bool isForAll, bool hasSlots)
+    {
+        if (isForAll)
+        {
+            _indexes.Clear();
+        }
+        else if (hasSlots)
+        {
+            List<IndexOrAlias> present = _indexes.Present;
+            present.ForEach(value => _indexes.Writes.Remove(value.Name));
+            present.Where(value => engine.Catalog.Indexes.FindReleased(value.Name) is null).Select(CatalogIndexes.ReleaseOf).ToList().ForEach(Write);
+        }
+    }
+
+    private void AddIndexChange(CommandRow row, in RequestArguments request)
+    {
+        try
+        {
+            _indexes.Add(row, request, _database);
+        }
+        catch (SearchException)
+        {
+            // The command's handler gives the error.
         }
     }
 

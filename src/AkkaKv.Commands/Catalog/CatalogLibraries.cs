@@ -39,7 +39,7 @@ public sealed class CatalogLibraries(CommandEngine engine)
     private FunctionLibraries Functions => engine.Scripts.Functions;
 
     /// <summary>Records an entry of the catalog.</summary>
-    public void Set(CatalogWrite entry)
+    internal void Set(CatalogWrite entry)
     {
         _wanted[entry.Key.Name] = entry.Value is null ? null : Encoding.Latin1.GetBytes(entry.Value);
         if (entry.IsRemoval)
@@ -51,15 +51,9 @@ public sealed class CatalogLibraries(CommandEngine engine)
         AreStale = true;
     }
 
-    /// <summary>Notices libraries that a load, the stream or a slot import has replaced. Call it several times a second, and at a promotion.</summary>
-    public void Review(long nowMs, bool isPromoted = false)
-    {
+    /// <summary>Notices libraries that a load, the stream or a slot import has replaced.</summary>
+    internal void Review(bool isPromoted) =>
         AreStale = _wanted.Count > 0 && (isPromoted || (!engine.Replication.IsReplica && (AreStale || Functions.Version != _comparedVersion)));
-        if (!isPromoted)
-        {
-            CatchUp(nowMs);
-        }
-    }
 
     /// <summary>A fingerprint of each library that this node has.</summary>
     public IEnumerable<CatalogWrite> ReadFingerprints() => Functions.All.Select(library =>
@@ -67,14 +61,9 @@ public sealed class CatalogLibraries(CommandEngine engine)
 
     internal bool Has(string name) => _wanted.ContainsKey(name);
 
-    /// <summary>Changes the libraries that differ from the catalog's, if the node may write.</summary>
-    internal void CatchUp(long nowMs)
+    /// <summary>Changes the libraries that differ from the catalog's. The node must be allowed to write.</summary>
+    internal void CatchUp()
     {
-        if (!AreStale || !engine.MaySendToReplicas || !engine.ExpiresKeys(nowMs) || engine.Shard is not { Refusal: null, WriteRefusal: null })
-        {
-            return;
-        }
-
         // A function may have moved to another library, so a library that cannot replace its predecessor is tried again when the others are out of the way.
         List<string> refused = [.. _wanted.Keys.Where(name => !Write(name, _wanted[name], out _))];
         _refused.Clear();
@@ -88,7 +77,6 @@ public sealed class CatalogLibraries(CommandEngine engine)
             }
         }
 
-        engine.Propagation.Flush();
         (_comparedVersion, AreStale) = (Functions.Version, false);
     }
 
@@ -114,11 +102,6 @@ public sealed class CatalogLibraries(CommandEngine engine)
         return error is null;
     }
 
-    private void Propagate(params byte[][] arguments)
-    {
-        engine.Propagation.Changes++;
-        engine.Propagation.AddRemoval(Math.Max(0, engine.Propagation.SelectedDatabase), 1 + arguments.Length);
-        engine.Propagation.AddArgument("FUNCTION"u8);
-        Array.ForEach(arguments, argument => engine.Propagation.AddArgument(argument));
-    }
+    private void Propagate(params byte[][] arguments) =>
+        engine.Catalog.Propagate(Math.Max(0, engine.Propagation.SelectedDatabase), [[.. "FUNCTION"u8], .. arguments]);
 }

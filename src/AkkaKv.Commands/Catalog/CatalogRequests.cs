@@ -18,15 +18,46 @@ public sealed class CatalogRequests : CatalogGate
     private readonly List<BlockedOnCatalog> _held = [];
 
     internal CatalogRequests(CommandEngine engine)
-        : base(engine) => (_engine, Libraries) = (engine, new(engine));
+        : base(engine) => (_engine, Libraries, Indexes) = (engine, new(engine), new(engine));
 
     /// <summary>The catalog's function libraries.</summary>
     public CatalogLibraries Libraries { get; }
 
+    /// <summary>The catalog's search indexes and aliases.</summary>
+    public CatalogIndexes Indexes { get; }
+
+    /// <summary>Records an entry whose key <see cref="CatalogKey.IsWrittenByMasters"/>. <see cref="CatchUp"/> writes it.</summary>
+    public void Set(CatalogWrite entry) => (entry.Key.Kind == CatalogKind.Library ? Libraries.Set : (Action<CatalogWrite>)Indexes.Set)(entry);
+
+    /// <summary>Notices libraries and indexes that may differ from the catalog's. Call it several times a second, and at a promotion.</summary>
+    public void Review(bool isPromoted = false)
+    {
+        Libraries.Review(isPromoted);
+        Indexes.Review(isPromoted);
+    }
+
+    /// <summary>Changes the libraries and indexes that differ from the catalog's, if the node may write.</summary>
+    public void CatchUp(long nowMs)
+    {
+        if (!(Libraries.AreStale || Indexes.AreStale) || !_engine.MaySendToReplicas || !_engine.ExpiresKeys(nowMs)
+            || _engine.Shard is not { Refusal: null, WriteRefusal: null })
+        {
+            return;
+        }
+
+        if (Libraries.AreStale)
+        {
+            Libraries.CatchUp();
+        }
+
+        Indexes.CatchUp(nowMs);
+        _engine.Propagation.Flush();
+    }
+
     /// <summary>What a waiting request would change if it ran now. Empty if it would fail.</summary>
     public IReadOnlyList<CatalogWrite> Plan(BlockedOnCatalog wait)
     {
-        Libraries.CatchUp(_engine.Server.UnixTimeMicroseconds / 1000);
+        CatchUp(_engine.Server.UnixTimeMicroseconds / 1000);
         return CatalogChangePlanner.Plan(_engine, wait.Session, wait.Session.LastCommand!, wait.Request.View);
     }
 
@@ -44,7 +75,15 @@ public sealed class CatalogRequests : CatalogGate
         _held.Clear();
     }
 
-    internal override void Refresh() => NeedsAttention = IsUnchecked || Resumed is not null || Libraries.AreStale;
+    internal override void Refresh() => NeedsAttention = IsUnchecked || Resumed is not null || Libraries.AreStale || Indexes.AreStale;
+
+    /// <summary>Sends a write of <see cref="CatchUp"/> to the replicas and the append-only file.</summary>
+    internal void Propagate(int database, byte[][] request)
+    {
+        _engine.Propagation.Changes++;
+        _engine.Propagation.AddRemoval(database, request.Length);
+        Array.ForEach(request, argument => _engine.Propagation.AddArgument(argument));
+    }
 
     internal override ExecutionResult? Dispatch(RequestDispatcher dispatcher, ClientSession session, CommandRow row, in RequestArguments request, long nowMs)
     {
@@ -80,7 +119,7 @@ public sealed class CatalogRequests : CatalogGate
             return _held[^1];
         }
 
-        Libraries.CatchUp(nowMs);
+        CatchUp(nowMs);
         return null;
     }
 

@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Definitions;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Scripts;
@@ -15,15 +16,26 @@ internal readonly struct DecidedRequestRunner(CommandEngine engine, RequestDispa
     /// </summary>
     public ExecutionResult? ExecuteAgreed(ClientSession session, CommandRow row, in RequestArguments request, long nowMs)
     {
-        const string Partial = "UNKNOWNOUTCOME The cluster has taken the change of users, settings or functions, but this node could not finish the request";
+        const string Partial = "UNKNOWNOUTCOME The cluster has taken the change of its catalog, but this node could not finish the request";
         CommandPreconditions gates = dispatcher.Preconditions;
         bool touchesData = row != engine.ExecRow ? !row.Has(CommandFlags.Admin)
             : session.Transaction!.Commands.Any(queued => !queued.Row.Has(CommandFlags.Admin));
         if (touchesData && (!gates.Check(session, row, request, nowMs).IsEmpty || gates.MustWait(session, row, request, nowMs)
             || (row == engine.ExecRow && session.Watched.IsDirty)))
         {
-            // A command that was sent directly has only released its library from the catalog, and is dispatched as usual.
-            return row == engine.ExecRow ? Fail(session, row, Partial) : session.IsRouted ? AnswerLibraryChange(session, row, request) : null;
+            if (row == engine.ExecRow || IndexDropRequest.DeletesDocuments(row, request) == true)
+            {
+                return Fail(session, row, Partial);
+            }
+
+            if (row.Module == BuiltInModule.Search || (session.IsRouted && row.Parent is not null))
+            {
+                return AnswerFromCatalog(session, row, request);
+            }
+
+            // A command that was sent directly has only released entries of the catalog. A flush has yet to delete its keys, here or at the next master.
+            bool runsLater = engine.Replication.IsReplica || gates.MustWait(session, row, request, nowMs);
+            return runsLater || row.Parent is not null ? null : Fail(session, row, Partial);
         }
 
         (long start, int errors) = (session.Output.Length, session.Reply.ErrorCount);
@@ -37,8 +49,8 @@ internal readonly struct DecidedRequestRunner(CommandEngine engine, RequestDispa
         return result;
     }
 
-    /// <summary>Answers an agreed FUNCTION command without running it. The shard's next master that may write takes the change from the catalog.</summary>
-    private static ExecutionResult AnswerLibraryChange(ClientSession session, CommandRow row, in RequestArguments request)
+    /// <summary>Answers an agreed change of a library or index without running it. The shard's next master that may write takes it from the catalog.</summary>
+    private static ExecutionResult AnswerFromCatalog(ClientSession session, CommandRow row, in RequestArguments request)
     {
         if (row.Name == "load" && FunctionLibraryHeader.Read(request[^1].ToArray(), out FunctionLibraryHeader header) is null)
         {

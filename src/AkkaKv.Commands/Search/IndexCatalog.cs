@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Commands.Catalog;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
@@ -16,6 +17,8 @@ public sealed class IndexCatalog : IDisposable
 
     // The estimated memory of a search index's managed objects and buffers, measured on an index with one TEXT field.
     private const long IndexOverheadBytes = 40 * 1024;
+
+    private const long FirstSliceNanoseconds = 500_000;
 
     private readonly CommandEngine _engine;
     private readonly SortedDictionary<string, SearchIndexCatalogEntry> _byName = new(StringComparer.Ordinal);
@@ -45,6 +48,14 @@ public sealed class IndexCatalog : IDisposable
     /// <summary>The open cursors of FT.AGGREGATE.</summary>
     internal CursorTable Cursors { get; }
 
+    /// <summary>The names of all indexes and aliases.</summary>
+    internal IEnumerable<string> Names => _byName.Keys.Concat(_byAlias.Keys);
+
+    /// <summary>The definitions in the cluster's catalog.</summary>
+    internal CatalogIndexes Agreed => _engine.Catalog.Indexes;
+
+    internal int AliasCount => _byAlias.Count;
+
     /// <summary>The index with this name or alias, or null.</summary>
     public SearchIndexCatalogEntry? Find(string nameOrAlias) => _byName.GetValueOrDefault(nameOrAlias) ?? _byAlias.GetValueOrDefault(nameOrAlias);
 
@@ -63,7 +74,7 @@ public sealed class IndexCatalog : IDisposable
     {
         var problems = new List<string>();
         var kept = new HashSet<SearchIndexCatalogEntry>();
-        _byAlias.Clear();
+        RemoveAliases(_ => true);
         ILookup<bool, byte[][]> byIsAlias = requests.ToLookup(request => request is [var name, _, _] && Ascii.EqualsIgnoreCase(name, "FT.ALIASADD"u8));
         var missing = new List<IndexDefinition>();
         foreach (byte[][] request in byIsAlias[false])
@@ -122,7 +133,56 @@ public sealed class IndexCatalog : IDisposable
         IndexDefinitionWriter.ToArguments(left with { SkipsInitialScan = false })
             .SequenceEqual(IndexDefinitionWriter.ToArguments(right with { SkipsInitialScan = false }), ByteKeyComparer.Instance);
 
-    internal bool HasAlias(string alias) => _byAlias.ContainsKey(alias);
+    /// <summary>What a name stands for; null if nothing. The definition lacks SKIPINITIALSCAN, because its receiver must index every key.</summary>
+    internal IndexOrAlias? Read(string name) => _byName.GetValueOrDefault(name)?.Definition is { } index
+        ? new NamedIndex(index.SkipsInitialScan ? index with { SkipsInitialScan = false } : index)
+        : _byAlias.GetValueOrDefault(name) is { } entry ? new NamedAlias(name, entry.Definition.Name) : null;
+
+    /// <summary>Gives names their new meanings, and returns the commands that do the same at a replica. An index that is replaced keeps its aliases.</summary>
+    /// <param name="writes">The new meanings, with null for a name to delete.</param>
+    /// <param name="nowMs">The current time.</param>
+    /// <param name="refuse">Gets each name that cannot be defined, with the reason. Without it, that throws.</param>
+    internal List<byte[][]> Apply(IReadOnlyDictionary<string, IndexOrAlias?> writes, long nowMs, Action<string, string>? refuse = null)
+    {
+        List<byte[][]> requests = [];
+        List<IndexOrAlias> wanted = [.. writes.Values.OfType<IndexOrAlias>()];
+        foreach ((string name, IndexOrAlias? value) in writes.OrderBy(write => _byAlias.ContainsKey(write.Key)))
+        {
+            if (value is not NamedAlias && _byAlias.Remove(name))
+            {
+                Agreed.OnChanged(name);
+                requests.Add(IndexOrAlias.Request("FT.ALIASDEL", name));
+            }
+            else if (_byName.GetValueOrDefault(name) is { } entry && !IndexOrAlias.AreSame(Read(name), value)
+                && (value as NamedIndex)?.ToAlteration(entry.Definition) is null)
+            {
+                wanted.AddRange(_byAlias.Where(alias => alias.Value == entry && !writes.ContainsKey(alias.Key)).Select(alias => Read(alias.Key)!));
+                Drop(entry);
+                requests.Add(IndexOrAlias.Request("FT.DROPINDEX", name));
+            }
+        }
+
+        long buildsUntil = _engine.Server.TimestampNanoseconds + FirstSliceNanoseconds;
+        foreach (IndexOrAlias value in wanted.OrderBy(value => value is NamedAlias).Where(value => !IndexOrAlias.AreSame(Read(value.Name), value)))
+        {
+            try
+            {
+                Define(value, requests);
+            }
+            catch (SearchException e) when (refuse is not null)
+            {
+                refuse(value.Name, e.Message);
+            }
+        }
+
+        // An index over few keys is complete when the client gets its reply.
+        while (_engine.Server.TimestampNanoseconds < buildsUntil && wanted.Exists(value => _byName.GetValueOrDefault(value.Name) is { IsBuilt: false })
+            && Updates.WorkSome(nowMs))
+        {
+        }
+
+        return requests;
+    }
 
     internal SearchIndexCatalogEntry Create(IndexDefinition definition)
     {
@@ -138,6 +198,7 @@ public sealed class IndexCatalog : IDisposable
 
         var entry = new SearchIndexCatalogEntry(definition, _engine.Store);
         _byName.Add(definition.Name, entry);
+        Agreed.OnChanged(definition.Name);
         if (!KeepsOnlyDefinitions)
         {
             Updates.Watch(entry);
@@ -180,7 +241,8 @@ public sealed class IndexCatalog : IDisposable
     {
         _engine.Queries.Restart(entry);
         _byName.Remove(entry.Definition.Name);
-        _byAlias.Where(alias => alias.Value == entry).ToList().ForEach(alias => _byAlias.Remove(alias.Key));
+        Agreed.OnChanged(entry.Definition.Name);
+        RemoveAliases(index => index == entry);
         Cursors.DropOfIndex(entry.Definition.Name);
         Updates.Unwatch(entry);
         entry.Drop();
@@ -188,7 +250,7 @@ public sealed class IndexCatalog : IDisposable
 
     internal void DropAll()
     {
-        _byAlias.Clear();
+        RemoveAliases(_ => true);
         _byName.Values.ToList().ForEach(Drop);
     }
 
@@ -201,15 +263,14 @@ public sealed class IndexCatalog : IDisposable
             throw new SearchException("Alias conflicts with an existing index name");
         }
 
-        if (_byAlias.Count >= CountMax && !HasAlias(alias))
+        if (_byAlias.Count >= CountMax && !_byAlias.ContainsKey(alias))
         {
             throw new SearchException($"Maximum number of aliases ({CountMax}) reached");
         }
 
         _byAlias[alias] = entry;
+        Agreed.OnChanged(alias);
     }
-
-    internal bool RemoveAlias(string alias) => _byAlias.Remove(alias);
 
     /// <summary>Called several times a second: closes idle cursors and resumes paused background work.</summary>
     internal void Cron(long nowMs)
@@ -226,6 +287,36 @@ public sealed class IndexCatalog : IDisposable
             {
                 Updates.Schedule(entry);
             }
+        }
+    }
+
+    private void Define(IndexOrAlias value, List<byte[][]> requests)
+    {
+        switch (value)
+        {
+            case NamedIndex index when _byName.GetValueOrDefault(index.Name) is { } entry:
+                requests.Add(index.ToAlteration(entry.Definition)!);
+                Rebuild(entry, index.Definition);
+                Agreed.OnChanged(index.Name);
+                break;
+            case NamedIndex index:
+                Create(index.Definition);
+                requests.Add(index.ToRequest());
+                break;
+            case NamedAlias alias when _byName.ContainsKey(alias.Index):
+                byte[][] request = _byAlias.ContainsKey(alias.Name) ? IndexOrAlias.Request("FT.ALIASUPDATE", alias.Name, alias.Index) : alias.ToRequest();
+                SetAlias(alias.Name, alias.Index);
+                requests.Add(request);
+                break;
+        }
+    }
+
+    private void RemoveAliases(Func<SearchIndexCatalogEntry, bool> ofIndex)
+    {
+        foreach (string alias in _byAlias.Where(alias => ofIndex(alias.Value)).Select(alias => alias.Key).ToList())
+        {
+            _byAlias.Remove(alias);
+            Agreed.OnChanged(alias);
         }
     }
 

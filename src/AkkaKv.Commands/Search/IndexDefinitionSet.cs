@@ -41,6 +41,9 @@ public sealed class IndexDefinitionSet
 
     internal IEnumerable<IndexDefinition> Definitions => _indexes.Values;
 
+    internal IEnumerable<IndexOrAlias> All =>
+        Definitions.Select(IndexOrAlias (index) => new NamedIndex(index)).Concat(_aliases.Select(alias => new NamedAlias(alias.Key, alias.Value)));
+
     /// <summary>
     /// Builds the set of search index definitions saved in an RDB file. A definition written by Redis that AkkaKv does not support is skipped and reported in
     /// <see cref="SkipErrors"/>.
@@ -100,21 +103,25 @@ public sealed class IndexDefinitionSet
         HashSet<string> kept = [.. Definitions.Where(before.HasEqual).Select(index => index.Name)];
         return
         [
-            .. before._aliases.Where(alias => kept.Contains(alias.Value) && !_aliases.Contains(alias)).Select(alias => Request("FT.ALIASDEL", alias.Key)),
-            .. before._indexes.Keys.Except(kept).Select(name => Request("FT.DROPINDEX", name)),
+            .. before._aliases.Where(alias => kept.Contains(alias.Value) && !_aliases.Contains(alias))
+                .Select(alias => IndexOrAlias.Request("FT.ALIASDEL", alias.Key)),
+            .. before._indexes.Keys.Except(kept).Select(name => IndexOrAlias.Request("FT.DROPINDEX", name)),
             .. _indexes.Where(index => !kept.Contains(index.Key)).Select(index => IndexDefinitionWriter.ToArguments(index.Value)),
             .. _aliases.Where(alias => !kept.Contains(alias.Value) || !before._aliases.Contains(alias))
-                .Select(alias => Request("FT.ALIASADD", alias.Key, alias.Value)),
+                .Select(alias => IndexOrAlias.Request("FT.ALIASADD", alias.Key, alias.Value)),
         ];
     }
 
     /// <summary>
     /// Returns an idempotent FT._RESTORE command that creates these search indexes on a server, without rebuilding those that the server already has.
     /// </summary>
-    public OwnedRequestArguments ToCommand(bool keepsOthers) =>
-        new("FT._RESTORE"u8.ToArray(), IndexDefinitionsPayload.Create(Requests), (keepsOthers ? "REPLACE"u8 : "FLUSH"u8).ToArray());
+    public OwnedRequestArguments ToCommand(bool keepsOthers) => ToCommand(keepsOthers ? "REPLACE"u8 : "FLUSH"u8);
 
-    private static byte[][] Request(params string[] words) => [.. words.Select(Encoding.Latin1.GetBytes)];
+    /// <summary>Returns an FT._RESTORE command that gives all shards those of these indexes that a flush has released from the catalog.</summary>
+    public OwnedRequestArguments ToCommandForReleased() => ToCommand("RELEASED"u8);
+
+    private OwnedRequestArguments ToCommand(ReadOnlySpan<byte> policy) =>
+        new("FT._RESTORE"u8.ToArray(), IndexDefinitionsPayload.Create(Requests), policy.ToArray());
 
     private bool Has(string name) => _indexes.ContainsKey(name) || _aliases.ContainsKey(name);
 

@@ -28,7 +28,7 @@ internal sealed class CatalogChangeQueue(LocalCatalog local, IRandomSource rando
     private const long RepeatAfterMs = 500;
 
     private const string NotAgreed =
-        "NOQUORUM A change of users, settings or functions needs a majority of the sentinels, and they have not agreed in time. Nothing was changed.";
+        "NOQUORUM A change of users, settings, functions or indexes needs a majority of the sentinels, and they have not agreed in time. Nothing was changed.";
 
     private const string Undecided = "UNKNOWNOUTCOME The sentinels have not confirmed the change in time; it may still take effect";
     private const string NotEverywhere = "UNKNOWNOUTCOME The change was made, but not every master has confirmed it; akkakv status shows those that lag";
@@ -186,7 +186,7 @@ internal sealed class CatalogChangeQueue(LocalCatalog local, IRandomSource rando
         else if (!catalog.HasRoomFor(change))
         {
             Finish(isAgreed: false,
-                $"ERR The users, settings and functions of a cluster may take at most {ClusterCatalog.BytesMax >> 20} MB. Nothing was changed.");
+                $"ERR The users, settings, functions and indexes of a cluster may take at most {ClusterCatalog.BytesMax >> 20} MB. Nothing was changed.");
         }
         else
         {

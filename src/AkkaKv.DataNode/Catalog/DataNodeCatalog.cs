@@ -34,6 +34,7 @@ internal sealed class DataNodeCatalog : ICatalogHost
     private readonly LocalCatalog _local;
     private readonly CatalogChangeQueue _changes;
     private readonly CatalogImport _import;
+    private readonly UnagreedIndexes _indexes;
     private readonly Func<CatalogCheck> _getCheck;
     private CatalogCheck _check = new(0);
     private CatalogReport? _reported;
@@ -55,6 +56,7 @@ internal sealed class DataNodeCatalog : ICatalogHost
         _local = new LocalCatalog(context, engine, queue, _clusterId, Advance);
         _changes = new CatalogChangeQueue(_local, context.Machine.Random, Send, BeginCheck);
         _import = new CatalogImport(context, engine, _local);
+        _indexes = new UnagreedIndexes(context, engine);
         _getCheck = () => _check;
         engine.Catalog.Host = this;
         engine.Catalog.IsOn = record.FeatureLevel >= FeatureLevels.Catalog || _local.Current is not null;
@@ -120,7 +122,7 @@ internal sealed class DataNodeCatalog : ICatalogHost
         if (Requests.IsOn)
         {
             Recheck(holds: true);
-            Requests.Libraries.Review(0, isPromoted: true);
+            Requests.Review(isPromoted: true);
         }
     }
 
@@ -239,12 +241,18 @@ internal sealed class DataNodeCatalog : ICatalogHost
         {
             _changes.Add(_import, Now);
         }
+
+        if (_changes.IsEmpty && _local.Current is not null && _indexes.IsDue)
+        {
+            _changes.Add(_indexes, Now);
+        }
     }
 
     private void Advance()
     {
         ApplyUnlessHeld();
-        Requests.Libraries.Review(_context.Machine.Clock.UnixMs());
+        Requests.Review();
+        Requests.CatchUp(_context.Machine.Clock.UnixMs());
         TakeImports();
         _changes.Advance(_getCheck, Now);
         if (Requests.IsUnchecked && _changes.HeldVersion is null && _check.Confirms(Version))

@@ -64,7 +64,8 @@ internal sealed class LocalCatalog
 
     /// <summary>The highest version among the entries that the engine has refused; 0 if there is none.</summary>
     public long RefusedVersion =>
-        _refused.Where(_pending.ContainsKey).Concat(_engine.Catalog.Libraries.Refused).Select(key => Find(key)?.Version ?? 0).DefaultIfEmpty().Max();
+        _refused.Where(_pending.ContainsKey).Concat(_engine.Catalog.Libraries.Refused).Concat(_engine.Catalog.Indexes.Refused)
+            .Select(key => Find(key)?.Version ?? 0).DefaultIfEmpty().Max();
 
     /// <summary>Whether the node has loaded its data files.</summary>
     public bool IsLoaded { get; set; }
@@ -111,9 +112,9 @@ internal sealed class LocalCatalog
         foreach (var ((_, key), entry) in catalog.ChangesSince(before).Where(change => IsForThisNode(change.Key, change.Entry)))
         {
             _refused.Remove(key);
-            if (key.Kind == CatalogKind.Library)
+            if (key.IsWrittenByMasters)
             {
-                _pending[key] = new CatalogWrite(key, entry?.Value) { IsRemoval = entry is null };
+                _pending[key] = new CatalogWrite(key, entry?.Value) { IsRemoval = entry is null, IsImported = entry?.Origin == CatalogOrigin.Imported };
             }
             else if (entry is null)
             {
@@ -141,9 +142,9 @@ internal sealed class LocalCatalog
         {
             _precedence.Forget(key);
             _pending.Remove(key);
-            if (key.Kind == CatalogKind.Library)
+            if (key.IsWrittenByMasters)
             {
-                _engine.Catalog.Libraries.Set(new CatalogWrite(key, null) { IsRemoval = true });
+                _engine.Catalog.Set(new CatalogWrite(key, null) { IsRemoval = true });
             }
         }
 
@@ -214,7 +215,7 @@ internal sealed class LocalCatalog
         var hasChanged = _precedence.OnSaving(areUsers ? values.ReadUsers() : values.ReadSettings(), areUsers);
 
         // What is saved in place of a value that is yet to be applied is older than that value.
-        var outdated = _pending.Keys.Where(key => key.Kind != CatalogKind.Library).ToList();
+        var outdated = _pending.Keys.Where(key => !key.IsWrittenByMasters).ToList();
         outdated.ForEach(_precedence.Supersede);
         if (hasChanged || outdated.Count > 0)
         {
@@ -288,9 +289,9 @@ internal sealed class LocalCatalog
 
     private string? ApplyOne(CatalogWrite write)
     {
-        if (write.Key.Kind == CatalogKind.Library)
+        if (write.Key.IsWrittenByMasters)
         {
-            _engine.Catalog.Libraries.Set(write);
+            _engine.Catalog.Set(write);
             return null;
         }
 

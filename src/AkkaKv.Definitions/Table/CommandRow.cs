@@ -84,7 +84,7 @@ public sealed class CommandRow
     /// <summary>How a router routes the command. Every row of <see cref="CommandTable.Default"/> has a rule.</summary>
     public RoutingRule? Routing { get; init; }
 
-    /// <summary>Whether the command changes users, settings or functions, which a cluster keeps in its catalog.</summary>
+    /// <summary>Whether the command changes users, settings, functions or search indexes, which a cluster keeps in its catalog.</summary>
     public bool ChangesCatalog { get; init; }
 
     /// <summary>The command's one-sentence summary for COMMAND DOCS.</summary>

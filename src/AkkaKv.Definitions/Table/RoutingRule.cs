@@ -30,7 +30,7 @@ public enum RoutingTarget
     /// <summary>Every shard that owns slots runs the search, and one shard merges the partial results.</summary>
     Query,
 
-    /// <summary>The command is sent to the first shard and then to all others, so that all define their search indexes alike.</summary>
+    /// <summary>The command is sent to one live shard, which changes the search indexes of all through the catalog.</summary>
     IndexDefinitions,
 
     /// <summary>The command is sent to the shard that owns the slot in the lowest bits of FT.CURSOR's id.</summary>

@@ -26,6 +26,7 @@ internal static class SearchCommandDefinitions
         {
             Categories = AclCategories.Search,
             Routing = RoutingRules.ChangeIndexes,
+            ChangesCatalog = true,
             Summary = "Gives an index another name.",
             Syntax = "alias index",
             Complexity = "O(1)",
@@ -34,6 +35,7 @@ internal static class SearchCommandDefinitions
         {
             Categories = AclCategories.Search,
             Routing = RoutingRules.ChangeIndexes,
+            ChangesCatalog = true,
             Summary = "Removes an alias.",
             Syntax = "alias",
             Complexity = "O(1)",
@@ -42,6 +44,7 @@ internal static class SearchCommandDefinitions
         {
             Categories = AclCategories.Search,
             Routing = RoutingRules.ChangeIndexes,
+            ChangesCatalog = true,
             Summary = "Adds an alias, or points it at another index.",
             Syntax = "alias index",
             Complexity = "O(1)",
@@ -50,6 +53,7 @@ internal static class SearchCommandDefinitions
         {
             Categories = AclCategories.Search,
             Routing = RoutingRules.ChangeIndexes,
+            ChangesCatalog = true,
             Summary = "Adds fields to an index, and builds it again.",
             Syntax = "index [skipinitialscan!SKIPINITIALSCAN] schema!SCHEMA add!ADD field+",
             Complexity = "O(N) in the background, for N keys",
@@ -58,6 +62,7 @@ internal static class SearchCommandDefinitions
         {
             Categories = AclCategories.Search,
             Routing = RoutingRules.ChangeIndexes,
+            ChangesCatalog = true,
             Summary = "Creates an index of hashes or JSON documents.",
             Syntax = "index [option+] schema!SCHEMA field+",
             Complexity = "O(N) in the background, for N keys",
@@ -97,6 +102,7 @@ internal static class SearchCommandDefinitions
         {
             Categories = AclCategories.Search | AclCategories.Dangerous,
             Routing = RoutingRules.ChangeIndexes,
+            ChangesCatalog = true,
             Summary = "Removes an index and its documents.",
             Syntax = "index [keepdocs!KEEPDOCS]",
             Complexity = "O(N) for N documents",
@@ -106,6 +112,7 @@ internal static class SearchCommandDefinitions
         {
             Categories = AclCategories.Search | AclCategories.Dangerous,
             Routing = RoutingRules.ChangeIndexes,
+            ChangesCatalog = true,
             Summary = "Removes an index, and with DD its documents.",
             Syntax = "index [dd!DD]",
             Complexity = "O(1), or O(N) with DD",
@@ -130,6 +137,7 @@ internal static class SearchCommandDefinitions
         {
             Categories = AclCategories.Search,
             Routing = RoutingRules.ChangeIndexes,
+            ChangesCatalog = true,
             Summary = "FT.ALIASADD, as Redis replicates it.",
             Syntax = "alias index",
             Complexity = "O(1)",
@@ -139,6 +147,7 @@ internal static class SearchCommandDefinitions
         {
             Categories = AclCategories.Search,
             Routing = RoutingRules.ChangeIndexes,
+            ChangesCatalog = true,
             Summary = "FT.ALIASDEL, as Redis replicates it.",
             Syntax = "alias",
             Complexity = "O(1)",
@@ -148,6 +157,7 @@ internal static class SearchCommandDefinitions
         {
             Categories = AclCategories.Search,
             Routing = RoutingRules.ChangeIndexes,
+            ChangesCatalog = true,
             Summary = "FT.ALTER, as Redis replicates it.",
             Syntax = "index schema!SCHEMA add!ADD field+",
             Complexity = "O(N) in the background, for N keys",
@@ -157,6 +167,7 @@ internal static class SearchCommandDefinitions
         {
             Categories = AclCategories.Search,
             Routing = RoutingRules.ChangeIndexes,
+            ChangesCatalog = true,
             Summary = "FT.CREATE, as Redis replicates it.",
             Syntax = "index [option+] schema!SCHEMA field+",
             Complexity = "O(N) in the background, for N keys",
@@ -166,6 +177,7 @@ internal static class SearchCommandDefinitions
         {
             Categories = AclCategories.Search | AclCategories.Dangerous,
             Routing = RoutingRules.ChangeIndexes,
+            ChangesCatalog = true,
             Summary = "FT.DROP, as Redis replicates it.",
             Syntax = "index [option+]",
             Complexity = "O(1)",
@@ -175,6 +187,7 @@ internal static class SearchCommandDefinitions
         {
             Categories = AclCategories.Search | AclCategories.Dangerous,
             Routing = RoutingRules.ChangeIndexes,
+            ChangesCatalog = true,
             Summary = "FT.DROPINDEX, as Redis replicates it.",
             Syntax = "index [option+]",
             Complexity = "O(1)",
@@ -184,8 +197,9 @@ internal static class SearchCommandDefinitions
         {
             Categories = AclCategories.Search | AclCategories.Dangerous,
             Routing = RoutingRules.ChangeIndexes,
+            ChangesCatalog = true,
             Summary = "Sets the definitions of all indexes, for a restore, a copy or a slot move.",
-            Syntax = "definitions policy(flush!FLUSH|replace!REPLACE)",
+            Syntax = "definitions policy(flush!FLUSH|replace!REPLACE|released!RELEASED)",
             Complexity = "O(N) in the background, for N keys",
             IsInternal = true,
         },

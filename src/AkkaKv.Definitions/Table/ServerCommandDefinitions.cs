@@ -24,6 +24,7 @@ internal static class ServerCommandDefinitions
         {
             Categories = AclCategories.Keyspace | AclCategories.Dangerous,
             Routing = RoutingRules.ChangeAll,
+            ChangesCatalog = true,
             Summary = "Removes all keys of all databases.",
             Tips = "request_policy:all_shards response_policy:all_succeeded",
             Syntax = "[async(async!ASYNC^4.0.0|sync!SYNC^6.2.0)]",
@@ -33,6 +34,7 @@ internal static class ServerCommandDefinitions
         {
             Categories = AclCategories.Keyspace | AclCategories.Dangerous,
             Routing = RoutingRules.ChangeAll,
+            ChangesCatalog = true,
             Summary = "Removes all keys of the selected database.",
             Tips = "request_policy:all_shards response_policy:all_succeeded",
             Syntax = "[async(async!ASYNC^4.0.0|sync!SYNC^6.2.0)]",

@@ -36,6 +36,9 @@ public sealed record CatalogWrite(CatalogKey Key, string? Value)
     /// <summary>Whether the request leaves the value as it is, and other nodes need it only if they have no way to know it.</summary>
     public bool IsImplied { get; init; }
 
+    /// <summary>Whether a node had the value before the catalog named it.</summary>
+    public bool IsImported { get; init; }
+
     /// <summary>Leaves out the value, which may be a secret.</summary>
     public override string ToString() => Key.ToString();
 }

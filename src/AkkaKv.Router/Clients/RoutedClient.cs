@@ -3,7 +3,7 @@ using AkkaKv.Node.Operations;
 using AkkaKv.Protocol;
 using AkkaKv.Router.Forwarding;
 using AkkaKv.Router.Requests;
-using AkkaKv.Router.Searching;
+using AkkaKv.Router.Upgrade;
 
 namespace AkkaKv.Router.Clients;
 

@@ -8,6 +8,7 @@ using AkkaKv.Router.Masters;
 using AkkaKv.Router.Merging;
 using AkkaKv.Router.Requests;
 using AkkaKv.Router.Searching;
+using AkkaKv.Router.Upgrade;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Router.Forwarding;
@@ -112,7 +113,7 @@ internal sealed class ShardRequestFanOut(RoutedClient client)
 
     /// <summary>
     /// Whether one master can make a change for all, through the catalog. A shard's own settings are not in it, and neither are the libraries that were loaded
-    /// at a master, which a flush or deletion must remove too.
+    /// at a master, which a flush or deletion must remove too, or the keys.
     /// </summary>
     private bool IsForCatalog(RoutedRequest request)
     {
@@ -124,7 +125,7 @@ internal sealed class ShardRequestFanOut(RoutedClient client)
         var arguments = Pool.Parse(request);
         return row.Name switch
         {
-            "flush" or "delete" => false,
+            "flush" or "delete" or "flushall" or "flushdb" => false,
             "restore" => !arguments.Is(arguments.Count - 1, "FLUSH"u8),
             "set" => !arguments.ToList().Where((_, index) => index % 2 == 0)
                 .Any(name => ConfigTable.Find(Encoding.UTF8.GetString(name))?.Is(SettingTraits.PerShard) == true),
@@ -137,8 +138,9 @@ internal sealed class ShardRequestFanOut(RoutedClient client)
     private MultiRoundRequest? BeginRounds(RoutedRequest request) => request.Command.Rule switch
     {
         { To: RoutingTarget.Query } => new DistributedQuery(client, request),
+        { To: RoutingTarget.IndexDefinitions } when client.Loop.Common.HasCatalog => new DistributedIndexChange(client, request),
         { To: RoutingTarget.IndexDefinitions } => new IndexDefinitionChange(client, request),
-        { Merge: ReplyMergeMode.IndexInfo } => new DistributedIndexInfo(client, request),
+        { To: RoutingTarget.Owners } => new DistributedIndexInfo(client, request),
         _ => null,
     };
 

@@ -1,15 +1,22 @@
+using AkkaKv.Definitions.Table;
 using AkkaKv.Router.Clients;
 using AkkaKv.Router.Merging;
 using AkkaKv.Router.Requests;
 
 namespace AkkaKv.Router.Searching;
 
-/// <summary>Runs FT.INFO over all shards. Like a query, it fails if the shards keep reporting different index definitions.</summary>
+/// <summary>Runs FT.INFO or FT._LIST over all shards. Like a query, FT.INFO fails if the shards keep reporting different index definitions.</summary>
 internal sealed class DistributedIndexInfo(RoutedClient client, RoutedRequest request) : MultiRoundRequest(client, request)
 {
     public override void OnAnswered(List<RoutedRequest> parts)
     {
-        var other = parts.Exists(part => RouterErrors.IsError(part.Reply.Span))
+        // A refusal by a node that is no master has been repeated already.
+        if (parts.Exists(part => HasTransientError(part) && !RouterErrors.IsFromNonMaster(part.Reply.Span)) && TryAgain(RetryTimeoutMs))
+        {
+            return;
+        }
+
+        var other = Request.Command.Rule.Merge != ReplyMergeMode.IndexInfo || parts.Exists(part => RouterErrors.IsError(part.Reply.Span))
             ? -1
             : parts.FindIndex(part => !IndexInfoMerge.HaveSameDefinition(parts[0].Reply, part.Reply));
         if (other < 0)

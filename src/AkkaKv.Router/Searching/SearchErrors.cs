@@ -19,9 +19,8 @@ internal static class SearchErrors
         RouterErrors.Refused(
             "ERR The shards' results together exceed 1 GB or client-query-buffer-limit; narrow the query, lower its LIMIT or ask for fewer fields");
 
-    public static RouterError EarlierChangeRuns { get; } =
-        new(RouterErrorKind.NoMaster,
-            "TRYAGAIN A shard has not answered an earlier command that changes or drops search indexes; the command was not executed");
+    public static RouterError LevelUnknown { get; } =
+        new(RouterErrorKind.UnknownOutcome, "UNKNOWNOUTCOME A master has not heard of the cluster's feature level, and may have made the change alone");
 
     public static RouterError IndexMissing(string shard) =>
         RouterErrors.Refused(
@@ -30,11 +29,6 @@ internal static class SearchErrors
     public static RouterError DefinitionsDiffer(string shard, string other) => RouterErrors.Refused(
         $"ERR Shards '{shard}' and '{other}' define this index differently; repeat the last FT.ALTER or FT.ALIASUPDATE through the router, "
             + $"or drop the index and create it again");
-
-    public static RouterError PartlyRejected(string reason) => new(
-        RouterErrorKind.UnknownOutcome,
-        $"UNKNOWNOUTCOME The shards have different definitions, so only some took the command, and repeating it does not help; "
-        + $"drop the index or delete the alias, and create it again. One shard failed: {reason}");
 
     public static RouterError PartlyChanged(string reason) =>
         new(RouterErrorKind.UnknownOutcome,

@@ -226,7 +226,8 @@ internal sealed class SentinelCatalog
         if (Now >= _explainAt && consensus.Obstacle is { } obstacle)
         {
             _explainAt = Now + ExplainEveryMs;
-            _log.Warning("Users, settings and functions cannot be changed, because the sentinels have no catalog: {0}. Start the missing processes", obstacle);
+            _log.Warning(
+                "Users, settings, functions and indexes cannot be changed, because the sentinels have no catalog: {0}. Start the missing processes", obstacle);
         }
 
         var reviewAt = Now + ReviewEveryMs;
@@ -318,7 +319,7 @@ internal sealed class SentinelCatalog
     {
         if (problem is not null && !_isFailing)
         {
-            _log.Error("Cannot write {0}; this sentinel takes no part in changes of users, settings and functions until it can: {1}", _file.FilePath, problem);
+            _log.Error("Cannot write {0}; this sentinel takes no part in changes of the catalog until it can: {1}", _file.FilePath, problem);
         }
 
         _isWriting = _isFailing = problem is not null;

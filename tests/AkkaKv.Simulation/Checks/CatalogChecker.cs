@@ -5,8 +5,8 @@ using AkkaKv.Simulation.Engine;
 namespace AkkaKv.Simulation.Checks;
 
 /// <summary>
-/// Administrators create, change and delete users, settings and function libraries through the routers. After each recovery, all data nodes must be equal,
-/// and have each entry's last acknowledged change or one whose outcome is unknown. One user and one setting are changed by all administrators at once.
+/// Administrators create, change and delete users, settings, function libraries, search indexes and aliases through the routers. After each recovery, all data
+/// nodes must be equal, and have each entry's last acknowledged change or one whose outcome is unknown. One entry of each kind is changed by all at once.
 /// </summary>
 internal sealed class CatalogChecker
 {
@@ -14,7 +14,7 @@ internal sealed class CatalogChecker
     private const int NamesEach = 4;
     private const long ReplyMaxMs = 20_000;
     private const int TriesMax = 60;
-    private const string Absent = "absent", Shared = "shared", SharedSetting = "acllog-max-len";
+    private const string Absent = "absent", Shared = "shared", AliasSuffix = "-alias", SharedSetting = "acllog-max-len";
 
     private static readonly string[] OwnSettings = ["slowlog-max-len", "commandlog-large-reply-max-len", "commandlog-large-request-max-len"];
 
@@ -102,15 +102,31 @@ internal sealed class CatalogChecker
         var name = isShared ? Shared : $"admin{administrator}n{_random.Between(1, NamesEach)}";
         var setting = isShared ? SharedSetting : OwnSettings[administrator];
 
-        // Without shards, libraries are the master's data, and only a quorum protects them.
-        return _random.Between(0, _world.Options.HasShards ? 9 : 6) switch
+        // Without shards, libraries and indexes are the master's data, and only a quorum protects them.
+        return _random.Between(0, _world.Options.HasShards ? 14 : 6) switch
         {
             0 => (null, "saved", ["CONFIG", "REWRITE"]),
             1 or 2 => (new(CatalogKind.Setting, setting), value, ["CONFIG", "SET", setting, value]),
             <= 6 when deletes => (new(CatalogKind.User, name), Absent, ["ACL", "DELUSER", name]),
             <= 6 => (new(CatalogKind.User, name), value, ["ACL", "SETUSER", name, "reset", "on", $">{value}", $"~{value}", "+@read", "-keys"]),
+            > 9 => DrawIndexChange(isShared ? Shared : $"admin{administrator}", value, deletes),
             _ when deletes => (new(CatalogKind.Library, name), Absent, ["FUNCTION", "DELETE", name]),
             _ => (new(CatalogKind.Library, name), value, ["FUNCTION", "LOAD", "REPLACE", Library(name, value)]),
+        };
+    }
+
+    /// <summary>The value of an index is the name of its last field. That of an alias is its index, one of two that are never dropped.</summary>
+    private (CatalogKey? Key, string Value, string[] Command) DrawIndexChange(string name, string value, bool deletes)
+    {
+        var (index, alias, target) = (new CatalogKey(CatalogKind.Index, name), new CatalogKey(CatalogKind.Index, name + AliasSuffix), _random.Pick("a", "b"));
+        return _random.Between(0, 6) switch
+        {
+            0 => (null, "created", ["FT._CREATEIFNX", target, "PREFIX", "1", "none:", "SCHEMA", "f", "TAG"]),
+            1 or 2 when deletes => (alias, Absent, ["FT.ALIASDEL", alias.Name]),
+            1 or 2 => (alias, target, ["FT.ALIASUPDATE", alias.Name, target]),
+            _ when deletes => (index, Absent, _random.Chance(0.5) ? ["FT.DROPINDEX", name] : ["FT.DROPINDEX", name, "DD"]),
+            3 or 4 => (index, value, ["FT.CREATE", name, "PREFIX", "1", "none:", "SCHEMA", value, "TAG"]),
+            _ => (index, value, ["FT.ALTER", name, "SCHEMA", "ADD", value, "TAG"]),
         };
     }
 
@@ -121,9 +137,16 @@ internal sealed class CatalogChecker
         var settings = nodes.AskAll(["CONFIG", "GET", SharedSetting, .. OwnSettings]);
         foreach (var (key, changes) in _changes)
         {
-            // A node without a shard has no functions. A change that was sent before an acknowledged one was answered may have come after it.
-            var values = users.Keys.Where(node => key.Kind != CatalogKind.Library || !_world.Monitoring.IsSpare(node))
-                .ToDictionary(node => node, node => Read(key, users[node], settings.GetValueOrDefault(node), libraries.GetValueOrDefault(node)));
+            // A node without a shard has no functions or indexes. A change that was sent before an acknowledged one was answered may have come after it.
+            var replies = key.Kind switch
+            {
+                CatalogKind.Setting => settings,
+                CatalogKind.User => users,
+                CatalogKind.Library => libraries,
+                _ => nodes.AskAll("FT.INFO", key.Name),
+            };
+            var values = users.Keys.Where(node => !key.IsWrittenByMasters || !_world.Monitoring.IsSpare(node))
+                .ToDictionary(node => node, node => Read(key, replies.GetValueOrDefault(node)));
             var lastSentUs = changes.Where(change => change.AcknowledgedUs != long.MaxValue).Select(change => (long?)change.SentUs).Max();
             var possible = changes.Where(change => !change.WasRefused && !(change.AcknowledgedUs < lastSentUs)).Select(change => change.Value).ToList();
             var found = values.Values.Distinct().ToList();
@@ -138,19 +161,24 @@ internal sealed class CatalogChecker
         return null;
     }
 
-    private static string Read(CatalogKey key, RespValue? users, RespValue? settings, RespValue? libraries)
+    private static string Read(CatalogKey key, RespValue? reply)
     {
         switch (key.Kind)
         {
-            case CatalogKind.Setting when settings is { IsError: false }:
-                return settings.Items.SkipWhile(item => item.Text != key.Name).ElementAt(1).Text;
-            case CatalogKind.User when users is { IsError: false }:
-                var words = users.Items.Select(line => line.Text.Split(' ')).FirstOrDefault(line => line[1] == key.Name);
+            case CatalogKind.Setting when reply is { IsError: false }:
+                return reply.Items.SkipWhile(item => item.Text != key.Name).ElementAt(1).Text;
+            case CatalogKind.User when reply is { IsError: false }:
+                var words = reply.Items.Select(line => line.Text.Split(' ')).FirstOrDefault(line => line[1] == key.Name);
                 var value = words?.Single(word => word.StartsWith('~'))[1..] ?? Absent;
                 var hash = Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData(System.Text.Encoding.ASCII.GetBytes(value)));
                 return words is null || words.Where(word => word.StartsWith('#')).SequenceEqual([$"#{hash}"]) ? value : $"{value} with another password";
-            case CatalogKind.Library when libraries is { IsError: false }:
-                return libraries.Items.FirstOrDefault(library => library[1].Text == key.Name)?[5][0][1].Text[(key.Name.Length + 1)..] ?? Absent;
+            case CatalogKind.Library when reply is { IsError: false }:
+                return reply.Items.FirstOrDefault(library => library[1].Text == key.Name)?[5][0][1].Text[(key.Name.Length + 1)..] ?? Absent;
+            case CatalogKind.Index when reply is { IsError: false }:
+                return key.Name.EndsWith(AliasSuffix, StringComparison.Ordinal) ? reply[1].Text
+                    : reply.Items.SkipWhile(item => item.Items.Count > 0 || item.Text != "attributes").ElementAt(1).Items[^1][1].Text;
+            case CatalogKind.Index when reply is { Text: "Unknown index name" }:
+                return Absent;
             default:
                 return "unreadable";
         }

@@ -90,17 +90,25 @@ public sealed class IndexDefinitionTests(ITestOutputHelper output) : ScriptedTes
         AwaitDefined(Master);
     }
 
-    [Fact]
-    public void A_shard_that_had_no_slots_has_the_definitions_of_the_source_when_it_serves_again()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_shard_that_had_no_slots_has_the_definitions_of_the_source_when_it_serves_again(bool hasCatalog)
     {
-        Start(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2, AppendFsync = null, DownAfterMs = 30_000 });
+        string[] tuning = hasCatalog ? [] : ["sentinel.hold-feature-level=on"];
+        Start(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2, AppendFsync = null, DownAfterMs = 30_000, SentinelTuning = tuning });
+        if (hasCatalog)
+        {
+            AwaitFeatureLevel();
+        }
+
         var (source, target) = (MasterOf("shard1"), MasterOf("shard2"));
         Assert.All(World.SentinelHosts, sentinel => Assert.Equal("OK", Ask(sentinel, "SENTINEL", "CONFIG", "SET", "balance", "no")));
         Do(Router, "FT.CREATE stale SCHEMA f TAG");
         BeginMove(target, source);
         AwaitReply("OK", source, "SET", "a", "1");
         Do(Router, "FT.DROPINDEX stale", "FT.CREATE early PREFIX 1 none: SCHEMA f TAG");
-        Assert.Equal("stale", Names(target));
+        Assert.Equal(hasCatalog ? "early" : "stale", Names(target));
         Call(source, ["MSET", .. Enumerable.Range(0, 40_000).Select(number => $"{{a}}{number}")]);
 
         // Change the index definitions while a slot move is copying the keys.

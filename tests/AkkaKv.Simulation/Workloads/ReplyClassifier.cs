@@ -11,8 +11,8 @@ internal static class ReplyClassifier
     private const int PendingIdleColumn = 2;
 
     private static readonly string[] Refusals =
-        ["TRYAGAIN ", "READONLY ", "NOREPLICAS ", "LOADING ", "MISCONF ", "CLUSTERDOWN ", "MASTERDOWN ", "OOM ", "BUSY ", "EXECABORT ", "UNBLOCKED force ",
-            "NOSCRIPT ", NoFunction];
+        ["TRYAGAIN ", "NOQUORUM ", "READONLY ", "NOREPLICAS ", "LOADING ", "MISCONF ", "CLUSTERDOWN ", "MASTERDOWN ", "OOM ", "BUSY ", "EXECABORT ",
+            "UNBLOCKED force ", "NOSCRIPT ", NoFunction];
 
     /// <summary>
     /// Classifies a request's outcome from the replies to its commands. An error that is not a known refusal or unknown-outcome error is treated as the

@@ -1,4 +1,5 @@
 using AkkaKv.Commands.Search;
+using AkkaKv.Definitions;
 using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Search;
@@ -11,48 +12,33 @@ namespace AkkaKv.Commands.Handlers.Search;
 /// <summary>FT.DROPINDEX, and the older FT.DROP, which deletes the documents by default.</summary>
 internal static class DropIndexCommands
 {
-    public static void DropIndex(CommandContext context) => Drop(context, deletesDocuments: HasOption(context, "DD"u8));
-
-    public static void Drop(CommandContext context) => Drop(context, deletesDocuments: !HasOption(context, "KEEPDOCS"u8));
-
-    /// <summary>Drops a search index if it exists. Only a master sends this command, and it propagates the document deletions separately.</summary>
-    public static void DropIfExists(CommandContext context)
+    public static void Drop(CommandContext context)
     {
-        if (context.Indexes.Find(context.Name(1)) is null)
-        {
-            context.Reply.Ok();
-            return;
-        }
-
-        Drop(context, deletesDocuments: false);
-    }
-
-    private static bool HasOption(CommandContext context, ReadOnlySpan<byte> option)
-    {
-        // Some clients send an empty argument when they mean to omit the option.
-        if (context.Args.Count == 2 || (context.Args.Count == 3 && context.Args[2].IsEmpty))
-        {
-            return false;
-        }
-
-        return context.Args.Count == 3 && context.IsWord(2, option) ? true : throw new SearchException("Unknown argument");
-    }
-
-    private static void Drop(CommandContext context, bool deletesDocuments)
-    {
-        SearchIndexCatalogEntry entry = context.FindIndex(1, "Unknown Index name");
-        List<byte[]> keys = [];
-        if (deletesDocuments && !context.IsFromMaster)
-        {
-            SearchIndexPermissionCheck.Require(context.Session, context.Row, entry.Definition, KeyPermissions.Write);
-            keys = FindKeys(context, entry);
-        }
-
-        context.Indexes.Drop(entry);
+        IndexChangePlan plan = IndexDefinitionCommands.Plan(context);
+        List<byte[]> keys = IndexDropRequest.DeletesDocuments(context.Row, context.Args) == true && !context.IsFromMaster
+            && context.Indexes.Find(context.Name(1)) is { } entry ? FindKeys(context, entry) : [];
 
         // Propagate the index drop and each key's deletion as separate commands, because a replica's index may still be building and so may not list all the
         // keys.
-        context.PropagateInstead("FT.DROPINDEX"u8, System.Text.Encoding.Latin1.GetBytes(entry.Definition.Name));
+        foreach (byte[][] change in context.Indexes.Apply(plan.Writes, context.NowMs))
+        {
+            context.SignalChanged();
+            context.PropagateInstead(change[0], change[1]);
+        }
+
+        Delete(context, keys);
+    }
+
+    /// <summary>Deletes this shard's documents, and keeps the index; see <see cref="IndexDropRequest"/>.</summary>
+    public static void DeleteDocuments(CommandContext context)
+    {
+        SearchIndexCatalogEntry entry = context.FindIndex(1, IndexChangePlan.UnknownToDrop);
+        SearchIndexPermissionCheck.Require(context.Session, context.Row, entry.Definition, KeyPermissions.Write);
+        Delete(context, FindKeys(context, entry));
+    }
+
+    private static void Delete(CommandContext context, List<byte[]> keys)
+    {
         Keyspace.Database database = context.Store[0];
         foreach (byte[] key in keys)
         {
@@ -64,7 +50,7 @@ internal static class DropIndexCommands
             context.PropagateArgument(key);
         }
 
-        context.Changed();
+        context.Reply.Ok();
     }
 
     /// <summary>

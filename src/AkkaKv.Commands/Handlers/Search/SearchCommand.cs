@@ -41,15 +41,6 @@ internal static class SearchCommand
     }
 
     /// <summary>
-    /// Replies OK to a command that changes a search index definition, and propagates the command to replicas and the AOF, even if it changed nothing.
-    /// </summary>
-    public static void Changed(this CommandContext context)
-    {
-        context.SignalChanged();
-        context.Reply.Ok();
-    }
-
-    /// <summary>
     /// Replies with a search command's error. A master's command is recorded as a lost write instead, with the reason.
     /// </summary>
     private static void Refuse(CommandContext context, string error)

@@ -1,9 +1,11 @@
+using System.Text;
 using AkkaKv.Definitions;
 using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Tracking;
 using AkkaKv.Keyspace;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Server;
 
@@ -97,6 +99,10 @@ internal sealed class DatabaseWideCommands(
         context.Reply.Ok();
     }
 
+    /// <summary>Whether the arguments of FLUSHDB or FLUSHALL are valid.</summary>
+    public static bool IsValidFlush(in RequestArguments request) =>
+        request.Count == 1 || (request.Count == 2 && (Ascii.EqualsIgnoreCase(request[1], "ASYNC"u8) || Ascii.EqualsIgnoreCase(request[1], "SYNC"u8)));
+
     /// <summary>As in Redis, a flush also drops the search indexes.</summary>
     private static void DropIndexes(CommandContext context)
     {
@@ -106,14 +112,8 @@ internal sealed class DatabaseWideCommands(
 
     private static bool TryReadMode(CommandContext context, out bool inBackground)
     {
-        inBackground = context.Settings.LazyFreeLazyUserFlush;
-        if (context.Args.Count == 1)
-        {
-            return true;
-        }
-
-        inBackground = context.IsWord(1, "ASYNC"u8);
-        if (context.Args.Count == 2 && (inBackground || context.IsWord(1, "SYNC"u8)))
+        inBackground = context.Args.Count == 1 ? context.Settings.LazyFreeLazyUserFlush : context.IsWord(1, "ASYNC"u8);
+        if (IsValidFlush(context.Args))
         {
             return true;
         }
@@ -131,7 +131,7 @@ internal sealed class DatabaseWideCommands(
 
     private static bool TryReadIndex(CommandContext context, int index, ReadOnlySpan<byte> error, out int value)
     {
-        bool valid = Protocol.DecimalNumber.TryParse(context.Args[index], out long number) && number is >= int.MinValue and <= int.MaxValue;
+        bool valid = DecimalNumber.TryParse(context.Args[index], out long number) && number is >= int.MinValue and <= int.MaxValue;
         value = (int)number;
         if (!valid)
         {

@@ -1,4 +1,8 @@
+using System.Text;
 using AkkaKv.Commands.Handlers.Search;
+using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Sessions;
+using AkkaKv.Protocol;
 using AkkaKv.Search;
 
 namespace AkkaKv.Commands.Search.Shards;
@@ -10,12 +14,26 @@ internal static class RoutedSearchRequests
     /// Whether a router has sent this search request to all shards. False for a command renamed with <c>rename-command</c>: the router does not know the new
     /// name, and so sends it to just one shard.
     /// </summary>
+    public static bool IsFromRouter(ClientSession session, CommandRow row, in RequestArguments request, bool isNested) =>
+        session.IsRouted && !isNested && Ascii.EqualsIgnoreCase(request[0], row.NameBytes.Span);
+
+    /// <inheritdoc cref="IsFromRouter(ClientSession, CommandRow, in RequestArguments, bool)"/>
     public static bool IsFromRouter(CommandContext context) =>
-        context is { Session.IsRouted: true, IsInTransaction: false, IsInScript: false } && context.IsWord(0, context.Row.NameBytes.Span);
+        IsFromRouter(context.Session, context.Row, context.Args, context.IsInTransaction || context.IsInScript);
+
+    /// <summary>Makes a router repeat a request while this master may not write, as during a handover, and so lacks an acknowledged change.</summary>
+    public static void RequireCurrent(CommandContext context)
+    {
+        if (context.Session.IsRouted && context.Indexes.Agreed is { AreStale: true } catalog
+            && catalog.Lags(context.Args.Count > 1 ? context.Name(1) : null))
+        {
+            throw new SearchException("TRYAGAIN This master has not taken a change of the index yet; nothing was executed");
+        }
+    }
 
     /// <summary>
-    /// Wraps the handler of a command that describes search indexes. A shard without slots does not receive index changes, so it answers a router with
-    /// TRYAGAIN, which makes the router wait for the next slot map.
+    /// Wraps the handler of a command that describes search indexes. A shard without slots may lack changes from outside the catalog, so it answers a
+    /// router with TRYAGAIN, which makes the router wait for the next slot map.
     /// </summary>
     public static CommandHandler OnlyOnSlotOwners(CommandHandler handler) => SearchCommand.Of(context =>
     {
@@ -24,11 +42,12 @@ internal static class RoutedSearchRequests
             throw new SearchException("TRYAGAIN This node has not heard of any slots of its own; nothing was executed");
         }
 
+        RequireCurrent(context);
         handler(context);
     });
 
     /// <summary>The error for a search command that must run on all shards but was sent to only one.</summary>
-    public static string Refusal(CommandContext context) =>
-        $"ERR {context.Row.Name.ToUpperInvariant()} concerns all shards, and this node has only some slots; "
+    public static string Refusal(CommandRow row) =>
+        $"ERR {row.Name.ToUpperInvariant()} concerns all shards, and this node has only some slots; "
             + $"send it to the router, outside of transactions and scripts";
 }

@@ -34,6 +34,7 @@ internal static class ShardedSearchQueryHandler
             return;
         }
 
+        RoutedSearchRequests.RequireCurrent(context);
         SearchedSlots? slots = stage.Name == ShardQueryProtocol.Merge ? null : new(cluster);
         SearchIndexCatalogEntry? entry = context.Indexes.Find(context.Name(1)) is null ? null : QueryCommands.FindIndex(context);
         string fingerprint = entry is null ? "" : ShardQueryStageRequest.FingerprintOf(entry.Definition);
@@ -70,7 +71,7 @@ internal static class ShardedSearchQueryHandler
     {
         if (!cluster.OwnsAll)
         {
-            throw new SearchException(RoutedSearchRequests.Refusal(context));
+            throw new SearchException(RoutedSearchRequests.Refusal(context.Row));
         }
 
         SearchedSlots slots = new(cluster);

@@ -1,6 +1,6 @@
 using AkkaKv.Router.Clients;
 
-namespace AkkaKv.Router.Searching;
+namespace AkkaKv.Router.Upgrade;
 
 /// <summary>
 /// Queues the requests that change search index definitions, across all of the router's event loops, so that every shard receives the changes in the same

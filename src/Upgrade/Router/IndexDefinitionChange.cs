@@ -1,14 +1,16 @@
 using System.Collections;
+using AkkaKv.Node.Operations;
 using AkkaKv.Router.Clients;
 using AkkaKv.Router.Masters;
 using AkkaKv.Router.Merging;
 using AkkaKv.Router.Requests;
+using AkkaKv.Router.Searching;
 using AkkaKv.Slots;
 
-namespace AkkaKv.Router.Searching;
+namespace AkkaKv.Router.Upgrade;
 
 /// <summary>
-/// Applies FT.CREATE, FT.ALTER, FT.DROPINDEX or an alias change to the whole cluster: the router sends it to the first shard, and then to all the others.
+/// Applies FT.CREATE, FT.ALTER, FT.DROPINDEX or an alias change to a cluster without a catalog: first to one shard, and then to all the others.
 /// </summary>
 /// <remarks>
 /// <para>
@@ -53,8 +55,22 @@ internal sealed class IndexDefinitionChange(RoutedClient client, RoutedRequest r
 
     private bool IsComplete => IsAccepted && Enumerable.Range(0, KeySlot.Count).All(slot => _covered[slot] || Shards.Map!.IndexOfOwner(slot) < 0);
 
+    /// <summary>Whether a reply has the three values of a master without a catalog. Also gives the usual reply, unless it is an error.</summary>
+    public static bool IsReceipt(ByteBuffer reply, out byte[]? success)
+    {
+        success = reply.Span[0] == '*' && ReplyMerge.Slices(reply) is [_, _, var usual] && !RouterErrors.IsError(usual.Span) ? usual.ToArray() : null;
+        return reply.Span[0] == '*';
+    }
+
     public override void OnAnswered(List<RoutedRequest> parts)
     {
+        // A master that has heard of the catalog before this router has made the change for all shards.
+        if (parts.Exists(part => part.Reply.Span[0] == '+'))
+        {
+            Client.Replies.Answer(Request, "+OK\r\n"u8);
+            return;
+        }
+
         var errors = TakeReplies(parts);
         if (errors.Find(error => !RouterErrors.HidesReply(error)) is { } refusal)
         {
@@ -101,6 +117,11 @@ internal sealed class IndexDefinitionChange(RoutedClient client, RoutedRequest r
             AddPart(shard).Write(Request.Bytes.Span);
         }
     }
+
+    private static RouterError PartlyRejected(string reason) => new(
+        RouterErrorKind.UnknownOutcome,
+        $"UNKNOWNOUTCOME The shards have different definitions, so only some took the command, and repeating it does not help; "
+        + $"drop the index or delete the alias, and create it again. One shard failed: {reason}");
 
     /// <summary>Records which shards have applied the index definition change, and returns the error replies of the others.</summary>
     private List<byte[]> TakeReplies(List<RoutedRequest> parts)
@@ -168,7 +189,7 @@ internal sealed class IndexDefinitionChange(RoutedClient client, RoutedRequest r
         }
         else if (_isRejected && IsAccepted)
         {
-            Client.Replies.Fail(Request, SearchErrors.PartlyRejected(ReplyMerge.ReasonOf(error)));
+            Client.Replies.Fail(Request, PartlyRejected(ReplyMerge.ReasonOf(error)));
         }
         else
         {

@@ -1,8 +1,9 @@
 using AkkaKv.Definitions.Table;
+using AkkaKv.Node.Operations;
 using AkkaKv.Router.Clients;
 using AkkaKv.Router.Requests;
 
-namespace AkkaKv.Router.Searching;
+namespace AkkaKv.Router.Upgrade;
 
 /// <summary>
 /// A client's entry in the router's <see cref="IndexDefinitionChangeQueue"/>. One entry per client is enough, because a client's requests that change search
@@ -10,6 +11,9 @@ namespace AkkaKv.Router.Searching;
 /// </summary>
 internal sealed class IndexChangeQueueEntry(RoutedClient client)
 {
+    private static readonly RouterError EarlierChangeRuns = new(
+        RouterErrorKind.NoMaster, "TRYAGAIN A shard has not answered an earlier command that changes or drops search indexes; the command was not executed");
+
     private LinkedListNode<IndexDefinitionChangeQueue.QueuedIndexDefinitionChange>? _node;
     private RoutedRequest? _request;
     private int _generation;
@@ -29,7 +33,7 @@ internal sealed class IndexChangeQueueEntry(RoutedClient client)
     public bool TryTake(RoutedRequest request)
     {
         var isFlush = request.Command.Name is "flushall" or "flushdb";
-        if (!isFlush && request.Command.Rule.To != RoutingTarget.IndexDefinitions)
+        if (Loop.Common.HasCatalog || (!isFlush && request.Command.Rule.To != RoutingTarget.IndexDefinitions))
         {
             return true;
         }
@@ -53,7 +57,7 @@ internal sealed class IndexChangeQueueEntry(RoutedClient client)
         }
         else
         {
-            client.Replies.Fail(request, SearchErrors.EarlierChangeRuns);
+            client.Replies.Fail(request, EarlierChangeRuns);
         }
 
         return false;

@@ -1,0 +1,125 @@
+using AkkaKv.Definitions;
+using AkkaKv.Protocol;
+using AkkaKv.Router.Clients;
+using AkkaKv.Router.Merging;
+using AkkaKv.Router.Requests;
+using AkkaKv.Router.Upgrade;
+
+namespace AkkaKv.Router.Searching;
+
+/// <summary>
+/// Sends a change of an index or alias to one live master, which makes it for all shards through the catalog. If the command deletes documents, every shard
+/// deletes its own first; see <see cref="IndexDropRequest"/>.
+/// </summary>
+internal sealed class DistributedIndexChange : MultiRoundRequest
+{
+    private readonly bool _deletesDocuments;
+    private bool _isDeleting;
+
+    /// <summary>Whether a shard has deleted its documents, or may have.</summary>
+    private bool _hasDeleted;
+
+    /// <summary>The error for an attempt that may have made the change. A later attempt may fail only because it has.</summary>
+    private byte[]? _doubt;
+
+    /// <summary>The reply of an attempt that has made the change at a master without a catalog, which imports it.</summary>
+    private byte[]? _success;
+
+    public DistributedIndexChange(RoutedClient client, RoutedRequest request)
+        : base(client, request) =>
+        _isDeleting = _deletesDocuments = IndexDropRequest.DeletesDocuments(request.Command.Row!, client.Loop.Requests.Parse(request)) == true;
+
+    public override void OnAnswered(List<RoutedRequest> parts)
+    {
+        if (_isDeleting)
+        {
+            OnDeleted(parts);
+            return;
+        }
+
+        var reply = parts[0].Reply.Span;
+        if (IndexDefinitionChange.IsReceipt(parts[0].Reply, out var success))
+        {
+            _success ??= success;
+            Repeat(SearchErrors.LevelUnknown.Reply);
+        }
+        else if (RouterErrors.HidesReply(reply))
+        {
+            Repeat(_doubt ??= reply.ToArray());
+        }
+        else if (!RouterErrors.IsError(reply) || (_hasDeleted && IsUnknownIndex(parts[0])))
+        {
+            Client.Replies.Answer(Request, "+OK\r\n"u8);
+        }
+        else
+        {
+            Fail(_success ?? _doubt ?? reply.ToArray());
+        }
+    }
+
+    protected override void OnInterrupted(List<RoutedRequest> parts) => NoteDeletions(parts);
+
+    protected override void AddParts()
+    {
+        var owners = ListOwners();
+        foreach (var shard in _isDeleting ? owners : [owners.Find(owner => owner.IsUp) ?? owners[0]])
+        {
+            var output = AddPart(shard);
+            if (_deletesDocuments)
+            {
+                var words = Client.Loop.Requests.Parse(Request).ToList();
+                var option = _isDeleting ? ShardQueryProtocol.Marker : IndexDropRequest.OptionToKeepDocuments(Request.Command.Row!);
+                RequestWriter.Write(output, new OwnedRequestArguments(words[0], words[1], System.Text.Encoding.ASCII.GetBytes(option)).View);
+            }
+            else
+            {
+                output.Write(Request.Bytes.Span);
+            }
+        }
+    }
+
+    private static bool IsUnknownIndex(RoutedRequest part) => part.Reply.Span.StartsWith("-Unknown Index name"u8);
+
+    private void NoteDeletions(List<RoutedRequest> parts) => _hasDeleted |= _isDeleting
+        && parts.Exists(part => part.State == RequestState.Answered && (!RouterErrors.IsError(part.Reply.Span) || RouterErrors.HidesReply(part.Reply.Span)));
+
+    private void OnDeleted(List<RoutedRequest> parts)
+    {
+        NoteDeletions(parts);
+        List<byte[]> errors =
+            [.. parts.Where(part => RouterErrors.IsError(part.Reply.Span) && !IsUnknownIndex(part)).Select(part => part.Reply.Span.ToArray())];
+        if (errors.Find(error => !RouterErrors.HidesReply(error)) is { } refusal)
+        {
+            Fail(refusal);
+        }
+        else if (errors.Count > 0)
+        {
+            Repeat(errors[0]);
+        }
+        else
+        {
+            _isDeleting = false;
+            Continue();
+        }
+    }
+
+    private void Repeat(byte[] error)
+    {
+        if (!TryAgain(RetryTimeoutMs))
+        {
+            Fail(error);
+        }
+    }
+
+    private void Fail(byte[] reply)
+    {
+        if (_hasDeleted && RouterErrors.IsError(reply))
+        {
+            Client.Replies.Fail(Request, SearchErrors.PartlyChanged(ReplyMerge.ReasonOf(reply)));
+        }
+        else
+        {
+            Client.Replies.Answer(Request, reply);
+        }
+    }
+}

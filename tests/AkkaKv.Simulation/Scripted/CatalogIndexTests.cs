@@ -1,0 +1,247 @@
+using AkkaKv.Protocol;
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Sessions;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Scripted;
+
+/// <summary>An acknowledged change of a search index holds at every shard, and is never undone. The key b is at the first shard, and a at the second.</summary>
+public sealed class CatalogIndexTests(ITestOutputHelper output) : CatalogTestBase(output)
+{
+    private const string Create = "FT.CREATE idx SCHEMA color TAG";
+    private static readonly string[] Documents = ["HSET a color red size 1", "HSET b color red size 1"];
+
+    [Fact]
+    public void An_index_is_changed_while_a_shard_is_down_and_that_shard_never_serves_the_old_one()
+    {
+        StartWithCatalog(TwoShards);
+        Order(Router, [.. Documents, Create, "FT.CREATE dropped SCHEMA f TAG", "FT.ALIASADD current dropped"]);
+        var master = MasterOf("shard1");
+        SimulatedHost[] down = [.. World.Monitoring.ShardOf(master)];
+        Kill(down);
+        World.Run(5_000);
+
+        Order(Router, "FT.ALTER idx SCHEMA ADD size NUMERIC", "FT.ALIASUPDATE current idx", "FT.DROPINDEX dropped", "FT.CREATE new SCHEMA f TAG");
+        Assert.StartsWith("TRYAGAIN", Ask(Router, "FT.DROPINDEX", "idx", "DD"));
+
+        Restart([.. down.Except([master])]);
+        AwaitReply("red", Router, "HGET", "b", "color");
+        Assert.Equal(("idx new", "2"), (Names(MasterOf("shard1")), Count("current", "@size:[1 1]")));
+        Restart(master);
+        AwaitOrder();
+        AwaitNames("idx new");
+    }
+
+    [Fact]
+    public void Changes_and_flushes_through_two_routers_end_equal_at_all_nodes()
+    {
+        StartWithCatalog(TwoShards);
+        SimulatedHost[] routers = [.. World.Hosts.Where(host => host.HasRouter)];
+        for (var round = 0; round < 12; round++)
+        {
+            List<RespValue?> replies = [];
+            for (var client = 0; client < 4; client++)
+            {
+                string[] removal = (round + client) % 3 == 0 ? ["FLUSHALL"] : ["FT.DROPINDEX", "idx"];
+                Connect(routers[client % 2]).Send(
+                    [removal, ["FT.CREATE", "idx", "SCHEMA", $"first{client}", "TAG"], ["FT.ALTER", "idx", "SCHEMA", "ADD", $"later{client}", "TAG"]],
+                    PatienceMs, (answers, _) => replies.AddRange(answers));
+            }
+
+            World.MoveChecker.ExpectsFlushes = true;
+            Await("the replies", () => replies.Count == 12);
+            Assert.All(replies, reply => Assert.Matches("^(OK|Index already exists|Unknown [Ii]ndex name)$", reply!.Text));
+            Assert.Equal(Fields(MasterOf("shard1")), Fields(MasterOf("shard2")));
+        }
+
+        Await("equal replicas", () => World.DataHosts.Select(Fields).Distinct().Count() == 1);
+
+        string Fields(SimulatedHost node) => Call(node, "FT.INFO", "idx") is { IsError: false } info ? $"{info[7]}" : "";
+    }
+
+    [Fact]
+    public void A_shard_that_has_lost_all_its_disks_gets_the_indexes_back()
+    {
+        StartWithCatalog(TwoShards with { HasQuorum = false, NodesPerShard = 1 });
+        Order(Router, [.. Documents, Create, "FT.ALIASADD current idx"]);
+        var lost = MasterOf("shard2");
+
+        Kill(lost);
+        lost.Wipe();
+        Restart(lost);
+        AwaitOrder();
+
+        Assert.Equal("1", Count("current"));
+    }
+
+    [Fact]
+    public void Existing_keys_are_skipped_at_every_shard_until_the_index_is_altered()
+    {
+        StartWithCatalog(TwoShards);
+        Order(Router, [.. Documents, "FT.CREATE idx SKIPINITIALSCAN SCHEMA color TAG"]);
+        Assert.Equal("0", Count("idx"));
+
+        Order(Router, "FT.ALTER idx SCHEMA ADD size NUMERIC");
+
+        Assert.Equal("2", Count("idx"));
+    }
+
+    [Theory]
+    [InlineData("FT.DROPINDEX current DD", "1")]
+    [InlineData("FT.DROP idx", "1")]
+    [InlineData("FT.DROP idx KEEPDOCS", "3")]
+    [InlineData("FT.DROPINDEX idx", "3")]
+    public void Documents_are_deleted_at_every_shard_if_the_command_says_so(string command, string keys)
+    {
+        StartWithCatalog(TwoShards);
+        World.MoveChecker.ExpectsFlushes = true;
+        Order(Router, [.. Documents, "SET other 1", Create, "FT.ALIASADD current idx", command]);
+
+        Assert.Equal((keys, "Unknown Index name"), (Ask(Router, "DBSIZE"), Ask(Router, command.Split(' '))));
+        AwaitNames("");
+    }
+
+    [Fact]
+    public void Without_a_majority_of_sentinels_no_index_changes_and_no_error_hides_deleted_documents()
+    {
+        StartWithCatalog(TwoShards);
+        Order(Router, [.. Documents, Create]);
+        Kill([.. World.SentinelHosts.Skip(1)]);
+        World.Run(5_000);
+
+        Assert.All((string[])["FT.DROPINDEX idx", "FLUSHALL"], command => Assert.StartsWith("NOQUORUM", Ask(Router, command.Split(' '))));
+        Assert.Equal("2", Count("idx"));
+        World.MoveChecker.ExpectsFlushes = true;
+        Assert.StartsWith("UNKNOWNOUTCOME", Ask(Router, "FT.DROPINDEX", "idx", "DD"));
+    }
+
+    [Fact]
+    public void A_flush_of_database_0_drops_the_indexes_for_good_and_other_flushes_and_a_swap_keep_them()
+    {
+        StartWithCatalog(TwoShards);
+        World.MoveChecker.ExpectsFlushes = true;
+        Order(Router, [.. Documents, Create]);
+        var link = Connect(Router);
+        Assert.Equal(("OK", "OK", "ERR syntax error"), (Ask(link, "SELECT", "1"), Ask(link, "FLUSHDB"), Ask(link, "FLUSHALL", "NOW")));
+        Order(Router, "SWAPDB 0 1");
+        Assert.Equal("0", Count("idx"));
+
+        Order(Router, "FLUSHDB");
+        RestartAll();
+
+        AwaitNames("");
+    }
+
+    [Theory]
+    [InlineData("FLUSHALL", Create, "idx")]
+    [InlineData("FLUSHALL", "FT.DROPINDEX idx", "")]
+    [InlineData("EVAL redis.call('flushall') 0", Create, "idx")]
+    public void A_flush_at_one_master_drops_the_indexes_of_that_shard_until_a_command_is_repeated(string flush, string command, string names)
+    {
+        StartWithCatalog(TwoShards);
+        World.MoveChecker.ExpectsFlushes = true;
+        Order(Router, Create);
+        foreach (var (shard, other) in ((string, string)[])[("shard1", "shard2"), ("shard2", "shard1")])
+        {
+            var master = MasterOf(shard);
+            Order(master, flush);
+            World.Run(500);
+            StartAgain(master);
+            Assert.Equal(("", "idx"), (Names(MasterOf(shard)), Names(MasterOf(other))));
+
+            Order(Router, command);
+
+            AwaitNames(names);
+            Assert.Equal(names == "" ? "OK" : "Index already exists", Ask(Router, Create.Split(' ')));
+        }
+    }
+
+    [Fact]
+    public void A_shard_with_all_slots_takes_changes_directly_in_transactions_and_in_scripts()
+    {
+        StartWithCatalog(TwoShards with { Shards = 1 });
+        var master = MasterOf("shard1");
+        Order(Router, Create, "FT.CREATE second SCHEMA f TAG");
+        var link = Connect(master);
+        Array.ForEach(["MULTI", "FT.DROPINDEX idx", "FT.CREATE queued SCHEMA f TAG", "EXEC"], line => Ask(link, line.Split(' ')));
+        Assert.Equal("OK", Ask(master, "EVAL", "redis.call('FT.DROPINDEX', 'second') return redis.call('FT.CREATE', 'idx', 'SCHEMA', 'f', 'TAG')", "0"));
+        Assert.Equal("idx queued", Names(master));
+        World.Run(500);
+
+        RestartAll();
+
+        AwaitNames("idx queued");
+    }
+
+    [Fact]
+    public void Indexes_are_changed_and_searched_without_an_error_while_masters_hand_over()
+    {
+        StartWithCatalog(TwoShards);
+        World.MoveChecker.ExpectsFlushes = true;
+        var faults = new SessionFaultInjector(World);
+        faults.Repeat(100, faults.HandOver);
+        for (var number = 0; number < 150; number++)
+        {
+            Order(Router, [Create, "FT.INFO idx", .. Documents, "FT.ALTER idx SCHEMA ADD size NUMERIC"]);
+            Assert.Equal("2", Count("idx", "@size:[1 1]"));
+            Order(Router, number % 2 == 0 ? "FT.DROPINDEX idx DD" : "FLUSHALL");
+            Assert.Equal(("", "0"), (Names(Router), Ask(Router, "DBSIZE")));
+        }
+    }
+
+    [Fact]
+    public void Indexes_from_before_the_level_has_risen_are_imported_and_a_difference_is_logged()
+    {
+        Start(TwoShards with { SentinelTuning = ["sentinel.hold-feature-level=on"], HasQuorum = false, NodesPerShard = 1 });
+        AwaitReply("OK", Router, Create.Split(' '));
+        Order(Router, "FT.ALIASADD current idx", "FT.CREATE dropped SCHEMA f TAG", "FT.DROPINDEX dropped");
+        var routed = Connect(MasterOf("shard2"));
+        Assert.Equal("OK", Ask(routed, "CLIENT", "ROUTED", "12345"));
+        Ask(routed, "FT.CREATE", "partly", "SCHEMA", "f", "TAG");
+
+        SimulatedHost[] sentinels = [.. World.SentinelHosts];
+        Kill(sentinels);
+        Array.ForEach(sentinels, sentinel => sentinel.Tuning = ["sentinel.hold-feature-level=off"]);
+        Restart(sentinels);
+        AwaitLog(MasterOf("shard1"), "This shard lacked the search index or alias partly");
+        World.Run(2_000);
+        SimulatedHost[] nodes = [.. World.DataHosts];
+        Kill(nodes);
+        Array.ForEach(nodes, node => node.Wipe());
+        Restart(nodes);
+        AwaitOrder();
+
+        AwaitNames("idx partly");
+        Assert.Equal("0", Count("current"));
+    }
+
+    [Fact]
+    public void No_change_is_lost_while_the_level_rises()
+    {
+        Start(TwoShards with { SentinelTuning = ["sentinel.hold-feature-level=on"] });
+        AwaitReply("OK", Router, Create.Split(' '));
+        foreach (var sentinel in World.SentinelHosts.ToList())
+        {
+            sentinel.Tuning = ["sentinel.hold-feature-level=off"];
+            Kill(sentinel);
+            Restart(sentinel);
+        }
+
+        var fields = 1;
+        for (var endMs = World.Queue.NowMs + 10_000; World.Queue.NowMs < endMs && fields < 1_000; World.Run(10))
+        {
+            Order(Router, $"FT.ALTER idx SCHEMA ADD f{fields++} TAG");
+        }
+
+        AwaitFeatureLevel();
+        Assert.Equal(fields, Call(Router, "FT.INFO", "idx")[7].Items.Count);
+    }
+
+    private string Names(SimulatedHost node) => string.Join(' ', Call(node, "FT._LIST").Items.Select(name => name.Text));
+
+    private string Count(string index, string query = "*") => Call(Router, "FT.SEARCH", index, query, "LIMIT", "0", "0") is var reply && reply.IsError
+        ? reply.Text
+        : reply[0].Text;
+
+    private void AwaitNames(string names) => Await($"the indexes '{names}' at all nodes", () => World.DataHosts.All(node => Names(node) == names));
+}
