@@ -138,7 +138,7 @@ internal sealed class CatalogChangePlanner(CommandEngine engine, ClientSession s
 
     private void AddUser(in RequestArguments request)
     {
-        AclUser? known = FindUser(AclByteStringConverter.Of(request[2]));
+        AclUser? known = _users.TryGetValue(AclByteStringConverter.Of(request[2]), out AclUser? changed) ? changed : engine.Catalog.Values.FindBase(request);
         if (AclReplies.ChangeUser(engine.Access, known, request, out _) is not { } user)
         {
             return;
@@ -147,8 +147,7 @@ internal sealed class CatalogChangePlanner(CommandEngine engine, ClientSession s
         _users[user.Name] = user;
         Write(new CatalogWrite(new CatalogKey(CatalogKind.User, user.Name), CatalogValues.RulesOf(user)));
         var passwords = new CatalogKey(CatalogKind.Passwords, user.Name);
-        bool isSet = known is null || _writes.GetValueOrDefault(passwords) is { IsImplied: false }
-            || request.ToList().Skip(3).Any(rule => AclUserRules.ConcernsPasswords(AclByteStringConverter.Of(rule)));
+        bool isSet = known is null || _writes.GetValueOrDefault(passwords) is { IsImplied: false } || CatalogValues.ConcernsPasswords(request);
         if (!engine.Access.Files.Has(user.Name))
         {
             Write(new CatalogWrite(passwords, CatalogValues.PasswordsOf(user)) { IsImplied = !isSet });

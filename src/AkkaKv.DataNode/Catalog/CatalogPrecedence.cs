@@ -34,6 +34,21 @@ internal sealed class CatalogPrecedence(CatalogValues values, IEnumerable<Preced
     /// <summary>Whether the node has a value of its own in place of an entry.</summary>
     public bool KeepsOwnValue(CatalogKey key) => _changedLocally.Contains(key) || _notes.GetValueOrDefault(key)?.KeepsOwnValue == true;
 
+    /// <summary>What the node would have in place of an entry if no command had changed the value here; null if none has, or that is not known.</summary>
+    public CatalogWrite? FindReplaced(CatalogKey key, CatalogEntry entry) =>
+        !IsEdit(key) ? KeepsOwnValue(key) ? new CatalogWrite(key, entry.Value) : null
+        : _changedLocally.Contains(key) && Loaded(key) is { } edited ? new CatalogWrite(key, edited)
+        : null;
+
+    /// <summary>Notices that the files no longer have the value that a command had set. Call it when they have been read.</summary>
+    public void NoteEdit(CatalogKey key)
+    {
+        if (_notes.GetValueOrDefault(key)?.SetByCommand is { Count: > 0 } saved && !saved.Contains(Fingerprint(Loaded(key) ?? "")))
+        {
+            KeepOwnValue(key);
+        }
+    }
+
     /// <summary>Whether the node's files were changed after it had received an entry.</summary>
     public bool IsEditedSince(CatalogKey key, string? value) =>
         Loaded(key) is { } own && own != value && !values.IsBlankUser(key, own) && _notes.GetValueOrDefault(key)?.Superseded.Contains(Fingerprint(own)) != true
@@ -76,7 +91,13 @@ internal sealed class CatalogPrecedence(CatalogValues values, IEnumerable<Preced
         }
 
         var own = _changedLocally.Where(key => IsUser(key) == areUsers).ToList();
-        own.ForEach(KeepOwnValue);
+        foreach (var key in own.Where(key => !IsEdit(key)))
+        {
+            var value = present.GetValueOrDefault(key);
+            KeepOwnValue(key);
+            _notes[key].SetByCommand.Add([Fingerprint(value ?? ""), Fingerprint(value is null ? "" : values.AfterSaving(key, value))]);
+        }
+
         _changedLocally.ExceptWith(own);
         return own.Count > 0;
     }
@@ -100,6 +121,8 @@ internal sealed class CatalogPrecedence(CatalogValues values, IEnumerable<Preced
 
     /// <summary>Whether a key describes a user.</summary>
     public static bool IsUser(CatalogKey key) => key.Kind is CatalogKind.User or CatalogKind.Passwords;
+
+    private bool IsEdit(CatalogKey key) => _notes.GetValueOrDefault(key) is { KeepsOwnValue: true, SetByCommand.Count: 0 };
 
     private static CatalogKey KeyOf(PrecedenceNote note) => new((CatalogKind)note.Kind, note.Name);
 

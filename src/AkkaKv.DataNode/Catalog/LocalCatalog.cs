@@ -30,6 +30,9 @@ internal sealed class LocalCatalog
     private readonly SortedDictionary<CatalogKey, CatalogWrite> _pending = [];
     private readonly HashSet<CatalogKey> _refused = [];
 
+    /// <summary>The results of <see cref="FindShared"/> before the entries that are yet to be applied. Each holds while the node has its own value.</summary>
+    private readonly Dictionary<CatalogKey, (string? Own, CatalogWrite Shared)> _sharedBefore = [];
+
     /// <summary>What the next queued write stores; null if none is queued. The file's thread takes it.</summary>
     private Tuple<ClusterCatalog, CatalogFileRecord>? _toStore;
     private bool _mustStoreAgain;
@@ -81,8 +84,13 @@ internal sealed class LocalCatalog
     /// <summary>The entry for a key; null if the catalog has none.</summary>
     public CatalogEntry? Find(CatalogKey key) => Current?.Entries.GetValueOrDefault(new GroupKey(Group, key));
 
-    /// <summary>Whether the catalog or the node's files already give a key its present value, so that other nodes have one too.</summary>
-    public bool IsKnownElsewhere(CatalogWrite write) => Find(write.Key) is not null || _precedence.Loaded(write.Key) == write.Value;
+    /// <summary>Whether the catalog or the node's files already give a user passwords, so that other nodes have some too.</summary>
+    public bool IsKnownElsewhere(CatalogWrite write) =>
+        Find(write.Key) is not null || _precedence.Loaded(write.Key) == write.Value || FindShared(write.Key, Current) is not null;
+
+    /// <inheritdoc cref="ICatalogHost.FindShared"/>
+    public CatalogWrite? FindShared(CatalogKey key) =>
+        _sharedBefore.TryGetValue(key, out var before) && before.Own == _engine.Catalog.Values.Read(key) ? before.Shared : FindShared(key, Current);
 
     /// <inheritdoc cref="CatalogValues.IsPortable"/>
     public bool IsPortable(CatalogWrite write) => _engine.Catalog.Values.IsPortable(write);
@@ -112,6 +120,11 @@ internal sealed class LocalCatalog
         foreach (var ((_, key), entry) in catalog.ChangesSince(before).Where(change => IsForThisNode(change.Key, change.Entry)))
         {
             _refused.Remove(key);
+            if (CatalogPrecedence.IsUser(key) && FindShared(key, before) is { } shared)
+            {
+                _sharedBefore.TryAdd(key, (_engine.Catalog.Values.Read(key), shared));
+            }
+
             if (key.IsWrittenByMasters)
             {
                 _pending[key] = new CatalogWrite(key, entry?.Value) { IsRemoval = entry is null, IsImported = entry?.Origin == CatalogOrigin.Imported };
@@ -156,6 +169,7 @@ internal sealed class LocalCatalog
     /// <param name="retries">Whether to try those again that it has refused.</param>
     public void Apply(bool retries = false)
     {
+        _sharedBefore.Clear();
         if (_pending.Count == 0)
         {
             return;
@@ -232,18 +246,37 @@ internal sealed class LocalCatalog
         return inForce;
     }
 
+    /// <summary>A user of the catalog whose passwords it lacks has those of the configuration.</summary>
+    private CatalogWrite? FindShared(CatalogKey key, ClusterCatalog? catalog)
+    {
+        if (catalog?.Entries.GetValueOrDefault(new GroupKey(Group, key with { Kind = CatalogKind.User })) is not { } rules)
+        {
+            return null;
+        }
+
+        return catalog.Entries.GetValueOrDefault(new GroupKey(Group, key)) is not { } entry
+            ? rules.Value is not null && _precedence.Loaded(key) is { } configured ? new CatalogWrite(key, configured) : null
+            : _precedence.FindReplaced(key, entry) ?? (_engine.Catalog.Values.Read(key) is null && key.Kind == CatalogKind.Passwords
+                ? new CatalogWrite(key, entry.Value)
+                : null);
+    }
+
     /// <summary>The entries that take precedence over the values that the node's files have just given.</summary>
     private List<CatalogWrite> FindInForce(Func<CatalogKey, bool> isConcerned)
     {
         List<CatalogWrite> inForce = [];
         foreach (var (key, entry) in Entries)
         {
-            if (!isConcerned(key) || _precedence.KeepsOwnValue(key))
+            if (!isConcerned(key))
             {
                 continue;
             }
 
-            if (_precedence.IsEditedSince(key, entry.Value))
+            if (_precedence.KeepsOwnValue(key))
+            {
+                _precedence.NoteEdit(key);
+            }
+            else if (_precedence.IsEditedSince(key, entry.Value))
             {
                 _precedence.KeepOwnValue(key);
                 _context.Log.Info("This node's files have a newer value for {0} than the cluster's catalog, so the node keeps its own", key);

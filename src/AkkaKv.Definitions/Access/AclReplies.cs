@@ -72,9 +72,12 @@ internal static class AclReplies
     }
 
     /// <summary>Runs ACL SETUSER, which applies all rules or none. Returns the user, or null after an error.</summary>
-    public static AclUser? SetUser(AccessControl access, in RequestArguments request, ReplyWriter reply, bool keepsPasswords = false)
+    public static AclUser? SetUser(AccessControl access, in RequestArguments request, ReplyWriter reply) =>
+        SetUser(access, access.Find(AclByteStringConverter.Of(request[2])), request, reply, keepsPasswords: false);
+
+    /// <summary>Runs ACL SETUSER on top of the given user, or of a new one if that is null.</summary>
+    public static AclUser? SetUser(AccessControl access, AclUser? known, in RequestArguments request, ReplyWriter reply, bool keepsPasswords)
     {
-        AclUser? known = access.Find(AclByteStringConverter.Of(request[2]));
         if (ChangeUser(access, known, request, out string error) is not { } user)
         {
             reply.Error(error);

@@ -88,6 +88,28 @@ public sealed class CatalogValues(CommandEngine engine)
 
     internal static string PasswordsOf(AclUser user) => user.NeedsNoPassword ? NoPassword : string.Join(' ', user.PasswordHashes);
 
+    /// <summary>
+    /// The user on which an ACL SETUSER through a router builds: this node's, without what commands at this node have made of it. Null for a new user.
+    /// </summary>
+    internal AclUser? FindBase(in RequestArguments setUser)
+    {
+        string name = AclByteStringConverter.Of(setUser[2]);
+        AclUser? own = Access.Find(name), user = own;
+        if (engine.CatalogGate.Host?.FindShared(new CatalogKey(CatalogKind.User, name)) is { } rules)
+        {
+            user = Change(own, rules.Key, rules.Value, out string? error) is var shared && error is null ? shared : own;
+        }
+
+        // A request that leaves the passwords alone leaves each node its own.
+        return (own is null || ConcernsPasswords(setUser)) && !Access.Files.Has(name)
+            && engine.CatalogGate.Host?.FindShared(new CatalogKey(CatalogKind.Passwords, name)) is { } passwords
+            ? Change(user, passwords.Key, passwords.Value, out _)
+            : user;
+    }
+
+    internal static bool ConcernsPasswords(in RequestArguments setUser) =>
+        setUser.ToList().Skip(3).Any(rule => AclUserRules.ConcernsPasswords(AclByteStringConverter.Of(rule)));
+
     /// <summary>Changes the users of an ACL file by the entries that take precedence over it.</summary>
     /// <param name="users">The users, including the default user.</param>
     /// <param name="namesDefault">Whether the default user comes from the file.</param>

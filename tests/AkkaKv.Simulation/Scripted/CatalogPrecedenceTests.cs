@@ -60,6 +60,45 @@ public sealed class CatalogPrecedenceTests(ITestOutputHelper output) : CatalogTe
         Assert.Equal(expected, ValueAt(node));
     }
 
+    [Theory]
+    [InlineData("ACL SETUSER app allkeys +set resetpass >local", false)]
+    [InlineData("ACL SETUSER app allkeys +set resetpass >local", true)]
+    [InlineData("ACL DELUSER app", false)]
+    [InlineData("ACL DELUSER app", true)]
+    public void A_change_through_a_router_does_not_spread_what_a_command_has_done_at_its_master(string command, bool saves)
+    {
+        StartWithCatalog(new());
+        Order(Router, "ACL SETUSER app on >first >second ~a +get", "ACL SETUSER expected on >first >third ~a ~b +get");
+        Order(Master, command, saves ? "CONFIG REWRITE" : "PING");
+        if (saves)
+        {
+            Order(Replicas[0], command, "CONFIG REWRITE");
+            Order(Replicas[1], command, "CONFIG REWRITE");
+            RestartAll();
+        }
+
+        Assert.StartsWith("ERR Error in ACL SETUSER modifier '<local'", Ask(Router, "ACL", "SETUSER", "app", "<local"));
+        Order(Router, "ACL SETUSER app ~b <second >third");
+
+        Assert.All(World.DataHosts, node => Assert.Equal(RulesAt(node, "expected"), RulesAt(node, "app")));
+    }
+
+    [Fact]
+    public void A_change_through_a_router_builds_on_an_edited_configuration_and_on_its_password()
+    {
+        StartWithCatalog(new() { DataTuning = ["gateway.users.app.rules=on >secret ~a +get"] });
+        Order(Router, "ACL SETUSER app +set");
+        Assert.All(World.DataHosts, node => node.Tuning = ["gateway.users.app.rules=on >secret ~b +echo"]);
+        RestartAll();
+        Order(Master, "ACL SETUSER app +del >local");
+
+        Order(Router, "ACL SETUSER app +ping");
+        Assert.All(Replicas, node => Assert.False(Accepts(node, "app", "local")));
+        Order(Router, "ACL SETUSER app >second", "ACL SETUSER expected on >secret >second ~b +echo +ping");
+
+        Assert.All(World.DataHosts, node => Assert.Equal(RulesAt(node, "expected"), RulesAt(node, "app")));
+    }
+
     [Fact]
     public void ACL_LOAD_takes_the_edits_of_the_file_and_brings_no_revoked_user_back()
     {
@@ -112,4 +151,7 @@ public sealed class CatalogPrecedenceTests(ITestOutputHelper output) : CatalogTe
 
         Assert.Equal("value", Ask(Router, "GET", "key"));
     }
+
+    private string RulesAt(SimulatedHost node, string user) =>
+        Call(node, "ACL", "LIST").Items.Select(line => line.Text.Split(' ', 3)).Single(words => words[1] == user)[2];
 }

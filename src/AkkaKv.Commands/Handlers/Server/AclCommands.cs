@@ -1,5 +1,6 @@
 using AkkaKv.Definitions.Access;
 using AkkaKv.Engine.Access;
+using AkkaKv.Engine.Catalog;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Upgrade;
@@ -8,7 +9,8 @@ namespace AkkaKv.Commands.Handlers.Server;
 
 /// <summary>The ACL subcommands that show, create, change and remove users. <see cref="AclReplies"/> writes the replies.</summary>
 internal sealed class AclCommands(
-    IServerControl server, AccessControl access, SessionAccessControl logins, ShardSettings shardSettings, ShardWideUsersAndConfig beforeCatalog)
+    IServerControl server, AccessControl access, SessionAccessControl logins, ShardSettings shardSettings, ShardWideUsersAndConfig beforeCatalog,
+    CatalogValues catalog)
 {
     /// <summary>ACL WHOAMI.</summary>
     public static void WhoAmI(CommandContext context) => context.Reply.Bulk(AclByteStringConverter.Bytes(context.Session.User));
@@ -28,7 +30,8 @@ internal sealed class AclCommands(
         string name = AclByteStringConverter.Of(context.Args[2]);
         string? markBefore = access.Find(name) is { } known ? PasswordFingerprint.Of(known) : null;
         bool keepsPasswords = beforeCatalog.Labels.KeepsPassword(context.Session, ConfiguredPasswords.SubjectOf(name));
-        if (AclReplies.SetUser(access, context.Args, context.Reply, keepsPasswords) is { } user)
+        AclUser? before = context.Session.IsRouted ? catalog.FindBase(context.Args) : access.Find(name);
+        if (AclReplies.SetUser(access, before, context.Args, context.Reply, keepsPasswords) is { } user)
         {
             shardSettings.Changed(context.Session, user, hasNewPasswords: PasswordFingerprint.Of(user) != markBefore);
             logins.CloseRefusedListeners(user);
