@@ -14,7 +14,11 @@ namespace AkkaKv.Backup.Archives;
 /// that write was sent.
 /// </param>
 /// <param name="Users">The lines of ACL LIST in Latin-1, which have passwords only as hashes.</param>
-internal sealed record RestorePoint(long TimeMs, IReadOnlyList<ShardRestorePosition> Shards, bool IsOrdered, IReadOnlyList<string> Users);
+internal sealed record RestorePoint(long TimeMs, IReadOnlyList<ShardRestorePosition> Shards, bool IsOrdered, IReadOnlyList<string> Users)
+{
+    /// <summary>The settings of the cluster's catalog, without passwords. Each is a name, a space and a value.</summary>
+    public IReadOnlyList<string> Settings { get; init; } = [];
+}
 
 /// <summary>One shard's part of a <see cref="RestorePoint"/>.</summary>
 /// <param name="ChainId">The id of the shard's chain (base snapshot and log).</param>

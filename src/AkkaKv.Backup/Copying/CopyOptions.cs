@@ -18,6 +18,9 @@ internal sealed record CopyOptions
     /// <summary>Whether the cutover may happen although the target cannot hold some of the source's keys, indexes or users.</summary>
     public bool AcceptsDataLoss { get; init; }
 
+    /// <summary>Whether the target gets the settings of the source's catalog, and their changes.</summary>
+    public bool WithSettings { get; init; }
+
     /// <summary>How long the source's writes stay paused after the cutover.</summary>
     public long PauseMs { get; init; }
 }

@@ -27,6 +27,7 @@ internal sealed class LiveCopyTargetCluster(JobEventLoop loop, ClusterRestoreTar
     private readonly CopyReloadTarget _marking = new(target, progress);
     private readonly AclUserCopier _users = new(loop, target);
     private IReadOnlyList<string> _sentUsers = [];
+    private IReadOnlyList<string> _sentSettings = [];
     private TargetClusterState? _state;
     private RestorePointReplayer? _replayer;
     private long _completedClears = -1;
@@ -184,6 +185,16 @@ internal sealed class LiveCopyTargetCluster(JobEventLoop loop, ClusterRestoreTar
         {
             await _users.ApplyAsync(_sentUsers, point.Users, _state!, stop);
             LeftOutUsers = [.. AclUserCopier.FindUnsupported(point.Users, _state!)];
+        }
+
+        if (options.WithSettings && !_sentSettings.SequenceEqual(point.Settings))
+        {
+            foreach (var warning in (await target.ConfigureAsync(point.Settings.Except(_sentSettings), stop)).Values)
+            {
+                loop.Log.Warning("{0}", warning);
+            }
+
+            _sentSettings = point.Settings;
         }
 
         string[] losses = [.. _replayer!.LeftOut, .. LeftOutUsers];

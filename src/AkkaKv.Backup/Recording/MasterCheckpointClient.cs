@@ -5,14 +5,14 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Recording;
 
-/// <summary>Asks one master for its ACL users and for backup checkpoints (its replication offset and slots at one instant).</summary>
+/// <summary>Asks one master for its users and settings, and for backup checkpoints (its replication offset and slots at one instant).</summary>
 internal sealed class MasterCheckpointClient(BackupRecorderContext run, ServerConnection connection, ClusterLayoutMonitor cluster) : IDisposable
 {
-    private const long UsersIntervalMs = 2_000;
+    private const long CatalogIntervalMs = 2_000;
     private const long ReadingDelayMaxMs = 2_000;
 
     private bool _lacksCheckpoints;
-    private long _usersDueAt = long.MinValue;
+    private long _catalogDueAt = long.MinValue;
 
     public HostPort Address => connection.Address;
 
@@ -39,18 +39,46 @@ internal sealed class MasterCheckpointClient(BackupRecorderContext run, ServerCo
         return await ReadOffsetAsync(round, stop);
     }
 
-    /// <summary>
-    /// Reads the master's ACL users. Returns the same list instance, <paramref name="known"/>, if the users were read recently, are unchanged, or cannot be
-    /// read.
-    /// </summary>
-    public async Task<IReadOnlyList<string>> ReadUsersAsync(IReadOnlyList<string> known, bool mustBeFresh, CancellationToken stop)
+    /// <summary>Whether it is time to read the users and settings again. If so, the next interval begins.</summary>
+    public bool IsCatalogDue(bool mustBeFresh)
     {
-        if (!mustBeFresh && run.Loop.NowMs < _usersDueAt)
+        var isDue = mustBeFresh || run.Loop.NowMs >= _catalogDueAt;
+        _catalogDueAt = isDue ? run.Loop.NowMs + CatalogIntervalMs : _catalogDueAt;
+        return isDue;
+    }
+
+    /// <summary>Reads the settings of the catalog. Returns <paramref name="known"/> if they are unchanged or cannot be read.</summary>
+    public async Task<IReadOnlyList<string>> ReadSettingsAsync(IReadOnlyList<string> known, CancellationToken stop)
+    {
+        if (!cluster.Layout.HasCheckpoints || _lacksCheckpoints)
         {
             return known;
         }
 
-        _usersDueAt = run.Loop.NowMs + UsersIntervalMs;
+        var reply = await connection.CallAsync(["CHECKPOINT", "SETTINGS"], stop);
+        if (reply.IsError)
+        {
+            if (connection.Refusal("CHECKPOINT SETTINGS", reply.Text) is { IsTransient: true } refusal)
+            {
+                throw refusal;
+            }
+
+            // An earlier release lacks the subcommand, and the catalog too.
+            if (reply.Text.StartsWith("NOPERM", StringComparison.Ordinal))
+            {
+                run.Warn("Settings", "the source refuses CHECKPOINT SETTINGS, so its settings are not recorded. Grant +checkpoint to include them");
+            }
+
+            return known;
+        }
+
+        string[] settings = [.. reply.Items.Chunk(2).Select(pair => string.Join(' ', pair.Select(word => Encoding.UTF8.GetString(word.Bytes))))];
+        return settings.SequenceEqual(known) ? known : settings;
+    }
+
+    /// <summary>Reads the master's ACL users. Returns <paramref name="known"/> if they are unchanged or cannot be read.</summary>
+    public async Task<IReadOnlyList<string>> ReadUsersAsync(IReadOnlyList<string> known, CancellationToken stop)
+    {
         var reply = await connection.CallAsync(["ACL", "LIST"], stop);
         if (reply.IsError)
         {

@@ -33,6 +33,9 @@ internal sealed class MasterOffsetCheckpoint(HostPort master, string replication
 
     public IReadOnlyList<string> Users { get; set; } = [];
 
+    /// <inheritdoc cref="Archives.RestorePoint.Settings"/>
+    public IReadOnlyList<string> Settings { get; set; } = [];
+
     /// <summary>
     /// The backup chains (each a snapshot and its log) whose logs have reached this checkpoint's replication offset in the same replication history.
     /// </summary>

@@ -73,7 +73,7 @@ internal sealed class RestorePointQueue(BackupRecorderContext run, ClusterLayout
             run.Warn("Slots", "some slots are assigned to no master, so keys in them are not recorded");
         }
 
-        var point = new RestorePoint(timeMs, positions, isOrdered, owners[0].Checkpoint.Users);
+        var point = new RestorePoint(timeMs, positions, isOrdered, owners[0].Checkpoint.Users) { Settings = owners[0].Checkpoint.Settings };
         run.Writer.AddPoint(point);
         if (run.LastPoint is null && run.IsContinuous)
         {

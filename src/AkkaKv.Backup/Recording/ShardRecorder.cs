@@ -14,6 +14,7 @@ internal sealed class ShardRecorder(BackupRecorderContext run, ClusterLayoutMoni
     private readonly CancellationTokenSource _closed = CancellationTokenSource.CreateLinkedTokenSource(stop);
     private readonly string _topic = $"Master of {name}";
     private IReadOnlyList<string> _users = [];
+    private IReadOnlyList<string> _settings = [];
     private MasterCheckpointClient? _probe;
     private BackupChainRecorder? _replacement;
     private long _retryAt = long.MinValue;
@@ -97,7 +98,13 @@ internal sealed class ShardRecorder(BackupRecorderContext run, ClusterLayoutMoni
         try
         {
             var checkpoint = await probe.TakeAsync(round, hold, closed);
-            checkpoint.Users = _users = await probe.ReadUsersAsync(_users, round.SeeksPoint && !run.IsContinuous, closed);
+            if (probe.IsCatalogDue(mustBeFresh: round.SeeksPoint && !run.IsContinuous))
+            {
+                _users = await probe.ReadUsersAsync(_users, closed);
+                _settings = await probe.ReadSettingsAsync(_settings, closed);
+            }
+
+            (checkpoint.Users, checkpoint.Settings) = (_users, _settings);
             return checkpoint;
         }
         catch (BackupException e) when (run.MayRetry(e))

@@ -11,6 +11,8 @@ internal sealed class ArchiveRestoreSource(JobEventLoop loop, IArchiveReader arc
 {
     public IReadOnlyList<string> Users => point.Users;
 
+    public IReadOnlyList<string> Settings => point.Settings;
+
     /// <summary>Whether verification has found that the source cluster was itself being restored when this restore point was taken.</summary>
     public bool IsHalfRestored { get; private set; }
 

@@ -10,6 +10,9 @@ internal interface IRestoreSource
     /// <summary>The backup's users, as lines of ACL LIST.</summary>
     IReadOnlyList<string> Users { get; }
 
+    /// <inheritdoc cref="Archives.RestorePoint.Settings"/>
+    IReadOnlyList<string> Settings => [];
+
     /// <summary>
     /// Reads and validates all data, and adds the keys to the local copy. The source is not needed afterwards. The report has the fields about the source.
     /// </summary>

@@ -120,6 +120,12 @@ internal static class RestoreJob
             warnings.Add("The backup has no keys of these slots. If their shard was lost, choose a time before the loss with --at.");
         }
 
+        var settings = options.WithSettings ? source.Settings : [];
+        if (options.WithSettings && settings.Count == 0)
+        {
+            warnings.Add("The backup has no settings. Only an archive has any, and only those that were set through a router.");
+        }
+
         report = report with
         {
             IsDryRun = options.IsDryRun,
@@ -130,6 +136,7 @@ internal static class RestoreJob
             Indexes = options.IsWhole ? indexes.Count : 0,
             Users = users.Restored,
             SkippedUsers = users.Skipped,
+            Settings = [.. settings.Select(SettingsRestorer.NameOf)],
             Warnings = warnings,
         };
         if (options.IsDryRun)
@@ -174,8 +181,17 @@ internal static class RestoreJob
         }
 
         await cluster.FinishAsync(stop);
+
+        // Settings come last, because some, such as min-replicas-to-write, could stop the restore's own writes.
+        var refused = await cluster.ConfigureAsync(settings, stop);
+        warnings.AddRange(refused.Values);
         progress.CompleteUntilMs = report.TimeMs;
-        return report with { Keys = after.Keys, Warnings = users.Warning is { } warning ? [.. warnings, warning] : warnings };
+        return report with
+        {
+            Keys = after.Keys,
+            Settings = [.. report.Settings.Except(refused.Keys)],
+            Warnings = users.Warning is { } warning ? [.. warnings, warning] : warnings,
+        };
     }
 
     private static async Task<TargetClusterState> AdmitAsync(ClusterRestoreTarget cluster, RestoreOptions options, CancellationToken stop)

@@ -9,6 +9,9 @@ internal sealed record RestoreOptions
     /// <summary>Whether the restore first removes the target cluster's keys, functions and search indexes, and overwrites its users.</summary>
     public bool Replaces { get; init; }
 
+    /// <summary>Whether the restore ends by giving the target the backup's settings.</summary>
+    public bool WithSettings { get; init; }
+
     public bool IsDryRun { get; init; }
 
     /// <summary>Only keys that match this glob are removed and written. Functions, search indexes and users stay as they are.</summary>

@@ -48,6 +48,9 @@ internal sealed record RestoreReport
     /// <summary>The backup's users that were not restored, each with the reason in parentheses.</summary>
     public IReadOnlyList<string> SkippedUsers { get; init; } = [];
 
+    /// <summary>The names of the settings that were applied.</summary>
+    public IReadOnlyList<string> Settings { get; init; } = [];
+
     /// <summary>Warnings about the restore for the operator, one sentence each.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 }

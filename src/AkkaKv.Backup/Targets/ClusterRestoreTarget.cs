@@ -109,6 +109,13 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
         await new LostShardDefinitions(_masters, _claim, slots).SupplyAsync(indexes, stop);
     }
 
+    /// <inheritdoc cref="SettingsRestorer.ApplyAsync"/>
+    public async Task<Dictionary<string, string>> ConfigureAsync(IEnumerable<string> settings, CancellationToken stop)
+    {
+        await DrainAsync(stop);
+        return await new SettingsRestorer(_masters).ApplyAsync(settings, stop);
+    }
+
     /// <summary>Executes a command on every shard of the target. If a shard refuses it, throws immediately; the target can still be used afterwards.</summary>
     public async Task BroadcastAsync(OwnedRequestArguments command, CancellationToken stop)
     {

@@ -50,7 +50,7 @@ internal static class ServerHandlers
         var commandLog = new CommandLogCommands(engine.Calls, engine.SlowLog);
         var hotKeys = new HotKeysCommands(engine.Calls);
         var hotKeysStart = new HotKeysStartCommand(engine.Calls);
-        var checkpoint = new CheckpointCommands(engine.Server);
+        var checkpoint = new CheckpointCommands(engine.Server, engine.Catalog);
         var failover = new Server.FailoverCommand(engine.Replication);
         var replication = new ReplicationCommands(
             engine.Server, engine.Replication, engine.Scripts, engine.Waiting, engine.Admission, engine.DemotedMasterClients, engine.MoveMarks);
@@ -182,6 +182,7 @@ internal static class ServerHandlers
             ("checkpoint|help", HelpCommand.Run),
             ("checkpoint|mark", checkpoint.Mark),
             ("checkpoint|nodes", checkpoint.Nodes),
+            ("checkpoint|settings", checkpoint.Settings),
             ("failover", failover.Run),
             ("psync", replication.Synchronize),
             ("replconf", replication.Configure),

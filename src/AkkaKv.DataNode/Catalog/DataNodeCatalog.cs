@@ -179,6 +179,9 @@ internal sealed class DataNodeCatalog : ICatalogHost
     public void ChangedLocally(CatalogKey key) => _local.ChangedLocally(key);
 
     /// <inheritdoc/>
+    public string? FindAgreed(CatalogKey key) => _local.Find(key)?.Value;
+
+    /// <inheritdoc/>
     public CatalogWrite? FindShared(CatalogKey key) => _local.FindShared(key);
 
     /// <inheritdoc/>

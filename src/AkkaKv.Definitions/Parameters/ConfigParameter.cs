@@ -21,6 +21,9 @@ public abstract class ConfigParameter(string name, string? alias, string? path, 
     /// <summary>Whether a value that is set through a router applies to all shards, and so is kept in the cluster's catalog.</summary>
     public bool IsClusterWide => !Is(SettingTraits.Fixed | SettingTraits.PerNode | SettingTraits.PerShard | SettingTraits.HoconOnly);
 
+    /// <summary>Whether a backup has the catalog's value. Archives are not encrypted, so they have no logins.</summary>
+    public bool IsBackedUp => IsClusterWide && !Is(SettingTraits.Password | SettingTraits.Secret);
+
     /// <summary>The type of the parameter's values.</summary>
     public abstract SettingType Type { get; }
 

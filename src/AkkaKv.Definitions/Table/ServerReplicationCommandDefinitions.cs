@@ -38,6 +38,12 @@ internal static class ServerReplicationCommandDefinitions
                     Summary = "Lists the masters and data nodes, also through a router.",
                     Complexity = "O(N)",
                 },
+                new("settings", 2, "7.4.0", Admin | NoScript | Loading | Stale)
+                {
+                    Routing = RoutingRules.AnyShard,
+                    Summary = "Lists the settings in the cluster's catalog, without passwords.",
+                    Complexity = "O(N)",
+                },
             ],
         },
         new("failover", -1, "6.2.0", Admin | NoScript | Stale)

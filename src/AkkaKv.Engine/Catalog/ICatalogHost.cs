@@ -18,6 +18,9 @@ public interface ICatalogHost
     /// <summary>Called after a client has changed a value on this node alone.</summary>
     void ChangedLocally(CatalogKey key);
 
+    /// <summary>The value of the catalog's entry; null if there is none.</summary>
+    string? FindAgreed(CatalogKey key);
+
     /// <summary>The value on which a change through a router builds, if a command at this node has replaced it; otherwise null.</summary>
     CatalogWrite? FindShared(CatalogKey key);
 

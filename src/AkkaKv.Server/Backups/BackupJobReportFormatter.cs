@@ -104,6 +104,7 @@ internal static class BackupJobReportFormatter
             .. If(report.Indexes > 0, $"Search indexes: {report.Indexes}."),
             .. If(report.Users.Count > 0, $"Users: {string.Join(", ", report.Users)}."),
             .. If(report.SkippedUsers.Count > 0, $"Users left as they are: {string.Join(", ", report.SkippedUsers)}."),
+            .. If(report.Settings.Count > 0, $"Settings: {string.Join(", ", report.Settings)}."),
             .. report.Warnings.Select(warning => $"Warning: {warning}"),
             .. If(report is { IsDryRun: true, KeysBefore: > 0 }, "With --replace, the target's keys are DELETED first, also those written after the backup. "
                 + "With --match or --slots, only the matching ones are."),
@@ -127,6 +128,7 @@ internal static class BackupJobReportFormatter
             ["indexes"] = report.Indexes,
             ["users"] = Array(report.Users),
             ["skipped_users"] = Array(report.SkippedUsers),
+            ["settings"] = Array(report.Settings),
             ["warnings"] = Array(report.Warnings),
         });
 

@@ -37,6 +37,7 @@ internal sealed class CopyCommand
     {
         Description = "Cut over or promote although keys, indexes or users that AkkaKv cannot hold were left out. Without it, they are listed.",
     };
+    private readonly Option<bool> _withSettings = new("--with-settings") { Description = "Also copy the settings that are set through the source's routers." };
     private readonly Command _command;
     private readonly MetricsPortOption _metrics;
     private readonly SourceOrTargetServerOptions _from;
@@ -47,7 +48,7 @@ internal sealed class CopyCommand
         _command = new Command(
             "copy", "Keep a live copy of Redis, Valkey or AkkaKv. A running copy cuts over at SIGUSR1, or when the line \"cutover\" is piped to it.")
         {
-            _replace, _cutover, _pause, _workDirectory, _promote, _force, _acceptDataLoss,
+            _replace, _withSettings, _cutover, _pause, _workDirectory, _promote, _force, _acceptDataLoss,
         };
         _metrics = new MetricsPortOption(_command, "akkakv_copy");
         (_from, _to) = (new SourceOrTargetServerOptions(_command, "--from"), new SourceOrTargetServerOptions(_command, "--to"));
@@ -67,6 +68,7 @@ internal sealed class CopyCommand
         {
             WorkDirectory = Path.GetFullPath(parsed.GetValue(_workDirectory) is { Length: > 0 } directory ? directory : DefaultDirectory(to.Address)),
             Replaces = parsed.GetValue(_replace),
+            WithSettings = parsed.GetValue(_withSettings),
             Forces = parsed.GetValue(_force),
             AcceptsDataLoss = parsed.GetValue(_acceptDataLoss),
             PauseMs = CommandLineTimeFormat.ReadDuration(parsed, _pause) ?? 0,

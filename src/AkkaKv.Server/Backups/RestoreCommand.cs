@@ -21,6 +21,7 @@ internal static class RestoreCommand
             HelpName = "time",
         };
         var replace = new Option<bool>("--replace") { Description = "Delete the target's keys first; with --match or --slots, only the chosen ones." };
+        var settings = new Option<bool>("--with-settings") { Description = "Also apply the settings that were set through the source's routers." };
         var dryRun = new Option<bool>("--dry-run") { Description = "Check the files and the target, say what would happen, and change nothing." };
         var match = new Option<string?>("--match") { Description = "Restore only the keys that match a pattern of SCAN.", HelpName = "pattern" };
         var slots = new Option<string?>("--slots") { Description = "Restore only the keys of these hash slots, as 0-99,200.", HelpName = "ranges" };
@@ -29,7 +30,10 @@ internal static class RestoreCommand
             Description = "Where to keep a local copy of the data meanwhile. The default is the directory for temporary files.",
             HelpName = "directory",
         };
-        var command = new Command("restore", "Write a backup into a cluster with any number of shards.") { source, at, replace, dryRun, match, slots, work };
+        var command = new Command("restore", "Write a backup into a cluster with any number of shards.")
+        {
+            source, at, replace, settings, dryRun, match, slots, work,
+        };
         var store = new ArchiveStoreOption(command);
         var to = new SourceOrTargetServerOptions(command, "--to");
         return BackupJobContext.Attach(command,
@@ -41,6 +45,7 @@ internal static class RestoreCommand
             {
                 AtMs = parsed.GetValue(at) is { } time ? ReadTime(time) : null,
                 Replaces = parsed.GetValue(replace),
+                WithSettings = parsed.GetValue(settings),
                 IsDryRun = parsed.GetValue(dryRun),
                 Match = parsed.GetValue(match) is { } pattern ? Encoding.UTF8.GetBytes(pattern) : null,
                 Slots = parsed.GetValue(slots) is { } ranges ? ReadSlots(ranges) : SlotSet.All,

@@ -64,6 +64,38 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : RestoreJobTestBa
     }
 
     [Fact]
+    public void The_settings_of_the_catalog_are_restored_on_request_and_no_password_is_in_the_archive()
+    {
+        Start(Sharded(2));
+        var target = StartAnother(Sharded(2));
+        AwaitFeatureLevel();
+        Do(World, "SET key value", "CONFIG SET lfu-log-factor 7 min-replicas-to-write 5 masterauth hidden");
+        Assert.Equal("OK", Ask(Router, "CONFIG", "SET", "save", "900 1"));
+        Assert.All(World.DataHosts, node => Assert.Equal("OK", Ask(node, "CONFIG", "SET", "lfu-log-factor", "8", "hz", "20")));
+        Create();
+        Assert.DoesNotContain(Tool.Disk.Snapshot().Files, file => file.Bytes.AsSpan().IndexOf("hidden"u8) >= 0);
+
+        Assert.Empty(Restore(target, new()).Settings);
+        Restore(target, new() { Replaces = true, WithSettings = true, IsDryRun = true });
+        AssertSettings("10", "0");
+        var report = Restore(target, new() { Replaces = true, WithSettings = true });
+
+        Assert.Equal(["lfu-log-factor", "min-replicas-to-write", "save"], report.Settings.Order());
+        Assert.Empty(report.Warnings);
+        SimulatedHost[] nodes = [.. target.DataHosts];
+        Stop(nodes[^1]);
+        Restart(nodes[^1]);
+        AwaitReply("PONG", nodes[^1], "PING");
+        AssertSettings("7", "5");
+        Assert.Equal("900 1", ValueAt(nodes[^1], "save"));
+
+        string ValueAt(SimulatedHost node, string name) => Call(node, "CONFIG", "GET", name)[1].Text;
+
+        void AssertSettings(string factor, string replicas) => Assert.All(target.DataHosts, node =>
+            Assert.Equal((factor, replicas, "10"), (ValueAt(node, "lfu-log-factor"), ValueAt(node, "min-replicas-to-write"), ValueAt(node, "hz"))));
+    }
+
+    [Fact]
     public void A_restore_waits_for_its_target_and_says_that_users_are_unsaved_without_an_ACL_file()
     {
         Start(SingleServer with { SentinelTuning = ["sentinel.hold-feature-level=on"] });

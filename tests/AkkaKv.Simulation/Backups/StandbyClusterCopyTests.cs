@@ -26,6 +26,23 @@ public sealed class StandbyClusterCopyTests(ITestOutputHelper output) : ClusterC
         }
     }
 
+    [Theory]
+    [InlineData(false, "10")]
+    [InlineData(true, "8")]
+    public void The_settings_of_the_catalog_are_copied_on_request(bool withSettings, string expected)
+    {
+        StartBoth(Sharded(2));
+        AwaitFeatureLevel();
+        Assert.Equal("OK", Ask(From, "CONFIG", "SET", "lfu-log-factor", "7"));
+        var copy = Follow(Usual with { WithSettings = withSettings });
+        Assert.Equal("OK", Ask(From, "CONFIG", "SET", "lfu-log-factor", "8"));
+        World.Run(3_000);
+
+        CutOver(copy);
+
+        Assert.All(Target.DataHosts, node => Assert.Equal(expected, Call(node, "CONFIG", "GET", "lfu-log-factor")[1].Text));
+    }
+
     [Fact]
     public void A_target_with_keys_is_refused_unless_it_may_be_replaced()
     {

@@ -4,10 +4,10 @@ using System.Text.Json.Serialization;
 namespace AkkaKv.Backup.Archives.Format;
 
 /// <summary>
-/// Consecutive restore points with the same backup chains, slots and users. Each row is one restore point: its time, 1 if all shards were captured at the same
-/// moment or else 0, and its offset in each chain.
+/// Consecutive restore points with the same backup chains, slots, users and settings. Each row is one restore point: its time, 1 if all shards were captured at
+/// the same moment or else 0, and its offset in each chain.
 /// </summary>
-internal sealed record RestorePointGroup(string[] Chains, string[] Slots, string[] Users, List<long[]> Rows);
+internal sealed record RestorePointGroup(string[] Chains, string[] Slots, string[] Users, List<long[]> Rows, string[]? Settings = null);
 
 /// <summary>Converts restore points to and from JSON, as <see cref="RestorePointGroup"/>s.</summary>
 internal sealed class RestorePointsJsonConverter : JsonConverter<RestorePoint[]>
@@ -21,7 +21,7 @@ internal sealed class RestorePointsJsonConverter : JsonConverter<RestorePoint[]>
         {
             var slots = Array.ConvertAll(group.Slots, text => SlotSet.TryParse(text, out var set) ? set : throw new JsonException());
             if (slots.Length != group.Chains.Length || !group.Chains.All(ArchivePathNames.IsChainId)
-                || group.Rows.Any(row => row.Length != FirstOffset + slots.Length))
+                || group.Rows.Any(row => row.Length != FirstOffset + slots.Length) || group.Settings?.Contains(null) == true)
             {
                 throw new JsonException();
             }
@@ -29,7 +29,10 @@ internal sealed class RestorePointsJsonConverter : JsonConverter<RestorePoint[]>
             foreach (var row in group.Rows)
             {
                 points.Add(new RestorePoint(
-                    row[0], [.. group.Chains.Select((chain, i) => new ShardRestorePosition(chain, row[FirstOffset + i], slots[i]))], row[1] == 1, group.Users));
+                    row[0], [.. group.Chains.Select((chain, i) => new ShardRestorePosition(chain, row[FirstOffset + i], slots[i]))], row[1] == 1, group.Users)
+                {
+                    Settings = group.Settings ?? [],
+                });
             }
         }
 
@@ -44,7 +47,8 @@ internal sealed class RestorePointsJsonConverter : JsonConverter<RestorePoint[]>
             if (i == 0 || !HaveSameGroup(value[i - 1], point))
             {
                 groups.Add(new RestorePointGroup(
-                    [.. point.Shards.Select(shard => shard.ChainId)], [.. point.Shards.Select(shard => shard.Slots.ToString())], [.. point.Users], []));
+                    [.. point.Shards.Select(shard => shard.ChainId)], [.. point.Shards.Select(shard => shard.Slots.ToString())], [.. point.Users], [],
+                    point.Settings.Count > 0 ? [.. point.Settings] : null));
             }
 
             groups[^1].Rows.Add([point.TimeMs, point.IsOrdered ? 1 : 0, .. point.Shards.Select(shard => shard.Offset)]);
@@ -54,6 +58,6 @@ internal sealed class RestorePointsJsonConverter : JsonConverter<RestorePoint[]>
     }
 
     private static bool HaveSameGroup(RestorePoint a, RestorePoint b) =>
-        a.Users.SequenceEqual(b.Users) && a.Shards.Select(shard => (shard.ChainId, shard.Slots))
+        a.Users.SequenceEqual(b.Users) && a.Settings.SequenceEqual(b.Settings) && a.Shards.Select(shard => (shard.ChainId, shard.Slots))
             .SequenceEqual(b.Shards.Select(shard => (shard.ChainId, shard.Slots)));
 }

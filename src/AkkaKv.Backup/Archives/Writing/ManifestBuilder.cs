@@ -127,7 +127,7 @@ internal sealed class ManifestBuilder(BackupFolder backup, ManifestPageWriter pa
     }
 
     private static bool HaveSameState(RestorePoint a, RestorePoint b) =>
-        a.IsOrdered == b.IsOrdered && a.Shards.SequenceEqual(b.Shards) && a.Users.SequenceEqual(b.Users);
+        a.IsOrdered == b.IsOrdered && a.Shards.SequenceEqual(b.Shards) && a.Users.SequenceEqual(b.Users) && a.Settings.SequenceEqual(b.Settings);
 
     private async Task<ManifestChainEntry> ChangeAsync(ManifestChainEntry chain, BackupChainUpdate change)
     {

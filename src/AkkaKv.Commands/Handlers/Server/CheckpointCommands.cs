@@ -1,9 +1,12 @@
+using System.Text;
+using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Catalog;
 using AkkaKv.Engine.Host;
 
 namespace AkkaKv.Commands.Handlers.Server;
 
 /// <summary>CHECKPOINT, with which a backup finds mutually consistent offsets in the replication streams of all shards.</summary>
-internal sealed class CheckpointCommands(IServerControl server)
+internal sealed class CheckpointCommands(IServerControl server, CatalogGate catalog)
 {
     private const int HoldMaxMs = 1000;
 
@@ -33,6 +36,18 @@ internal sealed class CheckpointCommands(IServerControl server)
     public void Commit(CommandContext context) => Find(context)?.Commit(context.Session);
 
     public void Nodes(CommandContext context) => Find(context)?.ListNodes(context.Session);
+
+    /// <summary>Gives the catalog's values, not this node's, as pairs of name and value.</summary>
+    public void Settings(CommandContext context)
+    {
+        List<string> words =
+        [
+            .. ConfigTable.All.Where(parameter => parameter.IsBackedUp).SelectMany(IEnumerable<string> (parameter) =>
+                catalog.Host?.FindAgreed(CatalogValues.KeyOf(parameter)) is { } value ? [parameter.Name, value] : []),
+        ];
+        context.Reply.Array(words.Count);
+        words.ForEach(word => context.Reply.Bulk(Encoding.UTF8.GetBytes(word)));
+    }
 
     private ICheckpointCommandHost? Find(CommandContext context)
     {
