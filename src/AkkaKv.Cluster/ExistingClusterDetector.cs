@@ -11,6 +11,13 @@ public sealed record NodeBootstrapReport(string ShardName, int ShardSize, bool H
 {
     /// <summary>Half of the shard's nodes, rounded up: the fewest nodes that are sure to include one node of every majority.</summary>
     internal int Half => (ShardSize + 1) / 2;
+
+    /// <summary>
+    /// Whether the reports of one shard's nodes are sure to include one that knows the newest slot map or catalog. A node without one may have lost its disk,
+    /// so its report counts only once all nodes of the shard have reported.
+    /// </summary>
+    public static bool AreEnough(IReadOnlyList<NodeBootstrapReport> reports, int withCopy) =>
+        reports.Count > 0 && (withCopy >= reports.Max(node => node.Half) || reports.Count >= reports.Max(node => node.ShardSize));
 }
 
 /// <summary>
@@ -108,11 +115,5 @@ public sealed class ExistingClusterDetector
 
     private bool CanServe(string shard) => Of(shard) is { Count: > 0 } nodes && nodes.Count >= nodes.Max(node => node.HasQuorum ? node.Half : 1);
 
-    /// <summary>
-    /// Whether enough of a shard's nodes have reported their slot map version. A node that has no slot map may have lost its disk, so its report counts only
-    /// once all nodes of the shard have reported.
-    /// </summary>
-    private bool HasEnoughReports(string shard) =>
-        Of(shard) is { Count: > 0 } nodes
-            && (nodes.Count(node => node.MapVersion > 0) >= nodes.Max(node => node.Half) || nodes.Count >= nodes.Max(node => node.ShardSize));
+    private bool HasEnoughReports(string shard) => NodeBootstrapReport.AreEnough(Of(shard), Of(shard).Count(node => node.MapVersion > 0));
 }

@@ -129,13 +129,12 @@ internal sealed class CatalogFollowers(Func<IEnumerable<string>?> shardsWithSlot
         node.Mailbox?.Post(new CatalogMessage(new CatalogEnvelope { Chosen = catalog }));
     }
 
-    /// <summary>Once a node has shown that there was a catalog, a node without one may have lost its disk, and counts only if all have reported.</summary>
+    /// <summary>Until a node has shown that there was a catalog, the lack of one is no sign of a lost disk.</summary>
     private bool HasEnoughReports(string shard)
     {
         var nodes = _nodes.Values.Where(node => node.Announcement?.Witness?.ShardName == shard).ToList();
-        var size = nodes.Select(node => node.Announcement!.Witness!.ShardSize).DefaultIfEmpty(1).Max();
-        var hadCatalog = NewestVersion > 0;
-        return nodes.Count >= size || nodes.Count(node => node.Report.Version > 0 || !hadCatalog) >= (size + 1) / 2;
+        var withCopy = NewestVersion > 0 ? nodes.Count(node => node.Report.Version > 0) : nodes.Count;
+        return NodeBootstrapReport.AreEnough(nodes.ConvertAll(node => node.Announcement!.Witness!), withCopy);
     }
 
     private sealed class Follower

@@ -34,7 +34,7 @@ internal sealed class SentinelCatalog
     private readonly DeclaredVoters _voters;
     private readonly CatalogFile _file;
     private readonly CatalogFollowers _followers;
-    private readonly Queue<ConsensusEffect<ClusterCatalog>> _todo = new();
+    private readonly ConsensusEffectQueue<ClusterCatalog> _todo;
     private readonly Dictionary<ulong, (ulong BaseId, long Since, long AskedAt, IMailbox Master)> _changes = [];
 
     /// <summary>The state that is on the disk, or is being written.</summary>
@@ -46,7 +46,6 @@ internal sealed class SentinelCatalog
     /// <summary>The last announcement of a chosen catalog that this sentinel has made or taken, for sentinels that lack it.</summary>
     private ValueChosen<ClusterCatalog>? _announced;
     private long _explainAt;
-    private bool _isWriting;
     private volatile bool _isFileBusy;
     private bool _isFailing;
 
@@ -63,6 +62,7 @@ internal sealed class SentinelCatalog
                 .Select(name => SentinelIds.Of(settings.Cluster.Name, name)));
         _followers = new CatalogFollowers(
             () => shards is null ? [""] : shards.Slots.View.Map is { } map ? map.Shards.Where((_, index) => map.HasSlots(index)) : null, Now);
+        _todo = new(Write, Send, chosen => _followers.Publish(Chosen = chosen, Now));
         _file = new CatalogFile(machine.Disk, settings.StateDirectory, CatalogFile.SentinelName);
         var (catalog, record) = _file.Read(log);
         _state = new ConsensusState<ClusterCatalog>(CatalogEncoding.Decode(record.Promised), CatalogEncoding.Decode(record.AcceptedIn), catalog);
@@ -200,7 +200,7 @@ internal sealed class SentinelCatalog
         }
 
         // The last process may have been killed before its fsync, and this one is about to rely on what it has read.
-        _todo.Enqueue(new PersistConsensusState<ClusterCatalog>(_state));
+        _todo.Perform(new PersistConsensusState<ClusterCatalog>(_state));
         _followers.KeepOnly(_profile.ClusterId);
         _explainAt = Now + ExplainEveryMs;
         var first = ClusterCatalog.First(_profile.ClusterId, _machine.Random.NextUInt64() | 1);
@@ -218,10 +218,9 @@ internal sealed class SentinelCatalog
         {
             List<ConsensusEffect<ClusterCatalog>> effects = [];
             consensus.Step(Now, message, effects);
-            effects.ForEach(_todo.Enqueue);
+            _todo.Perform(effects);
         }
 
-        Perform();
         ReviewChanges();
         if (Now >= _explainAt && consensus.Obstacle is { } obstacle)
         {
@@ -257,43 +256,15 @@ internal sealed class SentinelCatalog
         }
     }
 
-    private void Perform()
-    {
-        while (!_isWriting && _todo.TryDequeue(out var effect))
-        {
-            switch (effect)
-            {
-                case PersistConsensusState<ClusterCatalog> persist:
-                    (_isWriting, _state) = (true, persist.Memory);
-                    Write();
-                    break;
-                case SendConsensusMessage<ClusterCatalog> send:
-                    Send(send);
-                    break;
-                case ValueLearned<ClusterCatalog> learned:
-                    _followers.Publish(Chosen = learned.Value, Now);
-                    break;
-            }
-        }
-    }
-
     private void Send(SendConsensusMessage<ClusterCatalog> send)
     {
         _announced = send.Message as ValueChosen<ClusterCatalog> ?? _announced;
-        var message = Wrap(CatalogConsensus.Encode(send.Message, Chosen));
-        if (send.SentinelId is { } id)
-        {
-            _peers.Tell(id, message);
-        }
-        else
-        {
-            _peers.TellAll(message);
-        }
+        _peers.Send(send.SentinelId, Wrap(CatalogConsensus.Encode(send.Message, Chosen)));
     }
 
-    private void Write()
+    private void Write(ConsensusState<ClusterCatalog> state)
     {
-        var state = _state;
+        _state = state;
         _isFileBusy = true;
         _machine.Workers.Run(() =>
         {
@@ -322,13 +293,14 @@ internal sealed class SentinelCatalog
             _log.Error("Cannot write {0}; this sentinel takes no part in changes of the catalog until it can: {1}", _file.FilePath, problem);
         }
 
-        _isWriting = _isFailing = problem is not null;
+        _isFailing = problem is not null;
         if (_isFailing)
         {
-            _scheduler.StartTimer(CatalogFile.SentinelName, TimeSpan.FromMilliseconds(WriteAgainAfterMs), Write);
+            _scheduler.StartTimer(CatalogFile.SentinelName, TimeSpan.FromMilliseconds(WriteAgainAfterMs), () => Write(_state));
         }
         else
         {
+            _todo.OnWritten();
             Step(null);
         }
     }

@@ -54,6 +54,19 @@ internal sealed class SentinelPeers(string myId, IClusterLinks links)
     /// <summary>Sends a message to one sentinel, if it is known.</summary>
     public void Tell(string id, object message) => _peers.GetValueOrDefault(id)?.Post(message);
 
+    /// <summary>Sends a message to one sentinel, or to all if the id is null.</summary>
+    public void Send(string? id, object message)
+    {
+        if (id is null)
+        {
+            TellAll(message);
+        }
+        else
+        {
+            Tell(id, message);
+        }
+    }
+
     /// <summary>Sends a message to all other sentinels.</summary>
     public void TellAll(object message)
     {

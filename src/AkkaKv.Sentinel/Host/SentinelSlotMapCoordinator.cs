@@ -26,10 +26,7 @@ internal sealed class SentinelSlotMapCoordinator(
     private const long ExplainAfterMs = 5_000;
     private const long ExplainEveryMs = 30_000;
 
-    private readonly Queue<ConsensusEffect<SlotMap>> _todo = new();
-    private readonly List<ConsensusEffect<SlotMap>> _outbox = [];
     private readonly Dictionary<(string Host, int Port), string> _hostnames = [];
-    private bool _isWriting;
     private long _explainAt = clock.SentinelMs() + ExplainAfterMs;
     private volatile SlotMapFence _fence = new(agreement.Accepted, null);
 
@@ -42,19 +39,16 @@ internal sealed class SentinelSlotMapCoordinator(
     /// <summary>The latest time at which <see cref="Step"/> must be called again to drive the slot map consensus.</summary>
     public long NextDeadline => agreement.NextDeadline;
 
+    private ConsensusEffectQueue<SlotMap> Effects => field ??= new(Persist, send => peers.Send(send.SentinelId, send.Message), Learn);
+
     /// <summary>Advances the consensus on the slot map with another sentinel's message, or after a timer if the message is null.</summary>
     public void Step(ConsensusMessage<SlotMap>? message)
     {
-        agreement.Step(clock.SentinelMs(), message, _outbox);
+        List<ConsensusEffect<SlotMap>> effects = [];
+        agreement.Step(clock.SentinelMs(), message, effects);
         // Make the accepted slot map version visible to other threads before sending any message that reports the acceptance.
         _fence = new SlotMapFence(agreement.Accepted, View.Map);
-        foreach (var effect in _outbox)
-        {
-            _todo.Enqueue(effect);
-        }
-
-        _outbox.Clear();
-        Perform();
+        Effects.Perform(effects);
         if (clock.SentinelMs() < _explainAt || agreement.Obstacle is not { } obstacle)
         {
             return;
@@ -190,31 +184,18 @@ internal sealed class SentinelSlotMapCoordinator(
         ownNode.Post(news);
     }
 
-    private void Perform()
+    private void Persist(ConsensusState<SlotMap> state)
     {
-        while (!_isWriting && _todo.TryDequeue(out var effect))
-        {
-            switch (effect)
-            {
-                case PersistConsensusState<SlotMap> remember:
-                    _isWriting = true;
-                    journal.Change(journal.State with { Slots = remember.Memory }, OnWritten);
-                    writer.Schedule();
-                    break;
-                case SendConsensusMessage<SlotMap> { SentinelId: { } id } one:
-                    peers.Tell(id, one.Message);
-                    break;
-                case SendConsensusMessage<SlotMap> all:
-                    peers.TellAll(all.Message);
-                    break;
-                case ValueLearned<SlotMap> learned:
-                    Learn(View.With(learned.Value), new ShardLayoutUpdate(learned.Value, []));
-                    _fence = _fence with { Published = View.Map };
-                    log.Info("The slot map has {0}", learned.Value);
-                    WarmUp(learned.Value);
-                    break;
-            }
-        }
+        journal.Change(journal.State with { Slots = state }, Effects.OnWritten);
+        writer.Schedule();
+    }
+
+    private void Learn(SlotMap map)
+    {
+        Learn(View.With(map), new ShardLayoutUpdate(map, []));
+        _fence = _fence with { Published = View.Map };
+        log.Info("The slot map has {0}", map);
+        WarmUp(map);
     }
 
     /// <summary>
@@ -227,11 +208,5 @@ internal sealed class SentinelSlotMapCoordinator(
         {
             _ = map.Complete(move.Id)?.ToString();
         }
-    }
-
-    private void OnWritten()
-    {
-        _isWriting = false;
-        Perform();
     }
 }
