@@ -167,7 +167,7 @@ internal sealed class CatalogChangePlanner(CommandEngine engine, ClientSession s
 
     private void AddLibraries(string subcommand, in RequestArguments request)
     {
-        if (FunctionCommands.ReadChange(subcommand, request) is not { } change)
+        if (LibraryChange.Read(subcommand, request, out _) is not { } change)
         {
             return;
         }

@@ -169,6 +169,15 @@ public sealed record RoutingRule(RoutingTarget To, ReplyMergeMode Merge = ReplyM
     /// </summary>
     public bool HasJsonTriplets { get; init; }
 
+    /// <summary>Whether one master can make the change for all shards, once the cluster has a catalog.</summary>
+    public bool IsMadeByCatalog { get; init; }
+
+    /// <summary>
+    /// For a deletion of something that may be in the catalog or belong to one shard: the error of a shard that lacks it. That is the reply only if all
+    /// shards give it. With a catalog, shards that are down are left out, because the first master that has the thing deletes it for all.
+    /// </summary>
+    public byte[]? NotFoundError { get; init; }
+
     /// <summary>The error text for a refused command.</summary>
     public string Reason { get; init; } = "";
 
@@ -184,6 +193,8 @@ internal static class RoutingRules
     public static RoutingRule AnyShard { get; } = new(RoutingTarget.AnyShard);
 
     public static RoutingRule ChangeAll { get; } = new(RoutingTarget.AllShards) { Changes = true };
+
+    public static RoutingRule ChangeCatalog { get; } = ChangeAll with { IsMadeByCatalog = true };
 
     public static RoutingRule ByCursor { get; } = new(RoutingTarget.Cursor);
 

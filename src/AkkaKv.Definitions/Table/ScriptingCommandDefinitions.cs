@@ -64,7 +64,7 @@ internal static class ScriptingCommandDefinitions
                 new("delete", 3, "7.0.0", Write | NoScript)
                 {
                     Categories = AclCategories.Scripting,
-                    Routing = RoutingRules.ChangeAll,
+                    Routing = RoutingRules.ChangeAll with { NotFoundError = [.. "-ERR Library not found"u8] },
                     ChangesCatalog = true,
                     Summary = "Removes a library.",
                     Tips = "request_policy:all_shards response_policy:all_succeeded",
@@ -115,7 +115,7 @@ internal static class ScriptingCommandDefinitions
                 new("load", -3, "7.0.0", Write | DenyOom | NoScript | MayReplicate)
                 {
                     Categories = AclCategories.Scripting,
-                    Routing = RoutingRules.ChangeAll,
+                    Routing = RoutingRules.ChangeCatalog,
                     ChangesCatalog = true,
                     Summary = "Adds a library.",
                     Tips = "request_policy:all_shards response_policy:all_succeeded",
@@ -125,7 +125,7 @@ internal static class ScriptingCommandDefinitions
                 new("restore", -3, "7.0.0", Write | DenyOom | NoScript)
                 {
                     Categories = AclCategories.Scripting,
-                    Routing = RoutingRules.ChangeAll,
+                    Routing = RoutingRules.ChangeCatalog,
                     ChangesCatalog = true,
                     Summary = "Adds serialized libraries.",
                     Tips = "request_policy:all_shards response_policy:all_succeeded",

@@ -106,7 +106,7 @@ internal static class ServerInspectionCommandDefinitions
                 },
                 new("set", -4, "2.0.0", Admin | NoScript | Loading | Stale)
                 {
-                    Routing = RoutingRules.ChangeAll.And(RouterAction.Configure),
+                    Routing = RoutingRules.ChangeCatalog.And(RouterAction.Configure),
                     ChangesCatalog = true,
                     Summary = "Changes settings; all of them or none.",
                     Tips = "request_policy:all_nodes response_policy:all_succeeded",

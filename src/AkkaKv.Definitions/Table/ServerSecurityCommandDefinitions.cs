@@ -22,7 +22,7 @@ internal static class ServerSecurityCommandDefinitions
                 },
                 new("deluser", -3, "6.0.0", Admin | NoScript | Loading | Stale)
                 {
-                    Routing = RoutingRules.ChangeAll,
+                    Routing = RoutingRules.ChangeCatalog,
                     ChangesCatalog = true,
                     Summary = "Removes users and closes their connections.",
                     Syntax = "username+",
@@ -82,7 +82,7 @@ internal static class ServerSecurityCommandDefinitions
                 },
                 new("setuser", -3, "6.0.0", Admin | NoScript | Loading | Stale)
                 {
-                    Routing = RoutingRules.ChangeAll.And(RouterAction.Configure),
+                    Routing = RoutingRules.ChangeCatalog.And(RouterAction.Configure),
                     ChangesCatalog = true,
                     Summary = "Creates a user or changes its rules.",
                     Syntax = "username [rule+]",

@@ -113,19 +113,18 @@ internal sealed class ShardRequestFanOut(RoutedClient client)
 
     /// <summary>
     /// Whether one master can make a change for all, through the catalog. A shard's own settings are not in it, and neither are the libraries that were loaded
-    /// at a master, which a flush or deletion must remove too, or the keys.
+    /// at a master, which a restore with FLUSH must remove too.
     /// </summary>
     private bool IsForCatalog(RoutedRequest request)
     {
-        if (request.Command.Row is not { ChangesCatalog: true } row || !client.Loop.Common.HasCatalog)
+        if (!request.Command.Rule.IsMadeByCatalog || !client.Loop.Common.HasCatalog)
         {
             return false;
         }
 
         var arguments = Pool.Parse(request);
-        return row.Name switch
+        return request.Command.Row!.Name switch
         {
-            "flush" or "delete" or "flushall" or "flushdb" => false,
             "restore" => !arguments.Is(arguments.Count - 1, "FLUSH"u8),
             "set" => !arguments.ToList().Where((_, index) => index % 2 == 0)
                 .Any(name => ConfigTable.Find(Encoding.UTF8.GetString(name))?.Is(SettingTraits.PerShard) == true),
@@ -152,7 +151,7 @@ internal sealed class ShardRequestFanOut(RoutedClient client)
         var wanted = Shards.All.Where(shard => request.Command.Rule.To switch
         {
             RoutingTarget.LiveShards => shard is { IsInUse: true, IsUp: true },
-            _ when request.Command.Name == "function|delete" && client.Loop.Common.HasCatalog => shard is { IsInUse: true, IsUp: true },
+            _ when request.Command.Rule.NotFoundError is not null && client.Loop.Common.HasCatalog => shard is { IsInUse: true, IsUp: true },
             RoutingTarget.WrittenShards => shard.IsInUse && client.Routes.Of(shard).HasWrites,
             RoutingTarget.Owners => shard.HasSlots,
             _ => shard.IsInUse,

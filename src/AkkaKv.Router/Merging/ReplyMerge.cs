@@ -28,10 +28,9 @@ internal static class ReplyMerge
             replies.RemoveAll(IsError);
         }
 
-        // The first master that has a library deletes it for all, through the catalog.
-        if (request.Command.Name == "function|delete" && !replies.TrueForAll(IsUnknownLibrary))
+        if (request.Command.Rule.NotFoundError is { } notFound && replies.Exists(reply => !reply.Span.StartsWith(notFound)))
         {
-            replies.RemoveAll(IsUnknownLibrary);
+            replies.RemoveAll(reply => reply.Span.StartsWith(notFound));
         }
 
         if (by == ReplyMergeMode.IndexInfo && replies.Find(IsUnknownIndex) is { } unknown && !replies.TrueForAll(IsError))
@@ -118,8 +117,6 @@ internal static class ReplyMerge
     public static string ReasonOf(ReadOnlySpan<byte> error) => Encoding.UTF8.GetString(error[1..]).Split(ReasonEnds, StringSplitOptions.None)[0];
 
     private static bool IsError(ByteBuffer reply) => RouterErrors.IsError(reply.Span);
-
-    private static bool IsUnknownLibrary(ByteBuffer reply) => reply.Span.StartsWith("-ERR Library not found"u8);
 
     private static bool IsUnknownIndex(ByteBuffer reply) => reply.Span.StartsWith("-Unknown index name"u8);
 

@@ -5,7 +5,7 @@ namespace AkkaKv.Simulation.Moves;
 
 /// <summary>
 /// Checks that a new shard serves no client before it has the cluster's ACL users. An operator creates a user through a router, and a client probes each new
-/// node from its start. Users are only kept in memory, so the check applies only until a data node exits.
+/// node from its start. Below the feature level of the catalog an exit of a data node can lose the user, so a probe counts only until the next exit.
 /// </summary>
 internal sealed class NewShardAclChecker
 {

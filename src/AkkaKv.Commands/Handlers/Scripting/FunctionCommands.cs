@@ -13,21 +13,12 @@ internal sealed class FunctionCommands(ScriptEngine scripts, NonKeyStateTransfer
 {
     public void Load(CommandContext context)
     {
-        bool replace = false;
-        int next = 2;
-        while (next < context.Args.Count - 1)
+        if (Read(context) is not { } change)
         {
-            if (!context.IsWord(next, "REPLACE"u8))
-            {
-                context.Reply.Error($"ERR Unknown option given: {Encoding.Latin1.GetString(context.Args[next])}");
-                return;
-            }
-
-            replace = true;
-            next++;
+            return;
         }
 
-        string? error = scripts.Functions.Load(context.Args[next].ToArray(), replace, out string name);
+        string? error = scripts.Functions.Load(change.Sources[0], change.Replaces, out string name);
         if (error is not null)
         {
             context.Reply.Error(error);
@@ -52,18 +43,12 @@ internal sealed class FunctionCommands(ScriptEngine scripts, NonKeyStateTransfer
 
     public void Flush(CommandContext context)
     {
-        if (context.Args.Count > 3)
+        if (Read(context) is null)
         {
-            context.WrongSubcommand();
             return;
         }
 
-        if (!ScriptCommands.TryReadFlushMode(context, out bool inBackground))
-        {
-            context.Reply.Error("ERR FUNCTION FLUSH only supports SYNC|ASYNC option"u8);
-            return;
-        }
-
+        bool inBackground = context.Args.Count == 2 ? context.Settings.LazyFreeLazyUserFlush : context.IsWord(2, "ASYNC"u8);
         int count = scripts.Functions.FunctionCount;
         ScriptCommands.Free(context, scripts.Functions.Clear(), count, inBackground);
         context.SignalChanged();
@@ -76,34 +61,12 @@ internal sealed class FunctionCommands(ScriptEngine scripts, NonKeyStateTransfer
     /// <summary>FUNCTION RESTORE payload [FLUSH | APPEND | REPLACE]. It is atomic: if one library cannot be loaded, none is.</summary>
     public void Restore(CommandContext context)
     {
-        bool flush = context.Args.Count == 4 && context.IsWord(3, "FLUSH"u8);
-        bool replace = context.Args.Count == 4 && context.IsWord(3, "REPLACE"u8);
-        if (context.Args.Count > 4)
+        if (Read(context) is not { Sources: var sources } change)
         {
-            context.WrongSubcommand();
             return;
         }
 
-        if (context.Args.Count == 4 && !flush && !replace && !context.IsWord(3, "APPEND"u8))
-        {
-            context.Reply.Error("ERR Wrong restore policy given, value should be either FLUSH, APPEND or REPLACE."u8);
-            return;
-        }
-
-        if (!DumpPayload.IsIntact(context.Args[2]))
-        {
-            context.Reply.Error("ERR DUMP payload version or checksum are wrong"u8);
-            return;
-        }
-
-        var sources = new List<byte[]>();
-        if (!FunctionDumpPayload.TryRead(context.Args[2], sources))
-        {
-            context.Reply.Error("ERR given type is not a function"u8);
-            return;
-        }
-
-        if (scripts.Functions.LoadAll(sources, keepsOthers: !flush, replace, out string name) is { } error)
+        if (scripts.Functions.LoadAll(sources, keepsOthers: !change.Flushes, change.Replaces, out string name) is { } error)
         {
             // In FUNCTION RESTORE's "already exists" error, Redis puts no quotes around the name, so remove them.
             context.Reply.Error(error.Replace($"'{name}' already", $"{name} already", StringComparison.Ordinal));
@@ -122,24 +85,6 @@ internal sealed class FunctionCommands(ScriptEngine scripts, NonKeyStateTransfer
 
         context.SignalChanged();
         context.Reply.Ok();
-    }
-
-    /// <summary>What a FUNCTION LOAD, DELETE, FLUSH or RESTORE asks for; null if it is malformed.</summary>
-    public static LibraryChange? ReadChange(string subcommand, in RequestArguments request)
-    {
-        List<byte[]> arguments = [.. request.ToList().Skip(2)];
-        List<byte[]> sources = [];
-        string[] Options(IEnumerable<byte[]> words) => [.. words.Select(word => Encoding.Latin1.GetString(word).ToUpperInvariant())];
-        return subcommand switch
-        {
-            "load" when Options(arguments.SkipLast(1)) is var options && options.All(option => option == "REPLACE") =>
-                new([arguments[^1]]) { Replaces = options.Length > 0 },
-            "delete" => new([]) { Deleted = Encoding.Latin1.GetString(arguments[0]) },
-            "flush" when Options(arguments) is [] or ["SYNC" or "ASYNC"] => new([]) { Flushes = true },
-            "restore" when Options(arguments.Skip(1)) is ([] or ["FLUSH" or "APPEND" or "REPLACE"]) and var policy && DumpPayload.IsIntact(arguments[0])
-                && FunctionDumpPayload.TryRead(arguments[0], sources) => new(sources) { Flushes = policy is ["FLUSH"], Replaces = policy is ["REPLACE"] },
-            _ => null,
-        };
     }
 
     public void Kill(CommandContext context) => script.Kill(context, isEval: false);
@@ -225,6 +170,22 @@ internal sealed class FunctionCommands(ScriptEngine scripts, NonKeyStateTransfer
         context.Reply.Integer(scripts.Functions.FunctionCount);
     }
 
+    /// <summary>Returns null after it has answered a malformed request.</summary>
+    private static LibraryChange? Read(CommandContext context)
+    {
+        var change = LibraryChange.Read(context.Row.Name, context.Args, out string? error);
+        if (error is not null)
+        {
+            context.Reply.Error(error);
+        }
+        else if (change is null)
+        {
+            context.WrongSubcommand();
+        }
+
+        return change;
+    }
+
     private static void Describe(CommandContext context, FunctionLibrary library, bool withCode)
     {
         context.Reply.Map(withCode ? 4 : 3);
@@ -264,18 +225,4 @@ internal sealed class FunctionCommands(ScriptEngine scripts, NonKeyStateTransfer
             context.Reply.Bulk(library.Code);
         }
     }
-}
-
-/// <summary>A change of function libraries.</summary>
-/// <param name="Sources">The libraries to load.</param>
-internal sealed record LibraryChange(IReadOnlyList<byte[]> Sources)
-{
-    /// <summary>Whether all libraries are deleted first.</summary>
-    public bool Flushes { get; init; }
-
-    /// <summary>Whether a library may replace one of the same name.</summary>
-    public bool Replaces { get; init; }
-
-    /// <summary>The name of a library to delete.</summary>
-    public string? Deleted { get; init; }
 }

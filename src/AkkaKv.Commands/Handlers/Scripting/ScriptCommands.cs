@@ -122,7 +122,7 @@ internal sealed class ScriptCommands(ScriptEngine scripts)
     }
 
     /// <summary>Parses FLUSH's optional SYNC or ASYNC. Returns false for any other argument.</summary>
-    internal static bool TryReadFlushMode(CommandContext context, out bool inBackground)
+    private static bool TryReadFlushMode(CommandContext context, out bool inBackground)
     {
         inBackground = context.Settings.LazyFreeLazyUserFlush;
         if (context.Args.Count == 2)
