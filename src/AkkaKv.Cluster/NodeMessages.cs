@@ -5,7 +5,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Cluster;
 
-/// <summary>A message between the nodes of a cluster. The set is closed: <see cref="NodeMessageSerializer"/> lists every type.</summary>
+/// <summary>A message between the nodes of a cluster. The set is closed: <c>messages.proto</c> lists every type.</summary>
 public abstract record NodeMessage;
 
 /// <summary>
@@ -170,8 +170,8 @@ public sealed record DataNodeStatus(
     /// <summary>The node's <c>cluster-node-timeout</c> in milliseconds; 0 if not set.</summary>
     public long NodeTimeoutMs { get; init; }
 
-    /// <summary>The node's zone; empty if not set, null from earlier versions.</summary>
-    public string? Zone { get; init; }
+    /// <summary>The node's zone; empty if not set.</summary>
+    public string Zone { get; init; } = "";
 }
 
 /// <summary>

@@ -19,4 +19,7 @@ public sealed class RejoinState
 
     /// <summary>The cluster's feature level, as far as this node knows. The transport reads it on its own threads.</summary>
     public int FeatureLevel { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = FeatureLevels.Initial;
+
+    /// <summary>Tells the current actor system of a new <see cref="FeatureLevel"/>.</summary>
+    public Action<int>? OnFeatureLevel { get; set; }
 }

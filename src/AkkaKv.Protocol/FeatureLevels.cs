@@ -15,6 +15,9 @@ public static class FeatureLevels
     /// <summary>The sentinels agree on a catalog of users, settings and functions.</summary>
     public const int Catalog = 2;
 
+    /// <summary>Messages between nodes follow <c>messages.proto</c>.</summary>
+    public const int MessageSchema = 2;
+
     /// <summary>The highest level that this program supports.</summary>
     public const int Supported = ServingWithoutLease;
 }

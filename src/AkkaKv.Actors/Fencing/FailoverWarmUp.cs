@@ -1,12 +1,15 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Net.Sockets;
+using AkkaKv.Actors.Messages;
 using AkkaKv.Cluster;
 using AkkaKv.DataNode.Fencing;
 using AkkaKv.Definitions.Access;
 using AkkaKv.Protocol;
 using AkkaKv.Replication;
 using AkkaKv.Sentinel.Failover;
+using AkkaKv.Sentinel.Messages;
 using AkkaKv.Settings;
+using AkkaKv.Slots;
 
 namespace AkkaKv.Actors.Fencing;
 
@@ -29,6 +32,7 @@ internal static class FailoverWarmUp
         }
 
         FailOnSocket();
+        SerialiseMessages();
         if (settings.Roles.HasFlag(RoleSet.Data))
         {
             TakeOver();
@@ -50,6 +54,24 @@ internal static class FailoverWarmUp
         catch (SocketException)
         {
             // Expected: the warm-up shuts down an unconnected socket just to provoke this error.
+        }
+    }
+
+    /// <summary>Each kind of message has generated code of its own, and a node has not used most of these before its first failover.</summary>
+    private static void SerialiseMessages()
+    {
+        var address = new HostPort(Name, 1);
+        object[] messages =
+        [
+            new SentinelHello(Name, Name, address, 1, address, 1, true, Name, 1, FailoverPhase.Leading, 1) { Successor = address },
+            new ElectionCandidacyAnnouncement(Name, Name), new VoteRequest(Name, Name, 1, 1), new VoteReply(Name, Name, 1, Name, 1),
+            new LeaseRequest(Name, Name, 1, 1, address, IsDirect: true), new LeaseGrant(Name, Name, 1, 1, Name, 1, 1), new LeaseReturned(Name, Name, 1),
+            new HandoverRequest(Name, Name, 1), new UpcomingHandoverAnnouncement(Name), new MasterChanged(Name, Name, 1, 1),
+            new ShardLayoutUpdate(null, [new Shard(Name, 1, new ShardNode(address), [new ShardNode(address)])]),
+        ];
+        foreach (var message in messages)
+        {
+            MessageSerializer.Read(MessageSerializer.Write(message));
         }
     }
 

@@ -21,7 +21,7 @@ internal static class PromotionCodePreloader
     private static readonly Type[] NodeTypes =
     [
         typeof(ReplicationController), typeof(ReplicationRole), typeof(FollowedMaster), typeof(ReplicationHistory),
-        typeof(WriteLeaseRenewer), typeof(WriteLease), typeof(LeaseMessageSerializer), typeof(WriteFence), typeof(MasterServingPermission),
+        typeof(WriteLeaseRenewer), typeof(WriteLease), typeof(WriteFence), typeof(MasterServingPermission),
         typeof(ShardQuorum), typeof(QuorumLeadership), typeof(QuorumMemberHello), typeof(QuorumMemberDiagnostics), typeof(QuorumMemberStateJournal),
         typeof(ReplicaCommandHandler), typeof(ReplicaHandshake), typeof(AttachedReplicas), typeof(AttachedReplica), typeof(ReplicationStreamSender),
         typeof(ReplicaSession),

@@ -39,24 +39,28 @@ internal sealed class HeartbeatFrames(ExtendedActorSystem system, Address node)
     /// </summary>
     public byte[]? Encode(string receiver, long uid, object message, IActorRef? sender)
     {
-        foreach (var route in _outbound)
-        {
-            if (route.Type == message.GetType() && ReferenceEquals(route.Sender, sender) && route.Uid == uid && route.Receiver == receiver
-                && route.Manifest == route.Serializer.Manifest(message))
-            {
-                return [.. route.Header, .. route.Serializer.ToBinary(message)];
-            }
-        }
-
-        if (sender?.Path is not { Address.HasLocalScope: true } from || !CanAddress(from)
-            || system.Serialization.FindSerializerFor(message) is not SerializerWithStringManifest serializer)
+        if (system.Serialization.FindSerializerFor(message) is not SerializerWithStringManifest serializer)
         {
             return null;
         }
 
         var manifest = serializer.Manifest(message);
+        foreach (var route in _outbound)
+        {
+            if (route.Serializer == serializer && route.Manifest == manifest && ReferenceEquals(route.Sender, sender) && route.Uid == uid
+                && route.Receiver == receiver)
+            {
+                return [.. route.Header, .. serializer.ToBinary(message)];
+            }
+        }
+
+        if (sender?.Path is not { Address.HasLocalScope: true } from || !CanAddress(from))
+        {
+            return null;
+        }
+
         var header = Encoding.UTF8.GetBytes(FormattableString.Invariant($"\0{receiver}#{uid} {from.Name}#{from.Uid} {serializer.Identifier} {manifest}\n"));
-        _outbound = [.. _outbound.TakeLast(RoutesMax), new OutboundFrameHeader(receiver, uid, sender, message.GetType(), serializer, manifest, header)];
+        _outbound = [.. _outbound.TakeLast(RoutesMax), new OutboundFrameHeader(receiver, uid, sender, serializer, manifest, header)];
         return [.. header, .. serializer.ToBinary(message)];
     }
 
@@ -116,8 +120,7 @@ internal sealed class HeartbeatFrames(ExtendedActorSystem system, Address node)
         return route;
     }
 
-    private sealed record OutboundFrameHeader(
-        string Receiver, long Uid, IActorRef Sender, Type Type, SerializerWithStringManifest Serializer, string Manifest, byte[] Header);
+    private sealed record OutboundFrameHeader(string Receiver, long Uid, IActorRef Sender, Serializer Serializer, string Manifest, byte[] Header);
 
     private sealed record InboundFrameHeader(byte[] Header, IActorRef Receiver, IActorRef Sender, int Serializer, string Manifest)
     {

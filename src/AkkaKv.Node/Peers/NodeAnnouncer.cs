@@ -194,6 +194,7 @@ internal sealed class NodeAnnouncer(
         if (level != rejoin.FeatureLevel)
         {
             rejoin.FeatureLevel = level;
+            rejoin.OnFeatureLevel?.Invoke(level);
             local.Router?.Post(new FeatureLevelReached(level));
         }
     }

@@ -19,10 +19,12 @@ public sealed class RecentMessageCacheTests
     }
 
     [Fact]
-    public void Only_the_latest_non_hello_message_is_kept()
+    public void Only_the_latest_message_of_each_other_type_is_kept()
     {
         _recent.Add([1], "first");
+        _recent.Add([3], 3);
         _recent.Add([2], "second");
+        Assert.Equal(3, _recent.Find([3]));
         Assert.Null(_recent.Find([1]));
         Assert.Equal("second", _recent.Find([2]));
     }

@@ -1,9 +1,12 @@
 using Akka.Actor;
 using Akka.Configuration;
 using AkkaKv.Actors.Composition;
+using AkkaKv.Actors.Messages;
 using AkkaKv.Cluster;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel.Messages;
+using Google.Protobuf;
+using Google.Protobuf.Reflection;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
@@ -41,10 +44,47 @@ internal static class InterNodeMessageCatalog
         (7001, "node-announcement/2"), (7001, "shards-told/1"), (7001, "message-published/1"),
         (7004, "slot-ballot-joined/1"), (7004, "slot-map-chosen/1"),
         (7001, "members-reached/1"), (7001, "slot-map-asked/1"), (7001, "slot-map-recalled/1"), (7001, "settings-told/1"), (Hyperion, ""),
+        (MessageSerializer.Id, MessageSerializer.Version),
     ];
 
     /// <summary>Starts an actor system that listens on a free loopback port and joins no cluster.</summary>
     public static ActorSystem Start() => ActorSystem.Create("fuzz", ConfigurationFactory.ParseString(Settings).WithFallback(ActorSystemConfiguration.Defaults));
+
+    /// <summary>A message of a schema with random values in most of its fields, and in one member of its <c>oneof</c>.</summary>
+    public static IMessage RandomOf(MessageDescriptor type, Random random)
+    {
+        IMessage message = type.Parser.ParseFrom([]);
+        FieldDescriptor[] fields = [.. type.Fields.InDeclarationOrder()];
+        random.Shuffle(fields);
+        foreach (FieldDescriptor field in fields.Where(_ => random.Next(12) > 0))
+        {
+            if (!field.IsRepeated)
+            {
+                field.Accessor.SetValue(message, RandomOf(field, random));
+                continue;
+            }
+
+            for (int left = random.Next(3); left > 0; left--)
+            {
+                ((System.Collections.IList)field.Accessor.GetValue(message)).Add(RandomOf(field, random));
+            }
+        }
+
+        return message;
+    }
+
+    private static object RandomOf(FieldDescriptor field, Random random) => field.FieldType switch
+    {
+        FieldType.Message => RandomOf(field.MessageType, random),
+        FieldType.String => new string((char)random.Next('a', 'd'), random.Next(3)),
+        FieldType.Bytes => ByteString.CopyFrom(CompressedView.Write("{}")),
+        FieldType.Bool => random.Next(2) == 0,
+        FieldType.Double => random.NextDouble(),
+        FieldType.Enum => Enum.ToObject(field.EnumType.ClrType, random.Next(8)),
+        FieldType.Fixed64 => (ulong)random.Next(3),
+        FieldType.Int64 or FieldType.SFixed64 => (long)random.Next(4),
+        _ => (object)random.Next(-1, 4),
+    };
 
     /// <summary>Random examples of the messages that AkkaKv nodes send each other, with their manifests.</summary>
     public static IEnumerable<(object Message, string Manifest)> Examples(Random random)

@@ -2,8 +2,11 @@ using System.Net;
 using System.Net.Sockets;
 using System.Runtime.Serialization;
 using Akka.Actor;
+using AkkaKv.Actors.Messages;
 using AkkaKv.Actors.Remoting;
 using AkkaKv.Node.Operations;
+using Google.Protobuf;
+using Envelope = AkkaKv.Cluster.Wire.Envelope;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
@@ -34,6 +37,11 @@ internal sealed class RemotingFuzzTarget : IFuzzTarget
     /// <inheritdoc/>
     public byte[] Generate(Random random)
     {
+        if (random.Next(2) == 0)
+        {
+            return [(byte)(InterNodeMessageCatalog.Layouts.Count - 1), .. InterNodeMessageCatalog.RandomOf(Envelope.Descriptor, random).ToByteArray()];
+        }
+
         int layout = random.Next(InterNodeMessageCatalog.Layouts.Count + 1);
         if (layout == InterNodeMessageCatalog.Layouts.Count)
         {
@@ -76,6 +84,10 @@ internal sealed class RemotingFuzzTarget : IFuzzTarget
         {
             Call(input.AsSpan(1));
         }
+        else if (InterNodeMessageCatalog.Layouts[choice].Serializer == MessageSerializer.Id)
+        {
+            DecodeBySchema(input.AsSpan(1));
+        }
         else
         {
             Decode(input[1..], InterNodeMessageCatalog.Layouts[choice]);
@@ -84,6 +96,26 @@ internal sealed class RemotingFuzzTarget : IFuzzTarget
 
     /// <inheritdoc/>
     public void Dispose() => _system.Terminate().Wait(TimeSpan.FromSeconds(20));
+
+    /// <summary>A message must be refused with the one exception that keeps the connection, or stay the same when it is passed on.</summary>
+    private static void DecodeBySchema(ReadOnlySpan<byte> bytes)
+    {
+        object message;
+        try
+        {
+            message = MessageSerializer.Read(bytes);
+        }
+        catch (SerializationException)
+        {
+            return;
+        }
+
+        byte[] written = MessageSerializer.Write(message);
+        if (!written.AsSpan().SequenceEqual(MessageSerializer.Write(MessageSerializer.Read(written))))
+        {
+            throw new FuzzFindingException($"{message} changes when it is written and read again");
+        }
+    }
 
     private void Decode(byte[] bytes, (int Serializer, string Manifest) layout)
     {

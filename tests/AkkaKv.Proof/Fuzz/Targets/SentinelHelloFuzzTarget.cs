@@ -1,6 +1,6 @@
 using System.Text;
 using Akka.Actor;
-using AkkaKv.Actors.SentinelNode;
+using AkkaKv.Actors.Upgrade;
 using AkkaKv.Cluster;
 
 namespace AkkaKv.Proof.Fuzz.Targets;

@@ -1,20 +1,20 @@
 using System.Collections.Immutable;
-using System.IO.Compression;
-using System.Text;
 using Akka.Actor;
 using Akka.Serialization;
+using AkkaKv.Actors.Messages;
 using AkkaKv.Cluster;
-using AkkaKv.Cluster.Catalog;
-using AkkaKv.Protocol;
 using AkkaKv.Slots;
-using Google.Protobuf;
 
-namespace AkkaKv.Actors.Cluster;
+namespace AkkaKv.Actors.Upgrade;
 
 /// <summary>
 /// Serialises each <see cref="NodeMessage"/> in binary: fields in declaration order, integers little-endian, strings as UTF-8 with a 7-bit encoded length.
 /// Akka's manifest string selects one of a fixed set of layouts, and is never resolved as a type name.
 /// </summary>
+/// <remarks>
+/// The previous release ignores bytes after the fields that it knows. An announcement and a status have gained fields that upgraded nodes need before the
+/// feature level rises, so each is followed by a copy in the new form.
+/// </remarks>
 public sealed class NodeMessageSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     private const string AnnouncementManifest = "node-announcement/1";
@@ -41,12 +41,6 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
     private const string SlotMapRequestManifest = "slot-map-asked/1";
     private const string SlotMapResponseManifest = "slot-map-recalled/1";
     private const string SettingsManifest = "settings-told/1";
-    private const string CatalogManifest = "catalog/1";
-
-    /// <summary>
-    /// Maximum length in bytes of a sentinel's status report (its view of the cluster). A sentinel with a hundred masters needs a twentieth of this.
-    /// </summary>
-    private const int ViewLengthMax = 4 * 1024 * 1024;
 
     /// <summary>The maximum number of roles in a node's announcement.</summary>
     private const int RolesMax = 16;
@@ -78,7 +72,6 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
         ShutdownPermissionRequest => LeaveAskedManifest,
         ShutdownPermissionResponse => LeaveAnsweredManifest,
         ClusterSettingsReply => SettingsManifest,
-        CatalogMessage => CatalogManifest,
         SlotMapRequest => SlotMapRequestManifest,
         SlotMapResponse => SlotMapResponseManifest,
         _ => throw new ArgumentException($"{o.GetType()} is not a node message.", nameof(o)),
@@ -112,8 +105,6 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
             case ClusterSettingsReply m:
                 WriteRequests(writer, m.Requests);
                 break;
-            case CatalogMessage m:
-                return m.Body.ToByteArray();
             case SlotMapResponse m:
                 SlotMapLayout.Write(writer, m.Map);
                 break;
@@ -148,13 +139,8 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 writer.Write(m.Quorum);
                 writer.Write(m.Hostname);
                 writer.Write(m.NodeTimeoutMs);
-                if (m.Zone is not null)
-                {
-                    writer.Write(m.Zone);
-                    writer.Write(m.CannotWrite);
-                    writer.Write(m.HasLostLease);
-                }
-
+                writer.Write(m.Zone);
+                writer.Write(MessageSerializer.Write(m));
                 break;
             case BusyNodeHeartbeat m:
                 writer.Write(m.Host);
@@ -174,8 +160,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
             case SlotMapRequest:
                 break;
             case SentinelViewResponse m:
-                WriteCompressed(writer, Encoding.UTF8.GetBytes(m.Json));
-                break;
+                return CompressedView.Write(m.Json);
             case UpcomingHandoverAnnouncement m:
                 writer.Write(m.MasterName);
                 break;
@@ -265,6 +250,13 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
     public override object FromBinary(byte[] bytes, string manifest)
     {
         using var reader = new BinaryReader(new MemoryStream(bytes, writable: false));
+        var message = Read(reader, bytes, manifest);
+        var hasCopy = message is NodeAnnouncement or DataNodeStatus && HasMore(reader);
+        return hasCopy ? MessageSerializer.Read(bytes.AsSpan((int)reader.BaseStream.Position)) : message;
+    }
+
+    private static object Read(BinaryReader reader, byte[] bytes, string manifest)
+    {
         return manifest switch
         {
             AnnouncementManifest or ShardAnnouncementManifest => new NodeAnnouncement(
@@ -277,12 +269,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                     : null,
                 AsksForSettings = HasMore(reader) && reader.ReadBoolean(),
                 Zone = HasMore(reader) ? reader.ReadString() : "",
-                SupportedLevel = HasMore(reader) ? reader.ReadInt32() : FeatureLevels.Initial,
-                FeatureLevel = HasMore(reader) ? reader.ReadInt32() : FeatureLevels.Initial,
-                ReadyLevel = HasMore(reader) ? reader.ReadInt32() : FeatureLevels.Initial,
-                Catalog = HasMore(reader) ? CatalogReport.Parser.ParseFrom(ReadBytes(reader)) : null,
             },
-            CatalogManifest => new CatalogMessage(CatalogEnvelope.Parser.ParseFrom(bytes)),
             SettingsManifest => new ClusterSettingsReply(ReadRequests(reader)),
             SlotMapRequestManifest => new SlotMapRequest(),
             SlotMapResponseManifest =>
@@ -297,16 +284,14 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 Quorum = HasMore(reader) ? reader.ReadString() : "",
                 Hostname = HasMore(reader) ? reader.ReadString() : "",
                 NodeTimeoutMs = HasMore(reader) ? reader.ReadInt64() : 0,
-                Zone = HasMore(reader) ? reader.ReadString() : null,
-                CannotWrite = HasMore(reader) && reader.ReadBoolean(),
-                HasLostLease = HasMore(reader) && reader.ReadBoolean(),
+                Zone = HasMore(reader) ? reader.ReadString() : "",
             },
             BusyHeartbeatManifest => new BusyNodeHeartbeat(reader.ReadString(), reader.ReadInt32(), reader.ReadString(), reader.ReadInt64()),
             MasterManifest => new MasterChanged(reader.ReadString(), reader.ReadString(), reader.ReadInt32(),
                 reader.ReadInt64())
             { ClusterId = HasMore(reader) ? reader.ReadString() : "" },
             ViewAskedManifest => new SentinelViewRequest { OutlookVersion = HasMore(reader) ? reader.ReadInt32() : 0 },
-            ViewManifest => new SentinelViewResponse(Encoding.UTF8.GetString(ReadCompressed(reader))),
+            ViewManifest => new SentinelViewResponse(CompressedView.Read(bytes)),
             LeavesManifest => new UpcomingHandoverAnnouncement(reader.ReadString()),
             MembershipAskedManifest => new MembershipRequest(reader.ReadInt32()) { IsStranger = HasMore(reader) && reader.ReadBoolean() },
             OtherClusterManifest => ReadOtherCluster(reader),
@@ -334,11 +319,6 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
 
     private static void WriteMemory(BinaryWriter writer, NodeAnnouncement announcement)
     {
-        if (announcement is { ClusterId.Length: 0, Witness: null, Zone.Length: 0, SupportedLevel: FeatureLevels.Initial })
-        {
-            return;
-        }
-
         writer.Write(announcement.ClusterId);
         writer.Write(announcement.Witness is not null);
         if (announcement.Witness is { } witness)
@@ -351,13 +331,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
 
         writer.Write(announcement.AsksForSettings);
         writer.Write(announcement.Zone);
-        writer.Write(announcement.SupportedLevel);
-        writer.Write(announcement.FeatureLevel);
-        writer.Write(announcement.ReadyLevel);
-        if (announcement.Catalog is { } report)
-        {
-            Write(writer, report.ToByteArray());
-        }
+        writer.Write(MessageSerializer.Write(announcement));
     }
 
     private static void WriteRequests(BinaryWriter writer, IReadOnlyList<byte[][]> requests)
@@ -443,32 +417,6 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
         var (share, version) = (new RebalanceMove(reader.ReadString(), reader.ReadString(), reader.ReadDouble()), reader.ReadInt64());
         return new RebalanceRequest(
             share with { Weights = HasMore(reader) ? new ShardLoadWeights(reader.ReadDouble(), reader.ReadDouble(), reader.ReadDouble()) : null }, version);
-    }
-
-    /// <summary>
-    /// Writes a sentinel's status report in compressed form. With many masters the report would exceed the remoting frame size, and it is repetitive enough to
-    /// compress well.
-    /// </summary>
-    private static void WriteCompressed(BinaryWriter writer, byte[] bytes)
-    {
-        writer.Write(bytes.Length);
-        writer.Flush();
-        using var compressing = new DeflateStream(writer.BaseStream, CompressionLevel.Fastest, leaveOpen: true);
-        compressing.Write(bytes);
-    }
-
-    private static byte[] ReadCompressed(BinaryReader reader)
-    {
-        var length = reader.ReadInt32();
-        if (length is < 0 or > ViewLengthMax)
-        {
-            throw new InvalidDataException($"A sentinel's view has {length} bytes; at most {ViewLengthMax} are allowed.");
-        }
-
-        using var decompressing = new DeflateStream(reader.BaseStream, CompressionMode.Decompress, leaveOpen: true);
-        var bytes = new byte[length];
-        decompressing.ReadExactly(bytes);
-        return bytes;
     }
 
     private static Shard[] ReadShards(BinaryReader reader)

@@ -1,9 +1,9 @@
 using Akka.Actor;
-using AkkaKv.Actors.Fencing;
+using AkkaKv.Actors.Upgrade;
 using AkkaKv.Cluster;
 using AkkaKv.Protocol;
 
-namespace AkkaKv.Tests.Fencing;
+namespace AkkaKv.Tests.Upgrade;
 
 public sealed class LeaseMessageSerializerTests : IDisposable
 {

@@ -1,10 +1,10 @@
 using Akka.Actor;
-using AkkaKv.Actors.SentinelNode;
+using AkkaKv.Actors.Upgrade;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel.Fencing;
 using AkkaKv.Sentinel.Messages;
 
-namespace AkkaKv.Tests.Sentinel;
+namespace AkkaKv.Tests.Upgrade;
 
 public sealed class SentinelMessageSerializerTests : IDisposable
 {

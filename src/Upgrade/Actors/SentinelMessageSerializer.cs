@@ -1,11 +1,10 @@
 using Akka.Actor;
 using Akka.Serialization;
-using AkkaKv.Actors.Remoting;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel.Fencing;
 using AkkaKv.Sentinel.Messages;
 
-namespace AkkaKv.Actors.SentinelNode;
+namespace AkkaKv.Actors.Upgrade;
 
 /// <summary>
 /// Serialises each <see cref="PeerMessage"/> in binary: fields in declaration order, integers little-endian, strings as UTF-8 with a 7-bit encoded length.

@@ -1,9 +1,10 @@
 using Akka.Actor;
-using AkkaKv.Actors.Cluster;
+using AkkaKv.Actors.Messages;
+using AkkaKv.Actors.Upgrade;
 using AkkaKv.Cluster;
 using AkkaKv.Slots;
 
-namespace AkkaKv.Tests.Node;
+namespace AkkaKv.Tests.Upgrade;
 
 /// <summary>Messages between nodes survive serialisation, and unknown or damaged input is refused.</summary>
 public sealed class NodeMessageSerializerTests : IDisposable
@@ -76,7 +77,11 @@ public sealed class NodeMessageSerializerTests : IDisposable
         var back = Assert.IsType<NodeAnnouncement>(_serializer.FromBinary(_serializer.ToBinary(announcement), _serializer.Manifest(earlier)));
 
         Assert.Equal(announcement with { Roles = back.Roles }, back);
-        Assert.True(_serializer.ToBinary(announcement).AsSpan().StartsWith(_serializer.ToBinary(earlier)));
+
+        // The previous release stops reading before the copy in the new form.
+        var known = _serializer.ToBinary(announcement)[..^MessageSerializer.Write(announcement).Length];
+        back = Assert.IsType<NodeAnnouncement>(_serializer.FromBinary(known, _serializer.Manifest(earlier)));
+        Assert.Equal(announcement with { Roles = back.Roles, SupportedLevel = 1, ReadyLevel = 1, FeatureLevel = 1 }, back);
     }
 
     [Fact]

@@ -1,4 +1,4 @@
-namespace AkkaKv.Actors.Remoting;
+namespace AkkaKv.Actors.Upgrade;
 
 /// <summary>
 /// An optional string at the end of a message between nodes. Earlier releases ignore the extra bytes, so adding one needs no new Akka serializer manifest.

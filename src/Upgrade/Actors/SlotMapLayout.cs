@@ -1,7 +1,7 @@
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 
-namespace AkkaKv.Cluster;
+namespace AkkaKv.Actors.Upgrade;
 
 /// <summary>The binary layout of slot maps and shards, which several messages carry.</summary>
 internal static class SlotMapLayout

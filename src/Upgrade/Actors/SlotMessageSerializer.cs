@@ -4,7 +4,7 @@ using AkkaKv.Cluster;
 using AkkaKv.Cluster.Consensus;
 using AkkaKv.Slots;
 
-namespace AkkaKv.Actors.SentinelNode;
+namespace AkkaKv.Actors.Upgrade;
 
 /// <summary>
 /// Serialises the slot map's <see cref="ConsensusMessage{T}"/>s in binary: fields in declaration order, integers little-endian, strings as UTF-8 with a 7-bit

@@ -1,10 +1,9 @@
 using Akka.Actor;
 using Akka.Serialization;
-using AkkaKv.Actors.Remoting;
 using AkkaKv.Cluster;
 using AkkaKv.Protocol;
 
-namespace AkkaKv.Actors.Fencing;
+namespace AkkaKv.Actors.Upgrade;
 
 /// <summary>
 /// Serialises each <see cref="LeaseMessage"/> in binary: fields in declaration order, integers little-endian, strings as UTF-8 with a 7-bit encoded length.

@@ -1,9 +1,9 @@
 using Akka.Actor;
-using AkkaKv.Actors.SentinelNode;
+using AkkaKv.Actors.Upgrade;
 using AkkaKv.Cluster.Consensus;
 using AkkaKv.Slots;
 
-namespace AkkaKv.Tests.Sentinel;
+namespace AkkaKv.Tests.Upgrade;
 
 public sealed class SlotMessageSerializerTests : IDisposable
 {
