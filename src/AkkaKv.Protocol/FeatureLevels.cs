@@ -18,6 +18,9 @@ public static class FeatureLevels
     /// <summary>Messages between nodes follow <c>messages.proto</c>.</summary>
     public const int MessageSchema = 2;
 
+    /// <summary>The replication stream and the files have the records of <c>records.proto</c>.</summary>
+    public const int StreamRecords = 2;
+
     /// <summary>The highest level that this program supports.</summary>
     public const int Supported = ServingWithoutLease;
 }

@@ -5,6 +5,7 @@ using AkkaKv.Cluster;
 using AkkaKv.DataNode.Fencing;
 using AkkaKv.Definitions.Access;
 using AkkaKv.Protocol;
+using AkkaKv.Protocol.Records;
 using AkkaKv.Replication;
 using AkkaKv.Sentinel.Failover;
 using AkkaKv.Sentinel.Messages;
@@ -88,7 +89,8 @@ internal static class FailoverWarmUp
         leadership.RecordLease(lease.Epoch, hasPast: false, lease.IsEstablished(now: 0));
         if (leadership.NextMark() is { } mark)
         {
-            leadership.Marked(mark, mark.Encode().Length);
+            leadership.Marked(mark, mark.Encode(FeatureLevels.Supported).Length);
+            QuorumEpochMarker.TryRead(StreamRecords.Encode(new() { QuorumMark = new() { Members = { Name } } }, FeatureLevels.Supported).View[2]);
         }
 
         leadership.UpdateCommittedOffset(long.MaxValue);

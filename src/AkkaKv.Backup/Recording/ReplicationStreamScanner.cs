@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Text;
 using AkkaKv.Backup.Archives;
+using AkkaKv.Protocol.Records;
 
 namespace AkkaKv.Backup.Recording;
 
@@ -118,10 +119,10 @@ internal sealed class ReplicationStreamScanner(long offset, int database)
 
     private void ReadFlushMark(ReadOnlySpan<byte> text)
     {
-        var prefix = "flush "u8;
-        if (text.StartsWith(prefix) && Utf8Parser.TryParse(text[prefix.Length..], out long timeMs, out var digits))
+        // An unknown record is archived like any other command. A restore refuses it.
+        if (StreamRecords.TryDecode(text, out var record) && record?.Flush is { } flush)
         {
-            _flushMark = (timeMs, Encoding.UTF8.GetString(text[(prefix.Length + digits)..]).Trim());
+            _flushMark = (flush.UnixMs, flush.Client);
         }
     }
 

@@ -2,6 +2,7 @@ using AkkaKv.Commands.Handlers.Json;
 using AkkaKv.Commands.Search;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
+using AkkaKv.Protocol.Records;
 
 namespace AkkaKv.Backup.Replay;
 
@@ -117,6 +118,8 @@ internal sealed class LogReplay(SelectedKeyWriter writer, ReplayStreamState star
             case "cluster" when row.Name == "flushslot":
                 Trim(new SlotSet([ReplicationCommandClassifier.Range(command[2], command[2])]));
                 break;
+            case "replconf" when StreamRecords.TryDecode(command, out var record) && record is null:
+                throw new NotSupportedException($"it has {StreamRecords.Unreadable}");
             case "cluster" when row.Name is "setslot" or "syncslots":
             case "ping" or "replconf" or "publish" or "spublish" or "config" or "acl" or "script":
                 break;

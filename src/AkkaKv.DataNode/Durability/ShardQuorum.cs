@@ -506,7 +506,7 @@ internal sealed class ShardQuorum : IWriteQuorumState
     {
         var isFirst = !leadership.IsMarked;
         _history.StartBacklog(_machine.Random.NextReplicationId());
-        _history.Buffer.Append(mark.Encode());
+        _history.Buffer.Append(mark.Encode(FeatureLevel));
         leadership.Marked(mark, _history.Offset);
         _journal!.Marked();
         if (!isFirst)

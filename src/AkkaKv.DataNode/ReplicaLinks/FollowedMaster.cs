@@ -286,6 +286,7 @@ internal sealed class FollowedMaster
         _context.Engine.KeyChanges.DataReplaced(nowMs);
         var old = _context.Engine.Store.AdoptDetached(load.Store);
         LostWrites.Reset(_context.Engine.Indexes.Replace(load.Indexes));
+        _context.Engine.Definitions.ReplaceRecords(load.Records);
         Change(WithIdentity);
         _replicas.DropAll();
         _history.AdoptFullSync(load.Id, load.Offset);

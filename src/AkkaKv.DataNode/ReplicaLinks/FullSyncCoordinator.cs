@@ -162,6 +162,7 @@ internal sealed class FullSyncCoordinator(
             FunctionLibraries = handshake is { ExcludesFunctions: true } ? [] : engine.Definitions.GetFunctionLibraries(),
             IndexDefinitions = handshake is { ExcludesData: true } ? [] : engine.Indexes.GetDefinitionRequests(),
             QuorumMembers = replicas.QuorumMembers,
+            Records = handshake is { ExcludesData: true } ? [] : engine.Definitions.GetRecords(),
             LostWrites = [.. engine.LostWrites.Lines],
         };
         var format = RdbFormat.Stream with

@@ -114,6 +114,9 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     public bool WasObserved => _replicas.WasObserved;
 
     /// <inheritdoc/>
+    public int FeatureLevel => Quorum.FeatureLevel;
+
+    /// <inheritdoc/>
     public long Offset => _history.Offset;
 
     /// <inheritdoc/>

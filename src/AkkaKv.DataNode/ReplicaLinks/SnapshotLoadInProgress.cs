@@ -2,6 +2,7 @@ using AkkaKv.Commands.Search;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Keyspace;
 using AkkaKv.Persistence.Rdb;
+using AkkaKv.Protocol.Records;
 using AkkaKv.Replication;
 
 namespace AkkaKv.DataNode.ReplicaLinks;
@@ -40,6 +41,9 @@ internal sealed class SnapshotLoadInProgress : IDisposable
 
     /// <summary>The source code of the function libraries in the master's snapshot.</summary>
     public IReadOnlyList<byte[]> FunctionLibraries => _loader.FunctionLibraries;
+
+    /// <summary>The records in the snapshot.</summary>
+    public IReadOnlyList<StreamRecord> Records => _loader.Records;
 
     /// <summary>The master's search indexes, once the snapshot is complete.</summary>
     public IndexDefinitionSet Indexes { get; private set; } = IndexDefinitionSet.Empty;

@@ -1,6 +1,7 @@
 using AkkaKv.Commands.Search;
 using AkkaKv.Engine.Host;
 using AkkaKv.Keyspace;
+using AkkaKv.Protocol.Records;
 using AkkaKv.Replication;
 
 namespace AkkaKv.DataNode.Saving;
@@ -22,6 +23,9 @@ internal interface IStartupDataLoader : IDisposable
 
     /// <summary>The source code of the loaded function libraries.</summary>
     IReadOnlyList<byte[]> FunctionLibraries { get; }
+
+    /// <summary>The records that rebuild the loaded state that is not a key.</summary>
+    IReadOnlyList<StreamRecord> Records { get; }
 
     /// <summary>The search indexes defined in the loaded files.</summary>
     IndexDefinitionSet Indexes { get; }

@@ -440,6 +440,7 @@ internal sealed class NodePersistence
             isInCommand ? null : _context.Host.GetHistory())
         {
             FunctionLibraries = Engine.Definitions.GetFunctionLibraries(),
+            Records = Engine.Definitions.GetRecords(),
             IndexDefinitions = Engine.Indexes.GetDefinitionRequests(),
         };
         return new ChunkedRdbSnapshotWriter(snapshot, preamble, new RdbFormat(_compress, _checksum, AccessClocks), _clock, _context.Machine.Workers);

@@ -5,6 +5,7 @@ using AkkaKv.Network;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Platform;
+using AkkaKv.Protocol.Records;
 using AkkaKv.Replication;
 
 namespace AkkaKv.DataNode.Saving;
@@ -54,6 +55,9 @@ internal sealed class RdbFileLoad : IStartupDataLoader
 
     /// <summary>The source code of the function libraries in the RDB file.</summary>
     public IReadOnlyList<byte[]> FunctionLibraries => _loader.FunctionLibraries;
+
+    /// <inheritdoc/>
+    public IReadOnlyList<StreamRecord> Records => _loader.Records;
 
     /// <inheritdoc/>
     public IndexDefinitionSet Indexes { get; private set; } = IndexDefinitionSet.Empty;

@@ -29,6 +29,7 @@ internal static class RdbReload
 
         engine.KeyChanges.DataReplaced(engine.Server.UnixTimeMicroseconds / 1000);
         engine.Store.AdoptDetached(load.Store).Dispose();
+        engine.Definitions.ReplaceRecords(load.Records);
         engine.Indexes.Replace(options.Flushes ? load.Indexes : load.Indexes.Union(IndexDefinitionSet.Of(engine.Indexes.GetDefinitionRequests())));
         return null;
     }

@@ -127,6 +127,7 @@ internal sealed class StartupDataLoader(
 
         context.Engine.KeyChanges.DataReplaced(context.UnixMs);
         context.Engine.Store.AdoptDetached(load.Store).Dispose();
+        context.Engine.Definitions.ReplaceRecords(load.Records);
         context.Engine.Indexes.Replace(load.Indexes);
         return null;
     }
@@ -210,6 +211,7 @@ internal sealed class StartupDataLoader(
 
         persistence.Loaded = (load.KeyCount, load.ExpiredCount);
         context.Engine.Store.AdoptDetached(load.Store).Dispose();
+        context.Engine.Definitions.ReplaceRecords(load.Records);
         replication.RestoreLostWrites(context.Engine.Indexes.Replace(load.Indexes), hasPosition: position is not null);
         if (load is AofStartupLoader file)
         {

@@ -30,7 +30,7 @@ public sealed class SlotMoveStream
     public SlotMoveStream(CommandEngine engine, SlotMove move)
     {
         (_engine, _move) = (engine, move);
-        _commands = new KeyCommandWriter(Output);
+        _commands = new KeyCommandWriter(Output, engine.Replication.FeatureLevel);
     }
 
     private enum MovingKeyOverlap

@@ -1,7 +1,7 @@
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Sessions;
-using AkkaKv.Protocol;
+using AkkaKv.Protocol.Records;
 
 namespace AkkaKv.Engine.Cluster;
 
@@ -9,44 +9,27 @@ namespace AkkaKv.Engine.Cluster;
 /// Marks the writes in the replication stream that only copy or remove keys for a slot move, so that replicas publish no keyspace events for them. A replica
 /// cannot infer this from its slot map, which is not part of the stream and may be ahead of it or behind.
 /// </summary>
-/// <remarks>
-/// The marker that flags the next write or transaction as part of a slot move is sent as a capability (<c>REPLCONF capa slot-move</c>), which Redis and earlier
-/// releases ignore.
-/// </remarks>
 internal sealed class SlotMoveWriteTagger(CommandEngine engine)
 {
-    private static readonly OwnedRequestArguments Mark = new("REPLCONF"u8.ToArray(), "capa"u8.ToArray(), "slot-move"u8.ToArray());
-
     private ClientSession? _markedBy;
 
     /// <summary>On a replica: whether the write currently received from the master belongs to a slot move.</summary>
     public bool IsMarked => _markedBy is not null;
 
     /// <summary>
-    /// On a master: sends replicas a REPLCONF that flags the next propagated write as part of a slot move. Nothing is sent if keyspace events are off, or
+    /// On a master: sends replicas a record that flags the next propagated write as part of a slot move. Nothing is sent if keyspace events are off, or
     /// inside a client's transaction.
     /// </summary>
     public void Send()
     {
         if (engine.Settings.NotifyKeyspaceEvents != KeyspaceEvents.None && !engine.Propagation.IsInGroup)
         {
-            engine.Propagation.SendToReplicas(Mark.View);
+            engine.Propagation.SendToReplicas(new StreamRecord { SlotMove = true });
         }
     }
 
-    /// <summary>
-    /// Handles the master's <c>REPLCONF capa slot-move</c>, which flags the next write as part of a slot move. Returns false for any other REPLCONF.
-    /// </summary>
-    public bool TryTake(ClientSession session, in RequestArguments request)
-    {
-        if (session.Kind != SessionKind.Master || request.Count != 3 || !request[2].SequenceEqual(Mark.View[2]))
-        {
-            return false;
-        }
-
-        _markedBy = session;
-        return true;
-    }
+    /// <summary>On a replica: flags the master's next write as part of a slot move.</summary>
+    public void Mark(ClientSession session) => _markedBy = session;
 
     /// <summary>Clears the flag that says the master's write belongs to a slot move, once that write has been executed.</summary>
     public void Executed(ClientSession session, CommandRow row)

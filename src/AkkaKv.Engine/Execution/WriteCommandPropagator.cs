@@ -2,6 +2,7 @@ using System.Text;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Host;
 using AkkaKv.Protocol;
+using AkkaKv.Protocol.Records;
 
 namespace AkkaKv.Engine.Execution;
 
@@ -210,6 +211,21 @@ public sealed class WriteCommandPropagator
         if (!_replication.IsReplica)
         {
             AppendToReplicas(request, otherName: default);
+        }
+    }
+
+    /// <summary>Sends replicas a notice at once, ahead of the running request's writes. The append-only file does not get it.</summary>
+    internal void SendToReplicas(StreamRecord notice) => SendToReplicas(StreamRecords.Encode(notice, _replication.FeatureLevel).View);
+
+    /// <summary>
+    /// Propagates a record that builds state, in one transaction with the running request's writes. Needs <see cref="FeatureLevels.StreamRecords"/>.
+    /// </summary>
+    internal void AddRecord(StreamRecord record)
+    {
+        if (HasStreamConsumers)
+        {
+            RequestWriter.Write(_pending, StreamRecords.Encode(record, _replication.FeatureLevel).View);
+            _pendingCount++;
         }
     }
 

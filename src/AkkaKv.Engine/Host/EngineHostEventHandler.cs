@@ -85,7 +85,7 @@ public sealed class EngineHostEventHandler(CommandEngine engine)
         if (engine.MaySendToReplicas)
         {
             engine.ShardSettings.SendAllToReplicas();
-            engine.Scripts.Shared.ResendAll();
+            engine.Scripts.Shared.SendUnrecorded();
         }
     }
 }

@@ -82,6 +82,9 @@ public interface IReplicationControl
     /// <summary>Whether a backup or copy tool has read the replication stream since startup, and so may reconnect to continue.</summary>
     bool WasObserved => false;
 
+    /// <summary>The feature level of the node's cluster, as far as it is stored.</summary>
+    int FeatureLevel => FeatureLevels.Initial;
+
     /// <summary>Whether a failover that FAILOVER began is under way.</summary>
     bool IsFailingOver { get; }
 

@@ -1,6 +1,9 @@
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.Upgrade;
 using AkkaKv.Protocol;
+using AkkaKv.Protocol.Records;
+using Google.Protobuf;
 
 namespace AkkaKv.Engine.Scripts;
 
@@ -23,10 +26,7 @@ internal sealed class ReplicatedScripts(CommandEngine engine)
     private readonly CommandRow _flush = engine.Table.FindServed("script|flush"u8)!;
     private int _evaluatedCount;
 
-    /// <summary>
-    /// Tells a replica that it may evict a script. It is sent with the SHA-1 as <c>REPLCONF capa</c>, whose unknown values Redis and earlier releases ignore.
-    /// </summary>
-    private static ReadOnlySpan<byte> EvictableMark => "eval-script "u8;
+    private bool UsesRecords => engine.Replication.FeatureLevel >= FeatureLevels.StreamRecords;
 
     /// <summary>Whether the command is SCRIPT LOAD or SCRIPT FLUSH, which change the shard's replicated scripts when they are sent through a router.</summary>
     public bool Has(CommandRow row) => row == _load || row == _flush;
@@ -54,21 +54,73 @@ internal sealed class ReplicatedScripts(CommandEngine engine)
     public void Flushed(ClientSession by)
     {
         _evaluatedCount = 0;
-        if (by.IsRouted && engine.MaySendToReplicas)
+        if (!by.IsRouted || !engine.MaySendToReplicas)
         {
-            Send("SCRIPT"u8.ToArray(), "FLUSH"u8.ToArray());
+            return;
+        }
+
+        if (UsesRecords)
+        {
+            engine.Propagation.AddRecord(new() { ScriptsFlushed = true });
+        }
+        else
+        {
+            ScriptsAsCommands.SendFlush(engine);
         }
     }
 
-    /// <summary>Sends all Lua scripts that are marked for replication to the replicas again.</summary>
-    public void ResendAll()
+    /// <summary>Sends the shared scripts that no record has carried, because a replica that attaches may have missed them.</summary>
+    public void SendUnrecorded()
+    {
+        foreach (CachedScript script in engine.Scripts.Cache.All.Where(script => script is { IsShared: true, IsRecorded: false }))
+        {
+            Send(script);
+            engine.Propagation.Flush();
+        }
+    }
+
+    /// <summary>The records that rebuild the recorded scripts, in the order of their eviction.</summary>
+    public IEnumerable<StreamRecord> GetRecords() =>
+        engine.Scripts.Cache.All.Where(script => script.Use is null).Concat(engine.Scripts.Cache.Evictable).Where(script => script.IsRecorded).Select(RecordOf);
+
+    /// <summary>Call it before the records of another history are applied. The scripts stay cached, but that history may lack them.</summary>
+    public void ForgetRecords()
     {
         foreach (CachedScript script in engine.Scripts.Cache.All)
         {
-            if (script.IsShared)
-            {
-                Send(script);
-            }
+            script.IsRecorded = false;
+        }
+    }
+
+    /// <summary>Caches the script of a record. Returns the error, or null.</summary>
+    public string? Apply(SharedScript record)
+    {
+        ScriptCache cache = engine.Scripts.Cache;
+        ScriptDigest digest = ScriptDigest.Of(record.Source.Span);
+        string? error = null;
+        if ((cache.Find(digest) ?? cache.Add(digest, record.Source.Span, isEvictable: false, out error)) is not { } script)
+        {
+            return error;
+        }
+
+        cache.Keep(script);
+        (script.IsShared, script.IsRecorded) = (true, true);
+        if (record.IsEvictable)
+        {
+            cache.MakeEvictable(script);
+        }
+
+        return null;
+    }
+
+    /// <summary>Removes all scripts, as the master has done.</summary>
+    public void ApplyFlush()
+    {
+        int count = engine.Scripts.Cache.Count;
+        _evaluatedCount = 0;
+        if (engine.Scripts.Cache.Clear() is { } lua)
+        {
+            engine.LazyFree.FreeInBackground(lua, count);
         }
     }
 
@@ -81,21 +133,8 @@ internal sealed class ReplicatedScripts(CommandEngine engine)
         return [.. cache.All.Where(script => script is { IsShared: true, Use: null }).Concat(recent).Select(script => script.Source)];
     }
 
-    /// <summary>Handles the master's <see cref="EvictableMark"/>. Returns false for any other REPLCONF.</summary>
-    public bool TryTakeMark(ClientSession session, in RequestArguments request)
-    {
-        if (session.Kind != SessionKind.Master || request.Count != 3 || !request[2].StartsWith(EvictableMark))
-        {
-            return false;
-        }
-
-        if (engine.Scripts.Cache.Find(request[2][EvictableMark.Length..]) is { } script)
-        {
-            engine.Scripts.Cache.MakeEvictable(script);
-        }
-
-        return true;
-    }
+    private static StreamRecord RecordOf(CachedScript script) =>
+        new() { Script = new() { Source = UnsafeByteOperations.UnsafeWrap(script.Source), IsEvictable = script.Use is not null } };
 
     private static bool NeedsSharing(ClientSession by) => by.IsRouted || by.Import is not null || by.Kind == SessionKind.Master;
 
@@ -114,12 +153,14 @@ internal sealed class ReplicatedScripts(CommandEngine engine)
 
     private void Send(CachedScript script)
     {
-        Send("SCRIPT"u8.ToArray(), "LOAD"u8.ToArray(), script.Source);
-        if (script.Use is not null)
+        if (UsesRecords)
         {
-            Send("REPLCONF"u8.ToArray(), "capa"u8.ToArray(), [.. EvictableMark, .. script.Digits]);
+            script.IsRecorded = true;
+            engine.Propagation.AddRecord(RecordOf(script));
+        }
+        else
+        {
+            ScriptsAsCommands.Send(engine, script);
         }
     }
-
-    private void Send(params byte[][] request) => engine.Propagation.SendToReplicas(new OwnedRequestArguments(request).View);
 }

@@ -28,6 +28,9 @@ internal sealed record CachedScript(ScriptDigest Digest, string Name, int Refere
     /// <summary>Whether the script has been sent to the replicas.</summary>
     public bool IsShared { get; set; }
 
+    /// <summary>Whether it was shared by a record, so that snapshots and the append-only file have it too.</summary>
+    public bool IsRecorded { get; set; }
+
     /// <summary>Whether the script can run long enough to need busy-reply-threshold checks.</summary>
     public required bool MayTakeLong { get; init; }
 

@@ -1,8 +1,10 @@
 using System.Buffers;
-using System.Buffers.Binary;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Streams;
 using AkkaKv.Keyspace.Values.Types;
+using AkkaKv.Protocol;
+using AkkaKv.Protocol.Records;
+using Google.Protobuf;
 
 namespace AkkaKv.Persistence.Rdb;
 
@@ -11,66 +13,50 @@ namespace AkkaKv.Persistence.Rdb;
 /// and when each of a stream's consumers was last seen.
 /// </summary>
 /// <remarks>
-/// A batch of key attributes is sent as the argument of a PING, after the commands that create its keys, so a server that does not know the format just echoes
-/// it. It is not propagated, because replicas keep their own access clocks and encodings. The format is <see cref="Signature"/> followed by records, each
-/// starting with a kind byte and the key. A key record continues with flags, string encoding and access clock (1, 1 and 4 bytes). A stream consumer record
-/// continues with the group name, consumer name and last-seen time (8 bytes). Names are prefixed with a 4-byte length; numbers are little-endian.
+/// A batch is one <see cref="KeyAttributes"/> record, sent after the commands that create its keys. The target does not propagate it, because replicas keep
+/// their own access clocks and encodings.
 /// </remarks>
 public sealed class CopiedKeyMetadataBatch
 {
-    private const byte KeyRecord = 1;
-    private const byte ConsumerRecord = 2;
-    private const byte IsExpanded = 1;
-    private const byte LfuFlag = 2;
-    private const int KeyTailSize = 2 + sizeof(uint);
+    private const uint IsExpanded = 1;
+    private const uint LfuFlag = 2;
+    private const int FormShift = 8;
 
-    private readonly ArrayBufferWriter<byte> _batch = new();
+    private readonly ArrayBufferWriter<byte> _keys = new();
+    private readonly KeyAttributes _batch = new();
 
-    /// <summary>The key attribute records collected so far, as one batch; empty if there are none.</summary>
-    internal ReadOnlySpan<byte> Batch => _batch.WrittenSpan;
+    /// <summary>Whether nothing was collected since the last <see cref="Take"/>.</summary>
+    internal bool IsEmpty => _batch is { KeyLengths.Count: 0, Consumers.Count: 0 };
 
-    private static ReadOnlySpan<byte> Signature => "akkakv-key-attributes-1\n"u8;
-
-    /// <summary>Whether a message is a batch of key attributes in the format that this release supports.</summary>
-    public static bool IsBatch(ReadOnlySpan<byte> message) => message.StartsWith(Signature);
-
-    /// <summary>
-    /// Applies a batch of key attributes, such as LRU values and encodings, to the keys of a database. Missing keys are skipped. Returns false if the batch is
-    /// malformed.
-    /// </summary>
-    /// <param name="batch">The serialised key attributes. <see cref="IsBatch"/> must return true for them.</param>
+    /// <summary>Applies a batch to the keys of a database. Missing keys are skipped. Returns false if the batch is malformed.</summary>
+    /// <param name="batch">The attributes.</param>
     /// <param name="database">The database that holds the batch's keys.</param>
     /// <param name="adoptClock">
     /// Converts the source node's access clock into this node's. The second argument says whether that clock is an LFU counter.
     /// </param>
-    public static bool TryApply(ReadOnlySpan<byte> batch, Database database, Func<uint, bool, uint> adoptClock)
+    public static bool TryApply(KeyAttributes batch, Database database, Func<uint, bool, uint> adoptClock)
     {
-        for (var rest = batch[Signature.Length..]; !rest.IsEmpty;)
+        var count = batch.KeyLengths.Count;
+        if (batch.Flags.Count != count || batch.AccessClocks.Count != count || batch.KeyLengths.Sum(length => length) != batch.Keys.Length)
         {
-            var kind = rest[0];
-            rest = rest[1..];
-            if (!TryTakeName(ref rest, out var key))
-            {
-                return false;
-            }
+            return false;
+        }
 
-            if (kind == KeyRecord && TryTake(ref rest, KeyTailSize, out var tail))
-            {
-                ApplyToKey(database, key, tail, adoptClock);
-            }
-            else if (kind == ConsumerRecord && TryTakeName(ref rest, out var group) && TryTakeName(ref rest, out var consumer)
-                && TryTake(ref rest, sizeof(long), out var time))
-            {
-                ApplyToConsumer(database, key, group, consumer, BinaryPrimitives.ReadInt64LittleEndian(time));
-            }
-            else
-            {
-                return false;
-            }
+        for (var (i, at) = (0, 0); i < count; at += (int)batch.KeyLengths[i++])
+        {
+            ApplyToKey(database, batch.Keys.Span.Slice(at, (int)batch.KeyLengths[i]), batch.Flags[i], batch.AccessClocks[i], adoptClock);
+        }
+
+        foreach (var seen in batch.Consumers)
+        {
+            ApplyToConsumer(database, seen.Key.Span, seen.Group.Span, seen.Consumer.Span, seen.UnixMs);
         }
 
         return true;
     }
+
+    internal static ConsumerSeen Consumer(ReadOnlySpan<byte> key, ReadOnlySpan<byte> group, ReadOnlySpan<byte> consumer, long seenAtMs) =>
+        new() { Key = ByteString.CopyFrom(key), Group = ByteString.CopyFrom(group), Consumer = ByteString.CopyFrom(consumer), UnixMs = seenAtMs };
 
     /// <summary>Adds a key's access clock and encoding to the batch.</summary>
     /// <param name="entry">The store entry of the key.</param>
@@ -78,28 +64,33 @@ public sealed class CopiedKeyMetadataBatch
     /// <param name="countsUses">Whether the access clock is an LFU counter.</param>
     internal void AddKey(KeyValueEntry entry, bool isExpanded, bool countsUses)
     {
-        Begin(KeyRecord, entry.Key);
-        var tail = _batch.GetSpan(KeyTailSize);
-        tail[0] = (byte)((isExpanded ? IsExpanded : 0) | (countsUses ? LfuFlag : 0));
-        tail[1] = (byte)(entry.Type == DataType.String ? entry.Form : StringEncodingHint.Plain);
-        BinaryPrimitives.WriteUInt32LittleEndian(tail[2..], entry.AccessClock);
-        _batch.Advance(KeyTailSize);
+        var form = entry.Type == DataType.String ? entry.Form : StringEncodingHint.Plain;
+        _keys.Write(entry.Key);
+        _batch.KeyLengths.Add((uint)entry.Key.Length);
+        _batch.Flags.Add((isExpanded ? IsExpanded : 0) | (countsUses ? LfuFlag : 0) | ((uint)form << FormShift));
+        _batch.AccessClocks.Add(entry.AccessClock);
     }
 
     /// <summary>Adds to the batch the time at which a stream's consumer was last seen.</summary>
-    internal void AddConsumer(ReadOnlySpan<byte> key, ReadOnlySpan<byte> group, ReadOnlySpan<byte> consumer, long seenAtMs)
+    internal void AddConsumer(ReadOnlySpan<byte> key, ReadOnlySpan<byte> group, ReadOnlySpan<byte> consumer, long seenAtMs) =>
+        _batch.Consumers.Add(Consumer(key, group, consumer, seenAtMs));
+
+    /// <summary>Returns the command that carries the batch at a feature level, and empties the batch.</summary>
+    internal OwnedRequestArguments Take(int featureLevel)
     {
-        Begin(ConsumerRecord, key);
-        AddName(group);
-        AddName(consumer);
-        BinaryPrimitives.WriteInt64LittleEndian(_batch.GetSpan(sizeof(long)), seenAtMs);
-        _batch.Advance(sizeof(long));
+        _batch.Keys = UnsafeByteOperations.UnsafeWrap(_keys.WrittenMemory);
+        var command = featureLevel < FeatureLevels.StreamRecords
+            ? new OwnedRequestArguments("PING"u8.ToArray(), Upgrade.PreviousKeyAttributes.Write(_batch))
+            : StreamRecords.Encode(new() { KeyAttributes = _batch }, featureLevel);
+        _keys.ResetWrittenCount();
+        _batch.KeyLengths.Clear();
+        _batch.Flags.Clear();
+        _batch.AccessClocks.Clear();
+        _batch.Consumers.Clear();
+        return command;
     }
 
-    /// <summary>Empties the batch of key attributes.</summary>
-    internal void Clear() => _batch.ResetWrittenCount();
-
-    private static void ApplyToKey(Database database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> tail, Func<uint, bool, uint> adoptClock)
+    private static void ApplyToKey(Database database, ReadOnlySpan<byte> key, uint flags, uint clock, Func<uint, bool, uint> adoptClock)
     {
         var entry = database.Find(key);
         if (!entry.Exists)
@@ -107,13 +98,14 @@ public sealed class CopiedKeyMetadataBatch
             return;
         }
 
-        entry.AccessClock = adoptClock(BinaryPrimitives.ReadUInt32LittleEndian(tail[2..]), (tail[0] & LfuFlag) != 0);
-        if (entry.Type == DataType.String && (StringEncodingHint)tail[1] is StringEncodingHint.Raw or StringEncodingHint.Text)
+        entry.AccessClock = adoptClock(clock, (flags & LfuFlag) != 0);
+        var form = (StringEncodingHint)(byte)(flags >> FormShift);
+        if (entry.Type == DataType.String && form is StringEncodingHint.Raw or StringEncodingHint.Text)
         {
-            entry.Form = (StringEncodingHint)tail[1];
+            entry.Form = form;
         }
 
-        if ((tail[0] & IsExpanded) != 0)
+        if ((flags & IsExpanded) != 0)
         {
             ValueTypeRegistry.Of(entry.Type).Expand(database, entry);
         }
@@ -131,42 +123,5 @@ public sealed class CopiedKeyMetadataBatch
         {
             stream.Groups.SetSeen(group, consumer, seenAtMs);
         }
-    }
-
-    private static bool TryTakeName(scoped ref ReadOnlySpan<byte> rest, out ReadOnlySpan<byte> name)
-    {
-        name = default;
-        return TryTake(ref rest, sizeof(int), out var length) && TryTake(ref rest, BinaryPrimitives.ReadInt32LittleEndian(length), out name);
-    }
-
-    private static bool TryTake(scoped ref ReadOnlySpan<byte> rest, int length, out ReadOnlySpan<byte> taken)
-    {
-        taken = default;
-        if ((uint)length > (uint)rest.Length)
-        {
-            return false;
-        }
-
-        taken = rest[..length];
-        rest = rest[length..];
-        return true;
-    }
-
-    private void Begin(byte kind, ReadOnlySpan<byte> key)
-    {
-        if (_batch.WrittenCount == 0)
-        {
-            _batch.Write(Signature);
-        }
-
-        _batch.Write([kind]);
-        AddName(key);
-    }
-
-    private void AddName(ReadOnlySpan<byte> name)
-    {
-        BinaryPrimitives.WriteInt32LittleEndian(_batch.GetSpan(sizeof(int)), name.Length);
-        _batch.Advance(sizeof(int));
-        _batch.Write(name);
     }
 }

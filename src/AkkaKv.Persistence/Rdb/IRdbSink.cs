@@ -1,4 +1,5 @@
 using AkkaKv.Persistence.Rdb.Indexes;
+using AkkaKv.Protocol.Records;
 
 namespace AkkaKv.Persistence.Rdb;
 
@@ -13,6 +14,11 @@ public interface IRdbSink : IRdbValueSink
 
     /// <summary>Receives an auxiliary field of the RDB: redis-ver, ctime, repl-id, repl-offset, repl-stream-db, … Unknown fields are to be ignored.</summary>
     void OnAux(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value);
+
+    /// <summary>Receives one of <see cref="RdbPreamble.Records"/>. A sink that only reads keys has no use for them.</summary>
+    void OnRecord(StreamRecord record)
+    {
+    }
 
     /// <summary>Selects the database of the keys that follow. Keys before the first selection belong to database 0.</summary>
     void OnSelectDatabase(int index);

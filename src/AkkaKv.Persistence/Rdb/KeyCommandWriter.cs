@@ -11,7 +11,8 @@ namespace AkkaKv.Persistence.Rdb;
 /// several commands and is complete after the last one.
 /// </summary>
 /// <param name="output">The buffer that receives the commands.</param>
-public sealed class KeyCommandWriter(OutputBuffer output) : IRecreateValueCommandSink
+/// <param name="featureLevel">The feature level that the other server is known to support.</param>
+public sealed class KeyCommandWriter(OutputBuffer output, int featureLevel = FeatureLevels.Initial) : IRecreateValueCommandSink
 {
     /// <summary>
     /// The maximum argument count and size in bytes of one command that adds elements to a collection. Further elements go into the next command.
@@ -119,15 +120,10 @@ public sealed class KeyCommandWriter(OutputBuffer output) : IRecreateValueComman
             _stringCount = 0;
         }
 
-        if (Attributes.Batch.IsEmpty)
+        if (!Attributes.IsEmpty)
         {
-            return;
+            Write(Attributes.Take(featureLevel).View);
         }
-
-        Begin(2);
-        RequestWriter.WriteArgument(output, "PING"u8);
-        RequestWriter.WriteArgument(output, Attributes.Batch);
-        Attributes.Clear();
     }
 
     /// <summary>Writes one part of a large value for the target server.</summary>

@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using System.Text;
 using AkkaKv.Keyspace;
 using AkkaKv.Persistence.Rdb.Indexes;
+using AkkaKv.Protocol.Records;
 
 namespace AkkaKv.Persistence.Rdb;
 
@@ -33,6 +34,9 @@ public sealed class RdbKeyspaceLoader(KeyValueStore store, long? dropExpiredAtMs
 
     /// <summary>The texts of the libraries of functions, which belong to the server and not to the store.</summary>
     public List<byte[]> FunctionLibraries { get; } = [];
+
+    /// <summary>See <see cref="RdbPreamble.Records"/>.</summary>
+    public List<StreamRecord> Records { get; } = [];
 
     /// <inheritdoc/>
     public SavedIndexes Indexes { get; } = new();
@@ -111,6 +115,9 @@ public sealed class RdbKeyspaceLoader(KeyValueStore store, long? dropExpiredAtMs
 
     /// <inheritdoc/>
     public void OnFunctionLibrary(ReadOnlySpan<byte> source) => FunctionLibraries.Add(source.ToArray());
+
+    /// <inheritdoc/>
+    public void OnRecord(StreamRecord record) => Records.Add(record);
 
     /// <inheritdoc/>
     protected override bool Skips(in RdbKeyMetadata facts)

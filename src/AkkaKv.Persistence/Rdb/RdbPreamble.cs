@@ -1,6 +1,8 @@
 using System.Globalization;
 using System.Text;
 using AkkaKv.Persistence.Rdb.Indexes;
+using AkkaKv.Protocol.Records;
+using Google.Protobuf;
 
 namespace AkkaKv.Persistence.Rdb;
 
@@ -26,6 +28,12 @@ public sealed record RdbPreamble(string ServerVersion, long CreatedAtSeconds, lo
 
     /// <summary>The name of the RDB's auxiliary field that lists the <see cref="QuorumMembers"/>, separated by commas.</summary>
     internal static ReadOnlySpan<byte> QuorumMembersName => "akkakv-quorum-members"u8;
+
+    /// <summary>The name of the auxiliary field that is written for each of the <see cref="Records"/>.</summary>
+    internal static ReadOnlySpan<byte> RecordName => "akkakv-record"u8;
+
+    /// <summary>The records that rebuild the state that the stream's records had built when the snapshot began.</summary>
+    public IReadOnlyList<StreamRecord> Records { get; init; } = [];
 
     /// <summary>
     /// In a snapshot for replicas, the members of the shard's quorum; otherwise empty. A replica needs them here, because it does not receive the earlier
@@ -76,6 +84,11 @@ public sealed record RdbPreamble(string ServerVersion, long CreatedAtSeconds, lo
         foreach (var loss in LostWrites)
         {
             writer.Aux(LostWriteName, Encoding.UTF8.GetBytes(loss));
+        }
+
+        foreach (var record in Records)
+        {
+            writer.Aux(RecordName, record.ToByteArray());
         }
 
         foreach (var library in FunctionLibraries)

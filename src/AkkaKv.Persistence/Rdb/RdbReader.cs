@@ -3,6 +3,7 @@ using System.Buffers.Text;
 using System.Text;
 using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Persistence.Rdb.Indexes;
+using AkkaKv.Protocol.Records;
 
 namespace AkkaKv.Persistence.Rdb;
 
@@ -333,6 +334,10 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
         else if (name.SequenceEqual(RdbPreamble.LostWriteName))
         {
             sink.Indexes?.AddLoss(Encoding.UTF8.GetString(value[..Math.Min(value.Length, RdbPreamble.LostWriteLengthMax)]));
+        }
+        else if (name.SequenceEqual(RdbPreamble.RecordName))
+        {
+            sink.OnRecord(StreamRecords.Parse(value) ?? throw new RdbRefusedException(StreamRecords.Unreadable));
         }
 
         sink.OnAux(name, value);

@@ -1,4 +1,6 @@
 using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.EndToEnd.Tests.Replication;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Persistence;
 
@@ -44,6 +46,34 @@ public sealed class AofRedisCompatibilityTests
 
         await node.RestartAsync();
         Assert.Equal(digest, await AofFolder.DigestAsync(node.Port));
+    }
+
+    [RequiresProgram("redis-server", "redis-check-aof")]
+    public async Task Redis_passes_over_typed_records_in_a_snapshot_in_the_stream_and_in_the_AOF()
+    {
+        using var cluster = await LocalCluster.StartAsync(replicas: 2, sentinels: 1, "--set", On[0], "--set", "akkakv.persistence.appendfsync=always");
+        var master = await cluster.MasterPortAsync();
+        await Eventually.TrueAsync(
+            "the feature level", async () => await RespConnection.InfoAsync(master, "replication", "feature_level") == $"{FeatureLevels.Supported}");
+        Task CountAsync(int step) => RespConnection.OnceAsync(cluster.RouterPort, "EVAL", $"return redis.call('INCRBY', KEYS[1], {step})", "1", "count");
+        await CountAsync(1);
+        await RespConnection.OnceAsync(master, "BGREWRITEAOF");
+        Assert.Equal("ok", await AofFolder.RewrittenAsync(master));
+
+        using var replica = await RedisReplicationServer.StartAsync("--replica-priority", "0");
+        await replica.FollowAsync(master);
+        await CountAsync(10);
+        await Eventually.TrueAsync("the write at the replica", async () => (await RespConnection.OnceAsync(replica.Port, "GET", "count")).Text == "11");
+        Assert.Equal("0", await replica.InfoAsync("stats", "unexpected_error_replies"));
+
+        var folder = (await RespConnection.OnceAsync(master, "CONFIG", "GET", "dir"))[1].Text!;
+        var files = string.Concat(Directory.GetFiles(Path.Combine(folder, "appendonlydir")).Select(File.ReadAllText));
+        Assert.Contains("akkakv-record", files);
+        Assert.Contains("record:", files);
+        var (code, verdict) = await TestProcess.RunAsync("redis-check-aof", Path.Combine(folder, "appendonlydir", "appendonly.aof.manifest"));
+        Assert.True(code == 0, verdict);
+        using var redis = await RedisAsync(folder);
+        Assert.Equal("11", (await RespConnection.OnceAsync(redis.Port, "GET", "count")).Text);
     }
 
     [RequiresProgram("redis-server")]

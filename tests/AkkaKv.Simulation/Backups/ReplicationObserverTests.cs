@@ -48,6 +48,7 @@ public sealed class ReplicationObserverTests(ITestOutputHelper output) : BackupT
     public void A_flush_through_the_router_names_its_client_in_the_log_and_in_the_stream()
     {
         Start(new ClusterOptions());
+        AwaitFeatureLevel();
         Observe(Master, reads: true);
         var client = Connect(Router);
         Assert.Equal("OK", Ask(client, "CLIENT", "SETNAME", "deploy"));
@@ -63,7 +64,8 @@ public sealed class ReplicationObserverTests(ITestOutputHelper output) : BackupT
         Await("the stream", () => _stream.Contains("last", StringComparison.Ordinal));
         var words = string.Join(' ', _stream.Split("\r\n").Where(line => line is not ['*' or '$', ..]));
         Assert.Matches(
-            $@"capa flush \d+ {who} (SELECT 0 )?FLUSHALL .*capa flush \d+ {who} MULTI SET a 1 FLUSHDB SET b 1 EXEC .*{who} in a script FLUSHALL", words);
+            $@"(?s)capa record:.{{11}}{who} (SELECT 0 )?FLUSHALL .*capa record:.{{11}}{who} MULTI SET a 1 FLUSHDB SET b 1 EXEC "
+                + $@".*{who} in a script MULTI REPLCONF capa record:.* FLUSHALL EXEC", words);
         Assert.All(Replicas, replica => Assert.Equal("0", Info(replica, "stats", "unexpected_error_replies")));
         Assert.DoesNotContain(Master.Disk.Files, file => ReadFile(Master, file.Path).Contains("name=deploy", StringComparison.Ordinal));
         Assert.Equal("1:last", Assert.Single(DataOf(World)).Key);

@@ -4,7 +4,6 @@ using AkkaKv.Definitions;
 using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Sessions;
-using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 
@@ -140,21 +139,6 @@ internal sealed class SlotMoveCommands(
         }
 
         context.Reply.Ok();
-    }
-
-    /// <summary>
-    /// Applies the metadata of keys imported by a slot move (<see cref="CopiedKeyMetadataBatch"/>), which the source shard sends as the argument of a PING.
-    /// </summary>
-    public static void ApplyKeyAttributes(CommandContext context)
-    {
-        if (CopiedKeyMetadataBatch.TryApply(context.Args[1], context.Database, context.KeyUse.Adopt))
-        {
-            context.Reply.Ok();
-        }
-        else
-        {
-            context.Reply.Error("ERR Malformed key attributes"u8);
-        }
     }
 
     /// <summary>

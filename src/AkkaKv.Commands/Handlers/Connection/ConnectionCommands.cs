@@ -1,4 +1,3 @@
-using AkkaKv.Commands.Handlers.Cluster;
 using AkkaKv.Commands.Handlers.Keys;
 using AkkaKv.Engine.Access;
 using AkkaKv.Engine.Channels;
@@ -7,7 +6,7 @@ using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Engine.Tracking;
 using AkkaKv.Keyspace;
-using AkkaKv.Persistence.Rdb;
+using AkkaKv.Persistence.Upgrade;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Connection;
@@ -24,9 +23,9 @@ internal sealed class ConnectionCommands(
             return;
         }
 
-        if (context.Session.Import is not null && context.Args.Count == 2 && CopiedKeyMetadataBatch.IsBatch(context.Args[1]))
+        if (context.Session.Import is not null && context.Args.Count == 2 && PreviousKeyAttributes.IsBatch(context.Args[1]))
         {
-            SlotMoveCommands.ApplyKeyAttributes(context);
+            StreamRecordHandler.ApplyKeyAttributes(context, PreviousKeyAttributes.Read(context.Args[1]));
             return;
         }
 

@@ -1,17 +1,13 @@
 using System.Globalization;
-using System.Text;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Scripts;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
+using AkkaKv.Protocol.Records;
 
 namespace AkkaKv.Commands.Handlers.Server;
 
 /// <summary>Records the sender and time of a FLUSHALL or FLUSHDB in the log and, for backups, in the replication stream.</summary>
-/// <remarks>
-/// A flush's time and sender reach the replication stream as <c>REPLCONF capa "flush TIME CLIENT"</c>, because Redis and earlier AkkaKv releases ignore unknown
-/// capabilities. That REPLCONF is not written to the append-only file.
-/// </remarks>
 internal sealed class FlushAuditRecorder(IServerControl server, IReplicationControl replication, ScriptEngine scripts)
 {
     private const int NameLengthMax = 100;
@@ -32,8 +28,7 @@ internal sealed class FlushAuditRecorder(IServerControl server, IReplicationCont
 
         if (replication.WasObserved && !context.Propagation.IsSuspended)
         {
-            byte[] mark = Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"flush {context.NowMs} {client}"));
-            context.Propagation.SendToReplicas(new OwnedRequestArguments("REPLCONF"u8.ToArray(), "capa"u8.ToArray(), mark).View);
+            context.Propagation.SendToReplicas(new StreamRecord { Flush = new() { UnixMs = context.NowMs, Client = client } });
         }
     }
 

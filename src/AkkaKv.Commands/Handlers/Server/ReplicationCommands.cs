@@ -6,6 +6,7 @@ using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Scripts;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.Upgrade;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Server;
@@ -130,7 +131,7 @@ internal sealed class ReplicationCommands(
             admission.Recognize(context.Session);
         }
 
-        if (!moveMarks.TryTake(context.Session, context.Args) && !scripts.Shared.TryTakeMark(context.Session, context.Args))
+        if (!StreamRecordHandler.TryExecute(context, scripts.Shared, moveMarks) && !ScriptsAsCommands.TryTakeMark(scripts.Cache, context.Session, context.Args))
         {
             replication.ReplicaConfiguration(context.Session, context.Args);
         }

@@ -11,6 +11,7 @@ using AkkaKv.Keyspace;
 using AkkaKv.Persistence.Aof;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
+using AkkaKv.Protocol.Records;
 
 namespace AkkaKv.DataNode.Saving.Aof;
 
@@ -56,6 +57,9 @@ internal sealed class AofReplay : IDisposable
 
     /// <summary>The texts of all libraries of functions that were loaded.</summary>
     public IReadOnlyList<byte[]> FunctionLibraries => _engine.Definitions.GetFunctionLibraries();
+
+    /// <summary>The records that rebuild the loaded state that is not a key.</summary>
+    public IReadOnlyList<StreamRecord> Records { get => _engine.Definitions.GetRecords(); set => _engine.Definitions.ReplaceRecords(value); }
 
     /// <summary>The search indexes that were loaded.</summary>
     public IndexDefinitionSet Indexes => IndexDefinitionSet.Of(_engine.Indexes.GetDefinitionRequests());
@@ -254,6 +258,11 @@ internal sealed class AofReplay : IDisposable
             if (_engine.Table.FindForCall(request) is null && !ReplicatedSearchCommands.IsCommand(request[0]))
             {
                 throw At(offset, $"unknown command '{Encoding.Latin1.GetString(request[0][..Math.Min(64, request[0].Length)])}'");
+            }
+
+            if (StreamRecords.TryDecode(request, out var record) && record is null)
+            {
+                throw At(offset, StreamRecords.Unreadable + ",");
             }
 
             var errors = session.Reply.ErrorCount;

@@ -81,6 +81,7 @@ internal sealed class AofRewrite(
         var preamble = new RdbPreamble(RdbPreamble.CompatibleVersion, context.UnixMs / 1000, context.Engine.Store.UsedMemory, null)
         {
             FunctionLibraries = context.Engine.Definitions.GetFunctionLibraries(),
+            Records = context.Engine.Definitions.GetRecords(),
             IndexDefinitions = context.Engine.Indexes.GetDefinitionRequests(),
             IsAofBase = true,
         };

@@ -9,6 +9,7 @@ using AkkaKv.Persistence.Files;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
+using AkkaKv.Protocol.Records;
 using AkkaKv.Replication;
 
 namespace AkkaKv.DataNode.Saving.Aof;
@@ -66,6 +67,9 @@ internal sealed class AofStartupLoader(
 
     /// <inheritdoc/>
     public IReadOnlyList<byte[]> FunctionLibraries => _functions;
+
+    /// <inheritdoc/>
+    public IReadOnlyList<StreamRecord> Records { get; private set; } = [];
 
     /// <inheritdoc/>
     public IndexDefinitionSet Indexes { get; private set; } = IndexDefinitionSet.Empty;
@@ -126,7 +130,7 @@ internal sealed class AofStartupLoader(
                     History = (id, position.Offset, position.Database);
                 }
 
-                (_functions, Indexes) = (replay.FunctionLibraries, replay.Indexes);
+                (_functions, Indexes, Records) = (replay.FunctionLibraries, replay.Indexes, replay.Records);
                 if (replay.FailedCount > 0)
                 {
                     log.Warning("{0} of the append-only file returned errors and changed nothing", Plural.Of(replay.FailedCount, "command"));
@@ -171,7 +175,7 @@ internal sealed class AofStartupLoader(
                 return error;
             }
 
-            (_functions, Indexes) = (rdb.FunctionLibraries, rdb.Indexes);
+            (_functions, Indexes, Records) = (rdb.FunctionLibraries, rdb.Indexes, rdb.Records);
         }
 
         var snapshot = store.TryBeginSnapshot() ?? throw new InvalidOperationException("A store that nobody uses has room for a snapshot.");
@@ -180,6 +184,7 @@ internal sealed class AofStartupLoader(
             var preamble = new RdbPreamble(RdbPreamble.CompatibleVersion, _startedAtMs / 1000, store.UsedMemory, null)
             {
                 FunctionLibraries = _functions,
+                Records = Records,
                 IndexDefinitions = Indexes.Requests,
                 IsAofBase = true,
             };
@@ -277,6 +282,7 @@ internal sealed class AofStartupLoader(
         }
 
         replay.LoadIndexes(IndexDefinitionSet.Of(_loader.Indexes));
+        replay.Records = _loader.Records;
         return reader.Position;
     }
 }

@@ -17,6 +17,8 @@ internal sealed class FakeReplication : IReplicationControl, IReplicationStream
 
     public bool IsFenced { get; set; }
 
+    public int FeatureLevel { get; set; } = FeatureLevels.Initial;
+
     public long Offset { get; set; }
 
     /// <summary>The offsets that the replicas have acknowledged.</summary>

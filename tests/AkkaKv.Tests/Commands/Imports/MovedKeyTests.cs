@@ -2,13 +2,14 @@ using System.Text.RegularExpressions;
 using AkkaKv.Persistence;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Platform;
+using AkkaKv.Protocol;
 using AkkaKv.Tests.Commands.Harness;
 using static AkkaKv.Tests.Commands.Imports.SlotMoveFixture;
 
 namespace AkkaKv.Tests.Commands.Imports;
 
 /// <summary>Tests that a key looks the same to clients after its hash slot has moved to another shard.</summary>
-public sealed class MovedKeyTests : IDisposable
+public class MovedKeyTests : IDisposable
 {
     private static readonly string Long = new('x', 100);
 
@@ -188,13 +189,15 @@ public sealed class MovedKeyTests : IDisposable
         }
     }
 
+    protected virtual int FeatureLevel => FeatureLevels.Supported;
+
     private void MoveAll(long targetBehindMs = 0)
     {
         _target.NowMs = _source.NowMs - targetBehindMs;
         TestClient connection = _target.StartImport();
         var dump = new SnapshotCommandDump(_source.Store.TryBeginSnapshot(inParts: true)!, _ => true, _source.NowMs, SystemClock.Instance,
             SystemBackgroundWorkRunner.Instance)
-        { UsesLfu = _source.Settings.MaxMemoryPolicy.IsLfu };
+        { UsesLfu = _source.Settings.MaxMemoryPolicy.IsLfu, FeatureLevel = FeatureLevel };
         while (!dump.IsComplete)
         {
             _target.Send(connection, dump.WritePiece());

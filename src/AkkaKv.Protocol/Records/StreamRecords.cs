@@ -1,0 +1,54 @@
+using System.Text;
+using AkkaKv.Protocol.Upgrade;
+using Google.Protobuf;
+
+namespace AkkaKv.Protocol.Records;
+
+/// <summary>Encodes the records of <c>records.proto</c>, which carry what no Redis command can express.</summary>
+/// <remarks>
+/// A record is the command <c>REPLCONF capa record:PAYLOAD</c>. Redis ignores capabilities that it does not know, also in a transaction and in an append-only
+/// file. The previous release ignores them too, so records need <see cref="FeatureLevels.StreamRecords"/>.
+/// </remarks>
+public static class StreamRecords
+{
+    /// <summary>Describes a record that cannot be read, in errors and log lines.</summary>
+    public const string Unreadable = "a record that is damaged, or of a kind that only a later release knows";
+
+    private static ReadOnlySpan<byte> Prefix => "record:"u8;
+
+    /// <summary>The command that carries a record in a cluster with the given feature level.</summary>
+    public static OwnedRequestArguments Encode(StreamRecord record, int featureLevel) => new(
+        "REPLCONF"u8.ToArray(), "capa"u8.ToArray(),
+        featureLevel < FeatureLevels.StreamRecords ? PreviousNotices.Write(record) : [.. Prefix, .. record.ToByteArray()]);
+
+    /// <summary>Whether a command carries a record.</summary>
+    /// <param name="command">Any command.</param>
+    /// <param name="record">The record; null if it is <see cref="Unreadable"/>, which the caller must report.</param>
+    public static bool TryDecode(in RequestArguments command, out StreamRecord? record)
+    {
+        record = null;
+        return command.Count == 3 && Ascii.EqualsIgnoreCase(command[0], "REPLCONF"u8) && Ascii.EqualsIgnoreCase(command[1], "capa"u8)
+            && TryDecode(command[2], out record);
+    }
+
+    /// <summary>As <see cref="TryDecode(in RequestArguments, out StreamRecord)"/>, for the argument after <c>capa</c>.</summary>
+    public static bool TryDecode(ReadOnlySpan<byte> capability, out StreamRecord? record)
+    {
+        var isRecord = capability.StartsWith(Prefix);
+        record = isRecord ? Parse(capability[Prefix.Length..]) : PreviousNotices.Read(capability);
+        return isRecord || record is not null;
+    }
+
+    /// <summary>Parses a payload; null if it is <see cref="Unreadable"/>.</summary>
+    public static StreamRecord? Parse(ReadOnlySpan<byte> payload)
+    {
+        try
+        {
+            return StreamRecord.Parser.ParseFrom(payload) is { KindCase: not StreamRecord.KindOneofCase.None } record ? record : null;
+        }
+        catch (InvalidProtocolBufferException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,41 @@
+using AkkaKv.Engine.Scripts;
+using AkkaKv.Engine.Sessions;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Engine.Upgrade;
+
+/// <summary>Replicates scripts as the previous release does: by SCRIPT commands, which no file keeps, and which are repeated when a replica attaches.</summary>
+internal static class ScriptsAsCommands
+{
+    /// <summary>Precedes the SHA-1 of a script that the replica may evict, after <c>REPLCONF capa</c>.</summary>
+    private static ReadOnlySpan<byte> EvictableMark => "eval-script "u8;
+
+    public static void Send(CommandEngine engine, CachedScript script)
+    {
+        Send(engine, "SCRIPT"u8.ToArray(), "LOAD"u8.ToArray(), script.Source);
+        if (script.Use is not null)
+        {
+            Send(engine, "REPLCONF"u8.ToArray(), "capa"u8.ToArray(), [.. EvictableMark, .. script.Digits]);
+        }
+    }
+
+    public static void SendFlush(CommandEngine engine) => Send(engine, "SCRIPT"u8.ToArray(), "FLUSH"u8.ToArray());
+
+    /// <summary>Handles the master's <see cref="EvictableMark"/>. Returns false for any other REPLCONF.</summary>
+    public static bool TryTakeMark(ScriptCache cache, ClientSession session, in RequestArguments request)
+    {
+        if (session.Kind != SessionKind.Master || request.Count != 3 || !request[2].StartsWith(EvictableMark))
+        {
+            return false;
+        }
+
+        if (cache.Find(request[2][EvictableMark.Length..]) is { } script)
+        {
+            cache.MakeEvictable(script);
+        }
+
+        return true;
+    }
+
+    private static void Send(CommandEngine engine, params byte[][] request) => engine.Propagation.SendToReplicas(new OwnedRequestArguments(request).View);
+}
