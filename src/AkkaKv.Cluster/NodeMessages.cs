@@ -14,10 +14,7 @@ public abstract record NodeMessage;
 /// </summary>
 public abstract record SentinelPushMessage : NodeMessage
 {
-    /// <summary>
-    /// The sending sentinel's cluster id (see <see cref="ClusterIds"/>). Empty if the message answers a node's announcement, or if the sentinel runs an earlier
-    /// version.
-    /// </summary>
+    /// <summary>The sending sentinel's cluster id (see <see cref="ClusterIds"/>). Empty if the message answers a node's announcement.</summary>
     public string ClusterId { get; init; } = "";
 }
 
@@ -34,19 +31,16 @@ public sealed record NodeAnnouncement(ImmutableArray<string> Roles, string Host,
     /// </summary>
     public long? ViewDigest { get; init; }
 
-    /// <summary>The cluster id that the node reports as its own; see <see cref="ClusterIds"/>. Empty from routers and earlier versions.</summary>
+    /// <summary>The cluster id that the node reports as its own; see <see cref="ClusterIds"/>. Empty from routers.</summary>
     public string ClusterId { get; init; } = "";
 
-    /// <summary>Describes the slot map that a data node has saved; null from other roles and from earlier versions.</summary>
+    /// <summary>Describes the slot map that a data node has saved; null from other roles.</summary>
     public NodeBootstrapReport? Witness { get; init; }
 
-    /// <summary>
-    /// Set by a data node that has just started, to request <see cref="ClusterSettingsReply"/> from another data node. The request is a field rather than a
-    /// message because earlier versions ignore unknown fields.
-    /// </summary>
+    /// <summary>Set by a data node that has just started, to request <see cref="ClusterSettingsReply"/> from another data node.</summary>
     public bool AsksForSettings { get; init; }
 
-    /// <summary>The node's <c>akkakv.zone</c>, for the status; empty from earlier versions.</summary>
+    /// <summary>The node's <c>akkakv.zone</c>, for the status.</summary>
     public string Zone { get; init; } = "";
 
     /// <summary>The highest feature level that the node's program supports.</summary>
@@ -60,23 +54,13 @@ public sealed record NodeAnnouncement(ImmutableArray<string> Roles, string Host,
 
     /// <summary>From a data node: what it has of the catalog.</summary>
     public CatalogReport? Catalog { get; init; }
-
-    /// <summary>
-    /// What the announcing node reports about its saved slot map (<see cref="Witness"/>). A data node of an earlier AkkaKv version reports nothing, and is
-    /// treated as having no saved slot map.
-    /// </summary>
-    internal NodeBootstrapReport? EffectiveWitness =>
-        Witness ?? (Roles.Contains(RoleNames.Data) ? new NodeBootstrapReport(MasterName, ShardSize: 1, HasQuorum: false, MapVersion: 0) : null);
 }
 
 /// <summary>A master's answer to <see cref="NodeAnnouncement.AsksForSettings"/>.</summary>
 /// <param name="Requests">The CONFIG SET, ACL SETUSER and ACL DELUSER commands that reproduce the changes made through routers.</param>
 public sealed record ClusterSettingsReply(IReadOnlyList<byte[][]> Requests) : NodeMessage;
 
-/// <summary>
-/// A sentinel asks a data node for the saved slot map whose version the node has announced. Nodes of earlier AkkaKv versions announce no map, so they never get
-/// this request.
-/// </summary>
+/// <summary>A sentinel asks a data node for the saved slot map whose version the node has announced.</summary>
 public sealed record SlotMapRequest : NodeMessage;
 
 /// <summary>A data node's answer to <see cref="SlotMapRequest"/>.</summary>
@@ -203,10 +187,7 @@ public sealed record MasterChanged(string MasterName, string Host, int Port, lon
 /// </summary>
 public sealed record SentinelViewRequest : NodeMessage
 {
-    /// <summary>
-    /// The version of the sentinel's reply format (<c>SentinelOutlook.Version</c>) that the requester can read; 0 if it cannot read that
-    /// format. Earlier AkkaKv versions ignore this field.
-    /// </summary>
+    /// <summary>The <c>SentinelOutlook.Version</c> that the requester can read; 0 if it cannot read that format.</summary>
     public int OutlookVersion { get; init; }
 }
 
@@ -223,22 +204,10 @@ public sealed record MembershipRequest(int Uid) : NodeMessage
 }
 
 /// <summary>A seed node's answer that the requesting node is not a member of its cluster.</summary>
-/// <param name="MemberCount">The number of nodes in the seed node's cluster.</param>
-public sealed record NotInThisClusterReply(int MemberCount) : NodeMessage
-{
-    /// <summary>
-    /// The merge priority of the seed node's cluster, which decides which of two separate clusters joins the other. Null if the seed node runs an earlier
-    /// version.
-    /// </summary>
-    public ClusterMergePriority? Rank { get; init; }
+/// <param name="Rank">The merge priority of the seed node's cluster, which decides which of two separate clusters joins the other.</param>
+/// <param name="Uid">The Akka.Cluster uid of the seed node.</param>
+public sealed record NotInThisClusterReply(ClusterMergePriority Rank, int Uid) : NodeMessage;
 
-    /// <summary>The Akka.Cluster uid of the seed node that sends this notice. It is set only together with <see cref="Rank"/>.</summary>
-    public int Uid { get; init; }
-}
-
-/// <summary>
-/// Reports members that gossip marks as unreachable but that still exchange gossip with the sender. Earlier versions drop this message; see
-/// <see cref="DowningActor"/>.
-/// </summary>
+/// <summary>Reports members that gossip marks as unreachable but that still exchange gossip with the sender; see <c>DowningActor</c>.</summary>
 /// <param name="Uids">The Akka.Cluster uids of the members that still exchange gossip with the sender.</param>
 public sealed record ReachableMembersReport(IReadOnlyList<int> Uids) : NodeMessage;

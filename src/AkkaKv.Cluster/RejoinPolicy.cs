@@ -41,16 +41,9 @@ internal static class RejoinPolicy
     /// <summary>Whether this node joins the other cluster, when there are two clusters and neither node is a member of the other's.</summary>
     /// <param name="answers">The number of consecutive "not a member" answers from the other node.</param>
     /// <param name="own">The priority of this node's cluster; of two clusters, the one with the lower priority joins the other.</param>
-    /// <param name="other">The other node's "not a member" reply, which describes the cluster that it belongs to.</param>
-    public static bool JoinsOtherCluster(int answers, ClusterMergePriority own, NotInThisClusterReply other)
+    /// <param name="rank">The priority of the other node's cluster.</param>
+    public static bool JoinsOtherCluster(int answers, ClusterMergePriority own, ClusterMergePriority rank)
     {
-        // The other node runs an earlier version, which sends no cluster rank to compare. In that case this node joins the other cluster only if it is the sole
-        // member of its own.
-        if (other.Rank is not { } rank)
-        {
-            return own.MemberCount == 1 && answers >= (other.MemberCount > 1 ? AnswersMin : AnswersIfPeerMaySwitch);
-        }
-
         // Wait for a larger number of "not a member" answers before switching clusters, unless this node is alone or its cluster has fewer sentinels. The
         // sentinel counts can mislead: a node that was removed and has not noticed yet still counts all sentinels as members of its cluster.
         return own.IsBelow(rank) && answers >= (own.SentinelCount < rank.SentinelCount || own.MemberCount == 1 ? AnswersMin : AnswersIfPeerMaySwitch);

@@ -171,7 +171,7 @@ internal sealed class SplitClusterDetectorActor : LightweightReceiveActor, IWith
         }
 
         var rank = Rank();
-        Sender.Tell(new NotInThisClusterReply(rank.MemberCount) { Rank = rank, Uid = _cluster.SelfUniqueAddress.Uid }, Self);
+        Sender.Tell(new NotInThisClusterReply(rank, _cluster.SelfUniqueAddress.Uid), Self);
     }
 
     private void OnOtherCluster(NotInThisClusterReply other)
@@ -184,23 +184,23 @@ internal sealed class SplitClusterDetectorActor : LightweightReceiveActor, IWith
         }
 
         _answers[node] = (++answers, _round);
-        var own = Rank();
-        if (other.Rank is null ? IsMember(node) : IsMember(node, other.Uid))
+        var (own, rank) = (Rank(), other.Rank);
+        if (IsMember(node, other.Uid))
         {
-            if (other.Rank is { } rank && RejoinPolicy.WasRemoved(answers, _cluster.SelfMember.Status == MemberStatus.Up))
+            if (RejoinPolicy.WasRemoved(answers, _cluster.SelfMember.Status == MemberStatus.Up))
             {
                 OnRemoved(node, own, rank);
             }
         }
-        else if (RejoinPolicy.JoinsOtherCluster(answers, own, other))
+        else if (RejoinPolicy.JoinsOtherCluster(answers, own, rank))
         {
             Rejoin(
-                node, $"Node {node} is in another cluster (size {other.MemberCount}): this node leaves its own (size {own.MemberCount}) and joins the other");
+                node, $"Node {node} is in another cluster (size {rank.MemberCount}): this node leaves its own (size {own.MemberCount}) and joins the other");
         }
         else if (answers == AnswersBeforeError)
         {
             _log.Error("There are two clusters: node {0} is in one of size {1}, this node in one of size {2}. Restart the nodes of the smaller one", node,
-                other.MemberCount, own.MemberCount);
+                rank.MemberCount, own.MemberCount);
         }
     }
 

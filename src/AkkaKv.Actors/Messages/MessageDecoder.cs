@@ -92,8 +92,7 @@ internal static class MessageDecoder
         { ShutdownRequest: { Address: { } at } m } => new ShutdownPermissionRequest(at.Host, at.Port, m.ShardName, m.WaitedMs),
         { HasShutdownVerdict: true } => new ShutdownPermissionResponse(Defined((NodeStopDecision)envelope.ShutdownVerdict)),
         { MembershipRequest: { } m } => new MembershipRequest(m.Uid) { IsStranger = m.IsStranger },
-        { OtherCluster: { } m } =>
-            new NotInThisClusterReply(m.MemberCount) { Rank = m.Rank is { } r ? new(r.SentinelCount, r.MemberCount, r.FirstAddress) : null, Uid = m.Uid },
+        { OtherCluster: { } m } => new NotInThisClusterReply(new(m.SentinelCount, m.MemberCount, m.FirstAddress), m.Uid),
         { Reachable: { } m } => new ReachableMembersReport([.. m.Uids]),
         { HasViewRequest: true } => new SentinelViewRequest { OutlookVersion = envelope.ViewRequest },
         { HasView: true } => new SentinelViewResponse(CompressedView.Read(envelope.View.ToByteArray())),

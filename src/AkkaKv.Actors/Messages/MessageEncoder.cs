@@ -66,7 +66,10 @@ internal static class MessageEncoder
         ShutdownPermissionRequest m => new() { ShutdownRequest = new() { Address = Address(m.Host, m.Port), ShardName = m.ShardName, WaitedMs = m.WaitedMs } },
         ShutdownPermissionResponse m => new() { ShutdownVerdict = (int)m.Verdict },
         MembershipRequest m => new() { MembershipRequest = new() { Uid = m.Uid, IsStranger = m.IsStranger } },
-        NotInThisClusterReply m => new() { OtherCluster = new() { MemberCount = m.MemberCount, Rank = Encode(m.Rank), Uid = m.Uid } },
+        NotInThisClusterReply(var m, var uid) => new()
+        {
+            OtherCluster = new() { SentinelCount = m.SentinelCount, MemberCount = m.MemberCount, FirstAddress = m.FirstAddress, Uid = uid },
+        },
         ReachableMembersReport m => new() { Reachable = new() { Uids = { m.Uids } } },
         SentinelViewRequest m => new() { ViewRequest = m.OutlookVersion },
         SentinelViewResponse m => new() { View = Wrap(CompressedView.Write(m.Json)) },
@@ -197,9 +200,6 @@ internal static class MessageEncoder
         new() { ShardName = m.ShardName, Bytes = m.Bytes, CommandsPerSecond = m.CommandsPerSecond, Leaves = m.Leaves, IsIndivisible = m.IsIndivisible };
 
     private static Wire.ShardLoadWeights? Encode(ShardLoadWeights? m) => m is null ? null : new() { Slots = m.Slots, Bytes = m.Bytes, Commands = m.Commands };
-
-    private static Wire.ClusterMergePriority? Encode(ClusterMergePriority? m) =>
-        m is null ? null : new() { SentinelCount = m.SentinelCount, MemberCount = m.MemberCount, FirstAddress = m.FirstAddress };
 
     private static Wire.MasterTerm Term(LeaseMessage m) => new() { MasterName = m.MasterName, RunId = m.RunId, Term = m.Term };
 

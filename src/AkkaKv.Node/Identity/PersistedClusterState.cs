@@ -211,7 +211,7 @@ internal sealed class PersistedClusterState
             _idSelector?.RecordSentinel(other.Id, other.ClusterId, now);
         }
 
-        if (other.EffectiveWitness is { } witness)
+        if (other.Witness is { } witness)
         {
             _idSelector?.RecordDataNode(new ShardNode(other.Host, other.Port), other.ClusterId, witness, now);
         }

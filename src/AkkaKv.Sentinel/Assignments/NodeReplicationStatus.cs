@@ -3,9 +3,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Sentinel.Assignments;
 
 /// <summary>The part of a data node's status that is needed to assign nodes to shards according to their availability zones.</summary>
-/// <param name="Zone">
-/// The node's zone; empty if not set. Null if the node runs an earlier release, which cannot take part in moving replicas between zones.
-/// </param>
+/// <param name="Zone">The node's zone; empty if not set.</param>
 /// <param name="Source">The master that the node replicates: itself if it is a master, and null while its link is down.</param>
 /// <param name="Members">The quorum members as of the node's replication offset; empty without a quorum.</param>
-public sealed record NodeReplicationStatus(string? Zone, ShardNode? Source, IReadOnlyList<string> Members);
+public sealed record NodeReplicationStatus(string Zone, ShardNode? Source, IReadOnlyList<string> Members);

@@ -11,8 +11,8 @@ internal sealed class ZoneLayoutReader(NodeRoster roster, ShardAssignmentTimeout
     private Dictionary<ShardNode, long> _downSince = [];
 
     /// <summary>
-    /// Builds the current layout of the shards' nodes over availability zones. Returns null while a shard's state is unknown, or one of its nodes is down,
-    /// stopping or running an older release.
+    /// Builds the current layout of the shards' nodes over availability zones. Returns null while a shard's state is unknown, or one of its nodes is down
+    /// or stopping.
     /// </summary>
     public ZoneLayout? Read(ClusterView view, long now)
     {
@@ -72,5 +72,5 @@ internal sealed class ZoneLayoutReader(NodeRoster roster, ShardAssignmentTimeout
         return isAnyAway || members.Count(node => roster.IsLeaving(node, now)) > leavingMax || !members.TrueForAll(CanTakePart) ? null : members;
     }
 
-    private bool CanTakePart(ShardNode node) => roster.ConditionOf(node) is { Zone: not null };
+    private bool CanTakePart(ShardNode node) => roster.ConditionOf(node) is not null;
 }

@@ -66,7 +66,7 @@ internal sealed class SentinelSlotMapCoordinator(
     /// <param name="clusterId">The cluster id that this sentinel reports as its own.</param>
     public void Handle(NodeAnnouncement announcement, IMailbox node, string clusterId)
     {
-        if (announcement.EffectiveWitness is not { } witness || agreement.DataNodeReports is not { } witnesses)
+        if (announcement.Witness is not { } witness || agreement.DataNodeReports is not { } witnesses)
         {
             return;
         }

@@ -176,13 +176,8 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 }
 
                 break;
-            case NotInThisClusterReply m:
-                writer.Write(m.MemberCount);
-                if (m.Rank is not { } rank)
-                {
-                    break;
-                }
-
+            case NotInThisClusterReply { Rank: var rank } m:
+                writer.Write(rank.MemberCount);
                 writer.Write(rank.SentinelCount);
                 writer.Write(rank.FirstAddress);
                 writer.Write(m.Uid);
@@ -280,27 +275,27 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 reader.ReadString(), reader.ReadInt32(), reader.ReadString(), reader.ReadBoolean(), reader.ReadString(),
                 reader.ReadInt32(), reader.ReadBoolean(), reader.ReadInt64(), reader.ReadInt32())
             {
-                MayDiffer = HasMore(reader) && reader.ReadBoolean(),
-                Quorum = HasMore(reader) ? reader.ReadString() : "",
-                Hostname = HasMore(reader) ? reader.ReadString() : "",
-                NodeTimeoutMs = HasMore(reader) ? reader.ReadInt64() : 0,
+                MayDiffer = reader.ReadBoolean(),
+                Quorum = reader.ReadString(),
+                Hostname = reader.ReadString(),
+                NodeTimeoutMs = reader.ReadInt64(),
                 Zone = HasMore(reader) ? reader.ReadString() : "",
             },
             BusyHeartbeatManifest => new BusyNodeHeartbeat(reader.ReadString(), reader.ReadInt32(), reader.ReadString(), reader.ReadInt64()),
             MasterManifest => new MasterChanged(reader.ReadString(), reader.ReadString(), reader.ReadInt32(),
                 reader.ReadInt64())
             { ClusterId = HasMore(reader) ? reader.ReadString() : "" },
-            ViewAskedManifest => new SentinelViewRequest { OutlookVersion = HasMore(reader) ? reader.ReadInt32() : 0 },
+            ViewAskedManifest => new SentinelViewRequest { OutlookVersion = reader.ReadInt32() },
             ViewManifest => new SentinelViewResponse(CompressedView.Read(bytes)),
             LeavesManifest => new UpcomingHandoverAnnouncement(reader.ReadString()),
-            MembershipAskedManifest => new MembershipRequest(reader.ReadInt32()) { IsStranger = HasMore(reader) && reader.ReadBoolean() },
+            MembershipAskedManifest => new MembershipRequest(reader.ReadInt32()) { IsStranger = reader.ReadBoolean() },
             OtherClusterManifest => ReadOtherCluster(reader),
             MembersReachedManifest => ReadMembersReached(reader),
             SlotChangeManifest => new SlotChangeRequest(SlotMapLayout.ReadChange(reader), reader.ReadInt32()),
             ShardLoadManifest => new ShardLoadReport(new ShardLoad(reader.ReadString(), reader.ReadInt64(), reader.ReadInt64())
             {
                 Leaves = reader.ReadBoolean(),
-                IsIndivisible = HasMore(reader) && reader.ReadBoolean(),
+                IsIndivisible = reader.ReadBoolean(),
             }),
             RebalanceRequestManifest => ReadRebalanceRequest(reader),
             ShardAssignmentManifest =>
@@ -406,10 +401,8 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
 
     private static NotInThisClusterReply ReadOtherCluster(BinaryReader reader)
     {
-        var other = new NotInThisClusterReply(reader.ReadInt32());
-        return HasMore(reader)
-            ? other with { Rank = new ClusterMergePriority(reader.ReadInt32(), other.MemberCount, reader.ReadString()), Uid = reader.ReadInt32() }
-            : other;
+        var memberCount = reader.ReadInt32();
+        return new NotInThisClusterReply(new ClusterMergePriority(reader.ReadInt32(), memberCount, reader.ReadString()), reader.ReadInt32());
     }
 
     private static RebalanceRequest ReadRebalanceRequest(BinaryReader reader)

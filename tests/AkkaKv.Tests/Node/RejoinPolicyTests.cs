@@ -16,16 +16,9 @@ public sealed class RejoinPolicyTests
     {
         var (lower, higher) = (new ClusterMergePriority(sentinels, members, first), new ClusterMergePriority(otherSentinels, otherMembers, otherFirst));
 
-        Assert.True(RejoinPolicy.JoinsOtherCluster(ManyAnswers, lower, Answer(higher)));
-        Assert.False(RejoinPolicy.JoinsOtherCluster(ManyAnswers, higher, Answer(lower)));
-        Assert.False(RejoinPolicy.JoinsOtherCluster(answers: 1, lower, Answer(higher)));
-    }
-
-    [Fact]
-    public void Only_a_lone_node_joins_the_cluster_of_a_node_of_an_earlier_version()
-    {
-        Assert.True(RejoinPolicy.JoinsOtherCluster(ManyAnswers, new ClusterMergePriority(1, 1, "a"), new NotInThisClusterReply(5)));
-        Assert.False(RejoinPolicy.JoinsOtherCluster(ManyAnswers, new ClusterMergePriority(2, 2, "a"), new NotInThisClusterReply(5)));
+        Assert.True(RejoinPolicy.JoinsOtherCluster(ManyAnswers, lower, higher));
+        Assert.False(RejoinPolicy.JoinsOtherCluster(ManyAnswers, higher, lower));
+        Assert.False(RejoinPolicy.JoinsOtherCluster(answers: 1, lower, higher));
     }
 
     [Fact]
@@ -44,6 +37,4 @@ public sealed class RejoinPolicyTests
         Assert.True(RejoinPolicy.AcceptsRemoval(whole, new ClusterMergePriority(2, 2, "b")));
         Assert.False(RejoinPolicy.AcceptsRemoval(whole, new ClusterMergePriority(1, 5, "b")));
     }
-
-    private static NotInThisClusterReply Answer(ClusterMergePriority rank) => new(rank.MemberCount) { Rank = rank };
 }

@@ -128,7 +128,6 @@ public sealed class MessageSerializerTests
             property.SetValue(record, Example(property.PropertyType, random));
         }
 
-        // The rank's count of members is always that of the reply.
-        return record is NotInThisClusterReply reply ? reply with { MemberCount = reply.Rank!.MemberCount } : record;
+        return record;
     }
 }

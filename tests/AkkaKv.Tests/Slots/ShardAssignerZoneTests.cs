@@ -33,7 +33,6 @@ public sealed class ShardAssignerZoneTests : IShardAssignerHost
     IEnumerable<string> IShardAssignerHost.RememberedNames => [];
 
     [Theory]
-    [InlineData("earlier release")]
     [InlineData("link down")]
     [InlineData("lost writes")]
     [InlineData("down")]
@@ -41,7 +40,7 @@ public sealed class ShardAssignerZoneTests : IShardAssignerHost
     {
         Run(5_000);
         var node = Nodes[5];
-        _conditions[node] = _conditions[node] with { Zone = trouble == "earlier release" ? null : "", Source = trouble == "link down" ? null : Nodes[3] };
+        _conditions[node] = _conditions[node] with { Source = trouble == "link down" ? null : Nodes[3] };
         _assignments.RecordMemberState(node, isWhole: trouble != "lost writes", []);
         _view = _view.With(_view.Shards[1] with { Replicas = [Nodes[4], node with { IsDown = trouble == "down" }] });
 

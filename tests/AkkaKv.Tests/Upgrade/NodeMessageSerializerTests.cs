@@ -36,8 +36,7 @@ public sealed class NodeMessageSerializerTests : IDisposable
         new SentinelViewResponse("{\"masters\":[],\"events\":[\"\u00e4\"]}"),
         new SentinelViewResponse(new string(' ', 300_000)),
         new MembershipRequest(-5) { IsStranger = true },
-        new NotInThisClusterReply(7),
-        new NotInThisClusterReply(7) { Rank = new ClusterMergePriority(2, 7, "10.0.0.1:7000"), Uid = -5 },
+        new NotInThisClusterReply(new ClusterMergePriority(2, 7, "10.0.0.1:7000"), -5),
         new QuorumNodesUpdate("shard1", "10.0.0.1:6379 10.0.0.2:6379"),
         new ShutdownPermissionRequest("10.0.0.1", 6379, "shard1", 1_200),
         new ShutdownPermissionResponse(NodeStopDecision.GoAndRelease),
@@ -83,10 +82,6 @@ public sealed class NodeMessageSerializerTests : IDisposable
         back = Assert.IsType<NodeAnnouncement>(_serializer.FromBinary(known, _serializer.Manifest(earlier)));
         Assert.Equal(announcement with { Roles = back.Roles, SupportedLevel = 1, ReadyLevel = 1, FeatureLevel = 1 }, back);
     }
-
-    [Fact]
-    public void A_node_of_an_earlier_version_asks_for_a_view_without_Hyperion() =>
-        Assert.Equal(new SentinelViewRequest { OutlookVersion = 0 }, _serializer.FromBinary([], "sentinel-view-asked/1"));
 
     [Fact]
     public void Settings_survive_a_round_trip_argument_by_argument()
