@@ -1,6 +1,7 @@
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
 
 namespace AkkaKv.Engine.Cluster;
@@ -13,6 +14,9 @@ internal sealed class SlotMoveWriteTagger(CommandEngine engine)
 {
     private ClientSession? _markedBy;
 
+    // Encoded once for each feature level, because it precedes every write of a move.
+    private (int Level, OwnedRequestArguments Command) _mark;
+
     /// <summary>On a replica: whether the write currently received from the master belongs to a slot move.</summary>
     public bool IsMarked => _markedBy is not null;
 
@@ -24,7 +28,12 @@ internal sealed class SlotMoveWriteTagger(CommandEngine engine)
     {
         if (engine.Settings.NotifyKeyspaceEvents != KeyspaceEvents.None && !engine.Propagation.IsInGroup)
         {
-            engine.Propagation.SendToReplicas(new StreamRecord { SlotMove = true });
+            if (engine.Replication.FeatureLevel is var level && level != _mark.Level)
+            {
+                _mark = (level, StreamRecords.Encode(new() { SlotMove = true }, level));
+            }
+
+            engine.Propagation.SendToReplicas(_mark.Command.View);
         }
     }
 

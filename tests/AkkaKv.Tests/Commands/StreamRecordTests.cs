@@ -1,5 +1,8 @@
+using System.Buffers;
 using System.Text;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Keyspace;
+using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
 using AkkaKv.Tests.Commands.Harness;
@@ -95,6 +98,19 @@ public sealed class StreamRecordTests : IDisposable
         _link.DoMany("REPLCONF", "capa", capability);
 
         Assert.Equal(errors + 1, _link.Session.Reply.ErrorCount);
+    }
+
+    [Fact]
+    public void A_snapshot_with_an_unknown_record_is_refused()
+    {
+        using var store = new KeyValueStore(1, hashSeed: 1);
+        using var snapshot = store.TryBeginSnapshot()!;
+        var file = new ArrayBufferWriter<byte>();
+        var preamble = new RdbPreamble(RdbPreamble.CompatibleVersion, 0, 0, null) { Records = [StreamRecord.Parser.ParseFrom([0xC0, 0x3E, 1])] };
+        Assert.True(new StoreRdbWriter(snapshot, file, preamble).Continue(int.MaxValue));
+
+        var reader = new RdbReader(new RdbKeyspaceLoader(_replica.Store));
+        Assert.Contains(StreamRecords.Unreadable, Assert.Throws<RdbFormatException>(() => reader.Feed(file.WrittenSpan.ToArray())).Message);
     }
 
     [Fact]
