@@ -59,7 +59,7 @@ internal sealed class QuorumMemberStateJournal(
 
     /// <summary>
     /// The birth time of the append-only directory when the node began to rely on it. It is not read again, because the open file stays the same if someone
-    /// replaces the directory. Only the queue's operations use it.
+    /// replaces the directory. After <see cref="Loaded"/>, only the queue's operations use it.
     /// </summary>
     private string? _aofBirthTime;
 
@@ -125,6 +125,7 @@ internal sealed class QuorumMemberStateJournal(
         if (_files.IsAppendOnly && verdict.KeepsHistory)
         {
             (_durability, _durableOffset) = (_savedState!.KeptBy == DurabilityLevel.Disk ? DurabilityLevel.Disk : DurabilityLevel.System, history.Offset);
+            _aofBirthTime = _aofBirthTimeAtStart;
         }
 
         var line = text.Start(verdict.Kind, standing.Epoch, history.Offset);
