@@ -94,9 +94,12 @@ internal sealed class IndexChangePlan(IndexCatalog indexes, ClientSession sessio
         return index;
     }
 
-    /// <summary>Whether a repeated command still has work to do, because other shards may lack what this one has.</summary>
+    /// <summary>
+    /// Whether a repeated definition is no error: other shards may lack what this one has, or an import tool sends the same definition to each shard.
+    /// </summary>
     private bool Completes(IndexOrAlias wanted) =>
-        session.IsRouted && !Writes.ContainsKey(wanted.Name) && Catalog.FindReleased(wanted.Name) is not null
+        !Writes.ContainsKey(wanted.Name)
+        && ((session.IsRouted && Catalog.FindReleased(wanted.Name) is not null) || (session.IsImportSource && Catalog.Decides(wanted.Name)))
         && IndexOrAlias.AreSame(Find(wanted.Name), wanted);
 
     private void Write(IndexOrAlias value) => Writes[value.Name] = value;

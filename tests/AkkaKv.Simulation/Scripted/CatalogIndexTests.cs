@@ -237,6 +237,20 @@ public sealed class CatalogIndexTests(ITestOutputHelper output) : CatalogTestBas
         Assert.Equal(fields, Call(Router, "FT.INFO", "idx")[7].Items.Count);
     }
 
+    [Fact]
+    public void An_import_tool_may_send_the_same_definitions_to_each_shard()
+    {
+        StartWithCatalog(TwoShards);
+        Order(Router, "CONFIG SET import-mode yes");
+        foreach (var tool in new[] { MasterOf("shard1"), MasterOf("shard2") }.Select(Connect))
+        {
+            Assert.All(["CLIENT IMPORT-SOURCE ON", Create, "FT.ALIASADD current idx"], command => Assert.Equal("OK", Ask(tool, command.Split(' '))));
+            Assert.Equal("Index already exists", Ask(tool, "FT.CREATE", "idx", "SCHEMA", "other", "TAG"));
+        }
+
+        AwaitNames("idx");
+    }
+
     private string Names(SimulatedHost node) => string.Join(' ', Call(node, "FT._LIST").Items.Select(name => name.Text));
 
     private string Count(string index, string query = "*") => Call(Router, "FT.SEARCH", index, query, "LIMIT", "0", "0") is var reply && reply.IsError
