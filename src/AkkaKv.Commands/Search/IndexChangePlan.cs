@@ -160,11 +160,18 @@ internal sealed class IndexChangePlan(IndexCatalog indexes, ClientSession sessio
 
     private void Drop(CommandRow row, string name, in RequestArguments request)
     {
-        bool deletesDocuments = IndexDropRequest.DeletesDocuments(row, request) ?? throw new SearchException("Unknown argument");
+        bool isCheck = session.IsRouted && IndexDropRequest.IsCheck(row, request);
+        bool deletesDocuments = isCheck || (IndexDropRequest.DeletesDocuments(row, request) ?? throw new SearchException("Unknown argument"));
         IndexDefinition index = FindIndex(row, name, UnknownToDrop, FindToDelete);
         if (deletesDocuments)
         {
             SearchIndexPermissionCheck.Require(session, row, index, KeyPermissions.Write);
+        }
+
+        if (isCheck)
+        {
+            Write(new NamedIndex(index with { SkipsInitialScan = false }));
+            return;
         }
 
         foreach (string gone in Names.Where(other => FindToDelete(other) is NamedAlias alias && alias.Index == index.Name).Append(index.Name).ToList())

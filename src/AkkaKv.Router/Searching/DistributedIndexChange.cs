@@ -16,6 +16,9 @@ internal sealed class DistributedIndexChange : MultiRoundRequest
     private readonly bool _deletesDocuments;
     private bool _isDeleting;
 
+    /// <summary>The index whose documents are deleted; null until a master has checked it.</summary>
+    private byte[]? _index;
+
     /// <summary>Whether a shard has deleted its documents, or may have.</summary>
     private bool _hasDeleted;
 
@@ -27,7 +30,7 @@ internal sealed class DistributedIndexChange : MultiRoundRequest
 
     public DistributedIndexChange(RoutedClient client, RoutedRequest request)
         : base(client, request) =>
-        _isDeleting = _deletesDocuments = IndexDropRequest.DeletesDocuments(request.Command.Row!, client.Loop.Requests.Parse(request)) == true;
+        _deletesDocuments = IndexDropRequest.DeletesDocuments(request.Command.Row!, client.Loop.Requests.Parse(request)) == true;
 
     public override void OnAnswered(List<RoutedRequest> parts)
     {
@@ -38,6 +41,12 @@ internal sealed class DistributedIndexChange : MultiRoundRequest
         }
 
         var reply = parts[0].Reply.Span;
+        if (_deletesDocuments && _index is null)
+        {
+            OnChecked(reply);
+            return;
+        }
+
         if (IndexDefinitionChange.IsReceipt(parts[0].Reply, out var success))
         {
             _success ??= success;
@@ -68,8 +77,10 @@ internal sealed class DistributedIndexChange : MultiRoundRequest
             if (_deletesDocuments)
             {
                 var words = Client.Loop.Requests.Parse(Request).ToList();
-                var option = _isDeleting ? ShardQueryProtocol.Marker : IndexDropRequest.OptionToKeepDocuments(Request.Command.Row!);
-                RequestWriter.Write(output, new OwnedRequestArguments(words[0], words[1], System.Text.Encoding.ASCII.GetBytes(option)).View);
+                var option = _index is null ? IndexDropRequest.CheckOption
+                    : _isDeleting ? ShardQueryProtocol.Marker
+                    : IndexDropRequest.OptionToKeepDocuments(Request.Command.Row!);
+                RequestWriter.Write(output, new OwnedRequestArguments(words[0], _index ?? words[1], System.Text.Encoding.ASCII.GetBytes(option)).View);
             }
             else
             {
@@ -82,6 +93,24 @@ internal sealed class DistributedIndexChange : MultiRoundRequest
 
     private void NoteDeletions(List<RoutedRequest> parts) => _hasDeleted |= _isDeleting
         && parts.Exists(part => part.State == RequestState.Answered && (!RouterErrors.IsError(part.Reply.Span) || RouterErrors.HidesReply(part.Reply.Span)));
+
+    private void OnChecked(ReadOnlySpan<byte> reply)
+    {
+        if (reply[0] == '$')
+        {
+            (_index, _isDeleting) = (reply[(reply.IndexOf((byte)'\n') + 1)..^2].ToArray(), true);
+            Continue();
+        }
+        else if (RouterErrors.IsError(reply) && !RouterErrors.HidesReply(reply))
+        {
+            Fail(reply.ToArray());
+        }
+        else
+        {
+            // The master has failed, or is handing over and has not run the check.
+            Repeat([.. "-TRYAGAIN The index could not be checked; nothing was executed\r\n"u8]);
+        }
+    }
 
     private void OnDeleted(List<RoutedRequest> parts)
     {

@@ -102,17 +102,35 @@ public sealed class CatalogIndexTests(ITestOutputHelper output) : CatalogTestBas
     }
 
     [Fact]
-    public void Without_a_majority_of_sentinels_no_index_changes_and_no_error_hides_deleted_documents()
+    public void Without_a_majority_of_sentinels_no_index_changes_and_no_document_is_deleted()
     {
         StartWithCatalog(TwoShards);
         Order(Router, [.. Documents, Create]);
         Kill([.. World.SentinelHosts.Skip(1)]);
         World.Run(5_000);
 
-        Assert.All((string[])["FT.DROPINDEX idx", "FLUSHALL"], command => Assert.StartsWith("NOQUORUM", Ask(Router, command.Split(' '))));
+        Assert.All(["FT.DROPINDEX idx", "FT.DROPINDEX idx DD", "FLUSHALL"], command => Assert.StartsWith("NOQUORUM", Ask(Router, command.Split(' '))));
         Assert.Equal("2", Count("idx"));
+    }
+
+    [Fact]
+    public void An_alias_that_changes_during_a_drop_leaves_one_index_with_all_its_documents()
+    {
+        StartWithCatalog(TwoShards);
         World.MoveChecker.ExpectsFlushes = true;
-        Assert.StartsWith("UNKNOWNOUTCOME", Ask(Router, "FT.DROPINDEX", "idx", "DD"));
+        var other = World.Hosts.Last(host => host.HasRouter);
+        for (var delayMs = 0; delayMs < 60; delayMs += 3)
+        {
+            Order(Router, "FLUSHALL", "FT.CREATE old PREFIX 1 old SCHEMA f TAG", "FT.CREATE new PREFIX 1 new SCHEMA f TAG", "FT.ALIASADD live old");
+            Order(Router, "HSET old{a} f x", "HSET old{b} f x", "HSET new{a} f x", "HSET new{b} f x");
+            List<RespValue?> replies = [];
+            Connect(Router).Send([["FT.DROPINDEX", "live", "DD"]], PatienceMs, (answers, _) => replies.AddRange(answers));
+            World.Run(delayMs);
+            Order(other, "FT.ALIASUPDATE live new");
+            Await("the reply", () => replies.Count == 1);
+
+            Assert.Equal(("OK", "2", "2"), (replies[0]!.Text, Count(Names(Router)), Ask(Router, "DBSIZE")));
+        }
     }
 
     [Fact]

@@ -29,6 +29,10 @@ internal static class DropIndexCommands
         Delete(context, keys);
     }
 
+    /// <inheritdoc cref="IndexDropRequest.CheckOption"/>
+    public static void Check(CommandContext context) =>
+        context.Reply.Bulk(System.Text.Encoding.Latin1.GetBytes(IndexDefinitionCommands.Plan(context).Writes.Keys.Single()));
+
     /// <summary>Deletes this shard's documents, and keeps the index; see <see cref="IndexDropRequest"/>.</summary>
     public static void DeleteDocuments(CommandContext context)
     {

@@ -18,12 +18,17 @@ internal static class ShardedIndexDefinitionCommands
     public static CommandHandler Of(CommandHandler change)
     {
         (CommandHandler usual, CommandHandler deleteDocuments) = (SearchCommand.Of(change), SearchCommand.Of(DropIndexCommands.DeleteDocuments));
+        CommandHandler check = SearchCommand.Of(DropIndexCommands.Check);
         return context =>
         {
             bool isFromRouter = context.Cluster is not null && !IsInternal(context.Session) && RoutedSearchRequests.IsFromRouter(context);
             if (isFromRouter && IndexDropRequest.IsForDocuments(context.Row, context.Args))
             {
                 deleteDocuments(context);
+            }
+            else if (isFromRouter && IndexDropRequest.IsCheck(context.Row, context.Args))
+            {
+                check(context);
             }
             else if (FindRefusal(context) is { } refusal)
             {
