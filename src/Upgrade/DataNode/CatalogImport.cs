@@ -77,7 +77,7 @@ internal sealed class CatalogImport(DataNodeContext context, CommandEngine engin
     public bool Admits(CatalogKey key, CatalogEntry entry, bool isFirstCatalog)
     {
         var isNewNode = isFirstCatalog && context.Settings is { Rewritten.Count: 0, ConfigFile: null };
-        if (entry.Origin == CatalogOrigin.Command || isNewNode || engine.Catalog.Values.Read(key) == entry.Value)
+        if (entry.Origin == CatalogOrigin.Command || isNewNode || WithoutResetFlag(engine.Catalog.Values.Read(key)) == WithoutResetFlag(entry.Value))
         {
             return true;
         }
@@ -95,6 +95,9 @@ internal sealed class CatalogImport(DataNodeContext context, CommandEngine engin
 
     /// <inheritdoc/>
     public bool Finish(bool isAgreed, string? error) => false;
+
+    /// <summary>Replicas got a user as rules after "reset", which adds this flag. It has no effect.</summary>
+    private static string? WithoutResetFlag(string? rules) => rules?.Replace(" sanitize-payload", "", StringComparison.Ordinal);
 
     private bool IsMissing(CatalogWrite write) => local.Find(write.Key) is { } entry
         ? write.Value is null && entry is { Value: not null, Origin: not CatalogOrigin.Command }

@@ -268,6 +268,8 @@ public sealed class CatalogTests(ITestOutputHelper output) : CatalogTestBase(out
         Assert.Equal("lib", Ask(MasterOf("shard2"), "FUNCTION", "LOAD", Library("lib", 2)));
         var differs = false;
         World.Logged += (_, line) => differs |= line.Contains("disagreed about the function library lib", StringComparison.Ordinal);
+        List<string> needless = [];
+        World.Logged += (_, line) => needless.AddRange(line.Contains("disagreed about the user kept", StringComparison.Ordinal) ? [line] : []);
 
         SimulatedHost[] sentinels = [.. World.SentinelHosts];
         Kill(sentinels);
@@ -277,6 +279,7 @@ public sealed class CatalogTests(ITestOutputHelper output) : CatalogTestBase(out
         AwaitLog(MasterOf("shard1"), "disagreed about the user disputed");
         Await("the warning about the library", () => differs);
         World.Run(2_000);
+        Assert.Empty(needless);
         RestartAll();
 
         Assert.All(World.DataHosts, node =>
