@@ -98,7 +98,7 @@ internal sealed class CatalogChangePlanner(CommandEngine engine, ClientSession s
             case "config|set" when session.IsRouted:
                 AddSettings(request);
                 break;
-            case "acl|setuser" when session.IsRouted:
+            case "acl|setuser" when session.IsRouted && (isQueued || !engine.Catalog.Values.WouldRevive(request)):
                 AddUser(request);
                 break;
             case "acl|deluser" when session.IsRouted:

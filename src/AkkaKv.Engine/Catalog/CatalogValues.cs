@@ -107,6 +107,15 @@ public sealed class CatalogValues(CommandEngine engine)
             : user;
     }
 
+    /// <summary>
+    /// Whether an ACL SETUSER through a router would bring back the passwords and rights of a user that a command has deleted at this node. Its sender may
+    /// mean that user or a new one, so the request must say <c>reset</c>.
+    /// </summary>
+    internal bool WouldRevive(in RequestArguments setUser) =>
+        AclByteStringConverter.Of(setUser[2]) is var name && Access.Find(name) is null
+        && engine.CatalogGate.Host?.FindShared(new CatalogKey(CatalogKind.User, name)) is { Value: not null }
+        && !setUser.ToList().Skip(3).Any(rule => System.Text.Ascii.EqualsIgnoreCase(rule, "reset"u8));
+
     internal static bool ConcernsPasswords(in RequestArguments setUser) =>
         setUser.ToList().Skip(3).Any(rule => AclUserRules.ConcernsPasswords(AclByteStringConverter.Of(rule)));
 

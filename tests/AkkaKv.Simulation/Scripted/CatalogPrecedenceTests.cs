@@ -77,10 +77,25 @@ public sealed class CatalogPrecedenceTests(ITestOutputHelper output) : CatalogTe
             RestartAll();
         }
 
-        Assert.StartsWith("ERR Error in ACL SETUSER modifier '<local'", Ask(Router, "ACL", "SETUSER", "app", "<local"));
-        Order(Router, "ACL SETUSER app ~b <second >third");
+        var isDeleted = command.Contains("DELUSER", StringComparison.Ordinal);
+        Assert.StartsWith(isDeleted ? "ERR This user was deleted" : "ERR Error in ACL SETUSER modifier", Ask(Router, "ACL", "SETUSER", "app", "<local"));
+        Order(Router, isDeleted ? "ACL SETUSER app reset on >first >third ~a ~b +get" : "ACL SETUSER app ~b <second >third");
+        Order(Router, isDeleted ? "ACL SETUSER expected sanitize-payload" : "PING");
 
         Assert.All(World.DataHosts, node => Assert.Equal(RulesAt(node, "expected"), RulesAt(node, "app")));
+    }
+
+    [Fact]
+    public void A_user_that_was_deleted_at_each_node_does_not_get_its_old_password_back()
+    {
+        StartWithCatalog(new());
+        Order(Router, "ACL SETUSER app on >old ~a +get");
+        Assert.All(World.DataHosts, node => Assert.Equal("1", Ask(node, "ACL", "DELUSER", "app")));
+
+        Assert.StartsWith("ERR This user was deleted", Ask(Router, "ACL", "SETUSER", "app", "on", ">new"));
+        Order(Router, "ACL DELUSER app", "ACL SETUSER app on >new");
+
+        Assert.All(World.DataHosts, node => Assert.Equal((false, true), (Accepts(node, "app", "old"), Accepts(node, "app", "new"))));
     }
 
     [Fact]

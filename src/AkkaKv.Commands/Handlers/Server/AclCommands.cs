@@ -27,6 +27,12 @@ internal sealed class AclCommands(
     /// <summary>ACL SETUSER name [rule…]. Closes connections that are subscribed to channels which the user may no longer access.</summary>
     public void SetUser(CommandContext context)
     {
+        if (context.Session.IsRouted && !context.IsInTransaction && catalog.WouldRevive(context.Args))
+        {
+            context.Reply.Error("ERR This user was deleted at a data node, but is still in the cluster's catalog. Begin with the rule 'reset'"u8);
+            return;
+        }
+
         string name = AclByteStringConverter.Of(context.Args[2]);
         string? markBefore = access.Find(name) is { } known ? PasswordFingerprint.Of(known) : null;
         bool keepsPasswords = beforeCatalog.Labels.KeepsPassword(context.Session, ConfiguredPasswords.SubjectOf(name));
