@@ -31,7 +31,7 @@ internal sealed class ClusterSimulation : IDisposable
     {
         (Options, Random, _first, _sites) = (options, random, first ?? this, first?._sites ?? []);
         ClientPassword = options.HasPassword ? SimulatedClusterTopology.Password : null;
-        Queue = first?.Queue ?? new EventQueue();
+        Queue = first?.Queue.Share() ?? new EventQueue();
         Trace = first?.Trace ?? new SimulationTrace(Queue, trace);
         Counts = first?.Counts ?? new(StringComparer.Ordinal);
         Fabric = new NetworkFabric(Queue, random.Fork(), options.Weather);

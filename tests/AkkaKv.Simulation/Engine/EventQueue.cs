@@ -7,12 +7,13 @@ internal sealed class EventQueue
 {
     private const int EventsPerInstantMax = 200_000;
 
-    /// <summary>The most events that one simulation may run: about thirty times as many as in a usual one.</summary>
-    private const int EventsMax = 3_000_000;
+    /// <summary>The most events that a simulation may run for each of its clusters: about thirty times as many as in a usual one.</summary>
+    private const int EventsPerClusterMax = 3_000_000;
 
     private readonly PriorityQueue<Action, (long At, long Order)> _events = new();
     private long _order;
     private int _atThisInstant;
+    private long _eventsMax = EventsPerClusterMax;
 
     /// <summary>The simulation time in microseconds. The clocks of the simulated processes deviate from it.</summary>
     public long NowUs { get; private set; }
@@ -21,6 +22,13 @@ internal sealed class EventQueue
 
     /// <summary>The number of events executed so far.</summary>
     public long Count { get; private set; }
+
+    /// <summary>Called when another cluster begins to use this queue. Its heartbeats alone are thousands of events a second.</summary>
+    public EventQueue Share()
+    {
+        _eventsMax += EventsPerClusterMax;
+        return this;
+    }
 
     public void After(long delayUs, Action action) => _events.Enqueue(action, (NowUs + Math.Max(0, delayUs), _order++));
 
@@ -40,9 +48,9 @@ internal sealed class EventQueue
             throw new InvariantViolation("progress", $"{EventsPerInstantMax} events at one instant: somebody asks to be called again and again");
         }
 
-        if (Count == EventsMax)
+        if (Count == _eventsMax)
         {
-            throw new InvariantViolation("progress", $"{EventsMax} events: something is repeated without end");
+            throw new InvariantViolation("progress", $"{_eventsMax} events: something is repeated without end");
         }
 
         NowUs = next.At;
