@@ -16,6 +16,12 @@ namespace AkkaKv.Definitions;
 public static class ShardQueryProtocol
 {
     /// <summary>
+    /// Stands for the fingerprint in a first stage that is repeated because the shards disagree. A master that is cut off from the sentinels then answers
+    /// TRYAGAIN, because it may have missed a change of the catalog.
+    /// </summary>
+    public const string Disputed = "disputed";
+
+    /// <summary>
     /// The argument that a router sends instead of the query text to mark a request for one query stage. It is not a valid query in any dialect.
     /// </summary>
     public const string Marker = "@@shard";

@@ -44,6 +44,9 @@ public sealed class CatalogIndexes(CommandEngine engine)
     /// <inheritdoc cref="CatalogGate.IsOn"/>
     internal bool IsOn => engine.Catalog.IsOn;
 
+    /// <summary>Whether the sentinels may have acknowledged a change without this master.</summary>
+    internal bool MayLag => IsOn && engine.Catalog.Host is { IsIsolated: true };
+
     internal bool AreStale => _stale.Count > 0;
 
     internal IEnumerable<string> Names => _entries.Keys;

@@ -66,6 +66,9 @@ internal sealed class DataNodeCatalog : ICatalogHost
         Recheck(holds: engine.Catalog.IsOn || !ClusterIds.IsId(_clusterId));
     }
 
+    /// <inheritdoc/>
+    public bool IsIsolated => !_engine.Replication.IsReplica && _fence?.Holds() == false;
+
     private long Version => _local.Current?.Version ?? 0;
 
     private CatalogRequests Requests => _engine.Catalog;

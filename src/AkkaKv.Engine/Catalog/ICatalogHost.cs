@@ -6,6 +6,9 @@ namespace AkkaKv.Engine.Catalog;
 /// <summary>The data node's side of the catalog, which the engine calls.</summary>
 public interface ICatalogHost
 {
+    /// <summary>Whether this node is a master whose lease has lapsed.</summary>
+    bool IsIsolated { get; }
+
     /// <summary>Whether clients must wait, because the node may have missed a change. Asked only while <see cref="CatalogGate.IsUnchecked"/>.</summary>
     bool HoldsClients();
 

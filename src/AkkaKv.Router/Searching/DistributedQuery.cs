@@ -31,6 +31,7 @@ internal sealed class DistributedQuery(RoutedClient client, RoutedRequest reques
     private string _stage = ShardQueryProtocol.Begin;
     private string _fingerprint = "";
     private List<ShardQueryReply> _inputs = [];
+    private bool _isDisputed;
 
     public override void OnAnswered(List<RoutedRequest> parts)
     {
@@ -88,6 +89,7 @@ internal sealed class DistributedQuery(RoutedClient client, RoutedRequest reques
         if (replies.FindIndex(reply => reply.Fingerprint != first.Fingerprint) is >= 0 and var other)
         {
             var lacking = replies.FindIndex(reply => reply.Fingerprint.Length == 0);
+            _isDisputed = true;
             RepeatOrFail(DisagreementMs,
                 lacking >= 0 ? SearchErrors.IndexMissing(Asked[lacking].Name) : SearchErrors.DefinitionsDiffer(Asked[0].Name, Asked[other].Name));
         }
@@ -131,7 +133,7 @@ internal sealed class DistributedQuery(RoutedClient client, RoutedRequest reques
         return TryAgain(patienceMs);
     }
 
-    private void Reset() => (_stage, _fingerprint, _inputs) = (ShardQueryProtocol.Begin, "", []);
+    private void Reset() => (_stage, _fingerprint, _inputs) = (ShardQueryProtocol.Begin, _isDisputed ? ShardQueryProtocol.Disputed : "", []);
 
     private void Write(RoutedShard shard)
     {

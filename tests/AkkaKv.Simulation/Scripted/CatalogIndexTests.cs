@@ -1,5 +1,6 @@
 using AkkaKv.Protocol;
 using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Links;
 using AkkaKv.Simulation.Sessions;
 using Xunit.Abstractions;
 
@@ -267,6 +268,30 @@ public sealed class CatalogIndexTests(ITestOutputHelper output) : CatalogTestBas
         }
 
         AwaitNames("idx");
+    }
+
+    [Fact]
+    public void A_query_waits_for_a_shard_that_has_served_in_isolation_during_a_change()
+    {
+        StartWithCatalog(TwoShards);
+        Order(Router, Documents);
+        List<FirewallRule> rules =
+        [
+            .. from node in World.Monitoring.ShardOf(MasterOf("shard2"))
+               from sentinel in World.SentinelHosts
+               select new FirewallRule(node.Address, sentinel.Address, SimulatedClusterTopology.ClusterPort, PacketDeliveryOutcome.Dropped),
+            .. from node in World.Monitoring.ShardOf(MasterOf("shard2"))
+               from sentinel in World.SentinelHosts
+               select new FirewallRule(sentinel.Address, node.Address, SimulatedClusterTopology.ClusterPort, PacketDeliveryOutcome.Dropped),
+        ];
+        World.Fabric.Add(rules);
+        World.Run(5_000);
+
+        Order(Router, Create);
+
+        Assert.StartsWith("TRYAGAIN", Count("idx"));
+        World.Fabric.Remove(rules);
+        Await("both documents", () => Count("idx") == "2");
     }
 
     private string Names(SimulatedHost node) => string.Join(' ', Call(node, "FT._LIST").Items.Select(name => name.Text));

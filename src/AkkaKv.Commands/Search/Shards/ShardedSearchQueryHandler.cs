@@ -35,6 +35,11 @@ internal static class ShardedSearchQueryHandler
         }
 
         RoutedSearchRequests.RequireCurrent(context);
+        if (stage.Fingerprint == ShardQueryProtocol.Disputed && context.Indexes.Agreed.MayLag)
+        {
+            throw new SearchException("TRYAGAIN A master that is cut off from the sentinels may have missed a change of the index");
+        }
+
         SearchedSlots? slots = stage.Name == ShardQueryProtocol.Merge ? null : new(cluster);
         SearchIndexCatalogEntry? entry = context.Indexes.Find(context.Name(1)) is null ? null : QueryCommands.FindIndex(context);
         string fingerprint = entry is null ? "" : ShardQueryStageRequest.FingerprintOf(entry.Definition);
