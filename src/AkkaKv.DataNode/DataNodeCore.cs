@@ -11,6 +11,7 @@ using AkkaKv.Node.Identity;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Node.Peers;
 using AkkaKv.Platform;
+using AkkaKv.Protocol.Records;
 using AkkaKv.Slots;
 
 namespace AkkaKv.DataNode;
@@ -49,6 +50,8 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
     /// <summary>Begins to load the node's files. Clients are answered LOADING until that is done.</summary>
     public void Start()
     {
+        // Load the library of the stream's records now: flushes and periodic work need it, also when no file descriptor is free.
+        _ = StreamRecords.Parse([]);
         _replication.Start();
         _parts.Settings.Start();
         _parts.Catalog = _context.Settings.Cluster.Enabled ? new DataNodeCatalog(_context, _engine, _parts.DiskQueue, _fence) : null;
