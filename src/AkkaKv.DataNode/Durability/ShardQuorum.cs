@@ -480,19 +480,36 @@ internal sealed class ShardQuorum : IWriteQuorumState
             _confirmation.AppendMarker();
         }
 
-        leadership.UpdateCommittedOffset(OwnOffset);
+        if (leadership.CommittedOffset < _history.Offset)
+        {
+            leadership.UpdateCommittedOffset(OwnOffset);
+        }
+
         if (leadership.NeedsQuorumRecord)
         {
             _fence?.Establish();
         }
 
-        _incompleteSince = leadership.CountPresent() >= leadership.Majority ? null : _incompleteSince ?? Now;
+        // Writes resume as soon as a majority is back. Its absence counts only after a second, so the periodic check notices that early enough.
+        if (_incompleteSince is not null)
+        {
+            CheckPresence();
+        }
+    }
+
+    private void CheckPresence()
+    {
+        if (_leadership is { Epoch: > 0 } leadership && !IsBlocked)
+        {
+            _incompleteSince = leadership.CountPresent() >= leadership.Majority ? null : _incompleteSince ?? Now;
+        }
     }
 
     /// <summary>Periodic quorum maintenance: logs problems, and makes this master ask to be replaced if another quorum member has more data.</summary>
     public void Cron()
     {
         _journal?.Retry(Now);
+        CheckPresence();
         _file.SyncInBackground(_machine.Workers);
         _replacement.CheckProblem(_leadership is null ? null : Problem, IsBlocked, Now);
         _leadershipDriver.Tick(_isLoaded ? _leadership : null, _fence, _log, Now);

@@ -309,7 +309,8 @@ internal sealed class UpstreamClient(
             Perform(effect);
         }
 
-        var hasChanged = outbox.Count > 0;
+        // A confirmation, which follows every batch of the stream, changes nothing that INFO must show at once.
+        var hasChanged = outbox.Count > 0 && !(outbox is [UpstreamLinkEffect.SendBytesToMaster] && _link is { State: UpstreamState.Streaming });
         outbox.Clear();
         _spareOutbox = outbox;
         if (_link is null)

@@ -118,7 +118,9 @@ internal sealed class RequestDispatcher(CommandEngine engine, CommandRunner runn
 
         bool mayWait = row.Has(CommandFlags.Admin) || row.ChangesCatalog
             || (session.Transaction is { } open && ((open.AnyFlags & CommandFlags.Admin) != 0 || open.ChangesCatalog));
-        return mayWait ? ExecuteWhenPrepared(session, row, request, nowMs) : _runner.Execute(session, row, request, nowMs);
+        return mayWait && session.Kind == SessionKind.Normal
+            ? ExecuteWhenPrepared(session, row, request, nowMs)
+            : _runner.Execute(session, row, request, nowMs);
     }
 
     private ExecutionResult ExecuteWhenPrepared(ClientSession session, CommandRow row, in RequestArguments request, long nowMs)

@@ -209,26 +209,43 @@ public sealed unsafe class EpollLoop
             _round = this;
             while (!IsHandedOff)
             {
-                if (_next == _count)
-                {
-                    Fetch();
-                }
-
-                while (_next < _count && !IsHandedOff)
-                {
-                    var current = _events + (_next++ * LinuxCalls.EventSize);
-                    var descriptor = (int)Unsafe.ReadUnaligned<ulong>(current + LinuxCalls.EventDataAt);
-                    Volatile.Read(ref Loop._owners)[descriptor]?.OnEvents(Unsafe.ReadUnaligned<uint>(current));
-                }
-
-                // Any action queued while the deferred actions run waits until after the next poll, so that new socket events are handled first.
-                for (var left = AtEnd.Count; left > 0 && !IsHandedOff; left--)
-                {
-                    AtEnd.Dequeue()();
-                }
+                RunRound();
             }
 
             NativeMemory.Free(_events);
+        }
+
+        /// <summary>This is a method of its own because the runtime optimises precompiled code only between two calls.</summary>
+        [MethodImpl(MethodImplOptions.NoInlining)]
+        private void RunRound()
+        {
+            if (_next == _count)
+            {
+                Fetch();
+            }
+
+            while (_next < _count && !IsHandedOff)
+            {
+                var current = _events + (_next++ * LinuxCalls.EventSize);
+                var descriptor = (int)Unsafe.ReadUnaligned<ulong>(current + LinuxCalls.EventDataAt);
+                Volatile.Read(ref Loop._owners)[descriptor]?.OnEvents(Unsafe.ReadUnaligned<uint>(current));
+            }
+
+            // An action that a deferred one queues waits until after the next poll, so that it serves new events too. After a lone event that poll would most
+            // likely find nothing, and only delay a replica's confirmation.
+            RunDeferred();
+            if (_count == 1)
+            {
+                RunDeferred();
+            }
+        }
+
+        private void RunDeferred()
+        {
+            for (var left = AtEnd.Count; left > 0 && !IsHandedOff; left--)
+            {
+                AtEnd.Dequeue()();
+            }
         }
 
         private void Fetch()

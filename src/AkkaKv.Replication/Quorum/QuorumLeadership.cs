@@ -69,6 +69,9 @@ public sealed class QuorumLeadership(QuorumMemberState self, IReadOnlyList<strin
     /// <summary>When this election first had a majority of votes, counting members that have lost writes. It is set once in an epoch.</summary>
     private long? _majoritySince;
 
+    /// <summary>The lists last found to have the same names, which saves comparing them after every request. Lists are replaced, never changed.</summary>
+    private (IReadOnlyList<string>? Declared, IReadOnlyList<string>? Members) _equalLists;
+
     /// <summary>The state follows from the epoch and the offsets, so it cannot disagree with them.</summary>
     public LeadershipState State =>
         Epoch == 0 ? LeadershipState.AwaitingLease
@@ -371,6 +374,11 @@ public sealed class QuorumLeadership(QuorumMemberState self, IReadOnlyList<strin
 
     private bool AreMembersAsConfigured()
     {
+        if (ReferenceEquals(_equalLists.Declared, declared) && ReferenceEquals(_equalLists.Members, Members))
+        {
+            return true;
+        }
+
         for (var index = 0; index < declared.Count; index++)
         {
             if (!IsMember(declared[index]))
@@ -379,6 +387,7 @@ public sealed class QuorumLeadership(QuorumMemberState self, IReadOnlyList<strin
             }
         }
 
+        _equalLists = declared.Count == Members.Count ? (declared, Members) : default;
         return declared.Count == Members.Count;
     }
 
