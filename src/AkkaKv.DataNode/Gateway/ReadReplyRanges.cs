@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AkkaKv.Engine.Sessions;
 
 namespace AkkaKv.DataNode.Gateway;
@@ -16,6 +17,7 @@ internal sealed class ReadReplyRanges
     private long _transactionStart;
 
     /// <summary>Attributes the session's output since the last call to its last command.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Note(ClientSession session)
     {
         var end = session.Output.Length;
@@ -26,12 +28,7 @@ internal sealed class ReadReplyRanges
 
         if (session.Transaction != _transaction)
         {
-            if (_transaction is { OnlyReads: true } && session.LastCommand?.Name == "exec" && end > _transactionStart)
-            {
-                Add(_transactionStart, end);
-            }
-
-            (_transaction, _transactionStart) = (session.Transaction, _notedBytes);
+            FollowTransaction(session, end);
         }
 
         _notedBytes = end;
@@ -81,6 +78,17 @@ internal sealed class ReadReplyRanges
         }
     }
 
+    private void FollowTransaction(ClientSession session, long end)
+    {
+        if (_transaction is { OnlyReads: true } && session.LastCommand?.Name == "exec" && end > _transactionStart)
+        {
+            Add(_transactionStart, end);
+        }
+
+        (_transaction, _transactionStart) = (session.Transaction, _notedBytes);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private void Add(long start, long end)
     {
         if (start != _last.End && _last.End > 0)

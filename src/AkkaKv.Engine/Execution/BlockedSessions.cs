@@ -297,11 +297,15 @@ internal sealed class BlockedSessions(CommandEngine engine)
     /// </summary>
     public void ResumeReady(long nowMs)
     {
-        if (_resuming || (_ready.Count == 0 && _heldBack == 0 && _throttled.Count == 0 && _prepared.Count == 0))
+        // The check runs after every command, and is inlined only without the rest.
+        if (!_resuming && (_ready.Count | _heldBack | _throttled.Count | _prepared.Count) != 0)
         {
-            return;
+            Resume(nowMs);
         }
+    }
 
+    private void Resume(long nowMs)
+    {
         _resuming = true;
         try
         {

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Keyspace.Values;
@@ -115,7 +116,20 @@ public sealed class UnconfirmedChanges(CommandEngine engine)
     }
 
     /// <summary>Records what the command has changed and what its reply may reveal. Called after the command is propagated.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal void EndCommand(ClientSession session, CommandRow row, in RequestArguments request, int database, bool hasChanged)
+    {
+        if (row.ReadsOnlyItsKeys && IsEmpty)
+        {
+            _hasReadSinceExec = true;
+        }
+        else
+        {
+            Record(session, row, request, database, hasChanged);
+        }
+    }
+
+    private void Record(ClientSession session, CommandRow row, in RequestArguments request, int database, bool hasChanged)
     {
         if (!row.MayRevealData || engine.Replication.IsReplica)
         {
@@ -133,7 +147,7 @@ public sealed class UnconfirmedChanges(CommandEngine engine)
         if (row.ReadsOnlyItsKeys)
         {
             _hasReadSinceExec = true;
-            revealed = IsEmpty ? 0 : FindLastChange(row, request, database);
+            revealed = FindLastChange(row, request, database);
         }
         else if (row == engine.ExecRow && _hasReadSinceExec)
         {

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace AkkaKv.Engine.Sessions;
 
 /// <summary>
@@ -27,16 +29,16 @@ internal static class SessionMemoryEstimator
     public static long OfPrefix(int length) => PrefixBytes + length;
 
     /// <summary>The memory of a session's state: queued and blocked requests, watched keys, subscriptions and prefixes.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static long OfState(ClientSession session) =>
         (session.Transaction?.QueuedBytes ?? 0)
         + session.Watched.Bytes
         + (session.Subscriptions?.Bytes ?? 0)
         + (session.Tracking?.PrefixBytes ?? 0)
-        + OfWait(session.Blocked);
+        + (session.Blocked is { } blocked ? OfWait(blocked) : 0);
 
-    private static long OfWait(BlockedState? blocked) => blocked switch
+    private static long OfWait(BlockedState blocked) => blocked switch
     {
-        null => 0,
         HeldBackRequest held => held.Request.Size,
         BlockedOnKeys onKeys => onKeys.Request.Size + (onKeys.Keys.Count * AwaitedKeyBytes),
         _ => 0,
