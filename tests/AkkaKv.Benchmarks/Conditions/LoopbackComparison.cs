@@ -4,9 +4,10 @@ using AkkaKv.Benchmarks.SideBySide;
 namespace AkkaKv.Benchmarks.Conditions;
 
 /// <summary>Compares the rates of two builds' clusters on loopback. They take many short turns, so that the machine's changes of speed affect both.</summary>
+/// <remarks>Each round has new clusters, because two processes of one build differ too: the runtime compiles each by its own profile.</remarks>
 internal sealed class LoopbackComparison(ConditionBenchmarkOptions options)
 {
-    private const int TurnsPerRound = 10;
+    private const int TurnsPerRound = 15;
     private const int Keys = 100_000;
 
     /// <summary>
@@ -25,13 +26,22 @@ internal sealed class LoopbackComparison(ConditionBenchmarkOptions options)
             return;
         }
 
-        using var ours = new LocalClusterProcesses(options.AkkaKvProgram, options.BasePort);
-        using var before = new LocalClusterProcesses(options.Before, options.BasePort + LocalClusterProcesses.ShardOffset);
-        Measure("AkkaKv", ours.MasterPort(0), before.MasterPort(0));
-        Measure("AkkaKv, router", ours.RouterPort, before.RouterPort);
+        foreach (var row in Enumerable.Range(0, options.Rounds).SelectMany(_ => MeasureRound()).GroupBy(turn => (turn.Load, turn.Server)))
+        {
+            MarkdownTable.Row($"{row.Key.Load} with a quorum (control: the other build)", row.Key.Server,
+                $"{row.Average(turn => turn.Before):N0} a second", $"{row.Average(turn => turn.Ours):N0} a second",
+                $"{MedianWithConfidenceInterval.Of(row.Select(turn => turn.Ours / turn.Before))} times");
+        }
     }
 
-    private void Measure(string server, int port, int portBefore)
+    private List<TurnRates> MeasureRound()
+    {
+        using var ours = new LocalClusterProcesses(options.AkkaKvProgram, options.BasePort);
+        using var before = new LocalClusterProcesses(options.Before, options.BasePort + LocalClusterProcesses.ShardOffset);
+        return [.. Measure("AkkaKv", ours.MasterPort(0), before.MasterPort(0)), .. Measure("AkkaKv, router", ours.RouterPort, before.RouterPort)];
+    }
+
+    private IEnumerable<TurnRates> Measure(string server, int port, int portBefore)
     {
         foreach (var one in (int[])[port, portBefore])
         {
@@ -39,7 +49,7 @@ internal sealed class LoopbackComparison(ConditionBenchmarkOptions options)
             LoadGenerator.Fill(one, "SET key:# xxx", Keys);
         }
 
-        var warmUp = TimeSpan.FromMilliseconds(options.Size(15_000));
+        var warmUp = TimeSpan.FromMilliseconds(options.Size(10_000));
         foreach (var (request, clients, pipeline) in Loads)
         {
             var batch = new RequestBatch(request, pipeline, Keys);
@@ -47,11 +57,12 @@ internal sealed class LoopbackComparison(ConditionBenchmarkOptions options)
             ours.Run(batch, warmUp);
             before.Run(batch, warmUp);
             warmUp = TimeSpan.FromMilliseconds(options.Size(1_000));
-            var rates = Enumerable.Range(0, options.Rounds * TurnsPerRound)
-                .Select(_ => (Before: before.Run(batch, Turn).Rate, Ours: ours.Run(batch, Turn).Rate)).ToList();
-            MarkdownTable.Row($"{request[..3]} -c {clients} -P {pipeline} with a quorum (control: the other build)", server,
-                $"{rates.Average(rate => rate.Before):N0} a second", $"{rates.Average(rate => rate.Ours):N0} a second",
-                $"{MedianWithConfidenceInterval.Of(rates.Select(rate => rate.Ours / rate.Before))} times");
+            for (var turn = 0; turn < TurnsPerRound; turn++)
+            {
+                yield return new TurnRates($"{request[..3]} -c {clients} -P {pipeline}", server, before.Run(batch, Turn).Rate, ours.Run(batch, Turn).Rate);
+            }
         }
     }
+
+    private sealed record TurnRates(string Load, string Server, double Before, double Ours);
 }
