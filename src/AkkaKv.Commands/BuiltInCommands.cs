@@ -6,16 +6,18 @@ using AkkaKv.Definitions.Parameters;
 using AkkaKv.Engine.Catalog;
 using AkkaKv.Engine.Host;
 using AkkaKv.Keyspace;
+using AkkaKv.Modules;
 
 namespace AkkaKv.Commands;
 
-/// <summary>Registers all handlers and modules with a <see cref="CommandEngine"/>, and finds the modules' state in it.</summary>
+/// <summary>Registers all value types, handlers and modules with a <see cref="CommandEngine"/>, and finds the modules' state in it.</summary>
 public static class BuiltInCommands
 {
     /// <summary>Creates an engine that runs all commands on <paramref name="store"/>.</summary>
     public static CommandEngine CreateEngine(
         KeyValueStore store, ServerSettings settings, IServerControl server, IReplicationControl replication, IReplicationStream stream, ulong randomSeed)
     {
+        ModuleTypes.Register();
         var engine = new CommandEngine(static engine => new CatalogRequests(engine), store, settings, server, replication, stream, randomSeed);
         var search = new SearchModule(engine, randomSeed);
         engine.Register(search);

@@ -1,7 +1,8 @@
 namespace AkkaKv.Keyspace;
 
 /// <summary>
-/// The type of a key's value, as TYPE names it. Up to 16 types fit an entry's header. Each has a row in <see cref="Values.Types.ValueTypeRegistry"/>.
+/// The type of a key's value, as TYPE names it. Up to 16 types fit an entry's header. The numbers that are not named here are for the types that
+/// register with <see cref="Values.Types.ValueTypeRegistry"/>.
 /// </summary>
 public enum DataType : byte
 {
@@ -22,25 +23,4 @@ public enum DataType : byte
 
     /// <summary>The stream type: an append-only log of entries with ids.</summary>
     Stream = 5,
-
-    /// <summary>A JSON document.</summary>
-    Json = 6,
-
-    /// <summary>A scalable Bloom filter.</summary>
-    Bloom = 7,
-
-    /// <summary>A cuckoo filter.</summary>
-    Cuckoo = 8,
-
-    /// <summary>A count-min sketch.</summary>
-    CountMin = 9,
-
-    /// <summary>A top-k list, which tracks the most frequent items.</summary>
-    TopK = 10,
-
-    /// <summary>A t-digest, which estimates quantiles.</summary>
-    TDigest = 11,
-
-    /// <summary>A vector set: named vectors that are searched by similarity.</summary>
-    VectorSet = 12,
 }

@@ -5,6 +5,7 @@ using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Packed;
 using AkkaKv.Keyspace.Values.Types;
+using AkkaKv.Modules;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Persistence.Rdb.Indexes;
 using AkkaKv.Persistence.Rdb.Packed;
@@ -39,6 +40,8 @@ internal sealed class SnapshotDigestSink(SlotDigests digests, SlotSet slots, lon
     private OrderSensitiveHash _consumer;
     private ulong _sum;
     private long _parts;
+
+    static SnapshotDigestSink() => ModuleTypes.Register();
 
     /// <summary>The RDB parser's limits, raised because a server may allow longer strings than the default.</summary>
     public static RdbLimits Limits { get; } = new(Array.MaxLength);

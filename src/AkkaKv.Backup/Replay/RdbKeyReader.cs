@@ -1,4 +1,5 @@
 using AkkaKv.Keyspace;
+using AkkaKv.Modules;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Persistence.Rdb.Indexes;
 using AkkaKv.Platform;
@@ -13,6 +14,8 @@ internal abstract class RdbKeyReader : ValueLoader, IRdbSink, IDisposable
 {
     private readonly RdbReader _reader;
     private KeyValueStore _scratch;
+
+    static RdbKeyReader() => ModuleTypes.Register();
 
     protected RdbKeyReader(JobEventLoop loop)
         : this(new KeyValueStore(1, loop.Machine.Random.NextUInt64()))

@@ -181,7 +181,7 @@ public static class ReceiverFormatCapabilities
     /// </summary>
     public static PostRedis70ValueFeature FeatureOfPayload(ReadOnlySpan<byte> head) =>
         head is [RdbValueType.Module, _, .. { Length: sizeof(ulong) } id]
-            && ValueTypeRegistry.FindModule(RdbModuleTypeId.NameOf(BinaryPrimitives.ReadUInt64BigEndian(id)))?.Type == DataType.VectorSet
+            && ValueTypeRegistry.FindModule(RdbModuleTypeId.NameOf(BinaryPrimitives.ReadUInt64BigEndian(id))) is { IsBuiltIntoRedis8: true }
             ? PostRedis70ValueFeature.VectorSet
             : FeatureOf(head[0]);
 
@@ -201,8 +201,13 @@ public static class ReceiverFormatCapabilities
     };
 
     /// <summary>The feature beyond Redis 7.0, if any, that a key's current value needs.</summary>
-    public static PostRedis70ValueFeature FeatureOf(KeyValueEntry entry) =>
-        entry.Type == DataType.VectorSet ? PostRedis70ValueFeature.VectorSet : FeatureOf(RdbValueWriter.TypeOf(entry));
+    public static PostRedis70ValueFeature FeatureOf(KeyValueEntry entry) => FeatureOf(entry.Type, RdbValueWriter.TypeOf(entry));
+
+    /// <summary>The feature beyond Redis 7.0, if any, that a value needs when it is saved with the given RDB type.</summary>
+    internal static PostRedis70ValueFeature FeatureOf(DataType type, byte rdbType) =>
+        rdbType == RdbValueType.Module && ValueTypeRegistry.Of(type) is ModuleTypeOperations { IsBuiltIntoRedis8: true }
+            ? PostRedis70ValueFeature.VectorSet
+            : FeatureOf(rdbType);
 
     private static bool CoreSupports(ReceiverFormatSupport dialect, PostRedis70ValueFeature feature) => feature switch
     {

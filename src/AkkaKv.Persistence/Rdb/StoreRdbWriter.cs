@@ -175,7 +175,7 @@ public sealed class StoreRdbWriter
             }
         }
 
-        var feature = key.Type == DataType.VectorSet ? PostRedis70ValueFeature.VectorSet : ReceiverFormatCapabilities.FeatureOf(type);
+        var feature = ReceiverFormatCapabilities.FeatureOf(key.Type, type);
         if (feature != PostRedis70ValueFeature.None && !HasWritten(feature))
         {
             _newerKeys.Add(new IncompatibleKey(key.Key.ToArray(), feature));

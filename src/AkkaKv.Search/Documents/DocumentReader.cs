@@ -1,8 +1,9 @@
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Hashes;
-using AkkaKv.Keyspace.Values.Json;
-using AkkaKv.Keyspace.Values.Json.Paths;
+using AkkaKv.Modules;
+using AkkaKv.Modules.Json;
+using AkkaKv.Modules.Json.Paths;
 using AkkaKv.Protocol;
 using AkkaKv.Search.Schema;
 
@@ -55,7 +56,7 @@ internal sealed class DocumentReader(Database database, IndexDefinition definiti
         _entry = database.Find(key);
         (_bytesLeft, _hasBegunPaths) = (DocumentBytesMax, false);
         return _entry.Exists && !_entry.IsExpired(nowMs)
-            && _entry.Type == (definition.On == DocumentType.Json ? DataType.Json : DataType.Hash);
+            && _entry.Type == (definition.On == DocumentType.Json ? ModuleTypes.Json : DataType.Hash);
     }
 
     /// <summary>Reads one field or path from the currently open key.</summary>

@@ -1,8 +1,8 @@
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Hashes;
-using AkkaKv.Keyspace.Values.Json;
-using AkkaKv.Keyspace.Values.Json.Paths;
+using AkkaKv.Modules.Json;
+using AkkaKv.Modules.Json.Paths;
 using AkkaKv.Search.Documents;
 using AkkaKv.Search.Schema;
 

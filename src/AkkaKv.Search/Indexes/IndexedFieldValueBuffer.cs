@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using AkkaKv.Keyspace.Values.Json;
+using AkkaKv.Modules.Json;
 using AkkaKv.Search.Schema;
 using AkkaKv.Search.Text;
 

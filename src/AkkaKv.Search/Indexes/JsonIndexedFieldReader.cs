@@ -1,7 +1,8 @@
 using System.Text;
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.Json;
-using AkkaKv.Keyspace.Values.Json.Paths;
+using AkkaKv.Modules;
+using AkkaKv.Modules.Json;
+using AkkaKv.Modules.Json.Paths;
 using AkkaKv.Search.Schema;
 using AkkaKv.Search.Vectors;
 
@@ -20,7 +21,7 @@ internal sealed class JsonIndexedFieldReader(IndexDefinition definition) : Index
     // The first JSON value found for the index field that is currently being read.
     private JsonValue _first;
 
-    public override DataType KeyType => DataType.Json;
+    public override DataType KeyType => ModuleTypes.Json;
 
     public override FieldDefinition? Read(Database database, KeyValueEntry entry, long nowMs)
     {

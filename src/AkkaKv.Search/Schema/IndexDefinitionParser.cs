@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Keyspace.Values.Json.Paths;
+using AkkaKv.Modules.Json.Paths;
 using AkkaKv.Protocol;
 using AkkaKv.Search.Expressions;
 using AkkaKv.Search.Text;

@@ -1,7 +1,7 @@
 using System.Numerics;
 using System.Runtime.InteropServices;
-using AkkaKv.Keyspace.Values.Json;
-using AkkaKv.Keyspace.Vectors;
+using AkkaKv.Modules.Json;
+using AkkaKv.Modules.Vectors;
 using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Vectors;

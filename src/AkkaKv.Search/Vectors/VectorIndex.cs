@@ -1,5 +1,5 @@
 using AkkaKv.Keyspace.Memory;
-using AkkaKv.Keyspace.Vectors;
+using AkkaKv.Modules.Vectors;
 using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Vectors;

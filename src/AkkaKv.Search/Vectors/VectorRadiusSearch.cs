@@ -1,4 +1,4 @@
-using AkkaKv.Keyspace.Vectors;
+using AkkaKv.Modules.Vectors;
 using AkkaKv.Search.Execution;
 
 namespace AkkaKv.Search.Vectors;

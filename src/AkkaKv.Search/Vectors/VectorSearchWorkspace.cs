@@ -1,4 +1,4 @@
-using AkkaKv.Keyspace.Vectors;
+using AkkaKv.Modules.Vectors;
 
 namespace AkkaKv.Search.Vectors;
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using AkkaKv.Modules;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Platform;
@@ -57,6 +58,7 @@ internal static class ConvertCommand
                 return ExitCodes.WrongConfiguration;
             }
 
+            ModuleTypes.Register();
             var conversion = new RdbConversion(SystemDisk.Instance, SystemClock.Instance, SystemBackgroundWorkRunner.Instance,
                 parsed.GetValue(databases))
             { DropsIndexes = parsed.GetValue(withoutIndexes), IsForValkey90 = parsed.GetValue(server) == "valkey-9.0" };

@@ -1,3 +1,4 @@
+using AkkaKv.Modules;
 using AkkaKv.Proof.Fuzz.Targets;
 
 namespace AkkaKv.Proof.Fuzz;
@@ -34,5 +35,10 @@ internal static class FuzzTargets
     public static IEnumerable<string> Names => All.Select(target => target.Name);
 
     /// <summary>Creates the fuzz target with the given name.</summary>
-    public static IFuzzTarget Make(string name) => All.First(target => target.Name == name).Make();
+    public static IFuzzTarget Make(string name)
+    {
+        // Not earlier: instrumented code can run only once the coverage map is attached.
+        ModuleTypes.Register();
+        return All.First(target => target.Name == name).Make();
+    }
 }

@@ -7,6 +7,7 @@ public sealed class AssertionTests
 {
     [Theory]
     [InlineData("AkkaKv.Keyspace.dll")]
+    [InlineData("AkkaKv.Modules.dll")]
     [InlineData("AkkaKv.Network.dll")]
     [InlineData("AkkaKv.Scripting.dll")]
     public void The_tested_build_has_its_assertions(string assembly)

@@ -2,6 +2,7 @@ using System.Text;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Values.Types;
+using AkkaKv.Modules;
 using AkkaKv.Persistence;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Persistence.Rdb;
@@ -22,14 +23,14 @@ public sealed class ValueTypeTests : IDisposable
 
     private readonly TestNode _node = new();
 
-    public static TheoryData<DataType> Types => [.. Enum.GetValues<DataType>()];
+    public static TheoryData<DataType> Types => [.. ValueTypeRegistry.All.Select(type => type.Type)];
 
     public static TheoryData<DataType, int> Values
     {
         get
         {
             var values = new TheoryData<DataType, int>();
-            foreach (var type in Enum.GetValues<DataType>())
+            foreach (var type in ValueTypeRegistry.All.Select(type => type.Type))
             {
                 values.Add(type, Small);
                 values.Add(type, Large);
@@ -46,10 +47,21 @@ public sealed class ValueTypeTests : IDisposable
     public void Dispose() => _node.Dispose();
 
     [Fact]
+    public void The_keyspace_names_only_the_core_types_and_all_others_are_registered()
+    {
+        var modules = ValueTypeRegistry.All.OfType<ModuleTypeOperations>().ToList();
+
+        Assert.Equal(Enum.GetValues<DataType>(), ValueTypeRegistry.All.Except(modules).Select(type => type.Type));
+        Assert.Equal(typeof(ModuleTypes).GetFields().Select(field => (DataType)field.GetValue(null)!).Order(), modules.Select(type => type.Type));
+        Assert.All(modules, type => Assert.Equal(typeof(ModuleTypes).Assembly, type.GetType().Assembly));
+    }
+
+    [Fact]
     public void Types_fit_the_header_and_have_names_of_their_own()
     {
-        var types = Enum.GetValues<DataType>().Select(ValueTypeRegistry.Of).ToList();
+        var types = ValueTypeRegistry.All.ToList();
         Assert.InRange(types.Count, 1, 16);
+        Assert.All(types, type => Assert.Same(type, ValueTypeRegistry.Of(type.Type)));
         Assert.Distinct(types.Select(type => Encoding.ASCII.GetString(type.Name).ToLowerInvariant()));
         Assert.Distinct(types.OfType<ModuleTypeOperations>().Select(type => type.ModuleName));
     }
@@ -96,7 +108,7 @@ public sealed class ValueTypeTests : IDisposable
 
         var (stream, commands) = (_node.Replication.TakeStream(), new RequestBatch());
         Assert.Equal(ParseStatus.Ok, new RequestParser().Parse(stream, 0, stream.Length, commands, out _));
-        Assert.Equal(type <= DataType.Json ? "COPY" : "RESTORE", Encoding.ASCII.GetString(commands[commands.Count - 1][0]));
+        Assert.Equal(type <= ModuleTypes.Json ? "COPY" : "RESTORE", Encoding.ASCII.GetString(commands[commands.Count - 1][0]));
         for (var index = 0; index < commands.Count; index++)
         {
             replica.Engine.Execute(replica.Client.Session, commands[index], replica.NowMs);
@@ -240,13 +252,13 @@ public sealed class ValueTypeTests : IDisposable
         DataType.Hash => $"HSET {key} field-{number} {number}",
         DataType.ZSet => $"ZADD {key} {number}.1 member-{number}",
         DataType.Stream => $"XADD {key} {number}-1 field {number}",
-        DataType.Json => number == 0 ? $"JSON.SET {key} $ {{}}" : $"JSON.SET {key} $.field{number} [{number},1.5,true]",
-        DataType.Bloom => $"BF.ADD {key} item-{number}",
-        DataType.Cuckoo => $"CF.ADD {key} item-{number}",
-        DataType.CountMin => number == 0 ? $"CMS.INITBYDIM {key} 2000 5" : $"CMS.INCRBY {key} item-{number} 3",
-        DataType.TopK => number == 0 ? $"TOPK.RESERVE {key} 50 200 5 0.9" : $"TOPK.ADD {key} item-{number}",
-        DataType.TDigest => number == 0 ? $"TDIGEST.CREATE {key}" : $"TDIGEST.ADD {key} {number}.5",
-        DataType.VectorSet => $"VADD {key} VALUES 3 {(number % 17) - 8} {(number % 19) - 9} {(number % 23) - 11} e{number} M 4 EF 4",
+        ModuleTypes.Json => number == 0 ? $"JSON.SET {key} $ {{}}" : $"JSON.SET {key} $.field{number} [{number},1.5,true]",
+        ModuleTypes.Bloom => $"BF.ADD {key} item-{number}",
+        ModuleTypes.Cuckoo => $"CF.ADD {key} item-{number}",
+        ModuleTypes.CountMin => number == 0 ? $"CMS.INITBYDIM {key} 2000 5" : $"CMS.INCRBY {key} item-{number} 3",
+        ModuleTypes.TopK => number == 0 ? $"TOPK.RESERVE {key} 50 200 5 0.9" : $"TOPK.ADD {key} item-{number}",
+        ModuleTypes.TDigest => number == 0 ? $"TDIGEST.CREATE {key}" : $"TDIGEST.ADD {key} {number}.5",
+        ModuleTypes.VectorSet => $"VADD {key} VALUES 3 {(number % 17) - 8} {(number % 19) - 9} {(number % 23) - 11} e{number} M 4 EF 4",
         _ => throw new NotSupportedException($"Add a command that builds a {type} here, and this class tests all its operations."),
     };
 

@@ -17,9 +17,9 @@ public sealed class ProjectDiagramTests
     [
         ["Platform", "Protocol", "Network", "Client", "Hocon", "Slots"],
         ["Definitions"],
-        ["Keyspace", "Persistence", "Scripting", "Replication", "Search"],
+        ["Keyspace", "Persistence", "Scripting", "Replication"],
         ["Engine"],
-        ["Commands"],
+        ["Commands", "Modules", "Search"],
         ["Cluster", "Settings", "Node"],
         ["DataNode", "Sentinel", "Router"],
         ["Backup", "Actors", "Configuration", "Hosting", "Server"],
@@ -65,8 +65,10 @@ public sealed class ProjectDiagramTests
     [InlineData("Settings")]
     public void A_project_that_holds_no_keys_does_not_depend_on_the_engine(string project) => Assert.False(Reaches(project, "Engine"));
 
-    [Fact]
-    public void The_engine_does_not_depend_on_search() => Assert.False(Reaches("Engine", "Search"));
+    [Theory]
+    [InlineData("Modules")]
+    [InlineData("Search")]
+    public void The_engine_does_not_depend_on_what_registers_with_it(string project) => Assert.False(Reaches("Engine", project));
 
     private static bool Reaches(string source, string target) => References[source].Any(next => next == target || Reaches(next, target));
 

@@ -1,5 +1,6 @@
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Snapshots;
+using AkkaKv.Modules;
 using AkkaKv.Persistence;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Persistence.Rdb;
@@ -17,7 +18,10 @@ public sealed class FlatValueSnapshotTests : IDisposable
     private readonly TestNode _node = new(store: new KeyValueStore(16, hashSeed: 5, guarded: true));
 
     public static TheoryData<DataType> Types =>
-        [DataType.String, DataType.Json, DataType.Bloom, DataType.Cuckoo, DataType.CountMin, DataType.TopK, DataType.TDigest, DataType.VectorSet];
+    [
+        DataType.String, ModuleTypes.Json, ModuleTypes.Bloom, ModuleTypes.Cuckoo, ModuleTypes.CountMin, ModuleTypes.TopK, ModuleTypes.TDigest,
+        ModuleTypes.VectorSet,
+    ];
 
     public void Dispose() => _node.Dispose();
 
@@ -116,31 +120,31 @@ public sealed class FlatValueSnapshotTests : IDisposable
     /// <summary>Creates a large value at the key "hello", and returns a command that changes it.</summary>
     private string Create(DataType type)
     {
-        string numbers = string.Join(' ', Enumerable.Range(1, type == DataType.TDigest ? 15_000 : 300));
+        string numbers = string.Join(' ', Enumerable.Range(1, type == ModuleTypes.TDigest ? 15_000 : 300));
         switch (type)
         {
             case DataType.String:
                 Run("SETBIT hello 4000000 1");
                 return "SETBIT hello 3999999 1";
-            case DataType.Json:
+            case ModuleTypes.Json:
                 string rows = string.Join(',', Enumerable.Range(0, 3_000).Select(i => $"{{\"id\":{i},\"tags\":[1.5,null,\"{i:D30}\"]}}"));
                 string text = string.Concat(Enumerable.Repeat("ab\\n\\u00e9", 30_000));
                 _node.Do("JSON.SET", "hello", "$", $"{{\"gone\":1,\"rows\":[0,{rows}],\"text\":\"{text}\",\"empty\":[{rows}],\"last\":1}}");
                 Array.ForEach(["JSON.DEL hello $.gone", "JSON.ARRPOP hello $.rows 0", "JSON.ARRTRIM hello $.empty 1 0"], Run);
                 return "JSON.NUMINCRBY hello $.last 1";
-            case DataType.Bloom:
+            case ModuleTypes.Bloom:
                 Array.ForEach(["BF.RESERVE hello 0.01 100 EXPANSION 10000", $"BF.MADD hello {numbers}"], Run);
                 return "BF.ADD hello new";
-            case DataType.Cuckoo:
+            case ModuleTypes.Cuckoo:
                 Array.ForEach(["CF.RESERVE hello 128 EXPANSION 4096", $"CF.INSERT hello ITEMS {numbers}"], Run);
                 return "CF.INSERT hello ITEMS a b c d e f";
-            case DataType.CountMin:
+            case ModuleTypes.CountMin:
                 Array.ForEach(["CMS.INITBYDIM hello 20000 5", $"CMS.INCRBY hello {numbers}"], Run);
                 return "CMS.INCRBY hello new 1";
-            case DataType.TopK:
+            case ModuleTypes.TopK:
                 Array.ForEach(["TOPK.RESERVE hello 3000 8000 5 0.9", $"TOPK.ADD hello {numbers}"], Run);
                 return "TOPK.ADD hello new";
-            case DataType.TDigest:
+            case ModuleTypes.TDigest:
                 Array.ForEach(["TDIGEST.CREATE hello COMPRESSION 1000000", $"TDIGEST.ADD hello {numbers}"], Run);
                 return "TDIGEST.ADD hello 0.5";
             default:

@@ -1,8 +1,9 @@
 using AkkaKv.Commands.Handlers.Filters;
 using AkkaKv.Definitions;
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.BloomFilters;
-using AkkaKv.Keyspace.Values.Filters;
+using AkkaKv.Modules;
+using AkkaKv.Modules.BloomFilters;
+using AkkaKv.Modules.Filters;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.BloomFilters;
@@ -13,7 +14,7 @@ internal static class BloomAddCommands
     public static void Reserve(CommandContext context)
     {
         BloomFilterCreateOptions request = default;
-        if (request.TryReadReserve(context) && ProbabilisticFilterHelpers.IsKeyFree(context, DataType.Bloom) && request.TryCreate(context, out _))
+        if (request.TryReadReserve(context) && ProbabilisticFilterHelpers.IsKeyFree(context, ModuleTypes.Bloom) && request.TryCreate(context, out _))
         {
             context.Reply.Ok();
         }
@@ -73,7 +74,7 @@ internal static class BloomAddCommands
     private static bool TryOpen(CommandContext context, in BloomFilterCreateOptions request, out BloomEditor filter, out bool isNew)
     {
         (filter, isNew) = (default, false);
-        if (!context.TryWrite(context.Args[1], DataType.Bloom, out KeyValueEntry entry))
+        if (!context.TryWrite(context.Args[1], ModuleTypes.Bloom, out KeyValueEntry entry))
         {
             return false;
         }

@@ -1,6 +1,7 @@
 using AkkaKv.Commands.Handlers.Filters;
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.BloomFilters;
+using AkkaKv.Modules;
+using AkkaKv.Modules.BloomFilters;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.BloomFilters;
@@ -14,7 +15,7 @@ internal static class BloomChunkCommands
 
     public static void ScanDump(CommandContext context)
     {
-        if (!ProbabilisticFilterHelpers.TryReadExisting(context, DataType.Bloom, out KeyValueEntry entry))
+        if (!ProbabilisticFilterHelpers.TryReadExisting(context, ModuleTypes.Bloom, out KeyValueEntry entry))
         {
             return;
         }
@@ -43,7 +44,7 @@ internal static class BloomChunkCommands
         {
             context.Reply.Error("ERR Second argument must be numeric"u8);
         }
-        else if (context.TryWrite(context.Args[1], DataType.Bloom, out KeyValueEntry entry)
+        else if (context.TryWrite(context.Args[1], ModuleTypes.Bloom, out KeyValueEntry entry)
             && (entry.Exists ? TryOverwrite(context, entry, position) : TryCreate(context, position)))
         {
             context.SignalModified(context.Args[1]);

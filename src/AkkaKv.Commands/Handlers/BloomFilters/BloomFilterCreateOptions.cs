@@ -1,6 +1,6 @@
 using AkkaKv.Commands.Handlers.Filters;
 using AkkaKv.Definitions.Parameters;
-using AkkaKv.Keyspace.Values.BloomFilters;
+using AkkaKv.Modules.BloomFilters;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.BloomFilters;

@@ -1,7 +1,8 @@
 using System.Globalization;
 using AkkaKv.Commands.Handlers.Filters;
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.BloomFilters;
+using AkkaKv.Modules;
+using AkkaKv.Modules.BloomFilters;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.BloomFilters;
@@ -32,7 +33,7 @@ internal static class BloomReadCommands
 
     public static void Cardinality(CommandContext context)
     {
-        if (context.TryRead(context.Args[1], DataType.Bloom, out KeyValueEntry entry))
+        if (context.TryRead(context.Args[1], ModuleTypes.Bloom, out KeyValueEntry entry))
         {
             context.Reply.Integer(entry.Exists ? entry.ReadBloom().Items : 0);
         }
@@ -46,7 +47,7 @@ internal static class BloomReadCommands
             return;
         }
 
-        if (!ProbabilisticFilterHelpers.TryReadExisting(context, DataType.Bloom, out KeyValueEntry entry))
+        if (!ProbabilisticFilterHelpers.TryReadExisting(context, ModuleTypes.Bloom, out KeyValueEntry entry))
         {
             return;
         }
@@ -67,7 +68,7 @@ internal static class BloomReadCommands
 
     public static void Debug(CommandContext context)
     {
-        if (!ProbabilisticFilterHelpers.TryReadExisting(context, DataType.Bloom, out KeyValueEntry entry))
+        if (!ProbabilisticFilterHelpers.TryReadExisting(context, ModuleTypes.Bloom, out KeyValueEntry entry))
         {
             return;
         }
@@ -90,7 +91,7 @@ internal static class BloomReadCommands
     {
         RequestArguments args = context.Args;
         KeyValueEntry entry = context.LookupRead(args[1]);
-        bool isFilter = entry is { Exists: true, Type: DataType.Bloom };
+        bool isFilter = entry is { Exists: true, Type: ModuleTypes.Bloom };
         for (int i = 2; i < args.Count; i++)
         {
             context.Reply.Boolean(isFilter && entry.ReadBloom().Contains(args[i]));

@@ -125,11 +125,11 @@ internal static class ClusterScanCommand
 
     private static DataType? FindType(ReadOnlySpan<byte> name)
     {
-        foreach (DataType type in Enum.GetValues<DataType>())
+        foreach (ValueTypeOperations type in ValueTypeRegistry.All)
         {
-            if (Ascii.EqualsIgnoreCase(ValueTypeRegistry.Of(type).Name, name))
+            if (Ascii.EqualsIgnoreCase(type.Name, name))
             {
-                return type;
+                return type.Type;
             }
         }
 

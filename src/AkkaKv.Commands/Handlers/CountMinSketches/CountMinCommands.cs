@@ -1,7 +1,8 @@
 using AkkaKv.Commands.Handlers.Sketches;
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.CountMinSketches;
-using AkkaKv.Keyspace.Values.Sketches;
+using AkkaKv.Modules;
+using AkkaKv.Modules.CountMinSketches;
+using AkkaKv.Modules.Sketches;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.CountMinSketches;
@@ -146,7 +147,7 @@ internal static class CountMinCommands
     private static bool IsNew(CommandContext context) => context.Require(!context.LookupWrite(context.Args[1]).Exists, "CMS: key already exists"u8);
 
     private static bool TryFind(CommandContext context, int index, bool forWrite, out KeyValueEntry entry) =>
-        context.TryFindSketch(index, DataType.CountMin, forWrite, "CMS: key does not exist"u8, out entry);
+        context.TryFindSketch(index, ModuleTypes.CountMin, forWrite, "CMS: key does not exist"u8, out entry);
 
     private static bool TryCreate(CommandContext context, long width, long depth)
     {

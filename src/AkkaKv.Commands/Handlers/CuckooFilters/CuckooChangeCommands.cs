@@ -2,8 +2,9 @@ using AkkaKv.Commands.Handlers.Filters;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.CuckooFilters;
-using AkkaKv.Keyspace.Values.Filters;
+using AkkaKv.Modules;
+using AkkaKv.Modules.CuckooFilters;
+using AkkaKv.Modules.Filters;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.CuckooFilters;
@@ -21,7 +22,7 @@ internal static class CuckooChangeCommands
 
     public static void Delete(CommandContext context)
     {
-        if (context.LookupWrite(context.Args[1]) is not { Exists: true, Type: DataType.Cuckoo } entry)
+        if (context.LookupWrite(context.Args[1]) is not { Exists: true, Type: ModuleTypes.Cuckoo } entry)
         {
             context.Reply.Error("Not found"u8);
             return;
@@ -38,7 +39,7 @@ internal static class CuckooChangeCommands
 
     public static void Compact(CommandContext context)
     {
-        if (context.LookupWrite(context.Args[1]) is not { Exists: true, Type: DataType.Cuckoo } entry)
+        if (context.LookupWrite(context.Args[1]) is not { Exists: true, Type: ModuleTypes.Cuckoo } entry)
         {
             context.Reply.Error("Cuckoo filter was not found"u8);
             return;
@@ -157,7 +158,7 @@ internal static class CuckooChangeCommands
     private static bool TryOpen(CommandContext context, long? capacity, bool mustExist, out CuckooEditor filter, out bool isNew)
     {
         (filter, isNew) = (default, false);
-        if (!context.TryWrite(context.Args[1], DataType.Cuckoo, out KeyValueEntry entry))
+        if (!context.TryWrite(context.Args[1], ModuleTypes.Cuckoo, out KeyValueEntry entry))
         {
             return false;
         }

@@ -1,7 +1,8 @@
 using System.Runtime.InteropServices;
 using AkkaKv.Commands.Handlers.Filters;
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.CuckooFilters;
+using AkkaKv.Modules;
+using AkkaKv.Modules.CuckooFilters;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.CuckooFilters;
@@ -20,7 +21,7 @@ internal static class CuckooChunkCommands
             return;
         }
 
-        if (!ProbabilisticFilterHelpers.TryReadExisting(context, DataType.Cuckoo, out KeyValueEntry entry))
+        if (!ProbabilisticFilterHelpers.TryReadExisting(context, ModuleTypes.Cuckoo, out KeyValueEntry entry))
         {
             return;
         }
@@ -58,7 +59,7 @@ internal static class CuckooChunkCommands
 
     private static bool TryCreate(CommandContext context)
     {
-        if (!ProbabilisticFilterHelpers.IsKeyFree(context, DataType.Cuckoo))
+        if (!ProbabilisticFilterHelpers.IsKeyFree(context, ModuleTypes.Cuckoo))
         {
             return false;
         }
@@ -86,7 +87,7 @@ internal static class CuckooChunkCommands
 
     private static bool TryOverwrite(CommandContext context, long position)
     {
-        if (!context.TryWrite(context.Args[1], DataType.Cuckoo, out KeyValueEntry entry))
+        if (!context.TryWrite(context.Args[1], ModuleTypes.Cuckoo, out KeyValueEntry entry))
         {
             return false;
         }

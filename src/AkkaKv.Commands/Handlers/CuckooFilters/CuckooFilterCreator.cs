@@ -3,7 +3,8 @@ using System.Text;
 using AkkaKv.Commands.Handlers.Filters;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.CuckooFilters;
+using AkkaKv.Modules;
+using AkkaKv.Modules.CuckooFilters;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.CuckooFilters;
@@ -36,7 +37,7 @@ internal static class CuckooFilterCreator
         {
             context.Reply.Error("Capacity must be in the range [2 * BUCKETSIZE, 1073741824]"u8);
         }
-        else if (ProbabilisticFilterHelpers.IsKeyFree(context, DataType.Cuckoo)
+        else if (ProbabilisticFilterHelpers.IsKeyFree(context, ModuleTypes.Cuckoo)
             && TryCreate(context, CuckooScanDumpHeader.For(capacity, bucketSize, iterationsMax, expansion), out _))
         {
             context.Reply.Ok();

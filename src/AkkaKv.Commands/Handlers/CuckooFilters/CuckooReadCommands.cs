@@ -1,7 +1,8 @@
 using System.Globalization;
 using AkkaKv.Commands.Handlers.Filters;
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.CuckooFilters;
+using AkkaKv.Modules;
+using AkkaKv.Modules.CuckooFilters;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.CuckooFilters;
@@ -25,11 +26,11 @@ internal static class CuckooReadCommands
 
     public static void Count(CommandContext context) =>
         context.Reply.Integer(
-            context.LookupRead(context.Args[1]) is { Exists: true, Type: DataType.Cuckoo } entry ? entry.ReadCuckoo().CountOf(context.Args[2]) : 0);
+            context.LookupRead(context.Args[1]) is { Exists: true, Type: ModuleTypes.Cuckoo } entry ? entry.ReadCuckoo().CountOf(context.Args[2]) : 0);
 
     public static void Info(CommandContext context)
     {
-        if (!ProbabilisticFilterHelpers.TryReadExisting(context, DataType.Cuckoo, out KeyValueEntry entry))
+        if (!ProbabilisticFilterHelpers.TryReadExisting(context, ModuleTypes.Cuckoo, out KeyValueEntry entry))
         {
             return;
         }
@@ -50,7 +51,7 @@ internal static class CuckooReadCommands
 
     public static void Debug(CommandContext context)
     {
-        if (!ProbabilisticFilterHelpers.TryReadExisting(context, DataType.Cuckoo, out KeyValueEntry entry))
+        if (!ProbabilisticFilterHelpers.TryReadExisting(context, ModuleTypes.Cuckoo, out KeyValueEntry entry))
         {
             return;
         }
@@ -66,7 +67,7 @@ internal static class CuckooReadCommands
     {
         RequestArguments args = context.Args;
         KeyValueEntry entry = context.LookupRead(args[1]);
-        bool isFilter = entry is { Exists: true, Type: DataType.Cuckoo };
+        bool isFilter = entry is { Exists: true, Type: ModuleTypes.Cuckoo };
         for (int i = 2; i < args.Count; i++)
         {
             context.Reply.Boolean(isFilter && entry.ReadCuckoo().Contains(args[i]));

@@ -1,7 +1,8 @@
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.Json;
-using AkkaKv.Keyspace.Values.Json.Paths;
+using AkkaKv.Modules;
+using AkkaKv.Modules.Json;
+using AkkaKv.Modules.Json.Paths;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
 
@@ -196,5 +197,5 @@ internal readonly ref struct JsonCommandContext(CommandContext context)
 
     private bool FailOnBudget() => Fail(JsonErrors.Of(Workspace.Evaluator.Failure));
 
-    private bool IsDocumentOrMissing(KeyValueEntry entry) => !entry.Exists || entry.Type == DataType.Json || Fail(JsonErrors.WrongKeyType);
+    private bool IsDocumentOrMissing(KeyValueEntry entry) => !entry.Exists || entry.Type == ModuleTypes.Json || Fail(JsonErrors.WrongKeyType);
 }

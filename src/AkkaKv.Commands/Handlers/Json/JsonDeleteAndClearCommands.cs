@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.Json;
-using AkkaKv.Keyspace.Values.Json.Paths;
+using AkkaKv.Modules.Json;
+using AkkaKv.Modules.Json.Paths;
 
 namespace AkkaKv.Commands.Handlers.Json;
 

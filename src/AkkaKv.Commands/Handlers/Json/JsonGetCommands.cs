@@ -1,7 +1,8 @@
 using System.Runtime.InteropServices;
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.Json;
-using AkkaKv.Keyspace.Values.Json.Paths;
+using AkkaKv.Modules;
+using AkkaKv.Modules.Json;
+using AkkaKv.Modules.Json.Paths;
 
 namespace AkkaKv.Commands.Handlers.Json;
 
@@ -74,7 +75,7 @@ internal static class JsonGetCommands
         for (int i = 1; i < last; i++)
         {
             KeyValueEntry entry = context.LookupRead(context.Args[i]);
-            bool isDocument = entry.Exists && entry.Type == DataType.Json && !context.Reply.Muted;
+            bool isDocument = entry.Exists && entry.Type == ModuleTypes.Json && !context.Reply.Muted;
             if (isDocument)
             {
                 limit.Add(entry);

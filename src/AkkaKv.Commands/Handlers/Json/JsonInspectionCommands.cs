@@ -1,6 +1,6 @@
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.Json;
-using AkkaKv.Keyspace.Values.Json.Paths;
+using AkkaKv.Modules.Json;
+using AkkaKv.Modules.Json.Paths;
 
 namespace AkkaKv.Commands.Handlers.Json;
 

@@ -1,4 +1,4 @@
-using AkkaKv.Keyspace.Values.Json;
+using AkkaKv.Modules.Json;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Json;

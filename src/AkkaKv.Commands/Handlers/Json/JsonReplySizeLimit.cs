@@ -1,5 +1,5 @@
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.Json;
+using AkkaKv.Modules.Json;
 
 namespace AkkaKv.Commands.Handlers.Json;
 

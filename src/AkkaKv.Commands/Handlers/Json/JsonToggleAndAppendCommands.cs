@@ -1,4 +1,4 @@
-using AkkaKv.Keyspace.Values.Json;
+using AkkaKv.Modules.Json;
 
 namespace AkkaKv.Commands.Handlers.Json;
 

@@ -1,7 +1,8 @@
 using AkkaKv.Commands.Handlers.Sketches;
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.Sketches;
-using AkkaKv.Keyspace.Values.TDigests;
+using AkkaKv.Modules;
+using AkkaKv.Modules.Sketches;
+using AkkaKv.Modules.TDigests;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.TDigests;
@@ -98,7 +99,7 @@ internal static class TDigestReadCommands
 
     /// <summary>Looks up the t-digest that an argument names. On failure, writes the error and returns false.</summary>
     public static bool TryFind(CommandContext context, int index, bool forWrite, out KeyValueEntry entry) =>
-        context.TryFindSketch(index, DataType.TDigest, forWrite, "ERR T-Digest: key does not exist"u8, out entry);
+        context.TryFindSketch(index, ModuleTypes.TDigest, forWrite, "ERR T-Digest: key does not exist"u8, out entry);
 
     private static void AnswerEach(CommandContext context, ArgumentReader read, TDigestQueryFunction answer)
     {

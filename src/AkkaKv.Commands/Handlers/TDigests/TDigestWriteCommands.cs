@@ -1,7 +1,8 @@
 using AkkaKv.Commands.Handlers.Sketches;
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.Sketches;
-using AkkaKv.Keyspace.Values.TDigests;
+using AkkaKv.Modules;
+using AkkaKv.Modules.Sketches;
+using AkkaKv.Modules.TDigests;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.TDigests;
@@ -23,7 +24,7 @@ internal static class TDigestWriteCommands
         RequestArguments args = context.Args;
         long compression = DefaultCompression;
         if (context.RequireArity(args.Count is 2 or 4)
-            && context.TryWrite(args[1], DataType.TDigest, out KeyValueEntry entry)
+            && context.TryWrite(args[1], ModuleTypes.TDigest, out KeyValueEntry entry)
             && context.Require(!entry.Exists, "ERR T-Digest: key already exists"u8)
             && (args.Count == 2
                 || (context.Require(context.IndexOfWord(2, "COMPRESSION"u8) >= 0, WrongKeyword) && TryReadCompression(context, 3, out compression)))
@@ -76,7 +77,7 @@ internal static class TDigestWriteCommands
     public static void Merge(CommandContext context)
     {
         RequestArguments args = context.Args;
-        if (!context.TryWrite(args[1], DataType.TDigest, out KeyValueEntry target)
+        if (!context.TryWrite(args[1], ModuleTypes.TDigest, out KeyValueEntry target)
             || !context.Require(DecimalNumber.TryParse(args[2], out long count), "ERR T-Digest: error parsing numkeys"u8)
             || !context.Require(count > 0, "ERR T-Digest: numkeys needs to be a positive integer"u8)
             || !context.RequireArity(count <= args.Count - FirstSource)

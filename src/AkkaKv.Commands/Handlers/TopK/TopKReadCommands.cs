@@ -1,8 +1,9 @@
 using System.Text;
 using AkkaKv.Commands.Handlers.Sketches;
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.Sketches;
-using AkkaKv.Keyspace.Values.TopK;
+using AkkaKv.Modules;
+using AkkaKv.Modules.Sketches;
+using AkkaKv.Modules.TopK;
 
 namespace AkkaKv.Commands.Handlers.TopK;
 
@@ -85,7 +86,7 @@ internal static class TopKReadCommands
 
     /// <summary>Looks up the top-k list that the first argument names. On failure, writes the error and returns false.</summary>
     public static bool TryFind(CommandContext context, bool forWrite, out KeyValueEntry entry) =>
-        context.TryFindSketch(1, DataType.TopK, forWrite, "TopK: key does not exist"u8, out entry);
+        context.TryFindSketch(1, ModuleTypes.TopK, forWrite, "TopK: key does not exist"u8, out entry);
 
     /// <summary>Whether an argument is a prefix of the keyword, ignoring case. Redis accepts such abbreviations in TOPK commands.</summary>
     private static bool Abbreviates(ReadOnlySpan<byte> text, ReadOnlySpan<byte> word) =>

@@ -1,6 +1,6 @@
 using AkkaKv.Commands.Handlers.Sketches;
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.TopK;
+using AkkaKv.Modules.TopK;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.TopK;

@@ -1,7 +1,8 @@
 using AkkaKv.Commands.Handlers.VectorSets.Filtering;
 using AkkaKv.Commands.Search;
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.VectorSets;
+using AkkaKv.Modules;
+using AkkaKv.Modules.VectorSets;
 using AkkaKv.Protocol;
 using AkkaKv.Search;
 using AkkaKv.Search.Execution;
@@ -39,7 +40,7 @@ internal sealed class IncrementalSimilaritySearch
     }
 
     private VectorSetView Set =>
-        _store[_database].Find(_key) is { Exists: true, Type: DataType.VectorSet } entry && entry.ReadVectorSet().GetIdentity() == _identity
+        _store[_database].Find(_key) is { Exists: true, Type: ModuleTypes.VectorSet } entry && entry.ReadVectorSet().GetIdentity() == _identity
             ? entry.ReadVectorSet()
             : throw new QueryRestartException();
 

@@ -1,5 +1,5 @@
 using AkkaKv.Engine.Execution;
-using AkkaKv.Keyspace.Values.VectorSets;
+using AkkaKv.Modules.VectorSets;
 
 namespace AkkaKv.Commands.Handlers.VectorSets;
 

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 using AkkaKv.Commands.Handlers.Sketches;
-using AkkaKv.Keyspace.Values.VectorSets;
+using AkkaKv.Modules.VectorSets;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.VectorSets;

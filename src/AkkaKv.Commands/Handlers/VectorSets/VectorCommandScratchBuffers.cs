@@ -1,5 +1,5 @@
 using AkkaKv.Commands.Handlers.VectorSets.Filtering;
-using AkkaKv.Keyspace.Values.VectorSets;
+using AkkaKv.Modules.VectorSets;
 
 namespace AkkaKv.Commands.Handlers.VectorSets;
 

@@ -1,7 +1,8 @@
 using AkkaKv.Commands.Handlers.Sketches;
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.VectorSets;
-using AkkaKv.Keyspace.Vectors;
+using AkkaKv.Modules;
+using AkkaKv.Modules.Vectors;
+using AkkaKv.Modules.VectorSets;
 
 namespace AkkaKv.Commands.Handlers.VectorSets;
 
@@ -36,7 +37,7 @@ internal static class VectorSetAddCommand
             || !context.Require(reduced <= vector.Length, VectorArguments.InvalidVector)
             || !context.RequireArity(index < context.Args.Count)
             || !TryReadOptions(context, index + 1, out VectorAddOptions options)
-            || !context.TryWrite(context.Args[1], DataType.VectorSet, out KeyValueEntry entry))
+            || !context.TryWrite(context.Args[1], ModuleTypes.VectorSet, out KeyValueEntry entry))
         {
             return;
         }

@@ -1,6 +1,7 @@
 using AkkaKv.Commands.Handlers.Sketches;
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.VectorSets;
+using AkkaKv.Modules;
+using AkkaKv.Modules.VectorSets;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.VectorSets;
@@ -11,7 +12,7 @@ internal static class VectorSetElementCommands
     /// <summary>VISMEMBER key element.</summary>
     public static void IsMember(CommandContext context)
     {
-        if (context.TryRead(context.Args[1], DataType.VectorSet, out KeyValueEntry entry))
+        if (context.TryRead(context.Args[1], ModuleTypes.VectorSet, out KeyValueEntry entry))
         {
             context.Reply.Boolean(entry.Exists && entry.ReadVectorSet().TryFind(context.Args[2], out _));
         }
@@ -29,7 +30,7 @@ internal static class VectorSetElementCommands
     /// <summary>VSETATTR key element attributes.</summary>
     public static void SetAttributes(CommandContext context)
     {
-        if (context.TryWrite(context.Args[1], DataType.VectorSet, out KeyValueEntry entry))
+        if (context.TryWrite(context.Args[1], ModuleTypes.VectorSet, out KeyValueEntry entry))
         {
             ReplyChanged(context, entry.Exists && context.Database.EditVectorSet(entry).SetAttributes(context.Args[2], context.Args[3]));
         }
@@ -38,7 +39,7 @@ internal static class VectorSetElementCommands
     /// <summary>VREM key element.</summary>
     public static void Remove(CommandContext context)
     {
-        if (!context.TryWrite(context.Args[1], DataType.VectorSet, out KeyValueEntry entry))
+        if (!context.TryWrite(context.Args[1], ModuleTypes.VectorSet, out KeyValueEntry entry))
         {
             return;
         }
@@ -59,7 +60,7 @@ internal static class VectorSetElementCommands
     public static void Load(CommandContext context)
     {
         RequestArguments args = context.Args;
-        if (context.TryWrite(args[1], DataType.VectorSet, out KeyValueEntry entry)
+        if (context.TryWrite(args[1], ModuleTypes.VectorSet, out KeyValueEntry entry)
             && context.Require(context.Database.TryLoadVector(args[1], entry, args[2], args[3], args[4]),
                 "ERR the record is damaged or does not continue this vector set"u8))
         {
@@ -74,7 +75,7 @@ internal static class VectorSetElementCommands
     {
         shape = default;
         element = default;
-        if (!context.TryRead(context.Args[1], DataType.VectorSet, out KeyValueEntry entry))
+        if (!context.TryRead(context.Args[1], ModuleTypes.VectorSet, out KeyValueEntry entry))
         {
             return false;
         }

@@ -1,7 +1,8 @@
 using AkkaKv.Commands.Handlers.Sketches;
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.VectorSets;
-using AkkaKv.Keyspace.Vectors;
+using AkkaKv.Modules;
+using AkkaKv.Modules.Vectors;
+using AkkaKv.Modules.VectorSets;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.VectorSets;
@@ -14,7 +15,7 @@ internal static class VectorSetInspectionCommands
     /// <summary>VCARD key.</summary>
     public static void Count(CommandContext context)
     {
-        if (context.TryRead(context.Args[1], DataType.VectorSet, out KeyValueEntry entry))
+        if (context.TryRead(context.Args[1], ModuleTypes.VectorSet, out KeyValueEntry entry))
         {
             context.Reply.Integer(entry.Exists ? entry.ReadVectorSet().Count : 0);
         }
@@ -23,7 +24,7 @@ internal static class VectorSetInspectionCommands
     /// <summary>VDIM key.</summary>
     public static void Dimensions(CommandContext context)
     {
-        if (context.TryFindSketch(1, DataType.VectorSet, forWrite: false, "ERR key does not exist"u8, out KeyValueEntry entry))
+        if (context.TryFindSketch(1, ModuleTypes.VectorSet, forWrite: false, "ERR key does not exist"u8, out KeyValueEntry entry))
         {
             context.Reply.Integer(entry.ReadVectorSet().Shape.Dimensions);
         }
@@ -32,7 +33,7 @@ internal static class VectorSetInspectionCommands
     /// <summary>VINFO key.</summary>
     public static void Info(CommandContext context)
     {
-        if (!context.TryRead(context.Args[1], DataType.VectorSet, out KeyValueEntry entry))
+        if (!context.TryRead(context.Args[1], ModuleTypes.VectorSet, out KeyValueEntry entry))
         {
             return;
         }

@@ -1,6 +1,7 @@
 using AkkaKv.Commands.Handlers.Sketches;
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.VectorSets;
+using AkkaKv.Modules;
+using AkkaKv.Modules.VectorSets;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.VectorSets;
@@ -20,7 +21,7 @@ internal static class VectorSetListingCommands
             || !context.Require(IsBound(args[2]), "ERR invalid start range format"u8)
             || !context.Require(IsBound(args[3]), "ERR invalid end range format"u8)
             || !context.Require(args[2][0] != '+' && args[3][0] != '-', "ERR '-' can only be used as first argument, '+' only as second"u8)
-            || !context.TryRead(args[1], DataType.VectorSet, out KeyValueEntry entry))
+            || !context.TryRead(args[1], ModuleTypes.VectorSet, out KeyValueEntry entry))
         {
             return;
         }
@@ -50,7 +51,7 @@ internal static class VectorSetListingCommands
 
         // As in Redis, VRANDMEMBER with a count of 0 does not look up the key.
         KeyValueEntry entry = default;
-        if (count != 0 && !context.TryRead(context.Args[1], DataType.VectorSet, out entry))
+        if (count != 0 && !context.TryRead(context.Args[1], ModuleTypes.VectorSet, out entry))
         {
             return;
         }

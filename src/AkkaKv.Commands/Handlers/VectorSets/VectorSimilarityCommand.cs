@@ -2,7 +2,8 @@ using System.Text;
 using AkkaKv.Commands.Handlers.Sketches;
 using AkkaKv.Commands.Handlers.VectorSets.Filtering;
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.VectorSets;
+using AkkaKv.Modules;
+using AkkaKv.Modules.VectorSets;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.VectorSets;
@@ -20,7 +21,7 @@ internal static class VectorSimilarityCommand
 
     public static void Run(CommandContext context)
     {
-        if (!context.TryRead(context.Args[1], DataType.VectorSet, out KeyValueEntry entry))
+        if (!context.TryRead(context.Args[1], ModuleTypes.VectorSet, out KeyValueEntry entry))
         {
             return;
         }

@@ -22,6 +22,9 @@ internal abstract class ModuleTypeOperations(string moduleName, int version) : V
     /// <summary>The name that TYPE returns, which is the module type's name in RDB files.</summary>
     public override ReadOnlySpan<byte> Name => _name;
 
+    /// <summary>Whether every Redis 8 has this type, without loading a module.</summary>
+    public virtual bool IsBuiltIntoRedis8 => false;
+
     /// <summary>Redis's COPY does not support module types by default: a module must implement it itself, and most do not.</summary>
     public override bool IsCopiedByRedis => false;
 

@@ -1,25 +1,21 @@
 using System.Diagnostics;
-using AkkaKv.Keyspace.Values.BloomFilters;
-using AkkaKv.Keyspace.Values.CountMinSketches;
-using AkkaKv.Keyspace.Values.CuckooFilters;
 using AkkaKv.Keyspace.Values.Hashes;
-using AkkaKv.Keyspace.Values.Json;
 using AkkaKv.Keyspace.Values.Lists;
 using AkkaKv.Keyspace.Values.Sets;
 using AkkaKv.Keyspace.Values.SortedSets;
 using AkkaKv.Keyspace.Values.Streams;
 using AkkaKv.Keyspace.Values.Strings;
-using AkkaKv.Keyspace.Values.TDigests;
-using AkkaKv.Keyspace.Values.TopK;
-using AkkaKv.Keyspace.Values.VectorSets;
 
 namespace AkkaKv.Keyspace.Values.Types;
 
-/// <summary>The table of value types: the operations of each <see cref="DataType"/>.</summary>
+/// <summary>The table of value types: the operations of each <see cref="DataType"/>. It has Redis's core types; the types of modules register.</summary>
 public static class ValueTypeRegistry
 {
+    // An entry's header has room for 16 types.
+    private const int ModuleCountMax = 10;
+
     // The operations of each value type, in the order of DataType.
-    private static readonly ValueTypeOperations[] Table = Checked(
+    private static readonly ValueTypeOperations[] Table =
     [
         new StringTypeOperations(),
         new ListTypeOperations(),
@@ -27,18 +23,17 @@ public static class ValueTypeRegistry
         new SortedSetTypeOperations(),
         new HashTypeOperations(),
         new StreamTypeOperations(),
-        new JsonTypeOperations(),
-        new BloomTypeOperations(),
-        new CuckooTypeOperations(),
-        new CountMinTypeOperations(),
-        new TopKTypeOperations(),
-        new TDigestTypeOperations(),
-        new VectorSetTypeOperations(),
-    ]);
+        .. new ValueTypeOperations[ModuleCountMax],
+    ];
 
     // For each data type, its operations on large values, or null if it has none. They are cast in advance so that a command on a large value pays for no cast.
     private static readonly IMultiBlockValueOperations?[] Structures = Array.ConvertAll(Table, type => type as IMultiBlockValueOperations);
     private static readonly IIncrementalSaveOperations?[] Parts = Array.ConvertAll(Table, type => type as IIncrementalSaveOperations);
+
+    private static volatile ModuleTypeOperations[]? _modules;
+
+    /// <summary>All registered types, in the order of their numbers.</summary>
+    public static IEnumerable<ValueTypeOperations> All => Table.Where(type => type is not null);
 
     /// <summary>Gets the implementation of the per-type operations for a data type.</summary>
     public static ValueTypeOperations Of(DataType type) => Table[(int)type];
@@ -58,12 +53,27 @@ public static class ValueTypeRegistry
         Parts[(int)type] ?? throw MissingInterfaceError(type, nameof(IIncrementalSaveOperations));
 
     /// <summary>Finds the data type that RDB files store under the given module type name; null if there is none.</summary>
-    internal static ModuleTypeOperations? FindModule(string name) => Table.OfType<ModuleTypeOperations>().FirstOrDefault(type => type.ModuleName == name);
+    /// <exception cref="InvalidOperationException">No module has registered, so a value of a known type would be taken for a foreign one.</exception>
+    internal static ModuleTypeOperations? FindModule(string name) =>
+        (_modules ?? throw new InvalidOperationException("The value types of modules must be registered before an RDB is read."))
+        .FirstOrDefault(type => type.ModuleName == name);
 
-    private static ValueTypeOperations[] Checked(ValueTypeOperations[] table) =>
-        table.Select(type => type.Type).SequenceEqual(Enum.GetValues<DataType>()) && (int)table[^1].Type == table.Length - 1
-            ? table
-            : throw new InvalidOperationException("The table of value types must have one row for each DataType, in its order and without gaps.");
+    /// <summary>Adds the types of all modules. Repeating the call with the same instances changes nothing.</summary>
+    internal static void RegisterModules(ModuleTypeOperations[] modules)
+    {
+        foreach (var module in modules)
+        {
+            var number = (int)module.Type;
+            if (Table[number] is { } other && other != module)
+            {
+                throw new InvalidOperationException($"Two value types have the number {number}.");
+            }
+
+            (Table[number], Structures[number], Parts[number]) = (module, module as IMultiBlockValueOperations, module as IIncrementalSaveOperations);
+        }
+
+        _modules = modules;
+    }
 
     private static UnreachableException MissingInterfaceError(DataType type, string operations) =>
         new($"The value type {type} does not implement {operations}.");

@@ -29,6 +29,8 @@ internal sealed class CoverageInstrumentedBuild : IDisposable
 
         Fuzzer.Instrument(Path.Combine(_directory.FullName, "AkkaKv.Keyspace.dll"), type => type.Contains("AkkaKv.Keyspace.Values.", StringComparison.Ordinal),
             Options.Value);
+        Fuzzer.Instrument(Path.Combine(_directory.FullName, "AkkaKv.Modules.dll"), type => !type.Contains("AkkaKv.Modules.Vectors.", StringComparison.Ordinal),
+            Options.Value);
     }
 
     /// <summary>Maps the path of one of this program's files to its path in the copy that is instrumented for coverage.</summary>

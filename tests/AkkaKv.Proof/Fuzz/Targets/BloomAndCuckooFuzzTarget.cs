@@ -1,8 +1,9 @@
 using System.Runtime.InteropServices;
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.BloomFilters;
-using AkkaKv.Keyspace.Values.CuckooFilters;
-using AkkaKv.Keyspace.Values.Filters;
+using AkkaKv.Modules;
+using AkkaKv.Modules.BloomFilters;
+using AkkaKv.Modules.CuckooFilters;
+using AkkaKv.Modules.Filters;
 using AkkaKv.Persistence;
 using AkkaKv.Persistence.Rdb;
 
@@ -161,11 +162,11 @@ internal sealed class BloomAndCuckooFuzzTarget : IFuzzTarget
 
     private void Use(KeyValueEntry entry)
     {
-        if (entry.Type == DataType.Bloom)
+        if (entry.Type == ModuleTypes.Bloom)
         {
             UseBloom(Database.EditBloom(entry));
         }
-        else if (entry.Type == DataType.Cuckoo)
+        else if (entry.Type == ModuleTypes.Cuckoo)
         {
             UseCuckoo(Database.EditCuckoo(entry));
         }

@@ -1,7 +1,7 @@
 using System.Text;
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.Json;
-using AkkaKv.Keyspace.Values.Json.Paths;
+using AkkaKv.Modules.Json;
+using AkkaKv.Modules.Json.Paths;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 

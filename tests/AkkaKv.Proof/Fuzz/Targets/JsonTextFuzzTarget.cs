@@ -3,7 +3,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.Json;
+using AkkaKv.Modules.Json;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Tests.Keyspace.Json;
 

@@ -1,7 +1,8 @@
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.CountMinSketches;
-using AkkaKv.Keyspace.Values.TDigests;
-using AkkaKv.Keyspace.Values.TopK;
+using AkkaKv.Modules;
+using AkkaKv.Modules.CountMinSketches;
+using AkkaKv.Modules.TDigests;
+using AkkaKv.Modules.TopK;
 using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
@@ -64,7 +65,7 @@ internal sealed class SketchFuzzTarget : IFuzzTarget
             return;
         }
 
-        if (Database.Find("key"u8).Type is not (DataType.CountMin or DataType.TopK or DataType.TDigest))
+        if (Database.Find("key"u8).Type is not (ModuleTypes.CountMin or ModuleTypes.TopK or ModuleTypes.TDigest))
         {
             return;
         }
@@ -108,13 +109,13 @@ internal sealed class SketchFuzzTarget : IFuzzTarget
     {
         KeyValueEntry entry = Database.Find(key);
         ReadOnlySpan<byte> item = [number, number, number];
-        if (entry.Type == DataType.CountMin)
+        if (entry.Type == ModuleTypes.CountMin)
         {
             var sketch = new CountMinEditor(Database, entry);
             sketch.TryMerge([new SketchMergeSource(entry, 2)]);
             Require(sketch.Add(item, number) == new CountMinView(entry).Estimate(item), "an increment and a query disagree");
         }
-        else if (entry.Type == DataType.TopK)
+        else if (entry.Type == ModuleTypes.TopK)
         {
             var list = new TopKView(entry);
             list.Estimate(item);

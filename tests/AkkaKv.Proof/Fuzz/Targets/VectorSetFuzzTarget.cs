@@ -1,6 +1,7 @@
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.VectorSets;
-using AkkaKv.Keyspace.Vectors;
+using AkkaKv.Modules;
+using AkkaKv.Modules.Vectors;
+using AkkaKv.Modules.VectorSets;
 using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
@@ -53,7 +54,7 @@ internal sealed class VectorSetFuzzTarget : IFuzzTarget
             return;
         }
 
-        if (Database.Find("key"u8).Type != DataType.VectorSet)
+        if (Database.Find("key"u8).Type != ModuleTypes.VectorSet)
         {
             return;
         }

@@ -1,4 +1,4 @@
-using AkkaKv.Keyspace.Values.BloomFilters;
+using AkkaKv.Modules.BloomFilters;
 using AkkaKv.Tests.Commands.Harness;
 using static AkkaKv.Tests.Commands.Filters.FilterTestHelpers;
 

@@ -3,7 +3,7 @@ using System.Text;
 using AkkaKv.DataNode.Saving.Aof;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.Json;
+using AkkaKv.Modules.Json;
 using AkkaKv.Persistence.Aof;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Platform;

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using AkkaKv.Keyspace.Values.Json.Paths;
-using AkkaKv.Keyspace.Values.Json.Paths.Patterns;
+using AkkaKv.Modules.Json.Paths;
+using AkkaKv.Modules.Json.Paths.Patterns;
 
 namespace AkkaKv.Tests.Commands.Json;
 

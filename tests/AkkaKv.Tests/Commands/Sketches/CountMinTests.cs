@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using AkkaKv.Keyspace.Values;
-using AkkaKv.Keyspace.Values.Sketches;
+using AkkaKv.Modules.Sketches;
 using AkkaKv.Tests.Commands.Harness;
 using Xunit.Abstractions;
 using static AkkaKv.Tests.Commands.Sketches.SketchTestHelpers;

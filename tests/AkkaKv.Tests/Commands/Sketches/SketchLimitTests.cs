@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Keyspace.Values.TopK;
+using AkkaKv.Modules.TopK;
 using AkkaKv.Persistence;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;

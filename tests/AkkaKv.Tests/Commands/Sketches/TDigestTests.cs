@@ -1,4 +1,4 @@
-using AkkaKv.Keyspace.Values.Sketches;
+using AkkaKv.Modules.Sketches;
 using AkkaKv.Tests.Commands.Harness;
 using Xunit.Abstractions;
 using static AkkaKv.Tests.Commands.Sketches.SketchTestHelpers;

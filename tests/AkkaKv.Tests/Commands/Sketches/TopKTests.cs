@@ -1,6 +1,6 @@
 using AkkaKv.Keyspace.Values;
-using AkkaKv.Keyspace.Values.Sketches;
-using AkkaKv.Keyspace.Values.TopK;
+using AkkaKv.Modules.Sketches;
+using AkkaKv.Modules.TopK;
 using AkkaKv.Tests.Commands.Harness;
 using Xunit.Abstractions;
 using static AkkaKv.Tests.Commands.Sketches.SketchTestHelpers;

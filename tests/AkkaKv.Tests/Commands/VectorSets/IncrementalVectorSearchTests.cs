@@ -1,7 +1,7 @@
 using System.Text;
 using AkkaKv.Engine.Cluster;
-using AkkaKv.Keyspace.Values.VectorSets;
-using AkkaKv.Keyspace.Vectors;
+using AkkaKv.Modules.Vectors;
+using AkkaKv.Modules.VectorSets;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 using AkkaKv.Tests.Commands.Harness;

@@ -2,11 +2,11 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.Json;
+using AkkaKv.Modules.Json;
 using AkkaKv.Persistence;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
-using JsonValue = AkkaKv.Keyspace.Values.Json.JsonValue;
+using JsonValue = AkkaKv.Modules.Json.JsonValue;
 
 namespace AkkaKv.Tests.Keyspace.Json;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.Json;
+using AkkaKv.Modules.Json;
 using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Tests.Keyspace.Json;

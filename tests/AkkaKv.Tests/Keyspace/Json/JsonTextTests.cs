@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json;
-using AkkaKv.Keyspace.Values.Json;
+using AkkaKv.Modules.Json;
 
 namespace AkkaKv.Tests.Keyspace.Json;
 

@@ -1,5 +1,5 @@
-using AkkaKv.Keyspace.Values.VectorSets;
-using AkkaKv.Keyspace.Vectors;
+using AkkaKv.Modules.Vectors;
+using AkkaKv.Modules.VectorSets;
 
 namespace AkkaKv.Tests.Keyspace.VectorSets;
 

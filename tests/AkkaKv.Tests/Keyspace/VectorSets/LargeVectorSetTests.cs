@@ -1,6 +1,6 @@
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.VectorSets;
-using AkkaKv.Keyspace.Vectors;
+using AkkaKv.Modules.Vectors;
+using AkkaKv.Modules.VectorSets;
 using AkkaKv.Persistence;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Platform;

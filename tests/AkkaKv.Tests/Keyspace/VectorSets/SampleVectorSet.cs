@@ -1,8 +1,8 @@
 using System.Text;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Memory;
-using AkkaKv.Keyspace.Values.VectorSets;
-using AkkaKv.Keyspace.Vectors;
+using AkkaKv.Modules.Vectors;
+using AkkaKv.Modules.VectorSets;
 using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Tests.Keyspace.VectorSets;

@@ -1,6 +1,6 @@
 using System.Text;
-using AkkaKv.Keyspace.Values.VectorSets;
-using AkkaKv.Keyspace.Vectors;
+using AkkaKv.Modules.Vectors;
+using AkkaKv.Modules.VectorSets;
 using AkkaKv.Tests.Support;
 using static AkkaKv.Tests.Keyspace.VectorSets.SampleVectorSet;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.VectorSets;
-using AkkaKv.Keyspace.Vectors;
+using AkkaKv.Modules.Vectors;
+using AkkaKv.Modules.VectorSets;
 using AkkaKv.Persistence;
 using AkkaKv.Persistence.Rdb;
 using static AkkaKv.Tests.Keyspace.VectorSets.SampleVectorSet;

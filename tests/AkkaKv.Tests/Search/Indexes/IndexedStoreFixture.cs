@@ -3,7 +3,7 @@ using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Values.Hashes;
-using AkkaKv.Keyspace.Values.Json;
+using AkkaKv.Modules.Json;
 using AkkaKv.Protocol;
 using AkkaKv.Search.Execution;
 using AkkaKv.Search.Indexes;

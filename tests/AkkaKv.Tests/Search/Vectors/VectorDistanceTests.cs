@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text;
-using AkkaKv.Keyspace.Values.Json;
+using AkkaKv.Modules.Json;
 using AkkaKv.Search.Schema;
 using AkkaKv.Search.Vectors;
 using static AkkaKv.Tests.Search.Vectors.SampleVectorField;

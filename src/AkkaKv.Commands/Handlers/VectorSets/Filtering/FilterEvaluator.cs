@@ -1,4 +1,4 @@
-using AkkaKv.Keyspace.Values.VectorSets;
+using AkkaKv.Modules.VectorSets;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.VectorSets.Filtering;
