@@ -6,10 +6,6 @@ public class HoconObject : IHoconElement, IMightBeAHoconObject
     /// <summary>The keys with their values, in the order of the text.</summary>
     public Dictionary<string, HoconValue> Items { get; } = [];
 
-    /// <summary>The object's fields as plain .NET dictionaries and values.</summary>
-    public IDictionary<string, object?> Unwrapped =>
-        Items.ToDictionary(item => item.Key, item => item.Value.GetObject() is { } child ? child.Unwrapped : (object?)item.Value);
-
     /// <inheritdoc/>
     public bool IsString() => false;
 

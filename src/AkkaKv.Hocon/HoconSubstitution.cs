@@ -6,9 +6,6 @@ namespace AkkaKv.Hocon;
 /// </summary>
 public class HoconSubstitution : IHoconElement, IMightBeAHoconObject
 {
-    /// <summary>Creates a HOCON substitution with an empty path.</summary>
-    public HoconSubstitution() => Path = "";
-
     /// <summary>Creates a substitution; a leading <c>?</c> makes it optional.</summary>
     public HoconSubstitution(string path)
     {

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace AkkaKv.Hocon;
 
 /// <summary>
@@ -15,9 +13,6 @@ public class HoconValue : IMightBeAHoconObject
 
     /// <summary>The elements that are concatenated to form this HOCON value.</summary>
     public List<IHoconElement> Values { get; }
-
-    /// <summary>Whether the HOCON value has no element, or only an empty object.</summary>
-    public bool IsEmpty => Values.Count == 0 || (Values is [HoconObject { Items.Count: 0 }]);
 
     /// <summary>
     /// The value that an earlier definition in the HOCON text gave to the same field. A self-reference resolves to that value, and an object merges with it.
@@ -66,16 +61,6 @@ public class HoconValue : IMightBeAHoconObject
     /// <summary>Appends an element to the elements that are concatenated to form this HOCON value.</summary>
     public void AppendValue(IHoconElement value) => Values.Add(value);
 
-    /// <summary>Removes all elements of the HOCON value.</summary>
-    public void Clear() => Values.Clear();
-
-    /// <summary>Replaces all elements of the HOCON value with the given element.</summary>
-    public void NewValue(IHoconElement value)
-    {
-        Values.Clear();
-        Values.Add(value);
-    }
-
     /// <summary>Whether this HOCON value is a text, or a concatenation of texts.</summary>
     public bool IsString() => Kind == HoconKind.Text;
 
@@ -109,22 +94,6 @@ public class HoconValue : IMightBeAHoconObject
             : merged;
     }
 
-    /// <summary>The value at a dotted path below this one, or null. A key that itself contains dots is quoted: <c>a."b.c"</c>.</summary>
-    public HoconValue? Find(string path)
-    {
-        var current = this;
-        foreach (var key in HoconPath.Split(path))
-        {
-            if (current.GetObject()?.GetKey(key) is not { } child)
-            {
-                return null;
-            }
-
-            current = child;
-        }
-        return current;
-    }
-
     /// <summary>Returns the value as a string; null for HOCON's <c>null</c>.</summary>
     public string? GetString()
     {
@@ -152,49 +121,11 @@ public class HoconValue : IMightBeAHoconObject
         return GetEffectiveElements().SelectMany(v => v.GetArray()).ToList();
     }
 
-    /// <summary>Parses the value as a boolean: true, on, yes, false, off or no.</summary>
-    public bool GetBoolean() => GetString() switch
-    {
-        "true" or "on" or "yes" => true,
-        "false" or "off" or "no" => false,
-        var other => throw new FormatException($"'{other}' is not a boolean."),
-    };
-
-    /// <summary>Parses the value as an 8-bit integer.</summary>
-    public byte GetByte() => byte.Parse(Number(), CultureInfo.InvariantCulture);
-
-    /// <summary>Parses the value as a 32-bit integer.</summary>
-    public int GetInt() => int.Parse(Number(), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture);
-
-    /// <summary>Parses the value as a 64-bit integer.</summary>
-    public long GetLong() => long.Parse(Number(), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture);
-
-    /// <summary>Parses the value as a single-precision number.</summary>
-    public float GetFloat() => float.Parse(Number(), NumberStyles.Float, CultureInfo.InvariantCulture);
-
-    /// <summary>Parses the value as a double-precision number.</summary>
-    public double GetDouble() => double.Parse(Number(), NumberStyles.Float, CultureInfo.InvariantCulture);
-
-    /// <summary>Parses the value as a decimal number.</summary>
-    public decimal GetDecimal() => decimal.Parse(Number(), NumberStyles.Float, CultureInfo.InvariantCulture);
-
-    /// <summary>Parses the value as a size in bytes.</summary>
-    public long? GetByteSize() => HoconUnits.ParseByteSize(Number());
-
-    /// <summary>Parses the value as a duration, in milliseconds if it has no unit; <c>infinite</c> is <see cref="Timeout.InfiniteTimeSpan"/>.</summary>
-    public TimeSpan GetTimeSpan(bool allowInfinite = true) => HoconUnits.ParseDuration(Number(), allowInfinite);
-
-    /// <summary>Returns the array's elements as strings.</summary>
-    public IList<string?> GetStringList() => GetArray().Select(v => v.GetString()).ToList();
-
-    /// <summary>Returns the array's elements as integers.</summary>
-    public IList<int> GetIntList() => GetArray().Select(v => v.GetInt()).ToList();
-
     /// <inheritdoc/>
     public override string ToString() => ToString(0);
 
     /// <summary>The value as HOCON, its fields indented by <paramref name="indent"/> levels.</summary>
-    public virtual string ToString(int indent)
+    public string ToString(int indent)
     {
         if (GetObject() is { } fields)
         {
@@ -265,6 +196,4 @@ public class HoconValue : IMightBeAHoconObject
         HoconSubstitution substitution => substitution.ResolvedValue?.Kind ?? HoconKind.Nothing,
         _ => HoconKind.Text,
     };
-
-    private string Number() => GetString() ?? throw new FormatException("null has no value.");
 }

@@ -155,46 +155,9 @@ public class HoconTests
         Assert.Equal(2, config.Find("common.twice")!.GetInt());
     }
 
-    [Theory]
-    [InlineData("100", 100)]
-    [InlineData("100 ms", 100)]
-    [InlineData("1.5s", 1500)]
-    [InlineData("2 minutes", 120_000)]
-    [InlineData("1 h", 3_600_000)]
-    [InlineData("1d", 86_400_000)]
-    [InlineData("5000 us", 5)]
-    public void Durations_have_units_and_are_milliseconds_without_one(string text, int milliseconds) =>
-        Assert.Equal(TimeSpan.FromMilliseconds(milliseconds), Parse($"a = {text}").Find("a")!.GetTimeSpan());
-
     [Fact]
-    public void A_duration_may_be_infinite() => Assert.Equal(Timeout.InfiniteTimeSpan, Parse("a = infinite").Find("a")!.GetTimeSpan());
-
-    [Theory]
-    [InlineData("128", 128)]
-    [InlineData("1 kB", 1000)]
-    [InlineData("64 KiB", 65536)]
-    [InlineData("1k", 1024)]
-    [InlineData("2MB", 2_000_000)]
-    [InlineData("1 MiB", 1_048_576)]
-    [InlineData("0.5 GiB", 536_870_912)]
-    public void Sizes_have_decimal_and_binary_units(string text, long bytes) => Assert.Equal(bytes, Parse($"a = {text}").Find("a")!.GetByteSize());
-
-    [Theory]
-    [InlineData("on", true)]
-    [InlineData("true", true)]
-    [InlineData("off", false)]
-    [InlineData("false", false)]
-    public void Booleans_have_two_forms(string text, bool value) => Assert.Equal(value, Parse($"a = {text}").Find("a")!.GetBoolean());
-
-    [Fact]
-    public void Numbers_may_be_negative_and_fractional()
-    {
-        var config = Parse("a = -5, b = 1.25, c = 9000000000, d = 1e3");
-        Assert.Equal(-5, config.Find("a")!.GetInt());
-        Assert.Equal(1.25, config.Find("b")!.GetDouble());
-        Assert.Equal(9_000_000_000, config.Find("c")!.GetLong());
-        Assert.Equal(1000d, config.Find("d")!.GetDouble());
-    }
+    public void Numbers_keep_their_text() =>
+        Assert.Equal(["-5", "1.25", "9000000000", "1e3"], Parse("a = [-5, 1.25, 9000000000, 1e3]").Find("a")!.GetStringList());
 
     [Fact]
     public void A_rendered_configuration_can_be_parsed_again()

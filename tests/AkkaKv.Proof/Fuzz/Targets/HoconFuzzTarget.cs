@@ -37,7 +37,7 @@ internal sealed class HoconFuzzTarget : IFuzzTarget
             HoconValue document = HoconParser.Parse(Encoding.UTF8.GetString(input)).Value;
             foreach (string path in (string[])["a", "a.b", "b", "c.b"])
             {
-                document.Find(path)?.ToString();
+                path.Split('.').Aggregate((HoconValue?)document, (value, key) => value?.GetObject()?.GetKey(key))?.ToString();
             }
         }
         catch (Exception e) when (e is HoconException or FormatException)
