@@ -33,8 +33,6 @@ public interface IProcess
 /// <param name="MachineMemoryBytes">The machine's physical memory.</param>
 public sealed record ProcessIdentity(int Id, string Executable, string OperatingSystem, long MachineMemoryBytes)
 {
-    /// <summary>The number of processors that the process may use.</summary>
-    public int Processors { get; init; } = 1;
 }
 
 /// <summary>The memory and processor time that a process uses.</summary>

@@ -22,7 +22,6 @@ public sealed partial class SystemProcess : IProcess
         $"{RuntimeInformation.OSDescription} {RuntimeInformation.OSArchitecture}",
         MachineMemory.TotalBytes)
     {
-        Processors = Environment.ProcessorCount,
     };
 
     /// <inheritdoc/>

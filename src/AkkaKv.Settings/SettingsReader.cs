@@ -206,12 +206,6 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
             return false;
         });
 
-    /// <summary>Reads a <c>host:port</c> setting; null if the setting is empty.</summary>
-    public HostPort? Endpoint(string path) =>
-        Text(path).Length == 0
-            ? null
-            : Read(path, null, "host:port, or nothing", static (string text, out HostPort value) => HostPort.TryParse(text, out value));
-
     /// <summary>
     /// The master of a replica, as REPLICAOF accepts it: any host, even an unresolvable one, and any port including 0. Null if the setting is empty.
     /// </summary>

@@ -10,9 +10,6 @@ public sealed record Shard(string Name, long Epoch, ShardNode Master, IReadOnlyL
     /// <summary>The fewest members that a shard keeps when it lends a replica to another shard, so that every write still has two copies.</summary>
     public const int LenderMembersMin = 2;
 
-    /// <summary>The shard's id for CLUSTER MYSHARDID: 40 hexadecimal digits.</summary>
-    public string Id => IdOf(Name);
-
     /// <summary>Derives a shard's id from its name.</summary>
     public static string IdOf(string name) => ShardNode.IdOf("shard " + name);
 

@@ -10,18 +10,6 @@ internal sealed class PendingHandshakes(int countMax)
     private readonly Lock _gate = new();
     private readonly LinkedList<Stream> _streams = [];
 
-    /// <summary>The number of pending handshakes.</summary>
-    public int Count
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _streams.Count;
-            }
-        }
-    }
-
     /// <summary>Registers a new handshake. Pass the result to <see cref="Remove"/>.</summary>
     public LinkedListNode<Stream> Add(Stream stream)
     {

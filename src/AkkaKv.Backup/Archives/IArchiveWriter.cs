@@ -33,9 +33,6 @@ internal interface IArchiveWriter
 
     /// <summary>Ends a backup chain (a snapshot and its log). No later restore point will refer to it.</summary>
     void EndChain(string chainId);
-
-    /// <summary>Waits until all added logs and restore points are stored in the archive.</summary>
-    Task FlushAsync(CancellationToken stop);
 }
 
 /// <summary>Receives the RDB bytes of a base snapshot. Disposing the writer before completion discards the bytes.</summary>

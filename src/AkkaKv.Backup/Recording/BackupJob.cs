@@ -51,7 +51,7 @@ internal static class BackupJob
             progress.TotalBytes = progress.DoneBytes;
             await writer.FlushAsync(stop);
             progress.CompleteUntilMs = point.TimeMs;
-            return new BackupReport(point.TimeMs, point.Shards.Count, point.Users.Count, point.IsOrdered, progress.DoneBytes, writer.StoredBytes);
+            return new BackupReport(point.TimeMs, point.Shards.Count, point.Users.Count, point.IsOrdered, writer.StoredBytes);
         }
         finally
         {

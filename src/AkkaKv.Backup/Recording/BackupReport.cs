@@ -5,6 +5,5 @@ namespace AkkaKv.Backup.Recording;
 /// <param name="Shards">The number of shards that had slots.</param>
 /// <param name="Users">The number of ACL users in the backup.</param>
 /// <param name="IsOrdered">Whether all shards were captured at the same moment.</param>
-/// <param name="ReadBytes">The size in bytes of the snapshots and replication logs as read from the masters.</param>
 /// <param name="StoredBytes">The size of the snapshots and logs as stored in the archive.</param>
-internal sealed record BackupReport(long TimeMs, int Shards, int Users, bool IsOrdered, long ReadBytes, long StoredBytes);
+internal sealed record BackupReport(long TimeMs, int Shards, int Users, bool IsOrdered, long StoredBytes);

@@ -15,11 +15,6 @@ internal sealed class MoveLinkReplyTracker
     private int _refusedLogins;
     private string? _error;
 
-    /// <summary>
-    /// The number of replies received from the slot move's target, including errors. Use <see cref="Take"/> to learn whether any was an error.
-    /// </summary>
-    public long Count => Volatile.Read(ref _count);
-
     /// <summary>The RESP text of the reply that <see cref="Keep"/> asked to save. Read it only after that reply has arrived.</summary>
     public string Kept { get; private set; } = "";
 

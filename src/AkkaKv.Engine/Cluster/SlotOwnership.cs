@@ -37,9 +37,6 @@ public sealed class SlotOwnership
     /// <summary>Changes whenever stray keys may have become keys that this node needs.</summary>
     private (long? Map, int Role) OwnershipVersion => (_engine.Cluster?.View.Map?.Version, _roleChanges);
 
-    /// <summary>The number of keys that this node holds in the hash slots of the given slot move.</summary>
-    public long CountKeys(SlotMove move) => move.Slots.Sum(range => Enumerable.Range(range.First, range.Count).Sum(_engine.ForeignKeys.CountOf));
-
     /// <summary>Delays client requests until this node can redirect them to another node.</summary>
     internal RequestsAwaitingRedirection Redirections { get; }
 

@@ -46,9 +46,6 @@ public sealed class WatchedKeys
         }
     }
 
-    /// <summary>Whether any session is watching a key with WATCH.</summary>
-    public bool Any => _count > 0;
-
     /// <summary>How many different keys are watched.</summary>
     internal int KeyCount => _byDatabase.Sum(keys => keys.Count);
 

@@ -48,12 +48,6 @@ public sealed record AofStatusInfo
     /// <summary>How often a slow disk delayed replies although <c>appendfsync</c> is not <c>always</c>.</summary>
     public long DelayedFsyncs { get; init; }
 
-    /// <summary>The number of keys that the running AOF rewrite has written.</summary>
-    public long CurrentRewriteKeys { get; init; }
-
-    /// <summary>The total number of keys in the running rewrite.</summary>
-    public long CurrentRewriteKeysTotal { get; init; }
-
     /// <summary>Whether the AOF files have all data; false while the first base file is being written.</summary>
     public bool IsComplete { get; init; }
 

@@ -88,9 +88,6 @@ internal sealed unsafe class NativeHeap : IDisposable
     /// <summary>Bytes of the blocks that are too large for a slab page.</summary>
     public long LargeBytes => _largeBytes;
 
-    /// <summary>Bytes of free pages that are kept for reuse.</summary>
-    public long IdleBytes => _pages.IdlePages * PagePool.PageSize;
-
     /// <summary>The part of <see cref="UsedBytes"/> that an index no longer needs, and frees in the background. Eviction counts it as freed.</summary>
     public long RetiredBytes { get; set; }
 

@@ -14,8 +14,6 @@ internal readonly unsafe struct CollectionElementHashTable(HashTableHeader* root
 {
     public HashTable Table => new(root, heap!, hasher);
 
-    public long Count => root->Count;
-
     /// <summary>Finds a field or member in the collection's hash table. Returns its memory block, or a null block if it is missing.</summary>
     public KeyValueMemoryBlock Find(ReadOnlySpan<byte> element)
     {

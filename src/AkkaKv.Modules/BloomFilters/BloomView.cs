@@ -72,8 +72,6 @@ public readonly unsafe struct BloomView
         }
     }
 
-    internal ReadOnlySpan<byte> DataOf(int index) => _root->Chain.Layers[index].Bytes;
-
     internal bool Contains(BloomHash hash)
     {
         // Check the Bloom filter's newest layer first: it is the largest, so it is the most likely to contain the item.

@@ -202,6 +202,5 @@ public readonly unsafe struct JsonValue
 
     /// <summary>Whether two JSON values have the same content, ignoring the order of object members.</summary>
     /// <param name="other">The JSON value to compare with. Pass a parsed value here, because its objects have no index and are only enumerated.</param>
-    /// <param name="numbersByValue">Whether <c>1</c> equals <c>1.0</c>.</param>
-    public bool DeepEquals(JsonValue other, bool numbersByValue = false) => JsonValueMetrics.AreEqual(this, other, numbersByValue);
+    public bool DeepEquals(JsonValue other) => JsonValueMetrics.AreEqual(this, other);
 }

@@ -62,12 +62,11 @@ internal static unsafe class JsonValueMetrics
 
     public static long MemoryOf(JsonValue value) => JsonBinaryFormat.IsTable(value.Address) ? BlocksOf(value.Address) : value.Packed.Length;
 
-    public static bool AreEqual(JsonValue left, JsonValue right, bool numbersByValue)
+    public static bool AreEqual(JsonValue left, JsonValue right)
     {
         if (left.Kind != right.Kind)
         {
-            return numbersByValue && left.IsNumber && right.IsNumber && left.Float == right.Float
-                && (left.Kind == JsonKind.Float || right.Kind == JsonKind.Float);
+            return false;
         }
 
         return left.Kind switch
@@ -78,17 +77,17 @@ internal static unsafe class JsonValueMetrics
             JsonKind.Unsigned => left.Unsigned == right.Unsigned,
             JsonKind.Float => left.Float == right.Float,
             JsonKind.String => left.Text.SequenceEqual(right.Text),
-            JsonKind.Array => AreEqualArrays(left, right, numbersByValue),
-            _ => AreEqualObjects(left, right, numbersByValue),
+            JsonKind.Array => AreEqualArrays(left, right),
+            _ => AreEqualObjects(left, right),
         };
     }
 
-    private static bool AreEqualArrays(JsonValue left, JsonValue right, bool numbersByValue)
+    private static bool AreEqualArrays(JsonValue left, JsonValue right)
     {
         var others = right.GetEnumerator();
         foreach (var element in left)
         {
-            if (!others.MoveNext() || !AreEqual(element.Value, others.Current.Value, numbersByValue))
+            if (!others.MoveNext() || !AreEqual(element.Value, others.Current.Value))
             {
                 return false;
             }
@@ -97,12 +96,12 @@ internal static unsafe class JsonValueMetrics
         return !others.MoveNext();
     }
 
-    private static bool AreEqualObjects(JsonValue left, JsonValue right, bool numbersByValue)
+    private static bool AreEqualObjects(JsonValue left, JsonValue right)
     {
         var count = 0;
         foreach (var member in right)
         {
-            if (!left.TryGetMember(member.Name, out _, out var value) || !AreEqual(value, member.Value, numbersByValue))
+            if (!left.TryGetMember(member.Name, out _, out var value) || !AreEqual(value, member.Value))
             {
                 return false;
             }

@@ -11,13 +11,9 @@ public sealed class AofFile : IAofFile
 
     private AofFile(IDisk disk, string path, FileMode mode)
     {
-        FilePath = path;
         _file = disk.Open(path, mode, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
         _length = _file.Length;
     }
-
-    /// <inheritdoc/>
-    public string FilePath { get; }
 
     /// <inheritdoc/>
     public long Length => Volatile.Read(ref _length);

@@ -3,9 +3,6 @@ namespace AkkaKv.Persistence.Aof;
 /// <summary>An append-only file of commands. Only one thread may use it at a time.</summary>
 public interface IAofFile : IDisposable
 {
-    /// <summary>The file's path, for messages.</summary>
-    string FilePath { get; }
-
     /// <summary>The file's length in bytes, up to the end of the last complete write. Safe to read from any thread.</summary>
     long Length { get; }
 

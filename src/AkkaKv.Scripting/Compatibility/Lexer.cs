@@ -77,7 +77,7 @@ internal sealed class Lexer(ReadOnlyMemory<byte> source, LuaSourceEdits edits)
                     int level = LongBracketLevel();
                     if (level >= 0)
                     {
-                        ReadLong(start, level, isComment: false);
+                        ReadLong(level, isComment: false);
                         return Of(LuaTokenKind.String, start);
                     }
 
@@ -282,7 +282,7 @@ internal sealed class Lexer(ReadOnlyMemory<byte> source, LuaSourceEdits edits)
             int level = LongBracketLevel();
             if (level >= 0)
             {
-                ReadLong(start, level, isComment: true);
+                ReadLong(level, isComment: true);
                 return;
             }
         }
@@ -309,7 +309,7 @@ internal sealed class Lexer(ReadOnlyMemory<byte> source, LuaSourceEdits edits)
         return Current == '[' ? count : -count - 1;
     }
 
-    private void ReadLong(int start, int level, bool isComment)
+    private void ReadLong(int level, bool isComment)
     {
         _position++;
         while (true)

@@ -8,8 +8,6 @@ namespace AkkaKv.Scripting.Libraries;
 /// <summary>The arguments of a library function, checked as Lua's auxiliary library checks them.</summary>
 internal readonly struct LuaFunctionArguments(nint state, string function)
 {
-    public int Count => GetTop(state);
-
     /// <summary>Reads a string argument; a number is converted to a string as in Lua 5.1.</summary>
     public byte[] Bytes(int index) => Type(state, index) switch
     {

@@ -14,17 +14,13 @@ namespace AkkaKv.Scripting.Native;
 /// </remarks>
 internal static unsafe partial class LuaNative
 {
-    public const int MultipleResults = -1;
     public const int RegistryIndex = -1_000_000 - 1000;
     public const int RegistryGlobals = 2;
-    public const int NoReference = -2;
 
     public const int HookCount = 8;
     public const int HookLine = 4;
 
     public const int CollectorFull = 2;
-    public const int CollectorCountKilobytes = 3;
-    public const int CollectorCountBytes = 4;
     public const int CollectorGenerational = 10;
 
     private const string Library = NativeLuaLoader.Name;
@@ -82,10 +78,6 @@ internal static unsafe partial class LuaNative
     [SuppressGCTransition]
     public static partial LuaType Type(nint state, int index);
 
-    [LibraryImport(Library, EntryPoint = "lua_isinteger")]
-    [SuppressGCTransition]
-    public static partial int IsInteger(nint state, int index);
-
     [LibraryImport(Library, EntryPoint = "lua_toboolean")]
     [SuppressGCTransition]
     public static partial int ToBoolean(nint state, int index);
@@ -142,10 +134,6 @@ internal static unsafe partial class LuaNative
     [LibraryImport(Library, EntryPoint = "lua_rawlen")]
     [SuppressGCTransition]
     public static partial ulong RawLength(nint state, int index);
-
-    [LibraryImport(Library, EntryPoint = "lua_rawequal")]
-    [SuppressGCTransition]
-    public static partial int RawEqual(nint state, int first, int second);
 
     [LibraryImport(Library, EntryPoint = "lua_pushnil")]
     [SuppressGCTransition]

@@ -51,9 +51,6 @@ public sealed unsafe class DocumentTable
     /// <summary>A document's version, which changes whenever its key is refreshed or removed, even if no indexed value changed.</summary>
     public uint VersionOf(int document) => _rows.Ids[document] == null ? 0 : _rows[document].Version;
 
-    /// <summary>Whether a document is still indexed, has not expired, and is in one of the hash slots that the query searches.</summary>
-    public bool IsVisible(int document, QueryExecutionContext scope) => VisibleRecordOf(document, scope).Exists;
-
     /// <summary>
     /// Gets a document's first value for a NUMERIC field, sortable or not. Returns false if the document has no value for it, or the hash field has expired.
     /// </summary>

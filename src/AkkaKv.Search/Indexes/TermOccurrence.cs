@@ -6,8 +6,6 @@ namespace AkkaKv.Search.Indexes;
 /// </summary>
 internal static class TermOccurrence
 {
-    public const int PositionMax = (1 << (32 - FieldBits)) - 1;
-
     private const int FieldBits = 7;
 
     public static ulong Of(int term, int position = 0, int textField = 0) => ((ulong)term << 32) | ((uint)position << FieldBits) | (uint)textField;

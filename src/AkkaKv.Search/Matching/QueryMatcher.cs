@@ -51,9 +51,6 @@ public sealed class QueryMatcher : IDisposable
         _reader = _documents.BeginReading(_written);
     }
 
-    /// <summary>The names of the query's vector distances, in the same order as the values in <see cref="ScoredDocumentMatch.Distances"/>.</summary>
-    public IReadOnlyList<string> DistanceNames => _distanceNames;
-
     private QueryYieldCounter Meter => _context.Meter;
 
     /// <summary>

@@ -24,9 +24,6 @@ internal ref struct Tokenizer(ReadOnlySpan<byte> text, Span<byte> buffer)
     /// <summary>The current word, which is never empty and is valid until the next call of <see cref="MoveNext"/>.</summary>
     public readonly ReadOnlySpan<byte> Current => _word[.._length];
 
-    /// <summary>The number of bytes of the text read so far. A new tokenizer that starts at this offset yields the remaining words.</summary>
-    public readonly int Position => _position;
-
     /// <summary>Returns the tokenizer as its own enumerator, for <c>foreach</c>.</summary>
     public readonly Tokenizer GetEnumerator() => this;
 

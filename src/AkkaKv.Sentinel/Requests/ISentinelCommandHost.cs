@@ -30,9 +30,6 @@ public interface ISentinelCommandHost
     /// <summary>The planned slot moves and shard assignments, one per line.</summary>
     IReadOnlyList<string> Plan => [];
 
-    /// <summary>The flags of SENTINEL SIMULATE-FAILURE: 1 means crash after the election, and 2 means crash after the promotion.</summary>
-    int SimulatedFailures { get; }
-
     /// <summary>Starts watching a master, and records that in the sentinel's state.</summary>
     void Watch(MasterSettings settings);
 

@@ -36,9 +36,6 @@ internal sealed class HttpPort : IDisposable
         }
     }
 
-    /// <summary>The address and port that the HTTP server listens on.</summary>
-    public IPEndPoint EndPoint => _acceptors[0].LocalEndPoint;
-
     /// <inheritdoc/>
     public void Dispose()
     {

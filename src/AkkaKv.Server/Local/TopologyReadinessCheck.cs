@@ -31,23 +31,6 @@ internal static class TopologyReadinessCheck
         AskAsync(process, plan, cancel, (client, deadline) =>
         process.Role is LocalProcessRole.Router or LocalProcessRole.Sentinel ? Task.FromResult(true) : KnowsShardsAsync(client, plan, deadline));
 
-    /// <summary>The role that the process currently reports; null if it does not answer.</summary>
-    public static async Task<string?> RoleAsync(HostPort address, TlsContext? tls, CancellationToken cancel)
-    {
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        deadline.CancelAfter(ProbeTimeout);
-        try
-        {
-            using RespClient client = await RespClient.ConnectAsync(address, tls, deadline.Token).ConfigureAwait(false);
-            RespValue role = await client.CallAsync(deadline.Token, "ROLE").ConfigureAwait(false);
-            return role.Items.Count > 0 ? role[0].Text : null;
-        }
-        catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)
-        {
-            return null;
-        }
-    }
-
     private static async Task<bool> AskAsync(
         PlannedProcess process, LocalTopologyPlan plan, CancellationToken cancel, Func<RespClient, CancellationToken, Task<bool>> ask)
     {

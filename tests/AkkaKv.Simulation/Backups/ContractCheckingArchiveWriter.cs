@@ -58,8 +58,6 @@ internal sealed class ContractCheckingArchiveWriter : IArchiveWriter
 
     public void EndChain(string chainId) => FindOpen(chainId).IsOpen = false;
 
-    public Task FlushAsync(CancellationToken stop) => Task.CompletedTask;
-
     /// <summary>Counts the occurrences of a text in the recorded logs, up to a restore point.</summary>
     public int Count(RestorePoint point, string text) => point.Shards.Sum(shard =>
     {

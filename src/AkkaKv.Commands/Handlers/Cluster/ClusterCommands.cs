@@ -31,7 +31,7 @@ internal sealed class ClusterCommands(IServerControl server, IReplicationControl
         if (FindKnown(context) is { } cluster)
         {
             string info = ClusterInfoFormatter.Info(cluster, context.Settings.RequiresFullCoverage)
-                + (context.Settings.RepliesAsRedis8 ? clusterInfoFormatter.MigrationInfo(context) : "");
+                + (context.Settings.RepliesAsRedis8 ? clusterInfoFormatter.MigrationInfo() : "");
             context.Reply.Verbatim(Encoding.ASCII.GetBytes(info), "txt"u8);
         }
     }

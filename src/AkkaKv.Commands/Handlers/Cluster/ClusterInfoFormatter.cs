@@ -37,7 +37,7 @@ internal sealed class ClusterInfoFormatter(IServerControl server, ForeignSlotKey
     }
 
     /// <summary>Formats the Redis 8 fields of CLUSTER INFO that tools poll to see when a slot migration has finished.</summary>
-    public string MigrationInfo(CommandContext context)
+    public string MigrationInfo()
     {
         int tasks = server.SlotTasks?.GetAll().Count(task => task.EndedAtMs is null) ?? 0;
         return string.Create(

@@ -39,12 +39,6 @@ internal sealed class AofRewrite(
     /// <summary>How many rewrites of the append-only file have begun.</summary>
     public long Count { get; private set; }
 
-    /// <summary>The number of keys that the running AOF rewrite has written so far.</summary>
-    public long KeyCount => Running?.KeyCount ?? 0;
-
-    /// <summary>The total number of keys that the running AOF rewrite has to write.</summary>
-    public long KeysTotal => Running?.KeysTotal ?? 0;
-
     private BackgroundSave? Running
     {
         get => context.Running.AofBase;

@@ -268,8 +268,6 @@ internal sealed class NodeAof
         BufferMemory = Stream is { WaitingBytes: > 0 } stream ? stream.MemoryUsage : 0,
         PendingFsyncs = Stream is { Writer.IsIoInProgress: true } ? 1 : 0,
         DelayedFsyncs = _feed.Delays,
-        CurrentRewriteKeys = _rewrite.KeyCount,
-        CurrentRewriteKeysTotal = _rewrite.KeysTotal,
         IsComplete = _state == AofState.On,
         EndOffset = Stream?.EndOffset ?? 0,
         FsyncedOffset = _state == AofState.On && Stream is { } open ? open.DurableOffset : 0,

@@ -21,8 +21,4 @@ public static class HashValueAccessor
         Listpack.Initialize(empty);
         return new HashEditor(database.Create(key, DataType.Hash, ValueLayout.Packed, empty));
     }
-
-    /// <summary>Adds a new key with a compact hash, given as a validated listpack of alternating fields and values without duplicate fields.</summary>
-    public static void CreateHash(this Database database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> pack) =>
-        database.Create(key, DataType.Hash, ValueLayout.Packed, pack);
 }

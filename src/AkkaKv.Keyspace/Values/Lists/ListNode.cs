@@ -75,9 +75,6 @@ internal readonly unsafe struct ListNode
         set => _head->SnapshotMarks = value;
     }
 
-    /// <summary>Whether both handles refer to the same node of a large list.</summary>
-    public bool Is(ListNode other) => _head == other._head;
-
     /// <summary>
     /// Allocates an empty node of a large list, with room for <paramref name="length"/> bytes of elements. <see cref="SetRoomBefore"/> sets where in the node
     /// they start.
@@ -113,15 +110,6 @@ internal readonly unsafe struct ListNode
         Debug.Assert(entries.Length <= RoomAfter);
         entries.CopyTo(new Span<byte>(Address + End, entries.Length));
         _head->End += entries.Length;
-        _head->Count += count;
-    }
-
-    /// <summary>Prepends listpack-encoded elements to this node of a large list. The node must have room for them.</summary>
-    public void Prepend(ReadOnlySpan<byte> entries, int count)
-    {
-        Debug.Assert(entries.Length <= RoomBefore);
-        _head->Start -= entries.Length;
-        entries.CopyTo(new Span<byte>(Address + Start, entries.Length));
         _head->Count += count;
     }
 

@@ -191,9 +191,6 @@ internal static class Listpack
     /// <summary>Appends an element to a listpack without converting text to an integer.</summary>
     public static int Append(Span<byte> buffer, CollectionElement element) => Insert(buffer, TotalBytes(buffer) - 1, element);
 
-    /// <summary>Inserts an element at the front of a listpack.</summary>
-    public static int Prepend(Span<byte> buffer, ReadOnlySpan<byte> element) => Insert(buffer, HeadSize, CollectionElement.Canonical(element));
-
     /// <summary>Inserts already encoded entries into a listpack, at the offset of an existing entry or of the terminator.</summary>
     public static int InsertEncoded(Span<byte> buffer, int at, ReadOnlySpan<byte> entries, int count)
     {

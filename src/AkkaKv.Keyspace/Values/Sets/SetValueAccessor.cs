@@ -21,10 +21,6 @@ public static class SetValueAccessor
         return new SetEditor(database.Create(key, DataType.Set, ValueLayout.Integers, empty));
     }
 
-    /// <summary>Adds a new key whose value is a set of integers, given in Redis's intset format. The caller must have validated the intset.</summary>
-    public static void CreateSet(this Database database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> integers) =>
-        database.Create(key, DataType.Set, ValueLayout.Integers, integers);
-
     /// <summary>Starts building a temporary set in the database's memory. The set is not yet stored under any key.</summary>
     public static SetBuilder BuildSet(this Database database) => new(database);
 }

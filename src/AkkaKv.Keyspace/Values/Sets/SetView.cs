@@ -34,16 +34,6 @@ public readonly unsafe ref struct SetView
     /// <summary>Whether the set is stored as an intset or a listpack rather than as a hash table.</summary>
     public bool IsCompact => !_block.IsStructured;
 
-    /// <summary>The set's bytes in Redis's intset format. Must only be read if the set is an intset.</summary>
-    public ReadOnlySpan<byte> Integers
-    {
-        get
-        {
-            Debug.Assert(IsIntset);
-            return _block.Value;
-        }
-    }
-
     private LargeSetHeader* Root => (LargeSetHeader*)_block.ValueAddress;
 
     private CollectionElementHashTable Members => new(&Root->Members, null, _hasher);

@@ -22,10 +22,6 @@ public static class SortedSetValueAccessor
         return new SortedSetEditor(database.Create(key, DataType.ZSet, ValueLayout.Packed, empty));
     }
 
-    /// <summary>Adds a new key with the sorted set of a listpack: members with scores, in order, none twice.</summary>
-    public static void CreateSortedSet(this Database database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> pack) =>
-        database.Create(key, DataType.ZSet, ValueLayout.Packed, pack);
-
     /// <summary>Starts building a sorted set that is not yet stored under a key.</summary>
     public static SortedSetBuilder BuildSortedSet(this Database database) => new(database);
 }

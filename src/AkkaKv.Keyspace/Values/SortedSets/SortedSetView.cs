@@ -30,9 +30,6 @@ public readonly unsafe ref struct SortedSetView
     /// <summary>The number of members in the sorted set.</summary>
     public long Count => _isLarge ? _large.Count : PackedSortedSet.Count(_pack);
 
-    /// <summary>The listpack of a compact sorted set, empty for a large one.</summary>
-    public ReadOnlySpan<byte> Packed => _pack;
-
     /// <summary>The score of a member. False if there is no such member.</summary>
     public bool TryGetScore(ReadOnlySpan<byte> member, out double score)
     {

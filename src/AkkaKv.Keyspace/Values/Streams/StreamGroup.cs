@@ -106,9 +106,6 @@ public readonly unsafe struct StreamConsumer
 
     /// <summary>Finds the consumer's first pending entry whose id is greater than or equal to the given id.</summary>
     public PendingEntry SeekPending(StreamId id) => new(new StreamIdTree(&State->Pending, null).Seek(id));
-
-    /// <summary>Whether two views refer to the same stream consumer.</summary>
-    public bool Is(StreamConsumer other) => Element.Address == other.Element.Address;
 }
 
 /// <summary>

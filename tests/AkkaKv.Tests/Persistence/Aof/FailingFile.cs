@@ -30,8 +30,6 @@ internal sealed class FailingFile : IAofFile
 
     public bool IsDisposed { get; private set; }
 
-    public string FilePath => "memory";
-
     public long Length
     {
         get

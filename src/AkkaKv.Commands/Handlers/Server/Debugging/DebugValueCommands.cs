@@ -79,7 +79,7 @@ internal sealed class DebugValueCommands(IServerControl server)
             }
         }
 
-        Log(context, $"{{total bytes {DumpPayload.SizeOf(entry, compress: false, context.Store.Limits)}}}{text}");
+        Log($"{{total bytes {DumpPayload.SizeOf(entry, compress: false, context.Store.Limits)}}}{text}");
         context.Reply.SimpleString("Listpack structure printed on stdout"u8);
     }
 
@@ -101,7 +101,7 @@ internal sealed class DebugValueCommands(IServerControl server)
         int number = 0;
         for (var nodes = new QuicklistNodeEnumerator(context.Database.ReadList(entry), context.Store.Limits.ListPlainLength); nodes.MoveNext();)
         {
-            Log(context, $"{{quicklist node({number++})}} {{container : {(nodes.IsPlain ? "PLAIN" : "PACKED")}, size: {SizeOf(nodes)}, count: {nodes.Count}}}");
+            Log($"{{quicklist node({number++})}} {{container : {(nodes.IsPlain ? "PLAIN" : "PACKED")}, size: {SizeOf(nodes)}, count: {nodes.Count}}}");
         }
 
         if (withElements)
@@ -112,7 +112,7 @@ internal sealed class DebugValueCommands(IServerControl server)
                 Append(text, element);
             }
 
-            Log(context, text.ToString());
+            Log(text.ToString());
         }
 
         context.Reply.SimpleString("Quicklist structure printed on stdout"u8);
@@ -121,7 +121,7 @@ internal sealed class DebugValueCommands(IServerControl server)
     /// <summary>DEBUG LOG text: writes the text to the server's log.</summary>
     public void Log(CommandContext context)
     {
-        Log(context, Encoding.UTF8.GetString(context.Args[2]));
+        Log(Encoding.UTF8.GetString(context.Args[2]));
         context.Reply.Ok();
     }
 
@@ -180,7 +180,7 @@ internal sealed class DebugValueCommands(IServerControl server)
         return entry.Exists;
     }
 
-    private void Log(CommandContext context, string text) => server.Log(WarningLevel, "DEBUG LOG: " + text);
+    private void Log(string text) => server.Log(WarningLevel, "DEBUG LOG: " + text);
 
     private static void Append(StringBuilder text, CollectionElement element) =>
         text.Append(' ').Append(Encoding.Latin1.GetString(element.AsBytes(stackalloc byte[CollectionElement.ScratchSize])));
