@@ -405,20 +405,6 @@ public sealed class Database
         return true;
     }
 
-    /// <summary>Continues a hash table resize while idle, for at most <paramref name="steps"/> steps of a few buckets. Returns whether work remains.</summary>
-    public bool ContinueResize(int steps)
-    {
-        for (var i = 0; i < steps; i++)
-        {
-            if (!Table.Step())
-            {
-                return false;
-            }
-        }
-
-        return Table.IsResizing;
-    }
-
     /// <summary>
     /// Incrementally moves keys out of mostly empty memory pages, so that the pages can be returned to the system. Returns whether a pass over all keys is
     /// complete.

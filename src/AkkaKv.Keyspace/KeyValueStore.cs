@@ -49,7 +49,7 @@ public sealed class KeyValueStore : IDisposable
     /// <summary>
     /// The secret seed for hashing keys and elements; a client that knows it can choose keys that collide. Cursors of SCAN, HSCAN, SSCAN and ZSCAN encode
     /// hashes, so they are valid in all stores with the same seed, whatever their table sizes. The seed travels with the data: into files, to replicas, and
-    /// through <see cref="Adopt"/>.
+    /// through <see cref="AdoptDetached"/>.
     /// </summary>
     public ulong HashSeed { get; private set; }
 
@@ -317,12 +317,10 @@ public sealed class KeyValueStore : IDisposable
     }
 
     /// <summary>
-    /// Takes over all databases of another store after a full resynchronisation, and frees the old contents. The other store is empty afterwards.
+    /// Takes over all databases of another store after a full resynchronisation, and returns the old contents for the caller to free. The other store is empty
+    /// afterwards.
     /// </summary>
     /// <exception cref="ArgumentException">The other store has another number of databases, or snapshots that are not finished.</exception>
-    public void Adopt(KeyValueStore other) => AdoptDetached(other).Dispose();
-
-    /// <summary>Like <see cref="Adopt"/>, but the caller frees the old contents.</summary>
     public MemoryPendingFree AdoptDetached(KeyValueStore other)
     {
         if (other.DatabaseCount != DatabaseCount)

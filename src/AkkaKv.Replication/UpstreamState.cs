@@ -37,9 +37,6 @@ public enum UpstreamState
 /// <summary>How INFO and ROLE show the state of a replica's link to its master.</summary>
 public static class UpstreamStateNames
 {
-    /// <summary>Whether INFO shows master_link_status:up in this state.</summary>
-    public static bool IsUp(this UpstreamState state) => state == UpstreamState.Streaming;
-
     /// <summary>Whether INFO shows master_sync_in_progress:1 in this state.</summary>
     public static bool IsSyncing(this UpstreamState state) =>
         state is UpstreamState.AwaitsSnapshot or UpstreamState.ReceivesSnapshot or UpstreamState.Loading;

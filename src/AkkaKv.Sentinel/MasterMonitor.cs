@@ -109,18 +109,6 @@ public sealed class MasterMonitor
     /// <summary>The master address that clients are given.</summary>
     public HostPort CurrentAddress => State.CurrentAddress;
 
-    /// <summary>The state of the failover that this sentinel runs.</summary>
-    public FailoverState FailoverState => Failover.State;
-
-    /// <summary>The silence after which an instance is down, in milliseconds: down-after-milliseconds, or more if replies are usually late.</summary>
-    public long SilenceMaxMs => State.DownTimeout.LimitMs;
-
-    /// <summary>The epoch in which the master's current address was decided.</summary>
-    public long ConfigEpoch => State.ConfigEpoch;
-
-    /// <summary>The newest election epoch that this sentinel has seen for the master.</summary>
-    public long CurrentEpoch => State.CurrentEpoch;
-
     /// <summary>When <see cref="Step"/> must be called again at the latest. A much later call triggers TILT.</summary>
     public long NextDeadline { get; private set; }
 

@@ -38,9 +38,6 @@ public readonly struct ExtendedFloat
 
     internal bool IsNegative => _negative;
 
-    /// <summary>Converts a 64-bit integer to an 80-bit floating point number, which is always exact.</summary>
-    public static ExtendedFloat From(long value) => Round(value < 0, BigInteger.Abs(value), 0, false);
-
     internal static ExtendedFloat Infinity(bool negative) => new(negative, 0, 0, isInfinite: true);
 
     /// <summary>

@@ -51,9 +51,4 @@ public sealed record EvictionPolicy(string Name, EvictionOrder Order, bool OnlyE
 
     /// <summary>Whether the policy is LRM, so that keys record when they were changed instead of when they were used.</summary>
     public bool IsLrm => Order == EvictionOrder.LeastRecentlyModified;
-
-    /// <summary>Finds an eviction policy by name.</summary>
-    /// <exception cref="ArgumentException">No eviction policy has the given name.</exception>
-    public static EvictionPolicy Named(string name) =>
-        All.FirstOrDefault(policy => policy.Name == name) ?? throw new ArgumentException($"There is no policy '{name}'.", nameof(name));
 }

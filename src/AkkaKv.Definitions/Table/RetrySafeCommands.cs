@@ -5,9 +5,6 @@ namespace AkkaKv.Definitions.Table;
 /// <summary>Decides which requests are safe to resend after a lost connection, which many client libraries do automatically.</summary>
 public static class RetrySafeCommands
 {
-    /// <summary>Whether a client may safely resend the command after a lost connection, whatever its options are.</summary>
-    public static bool Has(CommandRow command) => command.Has(CommandFlags.ReadOnly) || command.RetrySafetyRule == WriteRetrySafetyRule.Always;
-
     /// <summary>
     /// A request's effects on data, which decide whether it can be retried. EXEC itself has none. A blocking pop (BLPOP) counts as having none: an error reply
     /// would not tell the client which element was popped either, so a retry loses nothing more.

@@ -75,6 +75,9 @@ public sealed class RetrySafeCommandTests
     [InlineData("rpush", false)]
     [InlineData("zadd", false)]
     [InlineData("eval", false)]
-    public void Cumulative_commands_are_not_repeatable(string name, bool isRepeatable) =>
-        Assert.Equal(isRepeatable, RetrySafeCommands.Has(CommandTable.Default.FindServed(System.Text.Encoding.ASCII.GetBytes(name))!));
+    public void Cumulative_commands_are_not_repeatable(string name, bool isRepeatable)
+    {
+        CommandRow row = CommandTable.Default.FindServed(System.Text.Encoding.ASCII.GetBytes(name))!;
+        Assert.Equal(isRepeatable, row.Has(CommandFlags.ReadOnly) || row.RetrySafetyRule == WriteRetrySafetyRule.Always);
+    }
 }

@@ -164,19 +164,10 @@ internal static class Listpack
         return -1;
     }
 
-    /// <summary>Bytes that an element takes in a listpack, including the trailing length field.</summary>
-    public static int EncodedSize(ReadOnlySpan<byte> element) => ListpackEntry.Size(element);
-
-    /// <summary>Bytes that an integer takes in a listpack, including the trailing length field.</summary>
-    public static int EncodedSize(long integer) => ListpackEntry.Size(integer);
-
     /// <summary>
-    /// Inserts an element into a listpack at the offset of an entry or of the terminator, and returns the listpack's new size. The buffer must have room for
-    /// <see cref="EncodedSize(ReadOnlySpan{byte})"/> more bytes.
+    /// Inserts an element at the offset of an entry or of the terminator, without converting text to an integer, and returns the listpack's new size. The
+    /// buffer must have room for it, and the element must not point into the buffer.
     /// </summary>
-    public static int Insert(Span<byte> buffer, int at, ReadOnlySpan<byte> element) => Insert(buffer, at, CollectionElement.Canonical(element));
-
-    /// <summary>Inserts an element into a listpack without converting text to an integer. The element must not point into the buffer.</summary>
     public static int Insert(Span<byte> buffer, int at, CollectionElement element)
     {
         var size = ListpackEntry.Size(element);
@@ -199,10 +190,10 @@ internal static class Listpack
         return total;
     }
 
-    /// <summary>Replaces the listpack entry at an offset, and returns the listpack's new size. The buffer must be large enough for that size.</summary>
-    public static int Replace(Span<byte> buffer, int at, ReadOnlySpan<byte> element) => Replace(buffer, at, CollectionElement.Canonical(element));
-
-    /// <summary>Replaces a listpack entry without converting text to an integer. The element must not point into the buffer.</summary>
+    /// <summary>
+    /// Replaces the entry at an offset, without converting text to an integer, and returns the listpack's new size. The buffer must be large enough for that
+    /// size, and the element must not point into it.
+    /// </summary>
     public static int Replace(Span<byte> buffer, int at, CollectionElement element)
     {
         var total = TotalBytes(buffer);

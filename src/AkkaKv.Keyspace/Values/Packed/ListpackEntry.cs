@@ -47,9 +47,6 @@ internal static class ListpackEntry
     // The size of a listpack entry by its first byte; 0 if the length is in further bytes or the byte starts no entry.
     private static readonly byte[] WholeSizes = BuildWholeSizes();
 
-    /// <summary>The size in bytes of the listpack entry for a string, using the integer encoding if the string is an integer.</summary>
-    public static int Size(ReadOnlySpan<byte> element) => Size(CollectionElement.Canonical(element));
-
     /// <summary>The size in bytes of the listpack entry for an integer, including its trailing length field.</summary>
     public static int Size(long integer)
     {

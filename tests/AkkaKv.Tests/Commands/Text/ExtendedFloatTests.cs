@@ -76,11 +76,14 @@ public class ExtendedFloatTests
     }
 
     [Theory]
-    [InlineData(long.MinValue, "-9223372036854775808")]
-    [InlineData(0, "0")]
-    [InlineData(1234567890123456789, "1234567890123456789")]
-    public void Every_64_bit_integer_is_exact(long value, string text) =>
-        Assert.Equal(text, Encoding.ASCII.GetString(ExtendedFloat.From(value).ToHumanText()));
+    [InlineData("-9223372036854775808")]
+    [InlineData("0")]
+    [InlineData("1234567890123456789")]
+    public void Every_64_bit_integer_is_exact(string text)
+    {
+        Assert.True(ExtendedFloatReader.TryParse(Encoding.ASCII.GetBytes(text), out ExtendedFloat value));
+        Assert.Equal(text, Encoding.ASCII.GetString(value.ToHumanText()));
+    }
 
     [Theory]
     [InlineData("0", 0)]

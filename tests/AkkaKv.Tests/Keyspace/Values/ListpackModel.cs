@@ -34,7 +34,7 @@ internal sealed class ListpackModel
     {
         var at = index == Elements.Count ? _pack.Length - 1 : Listpack.Seek(_pack, index);
         Array.Resize(ref _pack, _pack.Length + Listpack.EncodedSize(element));
-        Assert.Equal(_pack.Length, Listpack.Insert(_pack, at, element));
+        Assert.Equal(_pack.Length, Listpack.Insert(_pack, at, CollectionElement.Canonical(element)));
         Elements.Insert(index, element);
     }
 
@@ -47,7 +47,7 @@ internal sealed class ListpackModel
             Array.Resize(ref _pack, size);
         }
 
-        Assert.Equal(size, Listpack.Replace(_pack, at, element));
+        Assert.Equal(size, Listpack.Replace(_pack, at, CollectionElement.Canonical(element)));
         Array.Resize(ref _pack, size);
         Elements[index] = element;
     }
