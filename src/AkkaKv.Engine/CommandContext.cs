@@ -370,6 +370,33 @@ public sealed class CommandContext
         return -1;
     }
 
+    /// <summary>Replies with an error and returns false, for methods that report whether the command may go on.</summary>
+    public bool Refuse(ReadOnlySpan<byte> error)
+    {
+        Reply.Error(error);
+        return false;
+    }
+
+    /// <inheritdoc cref="Refuse(ReadOnlySpan{byte})"/>
+    public bool Refuse(string error)
+    {
+        Reply.Error(error);
+        return false;
+    }
+
+    /// <summary>Replies with the error, or with OK if there is none.</summary>
+    public void ReplyOkUnless(string? error)
+    {
+        if (error is null)
+        {
+            Reply.Ok();
+        }
+        else
+        {
+            Reply.Error(error);
+        }
+    }
+
     /// <summary>Replies with the wrong-number-of-arguments error, for argument counts that the arity in the command table cannot rule out.</summary>
     public void WrongArgumentCount() => Reply.Error($"ERR wrong number of arguments for '{Row.FullName}' command");
 

@@ -61,8 +61,7 @@ public static class BlockingCommandExtensions
         {
             if (!ExtendedFloatReader.TryParse(text, out ExtendedFloat value))
             {
-                context.Reply.Error("ERR timeout is not a float or out of range"u8);
-                return false;
+                return context.Refuse("ERR timeout is not a float or out of range"u8);
             }
 
             // In Redis 7.0, a timeout that overflows 64-bit milliseconds becomes negative.
@@ -82,8 +81,7 @@ public static class BlockingCommandExtensions
             return TryAddTimeout(context, timeoutMs, out deadlineMs);
         }
 
-        context.Reply.Error("ERR timeout is not an integer or out of range"u8);
-        return false;
+        return context.Refuse("ERR timeout is not an integer or out of range"u8);
     }
 
     /// <summary>When emulating Redis 8.8, replies with an error if the timeout's deadline would overflow 64 bits. Returns true if it wrote the error.</summary>
@@ -106,7 +104,6 @@ public static class BlockingCommandExtensions
             return !context.RefusesAsTooLong(timeoutMs);
         }
 
-        context.Reply.Error("ERR timeout is negative"u8);
-        return false;
+        return context.Refuse("ERR timeout is negative"u8);
     }
 }

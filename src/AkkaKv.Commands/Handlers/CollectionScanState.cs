@@ -107,8 +107,7 @@ internal sealed class CollectionScanState
 
                 if (_wanted < 1)
                 {
-                    _context.Reply.Error(CommonErrorReplies.Syntax);
-                    return false;
+                    return _context.Refuse(CommonErrorReplies.Syntax);
                 }
             }
             else if (Ascii.EqualsIgnoreCase(word, "MATCH"u8) && hasValue)
@@ -124,8 +123,7 @@ internal sealed class CollectionScanState
             else
             {
                 bool isMisplaced = _context.Settings.RepliesAsRedis8 && Ascii.EqualsIgnoreCase(word, "NOVALUES"u8);
-                _context.Reply.Error(isMisplaced ? "ERR NOVALUES option can only be used in HSCAN"u8 : CommonErrorReplies.Syntax);
-                return false;
+                return _context.Refuse(isMisplaced ? "ERR NOVALUES option can only be used in HSCAN"u8 : CommonErrorReplies.Syntax);
             }
         }
 

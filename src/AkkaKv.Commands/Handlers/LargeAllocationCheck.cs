@@ -37,7 +37,6 @@ internal static class LargeAllocationCheck
             return true;
         }
 
-        context.Reply.Error(CommonErrorReplies.OutOfMemory);
-        return false;
+        return context.Refuse(CommonErrorReplies.OutOfMemory);
     }
 }

@@ -18,8 +18,7 @@ internal static class RandomCountArgument
 
         if (count == long.MinValue)
         {
-            context.Reply.Error("ERR value is out of range, value must between -9223372036854775807 and 9223372036854775807"u8);
-            return false;
+            return context.Refuse("ERR value is out of range, value must between -9223372036854775807 and 9223372036854775807"u8);
         }
 
         return true;
@@ -36,14 +35,12 @@ internal static class RandomCountArgument
 
         if (context.Args.Count > 4 || (hasWord && !context.IsWord(3, word)))
         {
-            context.Reply.Error(CommonErrorReplies.Syntax);
-            return false;
+            return context.Refuse(CommonErrorReplies.Syntax);
         }
 
         if (hasWord && count is < -(long.MaxValue / 2) or > long.MaxValue / 2)
         {
-            context.Reply.Error("ERR value is out of range"u8);
-            return false;
+            return context.Refuse("ERR value is out of range"u8);
         }
 
         return true;

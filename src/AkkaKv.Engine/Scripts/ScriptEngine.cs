@@ -130,12 +130,6 @@ internal sealed class ScriptEngine : IDisposable
         }
     }
 
-    private static bool Refuse(CommandContext context, ReadOnlySpan<byte> error)
-    {
-        context.Reply.Error(error);
-        return false;
-    }
-
     private ScriptFlags ScriptFlagsOf(CommandRow row, in RequestArguments request)
     {
         if (request.Count < 2)
@@ -164,13 +158,12 @@ internal sealed class ScriptEngine : IDisposable
         bool isStale = _engine.Replication.IsReplica && !_engine.Replication.IsMasterLinkUp && !_engine.Settings.ReplicaServeStaleData && !fromMaster;
         if ((flags & ScriptFlags.Compatibility) != 0)
         {
-            return !isStale || Refuse(context, CommonErrorReplies.MasterDown);
+            return !isStale || context.Refuse(CommonErrorReplies.MasterDown);
         }
 
         if (isStale && (flags & ScriptFlags.AllowStale) == 0)
         {
-            return Refuse(
-                context,
+            return context.Refuse(
                 "MASTERDOWN Link with MASTER is down, replica-serve-stale-data is set to 'no' and 'allow-stale' flag is not set on the script."u8);
         }
 
@@ -178,24 +171,24 @@ internal sealed class ScriptEngine : IDisposable
         {
             if (_engine.Replication.IsReplica && _engine.Settings.ReplicaReadOnly)
             {
-                return Refuse(context, "READONLY Can not run script with write flag on readonly replica."u8);
+                return context.Refuse("READONLY Can not run script with write flag on readonly replica."u8);
             }
 
             if (isReadOnly)
             {
-                return Refuse(context, "ERR Can not execute a script with write flag using *_ro command."u8);
+                return context.Refuse("ERR Can not execute a script with write flag using *_ro command."u8);
             }
 
             ReadOnlySpan<byte> refusal = Running.WhyNoWrites();
             if (!refusal.IsEmpty)
             {
-                return Refuse(context, refusal);
+                return context.Refuse(refusal);
             }
         }
 
         bool memoryMatters = (flags & (ScriptFlags.AllowOutOfMemory | ScriptFlags.NoWrites)) == 0 && !fromMaster;
         return !memoryMatters || _engine.Settings.MaxMemory == 0 || !_engine.MemoryLimit.IsOutOfMemory
-            || Refuse(context, "OOM allow-oom flag is not set on the script, can not run it when used memory > 'maxmemory'"u8);
+            || context.Refuse("OOM allow-oom flag is not set on the script, can not run it when used memory > 'maxmemory'"u8);
     }
 
     private void WriteError(CommandContext context, string name, in ScriptResult result)

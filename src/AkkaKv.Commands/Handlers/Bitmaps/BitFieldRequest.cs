@@ -47,7 +47,7 @@ internal sealed class BitFieldRequest
                 : Ascii.EqualsIgnoreCase(word, "GET"u8) && left >= 2 ? request.TryReadStep(context, BitFieldAction.Get, ref i)
                 : Ascii.EqualsIgnoreCase(word, "SET"u8) && left >= 3 ? request.TryReadStep(context, BitFieldAction.Set, ref i)
                 : Ascii.EqualsIgnoreCase(word, "INCRBY"u8) && left >= 3 ? request.TryReadStep(context, BitFieldAction.Increment, ref i)
-                : Refuse(context, CommonErrorReplies.Syntax);
+                : context.Refuse(CommonErrorReplies.Syntax);
             if (!read)
             {
                 return false;
@@ -75,7 +75,7 @@ internal sealed class BitFieldRequest
         }
         else
         {
-            return Refuse(context, "ERR Invalid OVERFLOW type specified"u8);
+            return context.Refuse("ERR Invalid OVERFLOW type specified"u8);
         }
 
         return true;
@@ -85,7 +85,7 @@ internal sealed class BitFieldRequest
     {
         if (!BitFieldType.TryParse(context.Args[position + 1], out BitFieldType type))
         {
-            return Refuse(context, "ERR Invalid bitfield type. Use something like i16 u8. Note that u64 is not supported but i64 is."u8);
+            return context.Refuse("ERR Invalid bitfield type. Use something like i16 u8. Note that u64 is not supported but i64 is."u8);
         }
 
         if (!context.TryParseBitOffset(position + 2, type.Bits, out long offset))
@@ -102,7 +102,7 @@ internal sealed class BitFieldRequest
             // a few bytes; AkkaKv's cannot.
             if (LastWrittenBit >> 3 >= Database.MaxLength)
             {
-                return Refuse(context, BitOffset.OutOfRange);
+                return context.Refuse(BitOffset.OutOfRange);
             }
 
             if (!context.TryReadInteger(position + 3, out operand))
@@ -114,11 +114,5 @@ internal sealed class BitFieldRequest
         Steps.Add(new BitFieldSubcommand(action, type, offset, operand, _overflow));
         position += action == BitFieldAction.Get ? 3 : 4;
         return true;
-    }
-
-    private static bool Refuse(CommandContext context, ReadOnlySpan<byte> error)
-    {
-        context.Reply.Error(error);
-        return false;
     }
 }

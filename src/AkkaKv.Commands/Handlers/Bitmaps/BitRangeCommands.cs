@@ -100,8 +100,7 @@ internal static class BitRangeCommands
         // Only Valkey accepts a range with a start but no end. It is refused at 8.8, where the errors are those of Redis 8.
         if (count > 5 || (count == 3 && (context.Settings.RepliesAsRedis8 || !DecimalNumber.TryParse(context.Args[2], out start))))
         {
-            context.Reply.Error(CommonErrorReplies.Syntax);
-            return false;
+            return context.Refuse(CommonErrorReplies.Syntax);
         }
 
         if (count >= 4 && (!context.TryReadInteger(2, out start) || !context.TryReadInteger(3, out end)))
@@ -127,8 +126,7 @@ internal static class BitRangeCommands
         int count = context.Args.Count;
         if (count > 6)
         {
-            context.Reply.Error(CommonErrorReplies.Syntax);
-            return false;
+            return context.Refuse(CommonErrorReplies.Syntax);
         }
 
         long start = 0;
@@ -163,8 +161,7 @@ internal static class BitRangeCommands
             return true;
         }
 
-        context.Reply.Error(CommonErrorReplies.Syntax);
-        return false;
+        return context.Refuse(CommonErrorReplies.Syntax);
     }
 
     private readonly record struct BitmapRangeArguments(long Start, long End, bool InBits);

@@ -39,7 +39,6 @@ internal static class BitmapValue
             return true;
         }
 
-        context.Reply.Error(BitOffset.OutOfRange);
-        return false;
+        return context.Refuse(BitOffset.OutOfRange);
     }
 }

@@ -86,7 +86,7 @@ internal static class BloomAddCommands
         }
 
         isNew = true;
-        return request.MustExist ? ProbabilisticFilterHelpers.Refuse(context, ProbabilisticFilterHelpers.NotFound) : request.TryCreate(context, out filter);
+        return request.MustExist ? context.Refuse(ProbabilisticFilterHelpers.NotFound) : request.TryCreate(context, out filter);
     }
 
     /// <summary>Adds an item to a Bloom filter and writes the reply. If the filter is full and may scale, it first adds a sub-filter.</summary>
@@ -121,12 +121,12 @@ internal static class BloomAddCommands
         long bytes = filter.NextLayerBytes;
         if (bytes == 0)
         {
-            return ProbabilisticFilterHelpers.Refuse(context, "ERR problem inserting into filter: it cannot grow any further"u8);
+            return context.Refuse("ERR problem inserting into filter: it cannot grow any further"u8);
         }
 
         if (!LargeAllocationCheck.Fits(context, filter.View.DataBytes, bytes))
         {
-            return ProbabilisticFilterHelpers.Refuse(context, CommonErrorReplies.OutOfMemory);
+            return context.Refuse(CommonErrorReplies.OutOfMemory);
         }
 
         filter.Grow();

@@ -56,13 +56,13 @@ internal static class BloomChunkCommands
     {
         if (position != 1)
         {
-            return ProbabilisticFilterHelpers.Refuse(context, ProbabilisticFilterHelpers.NotFound);
+            return context.Refuse(ProbabilisticFilterHelpers.NotFound);
         }
 
         long bytes = BloomValueAccessor.Measure(context.Args[3]);
         if (bytes < 0)
         {
-            return ProbabilisticFilterHelpers.Refuse(context, BadData);
+            return context.Refuse(BadData);
         }
 
         if (!LargeAllocationCheck.Allows(context, bytes))
@@ -79,19 +79,19 @@ internal static class BloomChunkCommands
         ReadOnlySpan<byte> chunk = context.Args[3];
         if (position <= 0 || position < chunk.Length)
         {
-            return ProbabilisticFilterHelpers.Refuse(context, BadData);
+            return context.Refuse(BadData);
         }
 
         long offset = position - 1 - chunk.Length;
         int room = entry.ReadBloom().DataFrom(offset).Length;
         if (room == 0)
         {
-            return ProbabilisticFilterHelpers.Refuse(context, "ERR invalid offset - no link found"u8);
+            return context.Refuse("ERR invalid offset - no link found"u8);
         }
 
         if (room < chunk.Length)
         {
-            return ProbabilisticFilterHelpers.Refuse(context, "ERR invalid chunk - Too big for current filter"u8);
+            return context.Refuse("ERR invalid chunk - Too big for current filter"u8);
         }
 
         context.Database.EditBloom(entry).Overwrite(offset, chunk);

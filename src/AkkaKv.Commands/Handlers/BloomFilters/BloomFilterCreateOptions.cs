@@ -33,22 +33,22 @@ internal struct BloomFilterCreateOptions
 
         if (!DoubleReader.TryParse(args[2], out double errorRate))
         {
-            return ProbabilisticFilterHelpers.Refuse(context, "ERR bad error rate"u8);
+            return context.Refuse("ERR bad error rate"u8);
         }
 
         if (errorRate is not (> 0 and < 1))
         {
-            return ProbabilisticFilterHelpers.Refuse(context, "ERR error rate must be in the range (0.000000, 1.000000)"u8);
+            return context.Refuse("ERR error rate must be in the range (0.000000, 1.000000)"u8);
         }
 
         if (!DecimalNumber.TryParse(args[3], out long capacity))
         {
-            return ProbabilisticFilterHelpers.Refuse(context, "ERR bad capacity"u8);
+            return context.Refuse("ERR bad capacity"u8);
         }
 
         if (capacity is < 1 or > BloomAndCuckooLimits.CapacityMax)
         {
-            return ProbabilisticFilterHelpers.Refuse(context, "ERR capacity must be in the range [1, 1073741824]"u8);
+            return context.Refuse("ERR capacity must be in the range [1, 1073741824]"u8);
         }
 
         (_errorRate, _capacity) = (errorRate, capacity);
@@ -78,7 +78,7 @@ internal struct BloomFilterCreateOptions
                 case 'e' when ProbabilisticFilterHelpers.LetterOf(option, 1) == 'r':
                     if (!DoubleReader.TryParse(args[firstItem++], out double errorRate) || errorRate is not (> 0 and < 1))
                     {
-                        return ProbabilisticFilterHelpers.Refuse(context, "Bad error rate"u8);
+                        return context.Refuse("Bad error rate"u8);
                     }
 
                     _errorRate = errorRate;
@@ -86,7 +86,7 @@ internal struct BloomFilterCreateOptions
                 case 'e':
                     if (!DecimalNumber.TryParse(args[firstItem++], out long expansion) || expansion is < 0 or > BloomAndCuckooLimits.ExpansionMax)
                     {
-                        return ProbabilisticFilterHelpers.Refuse(context, "Bad expansion"u8);
+                        return context.Refuse("Bad expansion"u8);
                     }
 
                     _expansion = expansion;
@@ -94,19 +94,19 @@ internal struct BloomFilterCreateOptions
                 case 'c':
                     if (!DecimalNumber.TryParse(args[firstItem++], out long capacity) || capacity is < 1 or > BloomAndCuckooLimits.CapacityMax)
                     {
-                        return ProbabilisticFilterHelpers.Refuse(context, "Bad capacity"u8);
+                        return context.Refuse("Bad capacity"u8);
                     }
 
                     _capacity = capacity;
                     break;
                 default:
-                    return ProbabilisticFilterHelpers.Refuse(context, ProbabilisticFilterHelpers.UnknownArgument);
+                    return context.Refuse(ProbabilisticFilterHelpers.UnknownArgument);
             }
         }
 
         if (firstItem < args.Count && ProbabilisticFilterHelpers.LetterOf(args[firstItem], 0) is not ('i' or 'n' or 'e' or 'c'))
         {
-            return ProbabilisticFilterHelpers.Refuse(context, ProbabilisticFilterHelpers.UnknownArgument);
+            return context.Refuse(ProbabilisticFilterHelpers.UnknownArgument);
         }
 
         context.WrongArgumentCount();
@@ -127,7 +127,7 @@ internal struct BloomFilterCreateOptions
         long bytes = BloomValueAccessor.Measure(header);
         if (bytes < 0)
         {
-            return ProbabilisticFilterHelpers.Refuse(context, "ERR Insufficient memory to create filter: a sub-filter may have at most 1536 MB"u8);
+            return context.Refuse("ERR Insufficient memory to create filter: a sub-filter may have at most 1536 MB"u8);
         }
 
         if (!LargeAllocationCheck.Allows(context, bytes))
@@ -144,21 +144,21 @@ internal struct BloomFilterCreateOptions
     {
         if (index == context.Args.Count)
         {
-            return ProbabilisticFilterHelpers.Refuse(context, "ERR no expansion"u8);
+            return context.Refuse("ERR no expansion"u8);
         }
 
         if (!DecimalNumber.TryParse(context.Args[index], out long expansion))
         {
-            return ProbabilisticFilterHelpers.Refuse(context, "ERR bad expansion"u8);
+            return context.Refuse("ERR bad expansion"u8);
         }
 
         if (_isNonScaling && expansion != 0)
         {
-            return ProbabilisticFilterHelpers.Refuse(context, "Nonscaling filters cannot expand"u8);
+            return context.Refuse("Nonscaling filters cannot expand"u8);
         }
 
         _expansion = expansion;
         return expansion is >= 0 and <= BloomAndCuckooLimits.ExpansionMax
-            || ProbabilisticFilterHelpers.Refuse(context, "ERR expansion must be in the range [0, 32768]"u8);
+            || context.Refuse("ERR expansion must be in the range [0, 32768]"u8);
     }
 }

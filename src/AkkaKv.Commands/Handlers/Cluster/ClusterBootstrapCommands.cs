@@ -196,14 +196,12 @@ internal sealed class ClusterBootstrapCommands(IServerControl server)
         {
             if (!TryReadSlot(context, i, out int first) | !TryReadSlot(context, inRanges ? i + 1 : i, out int last))
             {
-                context.Reply.Error("ERR Invalid or out of range slot"u8);
-                return false;
+                return context.Refuse("ERR Invalid or out of range slot"u8);
             }
 
             if (first > last)
             {
-                context.Reply.Error($"ERR start slot number {first} is greater than end slot number {last}");
-                return false;
+                return context.Refuse($"ERR start slot number {first} is greater than end slot number {last}");
             }
 
             slots.AddRange(Enumerable.Range(first, last - first + 1));

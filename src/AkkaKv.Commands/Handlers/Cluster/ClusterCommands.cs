@@ -332,8 +332,7 @@ internal sealed class ClusterCommands(IServerControl server, IReplicationControl
         slot = (int)Math.Clamp(number, -1, KeySlot.Count);
         if (!isNumber)
         {
-            context.Reply.Error(CommonErrorReplies.NotAnInteger);
-            return false;
+            return context.Refuse(CommonErrorReplies.NotAnInteger);
         }
 
         if (slot is >= 0 and < KeySlot.Count)
@@ -341,8 +340,7 @@ internal sealed class ClusterCommands(IServerControl server, IReplicationControl
             return true;
         }
 
-        context.Reply.Error(error);
-        return false;
+        return context.Refuse(error);
     }
 
     /// <summary>Scans all keys of a database and collects those that belong to one hash slot.</summary>

@@ -69,13 +69,9 @@ internal sealed class ClusterMigrationCommand(IServerControl server)
         {
             context.Reply.Error($"ERR Unknown shard {CommonErrorReplies.Shown(context.Args[3])}");
         }
-        else if (tasks.BeginExport(Encoding.Latin1.GetString(context.Args[2]), slots, shard) is { } error)
-        {
-            context.Reply.Error(error);
-        }
         else
         {
-            context.Reply.Ok();
+            context.ReplyOkUnless(tasks.BeginExport(Encoding.Latin1.GetString(context.Args[2]), slots, shard));
         }
     }
 
@@ -187,8 +183,7 @@ internal sealed class ClusterMigrationCommand(IServerControl server)
         bool isOne = context.IsWord(3, "ID"u8);
         if (!isOne && !context.IsWord(3, "ALL"u8))
         {
-            context.Reply.Error(UnknownArgument);
-            return false;
+            return context.Refuse(UnknownArgument);
         }
 
         if (context.Args.Count != (isOne ? 5 : 4))

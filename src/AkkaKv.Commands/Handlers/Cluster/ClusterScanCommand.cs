@@ -85,8 +85,7 @@ internal static class ClusterScanCommand
 
                 if (search.Count < 1)
                 {
-                    context.Reply.Error(CommonErrorReplies.Syntax);
-                    return false;
+                    return context.Refuse(CommonErrorReplies.Syntax);
                 }
             }
             else if (hasValue && context.IsWord(i, "TYPE"u8))
@@ -94,16 +93,14 @@ internal static class ClusterScanCommand
                 search.Type = FindType(context.Args[i + 1]);
                 if (search.Type is null)
                 {
-                    context.Reply.Error($"ERR unknown type name '{CommonErrorReplies.Shown(context.Args[i + 1])}'");
-                    return false;
+                    return context.Refuse($"ERR unknown type name '{CommonErrorReplies.Shown(context.Args[i + 1])}'");
                 }
             }
             else if (hasValue && context.IsWord(i, "SLOT"u8))
             {
                 if (search.OnlySlot is not null)
                 {
-                    context.Reply.Error("ERR SLOT option can only be specified once"u8);
-                    return false;
+                    return context.Refuse("ERR SLOT option can only be specified once"u8);
                 }
 
                 if (!SlotArguments.TryRead(context, i + 1, out int slot))
@@ -115,8 +112,7 @@ internal static class ClusterScanCommand
             }
             else
             {
-                context.Reply.Error(CommonErrorReplies.Syntax);
-                return false;
+                return context.Refuse(CommonErrorReplies.Syntax);
             }
         }
 

@@ -81,15 +81,13 @@ internal sealed class SetSlotCommand(IServerControl server)
         {
             if (at + 1 == count)
             {
-                context.Reply.Error("ERR Missing timeout value"u8);
-                return false;
+                return context.Refuse("ERR Missing timeout value"u8);
             }
 
             bool isNumber = DecimalNumber.TryParse(context.Args[at + 1], out long timeoutMs);
             if (!isNumber || timeoutMs < 0)
             {
-                context.Reply.Error(isNumber ? "ERR timeout is negative"u8 : "ERR timeout is not an integer or out of range"u8);
-                return false;
+                return context.Refuse(isNumber ? "ERR timeout is negative"u8 : "ERR timeout is not an integer or out of range"u8);
             }
         }
 
@@ -128,13 +126,9 @@ internal sealed class SetSlotCommand(IServerControl server)
         {
             context.Reply.Error($"ERR I'm not the owner of hash slot {slot}");
         }
-        else if (server.MoveSlots([([new SlotRange(slot, slot)], target.Name)], joinsWaiting: true) is { } error)
-        {
-            context.Reply.Error(error);
-        }
         else
         {
-            context.Reply.Ok();
+            context.ReplyOkUnless(server.MoveSlots([([new SlotRange(slot, slot)], target.Name)], joinsWaiting: true));
         }
     }
 }

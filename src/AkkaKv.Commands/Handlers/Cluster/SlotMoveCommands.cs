@@ -188,8 +188,7 @@ internal sealed class SlotMoveCommands(
         // valkey-cli 9.1 sends SLOTSRANGE with a terminating NUL, which Valkey's string comparison ignores.
         if (!context.IsWord(at, "SLOTSRANGE"u8) && !context.IsWord(at, "SLOTSRANGE\0"u8))
         {
-            context.Reply.Error(CommonErrorReplies.Syntax);
-            return false;
+            return context.Refuse(CommonErrorReplies.Syntax);
         }
 
         for (at++; at + 1 < context.Args.Count && !context.IsWord(at, "NODE"u8); at += 2)
@@ -197,14 +196,12 @@ internal sealed class SlotMoveCommands(
             if (!DecimalNumber.TryParse(context.Args[at], out long first) || !DecimalNumber.TryParse(context.Args[at + 1], out long last)
                 || first < 0 || last >= KeySlot.Count)
             {
-                context.Reply.Error("ERR Invalid or out of range slot"u8);
-                return false;
+                return context.Refuse("ERR Invalid or out of range slot"u8);
             }
 
             if (first > last)
             {
-                context.Reply.Error($"ERR start slot number {first} is greater than end slot number {last}");
-                return false;
+                return context.Refuse($"ERR start slot number {first} is greater than end slot number {last}");
             }
 
             slots.Add(new SlotRange((int)first, (int)last));
@@ -212,8 +209,7 @@ internal sealed class SlotMoveCommands(
 
         if (slots.Count == 0 || at + 1 >= context.Args.Count || !context.IsWord(at, "NODE"u8))
         {
-            context.Reply.Error(CommonErrorReplies.Syntax);
-            return false;
+            return context.Refuse(CommonErrorReplies.Syntax);
         }
 
         ReadOnlySpan<byte> id = context.Args[at + 1];
@@ -221,8 +217,7 @@ internal sealed class SlotMoveCommands(
         at += 2;
         if (cluster.View.Shards.FirstOrDefault(shard => shard.Nodes.Any(node => node.Id == nodeId)) is not { } target)
         {
-            context.Reply.Error($"ERR Unknown node {CommonErrorReplies.Shown(id)}");
-            return false;
+            return context.Refuse($"ERR Unknown node {CommonErrorReplies.Shown(id)}");
         }
 
         job = (slots.OrderBy(range => range.First).ToList(), target.Name);

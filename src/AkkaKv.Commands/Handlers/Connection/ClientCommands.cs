@@ -217,7 +217,6 @@ internal sealed class ClientCommands(SessionRegistry sessions, AccessControl acc
             return true;
         }
 
-        context.Reply.Error(CommonErrorReplies.Syntax);
-        return false;
+        return context.Refuse(CommonErrorReplies.Syntax);
     }
 }

@@ -93,14 +93,12 @@ internal sealed class ClientPauseCommands(SessionRegistry sessions, CommandCallR
     {
         if (!DecimalNumber.TryParse(context.Args[index], out timeoutMs))
         {
-            context.Reply.Error("ERR timeout is not an integer or out of range"u8);
-            return false;
+            return context.Refuse("ERR timeout is not an integer or out of range"u8);
         }
 
         if (timeoutMs < 0)
         {
-            context.Reply.Error("ERR timeout is negative"u8);
-            return false;
+            return context.Refuse("ERR timeout is negative"u8);
         }
 
         return !context.RefusesAsTooLong(timeoutMs);

@@ -174,8 +174,7 @@ internal sealed class TrackingCommands(SessionRegistry sessions, TrackingTable t
             }
             else
             {
-                context.Reply.Error(CommonErrorReplies.Syntax);
-                return false;
+                return context.Refuse(CommonErrorReplies.Syntax);
             }
         }
 
@@ -186,8 +185,7 @@ internal sealed class TrackingCommands(SessionRegistry sessions, TrackingTable t
     {
         if (options.Redirect != 0)
         {
-            context.Reply.Error("ERR A client can only redirect to a single other client"u8);
-            return false;
+            return context.Refuse("ERR A client can only redirect to a single other client"u8);
         }
 
         if (!context.TryReadInteger(index, out long id))
@@ -199,8 +197,7 @@ internal sealed class TrackingCommands(SessionRegistry sessions, TrackingTable t
         // on the new master yet.
         if (sessions.Find(id) is null && context.Session.Router is not { IsReplaying: true })
         {
-            context.Reply.Error("ERR The client ID you want redirect to does not exist"u8);
-            return false;
+            return context.Refuse("ERR The client ID you want redirect to does not exist"u8);
         }
 
         options.Redirect = id;

@@ -132,18 +132,18 @@ internal static class CuckooChangeCommands
                 case 'c':
                     if (!DecimalNumber.TryParse(args[first++], out long number))
                     {
-                        return ProbabilisticFilterHelpers.Refuse(context, "Bad capacity"u8);
+                        return context.Refuse("Bad capacity"u8);
                     }
 
                     if (!context.IsReplicated && !CuckooFilterCreator.IsCapacity(number, context.Settings.Get(Setting.CuckooBucketSize)))
                     {
-                        return ProbabilisticFilterHelpers.Refuse(context, "Capacity must be in the range [cf-bucket-size * 2, 1073741824]"u8);
+                        return context.Refuse("Capacity must be in the range [cf-bucket-size * 2, 1073741824]"u8);
                     }
 
                     capacity = number;
                     break;
                 default:
-                    return ProbabilisticFilterHelpers.Refuse(context, ProbabilisticFilterHelpers.UnknownArgument);
+                    return context.Refuse(ProbabilisticFilterHelpers.UnknownArgument);
             }
         }
 
@@ -166,12 +166,12 @@ internal static class CuckooChangeCommands
         isNew = !entry.Exists;
         if (isNew && mustExist)
         {
-            return ProbabilisticFilterHelpers.Refuse(context, ProbabilisticFilterHelpers.NotFound);
+            return context.Refuse(ProbabilisticFilterHelpers.NotFound);
         }
 
         if (!context.IsReplicated && (isNew ? 1 : entry.ReadCuckoo().LayerCount) >= context.Settings.Get(Setting.CuckooLayersMax))
         {
-            return ProbabilisticFilterHelpers.Refuse(context, "Maximum expansions reached"u8);
+            return context.Refuse("Maximum expansions reached"u8);
         }
 
         if (isNew)

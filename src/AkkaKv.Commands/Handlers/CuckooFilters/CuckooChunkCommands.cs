@@ -66,14 +66,14 @@ internal static class CuckooChunkCommands
 
         if (context.Args[3].Length != CuckooScanDumpHeader.Length)
         {
-            return ProbabilisticFilterHelpers.Refuse(context, "Invalid header"u8);
+            return context.Refuse("Invalid header"u8);
         }
 
         var header = MemoryMarshal.Read<CuckooScanDumpHeader>(context.Args[3]);
         long bytes = header.Measure();
         if (bytes < 0)
         {
-            return ProbabilisticFilterHelpers.Refuse(context, "Couldn't create filter!"u8);
+            return context.Refuse("Couldn't create filter!"u8);
         }
 
         if (!LargeAllocationCheck.Allows(context, bytes))
@@ -94,14 +94,14 @@ internal static class CuckooChunkCommands
 
         if (!entry.Exists)
         {
-            return ProbabilisticFilterHelpers.Refuse(context, ProbabilisticFilterHelpers.NotFound);
+            return context.Refuse(ProbabilisticFilterHelpers.NotFound);
         }
 
         ReadOnlySpan<byte> chunk = context.Args[3];
         long offset = position - 1 - chunk.Length;
         if (chunk.IsEmpty || position < 0 || entry.ReadCuckoo().DataFrom(offset).Length < chunk.Length)
         {
-            return ProbabilisticFilterHelpers.Refuse(context, "Couldn't load chunk!"u8);
+            return context.Refuse("Couldn't load chunk!"u8);
         }
 
         context.Database.EditCuckoo(entry).Overwrite(offset, chunk);

@@ -60,7 +60,7 @@ internal static class CuckooFilterCreator
             ? TryCreate(
                 context,
                 CuckooScanDumpHeader.For(items, bucketSize, settings.Get(Setting.CuckooIterationsMax), settings.Get(Setting.CuckooExpansion)), out filter)
-            : ProbabilisticFilterHelpers.Refuse(context, "Could not create filter: cf-initial-size must be at least twice cf-bucket-size"u8);
+            : context.Refuse("Could not create filter: cf-initial-size must be at least twice cf-bucket-size"u8);
     }
 
     private static bool TryCreate(CommandContext context, CuckooScanDumpHeader header, out CuckooEditor filter)
@@ -69,7 +69,7 @@ internal static class CuckooFilterCreator
         long bytes = header.Measure();
         if (bytes < 0)
         {
-            return ProbabilisticFilterHelpers.Refuse(context, "ERR Insufficient memory to create filter: a sub-filter may have at most 1536 MB"u8);
+            return context.Refuse("ERR Insufficient memory to create filter: a sub-filter may have at most 1536 MB"u8);
         }
 
         if (!LargeAllocationCheck.Allows(context, bytes))
@@ -95,13 +95,12 @@ internal static class CuckooFilterCreator
         (long min, long max) = setting.Type.Limits;
         if (option + 1 == context.Args.Count || !DecimalNumber.TryParse(context.Args[option + 1], out long number))
         {
-            return ProbabilisticFilterHelpers.Refuse(context, [.. "Couldn't parse "u8, .. name]);
+            return context.Refuse([.. "Couldn't parse "u8, .. name]);
         }
 
         if (number < min || number > max)
         {
-            context.Reply.Error(FormattableString.Invariant($"{Encoding.ASCII.GetString(name)}: value must be in the range [{min}, {max}]"));
-            return false;
+            return context.Refuse(FormattableString.Invariant($"{Encoding.ASCII.GetString(name)}: value must be in the range [{min}, {max}]"));
         }
 
         value = (int)number;

@@ -14,21 +14,14 @@ internal static class ProbabilisticFilterHelpers
 
     /// <summary>Looks up the Bloom or cuckoo filter at the command's key for reading. If there is none, writes an error reply and returns false.</summary>
     public static bool TryReadExisting(CommandContext context, DataType type, out KeyValueEntry entry) =>
-        context.TryRead(context.Args[1], type, out entry) && (entry.Exists || Refuse(context, NotFound));
+        context.TryRead(context.Args[1], type, out entry) && (entry.Exists || context.Refuse(NotFound));
 
     /// <summary>
     /// Checks that the command's key does not exist, so that a Bloom or cuckoo filter can be created there. If it exists, writes an error reply and returns
     /// false.
     /// </summary>
     public static bool IsKeyFree(CommandContext context, DataType type) =>
-        context.TryWrite(context.Args[1], type, out KeyValueEntry entry) && (!entry.Exists || Refuse(context, KeyExists));
-
-    /// <summary>Writes an error and returns false.</summary>
-    public static bool Refuse(CommandContext context, ReadOnlySpan<byte> error)
-    {
-        context.Reply.Error(error);
-        return false;
-    }
+        context.TryWrite(context.Args[1], type, out KeyValueEntry entry) && (!entry.Exists || context.Refuse(KeyExists));
 
     /// <summary>
     /// Reports the key of a new Bloom or cuckoo filter as modified, and sends replicas the filter's header instead of the original command. That command takes

@@ -25,8 +25,7 @@ internal static class GeoArguments
             return true;
         }
 
-        context.Reply.Error($"ERR invalid longitude,latitude pair {Text(longitude)},{Text(latitude)}");
-        return false;
+        return context.Refuse($"ERR invalid longitude,latitude pair {Text(longitude)},{Text(latitude)}");
     }
 
     /// <summary>Parses a unit and returns its length in metres.</summary>
@@ -50,14 +49,12 @@ internal static class GeoArguments
     {
         if (!context.TryParseDouble(index, out double radius))
         {
-            context.Reply.Error("ERR need numeric radius"u8);
-            return false;
+            return context.Refuse("ERR need numeric radius"u8);
         }
 
         if (radius < 0)
         {
-            context.Reply.Error("ERR radius cannot be negative"u8);
-            return false;
+            return context.Refuse("ERR radius cannot be negative"u8);
         }
 
         if (!context.TryReadUnit(index + 1, out double unit))
@@ -74,20 +71,17 @@ internal static class GeoArguments
     {
         if (!context.TryParseDouble(index, out double width))
         {
-            context.Reply.Error("ERR need numeric width"u8);
-            return false;
+            return context.Refuse("ERR need numeric width"u8);
         }
 
         if (!context.TryParseDouble(index + 1, out double height))
         {
-            context.Reply.Error("ERR need numeric height"u8);
-            return false;
+            return context.Refuse("ERR need numeric height"u8);
         }
 
         if (width < 0 || height < 0)
         {
-            context.Reply.Error("ERR height or width cannot be negative"u8);
-            return false;
+            return context.Refuse("ERR height or width cannot be negative"u8);
         }
 
         if (!context.TryReadUnit(index + 2, out double unit))
@@ -105,14 +99,12 @@ internal static class GeoArguments
         vertexCount = 0;
         if (!DecimalNumber.TryParse(context.Args[index], out long count) || count is < int.MinValue or > int.MaxValue)
         {
-            context.Reply.Error("ERR invalid number of vertices"u8);
-            return false;
+            return context.Refuse("ERR invalid number of vertices"u8);
         }
 
         if (count < 3 || count > (context.Args.Count - index - 1) / 2)
         {
-            context.Reply.Error("ERR GEOSEARCH BYPOLYGON must have at least 3 vertices"u8);
-            return false;
+            return context.Refuse("ERR GEOSEARCH BYPOLYGON must have at least 3 vertices"u8);
         }
 
         GeoPoint[] vertices = new GeoPoint[count];

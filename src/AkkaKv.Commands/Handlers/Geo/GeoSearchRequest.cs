@@ -125,8 +125,7 @@ internal sealed class GeoSearchRequest
     {
         if (!GeoPointCommands.TryFind(_context, Entry, index, out GeoPoint center))
         {
-            _context.Reply.Error("ERR could not decode requested zset member"u8);
-            return false;
+            return _context.Refuse("ERR could not decode requested zset member"u8);
         }
 
         _shape = _shape with { Center = center };
@@ -214,8 +213,7 @@ internal sealed class GeoSearchRequest
             return true;
         }
 
-        _context.Reply.Error("ERR COUNT must be > 0"u8);
-        return false;
+        return _context.Refuse("ERR COUNT must be > 0"u8);
     }
 
     /// <summary>Parses GEOSEARCH's FROM and BY options. Returns the number of arguments consumed, or -1 after writing an error.</summary>
@@ -279,8 +277,7 @@ internal sealed class GeoSearchRequest
             : null;
         if (error is not null)
         {
-            _context.Reply.Error(error);
-            return false;
+            return _context.Refuse(error);
         }
 
         if (Count > 0 && Order == GeoOrder.None && !IsAny)

@@ -21,8 +21,7 @@ internal static class FieldExpiryArgument
 
         if (expireAtMs < 0)
         {
-            context.Reply.Error("ERR invalid expire time, must be >= 0"u8);
-            return false;
+            return context.Refuse("ERR invalid expire time, must be >= 0"u8);
         }
 
         long unit = inSeconds ? 1000 : 1;

@@ -64,20 +64,14 @@ internal struct HashFieldCommandOptions
             }
         }
 
-        return options.First != 0 || Refuse(context, NoFields);
-    }
-
-    private static bool Refuse(CommandContext context, string error)
-    {
-        context.Reply.Error(error);
-        return false;
+        return options.First != 0 || context.Refuse(NoFields);
     }
 
     private bool TryReadFields(CommandContext context, ref int i, int step)
     {
         if (First != 0)
         {
-            return Refuse(context, FieldsTwice);
+            return context.Refuse(FieldsTwice);
         }
 
         if (i + 1 == context.Args.Count)
@@ -88,13 +82,13 @@ internal struct HashFieldCommandOptions
 
         if (!DecimalNumber.TryParse(context.Args[i + 1], out long count) || count is < 1 or > int.MaxValue)
         {
-            return Refuse(context, "ERR invalid number of fields");
+            return context.Refuse("ERR invalid number of fields");
         }
 
         First = i + 2;
         if (count * step > context.Args.Count - First)
         {
-            return Refuse(context, TooFewFields);
+            return context.Refuse(TooFewFields);
         }
 
         End = First + ((int)count * step);
@@ -108,14 +102,14 @@ internal struct HashFieldCommandOptions
         {
             bool isFirst = OfFields == HsetexExistenceCondition.Any;
             OfFields = context.IsWord(i, "FNX"u8) ? HsetexExistenceCondition.Absent : HsetexExistenceCondition.Present;
-            return isFirst || Refuse(context, "ERR Only one of FXX or FNX arguments can be specified");
+            return isFirst || context.Refuse("ERR Only one of FXX or FNX arguments can be specified");
         }
 
         if (forSet && (context.IsWord(i, "NX"u8) || context.IsWord(i, "XX"u8)))
         {
             bool isFirst = OfKey == HsetexExistenceCondition.Any;
             OfKey = context.IsWord(i, "NX"u8) ? HsetexExistenceCondition.Absent : HsetexExistenceCondition.Present;
-            return isFirst || Refuse(context, "ERR Only one of XX or NX arguments can be specified");
+            return isFirst || context.Refuse("ERR Only one of XX or NX arguments can be specified");
         }
 
         return TryReadExpiry(context, ref i, forSet);
@@ -128,13 +122,13 @@ internal struct HashFieldCommandOptions
         bool isTime = inSeconds || absolute || context.IsWord(i, "PX"u8);
         if (!isTime && !context.IsWord(i, forSet ? "KEEPTTL"u8 : "PERSIST"u8))
         {
-            return Refuse(context, Unknown(context.Args[i]));
+            return context.Refuse(Unknown(context.Args[i]));
         }
 
         // Valkey lets a client repeat an option, and propagates the repetition. The last occurrence wins.
         if ((ExpireAtMs != Database.NoExpiry || KeepsExpiry || Persists) && !context.IsReplicated)
         {
-            return Refuse(context, $"ERR Only one of EX, PX, EXAT, PXAT or {(forSet ? "KEEPTTL" : "PERSIST")} arguments can be specified");
+            return context.Refuse($"ERR Only one of EX, PX, EXAT, PXAT or {(forSet ? "KEEPTTL" : "PERSIST")} arguments can be specified");
         }
 
         if (!isTime)
@@ -145,7 +139,7 @@ internal struct HashFieldCommandOptions
 
         if (++i == context.Args.Count)
         {
-            return Refuse(context, "ERR missing expire time");
+            return context.Refuse("ERR missing expire time");
         }
 
         bool isValid = FieldExpiryArgument.TryRead(context, i, inSeconds, absolute, out long expireAtMs);

@@ -20,20 +20,17 @@ internal static class HashFieldListParser
         // Do not check the FIELDS keyword in a replicated command: a Valkey master accepts any word in its place, and sends that word to its replicas.
         if (!context.IsWord(at, "FIELDS"u8) && !context.IsReplicated)
         {
-            context.Reply.Error("ERR Mandatory argument FIELDS is missing or not at the right position"u8);
-            return false;
+            return context.Refuse("ERR Mandatory argument FIELDS is missing or not at the right position"u8);
         }
 
         if (!DecimalNumber.TryParse(context.Args[at + 1], out long count) || count < 1)
         {
-            context.Reply.Error(noCount);
-            return false;
+            return context.Refuse(noCount);
         }
 
         if (count != context.Args.Count - first)
         {
-            context.Reply.Error("ERR The `numfields` parameter must match the number of arguments"u8);
-            return false;
+            return context.Refuse("ERR The `numfields` parameter must match the number of arguments"u8);
         }
 
         return true;

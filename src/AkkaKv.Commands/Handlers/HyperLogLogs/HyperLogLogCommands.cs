@@ -147,8 +147,7 @@ internal static class HyperLogLogCommands
             anyDense |= HyperLogLogFormat.IsDense(entry.StringValue);
             if (!HyperLogLogValue.TryMergeInto(entry.StringValue, maxima))
             {
-                context.Reply.Error(HyperLogLogValue.Damaged);
-                return false;
+                return context.Refuse(HyperLogLogValue.Damaged);
             }
         }
 

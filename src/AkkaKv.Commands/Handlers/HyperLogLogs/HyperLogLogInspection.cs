@@ -165,8 +165,7 @@ internal static class HyperLogLogInspection
     {
         if (!editor.TryMakeDense())
         {
-            context.Reply.Error(HyperLogLogValue.Damaged);
-            return false;
+            return context.Refuse(HyperLogLogValue.Damaged);
         }
 
         context.SignalChanged(isDense ? 0 : 1);

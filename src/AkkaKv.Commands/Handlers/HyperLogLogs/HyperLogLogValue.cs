@@ -72,7 +72,6 @@ internal static class HyperLogLogValue
             return true;
         }
 
-        context.Reply.Error("WRONGTYPE Key is not a valid HyperLogLog string value."u8);
-        return false;
+        return context.Refuse("WRONGTYPE Key is not a valid HyperLogLog string value."u8);
     }
 }

@@ -67,8 +67,7 @@ internal static class JsonSetCommand
             }
             else if (!isFormat && (isMerge || !context.IsWord(i, "FPHA"u8)))
             {
-                context.Reply.Error(CommonErrorReplies.Syntax);
-                return false;
+                return context.Refuse(CommonErrorReplies.Syntax);
             }
             else if (++i == context.Args.Count)
             {

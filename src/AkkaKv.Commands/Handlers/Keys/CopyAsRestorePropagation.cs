@@ -28,8 +28,7 @@ internal static class CopyAsRestorePropagation
             return true;
         }
 
-        context.Reply.Error("ERR not supported for this module key: it has more than 256 MB"u8);
-        return false;
+        return context.Refuse("ERR not supported for this module key: it has more than 256 MB"u8);
     }
 
     /// <summary>

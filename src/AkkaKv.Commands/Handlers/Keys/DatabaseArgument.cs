@@ -20,14 +20,12 @@ internal static class DatabaseArgument
 
         if (number is < int.MinValue or > int.MaxValue)
         {
-            context.Reply.Error("ERR value is out of range, value must between -2147483648 and 2147483647"u8);
-            return false;
+            return context.Refuse("ERR value is out of range, value must between -2147483648 and 2147483647"u8);
         }
 
         if (number < 0 || number >= context.Store.DatabaseCount)
         {
-            context.Reply.Error(CommonErrorReplies.DatabaseOutOfRange);
-            return false;
+            return context.Refuse(CommonErrorReplies.DatabaseOutOfRange);
         }
 
         database = context.Store[(int)number];

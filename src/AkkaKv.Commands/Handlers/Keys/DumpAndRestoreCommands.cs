@@ -197,8 +197,7 @@ internal static class DumpAndRestoreCommands
 
         if (ttl < 0)
         {
-            context.Reply.Error("ERR Invalid TTL value, must be >= 0"u8);
-            return false;
+            return context.Refuse("ERR Invalid TTL value, must be >= 0"u8);
         }
 
         if (ttl > 0)

@@ -133,8 +133,7 @@ internal sealed class KeyListingCommands(ForeignSlotKeys foreignKeys)
 
                 if (count < 1)
                 {
-                    context.Reply.Error(CommonErrorReplies.Syntax);
-                    return false;
+                    return context.Refuse(CommonErrorReplies.Syntax);
                 }
             }
             else if (Ascii.EqualsIgnoreCase(word, "MATCH"u8) && hasValue)
@@ -148,8 +147,7 @@ internal sealed class KeyListingCommands(ForeignSlotKeys foreignKeys)
             }
             else
             {
-                context.Reply.Error(CommonErrorReplies.Syntax);
-                return false;
+                return context.Refuse(CommonErrorReplies.Syntax);
             }
         }
 

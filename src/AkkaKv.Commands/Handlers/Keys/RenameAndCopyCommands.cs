@@ -33,8 +33,7 @@ internal static class RenameAndCopyCommands
         renamed = false;
         if (!context.LookupWrite(from).Exists)
         {
-            context.Reply.Error(CommonErrorReplies.NoSuchKey);
-            return false;
+            return context.Refuse(CommonErrorReplies.NoSuchKey);
         }
 
         if (from.SequenceEqual(to) || (context.LookupWrite(to).Exists && onlyIfFree))
@@ -146,8 +145,7 @@ internal static class RenameAndCopyCommands
             }
             else
             {
-                context.Reply.Error(CommonErrorReplies.Syntax);
-                return false;
+                return context.Refuse(CommonErrorReplies.Syntax);
             }
         }
 

@@ -48,8 +48,7 @@ internal readonly record struct RestoreOptions(bool Replace, bool IsAbsolute, lo
             }
             else
             {
-                context.Reply.Error(CommonErrorReplies.Syntax);
-                return false;
+                return context.Refuse(CommonErrorReplies.Syntax);
             }
         }
 
@@ -77,7 +76,6 @@ internal readonly record struct RestoreOptions(bool Replace, bool IsAbsolute, lo
             return true;
         }
 
-        context.Reply.Error(error);
-        return false;
+        return context.Refuse(error);
     }
 }

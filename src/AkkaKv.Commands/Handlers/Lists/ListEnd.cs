@@ -24,8 +24,7 @@ internal static class ListEndNames
             return true;
         }
 
-        context.Reply.Error(CommonErrorReplies.Syntax);
-        return false;
+        return context.Refuse(CommonErrorReplies.Syntax);
     }
 
     /// <summary>The LMOVE keyword for the given end of a list, used when a blocking move is replicated as LMOVE.</summary>

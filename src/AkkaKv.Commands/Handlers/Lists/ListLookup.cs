@@ -30,7 +30,6 @@ internal static class ListLookup
             return true;
         }
 
-        context.Reply.Error(error);
-        return false;
+        return context.Refuse(error);
     }
 }

@@ -20,8 +20,7 @@ internal readonly record struct ListMultiPopRequest(int FirstKey, int KeyCount, 
 
         if (keyCount >= context.Args.Count - index - 1)
         {
-            context.Reply.Error(CommonErrorReplies.Syntax);
-            return false;
+            return context.Refuse(CommonErrorReplies.Syntax);
         }
 
         int position = index + (int)keyCount + 1;
@@ -36,8 +35,7 @@ internal readonly record struct ListMultiPopRequest(int FirstKey, int KeyCount, 
         {
             if (hasCount || position + 1 == context.Args.Count || !context.IsWord(position, "COUNT"u8))
             {
-                context.Reply.Error(CommonErrorReplies.Syntax);
-                return false;
+                return context.Refuse(CommonErrorReplies.Syntax);
             }
 
             hasCount = true;

@@ -93,8 +93,7 @@ internal static class LposCommand
 
                 if (rank == long.MinValue && context.Settings.RepliesAsRedis8)
                 {
-                    context.Reply.Error(ListEditCommands.NotNegatable);
-                    return false;
+                    return context.Refuse(ListEditCommands.NotNegatable);
                 }
 
                 if (rank == 0)
@@ -121,8 +120,7 @@ internal static class LposCommand
             }
             else
             {
-                context.Reply.Error(CommonErrorReplies.Syntax);
-                return false;
+                return context.Refuse(CommonErrorReplies.Syntax);
             }
         }
 

@@ -76,20 +76,17 @@ internal sealed class EvalCommands(ScriptEngine scripts)
         count = 0;
         if (!DecimalNumber.TryParse(context.Args[2], out long number))
         {
-            context.Reply.Error(noNumber);
-            return false;
+            return context.Refuse(noNumber);
         }
 
         if (number > context.Args.Count - FirstKey)
         {
-            context.Reply.Error("ERR Number of keys can't be greater than number of args"u8);
-            return false;
+            return context.Refuse("ERR Number of keys can't be greater than number of args"u8);
         }
 
         if (number < 0)
         {
-            context.Reply.Error("ERR Number of keys can't be negative"u8);
-            return false;
+            return context.Refuse("ERR Number of keys can't be negative"u8);
         }
 
         count = (int)number;

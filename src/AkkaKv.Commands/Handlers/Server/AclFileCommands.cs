@@ -68,7 +68,6 @@ internal sealed class AclFileCommands(
             return true;
         }
 
-        context.Reply.Error(AclReplies.NoFile);
-        return false;
+        return context.Refuse(AclReplies.NoFile);
     }
 }

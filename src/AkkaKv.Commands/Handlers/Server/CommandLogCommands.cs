@@ -67,8 +67,7 @@ internal sealed class CommandLogCommands(CommandCallRecorder calls, CommandLog s
             return true;
         }
 
-        context.Reply.Error("ERR count should be greater than or equal to -1"u8);
-        return false;
+        return context.Refuse("ERR count should be greater than or equal to -1"u8);
     }
 
     /// <summary>Returns the command log whose type an argument names. For an unknown type, writes an error and returns null.</summary>

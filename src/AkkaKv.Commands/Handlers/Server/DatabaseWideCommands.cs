@@ -118,8 +118,7 @@ internal sealed class DatabaseWideCommands(
             return true;
         }
 
-        context.Reply.Error(CommonErrorReplies.Syntax);
-        return false;
+        return context.Refuse(CommonErrorReplies.Syntax);
     }
 
     /// <summary>A flush is propagated even if the database was empty, because a replica may still hold keys that the master has already expired.</summary>

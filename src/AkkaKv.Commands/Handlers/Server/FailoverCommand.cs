@@ -16,7 +16,7 @@ internal sealed class FailoverCommand(IReplicationControl replication)
 
         if (context.Args.Count == 2 && context.IsWord(1, "ABORT"u8))
         {
-            Answer(context, replication.AbortFailover());
+            context.ReplyOkUnless(replication.AbortFailover());
             return;
         }
 
@@ -62,18 +62,6 @@ internal sealed class FailoverCommand(IReplicationControl replication)
             }
         }
 
-        Answer(context, replication.BeginFailover(host, port, isForced, timeoutMs));
-    }
-
-    private static void Answer(CommandContext context, string? error)
-    {
-        if (error is null)
-        {
-            context.Reply.Ok();
-        }
-        else
-        {
-            context.Reply.Error(error);
-        }
+        context.ReplyOkUnless(replication.BeginFailover(host, port, isForced, timeoutMs));
     }
 }

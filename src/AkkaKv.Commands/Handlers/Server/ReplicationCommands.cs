@@ -84,7 +84,7 @@ internal sealed class ReplicationCommands(
             error = CheckMasterShard(context, host, (int)port) ?? replication.ReplicaOf(context.Session, host, (int)port);
         }
 
-        Answer(context, error);
+        context.ReplyOkUnless(error);
     }
 
     /// <summary>
@@ -219,18 +219,6 @@ internal sealed class ReplicationCommands(
         if (replicas > 0)
         {
             replication.RequestAcknowledgements();
-        }
-    }
-
-    private static void Answer(CommandContext context, string? error)
-    {
-        if (error is null)
-        {
-            context.Reply.Ok();
-        }
-        else
-        {
-            context.Reply.Error(error);
         }
     }
 }

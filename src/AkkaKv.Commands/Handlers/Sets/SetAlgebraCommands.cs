@@ -94,14 +94,12 @@ internal static class SetAlgebraCommands
         limit = 0;
         if (!DecimalNumber.TryParse(context.Args[1], out long number) || number < 1)
         {
-            context.Reply.Error("ERR numkeys should be greater than 0"u8);
-            return false;
+            return context.Refuse("ERR numkeys should be greater than 0"u8);
         }
 
         if (number > context.Args.Count - 2)
         {
-            context.Reply.Error("ERR Number of keys can't be greater than number of args"u8);
-            return false;
+            return context.Refuse("ERR Number of keys can't be greater than number of args"u8);
         }
 
         keys = (int)number;
@@ -109,14 +107,12 @@ internal static class SetAlgebraCommands
         {
             if (!context.IsWord(i, "LIMIT"u8) || i + 1 == context.Args.Count)
             {
-                context.Reply.Error(CommonErrorReplies.Syntax);
-                return false;
+                return context.Refuse(CommonErrorReplies.Syntax);
             }
 
             if (!DecimalNumber.TryParse(context.Args[i + 1], out limit) || limit < 0)
             {
-                context.Reply.Error("ERR LIMIT can't be negative"u8);
-                return false;
+                return context.Refuse("ERR LIMIT can't be negative"u8);
             }
         }
 

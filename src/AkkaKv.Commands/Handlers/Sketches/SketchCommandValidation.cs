@@ -38,8 +38,7 @@ internal static class SketchCommandValidation
             return true;
         }
 
-        context.Reply.Error($"ERR the sources of a merge may have at most {megabytesMax} MB together");
-        return false;
+        return context.Refuse($"ERR the sources of a merge may have at most {megabytesMax} MB together");
     }
 
     /// <summary>Looks up the sketch key that an argument names. Unlike other data types, a sketch must be created explicitly before it is used.</summary>

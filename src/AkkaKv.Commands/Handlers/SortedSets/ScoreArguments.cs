@@ -19,8 +19,7 @@ internal static class ScoreArguments
             return true;
         }
 
-        context.Reply.Error(CommonErrorReplies.NotAFloat);
-        return false;
+        return context.Refuse(CommonErrorReplies.NotAFloat);
     }
 
     /// <summary>Parses a floating-point argument like <see cref="TryReadDouble"/>, but leaves the error reply to the caller.</summary>
@@ -43,8 +42,7 @@ internal static class ScoreArguments
         if (!TryReadLimit(context, minIndex, out double min, out bool withoutMin)
             || !TryReadLimit(context, maxIndex, out double max, out bool withoutMax))
         {
-            context.Reply.Error(InvalidScoreRange);
-            return false;
+            return context.Refuse(InvalidScoreRange);
         }
 
         range = new ScoreRange(min, max, withoutMin, withoutMax);
@@ -61,8 +59,7 @@ internal static class ScoreArguments
         }
 
         range = default;
-        context.Reply.Error(InvalidMemberRange);
-        return false;
+        return context.Refuse(InvalidMemberRange);
     }
 
     private static bool TryReadLimit(CommandContext context, int index, out double value, out bool excluded)

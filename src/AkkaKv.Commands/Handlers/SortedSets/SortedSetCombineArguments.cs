@@ -155,8 +155,7 @@ internal sealed class SortedSetCombineArguments
             {
                 if (!DecimalNumber.TryParse(context.Args[i + 1], out long limit) || limit < 0)
                 {
-                    context.Reply.Error("ERR LIMIT can't be negative"u8);
-                    return false;
+                    return context.Refuse("ERR LIMIT can't be negative"u8);
                 }
 
                 Limit = limit;
@@ -164,8 +163,7 @@ internal sealed class SortedSetCombineArguments
             }
             else
             {
-                context.Reply.Error(CommonErrorReplies.Syntax);
-                return false;
+                return context.Refuse(CommonErrorReplies.Syntax);
             }
         }
 
@@ -178,8 +176,7 @@ internal sealed class SortedSetCombineArguments
         {
             if (!context.TryParseDouble(first + i, out double weight))
             {
-                context.Reply.Error("ERR weight value is not a float"u8);
-                return false;
+                return context.Refuse("ERR weight value is not a float"u8);
             }
 
             Sources[i] = Sources[i] with { Weight = weight };

@@ -16,15 +16,13 @@ internal readonly record struct SortedSetMultiPopArguments(int FirstKey, int Key
         request = default;
         if (!DecimalNumber.TryParse(context.Args[numkeysIndex], out long keys) || keys < 1)
         {
-            context.Reply.Error("ERR numkeys should be greater than 0"u8);
-            return false;
+            return context.Refuse("ERR numkeys should be greater than 0"u8);
         }
 
         long where = numkeysIndex + 1 + Math.Min(keys, context.Args.Count);
         if (where >= context.Args.Count || !TryReadEnd(context, (int)where, out bool fromTop))
         {
-            context.Reply.Error(CommonErrorReplies.Syntax);
-            return false;
+            return context.Refuse(CommonErrorReplies.Syntax);
         }
 
         long count = -1;
@@ -32,14 +30,12 @@ internal readonly record struct SortedSetMultiPopArguments(int FirstKey, int Key
         {
             if (count != -1 || i + 1 == context.Args.Count || !context.IsWord(i, "COUNT"u8))
             {
-                context.Reply.Error(CommonErrorReplies.Syntax);
-                return false;
+                return context.Refuse(CommonErrorReplies.Syntax);
             }
 
             if (!DecimalNumber.TryParse(context.Args[i + 1], out count) || count < 1)
             {
-                context.Reply.Error("ERR count should be greater than 0"u8);
-                return false;
+                return context.Refuse("ERR count should be greater than 0"u8);
             }
         }
 

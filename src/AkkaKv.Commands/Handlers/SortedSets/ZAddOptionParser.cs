@@ -45,8 +45,7 @@ internal static class ZAddOptionParser
         int rest = context.Args.Count - first;
         if (rest == 0 || rest % 2 != 0)
         {
-            context.Reply.Error(CommonErrorReplies.Syntax);
-            return false;
+            return context.Refuse(CommonErrorReplies.Syntax);
         }
 
         return AreCompatible(context, flags, rest / 2);
@@ -58,20 +57,17 @@ internal static class ZAddOptionParser
         bool onlyNew = (flags & ZAddFlags.OnlyNew) != 0;
         if (onlyNew && (flags & ZAddFlags.OnlyPresent) != 0)
         {
-            context.Reply.Error("ERR XX and NX options at the same time are not compatible"u8);
-            return false;
+            return context.Refuse("ERR XX and NX options at the same time are not compatible"u8);
         }
 
         if ((onlyNew && (flags & Direction) != 0) || (flags & Direction) == Direction)
         {
-            context.Reply.Error("ERR GT, LT, and/or NX options at the same time are not compatible"u8);
-            return false;
+            return context.Refuse("ERR GT, LT, and/or NX options at the same time are not compatible"u8);
         }
 
         if ((flags & ZAddFlags.Increment) != 0 && members > 1)
         {
-            context.Reply.Error("ERR INCR option supports a single increment-element pair"u8);
-            return false;
+            return context.Refuse("ERR INCR option supports a single increment-element pair"u8);
         }
 
         return true;

@@ -102,8 +102,7 @@ internal ref struct ZRangeArguments
             }
             else
             {
-                context.Reply.Error(CommonErrorReplies.Syntax);
-                return false;
+                return context.Refuse(CommonErrorReplies.Syntax);
             }
         }
 
@@ -135,14 +134,12 @@ internal ref struct ZRangeArguments
     {
         if (_limit != -1 && Kind == ZRangeKind.Rank)
         {
-            context.Reply.Error("ERR syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX"u8);
-            return false;
+            return context.Refuse("ERR syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX"u8);
         }
 
         if (WithScores && Kind == ZRangeKind.Member)
         {
-            context.Reply.Error("ERR syntax error, WITHSCORES not supported in combination with BYLEX"u8);
-            return false;
+            return context.Refuse("ERR syntax error, WITHSCORES not supported in combination with BYLEX"u8);
         }
 
         return true;

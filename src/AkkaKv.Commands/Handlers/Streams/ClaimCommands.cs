@@ -177,8 +177,7 @@ internal static class ClaimCommands
             return true;
         }
 
-        context.Reply.Error(error);
-        return false;
+        return context.Refuse(error);
     }
 
     /// <summary>
@@ -229,8 +228,7 @@ internal static class ClaimCommands
 
                 if (count is < 1 or > CountMax)
                 {
-                    context.Reply.Error("ERR COUNT must be > 0"u8);
-                    return false;
+                    return context.Refuse("ERR COUNT must be > 0"u8);
                 }
             }
             else if (context.IsWord(i, "JUSTID"u8))
@@ -239,8 +237,7 @@ internal static class ClaimCommands
             }
             else
             {
-                context.Reply.Error(CommonErrorReplies.Syntax);
-                return false;
+                return context.Refuse(CommonErrorReplies.Syntax);
             }
         }
 

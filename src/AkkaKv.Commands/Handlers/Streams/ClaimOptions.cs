@@ -92,7 +92,6 @@ internal struct ClaimOptions
             return context.TryReadId(++index, out LastId);
         }
 
-        context.Reply.Error($"ERR Unrecognized XCLAIM option '{StreamReplies.Shown(context.Args[index])}'");
-        return false;
+        return context.Refuse($"ERR Unrecognized XCLAIM option '{StreamReplies.Shown(context.Args[index])}'");
     }
 }

@@ -269,8 +269,7 @@ internal static class ConsumerGroupCommands
 
                 if (entriesRead < StreamGroup.UnknownEntriesRead)
                 {
-                    context.Reply.Error("ERR value for ENTRIESREAD must be positive or -1"u8);
-                    return false;
+                    return context.Refuse("ERR value for ENTRIESREAD must be positive or -1"u8);
                 }
             }
             else

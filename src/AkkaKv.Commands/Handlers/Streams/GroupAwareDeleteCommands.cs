@@ -110,8 +110,7 @@ internal static class GroupAwareDeleteCommands
 
             if (!context.IsWord(i, "IDS"u8) || i + 1 == context.Args.Count)
             {
-                context.Reply.Error(CommonErrorReplies.Syntax);
-                return false;
+                return context.Refuse(CommonErrorReplies.Syntax);
             }
 
             if (!StreamIdListArgument.TryRead(

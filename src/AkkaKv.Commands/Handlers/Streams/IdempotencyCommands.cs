@@ -151,8 +151,7 @@ internal static class IdempotencyCommands
 
         if (!entry.Exists)
         {
-            context.Reply.Error(CommonErrorReplies.NoSuchKey);
-            return false;
+            return context.Refuse(CommonErrorReplies.NoSuchKey);
         }
 
         stream = context.Database.EditStream(entry);
@@ -166,8 +165,7 @@ internal static class IdempotencyCommands
         maxSize = 0;
         if (context.Args.Count == 2)
         {
-            context.Reply.Error("ERR At least one parameter must be specified"u8);
-            return false;
+            return context.Refuse("ERR At least one parameter must be specified"u8);
         }
 
         for (int i = 2; i < context.Args.Count; i += 2)
@@ -175,15 +173,13 @@ internal static class IdempotencyCommands
             bool isDuration = context.IsWord(i, "IDMP-DURATION"u8);
             if (i + 1 == context.Args.Count || (!isDuration && !context.IsWord(i, "IDMP-MAXSIZE"u8)))
             {
-                context.Reply.Error(CommonErrorReplies.Syntax);
-                return false;
+                return context.Refuse(CommonErrorReplies.Syntax);
             }
 
             ref int limit = ref isDuration ? ref durationSeconds : ref maxSize;
             if (limit > 0)
             {
-                context.Reply.Error(isDuration ? "ERR IDMP-DURATION specified multiple times"u8 : "ERR IDMP-MAXSIZE specified multiple times"u8);
-                return false;
+                return context.Refuse(isDuration ? "ERR IDMP-DURATION specified multiple times"u8 : "ERR IDMP-MAXSIZE specified multiple times"u8);
             }
 
             if (!context.TryReadInteger(i + 1, out long value))

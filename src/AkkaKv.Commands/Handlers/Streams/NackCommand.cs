@@ -77,8 +77,7 @@ internal static class NackCommand
 
                 if (count < 0)
                 {
-                    context.Reply.Error("ERR Invalid RETRYCOUNT value, must be >= 0"u8);
-                    return false;
+                    return context.Refuse("ERR Invalid RETRYCOUNT value, must be >= 0"u8);
                 }
 
                 retryCount = count;
@@ -89,8 +88,7 @@ internal static class NackCommand
             }
             else
             {
-                context.Reply.Error($"ERR Unrecognized XNACK option '{StreamReplies.Shown(context.Args[i])}'");
-                return false;
+                return context.Refuse($"ERR Unrecognized XNACK option '{StreamReplies.Shown(context.Args[i])}'");
             }
         }
 

@@ -18,14 +18,12 @@ internal readonly record struct StreamIdListArgument(int First, int Count)
         ids = default;
         if (!DecimalNumber.TryParse(context.Args[index + 1], out long count) || count < 1 || count > countMax)
         {
-            context.Reply.Error(badCount);
-            return false;
+            return context.Refuse(badCount);
         }
 
         if (count > context.Args.Count - index - 2)
         {
-            context.Reply.Error(tooFewIds);
-            return false;
+            return context.Refuse(tooFewIds);
         }
 
         ids = new StreamIdListArgument(index + 2, (int)count);

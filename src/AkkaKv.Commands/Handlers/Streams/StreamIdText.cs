@@ -21,8 +21,7 @@ internal static class StreamIdText
             return true;
         }
 
-        context.Reply.Error(Invalid);
-        return false;
+        return context.Refuse(Invalid);
     }
 
     /// <summary>As <see cref="TryReadId"/>, with "-" for the smallest id and "+" for the largest.</summary>
@@ -33,8 +32,7 @@ internal static class StreamIdText
             return true;
         }
 
-        context.Reply.Error(Invalid);
-        return false;
+        return context.Refuse(Invalid);
     }
 
     /// <summary>
@@ -47,8 +45,7 @@ internal static class StreamIdText
             return true;
         }
 
-        context.Reply.Error(Invalid);
-        return false;
+        return context.Refuse(Invalid);
     }
 
     /// <summary>Parses the start of a stream range: "-" or an entry id. A "(" before the id excludes it from the range.</summary>
@@ -64,8 +61,7 @@ internal static class StreamIdText
             return true;
         }
 
-        context.Reply.Error("ERR invalid start ID for the interval"u8);
-        return false;
+        return context.Refuse("ERR invalid start ID for the interval"u8);
     }
 
     /// <summary>Parses the end of a stream range. An id without a sequence number means the last possible id in that millisecond.</summary>
@@ -81,8 +77,7 @@ internal static class StreamIdText
             return true;
         }
 
-        context.Reply.Error("ERR invalid end ID for the interval"u8);
-        return false;
+        return context.Refuse("ERR invalid end ID for the interval"u8);
     }
 
     /// <summary>Parses a whole text as an entry id. As in C, a zero byte ends the text.</summary>
@@ -139,8 +134,7 @@ internal static class StreamIdText
             return true;
         }
 
-        context.Reply.Error(Invalid);
-        return false;
+        return context.Refuse(Invalid);
     }
 
     /// <summary>Tries Redis's strict number format first, then that of C's strtoull, which allows leading blanks, a sign and leading zeros.</summary>

@@ -108,8 +108,7 @@ internal static class StreamInfoCommands
 
         if (!entry.Exists)
         {
-            context.Reply.Error(CommonErrorReplies.NoSuchKey);
-            return false;
+            return context.Refuse(CommonErrorReplies.NoSuchKey);
         }
 
         stream = context.Database.ReadStream(entry);

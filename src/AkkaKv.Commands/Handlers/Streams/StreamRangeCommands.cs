@@ -51,8 +51,7 @@ internal static class StreamRangeCommands
         {
             if (i + 1 == context.Args.Count || !context.IsWord(i, "COUNT"u8))
             {
-                context.Reply.Error(CommonErrorReplies.Syntax);
-                return false;
+                return context.Refuse(CommonErrorReplies.Syntax);
             }
 
             if (!context.TryReadInteger(i + 1, out long given))

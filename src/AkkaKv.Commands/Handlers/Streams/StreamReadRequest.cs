@@ -52,14 +52,12 @@ internal struct StreamReadRequest
 
         if (request.FirstKey == 0)
         {
-            context.Reply.Error(CommonErrorReplies.Syntax);
-            return false;
+            return context.Refuse(CommonErrorReplies.Syntax);
         }
 
         if (isForGroup && request.GroupArgument == 0)
         {
-            context.Reply.Error("ERR Missing GROUP option for XREADGROUP"u8);
-            return false;
+            return context.Refuse("ERR Missing GROUP option for XREADGROUP"u8);
         }
 
         return true;
@@ -130,7 +128,7 @@ internal struct StreamReadRequest
         {
             id = entry.Exists && context.Database.ReadStream(entry).LastPresentId.TryPrevious(out StreamId previous) ? previous : StreamId.Min;
             return !IsForGroup
-                || Refuse(context, "ERR The + ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by specifying a "u8
+                || context.Refuse("ERR The + ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by specifying a "u8
                     + "proper ID, or use the > ID to get new messages. The + ID would just return an empty result set."u8);
         }
 
@@ -155,8 +153,7 @@ internal struct StreamReadRequest
             // In a script, other blocking commands just do not block, but Redis 7.0 refuses XREAD and XREADGROUP with BLOCK.
             if (context.IsInScript && !context.Settings.RepliesAsRedis8)
             {
-                context.Reply.Error($"ERR {CommonErrorReplies.Shown(context.Args[0])} command is not allowed with BLOCK option from scripts");
-                return false;
+                return context.Refuse($"ERR {CommonErrorReplies.Shown(context.Args[0])} command is not allowed with BLOCK option from scripts");
             }
 
             Waits = true;
@@ -168,8 +165,8 @@ internal struct StreamReadRequest
             Claims = true;
             return IsForGroup
                 ? ClaimCommands.TryReadNumber(context, ++index, "ERR min-idle-time is not an integer or out of range"u8, out MinIdleMs)
-                    && (MinIdleMs >= 0 || Refuse(context, "ERR min-idle-time must be a positive integer"u8))
-                : Refuse(context, "ERR The CLAIM option is only supported by XREADGROUP. You called XREAD instead."u8);
+                    && (MinIdleMs >= 0 || context.Refuse("ERR min-idle-time must be a positive integer"u8))
+                : context.Refuse("ERR The CLAIM option is only supported by XREADGROUP. You called XREAD instead."u8);
         }
 
         if (left > 0 && context.IsWord(index, "COUNT"u8))
@@ -192,29 +189,23 @@ internal struct StreamReadRequest
                 ? "ERR Unbalanced XREAD list of streams: for each stream key an ID or '$' must be specified."u8
                 : IsForGroup ? "ERR Unbalanced 'xreadgroup' list of streams: for each stream key an ID or '>' must be specified."u8
                 : "ERR Unbalanced 'xread' list of streams: for each stream key an ID, '+', or '$' must be specified."u8;
-            return Refuse(context, error);
+            return context.Refuse(error);
         }
 
         if (left > 1 && context.IsWord(index, "GROUP"u8))
         {
             GroupArgument = index + 1;
             index += 2;
-            return IsForGroup || Refuse(context, "ERR The GROUP option is only supported by XREADGROUP. You called XREAD instead."u8);
+            return IsForGroup || context.Refuse("ERR The GROUP option is only supported by XREADGROUP. You called XREAD instead."u8);
         }
 
         if (context.IsWord(index, "NOACK"u8))
         {
             NoAck = true;
-            return IsForGroup || Refuse(context, "ERR The NOACK option is only supported by XREADGROUP. You called XREAD instead."u8);
+            return IsForGroup || context.Refuse("ERR The NOACK option is only supported by XREADGROUP. You called XREAD instead."u8);
         }
 
-        return Refuse(context, CommonErrorReplies.Syntax);
-    }
-
-    private static bool Refuse(CommandContext context, ReadOnlySpan<byte> error)
-    {
-        context.Reply.Error(error);
-        return false;
+        return context.Refuse(CommonErrorReplies.Syntax);
     }
 
     private static bool IsText(ReadOnlySpan<byte> argument, ReadOnlySpan<byte> text) =>

@@ -257,8 +257,7 @@ internal static class StreamWriteCommands
         id = options.Id;
         if (lastId == StreamId.Max)
         {
-            context.Reply.Error("ERR The stream has exhausted the last possible ID, unable to add more items"u8);
-            return false;
+            return context.Refuse("ERR The stream has exhausted the last possible ID, unable to add more items"u8);
         }
 
         if (options.IsAutomatic)
@@ -281,8 +280,7 @@ internal static class StreamWriteCommands
             return true;
         }
 
-        context.Reply.Error(IdTooSmall);
-        return false;
+        return context.Refuse(IdTooSmall);
     }
 
     /// <summary>Propagates XADD or XTRIM in a deterministic form: a generated entry id is written out, and an approximate trim becomes an exact one.</summary>
@@ -338,8 +336,7 @@ internal static class StreamWriteCommands
 
                 if (added < 0)
                 {
-                    context.Reply.Error("ERR entries_added must be positive"u8);
-                    return false;
+                    return context.Refuse("ERR entries_added must be positive"u8);
                 }
 
                 entriesAdded = added;
@@ -353,14 +350,12 @@ internal static class StreamWriteCommands
 
                 if (id < maxDeletedId)
                 {
-                    context.Reply.Error("ERR The ID specified in XSETID is smaller than the provided max_deleted_entry_id"u8);
-                    return false;
+                    return context.Refuse("ERR The ID specified in XSETID is smaller than the provided max_deleted_entry_id"u8);
                 }
             }
             else
             {
-                context.Reply.Error(CommonErrorReplies.Syntax);
-                return false;
+                return context.Refuse(CommonErrorReplies.Syntax);
             }
         }
 

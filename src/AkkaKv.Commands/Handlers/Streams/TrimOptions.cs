@@ -92,8 +92,7 @@ internal struct TrimOptions
 
                 if (given < 0)
                 {
-                    context.Reply.Error("ERR The LIMIT argument must be >= 0."u8);
-                    return false;
+                    return context.Refuse("ERR The LIMIT argument must be >= 0."u8);
                 }
 
                 limit = given;
@@ -120,16 +119,14 @@ internal struct TrimOptions
                 // A master may send IDMP or IDMPAUTO with an explicit id, because Redis propagates them with the id that it chose.
                 if (options.ProducerArgument > 0 && !context.IsReplicated)
                 {
-                    context.Reply.Error("ERR syntax error, IDMP/IDMPAUTO can be used only with auto-generated IDs"u8);
-                    return false;
+                    return context.Refuse("ERR syntax error, IDMP/IDMPAUTO can be used only with auto-generated IDs"u8);
                 }
 
                 break;
             }
             else
             {
-                context.Reply.Error(CommonErrorReplies.Syntax);
-                return false;
+                return context.Refuse(CommonErrorReplies.Syntax);
             }
         }
 
@@ -140,24 +137,21 @@ internal struct TrimOptions
     {
         if (ProducerArgument > 0)
         {
-            context.Reply.Error("ERR syntax error, IDMP/IDMPAUTO specified multiple times"u8);
-            return false;
+            return context.Refuse("ERR syntax error, IDMP/IDMPAUTO specified multiple times"u8);
         }
 
         DerivesIdempotentId = context.IsWord(index, "IDMPAUTO"u8);
         ProducerArgument = ++index;
         if (context.Args[index].IsEmpty)
         {
-            context.Reply.Error(DerivesIdempotentId
+            return context.Refuse(DerivesIdempotentId
                 ? "ERR syntax error, IDMPAUTO requires a non-empty producer ID"u8
                 : "ERR syntax error, IDMP requires a non-empty producer ID"u8);
-            return false;
         }
 
         if (!DerivesIdempotentId && context.Args[++index].IsEmpty)
         {
-            context.Reply.Error("ERR syntax error, IDMP requires a non-empty idempotent ID"u8);
-            return false;
+            return context.Refuse("ERR syntax error, IDMP requires a non-empty idempotent ID"u8);
         }
 
         return true;
@@ -167,8 +161,7 @@ internal struct TrimOptions
     {
         if (Trims)
         {
-            context.Reply.Error("ERR syntax error, MAXLEN and MINID options at the same time are not compatible"u8);
-            return false;
+            return context.Refuse("ERR syntax error, MAXLEN and MINID options at the same time are not compatible"u8);
         }
 
         bool isLength = context.IsWord(index, "MAXLEN"u8);
@@ -193,8 +186,7 @@ internal struct TrimOptions
 
         if (maxLength < 0)
         {
-            context.Reply.Error("ERR The MAXLEN argument must be >= 0."u8);
-            return false;
+            return context.Refuse("ERR The MAXLEN argument must be >= 0."u8);
         }
 
         Trim = new StreamTrimOptions(maxLength, default, isApproximate, 0);
@@ -205,14 +197,12 @@ internal struct TrimOptions
     {
         if (limit > 0 && !Trims)
         {
-            context.Reply.Error("ERR syntax error, LIMIT cannot be used without specifying a trimming strategy"u8);
-            return false;
+            return context.Refuse("ERR syntax error, LIMIT cannot be used without specifying a trimming strategy"u8);
         }
 
         if (!isAdd && !Trims)
         {
-            context.Reply.Error("ERR syntax error, XTRIM must be called with a trimming strategy"u8);
-            return false;
+            return context.Refuse("ERR syntax error, XTRIM must be called with a trimming strategy"u8);
         }
 
         // A replicated command gets no default LIMIT, because the master propagates exactly the stream trim that it performed.
@@ -223,8 +213,7 @@ internal struct TrimOptions
 
         if (limit is not null && !Trim.IsApproximate)
         {
-            context.Reply.Error("ERR syntax error, LIMIT cannot be used without the special ~ option"u8);
-            return false;
+            return context.Refuse("ERR syntax error, LIMIT cannot be used without the special ~ option"u8);
         }
 
         if (Trim.IsApproximate)

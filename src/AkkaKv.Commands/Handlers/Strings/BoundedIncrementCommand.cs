@@ -115,8 +115,7 @@ internal static class BoundedIncrementCommand
             return true;
         }
 
-        context.Reply.Error($"ERR {name} is not an integer or out of range");
-        return false;
+        return context.Refuse($"ERR {name} is not an integer or out of range");
     }
 
     private static bool TryReadBound(CommandContext context, int argument, string name, ref ExtendedFloat bound)
@@ -126,8 +125,7 @@ internal static class BoundedIncrementCommand
             return true;
         }
 
-        context.Reply.Error($"ERR {name} is not a valid float");
-        return false;
+        return context.Refuse($"ERR {name} is not a valid float");
     }
 
     /// <summary>
@@ -140,8 +138,7 @@ internal static class BoundedIncrementCommand
         expireAtMs = Database.NoExpiry;
         if (!hasRange || (request.KeepsOldExpiry && !request.Expiry.HasExpiry))
         {
-            context.Reply.Error(hasRange ? "ERR ENX flag requires an expiration"u8 : "ERR LBOUND can't be greater than UBOUND"u8);
-            return false;
+            return context.Refuse(hasRange ? "ERR ENX flag requires an expiration"u8 : "ERR LBOUND can't be greater than UBOUND"u8);
         }
 
         return StringSetCommands.TryReadExpiry(context, request.Expiry, out expireAtMs) && context.TryWriteString(context.Args[1], out entry);

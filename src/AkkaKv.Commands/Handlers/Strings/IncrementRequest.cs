@@ -50,8 +50,7 @@ internal struct IncrementRequest
             ReadOnlySpan<byte> error = i + 1 < context.Args.Count ? request.ReadPair(context, i++) : CommonErrorReplies.Syntax;
             if (!error.IsEmpty)
             {
-                context.Reply.Error(error);
-                return false;
+                return context.Refuse(error);
             }
         }
 

@@ -77,15 +77,13 @@ internal static class LcsCommand
             }
             else
             {
-                context.Reply.Error(CommonErrorReplies.Syntax);
-                return false;
+                return context.Refuse(CommonErrorReplies.Syntax);
             }
         }
 
         if (options.Runs && options.LengthOnly)
         {
-            context.Reply.Error("ERR If you want both the length and indexes, please just use IDX."u8);
-            return false;
+            return context.Refuse("ERR If you want both the length and indexes, please just use IDX."u8);
         }
 
         return true;

@@ -86,21 +86,18 @@ internal static class MSetCommands
         (end, options) = (0, default);
         if (!DecimalNumber.TryParse(context.Args[1], out long count) || count is < 1 or > int.MaxValue)
         {
-            context.Reply.Error("ERR invalid numkeys value"u8);
-            return false;
+            return context.Refuse("ERR invalid numkeys value"u8);
         }
 
         if (count * 2 > context.Args.Count - 2)
         {
-            context.Reply.Error("ERR wrong number of key-value pairs"u8);
-            return false;
+            return context.Refuse("ERR wrong number of key-value pairs"u8);
         }
 
         end = 2 + ((int)count * 2);
         if (!SetAndGetExOptions.TryParseMultiSet(context.Args, end, mixesTimes: context.IsReplicated, out options))
         {
-            context.Reply.Error(CommonErrorReplies.Syntax);
-            return false;
+            return context.Refuse(CommonErrorReplies.Syntax);
         }
 
         return true;

@@ -35,8 +35,7 @@ internal static class StringCommandHelpers
             return true;
         }
 
-        context.Reply.Error(CommonErrorReplies.StringTooLong);
-        return false;
+        return context.Refuse(CommonErrorReplies.StringTooLong);
     }
 
     /// <summary>Replaces a key's whole value. Shared by all forms of SET.</summary>
@@ -121,7 +120,6 @@ internal static class StringCommandHelpers
             return true;
         }
 
-        context.Reply.Error(CommonErrorReplies.WrongType);
-        return false;
+        return context.Refuse(CommonErrorReplies.WrongType);
     }
 }

@@ -31,8 +31,7 @@ internal static class StringComparisonCondition
 
         if (argument.Length != DigestLength)
         {
-            context.Reply.Error("ERR must be exactly 16 hexadecimal characters"u8);
-            return false;
+            return context.Refuse("ERR must be exactly 16 hexadecimal characters"u8);
         }
 
         Span<byte> digest = stackalloc byte[DigestLength];

@@ -54,8 +54,7 @@ internal static class VectorArguments
     /// <summary>Writes the error reply for a vector whose number of dimensions differs from the vector set's, and returns false.</summary>
     public static bool RefuseDimensions(this CommandContext context, int given, VectorSetParameters shape)
     {
-        context.Reply.Error($"ERR Vector dimension mismatch - got {given} but set has {shape.Dimensions}");
-        return false;
+        return context.Refuse($"ERR Vector dimension mismatch - got {given} but set has {shape.Dimensions}");
     }
 
     public static bool RequireProjectable(this CommandContext context, int given, VectorSetParameters shape)

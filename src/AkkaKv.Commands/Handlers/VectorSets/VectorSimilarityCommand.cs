@@ -194,13 +194,12 @@ internal static class VectorSimilarityCommand
             return true;
         }
 
-        context.Reply.Error(problem switch
+        return context.Refuse(problem switch
         {
             FilterCompileError.TooLong => $"ERR FILTER expression is longer than {CompiledFilterExpression.LengthMax} bytes",
             FilterCompileError.TooManyTokens => $"ERR FILTER expression has more than {CompiledFilterExpression.TokensMax} operands, operators and parentheses",
             FilterCompileError.TooDeep => $"ERR FILTER expression is nested more than {CompiledFilterExpression.DepthMax} levels deep",
             _ => $"ERR syntax error in FILTER expression near: {Encoding.Latin1.GetString(filter[errorAt..])}",
         });
-        return false;
     }
 }
