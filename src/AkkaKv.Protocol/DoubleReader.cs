@@ -31,8 +31,7 @@ public static class DoubleReader
     /// </summary>
     public static bool TryParseLimit(ReadOnlySpan<byte> text, out double value)
     {
-        int end = text.IndexOf((byte)0);
-        text = end < 0 ? text : text[..end];
+        text = CString.Of(text);
         return Read(text, out value, out _) == text.Length && !double.IsNaN(value);
     }
 
@@ -42,8 +41,7 @@ public static class DoubleReader
     /// </summary>
     public static bool TryParseWeight(ReadOnlySpan<byte> text, out double value)
     {
-        int end = text.IndexOf((byte)0);
-        text = end < 0 ? text : text[..end];
+        text = CString.Of(text);
         return Read(text, out value, out bool outOfRange) == text.Length && !outOfRange && !double.IsNaN(value);
     }
 

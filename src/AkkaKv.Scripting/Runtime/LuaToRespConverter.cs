@@ -70,12 +70,12 @@ internal readonly struct LuaToRespConverter(nint state, ReplyWriter reply, int s
     {
         if (PushField("err"u8, LuaType.String))
         {
-            reply.Error(UpToZero(ToBytes(state, -1)).TrimEnd("\r\n"u8));
+            reply.Error(CString.Of(ToBytes(state, -1)).TrimEnd("\r\n"u8));
             Pop(state, 1);
         }
         else if (PushField("ok"u8, LuaType.String))
         {
-            WriteStatus(UpToZero(ToBytes(state, -1)));
+            WriteStatus(CString.Of(ToBytes(state, -1)));
             Pop(state, 1);
         }
         else if (PushField("double"u8, LuaType.Number))
@@ -124,13 +124,6 @@ internal readonly struct LuaToRespConverter(nint state, ReplyWriter reply, int s
 
         Pop(state, 1);
         return false;
-    }
-
-    /// <summary>Error and status replies are C strings in Redis, so a zero byte ends them.</summary>
-    private static ReadOnlySpan<byte> UpToZero(ReadOnlySpan<byte> text)
-    {
-        int end = text.IndexOf((byte)0);
-        return end < 0 ? text : text[..end];
     }
 
     private void WriteStatus(ReadOnlySpan<byte> text)

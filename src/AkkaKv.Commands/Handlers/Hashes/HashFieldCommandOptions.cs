@@ -46,11 +46,7 @@ internal struct HashFieldCommandOptions
     public HsetexExistenceCondition OfFields { get; private set; }
 
     /// <summary>The error for an unknown option. Redis quotes it up to its first zero byte.</summary>
-    public static string Unknown(ReadOnlySpan<byte> word)
-    {
-        int end = word.IndexOf((byte)0);
-        return "ERR unknown argument: " + Encoding.Latin1.GetString(end < 0 ? word : word[..end]);
-    }
+    public static string Unknown(ReadOnlySpan<byte> word) => "ERR unknown argument: " + Encoding.Latin1.GetString(CString.Of(word));
 
     /// <summary>Reads the options of HSETEX (<paramref name="forSet"/>) or HGETEX. On failure the error is written and false returned.</summary>
     public static bool TryRead(CommandContext context, bool forSet, out HashFieldCommandOptions options)

@@ -46,8 +46,7 @@ public static class ExpiryCondition
             if (condition == ExpiryConditions.None)
             {
                 // As in Redis, the error message shows the unsupported option only up to its first zero byte.
-                int end = word.IndexOf((byte)0);
-                return "ERR Unsupported option " + Encoding.Latin1.GetString(end < 0 ? word : word[..end]);
+                return "ERR Unsupported option " + Encoding.Latin1.GetString(CString.Of(word));
             }
 
             conditions |= condition;

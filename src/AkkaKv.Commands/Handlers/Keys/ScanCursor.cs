@@ -20,8 +20,7 @@ public static class ScanCursor
         }
 
         cursor = 0;
-        int end = text.IndexOf((byte)0);
-        text = end < 0 ? text : text[..end];
+        text = CString.Of(text);
         ReadOnlySpan<byte> number = text.TrimStart(" \t\n\v\f\r"u8);
         return !number.IsEmpty && !(DecimalNumber.TryParse(text, out long signed) && signed < 0) && TryParse(number, out cursor);
     }
@@ -30,8 +29,7 @@ public static class ScanCursor
     public static bool TryParse(ReadOnlySpan<byte> text, out ulong cursor)
     {
         cursor = 0;
-        int end = text.IndexOf((byte)0);
-        text = end < 0 ? text : text[..end];
+        text = CString.Of(text);
         if (text.IsEmpty)
         {
             return true;

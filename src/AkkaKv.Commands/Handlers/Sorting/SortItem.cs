@@ -1,3 +1,5 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Commands.Handlers.Sorting;
 
 /// <summary>An element to sort.</summary>
@@ -47,11 +49,5 @@ internal sealed class SortOrder(SortRequest request) : IComparer<SortItem>
     /// </summary>
     private int CompareTexts(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right) => request.Target > 0
         ? left.SequenceCompareTo(right)
-        : UpToZero(left).SequenceCompareTo(UpToZero(right));
-
-    private static ReadOnlySpan<byte> UpToZero(ReadOnlySpan<byte> text)
-    {
-        int end = text.IndexOf((byte)0);
-        return end < 0 ? text : text[..end];
-    }
+        : CString.Of(left).SequenceCompareTo(CString.Of(right));
 }

@@ -4,6 +4,7 @@ using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Hashes;
 using AkkaKv.Platform;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Sorting;
 
@@ -39,7 +40,7 @@ internal static class SortPattern
 
         ReadOnlySpan<byte> behind = pattern[(position + 1)..];
         ReadOnlySpan<byte> field = default;
-        int arrow = UpToZero(behind).IndexOf("->"u8);
+        int arrow = CString.Of(behind).IndexOf("->"u8);
         bool hasField = arrow >= 0 && arrow + 2 < behind.Length && behind[arrow + 2] != 0;
         if (hasField)
         {
@@ -75,11 +76,5 @@ internal static class SortPattern
     }
 
     /// <summary>The index of the first asterisk in a SORT BY or GET pattern, or -1. As in Redis, the search stops at a zero byte.</summary>
-    private static int IndexOfAsterisk(ReadOnlySpan<byte> pattern) => UpToZero(pattern).IndexOf((byte)'*');
-
-    private static ReadOnlySpan<byte> UpToZero(ReadOnlySpan<byte> text)
-    {
-        int end = text.IndexOf((byte)0);
-        return end < 0 ? text : text[..end];
-    }
+    private static int IndexOfAsterisk(ReadOnlySpan<byte> pattern) => CString.Of(pattern).IndexOf((byte)'*');
 }

@@ -95,8 +95,7 @@ internal static class StreamIdText
             return false;
         }
 
-        int end = text.IndexOf((byte)0);
-        text = end < 0 ? text : text[..end];
+        text = CString.Of(text);
         if (text.SequenceEqual("-"u8) || text.SequenceEqual("+"u8))
         {
             id = text[0] == '-' ? StreamId.Min : StreamId.Max;
