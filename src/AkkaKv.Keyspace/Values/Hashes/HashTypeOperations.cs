@@ -101,12 +101,7 @@ internal sealed unsafe class HashTypeOperations : HashTableValueOperations, ICol
         output.AddToBatch(field.Key, field.Block.Value);
     }
 
-    public StoredValueHandle CreateEmpty(Database database, ReadOnlySpan<byte> key)
-    {
-        Span<byte> empty = stackalloc byte[Listpack.EmptySize];
-        Listpack.Initialize(empty);
-        return database.Create(key, Type, ValueLayout.Packed, empty);
-    }
+    public StoredValueHandle CreateEmpty(Database database, ReadOnlySpan<byte> key) => database.Create(key, Type, ValueLayout.Packed, Listpack.Empty);
 
     public void Reserve(StoredValueHandle location, long count, long room, EncodingLimits limits) => new HashEditor(location).Reserve(room);
 

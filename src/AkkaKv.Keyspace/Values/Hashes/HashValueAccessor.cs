@@ -15,10 +15,6 @@ public static class HashValueAccessor
     public static HashEditor EditHash(this Database database, KeyValueEntry entry) => new(database.LocationOf(entry));
 
     /// <summary>Adds a new key with an empty hash; the caller puts something into it or removes the key.</summary>
-    public static HashEditor CreateHash(this Database database, ReadOnlySpan<byte> key)
-    {
-        Span<byte> empty = stackalloc byte[Listpack.EmptySize];
-        Listpack.Initialize(empty);
-        return new HashEditor(database.Create(key, DataType.Hash, ValueLayout.Packed, empty));
-    }
+    public static HashEditor CreateHash(this Database database, ReadOnlySpan<byte> key) =>
+        new HashEditor(database.Create(key, DataType.Hash, ValueLayout.Packed, Listpack.Empty));
 }

@@ -88,12 +88,7 @@ internal sealed unsafe class ListTypeOperations : ValueTypeOperations, IIncremen
         return new ListCommandRewriter();
     }
 
-    public StoredValueHandle CreateEmpty(Database database, ReadOnlySpan<byte> key)
-    {
-        Span<byte> empty = stackalloc byte[Listpack.EmptySize];
-        Listpack.Initialize(empty);
-        return database.Create(key, Type, ValueLayout.Packed, empty);
-    }
+    public StoredValueHandle CreateEmpty(Database database, ReadOnlySpan<byte> key) => database.Create(key, Type, ValueLayout.Packed, Listpack.Empty);
 
     public void Reserve(StoredValueHandle location, long count, long room, EncodingLimits limits)
     {

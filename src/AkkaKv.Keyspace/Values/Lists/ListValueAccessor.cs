@@ -16,10 +16,6 @@ public static class ListValueAccessor
     public static ListEditor EditList(this Database database, KeyValueEntry entry) => new(database.LocationOf(entry));
 
     /// <summary>Adds a new key with an empty list; the caller puts something into it or removes the key.</summary>
-    public static ListEditor CreateList(this Database database, ReadOnlySpan<byte> key)
-    {
-        Span<byte> empty = stackalloc byte[Listpack.EmptySize];
-        Listpack.Initialize(empty);
-        return new ListEditor(database.Create(key, DataType.List, ValueLayout.Packed, empty));
-    }
+    public static ListEditor CreateList(this Database database, ReadOnlySpan<byte> key) =>
+        new ListEditor(database.Create(key, DataType.List, ValueLayout.Packed, Listpack.Empty));
 }

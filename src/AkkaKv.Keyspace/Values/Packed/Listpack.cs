@@ -24,13 +24,11 @@ internal static class Listpack
     private const int CountAt = 4;
     private const int UnknownCount = ushort.MaxValue;
 
+    /// <summary>A listpack without entries.</summary>
+    public static ReadOnlySpan<byte> Empty => [EmptySize, 0, 0, 0, 0, 0, ListpackEntry.End];
+
     /// <summary>Makes the buffer's first <see cref="EmptySize"/> bytes a listpack without entries.</summary>
-    public static void Initialize(Span<byte> buffer)
-    {
-        SetTotalBytes(buffer, EmptySize);
-        SetCount(buffer, 0);
-        buffer[HeadSize] = ListpackEntry.End;
-    }
+    public static void Initialize(Span<byte> buffer) => Empty.CopyTo(buffer);
 
     /// <summary>Bytes of the whole listpack; the buffer that it is in may be longer.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

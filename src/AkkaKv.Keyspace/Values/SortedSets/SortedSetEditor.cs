@@ -179,9 +179,7 @@ public readonly unsafe ref struct SortedSetEditor
         _location.BeginChange();
         var unlimited = int.MaxValue;
         LargeSortedSet.FreeSome((LargeSortedSetHeader*)_location.Address, _location.Heap, ref unlimited);
-        Span<byte> empty = stackalloc byte[Listpack.EmptySize];
-        Listpack.Initialize(empty);
-        _location.Convert(ValueLayout.Packed, empty);
+        _location.Convert(ValueLayout.Packed, Listpack.Empty);
         foreach (var (member, score) in members)
         {
             PackedSortedSet.Add(_location, member, score);

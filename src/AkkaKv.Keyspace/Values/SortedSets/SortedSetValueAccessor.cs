@@ -15,12 +15,8 @@ public static class SortedSetValueAccessor
     public static SortedSetEditor EditSortedSet(this Database database, KeyValueEntry entry) => new(database.LocationOf(entry));
 
     /// <summary>Adds a new key with an empty sorted set, which the caller fills or removes.</summary>
-    public static SortedSetEditor CreateSortedSet(this Database database, ReadOnlySpan<byte> key)
-    {
-        Span<byte> empty = stackalloc byte[Listpack.EmptySize];
-        Listpack.Initialize(empty);
-        return new SortedSetEditor(database.Create(key, DataType.ZSet, ValueLayout.Packed, empty));
-    }
+    public static SortedSetEditor CreateSortedSet(this Database database, ReadOnlySpan<byte> key) =>
+        new SortedSetEditor(database.Create(key, DataType.ZSet, ValueLayout.Packed, Listpack.Empty));
 
     /// <summary>Starts building a sorted set that is not yet stored under a key.</summary>
     public static SortedSetBuilder BuildSortedSet(this Database database) => new(database);
