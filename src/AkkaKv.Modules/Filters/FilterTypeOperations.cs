@@ -96,12 +96,7 @@ internal abstract unsafe class FilterTypeOperations<TShape>(string moduleName, i
             return false;
         }
 
-        if (entry.ExpireAtMs != Database.NoExpiry)
-        {
-            Begin(commands, 3, "PEXPIREAT"u8, entry);
-            commands.Argument(entry.ExpireAtMs);
-        }
-
+        RewriteExpiry(commands, entry);
         return true;
     }
 
@@ -135,13 +130,6 @@ internal abstract unsafe class FilterTypeOperations<TShape>(string moduleName, i
     private static FilterLayerChain<TShape>* ChainOf(KeyValueMemoryBlock entry) => (FilterLayerChain<TShape>*)entry.ValueAddress;
 
     private static ReadOnlySpan<byte> DataOf(KeyValueEntry entry, int layer) => ChainOf(entry.Block)->Layers[layer].Bytes;
-
-    private static void Begin(ICommandWriter commands, int argumentCount, ReadOnlySpan<byte> name, KeyValueEntry entry)
-    {
-        commands.Begin(argumentCount);
-        commands.Argument(name);
-        commands.Argument(entry.Key);
-    }
 
     private void WriteChunk(ICommandWriter commands, KeyValueEntry entry, long position, ReadOnlySpan<byte> chunk)
     {

@@ -94,12 +94,7 @@ internal sealed unsafe class VectorSetTypeOperations() : ModuleTypeOperations("v
             return false;
         }
 
-        if (entry.ExpireAtMs != Database.NoExpiry)
-        {
-            Begin(commands, 3, "PEXPIREAT"u8, entry);
-            commands.Argument(entry.ExpireAtMs);
-        }
-
+        RewriteExpiry(commands, entry);
         return true;
     }
 
@@ -117,12 +112,5 @@ internal sealed unsafe class VectorSetTypeOperations() : ModuleTypeOperations("v
         {
             yield return null;
         }
-    }
-
-    private static void Begin(ICommandWriter commands, int argumentCount, ReadOnlySpan<byte> name, KeyValueEntry entry)
-    {
-        commands.Begin(argumentCount);
-        commands.Argument(name);
-        commands.Argument(entry.Key);
     }
 }

@@ -95,6 +95,24 @@ internal abstract class ModuleTypeOperations(string moduleName, int version) : V
         output.Number((ulong)ModuleFieldKind.End);
     }
 
+    /// <summary>Begins a command whose first argument is the entry's key.</summary>
+    protected static void Begin(ICommandWriter commands, int argumentCount, ReadOnlySpan<byte> name, KeyValueEntry entry)
+    {
+        commands.Begin(argumentCount);
+        commands.Argument(name);
+        commands.Argument(entry.Key);
+    }
+
+    /// <summary>Writes the command that gives the key its expiry, if it has one.</summary>
+    protected static void RewriteExpiry(ICommandWriter commands, KeyValueEntry entry)
+    {
+        if (entry.ExpireAtMs != Database.NoExpiry)
+        {
+            Begin(commands, 3, "PEXPIREAT"u8, entry);
+            commands.Argument(entry.ExpireAtMs);
+        }
+    }
+
     /// <summary>Writes the same fields as <see cref="SaveFields"/>; see <see cref="ValueTypeOperations.SaveInSlices"/>.</summary>
     protected abstract IEnumerable<SlicedString?> SaveFieldsInSlices(FlatValueSnapshot value, ModuleFieldWriter fields);
 
