@@ -93,6 +93,9 @@ public sealed class RespValue
         _ => Encoding.UTF8.GetString(Bytes),
     };
 
+    /// <summary>The text of a field in a reply of alternating names and values; empty if there is none of that name.</summary>
+    public string Field(string name) => Items.Chunk(2).FirstOrDefault(pair => pair[0].Text == name) is [_, var value] ? value.Text : "";
+
     /// <summary>For messages and tests: redis-cli's way of showing a reply, on one line.</summary>
     public override string ToString() => Kind switch
     {

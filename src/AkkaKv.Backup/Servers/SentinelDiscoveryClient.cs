@@ -16,7 +16,7 @@ internal static class SentinelDiscoveryClient
     {
         var all = (await connection.RequireAsync(["SENTINEL", "MASTERS"], stop)).Items
             .Select(master => new ReportedShardMaster(
-                Field(master, "name"), AddressOf(master), (long)ParsedInfoReply.NumberOf(Field(master, "config-epoch")), SlotSet.All))
+                master.Field("name"), AddressOf(master), (long)ParsedInfoReply.NumberOf(master.Field("config-epoch")), SlotSet.All))
             .ToList();
         if (all.Count == 0)
         {
@@ -70,7 +70,5 @@ internal static class SentinelDiscoveryClient
         }
     }
 
-    private static HostPort AddressOf(RespValue instance) => NodeClusterReportReader.ReadAddress($"{Field(instance, "ip")}:{Field(instance, "port")}");
-
-    private static string Field(RespValue instance, string name) => instance.Items.Chunk(2).FirstOrDefault(pair => pair[0].Text == name)?[^1].Text ?? "";
+    private static HostPort AddressOf(RespValue instance) => NodeClusterReportReader.ReadAddress($"{instance.Field("ip")}:{instance.Field("port")}");
 }

@@ -80,9 +80,6 @@ internal sealed class SlotImportTask
         }
     }
 
-    private static string FieldOf(RespValue status, string name) =>
-        status.Items.Chunk(2).FirstOrDefault(pair => pair is [var key, _] && key.Text == name)?[1].Text ?? "";
-
     private void End(string state, string error) => _task = _task with { State = state, Error = error, EndedAtMs = _host.NowMs };
 
     private void AskForStatus()
@@ -134,9 +131,9 @@ internal sealed class SlotImportTask
             return;
         }
 
-        var (state, error) = (FieldOf(status, "state"), FieldOf(status, "last_error"));
+        var (state, error) = (status.Field("state"), status.Field("last_error"));
         _task = _task with { Error = error };
-        if (FieldOf(status, "slots") != _task.SlotText)
+        if (status.Field("slots") != _task.SlotText)
         {
             _verdict = (SlotMigrationTask.Canceled, "an operator has kept some of the slots at the source");
         }

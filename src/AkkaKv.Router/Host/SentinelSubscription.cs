@@ -89,7 +89,7 @@ internal sealed class SentinelSubscription(ConnectedSocket socket, string master
             return;
         }
 
-        if (long.TryParse(FindField("config-epoch"), NumberStyles.None, CultureInfo.InvariantCulture, out var epoch)
+        if (long.TryParse(_description.Field("config-epoch"), NumberStyles.None, CultureInfo.InvariantCulture, out var epoch)
             && int.TryParse(port.Text, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
         {
             link.Post(new MasterChanged(masterName, host.Text, number, epoch));
@@ -103,9 +103,7 @@ internal sealed class SentinelSubscription(ConnectedSocket socket, string master
     /// </summary>
     private bool BelongsToEpoch(string host, string port)
     {
-        var isDescribed = (FindField("ip"), FindField("port")) == (host, port);
-        return FindField("flags").Contains("failover_in_progress", StringComparison.Ordinal) ? !isDescribed : isDescribed;
+        var isDescribed = (_description.Field("ip"), _description.Field("port")) == (host, port);
+        return _description.Field("flags").Contains("failover_in_progress", StringComparison.Ordinal) ? !isDescribed : isDescribed;
     }
-
-    private string FindField(string name) => _description.Items.Chunk(2).FirstOrDefault(pair => pair[0].Text == name) is [_, var value] ? value.Text : "";
 }

@@ -1,3 +1,4 @@
+using AkkaKv.Client;
 using AkkaKv.Cluster;
 using AkkaKv.Protocol;
 using AkkaKv.Settings;
@@ -30,7 +31,7 @@ internal sealed class NodeDrain(AdminSession session)
         }
 
         List<ClusterNodesEntry> staying = await FindInSyncAsync(shard.Where(one => one != node)).ConfigureAwait(false);
-        QuorumReport? quorum = QuorumReport.TryRead((await InfoAsync(master, "replication").ConfigureAwait(false)).GetValueOrDefault("quorum_standing"));
+        QuorumReport? quorum = QuorumReport.TryRead((await InfoAsync(master, "replication").ConfigureAwait(false))["quorum_standing"]);
         staying.RemoveAll(one => quorum?.Members.Contains(one.Address.ToString()) == false);
         if (isWholeShard || staying.Count < (quorum?.Majority ?? 1))
         {
@@ -52,7 +53,7 @@ internal sealed class NodeDrain(AdminSession session)
         var inStep = new List<ClusterNodesEntry>();
         foreach (ClusterNodesEntry node in nodes.Where(node => !node.IsDown))
         {
-            if (node.IsMaster || (await InfoAsync(node, "replication").ConfigureAwait(false)).GetValueOrDefault("master_link_status") == "up")
+            if (node.IsMaster || (await InfoAsync(node, "replication").ConfigureAwait(false))["master_link_status"] == "up")
             {
                 inStep.Add(node);
             }
@@ -87,7 +88,7 @@ internal sealed class NodeDrain(AdminSession session)
         (HostPort? Address, long Priority) best = (null, long.MaxValue);
         foreach (ClusterNodesEntry replica in replicas)
         {
-            if (long.TryParse((await InfoAsync(replica, "replication").ConfigureAwait(false)).GetValueOrDefault("slave_priority"), out long priority)
+            if (long.TryParse((await InfoAsync(replica, "replication").ConfigureAwait(false))["slave_priority"], out long priority)
                 && priority > 0 && priority < best.Priority)
             {
                 best = (replica.Address, priority);
@@ -148,6 +149,6 @@ internal sealed class NodeDrain(AdminSession session)
 
     private Task<RespValue> MovesAsync(HostPort master) => session.CallAsync(master, "CLUSTER", "GETSLOTMIGRATIONS");
 
-    private async Task<Dictionary<string, string>> InfoAsync(ClusterNodesEntry node, string section) =>
-        (await session.CallAsync(node.Address, "INFO", section).ConfigureAwait(false)).InfoFields();
+    private async Task<ParsedInfoReply> InfoAsync(ClusterNodesEntry node, string section) =>
+        new((await session.CallAsync(node.Address, "INFO", section).ConfigureAwait(false)).Text);
 }

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using AkkaKv.Actors.Remoting;
+using AkkaKv.Client;
 using AkkaKv.Network.Tls;
 using AkkaKv.Protocol;
 using AkkaKv.Server.Administration;
@@ -58,16 +59,16 @@ internal static class TopologyReadinessCheck
 
     private static async Task<bool> IsDataNodeReadyAsync(RespClient client, LocalTopologyPlan plan, CancellationToken cancel)
     {
-        Dictionary<string, string> info = (await client.CallAsync(cancel, "INFO", "replication").ConfigureAwait(false)).InfoFields();
+        var info = new ParsedInfoReply((await client.CallAsync(cancel, "INFO", "replication").ConfigureAwait(false)).Text);
         if (!await KnowsShardsAsync(client, plan, cancel).ConfigureAwait(false))
         {
             return false;
         }
 
         // A local topology that restarts from its saved state may have a different master from the one that was initially planned.
-        return info.GetValueOrDefault("role") == "master"
-            ? info.GetValueOrDefault("connected_slaves") == plan.Replicas.ToString(null, null)
-            : info.GetValueOrDefault("master_link_status") == "up";
+        return info["role"] == "master"
+            ? info["connected_slaves"] == plan.Replicas.ToString(null, null)
+            : info["master_link_status"] == "up";
     }
 
     private static async Task<bool> IsSentinelReadyAsync(RespClient client, LocalTopologyPlan plan, CancellationToken cancel)
