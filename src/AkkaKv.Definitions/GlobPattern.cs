@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace AkkaKv.Definitions;
 
 /// <summary>
@@ -50,6 +52,9 @@ public static class GlobPattern
 
         return SkipStars(pattern, inPattern) == pattern.Length;
     }
+
+    /// <summary>Matches the UTF-8 bytes of a name, for callers off the data path. Here <c>*</c> also matches an empty name.</summary>
+    public static bool MatchesName(string pattern, string name) => pattern == "*" || IsMatch(Encoding.UTF8.GetBytes(pattern), Encoding.UTF8.GetBytes(name));
 
     /// <summary>Whether the pattern is <c>*</c>, which callers answer without looking at the text.</summary>
     public static bool IsMatchAll(ReadOnlySpan<byte> pattern) => pattern.Length == 1 && pattern[0] == '*';

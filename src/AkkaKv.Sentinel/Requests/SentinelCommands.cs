@@ -1,3 +1,4 @@
+using AkkaKv.Definitions;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel.Scripts;
@@ -209,7 +210,7 @@ public static class SentinelCommands
 
     private static void Reset(ISentinelCommandHost directory, string pattern, ReplyWriter reply)
     {
-        var names = directory.Masters.Select(master => master.Name).Where(name => GlobNamePattern.Matches(pattern, name)).ToList();
+        var names = directory.Masters.Select(master => master.Name).Where(name => GlobPattern.MatchesName(pattern, name)).ToList();
         foreach (var name in names)
         {
             directory.Reset(name);

@@ -1,3 +1,4 @@
+using AkkaKv.Definitions;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel.Requests;
@@ -56,7 +57,7 @@ internal static class SentinelSettingsCommands
     private static void Get(ISentinelCommandHost directory, string[] patterns, ReplyWriter reply)
     {
         var matching = directory.Options.List()
-            .Where(option => patterns.Any(pattern => GlobNamePattern.Matches(pattern.ToLowerInvariant(), option.Name))).ToList();
+            .Where(option => patterns.Any(pattern => GlobPattern.MatchesName(pattern.ToLowerInvariant(), option.Name))).ToList();
         reply.Map(matching.Count);
         foreach (var (name, value) in matching)
         {

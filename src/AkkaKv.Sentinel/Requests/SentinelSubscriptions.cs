@@ -1,3 +1,4 @@
+using AkkaKv.Definitions;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel.Requests;
@@ -66,7 +67,7 @@ internal sealed class SentinelSubscriptions(ReplyWriter reply)
         }
         foreach (var pattern in _patterns)
         {
-            if (!GlobNamePattern.Matches(pattern, channel))
+            if (!GlobPattern.MatchesName(pattern, channel))
             {
                 continue;
             }

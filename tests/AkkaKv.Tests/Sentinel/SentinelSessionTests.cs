@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Definitions;
 using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Platform;
@@ -121,8 +122,10 @@ public class SentinelSessionTests
     [InlineData("*a*b", "xaxxb", true)]
     [InlineData("*a*b", "xaxxbc", false)]
     [InlineData("", "", true)]
+    [InlineData("*", "", true)]
+    [InlineData("h??llo", "héllo", true)]
     public void A_pattern_matches_as_in_redis(string pattern, string text, bool expected) =>
-        Assert.Equal(expected, GlobNamePattern.Matches(pattern, text));
+        Assert.Equal(expected, GlobPattern.MatchesName(pattern, text));
 
     private SentinelSession Session(string password = "", string users = "") =>
         new(7, "127.0.0.1:5", "127.0.0.1:26379", 0,
