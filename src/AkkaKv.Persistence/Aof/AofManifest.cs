@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Persistence.Aof;
 
@@ -95,14 +96,14 @@ public sealed record AofManifest
                 throw FormatError(number, end < 0 && text.Length < LineMax ? "it has no end" : "it is too long");
             }
 
-            var line = Encoding.UTF8.GetString(text[..end]);
+            var line = text[..end];
             text = text[(end + 1)..];
-            if (line.StartsWith('#'))
+            if (line is [(byte)'#', ..])
             {
                 continue;
             }
 
-            var file = ParseLine(number, line.Trim());
+            var file = ParseLine(number, line);
             switch (file.Kind)
             {
                 case AofFileKind.Base when found is not null:
@@ -137,7 +138,7 @@ public sealed record AofManifest
         var text = new StringBuilder();
         foreach (var file in (IEnumerable<AofFileInfo>)[.. Base is null ? [] : (AofFileInfo[])[Base], .. History, .. Increments])
         {
-            text.Append(CultureInfo.InvariantCulture, $"file {ManifestTokenizer.Quote(file.Name)} seq {file.Sequence} type {file.Letter}\n");
+            text.Append(CultureInfo.InvariantCulture, $"file {Quote(file.Name)} seq {file.Sequence} type {file.Letter}\n");
         }
 
         return text.ToString();
@@ -182,9 +183,37 @@ public sealed record AofManifest
         };
     }
 
-    private static AofFileInfo ParseLine(int number, string line)
+    /// <summary>Quotes a file name for a manifest line, if necessary.</summary>
+    private static string Quote(string name)
     {
-        if (!ManifestTokenizer.TrySplit(line, out var words) || words.Count < 6 || words.Count % 2 != 0)
+        if (name.Length > 0 && name.All(letter => letter is > ' ' and not ('"' or '\'' or '\\') and not (char)0x7f))
+        {
+            return name;
+        }
+
+        var quoted = new StringBuilder("\"");
+        foreach (var letter in name)
+        {
+            if (letter is '"' or '\\')
+            {
+                quoted.Append('\\').Append(letter);
+            }
+            else if (letter is < ' ' or (char)0x7f)
+            {
+                quoted.Append(CultureInfo.InvariantCulture, $"\\x{(int)letter:x2}");
+            }
+            else
+            {
+                quoted.Append(letter);
+            }
+        }
+
+        return quoted.Append('"').ToString();
+    }
+
+    private static AofFileInfo ParseLine(int number, ReadOnlySpan<byte> line)
+    {
+        if (InlineArgumentQuoting.Split(line) is not { Length: >= 6 } words || words.Length % 2 != 0)
         {
             throw FormatError(number, "expected 'file NAME seq NUMBER type b|i|h'");
         }
@@ -192,9 +221,9 @@ public sealed record AofManifest
         string? name = null;
         long sequence = 0;
         char? letter = null;
-        for (var index = 0; index < words.Count; index += 2)
+        for (var index = 0; index < words.Length; index += 2)
         {
-            var value = words[index + 1];
+            var value = Encoding.UTF8.GetString(Encoding.Latin1.GetBytes(words[index + 1]));
             switch (words[index].ToLowerInvariant())
             {
                 case "file":

@@ -32,6 +32,12 @@ public sealed class AofManifestTests
     }
 
     [Theory]
+    [InlineData("é.aof")]
+    [InlineData("\"\\xc3\\xa9.aof\"")]
+    public void A_name_outside_ASCII_is_read_as_we_write_it_and_as_Redis_does(string written) =>
+        Assert.Equal("é.aof", Parse($"file {written} seq 1 type b\n").Base!.Name);
+
+    [Theory]
     [InlineData("", "the manifest is empty")]
     [InlineData("file a seq 1 type b", "line 1 of the manifest: it has no end")]
     [InlineData("file a seq 1\n", "line 1 of the manifest: expected 'file NAME")]
