@@ -51,8 +51,7 @@ internal static class AclLogCommand
     private static void Write(ReplyWriter reply, AclLogEntry entry, long nowMs, bool asRedis8)
     {
         reply.Map(asRedis8 ? 10 : 7);
-        reply.Bulk("count"u8);
-        reply.Integer(entry.Count);
+        reply.Field("count"u8, entry.Count);
         reply.Bulk("reason"u8);
         reply.Bulk(entry.Reason switch
         {
@@ -70,22 +69,16 @@ internal static class AclLogCommand
             AclRequestOrigin.Script => "lua"u8,
             _ => "toplevel"u8,
         });
-        reply.Bulk("object"u8);
-        reply.Bulk(AclByteStringConverter.Bytes(entry.Object));
-        reply.Bulk("username"u8);
-        reply.Bulk(AclByteStringConverter.Bytes(entry.User));
+        reply.Field("object"u8, AclByteStringConverter.Bytes(entry.Object));
+        reply.Field("username"u8, AclByteStringConverter.Bytes(entry.User));
         reply.Bulk("age-seconds"u8);
         WriteAge(reply, Math.Max(0, nowMs - entry.AtMs) / 1000.0);
-        reply.Bulk("client-info"u8);
-        reply.Bulk(entry.Client);
+        reply.Field("client-info"u8, entry.Client);
         if (asRedis8)
         {
-            reply.Bulk("entry-id"u8);
-            reply.Integer(entry.Id);
-            reply.Bulk("timestamp-created"u8);
-            reply.Integer(entry.CreatedAtMs);
-            reply.Bulk("timestamp-last-updated"u8);
-            reply.Integer(entry.AtMs);
+            reply.Field("entry-id"u8, entry.Id);
+            reply.Field("timestamp-created"u8, entry.CreatedAtMs);
+            reply.Field("timestamp-last-updated"u8, entry.AtMs);
         }
     }
 

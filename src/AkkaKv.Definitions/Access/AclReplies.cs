@@ -282,16 +282,12 @@ internal static class AclReplies
 
     private static void WriteSelector(ReplyWriter reply, AclSelector selector, AclRuleFormat form)
     {
-        reply.Bulk("commands"u8);
-        reply.Bulk(AclByteStringConverter.Bytes(AclSelectorFormatter.Commands(selector, form)));
-        reply.Bulk("keys"u8);
-        reply.Bulk(AclByteStringConverter.Bytes(AclSelectorFormatter.Keys(selector)));
-        reply.Bulk("channels"u8);
-        reply.Bulk(AclByteStringConverter.Bytes(AclSelectorFormatter.Channels(selector)));
+        reply.Field("commands"u8, AclByteStringConverter.Bytes(AclSelectorFormatter.Commands(selector, form)));
+        reply.Field("keys"u8, AclByteStringConverter.Bytes(AclSelectorFormatter.Keys(selector)));
+        reply.Field("channels"u8, AclByteStringConverter.Bytes(AclSelectorFormatter.Channels(selector)));
         if (selector.Databases is { } databases)
         {
-            reply.Bulk("databases"u8);
-            reply.Bulk(databases.Length == 0 ? "" : AclDatabaseRules.Describe(databases));
+            reply.Field("databases"u8, databases.Length == 0 ? "" : AclDatabaseRules.Describe(databases));
         }
     }
 }

@@ -19,27 +19,26 @@ internal static class ArgumentDescription
         int flags = (argument.IsOptional ? 1 : 0) + (argument.IsMultiple ? 1 : 0) + (argument.RepeatsToken ? 1 : 0);
         reply.Map(2 + (argument.KeySpec >= 0 ? 1 : 0) + (argument.Token is null ? 0 : 1) + (argument.Since.Length > 0 ? 1 : 0)
             + (argument.DeprecatedSince.Length > 0 ? 1 : 0) + (flags > 0 ? 1 : 0) + (argument.Parts.Count > 0 ? 1 : 0));
-        Pair(reply, "name"u8, argument.Name);
-        Pair(reply, "type"u8, argument.Type);
+        reply.Field("name"u8, argument.Name);
+        reply.Field("type"u8, argument.Type);
         if (argument.KeySpec >= 0)
         {
-            reply.Bulk("key_spec_index"u8);
-            reply.Integer(argument.KeySpec);
+            reply.Field("key_spec_index"u8, argument.KeySpec);
         }
 
         if (argument.Token is not null)
         {
-            Pair(reply, "token"u8, argument.Token);
+            reply.Field("token"u8, argument.Token);
         }
 
         if (argument.Since.Length > 0)
         {
-            Pair(reply, "since"u8, argument.Since);
+            reply.Field("since"u8, argument.Since);
         }
 
         if (argument.DeprecatedSince.Length > 0)
         {
-            Pair(reply, "deprecated_since"u8, argument.DeprecatedSince);
+            reply.Field("deprecated_since"u8, argument.DeprecatedSince);
         }
 
         if (flags > 0)
@@ -72,11 +71,5 @@ internal static class ArgumentDescription
         {
             reply.SimpleString("multiple_token"u8);
         }
-    }
-
-    private static void Pair(ReplyWriter reply, ReadOnlySpan<byte> name, string value)
-    {
-        reply.Bulk(name);
-        reply.Bulk(value);
     }
 }

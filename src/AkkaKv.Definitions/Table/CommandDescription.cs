@@ -58,17 +58,17 @@ internal static class CommandDescription
         reply.Map(
             3 + (row.Complexity.Length > 0 ? 1 : 0) + (docFlags > 0 ? 1 : 0) + (row.Deprecated is null ? 0 : 2)
                 + (row.Module is null ? 0 : 1) + (row.Syntax.Length > 0 ? 1 : 0) + (subcommands.Count > 0 ? 1 : 0));
-        Pair(reply, "summary", row.Summary);
-        Pair(reply, "since", row.Since);
-        Pair(reply, "group", GroupName(row.Group));
+        reply.Field("summary"u8, row.Summary);
+        reply.Field("since"u8, row.Since);
+        reply.Field("group"u8, GroupName(row.Group));
         if (row.Complexity.Length > 0)
         {
-            Pair(reply, "complexity", row.Complexity);
+            reply.Field("complexity"u8, row.Complexity);
         }
 
         if (row.Module is { } module)
         {
-            Pair(reply, "module", module.Name);
+            reply.Field("module"u8, module.Name);
         }
 
         if (docFlags > 0)
@@ -88,8 +88,8 @@ internal static class CommandDescription
 
         if (row.Deprecated is { } deprecated)
         {
-            Pair(reply, "deprecated_since", deprecated.Since);
-            Pair(reply, "replaced_by", deprecated.ReplacedBy);
+            reply.Field("deprecated_since"u8, deprecated.Since);
+            reply.Field("replaced_by"u8, deprecated.ReplacedBy);
         }
 
         if (row.Syntax.Length > 0)
@@ -154,7 +154,7 @@ internal static class CommandDescription
         reply.Map(spec.Notes.Length > 0 ? 4 : 3);
         if (spec.Notes.Length > 0)
         {
-            Pair(reply, "notes", spec.Notes);
+            reply.Field("notes"u8, spec.Notes);
         }
 
         string[] flags = spec.Flags.Split(' ');
@@ -170,12 +170,12 @@ internal static class CommandDescription
         {
             case KeyStartAtPosition index:
                 TypeAndSpec(reply, "index", 1);
-                Pair(reply, "index", index.Position);
+                reply.Field("index"u8, index.Position);
                 break;
             case KeyStartAfterKeyword keyword:
                 TypeAndSpec(reply, "keyword", 2);
-                Pair(reply, "keyword", keyword.Keyword);
-                Pair(reply, "startfrom", keyword.StartFrom);
+                reply.Field("keyword"u8, keyword.Keyword);
+                reply.Field("startfrom"u8, keyword.StartFrom);
                 break;
             default:
                 TypeAndSpec(reply, "unknown", 0);
@@ -187,15 +187,15 @@ internal static class CommandDescription
         {
             case KeyArgumentRange range:
                 TypeAndSpec(reply, "range", 3);
-                Pair(reply, "lastkey", range.Last);
-                Pair(reply, "keystep", range.Step);
-                Pair(reply, "limit", range.Limit);
+                reply.Field("lastkey"u8, range.Last);
+                reply.Field("keystep"u8, range.Step);
+                reply.Field("limit"u8, range.Limit);
                 break;
             case NumKeysKeyFinder count:
                 TypeAndSpec(reply, "keynum", 3);
-                Pair(reply, "keynumidx", count.NumberIndex);
-                Pair(reply, "firstkey", count.FirstKey);
-                Pair(reply, "keystep", count.Step);
+                reply.Field("keynumidx"u8, count.NumberIndex);
+                reply.Field("firstkey"u8, count.FirstKey);
+                reply.Field("keystep"u8, count.Step);
                 break;
             default:
                 TypeAndSpec(reply, "unknown", 0);
@@ -206,21 +206,9 @@ internal static class CommandDescription
     private static void TypeAndSpec(ReplyWriter reply, string type, int pairs)
     {
         reply.Map(2);
-        Pair(reply, "type", type);
+        reply.Field("type"u8, type);
         reply.Bulk("spec"u8);
         reply.Map(pairs);
-    }
-
-    private static void Pair(ReplyWriter reply, string name, string value)
-    {
-        reply.Bulk(name);
-        reply.Bulk(value);
-    }
-
-    private static void Pair(ReplyWriter reply, string name, long value)
-    {
-        reply.Bulk(name);
-        reply.Integer(value);
     }
 
     /// <summary>Writes the HELP reply that lists a container command's subcommands.</summary>

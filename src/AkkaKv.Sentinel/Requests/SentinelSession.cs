@@ -307,16 +307,11 @@ public sealed class SentinelSession
 
         Reply.RespVersion = version;
         Reply.Map(_access.Zone.Length == 0 ? 6 : 7);
-        Reply.Bulk("server");
-        Reply.Bulk("redis");
-        Reply.Bulk("version");
-        Reply.Bulk(_access.RedisVersion.Number());
-        Reply.Bulk("proto");
-        Reply.Integer(version);
-        Reply.Bulk("id");
-        Reply.Integer(Id);
-        Reply.Bulk("mode");
-        Reply.Bulk("sentinel");
+        Reply.Field("server"u8, "redis");
+        Reply.Field("version"u8, _access.RedisVersion.Number());
+        Reply.Field("proto"u8, version);
+        Reply.Field("id"u8, Id);
+        Reply.Field("mode"u8, "sentinel");
         Reply.Bulk("modules");
         Reply.Array(0);
         if (_access.Zone.Length == 0)
@@ -324,8 +319,7 @@ public sealed class SentinelSession
             return;
         }
 
-        Reply.Bulk("availability_zone");
-        Reply.Bulk(_access.Zone);
+        Reply.Field("availability_zone"u8, _access.Zone);
     }
 
     private SentinelRequestOutcome ExecuteClient(CommandRow row, SentinelArguments request, long now)

@@ -97,26 +97,18 @@ internal sealed class ClusterCommands(IServerControl server, IReplicationControl
             {
                 string hostname = shard.HostnameOf(node);
                 reply.Map(hostname.Length > 0 ? 8 : 7);
-                reply.Bulk("id"u8);
-                reply.Bulk(node.Id);
-                reply.Bulk("port"u8);
-                reply.Integer(node.Port);
-                reply.Bulk("ip"u8);
-                reply.Bulk(node.Host);
-                reply.Bulk("endpoint"u8);
-                reply.Bulk(context.Settings.PreferredEndpoint.HostOf(shard, node) ?? "");
+                reply.Field("id"u8, node.Id);
+                reply.Field("port"u8, node.Port);
+                reply.Field("ip"u8, node.Host);
+                reply.Field("endpoint"u8, context.Settings.PreferredEndpoint.HostOf(shard, node) ?? "");
                 if (hostname.Length > 0)
                 {
-                    reply.Bulk("hostname"u8);
-                    reply.Bulk(hostname);
+                    reply.Field("hostname"u8, hostname);
                 }
 
-                reply.Bulk("role"u8);
-                reply.Bulk(node == shard.Master ? "master"u8 : "replica"u8);
-                reply.Bulk("replication-offset"u8);
-                reply.Integer(node.Id == cluster.Self.Id ? replication.Offset : OffsetOf(node, replicas));
-                reply.Bulk("health"u8);
-                reply.Bulk(node.IsDown ? "fail"u8 : "online"u8);
+                reply.Field("role"u8, node == shard.Master ? "master"u8 : "replica"u8);
+                reply.Field("replication-offset"u8, node.Id == cluster.Self.Id ? replication.Offset : OffsetOf(node, replicas));
+                reply.Field("health"u8, node.IsDown ? "fail"u8 : "online"u8);
             }
         }
     }
@@ -278,14 +270,12 @@ internal sealed class ClusterCommands(IServerControl server, IReplicationControl
         reply.Map((addsAddress ? 1 : 0) + (hostname.Length > 0 ? 1 : 0));
         if (addsAddress)
         {
-            reply.Bulk("ip"u8);
-            reply.Bulk(node.Host);
+            reply.Field("ip"u8, node.Host);
         }
 
         if (hostname.Length > 0)
         {
-            reply.Bulk("hostname"u8);
-            reply.Bulk(hostname);
+            reply.Field("hostname"u8, hostname);
         }
     }
 

@@ -202,18 +202,18 @@ internal sealed class ClusterMigrationCommand(IServerControl server)
         foreach (SlotMigrationTask task in tasks)
         {
             reply.Map(12);
-            SlotMoveCommands.Field(reply, "id"u8, task.Id);
-            SlotMoveCommands.Field(reply, "slots"u8, task.SlotText);
-            SlotMoveCommands.Field(reply, "source"u8, cluster.View.Find(task.From)?.Master.Id ?? "");
-            SlotMoveCommands.Field(reply, "dest"u8, cluster.View.Find(task.To)?.Master.Id ?? "");
-            SlotMoveCommands.Field(reply, "operation"u8, task.To == cluster.ShardName ? "import" : "migrate");
-            SlotMoveCommands.Field(reply, "state"u8, task.State);
-            SlotMoveCommands.Field(reply, "last_error"u8, task.Error);
-            SlotMoveCommands.Field(reply, "retries"u8, 0);
-            SlotMoveCommands.Field(reply, "create_time"u8, task.CreatedAtMs);
-            SlotMoveCommands.Field(reply, "start_time"u8, task.CreatedAtMs);
-            SlotMoveCommands.Field(reply, "end_time"u8, task.EndedAtMs ?? -1);
-            SlotMoveCommands.Field(reply, "write_pause_ms"u8, task.PauseMs);
+            reply.Field("id"u8, task.Id);
+            reply.Field("slots"u8, task.SlotText);
+            reply.Field("source"u8, cluster.View.Find(task.From)?.Master.Id ?? "");
+            reply.Field("dest"u8, cluster.View.Find(task.To)?.Master.Id ?? "");
+            reply.Field("operation"u8, task.To == cluster.ShardName ? "import" : "migrate");
+            reply.Field("state"u8, task.State);
+            reply.Field("last_error"u8, task.Error);
+            reply.Field("retries"u8, 0);
+            reply.Field("create_time"u8, task.CreatedAtMs);
+            reply.Field("start_time"u8, task.CreatedAtMs);
+            reply.Field("end_time"u8, task.EndedAtMs ?? -1);
+            reply.Field("write_pause_ms"u8, task.PauseMs);
         }
     }
 }

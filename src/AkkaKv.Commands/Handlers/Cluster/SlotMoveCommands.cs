@@ -57,19 +57,19 @@ internal sealed class SlotMoveCommands(
         foreach (SlotMoveReport report in reports)
         {
             reply.Map(13);
-            Field(reply, "name"u8, report.Move.Id);
-            Field(reply, "operation"u8, "EXPORT");
-            Field(reply, "slot_ranges"u8, string.Join(' ', report.Move.Slots.Select(range => $"{range.First}-{range.Last}")));
-            Field(reply, "target_node"u8, cluster.View.Find(report.Move.To)?.Master.Id ?? "");
-            Field(reply, "source_node"u8, cluster.Self.Id);
-            Field(reply, "create_time"u8, report.CreatedAtMs / 1000);
-            Field(reply, "last_update_time"u8, report.ChangedAtMs / 1000);
-            Field(reply, "last_ack_time"u8, report.ChangedAtMs / 1000);
-            Field(reply, "state"u8, report.State);
-            Field(reply, "message"u8, report.Message);
-            Field(reply, "keys_sent"u8, report.KeysSent);
-            Field(reply, "remaining_repl_size"u8, report.BytesLeft);
-            Field(reply, "write_pause_ms"u8, report.PauseMs);
+            reply.Field("name"u8, report.Move.Id);
+            reply.Field("operation"u8, "EXPORT");
+            reply.Field("slot_ranges"u8, string.Join(' ', report.Move.Slots.Select(range => $"{range.First}-{range.Last}")));
+            reply.Field("target_node"u8, cluster.View.Find(report.Move.To)?.Master.Id ?? "");
+            reply.Field("source_node"u8, cluster.Self.Id);
+            reply.Field("create_time"u8, report.CreatedAtMs / 1000);
+            reply.Field("last_update_time"u8, report.ChangedAtMs / 1000);
+            reply.Field("last_ack_time"u8, report.ChangedAtMs / 1000);
+            reply.Field("state"u8, report.State);
+            reply.Field("message"u8, report.Message);
+            reply.Field("keys_sent"u8, report.KeysSent);
+            reply.Field("remaining_repl_size"u8, report.BytesLeft);
+            reply.Field("write_pause_ms"u8, report.PauseMs);
         }
     }
 
@@ -222,17 +222,5 @@ internal sealed class SlotMoveCommands(
 
         job = (slots.OrderBy(range => range.First).ToList(), target.Name);
         return true;
-    }
-
-    internal static void Field(ReplyWriter reply, ReadOnlySpan<byte> name, string value)
-    {
-        reply.Bulk(name);
-        reply.Bulk(value);
-    }
-
-    internal static void Field(ReplyWriter reply, ReadOnlySpan<byte> name, long value)
-    {
-        reply.Bulk(name);
-        reply.Integer(value);
     }
 }

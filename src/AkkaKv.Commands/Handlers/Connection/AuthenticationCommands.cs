@@ -112,16 +112,11 @@ internal sealed class AuthenticationCommands(AccessControl access, SessionAccess
         ReplyWriter reply = context.Reply;
         var zone = context.Settings.Get(Setting.AvailabilityZone);
         reply.Map(zone.Length == 0 ? 7 : 8);
-        reply.Bulk("server"u8);
-        reply.Bulk("redis"u8);
-        reply.Bulk("version"u8);
-        reply.Bulk(context.Settings.RedisVersion.Number());
-        reply.Bulk("proto"u8);
-        reply.Integer(version);
-        reply.Bulk("id"u8);
-        reply.Integer(session.Id);
-        reply.Bulk("mode"u8);
-        reply.Bulk(context.VisibleCluster is null ? "standalone"u8 : "cluster"u8);
+        reply.Field("server"u8, "redis"u8);
+        reply.Field("version"u8, context.Settings.RedisVersion.Number());
+        reply.Field("proto"u8, version);
+        reply.Field("id"u8, session.Id);
+        reply.Field("mode"u8, context.VisibleCluster is null ? "standalone"u8 : "cluster"u8);
         reply.Bulk("role"u8);
 
         // Always report "master" to a client that comes through a router. It may have reached a master that was just demoted, and "replica" would make its
@@ -134,8 +129,7 @@ internal sealed class AuthenticationCommands(AccessControl access, SessionAccess
             return;
         }
 
-        reply.Bulk("availability_zone"u8);
-        reply.Bulk(zone);
+        reply.Field("availability_zone"u8, zone);
     }
 
     private bool Authenticate(CommandContext context, ReadOnlySpan<byte> user, ReadOnlySpan<byte> password)

@@ -93,8 +93,7 @@ internal sealed class TrackingCommands(SessionRegistry sessions, TrackingTable t
             reply.Bulk(flag);
         }
 
-        reply.Bulk("redirect"u8);
-        reply.Integer(tracking?.RedirectTo ?? -1);
+        reply.Field("redirect"u8, tracking?.RedirectTo ?? -1);
         reply.Bulk("prefixes"u8);
         reply.Array(tracking?.Prefixes.Count ?? 0);
         foreach (byte[] prefix in tracking?.Prefixes ?? [])

@@ -1,5 +1,6 @@
 using System.Globalization;
 using AkkaKv.Commands.Handlers.Filters;
+using AkkaKv.Commands.Handlers.Sketches;
 using AkkaKv.Keyspace;
 using AkkaKv.Modules;
 using AkkaKv.Modules.CuckooFilters;
@@ -39,14 +40,14 @@ internal static class CuckooReadCommands
         CuckooScanDumpHeader header = filter.Header;
         ReplyWriter reply = context.Reply;
         reply.Map(8);
-        ReplyInfoField(reply, "Size"u8, RedisFilterBytes + (RedisLayerBytes * filter.LayerCount) + filter.DataBytes);
-        ReplyInfoField(reply, "Number of buckets"u8, (long)header.Buckets);
-        ReplyInfoField(reply, "Number of filters"u8, filter.LayerCount);
-        ReplyInfoField(reply, "Number of items inserted"u8, (long)header.Items);
-        ReplyInfoField(reply, "Number of items deleted"u8, (long)header.Deletions);
-        ReplyInfoField(reply, "Bucket size"u8, header.BucketSize);
-        ReplyInfoField(reply, "Expansion rate"u8, header.Expansion);
-        ReplyInfoField(reply, "Max iterations"u8, header.IterationsMax);
+        context.ReplyField("Size"u8, RedisFilterBytes + (RedisLayerBytes * filter.LayerCount) + filter.DataBytes);
+        context.ReplyField("Number of buckets"u8, (long)header.Buckets);
+        context.ReplyField("Number of filters"u8, filter.LayerCount);
+        context.ReplyField("Number of items inserted"u8, (long)header.Items);
+        context.ReplyField("Number of items deleted"u8, (long)header.Deletions);
+        context.ReplyField("Bucket size"u8, header.BucketSize);
+        context.ReplyField("Expansion rate"u8, header.Expansion);
+        context.ReplyField("Max iterations"u8, header.IterationsMax);
     }
 
     public static void Debug(CommandContext context)
@@ -72,11 +73,5 @@ internal static class CuckooReadCommands
         {
             context.Reply.Boolean(isFilter && entry.ReadCuckoo().Contains(args[i]));
         }
-    }
-
-    private static void ReplyInfoField(ReplyWriter reply, ReadOnlySpan<byte> name, long value)
-    {
-        reply.SimpleString(name);
-        reply.Integer(value);
     }
 }

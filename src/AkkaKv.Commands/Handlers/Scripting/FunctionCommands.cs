@@ -146,8 +146,7 @@ internal sealed class FunctionCommands(ScriptEngine scripts, NonKeyStateTransfer
         else
         {
             context.Reply.Map(3);
-            context.Reply.Bulk("name"u8);
-            context.Reply.Bulk(running.Name!);
+            context.Reply.Field("name"u8, running.Name!);
             context.Reply.Bulk("command"u8);
             int count = running.Request?.View.Count ?? 0;
             context.Reply.Array(count);
@@ -156,18 +155,15 @@ internal sealed class FunctionCommands(ScriptEngine scripts, NonKeyStateTransfer
                 context.Reply.Bulk(running.Request!.View[i]);
             }
 
-            context.Reply.Bulk("duration_ms"u8);
-            context.Reply.Integer(running.ElapsedMs);
+            context.Reply.Field("duration_ms"u8, running.ElapsedMs);
         }
 
         context.Reply.Bulk("engines"u8);
         context.Reply.Map(1);
         context.Reply.Bulk("LUA"u8);
         context.Reply.Map(2);
-        context.Reply.Bulk("libraries_count"u8);
-        context.Reply.Integer(scripts.Functions.All.Count);
-        context.Reply.Bulk("functions_count"u8);
-        context.Reply.Integer(scripts.Functions.FunctionCount);
+        context.Reply.Field("libraries_count"u8, scripts.Functions.All.Count);
+        context.Reply.Field("functions_count"u8, scripts.Functions.FunctionCount);
     }
 
     /// <summary>Returns null after it has answered a malformed request.</summary>
@@ -189,17 +185,14 @@ internal sealed class FunctionCommands(ScriptEngine scripts, NonKeyStateTransfer
     private static void Describe(CommandContext context, FunctionLibrary library, bool withCode)
     {
         context.Reply.Map(withCode ? 4 : 3);
-        context.Reply.Bulk("library_name"u8);
-        context.Reply.Bulk(library.Name);
-        context.Reply.Bulk("engine"u8);
-        context.Reply.Bulk("LUA"u8);
+        context.Reply.Field("library_name"u8, library.Name);
+        context.Reply.Field("engine"u8, "LUA"u8);
         context.Reply.Bulk("functions"u8);
         context.Reply.Array(library.Functions.Count);
         foreach (RegisteredFunction function in library.Functions)
         {
             context.Reply.Map(3);
-            context.Reply.Bulk("name"u8);
-            context.Reply.Bulk(function.Name);
+            context.Reply.Field("name"u8, function.Name);
             context.Reply.Bulk("description"u8);
             if (function.Description is null)
             {
@@ -221,8 +214,7 @@ internal sealed class FunctionCommands(ScriptEngine scripts, NonKeyStateTransfer
 
         if (withCode)
         {
-            context.Reply.Bulk("library_code"u8);
-            context.Reply.Bulk(library.Code);
+            context.Reply.Field("library_code"u8, library.Code);
         }
     }
 }

@@ -50,10 +50,8 @@ internal sealed class HotKeysCommands(CommandCallRecorder calls)
         List<(string Name, long Value)> totals = Totals(hot, context.NowMs);
         reply.Array(1);
         reply.Map(3 + totals.Count + (hot.ByTime is null ? 0 : 1) + (hot.ByBytes is null ? 0 : 1));
-        reply.Bulk("tracking-active"u8);
-        reply.Integer(isActive ? 1 : 0);
-        reply.Bulk("sample-ratio"u8);
-        reply.Integer(hot.Options.SampleRatio);
+        reply.Field("tracking-active"u8, isActive ? 1 : 0);
+        reply.Field("sample-ratio"u8, hot.Options.SampleRatio);
         reply.Bulk("selected-slots"u8);
         WriteSlots(context, hot.Options);
         foreach ((string name, long value) in totals)

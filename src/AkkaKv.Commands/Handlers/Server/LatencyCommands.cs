@@ -96,8 +96,7 @@ internal sealed class LatencyCommands(LatencyMonitor latencyMonitor, LatencyDoct
             LatencyHistogram histogram = context.Statistics.HistogramOf(row)!;
             reply.Bulk(row.FullName);
             reply.Map(2);
-            reply.Bulk("calls"u8);
-            reply.Integer(histogram.Count);
+            reply.Field("calls"u8, histogram.Count);
             reply.Bulk("histogram_usec"u8);
             (long Microseconds, long Count)[] marks = [.. histogram.Cumulative()];
             reply.Map(marks.Length);

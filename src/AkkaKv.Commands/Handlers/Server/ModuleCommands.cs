@@ -14,12 +14,9 @@ internal static class ModuleCommands
         foreach (BuiltInModule module in BuiltInModule.All)
         {
             reply.Map(4);
-            reply.Bulk("name"u8);
-            reply.Bulk(module.Name);
-            reply.Bulk("ver"u8);
-            reply.Integer(module.Version);
-            reply.Bulk("path"u8);
-            reply.Bulk(""u8);
+            reply.Field("name"u8, module.Name);
+            reply.Field("ver"u8, module.Version);
+            reply.Field("path"u8, ""u8);
             reply.Bulk("args"u8);
             reply.Array(0);
         }

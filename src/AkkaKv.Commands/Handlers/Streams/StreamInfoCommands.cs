@@ -52,12 +52,9 @@ internal static class StreamInfoCommands
         foreach (StreamGroup group in stream.GroupsByName())
         {
             reply.Map(6);
-            reply.Bulk("name"u8);
-            reply.Bulk(group.Name);
-            reply.Bulk("consumers"u8);
-            reply.Integer(group.ConsumerCount);
-            reply.Bulk("pending"u8);
-            reply.Integer(group.PendingCount);
+            reply.Field("name"u8, group.Name);
+            reply.Field("consumers"u8, group.ConsumerCount);
+            reply.Field("pending"u8, group.PendingCount);
             reply.Bulk("last-delivered-id"u8);
             reply.Id(group.LastId);
             ReplyProgress(context, stream, group);
@@ -84,16 +81,12 @@ internal static class StreamInfoCommands
         foreach (StreamConsumer consumer in group.ConsumersByName())
         {
             context.Reply.Map(context.Settings.RepliesAsRedis8 ? 4 : 3);
-            context.Reply.Bulk("name"u8);
-            context.Reply.Bulk(consumer.Name);
-            context.Reply.Bulk("pending"u8);
-            context.Reply.Integer(consumer.PendingCount);
-            context.Reply.Bulk("idle"u8);
-            context.Reply.Integer(Math.Max(context.NowMs - consumer.SeenAtMs, 0));
+            context.Reply.Field("name"u8, consumer.Name);
+            context.Reply.Field("pending"u8, consumer.PendingCount);
+            context.Reply.Field("idle"u8, Math.Max(context.NowMs - consumer.SeenAtMs, 0));
             if (context.Settings.RepliesAsRedis8)
             {
-                context.Reply.Bulk("inactive"u8);
-                context.Reply.Integer(consumer.ActiveAtMs == StreamConsumer.NeverActive ? -1 : Math.Max(context.NowMs - consumer.ActiveAtMs, 0));
+                context.Reply.Field("inactive"u8, consumer.ActiveAtMs == StreamConsumer.NeverActive ? -1 : Math.Max(context.NowMs - consumer.ActiveAtMs, 0));
             }
         }
     }
@@ -122,18 +115,14 @@ internal static class StreamInfoCommands
     {
         ReplyWriter reply = context.Reply;
         reply.Map((context.Settings.RepliesAsRedis8 ? 13 : 7) + moreFields);
-        reply.Bulk("length"u8);
-        reply.Integer(stream.Length);
-        reply.Bulk("radix-tree-keys"u8);
-        reply.Integer(stream.NodeCount);
-        reply.Bulk("radix-tree-nodes"u8);
-        reply.Integer(RedisRadixTreeSizeCalculator.NodesFor(stream.Nodes));
+        reply.Field("length"u8, stream.Length);
+        reply.Field("radix-tree-keys"u8, stream.NodeCount);
+        reply.Field("radix-tree-nodes"u8, RedisRadixTreeSizeCalculator.NodesFor(stream.Nodes));
         reply.Bulk("last-generated-id"u8);
         reply.Id(stream.LastId);
         reply.Bulk("max-deleted-entry-id"u8);
         reply.Id(stream.MaxDeletedId);
-        reply.Bulk("entries-added"u8);
-        reply.Integer(stream.EntriesAdded);
+        reply.Field("entries-added"u8, stream.EntriesAdded);
         reply.Bulk("recorded-first-entry-id"u8);
         reply.Id(stream.FirstId);
         if (context.Settings.RepliesAsRedis8)
@@ -144,26 +133,19 @@ internal static class StreamInfoCommands
 
     private static void ReplyIdempotency(ReplyWriter reply, in IdempotencyState state)
     {
-        reply.Bulk("idmp-duration"u8);
-        reply.Integer(state.DurationSeconds);
-        reply.Bulk("idmp-maxsize"u8);
-        reply.Integer(state.MaxSize);
-        reply.Bulk("pids-tracked"u8);
-        reply.Integer(state.ProducerCount);
-        reply.Bulk("iids-tracked"u8);
-        reply.Integer(state.IdCount);
-        reply.Bulk("iids-added"u8);
-        reply.Integer(state.Added);
-        reply.Bulk("iids-duplicates"u8);
-        reply.Integer(state.Duplicates);
+        reply.Field("idmp-duration"u8, state.DurationSeconds);
+        reply.Field("idmp-maxsize"u8, state.MaxSize);
+        reply.Field("pids-tracked"u8, state.ProducerCount);
+        reply.Field("iids-tracked"u8, state.IdCount);
+        reply.Field("iids-added"u8, state.Added);
+        reply.Field("iids-duplicates"u8, state.Duplicates);
     }
 
     private static void ReplyShort(CommandContext context, StreamView stream)
     {
         ReplyWriter reply = context.Reply;
         ReplyState(context, stream, moreFields: 3);
-        reply.Bulk("groups"u8);
-        reply.Integer(stream.GroupCount);
+        reply.Field("groups"u8, stream.GroupCount);
         reply.Bulk("first-entry"u8);
         ReplyFirst(reply, stream.Range(StreamId.Min, StreamId.Max));
         reply.Bulk("last-entry"u8);
@@ -201,17 +183,14 @@ internal static class StreamInfoCommands
         ReplyWriter reply = context.Reply;
         bool isRedis8 = context.Settings.RepliesAsRedis8;
         reply.Map(isRedis8 ? 8 : 7);
-        reply.Bulk("name"u8);
-        reply.Bulk(group.Name);
+        reply.Field("name"u8, group.Name);
         reply.Bulk("last-delivered-id"u8);
         reply.Id(group.LastId);
         ReplyProgress(context, stream, group);
-        reply.Bulk("pel-count"u8);
-        reply.Integer(group.PendingCount);
+        reply.Field("pel-count"u8, group.PendingCount);
         if (isRedis8)
         {
-            reply.Bulk("nacked-count"u8);
-            reply.Integer(group.NackedCount);
+            reply.Field("nacked-count"u8, group.NackedCount);
         }
 
         reply.Bulk("pending"u8);
@@ -221,18 +200,14 @@ internal static class StreamInfoCommands
         foreach (StreamConsumer consumer in group.ConsumersByName())
         {
             reply.Map(isRedis8 ? 5 : 4);
-            reply.Bulk("name"u8);
-            reply.Bulk(consumer.Name);
-            reply.Bulk("seen-time"u8);
-            reply.Integer(consumer.SeenAtMs);
+            reply.Field("name"u8, consumer.Name);
+            reply.Field("seen-time"u8, consumer.SeenAtMs);
             if (isRedis8)
             {
-                reply.Bulk("active-time"u8);
-                reply.Integer(consumer.ActiveAtMs);
+                reply.Field("active-time"u8, consumer.ActiveAtMs);
             }
 
-            reply.Bulk("pel-count"u8);
-            reply.Integer(consumer.PendingCount);
+            reply.Field("pel-count"u8, consumer.PendingCount);
             reply.Bulk("pending"u8);
             ReplyPending(reply, consumer.SeekPending(StreamId.Min), Limited(consumer.PendingCount, count), withConsumer: false);
         }

@@ -109,8 +109,7 @@ internal static class LcsCommand
             }
         }
 
-        reply.Bulk("len"u8);
-        reply.Integer(length);
+        reply.Field("len"u8, length);
     }
 
     private struct LcsRequestOptions
