@@ -4,13 +4,7 @@ namespace AkkaKv.Hocon;
 public class HoconArray : List<HoconValue>, IHoconElement
 {
     /// <inheritdoc/>
-    public bool IsString() => false;
-
-    /// <inheritdoc/>
     public string? GetString() => throw new HoconException("An array is not a string.");
-
-    /// <inheritdoc/>
-    public bool IsArray() => true;
 
     /// <inheritdoc/>
     public IList<HoconValue> GetArray() => this;

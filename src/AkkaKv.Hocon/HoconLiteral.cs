@@ -12,13 +12,7 @@ public class HoconLiteral : IHoconElement
     internal bool IsSeparator { get; init; }
 
     /// <inheritdoc/>
-    public bool IsString() => true;
-
-    /// <inheritdoc/>
     public string? GetString() => Value;
-
-    /// <inheritdoc/>
-    public bool IsArray() => false;
 
     /// <inheritdoc/>
     public IList<HoconValue> GetArray() => throw new HoconException($"'{Value}' is not an array.");

@@ -7,18 +7,10 @@ public class HoconObject : IHoconElement, IMightBeAHoconObject
     public Dictionary<string, HoconValue> Items { get; } = [];
 
     /// <inheritdoc/>
-    public bool IsString() => false;
-
-    /// <inheritdoc/>
     public string? GetString() => throw new HoconException("An object is not a string.");
 
     /// <inheritdoc/>
-    public bool IsArray() => false;
-
-    /// <inheritdoc/>
     public IList<HoconValue> GetArray() => throw new HoconException("An object is not an array.");
-
-    bool IMightBeAHoconObject.IsObject() => true;
 
     HoconObject IMightBeAHoconObject.GetObject() => this;
 

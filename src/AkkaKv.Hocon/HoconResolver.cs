@@ -221,13 +221,13 @@ internal sealed class HoconResolver(HoconValue root, IReadOnlyList<HoconSubstitu
         }
 
         var parts = value.GetEffectiveElements().ToList();
-        var isObject = parts.TrueForAll(p => p is IMightBeAHoconObject o && o.IsObject());
+        var isObject = AreAll(parts, HoconKind.Object);
         if (isObject && value.Prior is { } below)
         {
             Check(below, via ?? First(value));
         }
 
-        if (parts.Count > 1 && !isObject && !parts.TrueForAll(p => p.IsString()) && !parts.TrueForAll(p => p.IsArray()))
+        if (parts.Count > 1 && !isObject && !AreAll(parts, HoconKind.Text) && !AreAll(parts, HoconKind.Array))
         {
             throw At(First(value), "texts, arrays and objects cannot be joined with each other");
         }
@@ -243,4 +243,6 @@ internal sealed class HoconResolver(HoconValue root, IReadOnlyList<HoconSubstitu
 
     private static HoconException At(HoconSubstitution? substitution, string problem) =>
         new(substitution is null ? problem + "." : $"Line {substitution.Position.Line}, column {substitution.Position.Column}: {problem}.");
+
+    private static bool AreAll(List<IHoconElement> parts, HoconKind kind) => parts.TrueForAll(part => HoconValue.KindOf(part) == kind);
 }

@@ -38,19 +38,10 @@ public class HoconSubstitution : IHoconElement, IMightBeAHoconObject
     internal IReadOnlyList<string> IncludedAt { get; set; } = [];
 
     /// <inheritdoc/>
-    public bool IsString() => ResolvedValue is not null && ResolvedValue.IsString();
-
-    /// <inheritdoc/>
     public string? GetString() => ResolvedValue?.GetString();
 
     /// <inheritdoc/>
-    public bool IsArray() => ResolvedValue is not null && ResolvedValue.IsArray();
-
-    /// <inheritdoc/>
     public IList<HoconValue> GetArray() => ResolvedValue?.GetArray() ?? [];
-
-    /// <inheritdoc/>
-    public bool IsObject() => ResolvedValue is not null && ResolvedValue.IsObject();
 
     /// <inheritdoc/>
     public HoconObject? GetObject() => ResolvedValue?.GetObject();

@@ -189,7 +189,7 @@ public class HoconValue : IMightBeAHoconObject
         return Values.Where(v => v is not HoconSubstitution { ResolvedValue: null } && !(v is HoconLiteral { IsSeparator: true } && structural));
     }
 
-    private static HoconKind KindOf(IHoconElement part) => part switch
+    internal static HoconKind KindOf(IHoconElement part) => part switch
     {
         HoconArray => HoconKind.Array,
         HoconObject => HoconKind.Object,
