@@ -1,5 +1,4 @@
-using System.Text;
-using System.Text.Json;
+using System.Text.Json.Nodes;
 using AkkaKv.Cluster;
 
 namespace AkkaKv.Node.Operations;
@@ -11,98 +10,57 @@ internal static class SentinelViewWriter
     private const int FailoversMax = 10;
 
     /// <summary>Serialises a sentinel's view of the cluster as JSON.</summary>
-    public static SentinelViewResponse Write(SentinelOutlook sentinel)
+    public static SentinelViewResponse Write(SentinelOutlook sentinel) => new(new JsonObject
     {
-        using var stream = new MemoryStream();
-        using (var json = new Utf8JsonWriter(stream))
+        ["masters"] = ArrayOf(sentinel.Masters, Describe),
+        ["events"] = ArrayOf(sentinel.Events, happened => new() { ["at"] = happened.AtUnixMs, ["name"] = happened.Name, ["text"] = happened.Text }),
+    }.ToJsonString());
+
+    private static JsonObject Describe(MasterOutlook master)
+    {
+        var json = new JsonObject
         {
-            json.WriteStartObject();
-            json.WriteStartArray("masters");
-            foreach (var master in sentinel.Masters)
+            ["name"] = master.Name,
+            ["slots"] = master.Slots,
+            ["status"] = master.Status,
+            ["address"] = master.Address,
+            ["epoch"] = master.Epoch,
+            ["quorum"] = master.Quorum,
+            ["quorumProblem"] = master.QuorumProblem,
+            ["dataNodesCounting"] = master.DataNodesCounting,
+            ["nodes"] = ArrayOf(master.Nodes, node => new()
             {
-                WriteMaster(json, master);
-            }
-
-            json.WriteEndArray();
-            json.WriteStartArray("events");
-            foreach (var happened in sentinel.Events)
+                ["address"] = node.Address,
+                ["isMaster"] = node.IsMaster,
+                ["state"] = node.State,
+                ["offset"] = node.Offset,
+            }),
+            ["sentinels"] = ArrayOf(master.Sentinels, sentinel => new()
             {
-                json.WriteStartObject();
-                json.WriteNumber("at", happened.AtUnixMs);
-                json.WriteString("name", happened.Name);
-                json.WriteString("text", happened.Text);
-                json.WriteEndObject();
-            }
-            json.WriteEndArray();
-            json.WriteEndObject();
+                ["address"] = sentinel.Address,
+                ["isDown"] = sentinel.IsDown,
+                ["seesMasterDown"] = sentinel.SeesMasterDown,
+            }),
+            ["failovers"] = ArrayOf(master.Failovers.Take(FailoversMax), Describe),
+        };
+        if (master.Slots is null)
+        {
+            json.Remove("slots");
         }
-        return new SentinelViewResponse(Encoding.UTF8.GetString(stream.GetBuffer(), 0, (int)stream.Length));
+
+        return json;
     }
 
-    private static void WriteMaster(Utf8JsonWriter json, MasterOutlook master)
+    private static JsonObject Describe(FailoverOutlook failover) => new()
     {
-        json.WriteStartObject();
-        json.WriteString("name", master.Name);
-        if (master.Slots is not null)
-        {
-            json.WriteString("slots", master.Slots);
-        }
+        ["epoch"] = failover.Epoch,
+        ["from"] = failover.From,
+        ["to"] = failover.To,
+        ["isManual"] = failover.IsManual,
+        ["outcome"] = failover.Outcome,
+        ["at"] = failover.AtUnixMs,
+        ["steps"] = ArrayOf(failover.Steps, step => new() { ["name"] = step.Name, ["ms"] = step.Ms }),
+    };
 
-        json.WriteString("status", master.Status);
-        json.WriteString("address", master.Address);
-        json.WriteNumber("epoch", master.Epoch);
-        json.WriteNumber("quorum", master.Quorum);
-        json.WriteString("quorumProblem", master.QuorumProblem);
-        json.WriteNumber("dataNodesCounting", master.DataNodesCounting);
-        json.WriteStartArray("nodes");
-        foreach (var node in master.Nodes)
-        {
-            json.WriteStartObject();
-            json.WriteString("address", node.Address);
-            json.WriteBoolean("isMaster", node.IsMaster);
-            json.WriteString("state", node.State);
-            json.WriteNumber("offset", node.Offset);
-            json.WriteEndObject();
-        }
-        json.WriteEndArray();
-        json.WriteStartArray("sentinels");
-        foreach (var sentinel in master.Sentinels)
-        {
-            json.WriteStartObject();
-            json.WriteString("address", sentinel.Address);
-            json.WriteBoolean("isDown", sentinel.IsDown);
-            json.WriteBoolean("seesMasterDown", sentinel.SeesMasterDown);
-            json.WriteEndObject();
-        }
-        json.WriteEndArray();
-        json.WriteStartArray("failovers");
-        foreach (var failover in master.Failovers.Take(FailoversMax))
-        {
-            WriteFailover(json, failover);
-        }
-
-        json.WriteEndArray();
-        json.WriteEndObject();
-    }
-
-    private static void WriteFailover(Utf8JsonWriter json, FailoverOutlook failover)
-    {
-        json.WriteStartObject();
-        json.WriteNumber("epoch", failover.Epoch);
-        json.WriteString("from", failover.From);
-        json.WriteString("to", failover.To);
-        json.WriteBoolean("isManual", failover.IsManual);
-        json.WriteString("outcome", failover.Outcome);
-        json.WriteNumber("at", failover.AtUnixMs);
-        json.WriteStartArray("steps");
-        foreach (var (name, ms) in failover.Steps)
-        {
-            json.WriteStartObject();
-            json.WriteString("name", name);
-            json.WriteNumber("ms", ms);
-            json.WriteEndObject();
-        }
-        json.WriteEndArray();
-        json.WriteEndObject();
-    }
+    private static JsonArray ArrayOf<T>(IEnumerable<T> items, Func<T, JsonObject> describe) => new([.. items.Select(describe)]);
 }
