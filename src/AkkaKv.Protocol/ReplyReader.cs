@@ -20,13 +20,6 @@ public sealed class ReplyReader
     /// <summary>After <see cref="ParseStatus.Error"/>, describes how the reply violates the protocol.</summary>
     public string ErrorMessage { get; private set; } = "";
 
-    /// <summary>Discards a partially read reply.</summary>
-    public void Reset()
-    {
-        _open.Clear();
-        ErrorMessage = "";
-    }
-
     /// <summary>
     /// Reads the next reply from <paramref name="position"/> and advances past the bytes used. With <see cref="ParseStatus.Ok"/>, <paramref name="value"/> is
     /// the reply. With <see cref="ParseStatus.NeedMore"/>, the bytes before the position may be dropped, and the next call must continue there.

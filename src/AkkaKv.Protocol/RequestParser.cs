@@ -76,23 +76,8 @@ public sealed class RequestParser
         AwaitedLength = 0;
     }
 
-    /// <summary>
-    /// Discards the partially parsed request, because the caller has parsed it by other means. Unlike <see cref="Reset"/>, this keeps the parser's memory for
-    /// the next request.
-    /// </summary>
+    /// <summary>Discards the partially parsed request, because the caller has parsed it by other means.</summary>
     public void SkipPending() => (_inRequest, _externalAddress, _pendingCount) = (false, 0, 0);
-
-    /// <summary>Discards a partially parsed request.</summary>
-    public void Reset()
-    {
-        _inRequest = false;
-        _externalAddress = 0;
-        AwaitedLength = 0;
-        _pendingCount = 0;
-        _pending = [];
-        BytesNeeded = 0;
-        ErrorMessage = "";
-    }
 
     /// <summary>
     /// Appends every complete request in [<paramref name="start"/>, <paramref name="end"/>) to <paramref name="batch"/>, also those before

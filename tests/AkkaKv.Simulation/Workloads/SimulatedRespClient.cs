@@ -8,7 +8,7 @@ namespace AkkaKv.Simulation.Workloads;
 internal sealed class SimulatedRespClient(IClientNetwork network, EventQueue queue, string host, int port)
 {
     private readonly Queue<PendingPipeline> _waiting = new();
-    private readonly ReplyReader _reader = new();
+    private ReplyReader _reader = new();
     private IClientSocket? _socket;
     private byte[] _unread = [];
 
@@ -69,7 +69,7 @@ internal sealed class SimulatedRespClient(IClientNetwork network, EventQueue que
     private void End(bool wasConnected)
     {
         (_socket, _unread) = (null, []);
-        _reader.Reset();
+        _reader = new();
         while (_waiting.TryDequeue(out var pipeline))
         {
             Finish(pipeline, wasConnected);

@@ -11,7 +11,7 @@ internal sealed class TestReplicaLinkEnd
     private readonly Func<FakeReplicationConnection?> _connect;
     private readonly UpstreamLink _core;
     private readonly List<UpstreamLinkEffect> _outbox = [];
-    private readonly RequestParser _parser = new();
+    private RequestParser _parser = new();
     private readonly RequestBatch _batch = new();
 
     private FakeReplicationConnection? _link;
@@ -183,6 +183,6 @@ internal sealed class TestReplicaLinkEnd
     private void Reset()
     {
         _stream = [];
-        _parser.Reset();
+        _parser = new();
     }
 }

@@ -22,9 +22,6 @@ internal static class Intset
     /// <summary>The number of integers in the intset.</summary>
     public static int Count(ReadOnlySpan<byte> set) => IntsetHeader.Count(set);
 
-    /// <summary>The length of the set in bytes.</summary>
-    public static int TotalBytes(ReadOnlySpan<byte> set) => Size(IntsetHeader.Width(set), IntsetHeader.Count(set));
-
     /// <summary>The length of a set of <paramref name="count"/> integers that take <paramref name="width"/> bytes each.</summary>
     public static int Size(int width, int count) => EmptySize + (width * count);
 

@@ -118,7 +118,7 @@ public sealed class IntsetTests
             bytes = bytes[..random.Next(bytes.Length + 1)];
             if (Intset.Validate(bytes, deep: true))
             {
-                Assert.Equal(bytes.Length, Intset.TotalBytes(bytes));
+                Assert.Equal(bytes.Length, Intset.EmptySize + (bytes[0] * Intset.Count(bytes)));
             }
         }
     }
