@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace;
 

@@ -1,7 +1,6 @@
 using AkkaKv.Client;
 using AkkaKv.Engine.Host;
 using AkkaKv.Network;
-using AkkaKv.Protocol;
 
 namespace AkkaKv.DataNode.Moves;
 

@@ -1,4 +1,3 @@
-using System.Text;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
 

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace AkkaKv.Keyspace.Memory;
 
 /// <summary>

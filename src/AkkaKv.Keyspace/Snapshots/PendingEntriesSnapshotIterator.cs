@@ -1,5 +1,4 @@
 using AkkaKv.Keyspace.Memory;
-using AkkaKv.Keyspace.Table;
 using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Keyspace.Snapshots;

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Table;

@@ -1,5 +1,4 @@
 using AkkaKv.Definitions.Parameters;
-using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Modules.Filters;
 

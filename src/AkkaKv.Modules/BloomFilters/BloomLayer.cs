@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using AkkaKv.Definitions.Parameters;
-using AkkaKv.Keyspace;
 
 namespace AkkaKv.Modules.BloomFilters;
 

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values;
 
 namespace AkkaKv.Modules.CuckooFilters;

@@ -1,7 +1,6 @@
 using System.Numerics;
 using System.Runtime.InteropServices;
 using AkkaKv.Definitions.Parameters;
-using AkkaKv.Keyspace;
 
 namespace AkkaKv.Modules.CuckooFilters;
 

@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Modules.Filters;

@@ -1,4 +1,3 @@
-using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Modules.Json;

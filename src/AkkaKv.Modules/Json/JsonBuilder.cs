@@ -1,5 +1,4 @@
 using System.Numerics;
-using AkkaKv.Keyspace;
 
 namespace AkkaKv.Modules.Json;
 

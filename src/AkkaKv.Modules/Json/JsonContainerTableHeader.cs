@@ -1,5 +1,4 @@
 using System.Numerics;
-using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Modules.Json;

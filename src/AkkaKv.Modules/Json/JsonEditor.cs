@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values;
 
 namespace AkkaKv.Modules.Json;

@@ -1,5 +1,4 @@
 using System.Buffers;
-using AkkaKv.Keyspace;
 using AkkaKv.Platform;
 
 namespace AkkaKv.Modules.Sketches;

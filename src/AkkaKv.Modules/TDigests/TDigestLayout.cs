@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using AkkaKv.Keyspace;
 
 namespace AkkaKv.Modules.TDigests;
 

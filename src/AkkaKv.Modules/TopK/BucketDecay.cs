@@ -1,4 +1,3 @@
-using AkkaKv.Keyspace;
 using AkkaKv.Modules.Sketches;
 
 namespace AkkaKv.Modules.TopK;

@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values;
-using AkkaKv.Modules.Sketches;
 
 namespace AkkaKv.Modules.TopK;
 

@@ -1,4 +1,3 @@
-using AkkaKv.Keyspace;
 using AkkaKv.Modules.Vectors;
 
 namespace AkkaKv.Modules.VectorSets;

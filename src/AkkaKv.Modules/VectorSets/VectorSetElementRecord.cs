@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using AkkaKv.Keyspace;
 using AkkaKv.Modules.Vectors;
 
 namespace AkkaKv.Modules.VectorSets;

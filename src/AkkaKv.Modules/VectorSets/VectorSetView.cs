@@ -1,4 +1,3 @@
-using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.SortedSets;
 using AkkaKv.Modules.Vectors;
 

@@ -1,5 +1,4 @@
 using System.Numerics;
-using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Modules.Vectors;

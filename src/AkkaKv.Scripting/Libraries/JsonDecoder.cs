@@ -1,5 +1,4 @@
 using System.Globalization;
-using AkkaKv.Scripting.Native;
 using static AkkaKv.Scripting.Native.LuaNative;
 
 namespace AkkaKv.Scripting.Libraries;

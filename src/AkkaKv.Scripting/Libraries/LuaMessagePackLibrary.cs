@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using AkkaKv.Scripting.Native;
 using AkkaKv.Scripting.Runtime;
 using static AkkaKv.Scripting.Native.LuaNative;
 

@@ -1,6 +1,5 @@
 using System.Globalization;
 using AkkaKv.Protocol;
-using AkkaKv.Settings;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Server.Administration;

@@ -1,5 +1,4 @@
 using AkkaKv.Protocol;
-using AkkaKv.Settings;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Server.Administration;

@@ -1,7 +1,6 @@
 using AkkaKv.Client;
 using AkkaKv.Cluster;
 using AkkaKv.Protocol;
-using AkkaKv.Settings;
 
 namespace AkkaKv.Server.Administration;
 

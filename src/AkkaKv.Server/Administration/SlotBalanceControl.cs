@@ -1,6 +1,5 @@
 using System.Globalization;
 using AkkaKv.Protocol;
-using AkkaKv.Settings;
 
 namespace AkkaKv.Server.Administration;
 

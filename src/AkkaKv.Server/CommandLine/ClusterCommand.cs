@@ -3,7 +3,6 @@ using System.CommandLine.Parsing;
 using AkkaKv.Network.Tls;
 using AkkaKv.Protocol;
 using AkkaKv.Server.Administration;
-using AkkaKv.Settings;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Server.CommandLine;

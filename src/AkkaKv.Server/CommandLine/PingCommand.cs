@@ -4,7 +4,6 @@ using AkkaKv.Actors.Remoting;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Protocol;
-using AkkaKv.Settings;
 
 namespace AkkaKv.Server.CommandLine;
 

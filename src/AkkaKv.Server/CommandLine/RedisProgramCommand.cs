@@ -2,7 +2,6 @@ using AkkaKv.Configuration;
 using AkkaKv.Definitions;
 using AkkaKv.Platform;
 using AkkaKv.Server.RedisConf;
-using AkkaKv.Settings;
 
 namespace AkkaKv.Server.CommandLine;
 

@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using AkkaKv.Hocon;
 using AkkaKv.Network.Tls;
-using AkkaKv.Settings;
 
 namespace AkkaKv.Server.Local;
 

@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using AkkaKv.Hocon;
 using AkkaKv.Network.Tls;
 using AkkaKv.Protocol;
-using AkkaKv.Settings;
 
 namespace AkkaKv.Server.Local;
 

@@ -2,7 +2,6 @@ using System.Net.Sockets;
 using AkkaKv.Actors.Remoting;
 using AkkaKv.Network.Tls;
 using AkkaKv.Protocol;
-using AkkaKv.Settings;
 
 namespace AkkaKv.Server.Local;
 

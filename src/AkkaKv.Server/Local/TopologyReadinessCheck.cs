@@ -1,10 +1,7 @@
 using System.Net.Sockets;
 using AkkaKv.Actors.Remoting;
 using AkkaKv.Client;
-using AkkaKv.Network.Tls;
 using AkkaKv.Protocol;
-using AkkaKv.Server.Administration;
-using AkkaKv.Settings;
 
 namespace AkkaKv.Server.Local;
 

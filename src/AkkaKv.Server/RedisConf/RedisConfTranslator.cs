@@ -1,5 +1,3 @@
-using AkkaKv.Settings;
-
 namespace AkkaKv.Server.RedisConf;
 
 /// <summary>Translates the directives of a redis.conf or sentinel.conf into settings.</summary>

@@ -2,7 +2,6 @@ using System.Runtime.InteropServices;
 using System.Text;
 using AkkaKv.Commands.Handlers.Filters;
 using AkkaKv.Definitions.Parameters;
-using AkkaKv.Keyspace;
 using AkkaKv.Modules;
 using AkkaKv.Modules.CuckooFilters;
 using AkkaKv.Protocol;

@@ -3,7 +3,6 @@ using AkkaKv.Commands.Text;
 using AkkaKv.Definitions;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values;
-using AkkaKv.Keyspace.Values.Hashes;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Hashes;

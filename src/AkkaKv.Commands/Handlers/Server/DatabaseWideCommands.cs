@@ -1,7 +1,6 @@
 using System.Text;
 using AkkaKv.Definitions;
 using AkkaKv.Engine.Cluster;
-using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Tracking;
 using AkkaKv.Keyspace;

@@ -1,5 +1,4 @@
 using AkkaKv.Definitions;
-using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Sets;
 

@@ -1,5 +1,4 @@
 using AkkaKv.Definitions;
-using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Streams;
 using AkkaKv.Protocol;
 

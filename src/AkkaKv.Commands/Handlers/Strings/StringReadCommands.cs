@@ -1,5 +1,4 @@
 using AkkaKv.Keyspace;
-using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Strings;
 

@@ -3,7 +3,6 @@ using AkkaKv.Definitions;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Keyspace;
-using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Strings;
 

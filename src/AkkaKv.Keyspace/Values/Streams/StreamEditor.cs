@@ -1,5 +1,4 @@
 using AkkaKv.Keyspace.Memory;
-using AkkaKv.Keyspace.Table;
 using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Streams;

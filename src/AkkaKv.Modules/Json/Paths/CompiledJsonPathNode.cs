@@ -1,5 +1,3 @@
-using AkkaKv.Keyspace;
-
 namespace AkkaKv.Modules.Json.Paths;
 
 /// <summary>

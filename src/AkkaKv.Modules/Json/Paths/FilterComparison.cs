@@ -1,4 +1,3 @@
-using AkkaKv.Keyspace;
 using AkkaKv.Modules.Json.Paths.Patterns;
 
 namespace AkkaKv.Modules.Json.Paths;

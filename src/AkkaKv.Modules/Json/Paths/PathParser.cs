@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using System.Text.Unicode;
-using AkkaKv.Keyspace;
 
 namespace AkkaKv.Modules.Json.Paths;
 

@@ -1,5 +1,4 @@
 using System.Globalization;
-using AkkaKv.Keyspace;
 
 namespace AkkaKv.Modules.Json.Paths.Patterns;
 
