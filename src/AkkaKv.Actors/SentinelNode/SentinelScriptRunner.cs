@@ -80,12 +80,7 @@ internal sealed class SentinelScriptRunner(IActorRef self, IActorWorkScheduler t
 
     private void Start(ScriptJob job)
     {
-        var info = new ProcessStartInfo(job.Path) { UseShellExecute = false };
-        foreach (var argument in job.Arguments.Skip(1))
-        {
-            info.ArgumentList.Add(argument);
-        }
-
+        var info = new ProcessStartInfo(job.Path, job.Arguments.Skip(1)) { UseShellExecute = false };
         try
         {
             if (Process.Start(info) is not { } process)

@@ -33,12 +33,7 @@ public sealed class ReplicatedSearchCommands
     {
         if (request[0] is [(byte)'_', .. var name] && session.Commands.Find(name) is not null)
         {
-            byte[][] words = new byte[request.Count][];
-            for (int i = 0; i < words.Length; i++)
-            {
-                words[i] = (i == 0 ? name : request[i]).ToArray();
-            }
-
+            byte[][] words = [name.ToArray(), .. request.From(1).ToList()];
             return dispatcher.Dispatch(session, new OwnedRequestArguments(words).View, nowMs);
         }
 

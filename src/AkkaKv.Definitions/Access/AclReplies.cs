@@ -229,13 +229,7 @@ internal static class AclReplies
             return;
         }
 
-        byte[][] words = new byte[request.Count - 3][];
-        for (int i = 0; i < words.Length; i++)
-        {
-            words[i] = request[i + 3].ToArray();
-        }
-
-        RequestArguments tried = new OwnedRequestArguments(words).View;
+        RequestArguments tried = request.From(3);
         if (table.FindForCall(tried) is not { } row)
         {
             reply.Error($"ERR Command '{AclByteStringConverter.Of(tried[0])}' not found");

@@ -117,13 +117,7 @@ internal static class CommandIntrospectionReplies
 
     private static void GetKeys(CommandTable table, in RequestArguments request, ReplyWriter reply, RedisVersion version, bool withFlags)
     {
-        byte[][] inner = new byte[request.Count - 2][];
-        for (int i = 0; i < inner.Length; i++)
-        {
-            inner[i] = request[i + 2].ToArray();
-        }
-
-        RequestArguments asked = new OwnedRequestArguments(inner).View;
+        RequestArguments asked = request.From(2);
         CommandRow? row = table.Find(asked[0]);
         if (row is { Subcommands.Count: > 0 } && asked.Count > 1)
         {

@@ -39,16 +39,7 @@ public sealed class SentinelArguments
     public ReadOnlySpan<string> From(int index) => _items.AsSpan(index);
 
     /// <summary>The request as bytes, for the command handlers shared with data nodes.</summary>
-    public RequestArguments ToBytes()
-    {
-        var items = new byte[_items.Length][];
-        for (var index = 0; index < items.Length; index++)
-        {
-            items[index] = Encoding.UTF8.GetBytes(_items[index]);
-        }
-
-        return new OwnedRequestArguments(items).View;
-    }
+    public RequestArguments ToBytes() => new OwnedRequestArguments(Array.ConvertAll(_items, Encoding.UTF8.GetBytes)).View;
 
     /// <summary>Whether the argument at an index equals the word, ignoring case.</summary>
     public bool Is(int index, string word) => _items[index].Equals(word, StringComparison.OrdinalIgnoreCase);

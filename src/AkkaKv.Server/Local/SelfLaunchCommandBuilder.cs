@@ -9,16 +9,7 @@ internal static class SelfLaunchCommandBuilder
     public static IReadOnlyList<string> Command { get; } = Find();
 
     /// <summary>Returns the <c>ProcessStartInfo</c> that runs this executable as a child process with the given arguments.</summary>
-    public static ProcessStartInfo StartInfo(IEnumerable<string> arguments)
-    {
-        var info = new ProcessStartInfo(Command[0]);
-        foreach (string argument in Command.Skip(1).Concat(arguments))
-        {
-            info.ArgumentList.Add(argument);
-        }
-
-        return info;
-    }
+    public static ProcessStartInfo StartInfo(IEnumerable<string> arguments) => new(Command[0], Command.Skip(1).Concat(arguments));
 
     /// <summary>Formats the shell command that runs this executable with the given arguments.</summary>
     public static string ShellLine(IEnumerable<string> arguments) => string.Join(' ', Command.Concat(arguments).Select(Quote));

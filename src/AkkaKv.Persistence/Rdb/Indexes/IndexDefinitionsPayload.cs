@@ -39,13 +39,7 @@ public static class IndexDefinitionsPayload
                 return null;
             }
 
-            var words = new byte[request.Count][];
-            for (var word = 0; word < words.Length; word++)
-            {
-                words[word] = request[word].ToArray();
-            }
-
-            requests.Add(words);
+            requests.Add([.. request.ToList()]);
         }
 
         return requests;
