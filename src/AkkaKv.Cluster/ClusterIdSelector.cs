@@ -23,6 +23,7 @@ public sealed class ClusterIdSelector(string myId, IReadOnlyList<string> voters)
     private readonly ExistingClusterDetector _existingCluster = new();
     private long? _recordedSince;
     private long? _blankSince;
+    private long? _listensSince;
 
     /// <summary>Records that another sentinel has announced itself without a cluster id: it reported <see cref="ClusterIds.Pending"/>, or nothing.</summary>
     public void RecordSentinel(string sentinelId, string clusterId, long now) => _sentinels[sentinelId] = (clusterId, now);
@@ -48,14 +49,17 @@ public sealed class ClusterIdSelector(string myId, IReadOnlyList<string> voters)
         ? _recorded.Values.CountBy(id => id).OrderByDescending(id => id.Value).ThenBy(id => id.Key, StringComparer.Ordinal).First().Key
         : null;
 
-    /// <summary>Whether this sentinel should create the cluster id now. Call it every second.</summary>
+    /// <summary>Whether this sentinel should create the cluster id now. Call it from the start, at least every second.</summary>
     public bool MayCreate(long now)
     {
         _existingCluster.Expire(now);
         var others = (voters.Count > 0 ? voters : [.. _sentinels.Keys.Where(id => now - _sentinels[id].At < SilenceMaxMs)]).Where(id => id != myId);
         var isBlank = _recorded.Count == 0 && _existingCluster.HasWorkingShard && others.All(id => string.CompareOrdinal(myId, id) < 0 && IsPending(id, now));
         _blankSince = isBlank ? _blankSince ?? now : null;
-        return now - _blankSince >= SettleMs;
+        _listensSince ??= now;
+
+        // The first changes of users and settings wait for the id, so stragglers are awaited only if some can be missing.
+        return isBlank && now - (voters.Count > 0 && _existingCluster.HasAllNodes ? _listensSince : _blankSince) >= SettleMs;
     }
 
     private bool IsPending(string sentinelId, long now) =>

@@ -81,6 +81,10 @@ public sealed class ExistingClusterDetector
     /// <summary>Whether some shard has enough live nodes to serve.</summary>
     public bool HasWorkingShard => _nodes.Values.Select(node => node.Witness.ShardName).Distinct().Any(CanServe);
 
+    /// <summary>Whether all nodes of the known shards have reported. A single master without a quorum does not know how many replicas it has.</summary>
+    public bool HasAllNodes => _nodes.Values.Select(node => node.Witness).GroupBy(witness => witness.ShardName)
+        .All(shard => shard.Count() >= shard.Max(node => node.HasQuorum || node.ShardName.Length > 0 ? node.ShardSize : int.MaxValue));
+
     /// <summary>Why the first slot map for these shards cannot be created yet; null if it can.</summary>
     public string? ObstacleToBootstrap(IReadOnlyList<string> shards, long now)
     {

@@ -52,6 +52,9 @@ public sealed record NodeAnnouncement(ImmutableArray<string> Roles, string Host,
     /// <summary>From a sentinel: the feature level to which it is ready to raise the cluster.</summary>
     public int ReadyLevel { get; init; } = FeatureLevels.Initial;
 
+    /// <summary>From a sentinel: whether the level stays as it is until an operator acts, because it is held or an older program may take part.</summary>
+    public bool KeepsLevelBack { get; init; }
+
     /// <summary>From a data node: what it has of the catalog.</summary>
     public CatalogReport? Catalog { get; init; }
 }

@@ -6,6 +6,10 @@ namespace AkkaKv.Definitions;
 /// <summary>The error replies that many commands share, in Redis 7.0's words, without '-' and line end.</summary>
 public static class CommonErrorReplies
 {
+    /// <summary>The error for a change of the cluster's catalog that was never proposed.</summary>
+    public const string CatalogNotAgreed =
+        "NOQUORUM A change of users, settings, functions or indexes needs a majority of the sentinels, and they have not agreed in time. Nothing was changed.";
+
     /// <summary>A request's top-level command name for error messages: as the client sent it, in upper case.</summary>
     public static string Container(in RequestArguments request) => Encoding.Latin1.GetString(request[0]).ToUpperInvariant();
 

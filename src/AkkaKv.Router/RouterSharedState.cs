@@ -24,6 +24,9 @@ public sealed class RouterSharedState(RouterLimits limits, RotatingSecret secret
     /// <summary>Whether the cluster has a catalog, so that any one master can change users, settings and functions for all.</summary>
     public bool HasCatalog { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
+    /// <summary>Whether the cluster is about to get its catalog; see <see cref="CatalogWait"/>.</summary>
+    internal bool AwaitsCatalog { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     internal RouterLimits Limits => limits;
 
     internal CurrentAndPreviousSecret Secret => secret.Value;

@@ -31,6 +31,7 @@ internal static class MessageDecoder
             SupportedLevel = m.SupportedLevel,
             FeatureLevel = m.FeatureLevel,
             ReadyLevel = m.ReadyLevel,
+            KeepsLevelBack = m.KeepsLevelBack,
             Catalog = m.Catalog,
         },
         { Status: { Address: { } at, Master: { } master } m } =>

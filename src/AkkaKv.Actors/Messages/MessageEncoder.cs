@@ -91,6 +91,7 @@ internal static class MessageEncoder
             SupportedLevel = m.SupportedLevel,
             FeatureLevel = m.FeatureLevel,
             ReadyLevel = m.ReadyLevel,
+            KeepsLevelBack = m.KeepsLevelBack,
             Catalog = m.Catalog,
         };
         if (m.ViewDigest is { } digest)

@@ -62,7 +62,8 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
         _links = new ActorClusterLinks(Context, Self);
         _memory = PersistedClusterState.IsKeptBy(settings) ? new PersistedClusterState(settings, _workScheduler, machine, _log) : null;
         _messenger = new NodeMessenger(_links, _members, _memory);
-        _announcer = new NodeAnnouncer(self, local, _members, _messenger, _memory, rejoin, machine.Clock);
+        var holdsLevel = local.Sentinel is not null && settings?.Sentinel.HoldsFeatureLevel == true;
+        _announcer = new NodeAnnouncer(self with { KeepsLevelBack = holdsLevel }, local, _members, _messenger, _memory, rejoin, machine.Clock);
         _catalog = new CatalogRelay(local, _announcer);
         _settings = local.Keyspace is null
             ? null
@@ -132,7 +133,7 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
     {
         _subscription = _membership.Subscribe(Self);
         _workScheduler.StartPeriodicTimer(nameof(Repeat), NodeAnnouncer.RepeatInterval, NodeAnnouncer.RepeatInterval, Repeat);
-        _announcer.Start();
+        _announcer.Start(_links.Self);
         if (_self.ViewDigest is not null)
         {
             _settings?.Fetch();
@@ -184,10 +185,7 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
         else if (member.Status is not (ClusterMemberStatus.Down or ClusterMemberStatus.Exiting) && _members.Add(node, member.Uid, member.Roles))
         {
             _log.Info("Node {0} with roles {1} is in the cluster", member.Address, string.Join(", ", member.Roles.Select(RoleNames.ForDisplay)));
-            if (member.Roles.Contains(RoleNames.Sentinel))
-            {
-                _announcer.AnnounceTo(node);
-            }
+            _announcer.OnJoined(node, member.Roles.Contains(RoleNames.Sentinel));
         }
     }
 

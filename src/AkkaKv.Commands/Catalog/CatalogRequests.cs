@@ -125,13 +125,14 @@ public sealed class CatalogRequests : CatalogGate
 
     internal override BlockedOnCatalog? Submit(ClientSession session, CommandRow row, in RequestArguments request)
     {
-        if (!IsOn || session is not { Kind: SessionKind.Normal, Import: null } || CatalogChangePlanner.Plan(_engine, session, row, request).Count == 0)
+        if (session is not { Kind: SessionKind.Normal, Import: null } || Host is not { TakesChanges: true }
+            || CatalogChangePlanner.Plan(_engine, session, row, request).Count == 0)
         {
             return null;
         }
 
         BlockedOnCatalog wait = Wait(session, request);
-        Host!.Submit(wait);
+        Host.Submit(wait);
         return wait;
     }
 

@@ -1,4 +1,5 @@
 using AkkaKv.Cluster.Catalog;
+using AkkaKv.Definitions;
 using AkkaKv.Engine.Catalog;
 using AkkaKv.Platform;
 
@@ -26,9 +27,6 @@ internal sealed class CatalogChangeQueue(LocalCatalog local, IRandomSource rando
 {
     private const long StageMaxMs = 5_000;
     private const long RepeatAfterMs = 500;
-
-    private const string NotAgreed =
-        "NOQUORUM A change of users, settings, functions or indexes needs a majority of the sentinels, and they have not agreed in time. Nothing was changed.";
 
     private const string Undecided = "UNKNOWNOUTCOME The sentinels have not confirmed the change in time; it may still take effect";
     private const string NotEverywhere = "UNKNOWNOUTCOME The change was made, but not every master has confirmed it; akkakv status shows those that lag";
@@ -75,8 +73,8 @@ internal sealed class CatalogChangeQueue(LocalCatalog local, IRandomSource rando
 
     private ICatalogChangeSource First => _waiting.Peek().Source;
 
-    /// <summary>Adds a change. <see cref="Advance"/> begins it.</summary>
-    public void Add(ICatalogChangeSource source, long now) => _waiting.Enqueue((source, now));
+    /// <summary>Adds a change, whose time runs from the given moment. <see cref="Advance"/> begins it.</summary>
+    public void Add(ICatalogChangeSource source, long since) => _waiting.Enqueue((source, since));
 
     /// <summary>Decides the outcome of the proposed change from a newer catalog. Call it before that catalog is applied.</summary>
     public void OnCatalog(ClusterCatalog catalog, long now)
@@ -119,6 +117,15 @@ internal sealed class CatalogChangeQueue(LocalCatalog local, IRandomSource rando
         }
     }
 
+    /// <summary>Lets the waiting requests run without a catalog, because the cluster will not get one soon.</summary>
+    public void Abandon()
+    {
+        while (!IsEmpty)
+        {
+            Finish(isAgreed: false, null);
+        }
+    }
+
     /// <summary>Takes the first change as far as it can go, or ends it.</summary>
     /// <param name="check">The latest check.</param>
     /// <param name="now">The current time.</param>
@@ -134,7 +141,7 @@ internal sealed class CatalogChangeQueue(LocalCatalog local, IRandomSource rando
             }
             else if (_stage is Stage.Idle or Stage.Checking && now - Math.Max(_waiting.Peek().Since, _progressAt) >= StageMaxMs)
             {
-                Finish(isAgreed: false, NotAgreed);
+                Finish(isAgreed: false, CommonErrorReplies.CatalogNotAgreed);
             }
             else if (_stage is Stage.Proposed or Stage.Chosen && now - _stageSince >= StageMaxMs)
             {

@@ -25,6 +25,9 @@ internal sealed class DataNodeCatalog : ICatalogHost
     /// <summary>How long clients wait for a check. A node that reaches no sentinels then serves with what it has.</summary>
     private const long HoldMaxMs = 2_000;
 
+    /// <summary>How much longer a change waits in a new cluster, which must first find all its voters.</summary>
+    private const long FormingMs = 5_000;
+
     private const long AskAgainAfterMs = 250;
     private const long RetryEveryMs = 1_000;
 
@@ -43,6 +46,7 @@ internal sealed class DataNodeCatalog : ICatalogHost
     private long _retryAt;
     private long _holdsUntil;
     private bool _hasHeldForLease;
+    private bool? _isLevelDue;
 
     /// <summary>Whether the actor that passes reports on to the sentinels has started.</summary>
     private bool _hasJoined;
@@ -68,6 +72,11 @@ internal sealed class DataNodeCatalog : ICatalogHost
 
     /// <inheritdoc/>
     public bool IsIsolated => !_engine.Replication.IsReplica && _fence?.Holds() == false;
+
+    /// <inheritdoc/>
+    /// <remarks>A router can learn the master from a sentinel that this node has met only on its client port so far.</remarks>
+    public bool TakesChanges => Requests.IsOn || (_isLevelDue ?? (_clusterId == ClusterIds.Pending
+        && _engine.Sessions.All.Any(session => SentinelIdentity.ClusterIdOf(session.Name) == ClusterIds.Pending)));
 
     private long Version => _local.Current?.Version ?? 0;
 
@@ -112,7 +121,7 @@ internal sealed class DataNodeCatalog : ICatalogHost
             _holdsUntil = Now + HoldMaxMs;
         }
 
-        (_clusterId, _reported, _hasJoined) = (update.ClusterId, null, true);
+        (_clusterId, _isLevelDue, _reported, _hasJoined) = (update.ClusterId, update.IsLevelDue, null, true);
         Advance();
     }
 
@@ -166,7 +175,7 @@ internal sealed class DataNodeCatalog : ICatalogHost
     public void Submit(BlockedOnCatalog request)
     {
         TakeImports();
-        _changes.Add(new ClientChange(Requests, request), Now);
+        _changes.Add(new ClientChange(Requests, request), Requests.IsOn ? Now : Now + FormingMs);
         _context.Later(0, Advance);
     }
 
@@ -264,6 +273,11 @@ internal sealed class DataNodeCatalog : ICatalogHost
         Requests.CatchUp(_context.Machine.Clock.UnixMs());
         TakeImports();
         _changes.Advance(_getCheck, Now);
+        if (!_changes.IsEmpty && !TakesChanges)
+        {
+            _changes.Abandon();
+        }
+
         if (Requests.IsUnchecked && _changes.HeldVersion is null && _check.Confirms(Version))
         {
             Requests.IsUnchecked = false;

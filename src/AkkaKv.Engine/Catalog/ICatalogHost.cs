@@ -9,6 +9,9 @@ public interface ICatalogHost
     /// <summary>Whether this node is a master whose lease has lapsed.</summary>
     bool IsIsolated { get; }
 
+    /// <summary>Whether changes go through the catalog: the cluster has its feature level, or is about to reach it.</summary>
+    bool TakesChanges { get; }
+
     /// <summary>Whether clients must wait, because the node may have missed a change. Asked only while <see cref="CatalogGate.IsUnchecked"/>.</summary>
     bool HoldsClients();
 

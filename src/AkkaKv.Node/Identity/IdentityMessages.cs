@@ -31,12 +31,16 @@ internal sealed record ClusterRecordUpdate(string ClusterId, long DurableMapVers
 {
     /// <summary>The feature level on this node's disk.</summary>
     public int FeatureLevel { get; init; } = FeatureLevels.Initial;
+
+    /// <inheritdoc cref="Upgrade.FeatureLevelForecast.IsDue"/>
+    public bool? IsLevelDue { get; init; }
 }
 
 /// <summary>A sentinel's message to its own node's actor, which announces and stores the feature level.</summary>
 /// <param name="Ready">The level for which this sentinel is ready.</param>
 /// <param name="Agreed">The level for which all sentinels are ready.</param>
-internal sealed record FeatureLevelVote(int Ready, int Agreed);
+/// <param name="KeepsBack">See <see cref="Cluster.NodeAnnouncement.KeepsLevelBack"/>.</param>
+internal sealed record FeatureLevelVote(int Ready, int Agreed, bool KeepsBack);
 
-/// <summary>Tells a node's router the cluster's feature level.</summary>
-internal sealed record FeatureLevelReached(int Level);
+/// <summary>Tells a node's router the cluster's feature level, and whether it is about to rise.</summary>
+internal sealed record FeatureLevelReached(int Level, bool IsDue);

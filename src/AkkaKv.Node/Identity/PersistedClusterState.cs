@@ -76,9 +76,14 @@ internal sealed class PersistedClusterState
     /// <summary>Waits for a running write of cluster.json, because the directory may be moved aside or reopened next.</summary>
     public void Close() => _machine.Workers.WaitUntil(() => !_isFileBusy, Timeout.InfiniteTimeSpan);
 
-    /// <summary>Adds the recorded cluster id and slot map version to an announcement.</summary>
-    public NodeAnnouncement Describe(NodeAnnouncement self) =>
-        self with { ClusterId = Record.ClusterId, Witness = _bootstrapReport is null ? null : _bootstrapReport with { MapVersion = Record.Map?.Version ?? 0 } };
+    /// <summary>Adds the recorded cluster id, feature level and slot map version to an announcement.</summary>
+    public NodeAnnouncement Describe(NodeAnnouncement self) => self with
+    {
+        ClusterId = Record.ClusterId,
+        FeatureLevel = Record.FeatureLevel,
+        KeepsLevelBack = self.KeepsLevelBack && Record.FeatureLevel < FeatureLevels.Supported,
+        Witness = _bootstrapReport is null ? null : _bootstrapReport with { MapVersion = Record.Map?.Version ?? 0 },
+    };
 
     /// <summary>
     /// Handles another node's announcement: uses it to learn the cluster id if that is still unknown, and records whether the sender belongs to a different
@@ -132,13 +137,14 @@ internal sealed class PersistedClusterState
     /// <summary>Forgets that the process at an address belongs to another cluster, because that process has left or was replaced.</summary>
     public void Forget(HostPort address) => Foreign = Foreign.With(address, isForeign: false);
 
-    /// <summary>Learns or creates the cluster id if it is not known yet, and retries a failed write of cluster.json. Called every second.</summary>
+    /// <summary>Learns or creates the cluster id if it is not known yet, and retries a failed write of cluster.json. Called at least every second.</summary>
     /// <param name="knowsSlots">
     /// Whether the sentinels have agreed on a slot map. A sharded cluster gets a new cluster id only after that, because the agreement shows that data nodes of
     /// all shards have reported.
     /// </param>
+    /// <param name="firstLevel">The feature level with which a new cluster begins.</param>
     /// <param name="now">The current monotonic time in milliseconds.</param>
-    public void Tick(bool knowsSlots, long now)
+    public void Tick(bool knowsSlots, int firstLevel, long now)
     {
         if (IsPending && _idSelector is { } choice)
         {
@@ -148,7 +154,7 @@ internal sealed class PersistedClusterState
             }
             else if (choice.MayCreate(now) && (knowsSlots || !_hasShards))
             {
-                Create();
+                Create(firstLevel);
             }
         }
 
@@ -225,9 +231,9 @@ internal sealed class PersistedClusterState
     }
 
     /// <summary>Creates a cluster id. This is the only synchronous write: a sentinel that forgot an id it had announced could create a second one.</summary>
-    private void Create()
+    private void Create(int level)
     {
-        var record = Record with { ClusterId = _machine.Random.NextHex(ClusterIds.Length) };
+        var record = Record with { ClusterId = _machine.Random.NextHex(ClusterIds.Length), FeatureLevel = Math.Max(level, Record.FeatureLevel) };
         if (_isWriting || !Succeeded(_file.Write(record)))
         {
             return;

@@ -1,6 +1,7 @@
 using AkkaKv.Cluster;
 using AkkaKv.Cluster.Catalog;
 using AkkaKv.Node.Identity;
+using AkkaKv.Node.Upgrade;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Settings;
@@ -23,10 +24,12 @@ internal sealed class NodeAnnouncer(
     /// <summary>How often a node repeats its announcement and its status, in case a message was lost.</summary>
     public static readonly TimeSpan RepeatInterval = TimeSpan.FromSeconds(1);
 
+    private readonly FeatureLevelForecast _forecast = new();
     private ClusterRecordUpdate? _remembered;
+    private FeatureLevelReached? _toldRouter;
     private DataNodeStatus? _status;
     private CatalogReport? _catalog;
-    private int _readyLevel = FeatureLevels.Initial;
+    private (int Ready, bool KeepsBack) _vote = (FeatureLevels.Initial, self.KeepsLevelBack);
 
     /// <summary>Whether this node has begun to leave the cluster.</summary>
     public bool IsLeaving { get; private set; }
@@ -40,29 +43,36 @@ internal sealed class NodeAnnouncer(
         get
         {
             var current = self.ViewDigest is null ? self : self with { ViewDigest = rejoin.Shards.Digest };
-            current = current with { SupportedLevel = FeatureLevels.Supported, FeatureLevel = rejoin.FeatureLevel, ReadyLevel = _readyLevel };
-            current = current with { Catalog = _catalog };
+            current = current with { SupportedLevel = FeatureLevels.Supported, FeatureLevel = rejoin.FeatureLevel, ReadyLevel = _vote.Ready };
+            current = current with { KeepsLevelBack = _vote.KeepsBack, Catalog = _catalog };
             return memory?.Describe(current) ?? current;
         }
     }
 
+    /// <summary>A level that is on its way to the disk is due, whatever was heard before.</summary>
+    private bool? IsLevelDue => memory?.Record.FeatureLevel >= FeatureLevels.Catalog ? true : _forecast.IsDue;
+
     /// <summary>Sends this node's first announcement to the seed nodes.</summary>
-    public void Start()
+    public void Start(HostPort ownAddress)
     {
-        PublishRecord();
+        HearSelf(ownAddress);
         TellSeeds(Announcement);
     }
 
     /// <summary>Handles a change of this node's own cluster membership status.</summary>
     public void OnOwnStatus(ClusterMemberStatus status) => IsLeaving |= status is not (ClusterMemberStatus.Joining or ClusterMemberStatus.Up);
 
-    /// <summary>Announces this node to a sentinel that has joined the cluster.</summary>
-    public void AnnounceTo(HostPort sentinel)
+    /// <summary>Handles a node that has joined the cluster. It hears of the feature level before a sentinel sends it the masters.</summary>
+    public void OnJoined(HostPort node, bool isSentinel)
     {
-        messenger.Tell(sentinel, Announcement);
-        if (_status is not null)
+        if (isSentinel || local.Sentinel is not null)
         {
-            messenger.Tell(sentinel, _status);
+            messenger.Tell(node, Announcement);
+        }
+
+        if (isSentinel && _status is not null)
+        {
+            messenger.Tell(node, _status);
         }
     }
 
@@ -90,9 +100,9 @@ internal sealed class NodeAnnouncer(
     public void OnVote(FeatureLevelVote vote)
     {
         memory?.RaiseFeatureLevel(vote.Agreed);
-        if (vote.Ready != _readyLevel)
+        if ((vote.Ready, vote.KeepsBack) != _vote)
         {
-            _readyLevel = vote.Ready;
+            _vote = (vote.Ready, vote.KeepsBack);
             messenger.TellRole(RoleNames.Sentinel, Announcement);
         }
     }
@@ -100,15 +110,25 @@ internal sealed class NodeAnnouncer(
     /// <summary>Handles another node's announcement. Returns false if that node belongs to another cluster.</summary>
     public bool HandleAnnouncement(NodeAnnouncement announcement, HostPort node, IMailbox sender)
     {
+        if (!ClusterIds.Conflict(memory?.Record.ClusterId ?? "", announcement.ClusterId))
+        {
+            _forecast.Record(announcement, node);
+        }
+
         if (memory is not null)
         {
             memory.OnAnnouncement(announcement, node, clock.MonotonicMs);
+            if (memory.IsPending)
+            {
+                Tick();
+            }
+
             PublishRecord();
 
             // The reply to an announcement tells a node the cluster id and the feature level, or shows that it is in the wrong cluster. Sentinels need no
             // reply, because they announce themselves to each other anyway.
-            if (local.Sentinel is not null && !memory.IsPending && !announcement.Roles.Contains(RoleNames.Sentinel)
-                && (!ClusterIds.Match(memory.Record.ClusterId, announcement.ClusterId) || announcement.FeatureLevel < rejoin.FeatureLevel))
+            if (local.Sentinel is not null && !announcement.Roles.Contains(RoleNames.Sentinel)
+                && (!ClusterIds.Match(memory.Record.ClusterId, announcement.ClusterId) || announcement.FeatureLevel < announcement.SupportedLevel))
             {
                 sender.Post(Announcement);
             }
@@ -141,9 +161,7 @@ internal sealed class NodeAnnouncer(
     {
         if (memory is not null)
         {
-            memory.OnAnnouncement(Announcement, ownAddress, clock.MonotonicMs);
-            memory.Tick(rejoin.Shards.Map is not null, clock.MonotonicMs);
-            PublishRecord();
+            HearSelf(ownAddress);
 
             // Send the node's saved cluster state to the sentinel in this process again, because the sentinel's actor may have been restarted.
             local.Sentinel?.Post(memory.Update);
@@ -168,7 +186,7 @@ internal sealed class NodeAnnouncer(
     public void PublishRecord()
     {
         var before = _remembered;
-        if (memory?.Update is not { } now || now == before)
+        if ((memory is null ? null : memory.Update with { IsLevelDue = IsLevelDue }) is not { } now || now == before)
         {
             return;
         }
@@ -189,13 +207,29 @@ internal sealed class NodeAnnouncer(
         }
     }
 
+    private void HearSelf(HostPort ownAddress)
+    {
+        _forecast.Record(Announcement, ownAddress);
+        memory?.OnAnnouncement(Announcement, ownAddress, clock.MonotonicMs);
+        Tick();
+        PublishRecord();
+    }
+
+    /// <summary>A new cluster need not wait for nodes that have never run, because it has no older release to go back to.</summary>
+    private void Tick() =>
+        memory?.Tick(rejoin.Shards.Map is not null, IsLevelDue == true ? FeatureLevels.Supported : FeatureLevels.Initial, clock.MonotonicMs);
+
     private void LearnLevel(int level)
     {
         if (level != rejoin.FeatureLevel)
         {
             rejoin.FeatureLevel = level;
             rejoin.OnFeatureLevel?.Invoke(level);
-            local.Router?.Post(new FeatureLevelReached(level));
+        }
+
+        if (new FeatureLevelReached(level, IsLevelDue == true) is var reached && reached != _toldRouter)
+        {
+            local.Router?.Post(_toldRouter = reached);
         }
     }
 

@@ -2,6 +2,7 @@ using AkkaKv.Definitions.Table;
 using AkkaKv.Router.Clients;
 using AkkaKv.Router.Masters;
 using AkkaKv.Router.Requests;
+using AkkaKv.Router.Upgrade;
 
 namespace AkkaKv.Router.Forwarding;
 
@@ -205,6 +206,11 @@ internal sealed class ClientRequestForwarder
         if (runsAlone && Routes.InFlight > 0)
         {
             return false;
+        }
+
+        if (runsAlone && _loop.Common.AwaitsCatalog && FanOut.PrefersCatalog(request))
+        {
+            return CatalogWait.WaitOrGiveUp(_client, request);
         }
 
         _hasSentKeys &= Routes.InFlight > 0;

@@ -24,11 +24,15 @@ internal sealed class ShardRequestFanOut(RoutedClient client)
     public bool Applies(RoutedRequest request) => Shards.HasSlots && request.Command.Rule.To switch
     {
         RoutingTarget.SplitKeys => request.Slot == RoutedRequest.SeveralSlots,
-        RoutingTarget.AllShards when request.Details?.Parts is null && IsForCatalog(request) => false,
+        RoutingTarget.AllShards when request.Details?.Parts is null && client.Loop.Common.HasCatalog && IsForCatalog(request) => false,
         RoutingTarget.AllShards or RoutingTarget.LiveShards or RoutingTarget.WrittenShards or RoutingTarget.Cursor => request.Slot == RoutedRequest.NoSlot,
         RoutingTarget.Owners or RoutingTarget.Query or RoutingTarget.IndexDefinitions => true,
         _ => false,
     };
+
+    /// <summary>Whether a request that is yet to be sent would take another way if the cluster had a catalog.</summary>
+    public bool PrefersCatalog(RoutedRequest request) => Shards.HasSlots && request is { Transaction: null, Details: null or { Parts: null } }
+        && (request.Command.Rule.To == RoutingTarget.IndexDefinitions || IsForCatalog(request));
 
     /// <summary>Splits a request into one part per shard, by the current slot map. Parts that are already answered stay as they are.</summary>
     public List<RoutedRequest> MakeParts(RoutedRequest request)
@@ -117,7 +121,7 @@ internal sealed class ShardRequestFanOut(RoutedClient client)
     /// </summary>
     private bool IsForCatalog(RoutedRequest request)
     {
-        if (!request.Command.Rule.IsMadeByCatalog || !client.Loop.Common.HasCatalog)
+        if (!request.Command.Rule.IsMadeByCatalog)
         {
             return false;
         }

@@ -126,7 +126,12 @@ internal sealed class RouterCore
     }
 
     /// <summary>Handles a rise of the cluster's feature level.</summary>
-    public void OnFeatureLevel(FeatureLevelReached reached) => _common.HasCatalog = reached.Level >= FeatureLevels.Catalog;
+    public void OnFeatureLevel(FeatureLevelReached reached)
+    {
+        // In this order, no thread finds that the cluster neither has the catalog nor awaits it.
+        _common.HasCatalog = reached.Level >= FeatureLevels.Catalog;
+        _common.AwaitsCatalog = reached.IsDue && !_common.HasCatalog;
+    }
 
     /// <summary>Handles a change of the shards or their masters.</summary>
     public void OnShards(ClusterView view)

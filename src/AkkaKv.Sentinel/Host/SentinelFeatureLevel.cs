@@ -52,7 +52,8 @@ internal sealed class SentinelFeatureLevel(
         _agreement.Expire(Now);
         Save();
         var ready = Obstacle is null ? FeatureLevels.Supported : profile.FeatureLevel;
-        ownNode.Post(new FeatureLevelVote(ready, _agreement.AreOthersReady(Now) ? ready : profile.FeatureLevel));
+        var keepsBack = ready == profile.FeatureLevel && _agreement.IsLasting(ClusterIds.IsId(profile.ClusterId), Now);
+        ownNode.Post(new FeatureLevelVote(ready, _agreement.AreOthersReady(Now) ? ready : profile.FeatureLevel, keepsBack));
     }
 
     /// <inheritdoc cref="FeatureLevelAgreement.Forget"/>

@@ -74,6 +74,11 @@ public sealed class FeatureLevelAgreement(IReadOnlyDictionary<string, string> ot
         : !knowsCluster || now - startedAt < AnnouncedWithinMs ? "waits for the cluster to form"
         : null;
 
+    /// <summary>
+    /// Whether an obstacle is here to stay. One that outlasts the start may be a stopped older program, unless the cluster is so new that it has no id.
+    /// </summary>
+    public bool IsLasting(bool hasClusterId, long now) => isHeld || _olderHeardAt.Count > 0 || (hasClusterId && now - startedAt >= AnnouncedWithinMs);
+
     /// <summary>Whether all other sentinels that run are ready. The level rises if this one is ready too.</summary>
     public bool AreOthersReady(long now) => _sentinels.All(other => other.Value.ReadyLevel >= FeatureLevels.Supported || !IsHeard(other.Key, now));
 

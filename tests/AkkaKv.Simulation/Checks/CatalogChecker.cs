@@ -33,18 +33,18 @@ internal sealed class CatalogChecker
             ? new CatalogChecker(world, random)
             : null;
 
-    /// <summary>Starts the administrators, once the cluster has its catalog.</summary>
+    /// <summary>Starts the administrators, whose first changes may have to wait for the catalog.</summary>
     public void Start()
     {
+        for (var administrator = 0; administrator < Administrators; administrator++)
+        {
+            Next(administrator);
+        }
+
         var level = $"{FeatureLevels.Catalog}";
         if (!_world.RunUntil(() => _world.DataHosts.All(node => _world.Monitoring.InfoOf(node)?["feature_level"] == level), 30_000))
         {
             throw new InvariantViolation("catalog", "a healthy cluster does not reach the feature level of the catalog");
-        }
-
-        for (var administrator = 0; administrator < Administrators; administrator++)
-        {
-            Next(administrator);
         }
     }
 

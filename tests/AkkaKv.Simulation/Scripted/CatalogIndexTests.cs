@@ -217,12 +217,13 @@ public sealed class CatalogIndexTests(ITestOutputHelper output) : CatalogTestBas
         var routed = Connect(MasterOf("shard2"));
         Assert.Equal("OK", Ask(routed, "CLIENT", "ROUTED", "12345"));
         Ask(routed, "FT.CREATE", "partly", "SCHEMA", "f", "TAG");
+        var lacking = MasterOf("shard1");
 
         SimulatedHost[] sentinels = [.. World.SentinelHosts];
         Kill(sentinels);
         Array.ForEach(sentinels, sentinel => sentinel.Tuning = ["sentinel.hold-feature-level=off"]);
         Restart(sentinels);
-        AwaitLog(MasterOf("shard1"), "This shard lacked the search index or alias partly");
+        AwaitLog(lacking, "This shard lacked the search index or alias partly");
         World.Run(2_000);
         SimulatedHost[] nodes = [.. World.DataHosts];
         Kill(nodes);

@@ -15,6 +15,7 @@ public sealed class LostShardTests(ITestOutputHelper output) : ScriptedTestBase(
     public void Wiped_nodes_take_the_slots_of_their_removed_shards_although_the_sentinels_have_restarted()
     {
         Start(TwoShards);
+        AwaitLog(Sentinel, "shard2 8192-16383");
         SimulatedHost[] all = [.. World.DataHosts, .. World.SentinelHosts];
         Kill(all);
         foreach (var node in World.DataHosts)

@@ -101,6 +101,7 @@ public sealed class SavedClusterSettingsTests(ITestOutputHelper output) : Script
     private void StartWithSavedValues(int shards, DataNodeLayout layout = DataNodeLayout.FoundShards, bool restarts = true)
     {
         Start(new() { Layout = layout, Shards = shards, DataTuning = _configuration });
+        AwaitLog(Sentinel, shards == 2 ? "shard2 8192-16383" : "shard1 0-16383");
         Order(Router, "ACL SETUSER rt on >secret ~* +get", "CONFIG SET lfu-log-factor 9 slowlog-max-len 77");
         Assert.Equal(1, Call(Router, "ACL", "DELUSER", "retired").Integer);
         Order(Router, "CONFIG REWRITE");

@@ -47,6 +47,9 @@ public abstract class SessionComparisonTestBase(ITestOutputHelper output) : Scri
         single.Start();
         Assert.True(single.RunUntil(() => single.Monitoring.Masters.Any(), 30_000));
         Start(cluster);
+
+        // A change that waits for the first catalog would have an unknown outcome after a handover.
+        Await("the catalog", () => World.DataHosts.Any(node => ReadFile(node, PathOf(node, "catalog")).Length > 0));
         World.MoveChecker.ExpectsFlushes = true;
         begin(new SessionFaultInjector(World));
 

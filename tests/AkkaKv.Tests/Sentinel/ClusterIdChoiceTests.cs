@@ -31,6 +31,22 @@ public sealed class ClusterIdChoiceTests
     [Fact]
     public void A_node_with_another_clusters_disk_is_outvoted() => Assert.Equal((false, Second), Run("s1", Pending, First, Second, Second));
 
+    [Theory]
+    [InlineData(3, true, true)]
+    [InlineData(2, true, false)]
+    [InlineData(3, false, false)]
+    public void The_id_is_created_at_once_only_if_no_data_node_can_be_missing(int reported, bool hasQuorum, bool creates)
+    {
+        var choice = new ClusterIdSelector("s1", ["s1"]);
+        Assert.False(choice.MayCreate(0));
+        for (var port = 0; port < reported; port++)
+        {
+            choice.RecordDataNode(new ShardNode("host", port), Pending, new NodeBootstrapReport("", hasQuorum ? 3 : 1, hasQuorum, MapVersion: 0), 5_000);
+        }
+
+        Assert.Equal(creates, choice.MayCreate(5_000));
+    }
+
     /// <summary>Simulates ten seconds in a cluster with three voting sentinels and one shard of three nodes.</summary>
     private static (bool Creates, string? Recalled) Run(string sentinel, string? third, params string[] dataNodes)
     {

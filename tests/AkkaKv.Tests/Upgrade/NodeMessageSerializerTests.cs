@@ -69,6 +69,7 @@ public sealed class NodeMessageSerializerTests : IDisposable
             AsksForSettings = true,
             SupportedLevel = 4,
             ReadyLevel = 3,
+            KeepsLevelBack = true,
             FeatureLevel = 2,
             Zone = "a",
         };
@@ -80,7 +81,7 @@ public sealed class NodeMessageSerializerTests : IDisposable
         // The previous release stops reading before the copy in the new form.
         var known = _serializer.ToBinary(announcement)[..^MessageSerializer.Write(announcement).Length];
         back = Assert.IsType<NodeAnnouncement>(_serializer.FromBinary(known, _serializer.Manifest(earlier)));
-        Assert.Equal(announcement with { Roles = back.Roles, SupportedLevel = 1, ReadyLevel = 1, FeatureLevel = 1 }, back);
+        Assert.Equal(announcement with { Roles = back.Roles, SupportedLevel = 1, ReadyLevel = 1, FeatureLevel = 1, KeepsLevelBack = false }, back);
     }
 
     [Fact]

@@ -1,0 +1,121 @@
+using AkkaKv.Simulation.Clusters;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Scripted;
+
+/// <summary>Changes of users, settings, functions and indexes that arrive before the cluster has its catalog.</summary>
+public sealed class FirstChangesTests(ITestOutputHelper output) : CatalogTestBase(output)
+{
+    private static readonly string[] Held = ["sentinel.hold-feature-level=on"];
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public void The_first_change_is_in_the_catalog_when_it_is_acknowledged(bool hasShards, bool sentinelsShareHosts)
+    {
+        Launch((hasShards ? TwoShards : new()) with { SentinelsShareHosts = sentinelsShareHosts });
+        AwaitReply("PONG", Router, "PING");
+        var sentAtMs = World.Queue.NowMs;
+        Order(Router, "ACL SETUSER early on >word");
+
+        Assert.InRange(World.Queue.NowMs - sentAtMs, 0, 3_500);
+        AssertStored("early");
+    }
+
+    [Fact]
+    public void The_first_library_and_index_are_made_once_for_all_shards()
+    {
+        LaunchUntilRouted(TwoShards);
+        List<string?> replies = [];
+        string[][] changes = [["FUNCTION", "LOAD", Library("lib", 1)], ["FT.CREATE", "books", "SCHEMA", "title", "TEXT"]];
+        Array.ForEach(changes, change => Connect(Router).Call(change, PatienceMs, reply => replies.Add(reply?.Text)));
+        Await("the replies", () => replies.Count == 2);
+
+        Assert.Equal(["OK", "lib"], replies.Order(StringComparer.Ordinal));
+        AssertStored("register_function");
+        AssertStored("books");
+    }
+
+    [Fact]
+    public void A_new_cluster_does_not_wait_for_a_data_node_that_has_never_run()
+    {
+        Launch(new());
+        Kill(Node(3));
+        AwaitReply("PONG", Router, "PING");
+        World.Run(10_000);
+        Order(Router, "ACL SETUSER early on >word");
+
+        Assert.Contains("early", ReadFile(Node(1), PathOf(Node(1), "catalog")));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_change_is_refused_if_the_sentinels_stop_before_there_is_a_catalog(bool hasShards)
+    {
+        // A master that needs a lease would refuse the change for the lack of one.
+        LaunchUntilRouted((hasShards ? TwoShards : new()) with { HasQuorum = false, DataTuning = ["replication.fencing=off"] });
+        Kill([.. World.SentinelHosts]);
+
+        Assert.StartsWith("NOQUORUM", Ask(Router, "CONFIG", "SET", Setting, "7"));
+        Assert.All(World.DataHosts, node => Assert.Equal("10", ValueAt(node)));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_change_waits_for_the_catalog_after_a_start_with_the_directories_of_the_first_level(bool hasShards)
+    {
+        Start((hasShards ? TwoShards : new()) with { SentinelTuning = Held, AppendFsync = "always" });
+        SimulatedHost[] all = [.. World.Hosts.Where(host => host.Process is not null)];
+        Kill(all);
+        Array.ForEach([.. World.SentinelHosts], sentinel => sentinel.Tuning = ["sentinel.hold-feature-level=off"]);
+        Restart(all);
+        AwaitReply("PONG", Router, "PING");
+        Order(Router, "ACL SETUSER early on >word");
+
+        AssertStored("early");
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_change_does_not_wait_for_a_level_that_is_held(bool hasShards)
+    {
+        Launch((hasShards ? TwoShards : new()) with { SentinelTuning = Held });
+        AwaitReply("PONG", Router, "PING");
+        Order(Router, $"CONFIG SET {Setting} 7");
+
+        Await("the value at all nodes", () => World.DataHosts.All(node => ValueAt(node) == "7"));
+        AwaitClusterId();
+        Assert.All(World.DataHosts, node => Assert.Equal("1", Info(node, "replication", "feature_level")));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_waiting_change_is_made_without_the_catalog_if_a_stopped_node_keeps_the_level_back(bool hasShards)
+    {
+        Start((hasShards ? TwoShards : new()) with { SentinelTuning = Held });
+        var replica = World.DataHosts.First(node => Info(node, "replication", "role") == "slave");
+        SimulatedHost[] sentinels = [.. World.SentinelHosts];
+        Kill([replica, .. sentinels]);
+        Array.ForEach(sentinels, sentinel => sentinel.Tuning = ["sentinel.hold-feature-level=off"]);
+        Restart(sentinels);
+        World.Run(2_000);
+        Order(Router, $"CONFIG SET {Setting} 7");
+
+        Await("the value at all nodes", () => World.DataHosts.Except([replica]).All(node => ValueAt(node) == "7"));
+    }
+
+    private void LaunchUntilRouted(ClusterOptions options)
+    {
+        Launch(options);
+        AwaitReply("OK", Router, "MSET", "hello", "in the first shard", "key", "in the second shard");
+        Assert.Equal("1", Info(Node(1), "replication", "feature_level"));
+    }
+
+    private void AssertStored(string text) => Assert.All(World.DataHosts, node => Assert.Contains(text, ReadFile(node, PathOf(node, "catalog"))));
+}
