@@ -37,7 +37,7 @@ public sealed record NodeAnnouncement(ImmutableArray<string> Roles, string Host,
     /// <summary>Describes the slot map that a data node has saved; null from other roles.</summary>
     public NodeBootstrapReport? Witness { get; init; }
 
-    /// <summary>Set by a data node that has just started, to request <see cref="ClusterSettingsReply"/> from another data node.</summary>
+    /// <summary>Set by a data node that has just started, to request <see cref="Upgrade.ClusterSettingsReply"/> from another data node.</summary>
     public bool AsksForSettings { get; init; }
 
     /// <summary>The node's <c>akkakv.zone</c>, for the status.</summary>
@@ -58,10 +58,6 @@ public sealed record NodeAnnouncement(ImmutableArray<string> Roles, string Host,
     /// <summary>From a data node: what it has of the catalog.</summary>
     public CatalogReport? Catalog { get; init; }
 }
-
-/// <summary>A master's answer to <see cref="NodeAnnouncement.AsksForSettings"/>.</summary>
-/// <param name="Requests">The CONFIG SET, ACL SETUSER and ACL DELUSER commands that reproduce the changes made through routers.</param>
-public sealed record ClusterSettingsReply(IReadOnlyList<byte[][]> Requests) : NodeMessage;
 
 /// <summary>A sentinel asks a data node for the saved slot map whose version the node has announced.</summary>
 public sealed record SlotMapRequest : NodeMessage;

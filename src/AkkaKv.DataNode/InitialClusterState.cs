@@ -23,6 +23,7 @@ internal static class InitialClusterState
         {
             IsAssignedBySentinels = settings.AutoShards is not null || settings.AwaitedCluster is not null,
             Bootstrap = settings.AwaitedCluster is { } awaited ? new ClusterBootstrap(self, awaited.BusPort, nowMs) { IsAnnounced = isAnnounced } : null,
+            AwaitsUsers = settings.AwaitedCluster is null,
             SettingsWait = settings.AwaitedCluster is null
                 ? new StartupSettingsSyncGate { IsNewNode = settings.IsNewNode && settings.ConfigFile is null, IsSpare = settings.IsSpare }
                 : null,

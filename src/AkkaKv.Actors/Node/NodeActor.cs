@@ -5,6 +5,7 @@ using AkkaKv.Actors.Dispatch;
 using AkkaKv.Actors.Operations;
 using AkkaKv.Cluster;
 using AkkaKv.Cluster.Catalog;
+using AkkaKv.Cluster.Upgrade;
 using AkkaKv.DataNode.Peers;
 using AkkaKv.DataNode.Placement;
 using AkkaKv.DataNode.Upgrade;

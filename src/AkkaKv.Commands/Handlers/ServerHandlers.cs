@@ -20,14 +20,14 @@ internal static class ServerHandlers
         var subscription = new SubscriptionCommands(engine.PubSub);
         var publish = new PublishCommands(engine.Server, engine.PubSub);
         var transaction = new TransactionCommands(engine.WatchedKeys);
-        var authentication = new AuthenticationCommands(engine.Access, engine.Logins, engine.BeforeCatalog, engine.Catalog);
+        var authentication = new AuthenticationCommands(engine.Access, engine.Logins, engine.Catalog);
         var tracking = new TrackingCommands(engine.Sessions, engine.Tracking);
         var client = new ClientCommands(engine.Sessions, engine.Access, engine.Admission);
         var clientKill = new ClientKillCommand(engine.Sessions, engine.Access, engine.Routers, engine.DemotedMasterClients, engine.Closing);
         var maintNotifications = new MaintNotificationsCommand(engine.Slots);
         var clientPause = new ClientPauseCommands(engine.Sessions, engine.Calls, engine.Waiting, engine.Pause);
         var trustedRouter = new TrustedRouterCommands(
-            engine.Server, engine.Replication, engine.Sessions, engine.Scripts, engine.Access, engine.Logins, engine.BeforeCatalog, engine.Routers,
+            engine.Server, engine.Replication, engine.Sessions, engine.Scripts, engine.Access, engine.Logins, engine.Routers,
             engine.Shard, engine.Catalog, engine.Handlers);
         var routedClient = new RoutedClientCommand(
             engine.Server, engine.Replication, engine.Sessions, engine.Routers, engine.Admission, engine.Closing, trustedRouter);

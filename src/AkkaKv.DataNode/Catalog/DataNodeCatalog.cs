@@ -283,6 +283,11 @@ internal sealed class DataNodeCatalog : ICatalogHost
             Requests.IsUnchecked = false;
         }
 
+        if (_engine.Cluster is { } cluster && Requests.IsOn && (_local.Current is not null || !Requests.IsUnchecked))
+        {
+            cluster.AwaitsUsers = false;
+        }
+
         if (!Requests.IsUnchecked || !HoldsClients())
         {
             Requests.ReleaseHeld();

@@ -1,3 +1,4 @@
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Sessions;
@@ -28,6 +29,13 @@ public abstract class CatalogGate(CommandEngine engine)
         }
     }
 
+    /// <summary>Whether routers send changes to this node. It never waits for the users, because it may be the only such node.</summary>
+    public bool IsMasterWithSlots => !engine.Replication.IsReplica && engine.Server.Loading is null
+        && engine.Cluster is { View.Map: { } map } cluster && map.RangesOf(cluster.ShardName).Count > 0;
+
+    /// <inheritdoc cref="Cluster.ClusterState.AwaitsUsers"/>
+    internal bool AwaitsUsers => engine.Cluster is { AwaitsUsers: true } && !IsMasterWithSlots;
+
     /// <summary>Whether the dispatcher must call <see cref="Dispatch"/>. All other requests pay for this test alone.</summary>
     internal bool NeedsAttention { get; private protected set; }
 
@@ -43,10 +51,21 @@ public abstract class CatalogGate(CommandEngine engine)
     }
 
     /// <summary>Whether a refused login may be one that the catalog allows.</summary>
-    internal bool MayLackUsers => IsUnchecked && Host!.HoldsClients();
+    internal bool MayLackUsers => AwaitsUsers || (IsUnchecked && Host!.HoldsClients());
 
     /// <summary>The error for clients while the node waits for the cluster's settings. Clients treat it like LOADING at any start.</summary>
     internal static ReadOnlySpan<byte> LacksUsers => "LOADING This node does not have the users and settings of its cluster yet"u8;
+
+    /// <summary>
+    /// Whether a node that awaits the users must refuse a command. It serves what sets up a cluster, and reads as long as it has nothing but its own files.
+    /// A replica answers a router with READONLY instead, which makes it ask the master.
+    /// </summary>
+    internal bool NeedsUsers(ClientSession session, CommandRow row, CommandFlags flags) =>
+        AwaitsUsers && !(session.IsRouted && engine.Replication.IsReplica && !row.Has(CommandFlags.SubscribedContext))
+        && ((flags & (CommandFlags.Write | CommandFlags.MayReplicate | CommandFlags.PubSub | CommandFlags.RunsScript)) != 0
+            || ((flags & CommandFlags.ReadOnly) != 0 && (engine.Cluster!.IsKnown || engine.Replication is { IsReplica: true, IsMasterLinkUp: true }))
+            || (row.FullName is "acl|setuser" or "acl|deluser" or "config|set" or "monitor"
+                && (session.IsRouted || !ProtectedFeatureAccess.Local.Allows(session))));
 
     /// <summary>Recomputes <see cref="NeedsAttention"/>.</summary>
     internal abstract void Refresh();

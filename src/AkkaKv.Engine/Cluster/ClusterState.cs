@@ -28,9 +28,10 @@ public sealed class ClusterState(string shardName, ShardNode self)
     /// <summary>The known state of all shards. It is not reported to clients until it is complete.</summary>
     public ClusterView View { get; private set; } = ClusterView.Unknown;
 
-    /// <summary>
-    /// Tracks whether this node is still waiting to fetch the cluster's ACL users and settings; null if there is no other node to fetch them from.
-    /// </summary>
+    /// <summary>Whether this node has nothing but its own files for the cluster's users and settings so far. It then refuses most clients.</summary>
+    public bool AwaitsUsers { get; set; }
+
+    /// <summary>Fetches the users and settings while the cluster has no catalog; null if there is no other node to fetch them from.</summary>
     public StartupSettingsSyncGate? SettingsWait { get; init; }
 
     /// <summary>The version of the slot map that the host has on disk; null if it does not persist the map.</summary>

@@ -77,7 +77,7 @@ internal sealed class CommandPreconditions
                 return closed;
             }
 
-            if (cluster.SettingsWait is { IsOn: true } wait && wait.Refuses(_engine, session, row, any))
+            if (cluster.AwaitsUsers && _engine.CatalogGate.NeedsUsers(session, row, any))
             {
                 return CatalogGate.LacksUsers;
             }

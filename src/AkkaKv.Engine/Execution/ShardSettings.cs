@@ -63,7 +63,7 @@ internal sealed class ShardSettings(CommandEngine engine)
                 _parameters.Remove(name);
             }
 
-            replicated.AddRange(parameter is not { IsClusterWide: true } || engine.BeforeCatalog.IsOn ? [name, value] : []);
+            replicated.AddRange(parameter is not { IsClusterWide: true } || !engine.CatalogGate.IsOn ? [name, value] : []);
         }
 
         if (AppliesToWholeShard(by) && replicated.Count > 0)

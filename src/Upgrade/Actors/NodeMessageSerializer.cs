@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Serialization;
 using AkkaKv.Actors.Messages;
 using AkkaKv.Cluster;
+using AkkaKv.Cluster.Upgrade;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Actors.Upgrade;

@@ -1,4 +1,5 @@
 using AkkaKv.Cluster;
+using AkkaKv.Cluster.Upgrade;
 using AkkaKv.Engine.Upgrade;
 using AkkaKv.Network;
 using AkkaKv.Node.Peers;
@@ -8,7 +9,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.DataNode.Upgrade;
 
 /// <summary>
-/// Fetches the cluster's users and settings from other data nodes while the keyspace needs them, and answers such requests; see
+/// Fetches the cluster's users and settings from other data nodes while the cluster has no catalog, and answers such requests; see
 /// <see cref="StartupSettingsSyncGate"/>.
 /// </summary>
 internal sealed class ClusterSettingsExchange(
@@ -52,7 +53,7 @@ internal sealed class ClusterSettingsExchange(
     {
         public void Execute(KeyspaceWorkContext turn)
         {
-            if (turn.Engine.Cluster?.SettingsWait?.Poll(turn.Engine, Clock.MonotonicMs) == true)
+            if (!turn.Engine.CatalogGate.IsOn && turn.Engine.Cluster?.SettingsWait?.Poll(turn.Engine, Clock.MonotonicMs) == true)
             {
                 WhenWanted();
             }
@@ -66,7 +67,7 @@ internal sealed class ClusterSettingsExchange(
     {
         public void Execute(KeyspaceWorkContext turn)
         {
-            if (StartupSettingsSyncGate.IsSource(turn.Engine) && !turn.Engine.Replication.IsFenced)
+            if (turn.Engine.CatalogGate is { IsOn: false, IsMasterWithSlots: true } && !turn.Engine.Replication.IsFenced)
             {
                 Asker.Post(new ClusterSettingsReply([.. turn.Engine.BeforeCatalog.GetSettingsForStartingNode()]));
             }

@@ -28,9 +28,6 @@ public sealed class ShardWideUsersAndConfig(CommandEngine engine)
     /// <summary>Whether changes through a router still travel this way.</summary>
     internal bool IsOn => !engine.CatalogGate.IsOn;
 
-    /// <summary>Whether this node has just started, and may lack users that other nodes have.</summary>
-    internal bool IsWaitingForUsers => engine.Cluster?.SettingsWait is { IsOn: true } && !StartupSettingsSyncGate.IsSource(engine);
-
     /// <summary>Records a cluster-wide parameter that CONFIG SET has changed.</summary>
     internal void Changed(ClientSession by, ConfigParameter parameter, string name, string value)
     {

@@ -1,5 +1,3 @@
-using AkkaKv.Definitions.Parameters;
-using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
@@ -7,14 +5,10 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Engine.Upgrade;
 
 /// <summary>
-/// Makes a newly started data node wait for the cluster-wide users and settings, which were set through a router and may be missing from its own files. While
-/// waiting, the node serves no data or Pub/Sub messages, and clients cannot grant themselves permissions. Any master that owns slots can supply the users and
-/// settings.
+/// Below the feature level of the catalog, fetches the cluster's users and settings from any master that owns slots, and so ends a newly started
+/// node's wait for them (<see cref="Cluster.ClusterState.AwaitsUsers"/>).
 /// </summary>
-/// <remarks>
-/// A master that owns hash slots does not wait for the cluster's settings, because it may be the only such master. Times in this class are monotonic
-/// milliseconds, except those named <c>nowMs</c>.
-/// </remarks>
+/// <remarks>Times in this class are monotonic milliseconds, except those named <c>nowMs</c>.</remarks>
 public sealed class StartupSettingsSyncGate : ISessionHost
 {
     /// <summary>
@@ -44,9 +38,6 @@ public sealed class StartupSettingsSyncGate : ISessionHost
     private long? _streamsSince;
     private long? _servingSince;
 
-    /// <summary>Whether the node still refuses clients because it lacks the cluster's users and settings.</summary>
-    public bool IsOn { get; private set; } = true;
-
     /// <summary>Whether the node started without data and saved settings, and therefore takes a master's <see cref="SavedUsersAndConfig"/>.</summary>
     public bool IsNewNode { get; init; }
 
@@ -55,11 +46,6 @@ public sealed class StartupSettingsSyncGate : ISessionHost
 
     /// <inheritdoc/>
     ConnectionBufferSizes ISessionHost.Buffers => default;
-
-    /// <summary>Whether this node's users and settings are authoritative, because routers send changes of users and settings to this node.</summary>
-    public static bool IsSource(CommandEngine engine) =>
-        !engine.Replication.IsReplica && engine.Server.Loading is null && engine.Cluster is { View.Map: { } map } cluster
-            && map.RangesOf(cluster.ShardName).Count > 0;
 
     /// <summary>
     /// Checks whether a newly started node may stop waiting for the cluster's users and settings; call it several times a second. Returns whether the node
@@ -70,13 +56,13 @@ public sealed class StartupSettingsSyncGate : ISessionHost
         _wasOpen ??= engine.Access.Default.IsOpen;
         bool streams = engine.Replication.IsReplica ? engine.Replication.IsMasterLinkUp : engine.Cluster?.Import is not null;
         _streamsSince = streams ? _streamsSince ?? now : null;
-        if (IsOn && (IsSource(engine) || now - _streamsSince >= OlderMasterWaitMs))
+        if (engine.Cluster!.AwaitsUsers && (engine.CatalogGate.IsMasterWithSlots || now - _streamsSince >= OlderMasterWaitMs))
         {
             End(engine);
         }
 
-        _servingSince ??= IsOn ? null : now;
-        bool hasOthers = IsSource(engine) && engine.Cluster is { View.Map: { } map } cluster
+        _servingSince ??= engine.Cluster.AwaitsUsers ? null : now;
+        bool hasOthers = engine.CatalogGate.IsMasterWithSlots && engine.Cluster is { View.Map: { } map } cluster
             && map.Shards.Any(shard => shard != cluster.ShardName && map.RangesOf(shard).Count > 0);
         return !_isReceived && !(now - _servingSince >= (hasOthers ? KeepRequestingFromShardsMs : KeepRequestingMs));
     }
@@ -115,26 +101,6 @@ public sealed class StartupSettingsSyncGate : ISessionHost
         End(engine);
     }
 
-    /// <summary>
-    /// Whether a command must be refused while the node waits for the cluster's settings. Commands that nodes, sentinels and redis-cli need to set up a cluster
-    /// are served.
-    /// </summary>
-    internal bool Refuses(CommandEngine engine, ClientSession session, CommandRow row, CommandFlags flags)
-    {
-        // A replica need not refuse a router's request here: it answers READONLY anyway, which makes the router ask the master instead.
-        if (IsSource(engine) || (session.IsRouted && engine.Replication.IsReplica && !row.Has(CommandFlags.SubscribedContext)))
-        {
-            return false;
-        }
-
-        // Allow reads as long as this node has learned nothing about its cluster. Until then its data, users and settings all come from its own files, so an
-        // operator may safely read that data.
-        return (flags & (CommandFlags.Write | CommandFlags.MayReplicate | CommandFlags.PubSub | CommandFlags.RunsScript)) != 0
-            || ((flags & CommandFlags.ReadOnly) != 0 && (engine.Cluster!.IsKnown || (engine.Replication.IsReplica && engine.Replication.IsMasterLinkUp)))
-            || (row.FullName is "acl|setuser" or "acl|deluser" or "config|set" or "monitor"
-                && (session.IsRouted || !ProtectedFeatureAccess.Local.Allows(session)));
-    }
-
     void ISessionHost.OutputReady()
     {
         // Does nothing, because the replies of this internal client session are discarded once all its requests have run.
@@ -170,7 +136,7 @@ public sealed class StartupSettingsSyncGate : ISessionHost
     /// </summary>
     private void End(CommandEngine engine)
     {
-        IsOn = false;
+        engine.Cluster!.AwaitsUsers = false;
         if (_wasOpen != true || engine.Access.Default.IsOpen)
         {
             return;

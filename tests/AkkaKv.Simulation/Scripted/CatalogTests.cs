@@ -143,6 +143,25 @@ public sealed class CatalogTests(ITestOutputHelper output) : CatalogTestBase(out
     }
 
     [Fact]
+    public void A_node_without_a_catalog_refuses_clients_until_it_has_one_and_needs_no_other_data_node_for_it()
+    {
+        StartWithCatalog(TwoShards);
+        Order(Router, "ACL SETUSER app on >secret");
+        var node = World.DataHosts.First(host => Info(host, "replication", "role") == "slave");
+        Kill(node);
+        node.Wipe();
+        Cut(node, World.DataHosts.Except([node]));
+        var rules = Cut(node, World.SentinelHosts);
+        Restart(node);
+        World.Run(10_000);
+        Assert.StartsWith("LOADING", Ask(node, "PUBLISH", "news", "early"));
+
+        World.Fabric.Remove(rules);
+        AwaitReply("0", node, "PUBLISH", "news", "late");
+        Assert.True(Accepts(node, "app", "secret"));
+    }
+
+    [Fact]
     public void A_shard_that_has_lost_all_its_disks_gets_the_users_and_functions_back()
     {
         StartWithCatalog(TwoShards with { HasQuorum = false, NodesPerShard = 1 });

@@ -14,7 +14,7 @@ public sealed class RestartedShardTests(ITestOutputHelper output) : ScriptedTest
     [Fact]
     public void A_restarted_shard_fetches_the_users_even_if_it_reaches_the_other_shard_late()
     {
-        Start(TwoNodes);
+        Start(TwoNodes with { SentinelTuning = ["sentinel.hold-feature-level=on"] });
         Assert.Equal("OK", Ask(Router, "ACL", "SETUSER", "worker", "on", ">secret", "+@all"));
         Links.FirewallRule[] cut = [new(Node(1).Address, Node(2).Address, SimulatedClusterTopology.ClusterPort, Links.PacketDeliveryOutcome.Dropped)];
 

@@ -124,7 +124,7 @@ public sealed class ClusterSettingsWaitTests : IDisposable
     private static TestNode Create(string shard)
     {
         var node = new TestNode();
-        node.Engine.Cluster = new ClusterState(shard, new ShardNode("10.0.0.1", 7001)) { SettingsWait = new StartupSettingsSyncGate { IsNewNode = true } };
+        node.Engine.Cluster = new ClusterState(shard, new ShardNode("10.0.0.1", 7001)) { AwaitsUsers = true, SettingsWait = new() { IsNewNode = true } };
         node.Engine.Slots.Learn(ClusterView.Unknown.With(SlotMap.Even(["a"])).With(new Shard("a", 0, new ShardNode("10.0.0.1", 7001), [])), node.NowMs);
         return node;
     }

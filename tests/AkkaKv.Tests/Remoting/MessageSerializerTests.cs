@@ -9,6 +9,7 @@ using AkkaKv.Actors.Upgrade;
 using AkkaKv.Cluster;
 using AkkaKv.Cluster.Catalog;
 using AkkaKv.Cluster.Consensus;
+using AkkaKv.Cluster.Upgrade;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel.Messages;
 using AkkaKv.Slots;

@@ -2,6 +2,7 @@ using Akka.Actor;
 using AkkaKv.Actors.Messages;
 using AkkaKv.Actors.Upgrade;
 using AkkaKv.Cluster;
+using AkkaKv.Cluster.Upgrade;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Tests.Upgrade;

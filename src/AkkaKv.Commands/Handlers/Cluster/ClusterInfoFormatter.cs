@@ -19,7 +19,7 @@ internal sealed class ClusterInfoFormatter(IServerControl server, ForeignSlotKey
         (string Name, object Value)[] fields =
         [
             ("cluster_state", map.AssignedCount == KeySlot.Count && !(cluster.HasUncoveredSlots && stopsAtGap)
-                && cluster is { Bootstrap: null, SettingsWait: not { IsOn: true } } ? "ok" : "fail"),
+                && cluster is { Bootstrap: null, AwaitsUsers: false } ? "ok" : "fail"),
             ("cluster_slots_assigned", map.AssignedCount),
             ("cluster_slots_ok", map.AssignedCount - silent),
             ("cluster_slots_pfail", 0),

@@ -7,13 +7,12 @@ using AkkaKv.Definitions.Parameters;
 using AkkaKv.Engine.Access;
 using AkkaKv.Engine.Catalog;
 using AkkaKv.Engine.Sessions;
-using AkkaKv.Engine.Upgrade;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Connection;
 
 /// <summary>AUTH and HELLO. The password of the default user is <c>requirepass</c>, unless its rules say otherwise.</summary>
-internal sealed class AuthenticationCommands(AccessControl access, SessionAccessControl logins, ShardWideUsersAndConfig beforeCatalog, CatalogRequests catalog)
+internal sealed class AuthenticationCommands(AccessControl access, SessionAccessControl logins, CatalogRequests catalog)
 {
     public void Auth(CommandContext context)
     {
@@ -140,9 +139,7 @@ internal sealed class AuthenticationCommands(AccessControl access, SessionAccess
         }
 
         // While this node still waits for the cluster-wide settings, do not report a wrong password: those settings may define the user.
-        context.Reply.Error(catalog.MayLackUsers || beforeCatalog.IsWaitingForUsers
-            ? CatalogGate.LacksUsers
-            : CommonErrorReplies.WrongPass);
+        context.Reply.Error(catalog.MayLackUsers ? CatalogGate.LacksUsers : CommonErrorReplies.WrongPass);
         return false;
     }
 }

@@ -10,7 +10,6 @@ using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Scripts;
 using AkkaKv.Engine.Sessions;
-using AkkaKv.Engine.Upgrade;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Streams;
 using AkkaKv.Protocol;
@@ -23,7 +22,7 @@ namespace AkkaKv.Commands.Handlers.Connection;
 /// </summary>
 internal sealed class TrustedRouterCommands(
     IServerControl server, IReplicationControl replication, SessionRegistry sessions, ScriptEngine scripts, AccessControl access, SessionAccessControl logins,
-    ShardWideUsersAndConfig beforeCatalog, RouterReconnectHistory routers, QuorumAccessState quorum, CatalogRequests catalog, CommandHandlerTable handlers)
+    RouterReconnectHistory routers, QuorumAccessState quorum, CatalogRequests catalog, CommandHandlerTable handlers)
 {
     private const int FirstArgument = 3;
 
@@ -138,7 +137,7 @@ internal sealed class TrustedRouterCommands(
 
     private bool IsWaitingForUsers(CommandContext context)
     {
-        bool waits = beforeCatalog.IsWaitingForUsers;
+        bool waits = catalog.AwaitsUsers;
         if (waits)
         {
             context.Reply.Error(CatalogGate.LacksUsers);
