@@ -69,8 +69,8 @@ public sealed class SentinelActor : LightweightReceiveActor, IWithTimers
                 settings, _profile, _masters, slots, new ActorClusterLinks(Context, ActorRefs.NoSender), turns, machine.Clock, _log);
         }
 
-        _level = new SentinelFeatureLevel(settings, _profile, _masters, _shards, _journal, _writer, ownNode, machine.Clock);
         _catalog = settings.Cluster.Enabled ? new SentinelCatalog(settings, _profile, _peers, _shards, turns, machine, _log) : null;
+        _level = new SentinelFeatureLevel(settings, _profile, _masters, _shards, _journal, _writer, _catalog, ownNode, machine.Clock);
         _events = new SentinelEvents(machine.Clock, _log);
         var scripts = new SentinelScriptRunner(Self, turns, OnEvent, machine.Clock);
         var directory = new SentinelGlobalState(_profile, _masters, _journal, scripts, _shards, _level, machine);

@@ -21,6 +21,7 @@ public static class CatalogEncoding
     public static EncodedCatalog Encode(ClusterCatalog catalog, ClusterCatalog? known = null)
     {
         var encoded = new EncodedCatalog { ClusterId = catalog.ClusterId, Version = catalog.Version, BaseId = known?.Id ?? 0 };
+        encoded.FeatureLevel = catalog.FeatureLevel;
         encoded.ChangeIds.Add(catalog.ChangeIds);
         foreach (var (key, entry) in catalog.ChangesSince(known))
         {
@@ -37,10 +38,10 @@ public static class CatalogEncoding
         return encoded;
     }
 
-    /// <summary>Decodes a catalog. Returns null if it is malformed, or the difference from a catalog that is not among those given.</summary>
+    /// <summary>Decodes a catalog; null if it is malformed, has a feature level that this program lacks, or builds on none of those given.</summary>
     public static ClusterCatalog? Decode(EncodedCatalog encoded, params ClusterCatalog?[] known)
     {
-        if (encoded is not { Version: > 0, ChangeIds: [not 0 and var id, ..] })
+        if (encoded is not { Version: > 0, FeatureLevel: <= FeatureLevels.Supported, ChangeIds: [not 0 and var id, ..] })
         {
             return null;
         }
@@ -53,7 +54,10 @@ public static class CatalogEncoding
         var before = Array.Find(known, catalog => catalog?.Id == encoded.BaseId);
         return before is null && encoded.BaseId != 0
             ? null
-            : new ClusterCatalog(encoded.ClusterId, encoded.Version, [.. encoded.ChangeIds], before, Decode(encoded.Removals, encoded.Entries));
+            : new ClusterCatalog(encoded.ClusterId, encoded.Version, [.. encoded.ChangeIds], before, Decode(encoded.Removals, encoded.Entries))
+            {
+                FeatureLevel = encoded.FeatureLevel,
+            };
     }
 
     /// <summary>Encodes a key.</summary>

@@ -93,7 +93,7 @@ public sealed class CatalogFile(IDisk disk, string directory, string name)
 
         return (last.Catalog, last.Record ?? throw Damaged());
 
-        static FormatException Damaged() => new("it is damaged");
+        static FormatException Damaged() => new("it is damaged, or from a newer release");
     }
 
     /// <summary>The length of the intact record with which the bytes begin; -1 if there is none.</summary>

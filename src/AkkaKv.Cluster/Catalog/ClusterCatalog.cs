@@ -46,7 +46,7 @@ public sealed record CatalogEntry(string? Value)
     public override string ToString() => $"entry of version {Version}";
 }
 
-/// <summary>One version of the state of a cluster that is not a key: users, settings, function libraries and search indexes. Immutable.</summary>
+/// <summary>One version of the state of a cluster that is not a key: users, settings, libraries, search indexes and feature level. Immutable.</summary>
 public sealed class ClusterCatalog
 {
     /// <summary>The limit of the size. A whole catalog must fit into one message between nodes, which has 8 MB.</summary>
@@ -105,6 +105,9 @@ public sealed class ClusterCatalog
     /// <summary>Counts the changes, from 1.</summary>
     public long Version { get; }
 
+    /// <summary>The cluster's feature level, which no later version lowers.</summary>
+    public int FeatureLevel { get; internal init; } = FeatureLevels.Catalog;
+
     /// <summary>The random ids of the latest changes, newest first. They tell a master the outcome of its change.</summary>
     public ImmutableArray<ulong> ChangeIds { get; }
 
@@ -125,7 +128,10 @@ public sealed class ClusterCatalog
             .Take(_deletions - DeletionsKept).Select(entry => (entry.Key, (CatalogEntry?)null));
         var written = CatalogEncoding.Decode(change.Removals, change.Entries)
             .Select(one => (one.Key, one.Entry is { } entry ? entry with { Version = Version + 1 } : null));
-        return new ClusterCatalog(ClusterId, Version + 1, [change.Id, .. ChangeIds.Take(ChangeIdsMax - 1)], this, [.. forgotten, .. written]);
+        return new ClusterCatalog(ClusterId, Version + 1, [change.Id, .. ChangeIds.Take(ChangeIdsMax - 1)], this, [.. forgotten, .. written])
+        {
+            FeatureLevel = Math.Max(FeatureLevel, change.FeatureLevel),
+        };
     }
 
     /// <summary>Whether the catalog stays within its size with a change.</summary>

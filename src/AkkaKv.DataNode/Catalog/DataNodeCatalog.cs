@@ -303,6 +303,7 @@ internal sealed class DataNodeCatalog : ICatalogHost
             ClusterId = _local.Current?.ClusterId ?? "",
             Id = _local.Current?.Id ?? 0,
             Version = Version,
+            FeatureLevel = _local.Current?.FeatureLevel ?? 0,
             AppliedVersion = _changes.HeldVersion ?? Version,
             StoredVersion = _local.StoredVersion,
             RefusedVersion = _local.RefusedVersion,

@@ -90,6 +90,7 @@ internal sealed class NodeAnnouncer(
     {
         var hasReported = _catalog is not null;
         _catalog = report;
+        memory?.RaiseFeatureLevel(report.ClusterId == memory.Record.ClusterId ? report.FeatureLevel : 0);
         NodeMessage message = hasReported && rejoin.FeatureLevel >= FeatureLevels.Catalog ? new CatalogMessage(new() { Report = report }) : Announcement;
         messenger.TellRole(RoleNames.Sentinel, message);
         TellSeeds(message);
@@ -217,7 +218,7 @@ internal sealed class NodeAnnouncer(
 
     /// <summary>A new cluster need not wait for nodes that have never run, because it has no older release to go back to.</summary>
     private void Tick() =>
-        memory?.Tick(rejoin.Shards.Map is not null, IsLevelDue == true ? FeatureLevels.Supported : FeatureLevels.Initial, clock.MonotonicMs);
+        memory?.Tick(rejoin.Shards.Map is not null, IsLevelDue == true ? FeatureLevels.Catalog : FeatureLevels.Initial, clock.MonotonicMs);
 
     private void LearnLevel(int level)
     {

@@ -71,6 +71,9 @@ internal sealed class SentinelCatalog
     /// <summary>The newest catalog that a majority has on its disks, as far as this sentinel knows.</summary>
     public ClusterCatalog? Chosen { get; private set; }
 
+    /// <summary>The feature level for which all sentinels are ready. If the catalog names a lower one, this sentinel proposes a version with it.</summary>
+    public int AgreedLevel { get; set; } = FeatureLevels.Catalog;
+
     /// <summary>The client addresses of the data nodes that lag behind <see cref="Chosen"/>.</summary>
     public IEnumerable<string> LaggingNodes => _followers.FindLagging(Now);
 
@@ -179,7 +182,7 @@ internal sealed class SentinelCatalog
             _announced = message is ValueChosen<ClusterCatalog> news && !(news.Value.Version < _announced?.Value.Version) ? news : _announced;
             Step(message);
         }
-        else if (vote.Value?.Version > (Chosen?.Version ?? 0))
+        else if (vote.Value is { BaseId: not 0 } difference && difference.Version > (Chosen?.Version ?? 0))
         {
             sender.Post(Wrap(new CatalogVote { Step = CatalogVote.Types.Step.BaseMissing, SenderId = _profile.MyId }));
         }
@@ -250,7 +253,11 @@ internal sealed class SentinelCatalog
             }
         }
 
-        if (_changes.Count == 0)
+        if (_consensus is { MayPropose: true, Chosen: { } catalog } consensus && catalog.FeatureLevel < AgreedLevel)
+        {
+            consensus.Propose(catalog.After(new CatalogChange { Id = _machine.Random.NextUInt64() | 1, FeatureLevel = AgreedLevel }));
+        }
+        else if (_changes.Count == 0)
         {
             _consensus!.Withdraw();
         }

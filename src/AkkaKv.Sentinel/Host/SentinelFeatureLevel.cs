@@ -2,6 +2,7 @@ using AkkaKv.Cluster;
 using AkkaKv.Node.Identity;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
+using AkkaKv.Sentinel.Catalog;
 using AkkaKv.Sentinel.State;
 using AkkaKv.Settings;
 using AkkaKv.Slots;
@@ -11,7 +12,7 @@ namespace AkkaKv.Sentinel.Host;
 /// <summary>Feeds a sentinel's <see cref="FeatureLevelAgreement"/>, and saves the older processes that it knows. Used only inside the sentinel actor.</summary>
 internal sealed class SentinelFeatureLevel(
     NodeSettings settings, SentinelIdentityAndSettings profile, WatchedMasters masters, SentinelShardCoordinator? shards, SentinelStateJournal journal,
-    SentinelJournalWriteScheduler writer, IMailbox ownNode, IClock clock)
+    SentinelJournalWriteScheduler writer, SentinelCatalog? catalog, IMailbox ownNode, IClock clock)
 {
     private readonly FeatureLevelAgreement _agreement = new(
         settings.Sentinel.Voters.Where(name => name != settings.Name && !SentinelIds.Is(name)).Distinct()
@@ -41,7 +42,7 @@ internal sealed class SentinelFeatureLevel(
         }
     }
 
-    /// <summary>Tells the node's actor whether the level may rise. Called at least every second.</summary>
+    /// <summary>Raises the level if all sentinels are ready. Called at least every second.</summary>
     public void Vote()
     {
         if (!profile.AwaitsFeatureLevel)
@@ -53,7 +54,11 @@ internal sealed class SentinelFeatureLevel(
         Save();
         var ready = Obstacle is null ? FeatureLevels.Supported : profile.FeatureLevel;
         var keepsBack = ready == profile.FeatureLevel && _agreement.IsLasting(ClusterIds.IsId(profile.ClusterId), Now);
-        ownNode.Post(new FeatureLevelVote(ready, _agreement.AreOthersReady(Now) ? ready : profile.FeatureLevel, keepsBack));
+        var agreed = _agreement.AreOthersReady(Now) ? ready : profile.FeatureLevel;
+
+        // Only the level that brings the catalog cannot be raised through it.
+        ownNode.Post(new FeatureLevelVote(ready, Math.Min(agreed, FeatureLevels.Catalog), keepsBack));
+        catalog?.AgreedLevel = Math.Max(agreed, FeatureLevels.Catalog);
     }
 
     /// <inheritdoc cref="FeatureLevelAgreement.Forget"/>

@@ -6,7 +6,7 @@ namespace AkkaKv.Sentinel.State;
 /// <summary>One sentinel's part in raising the cluster to the feature level that this program supports.</summary>
 /// <remarks>
 /// A sentinel is ready when every process that it knows supports the level. The level rises when all sentinels are ready, because any one of them may be
-/// held, or be the only one that knows an older process. The level never falls, so it needs no ballots: every node adopts the highest that it hears.
+/// held, or be the only one that knows an older process. The level never falls, so every node adopts the highest that it hears or finds in a catalog.
 /// Time is monotonic milliseconds.
 /// </remarks>
 /// <param name="otherVoters">The names of the other declared voters, by id, without Redis Sentinels.</param>

@@ -1,3 +1,5 @@
+using AkkaKv.Cluster.Catalog;
+using AkkaKv.Protocol;
 using AkkaKv.Simulation.Clusters;
 using Xunit.Abstractions;
 
@@ -24,6 +26,44 @@ public sealed class FeatureLevelTests(ITestOutputHelper output) : ScriptedTestBa
 
         Restart(sentinels);
         Await("the level on the sentinels' disks", () => sentinels.All(HasRisen));
+    }
+
+    [Fact]
+    public void The_level_is_recovered_from_the_data_nodes_catalogs_alone()
+    {
+        var all = StartAndKillAll();
+        foreach (var sentinel in World.SentinelHosts)
+        {
+            sentinel.Wipe();
+            sentinel.Tuning = Held.SentinelTuning;
+        }
+
+        foreach (var node in World.DataHosts)
+        {
+            var path = PathOf(node, "cluster.json");
+            WriteFile(node, path, ReadFile(node, path).Replace("\"format\": 2", "\"format\": 1", StringComparison.Ordinal));
+        }
+
+        Assert.DoesNotContain(all, HasRisen);
+        Restart(all);
+        Await("the level on all disks", () => all.All(HasRisen));
+    }
+
+    [Fact]
+    public void A_catalog_below_the_agreed_level_gets_a_new_version()
+    {
+        var all = StartAndKillAll();
+        foreach (var host in all)
+        {
+            var encoded = ReadCatalog(host, out var record);
+            encoded.FeatureLevel = FeatureLevels.Initial;
+            CatalogFileOf(host).Write(CatalogEncoding.Decode(encoded), record);
+        }
+
+        Restart(all);
+        World.Run(10_000);
+        Kill(all);
+        Assert.All(all.Select(host => ReadCatalog(host, out _)), catalog => Assert.Equal((3, FeatureLevels.Catalog), (catalog.Version, catalog.FeatureLevel)));
     }
 
     [Fact]
@@ -72,6 +112,27 @@ public sealed class FeatureLevelTests(ITestOutputHelper output) : ScriptedTestBa
         Kill(sentinels);
         Array.ForEach(sentinels, sentinel => sentinel.Tuning = ["sentinel.hold-feature-level=off"]);
         Restart(sentinels);
+    }
+
+    private static CatalogFile CatalogFileOf(SimulatedHost host) =>
+        new(host.Disk.Mount(), $"/data/{host.Name}", host.HasData ? CatalogFile.DataNodeName : CatalogFile.SentinelName);
+
+    private static EncodedCatalog ReadCatalog(SimulatedHost host, out CatalogFileRecord record)
+    {
+        // Only a damaged file is logged.
+        (var catalog, record) = CatalogFileOf(host).Read(log: null!);
+        return CatalogEncoding.Encode(catalog!);
+    }
+
+    /// <summary>Leaves the second version of the catalog on the disks of the data nodes and sentinels, and returns those.</summary>
+    private SimulatedHost[] StartAndKillAll()
+    {
+        Start(new() { AppendFsync = "always" });
+        Assert.Equal("OK", Ask(Router, "ACL", "SETUSER", "app"));
+        World.Run(1_000);
+        SimulatedHost[] all = [.. World.DataHosts, .. World.SentinelHosts];
+        Kill(all);
+        return all;
     }
 
     private void AssertLevelStays()

@@ -26,6 +26,18 @@ public sealed class ClusterCatalogTests
     }
 
     [Fact]
+    public void The_feature_level_never_falls_and_a_program_that_lacks_it_refuses_the_catalog()
+    {
+        var raised = Empty.After(new CatalogChange { Id = 2, FeatureLevel = FeatureLevels.Supported + 1 });
+        var later = raised.After(new CatalogChange { Id = 3 });
+
+        Assert.Equal(FeatureLevels.Catalog, CatalogEncoding.Decode(CatalogEncoding.Encode(Empty))!.FeatureLevel);
+        Assert.Equal(FeatureLevels.Supported + 1, later.FeatureLevel);
+        Assert.Null(CatalogEncoding.Decode(CatalogEncoding.Encode(later)));
+        Assert.Null(CatalogEncoding.Decode(CatalogEncoding.Encode(raised, Empty), Empty));
+    }
+
+    [Fact]
     public void Only_the_oldest_deletions_of_users_that_no_file_has_are_forgotten()
     {
         var catalog = Empty.After(Change(Empty, ("declared", new CatalogEntry(null) { ConfiguredMark = "mark" })));
