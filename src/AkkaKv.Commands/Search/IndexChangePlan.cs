@@ -160,12 +160,18 @@ internal sealed class IndexChangePlan(IndexCatalog indexes, ClientSession sessio
 
     private void Drop(CommandRow row, string name, in RequestArguments request)
     {
-        bool isCheck = session.IsRouted && IndexDropRequest.IsCheck(row, request);
-        bool deletesDocuments = isCheck || (IndexDropRequest.DeletesDocuments(row, request) ?? throw new SearchException("Unknown argument"));
+        bool isCheck = session.IsRouted && IndexDropRequest.IsStep(row, request, IndexDropRequest.CheckOption);
+        bool isLastStep = session.IsRouted && IndexDropRequest.IsStep(row, request, IndexDropRequest.DropOption);
+        bool deletesDocuments = isCheck || isLastStep || (IndexDropRequest.DeletesDocuments(row, request) ?? throw new SearchException("Unknown argument"));
         IndexDefinition index = FindIndex(row, name, UnknownToDrop, FindToDelete);
         if (deletesDocuments)
         {
             SearchIndexPermissionCheck.Require(session, row, index, KeyPermissions.Write);
+        }
+
+        if (isLastStep)
+        {
+            DropIndexCommands.RequireChecked(index, request);
         }
 
         if (isCheck)

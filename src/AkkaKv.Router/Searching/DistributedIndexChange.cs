@@ -1,3 +1,4 @@
+using System.Text;
 using AkkaKv.Definitions;
 using AkkaKv.Protocol;
 using AkkaKv.Router.Clients;
@@ -18,8 +19,9 @@ internal sealed class DistributedIndexChange : MultiRoundRequest
 
     /// <summary>The index whose documents are deleted; null until a master has checked it.</summary>
     private byte[]? _index;
+    private string _fingerprint = "";
 
-    /// <summary>Whether a shard has deleted its documents, or may have.</summary>
+    /// <summary>Whether a shard has deleted documents, or may have.</summary>
     private bool _hasDeleted;
 
     /// <summary>The error for an attempt that may have made the change. A later attempt may fail only because it has.</summary>
@@ -56,7 +58,7 @@ internal sealed class DistributedIndexChange : MultiRoundRequest
         {
             Repeat(_doubt ??= reply.ToArray());
         }
-        else if (!RouterErrors.IsError(reply) || (_hasDeleted && IsUnknownIndex(parts[0])))
+        else if (!RouterErrors.IsError(reply))
         {
             Client.Replies.Answer(Request, "+OK\r\n"u8);
         }
@@ -77,10 +79,8 @@ internal sealed class DistributedIndexChange : MultiRoundRequest
             if (_deletesDocuments)
             {
                 var words = Client.Loop.Requests.Parse(Request).ToList();
-                var option = _index is null ? IndexDropRequest.CheckOption
-                    : _isDeleting ? ShardQueryProtocol.Marker
-                    : IndexDropRequest.OptionToKeepDocuments(Request.Command.Row!);
-                RequestWriter.Write(output, new OwnedRequestArguments(words[0], _index ?? words[1], System.Text.Encoding.ASCII.GetBytes(option)).View);
+                var option = _index is null ? IndexDropRequest.CheckOption : _isDeleting ? IndexDropRequest.DeleteOption : IndexDropRequest.DropOption;
+                RequestWriter.Write(output, new OwnedRequestArguments(words[0], _index ?? words[1], Encoding.ASCII.GetBytes(option + _fingerprint)).View);
             }
             else
             {
@@ -92,13 +92,15 @@ internal sealed class DistributedIndexChange : MultiRoundRequest
     private static bool IsUnknownIndex(RoutedRequest part) => part.Reply.Span.StartsWith("-Unknown Index name"u8);
 
     private void NoteDeletions(List<RoutedRequest> parts) => _hasDeleted |= _isDeleting
-        && parts.Exists(part => part.State == RequestState.Answered && (!RouterErrors.IsError(part.Reply.Span) || RouterErrors.HidesReply(part.Reply.Span)));
+        && parts.Exists(part => part.State == RequestState.Answered
+            && (RouterErrors.IsError(part.Reply.Span) ? RouterErrors.HidesReply(part.Reply.Span) : !part.Reply.Span.SequenceEqual(":0\r\n"u8)));
 
     private void OnChecked(ReadOnlySpan<byte> reply)
     {
         if (reply[0] == '$')
         {
-            (_index, _isDeleting) = (reply[(reply.IndexOf((byte)'\n') + 1)..^2].ToArray(), true);
+            var (start, space) = (reply.IndexOf((byte)'\n') + 1, reply.IndexOf((byte)' '));
+            (_fingerprint, _index, _isDeleting) = (Encoding.ASCII.GetString(reply[start..space]), reply[(space + 1)..^2].ToArray(), true);
             Continue();
         }
         else if (RouterErrors.IsError(reply) && !RouterErrors.HidesReply(reply))

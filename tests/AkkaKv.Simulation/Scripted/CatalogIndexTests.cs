@@ -135,6 +135,45 @@ public sealed class CatalogIndexTests(ITestOutputHelper output) : CatalogTestBas
     }
 
     [Fact]
+    public void A_drop_spares_an_index_that_has_taken_the_name_meanwhile()
+    {
+        StartWithCatalog(TwoShards);
+        World.MoveChecker.ExpectsFlushes = true;
+        Order(Router, "FT.CREATE idx PREFIX 1 old SCHEMA f TAG", "HSET new{a} f x", "HSET new{b} f x");
+        var other = World.Hosts.Last(host => host.HasRouter);
+        var link = Connect(Router);
+        Assert.Equal("2", Ask(link, "DBSIZE"));
+
+        // The router stops after its check has reached the master.
+        string? reply = null;
+        link.Call(["FT.DROPINDEX", "idx", "DD"], PatienceMs, answer => reply = answer?.Text);
+        World.Run(1);
+        Pause(Router);
+        Order(other, "FT.DROPINDEX idx", "FT.CREATE idx PREFIX 1 new SCHEMA f TAG");
+        Resume(Router);
+        Await("the reply", () => reply is not null);
+
+        Assert.Equal(("Unknown Index name", "2"), (reply, Count("idx")));
+    }
+
+    [Fact]
+    public void Of_two_drops_at_once_only_one_succeeds()
+    {
+        StartWithCatalog(TwoShards);
+        World.MoveChecker.ExpectsFlushes = true;
+        Order(Router, [.. Documents, Create]);
+        List<string?> replies = [];
+        foreach (var router in World.Hosts.Where(host => host.HasRouter))
+        {
+            Connect(router).Call(["FT.DROPINDEX", "idx", "DD"], PatienceMs, reply => replies.Add(reply?.Text));
+        }
+
+        Await("the replies", () => replies.Count == 2);
+        Assert.Equal(["OK", "Unknown Index name"], replies.Order(StringComparer.Ordinal));
+        Assert.Equal("0", Ask(Router, "DBSIZE"));
+    }
+
+    [Fact]
     public void A_flush_of_database_0_drops_the_indexes_for_good_and_other_flushes_and_a_swap_keep_them()
     {
         StartWithCatalog(TwoShards);

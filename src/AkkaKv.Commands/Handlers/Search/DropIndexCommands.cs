@@ -1,11 +1,15 @@
+using System.Text;
 using AkkaKv.Commands.Search;
+using AkkaKv.Commands.Search.Shards;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Protocol;
 using AkkaKv.Search;
 using AkkaKv.Search.Execution;
 using AkkaKv.Search.Matching;
 using AkkaKv.Search.Queries;
+using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Commands.Handlers.Search;
 
@@ -27,19 +31,38 @@ internal static class DropIndexCommands
         }
 
         Delete(context, keys);
+        context.Reply.Ok();
     }
 
     /// <inheritdoc cref="IndexDropRequest.CheckOption"/>
-    public static void Check(CommandContext context) =>
-        context.Reply.Bulk(System.Text.Encoding.Latin1.GetBytes(IndexDefinitionCommands.Plan(context).Writes.Keys.Single()));
+    public static void Check(CommandContext context)
+    {
+        var index = (NamedIndex)IndexDefinitionCommands.Plan(context).Writes.Values.Single()!;
+        context.Reply.Bulk(Encoding.Latin1.GetBytes($"{FingerprintOf(index.Definition)} {index.Name}"));
+    }
+
+    /// <summary>Refuses a router's step if the index that it has checked was replaced by one with other documents.</summary>
+    public static void RequireChecked(IndexDefinition index, in RequestArguments request)
+    {
+        if (!request[2].EndsWith(Encoding.ASCII.GetBytes(FingerprintOf(index))))
+        {
+            throw new SearchException(IndexChangePlan.UnknownToDrop);
+        }
+    }
 
     /// <summary>Deletes this shard's documents, and keeps the index; see <see cref="IndexDropRequest"/>.</summary>
     public static void DeleteDocuments(CommandContext context)
     {
         SearchIndexCatalogEntry entry = context.FindIndex(1, IndexChangePlan.UnknownToDrop);
         SearchIndexPermissionCheck.Require(context.Session, context.Row, entry.Definition, KeyPermissions.Write);
-        Delete(context, FindKeys(context, entry));
+        RequireChecked(entry.Definition, context.Args);
+        List<byte[]> keys = FindKeys(context, entry);
+        Delete(context, keys);
+        context.Reply.Integer(keys.Count);
     }
+
+    /// <summary>Leaves out the fields, which FT.ALTER may add meanwhile.</summary>
+    private static string FingerprintOf(IndexDefinition index) => ShardQueryStageRequest.FingerprintOf(index with { Fields = [] });
 
     private static void Delete(CommandContext context, List<byte[]> keys)
     {
@@ -53,8 +76,6 @@ internal static class DropIndexCommands
             context.PropagateArgument("UNLINK"u8);
             context.PropagateArgument(key);
         }
-
-        context.Reply.Ok();
     }
 
     /// <summary>

@@ -22,11 +22,11 @@ internal static class ShardedIndexDefinitionCommands
         return context =>
         {
             bool isFromRouter = context.Cluster is not null && !IsInternal(context.Session) && RoutedSearchRequests.IsFromRouter(context);
-            if (isFromRouter && IndexDropRequest.IsForDocuments(context.Row, context.Args))
+            if (isFromRouter && IndexDropRequest.IsStep(context.Row, context.Args, IndexDropRequest.DeleteOption))
             {
                 deleteDocuments(context);
             }
-            else if (isFromRouter && IndexDropRequest.IsCheck(context.Row, context.Args))
+            else if (isFromRouter && IndexDropRequest.IsStep(context.Row, context.Args, IndexDropRequest.CheckOption))
             {
                 check(context);
             }
