@@ -105,6 +105,7 @@ public sealed class StagingTests : BackupReplayTestBase
     [InlineData("MOVE a 16", "database 16")]
     [InlineData("RESTORE b 0 nonsense", "cannot read")]
     [InlineData("LPUSH a 1", "LPUSH")]
+    [InlineData("REPLCONF capa record:x\u0001", "only a later release knows")]
     [InlineData("MULTI", "ends inside")]
     [InlineData("SWAPDB 0 1", "does not list")]
     public async Task What_cannot_be_replayed_is_named_with_its_chain(string line, string reason)
