@@ -39,12 +39,15 @@ public sealed class ChangedPasswordTests(ITestOutputHelper output) : PasswordCha
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_node_with_a_changed_password_takes_only_the_other_rules_from_its_master(bool hasShards)
+    [InlineData(false, "off")]
+    [InlineData(true, "off")]
+    [InlineData(false, "on")]
+    [InlineData(true, "on")]
+    public void A_node_with_a_changed_password_takes_only_the_other_rules_from_its_master(bool hasShards, string holdsLevel)
     {
         Configure(Old, $"gateway.users.app.rules=on >{Old}");
-        StartWithOldPassword(new() { Layout = hasShards ? DataNodeLayout.DeclaredShards : DataNodeLayout.OneMaster, HasQuorum = false, Sentinels = 1 });
+        var layout = hasShards ? DataNodeLayout.DeclaredShards : DataNodeLayout.OneMaster;
+        StartWithOldPassword(new() { Layout = layout, HasQuorum = false, Sentinels = 1, SentinelTuning = [$"sentinel.hold-feature-level={holdsLevel}"] });
         Order(Router, $"CONFIG SET requirepass {Old} masterauth {Old}", $"ACL SETUSER default >{New} >{Leaked}", $"ACL SETUSER app >{Leaked} +echo");
         var (unchanged, changed) = (Node(2), Node(3));
 

@@ -32,6 +32,7 @@ public abstract class PasswordChangeTestBase(ITestOutputHelper output) : Scripte
 
     private protected void StartWithOldPassword(ClusterOptions options)
     {
+        _sentinel.AddRange(options.SentinelTuning);
         Launch(options with { DataTuning = _data, SentinelTuning = _sentinel });
         foreach (var host in World.Hosts)
         {

@@ -5,9 +5,11 @@ using Xunit.Abstractions;
 namespace AkkaKv.Simulation.Scripted;
 
 /// <summary>Tests which nodes get the users and settings that survived a restart of all processes because CONFIG REWRITE had saved them.</summary>
-public sealed class SavedClusterSettingsTests(ITestOutputHelper output) : ScriptedTestBase(output)
+public class SavedClusterSettingsTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     private readonly List<string> _configuration = ["gateway.users.app.rules=on >secret +get", "gateway.users.retired.rules=on >secret +get"];
+
+    private protected virtual string[] SentinelTuning => [];
 
     [Theory]
     [InlineData(false)]
@@ -88,7 +90,7 @@ public sealed class SavedClusterSettingsTests(ITestOutputHelper output) : Script
     [Fact]
     public void A_value_saved_on_the_master_alone_does_not_reach_replicas_that_restart()
     {
-        Start(new() { Layout = DataNodeLayout.FoundShards });
+        Start(new() { Layout = DataNodeLayout.FoundShards, SentinelTuning = SentinelTuning });
         var master = MasterOf("shard1");
         Order(master, "CONFIG SET lfu-log-factor 9", "CONFIG REWRITE");
 
@@ -100,7 +102,7 @@ public sealed class SavedClusterSettingsTests(ITestOutputHelper output) : Script
 
     private void StartWithSavedValues(int shards, DataNodeLayout layout = DataNodeLayout.FoundShards, bool restarts = true)
     {
-        Start(new() { Layout = layout, Shards = shards, DataTuning = _configuration });
+        Start(new() { Layout = layout, Shards = shards, DataTuning = _configuration, SentinelTuning = SentinelTuning });
         AwaitLog(Sentinel, shards == 2 ? "shard2 8192-16383" : "shard1 0-16383");
         Order(Router, "ACL SETUSER rt on >secret ~* +get", "CONFIG SET lfu-log-factor 9 slowlog-max-len 77");
         Assert.Equal(1, Call(Router, "ACL", "DELUSER", "retired").Integer);
@@ -136,4 +138,10 @@ public sealed class SavedClusterSettingsTests(ITestOutputHelper output) : Script
 
     private void Order(SimulatedHost host, params string[] commands) =>
         Assert.All(commands, command => Assert.Equal("OK", Ask(host, command.Split(' '))));
+}
+
+/// <summary>The same in a cluster without a catalog.</summary>
+public sealed class HeldLevelSavedClusterSettingsTests(ITestOutputHelper output) : SavedClusterSettingsTests(output)
+{
+    private protected override string[] SentinelTuning => ["sentinel.hold-feature-level=on"];
 }
