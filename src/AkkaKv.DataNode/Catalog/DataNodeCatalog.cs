@@ -283,7 +283,8 @@ internal sealed class DataNodeCatalog : ICatalogHost
             Requests.IsUnchecked = false;
         }
 
-        if (_engine.Cluster is { } cluster && Requests.IsOn && (_local.Current is not null || !Requests.IsUnchecked))
+        // A check is not enough: sentinels that have lost their disks know of no version until they have recovered the catalog.
+        if (_engine.Cluster is { } cluster && _local.Current is not null)
         {
             cluster.AwaitsUsers = false;
         }

@@ -162,6 +162,26 @@ public sealed class CatalogTests(ITestOutputHelper output) : CatalogTestBase(out
     }
 
     [Fact]
+    public void A_wiped_node_waits_for_wiped_sentinels_to_recover_the_catalog()
+    {
+        StartWithCatalog(TwoShards);
+        Order(Router, "ACL SETUSER app on >secret");
+        var node = Node(2);
+        SimulatedHost[] sentinels = [.. World.SentinelHosts], later = [Node(4), Node(5), Node(6)];
+        Kill([.. World.DataHosts, .. sentinels]);
+        Array.ForEach([node, .. sentinels], host => host.Wipe());
+
+        Restart([node, .. sentinels]);
+        World.Run(15_000);
+        Restart(Node(1), Node(3));
+        AwaitLog(Sentinel, "the sentinels have no catalog");
+        Assert.StartsWith("LOADING", Ask(node, "AUTH", "app", "secret"));
+
+        Restart(later);
+        AwaitReply("OK", node, "AUTH", "app", "secret");
+    }
+
+    [Fact]
     public void A_shard_that_has_lost_all_its_disks_gets_the_users_and_functions_back()
     {
         StartWithCatalog(TwoShards with { HasQuorum = false, NodesPerShard = 1 });
