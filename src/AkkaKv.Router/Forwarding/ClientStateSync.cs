@@ -138,6 +138,12 @@ internal sealed class ClientStateSync(RoutedClient client)
     private void Repeat(DedicatedConnection origin, List<(OwnedRequestArguments Request, int Frames)> changes, bool withLogin)
     {
         _userQueryConnection = null;
+        if (withLogin && client.State.MustLogIn)
+        {
+            // No request logs a connection out, and one that was opened after a RESET, before the router knew its outcome, has the former user.
+            client.Routes.Disconnect(except: origin);
+        }
+
         foreach (var lane in client.Routes.All)
         {
             if (lane.Own is not { IsStateReplayed: true } own || own == origin)
