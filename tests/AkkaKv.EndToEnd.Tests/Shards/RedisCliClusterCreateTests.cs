@@ -32,7 +32,7 @@ public sealed class RedisCliClusterCreateTests : IDisposable
     {
         await StartAsync(0, 1, 2, 3, 4, 5);
         await RunAsync(["--cluster", "create", .. Enumerable.Range(0, 6).Select(AddressOf), "--cluster-replicas", "1", "--cluster-yes"]);
-        await ServesAsync(0);
+        await AllServeAsync();
         for (int number = 0; number < 50; number++)
         {
             Assert.Equal("OK", await OfKeyAsync("SET", $"key:{number}", $"{number}"));
@@ -63,7 +63,7 @@ public sealed class RedisCliClusterCreateTests : IDisposable
         }
 
         await StartAsync(0, 1, 2, 3, 4, 5);
-        await ServesAsync(1);
+        await AllServeAsync();
         await AssertWholeAsync();
 
         await StartAsync(6);
@@ -120,9 +120,10 @@ public sealed class RedisCliClusterCreateTests : IDisposable
         return output.Trim();
     }
 
-    private Task ServesAsync(int number) => Eventually.TrueAsync(
-        "the cluster serves", async () =>
-            (await RespConnection.OnceAsync(_basePort + number, "CLUSTER", "INFO")).Text.Contains("cluster_state:ok", StringComparison.Ordinal), Patience);
+    /// <summary>As in Redis, <c>cluster_state</c> is one node's view, and each node learns by itself that the cluster has formed.</summary>
+    private Task AllServeAsync() => Task.WhenAll(_processes.Keys.Select(number => Eventually.TrueAsync(
+        $"{number} knows the cluster", async () =>
+            (await RespConnection.OnceAsync(_basePort + number, "CLUSTER", "INFO")).Text.Contains("cluster_state:ok", StringComparison.Ordinal), Patience)));
 
     private async Task<string[]> NodesAsync(int number) =>
         (await RespConnection.OnceAsync(_basePort + number, "CLUSTER", "NODES")).Text.Split('\n', StringSplitOptions.RemoveEmptyEntries);
