@@ -24,8 +24,14 @@ public sealed class FeatureLevelAgreement(IReadOnlyDictionary<string, string> ot
     /// <summary>The time within which every running process announces itself.</summary>
     private const long AnnouncedWithinMs = 3_000;
 
+    /// <summary>How long a new cluster waits for its last voters. A waiting change must still have time to be made without them.</summary>
+    private const long VotersWaitMs = 6_000;
+
     private readonly Dictionary<string, long> _olderHeardAt = remembered.Distinct().ToDictionary(address => address, _ => startedAt);
     private readonly Dictionary<string, (int ReadyLevel, long At)> _sentinels = new(StringComparer.Ordinal);
+
+    /// <summary>Since when a majority of the voters has been heard, but not all; otherwise null.</summary>
+    private long? _incompleteSince;
 
     /// <summary>The cluster addresses of the processes whose last announcement came from an older program.</summary>
     public IReadOnlyList<string> OlderProcesses => [.. _olderHeardAt.Keys.Order(StringComparer.Ordinal)];
@@ -76,8 +82,14 @@ public sealed class FeatureLevelAgreement(IReadOnlyDictionary<string, string> ot
 
     /// <summary>
     /// Whether an obstacle is here to stay. One that outlasts the start may be a stopped older program, unless the cluster is so new that it has no id.
+    /// Such a cluster gets one only with all its voters, so a majority does not wait long for the rest. Call it at least every second.
     /// </summary>
-    public bool IsLasting(bool hasClusterId, long now) => isHeld || _olderHeardAt.Count > 0 || (hasClusterId && now - startedAt >= AnnouncedWithinMs);
+    public bool IsLasting(bool hasClusterId, long now)
+    {
+        var silent = otherVoters.Keys.Count(id => !IsHeard(id, now));
+        _incompleteSince = silent > 0 && silent * 2 <= otherVoters.Count ? _incompleteSince ?? now : null;
+        return isHeld || _olderHeardAt.Count > 0 || (hasClusterId ? now - startedAt >= AnnouncedWithinMs : now - _incompleteSince >= VotersWaitMs);
+    }
 
     /// <summary>Whether all other sentinels that run are ready. The level rises if this one is ready too.</summary>
     public bool AreOthersReady(long now) => _sentinels.All(other => other.Value.ReadyLevel >= FeatureLevels.Supported || !IsHeard(other.Key, now));

@@ -51,6 +51,23 @@ public sealed class FirstChangesTests(ITestOutputHelper output) : CatalogTestBas
     }
 
     [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public void A_change_is_made_although_a_voter_has_never_run_and_enters_the_catalog_when_it_does(int number)
+    {
+        Launch(new() { AppendFsync = "always" });
+        var late = World.SentinelHosts.ElementAt(number);
+        Kill(late);
+        AwaitReply("OK", Router, "SET", "key", "value");
+        Order(Router, "ACL SETUSER early on >word");
+
+        Restart(late);
+        AwaitFeatureLevel();
+        World.Run(5_000);
+        AssertStored("early");
+    }
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public void A_change_is_refused_if_the_sentinels_stop_before_there_is_a_catalog(bool hasShards)
