@@ -17,6 +17,9 @@ internal sealed class CatalogCheck(ulong id)
     public IEnumerable<string> Sentinels =>
         _replies.Take(1).Select(reply => reply.LastProposer).Where(name => name.Length > 0).Union(_replies.Select(reply => reply.SentinelId));
 
+    /// <summary>Whether a sentinel knows that the cluster has a catalog.</summary>
+    public bool HasFoundCatalog => _replies.Exists(reply => reply.NewestVersion > 0);
+
     /// <summary>Records a reply. Of a sentinel's replies to repeated questions, the lowest version is enough.</summary>
     public void Record(CatalogCheckReply reply)
     {

@@ -79,6 +79,9 @@ internal sealed class CatalogPrecedence(CatalogValues values, IEnumerable<Preced
     /// <summary>Records that a client has changed an entry's value on this node alone. That lasts beyond a restart only if it is saved.</summary>
     public void OnChangedLocally(CatalogKey key) => _changedLocally.Add(key);
 
+    /// <summary>Records that such a change was taken back.</summary>
+    public void OnUndone(CatalogKey key) => _changedLocally.Remove(key);
+
     /// <summary>Records values that are about to be written to the node's files. Returns whether a note has changed.</summary>
     public bool OnSaving(Dictionary<CatalogKey, string> present, bool areUsers)
     {

@@ -25,7 +25,7 @@ internal sealed class DataNodeCatalog : ICatalogHost
     /// <summary>How long clients wait for a check. A node that reaches no sentinels then serves with what it has.</summary>
     private const long HoldMaxMs = 2_000;
 
-    /// <summary>How much longer a change waits in a new cluster, which must first find all its voters.</summary>
+    /// <summary>How much longer requests wait for a catalog that the sentinels are about to create or to recover.</summary>
     private const long FormingMs = 5_000;
 
     private const long AskAgainAfterMs = 250;
@@ -48,6 +48,12 @@ internal sealed class DataNodeCatalog : ICatalogHost
     private bool _hasHeldForLease;
     private bool? _isLevelDue;
 
+    /// <summary>
+    /// Whether the check must be repeated when the node gets its slots. Sentinels that have lost their disks know of no catalog until the other shards have
+    /// reported, and they name no slots before that.
+    /// </summary>
+    private bool _checksWithSlots;
+
     /// <summary>Whether the actor that passes reports on to the sentinels has started.</summary>
     private bool _hasJoined;
 
@@ -65,9 +71,8 @@ internal sealed class DataNodeCatalog : ICatalogHost
         engine.Catalog.Host = this;
         engine.Catalog.IsOn = record.FeatureLevel >= FeatureLevels.Catalog || _local.Current is not null;
         _local.Apply();
-
-        // Sentinels of a cluster that is being upgraded may not answer.
-        Recheck(holds: engine.Catalog.IsOn || !ClusterIds.IsId(_clusterId));
+        _checksWithSlots = _local.Current is null && engine.Cluster is { AwaitsUsers: true };
+        Recheck(holds: ExpectsAnswers);
     }
 
     /// <inheritdoc/>
@@ -77,6 +82,9 @@ internal sealed class DataNodeCatalog : ICatalogHost
     /// <remarks>A router can learn the master from a sentinel that this node has met only on its client port so far.</remarks>
     public bool TakesChanges => Requests.IsOn || (_isLevelDue ?? (_clusterId == ClusterIds.Pending
         && _engine.Sessions.All.Any(session => SentinelIdentity.ClusterIdOf(session.Name) == ClusterIds.Pending)));
+
+    /// <summary>Sentinels of a cluster that is being upgraded may not answer a check.</summary>
+    private bool ExpectsAnswers => Requests.IsOn || !ClusterIds.IsId(_clusterId);
 
     private long Version => _local.Current?.Version ?? 0;
 
@@ -162,13 +170,15 @@ internal sealed class DataNodeCatalog : ICatalogHost
     /// <inheritdoc/>
     public bool HoldsClients()
     {
+        CheckWithSlots();
+
         // A lease shows that a majority of the sentinels is within reach again.
         if (!_hasHeldForLease && Requests.IsOn && !_engine.Replication.IsReplica && _fence?.Holds() == true)
         {
             (_hasHeldForLease, _holdsUntil) = (true, Now + HoldMaxMs);
         }
 
-        return Now < _holdsUntil;
+        return Now < _holdsUntil + (_local.Current is null && _check.HasFoundCatalog ? FormingMs : 0);
     }
 
     /// <inheritdoc/>
@@ -189,6 +199,9 @@ internal sealed class DataNodeCatalog : ICatalogHost
 
     /// <inheritdoc/>
     public void ChangedLocally(CatalogKey key) => _local.ChangedLocally(key);
+
+    /// <inheritdoc/>
+    public void Undo(CatalogKey key, string author) => _local.Undo(key, author);
 
     /// <inheritdoc/>
     public string? FindAgreed(CatalogKey key) => _local.Find(key)?.Value;
@@ -239,6 +252,15 @@ internal sealed class DataNodeCatalog : ICatalogHost
         BeginCheck();
     }
 
+    private void CheckWithSlots()
+    {
+        if (_checksWithSlots && Requests.IsMasterWithSlots)
+        {
+            _checksWithSlots = false;
+            Recheck(holds: ExpectsAnswers);
+        }
+    }
+
     private void BeginCheck()
     {
         _check = new CatalogCheck(_context.Machine.Random.NextUInt64() | 1);
@@ -278,15 +300,16 @@ internal sealed class DataNodeCatalog : ICatalogHost
             _changes.Abandon();
         }
 
-        if (Requests.IsUnchecked && _changes.HeldVersion is null && _check.Confirms(Version))
-        {
-            Requests.IsUnchecked = false;
-        }
-
         // A check is not enough: sentinels that have lost their disks know of no version until they have recovered the catalog.
         if (_engine.Cluster is { } cluster && _local.Current is not null)
         {
-            cluster.AwaitsUsers = false;
+            (cluster.AwaitsUsers, _checksWithSlots) = (false, false);
+        }
+
+        CheckWithSlots();
+        if (Requests.IsUnchecked && _changes.HeldVersion is null && _check.Confirms(Version) && !(_checksWithSlots && _engine.Cluster!.AwaitsUsers))
+        {
+            (Requests.IsUnchecked, _checksWithSlots) = (false, false);
         }
 
         if (!Requests.IsUnchecked || !HoldsClients())

@@ -175,20 +175,26 @@ internal sealed class LocalCatalog
             return;
         }
 
-        var writes = _pending.Values.Where(write => (retries || !_refused.Contains(write.Key)) && !MustWait(write.Key)).ToList();
-        foreach (var write in writes)
+        var writes = FindDue(retries);
+        var hasWrites = writes.Count > 0;
+
+        // Revoking a user may schedule more.
+        for (; writes.Count > 0; writes = FindDue(retries: false))
         {
-            if (ApplyOne(write) is not { } problem)
+            foreach (var write in writes)
             {
-                _pending.Remove(write.Key);
-            }
-            else if (_refused.Add(write.Key))
-            {
-                _context.Log.Warning("This node cannot take {0} from the cluster's catalog, and keeps trying: {1}", write.Key, problem);
+                if (ApplyOne(write) is not { } problem)
+                {
+                    _pending.Remove(write.Key);
+                }
+                else if (_refused.Add(write.Key))
+                {
+                    _context.Log.Warning("This node cannot take {0} from the cluster's catalog, and keeps trying: {1}", write.Key, problem);
+                }
             }
         }
 
-        if (writes.Count > 0 && _engine.Server.EndSettings() is { } conflict)
+        if (hasWrites && _engine.Server.EndSettings() is { } conflict)
         {
             _context.Log.Warning("This node cannot use the settings of the cluster's catalog: {0}", conflict);
         }
@@ -210,6 +216,21 @@ internal sealed class LocalCatalog
         {
             _pending.Remove(key);
             _precedence.OnChangedLocally(key);
+        }
+    }
+
+    /// <inheritdoc cref="ICatalogHost.Undo"/>
+    public void Undo(CatalogKey key, string author)
+    {
+        _context.Log.Warning("This node takes back a change of {0}, because its user {1} had been revoked. Save the node's files again", key, author);
+        if (Find(key) is not { } entry)
+        {
+            _pending[key] = new CatalogWrite(key, _precedence.Loaded(key));
+        }
+        else if (_precedence.FindReplaced(key, entry) is { } replaced)
+        {
+            _pending[key] = replaced;
+            _precedence.OnUndone(key);
         }
     }
 
@@ -317,6 +338,9 @@ internal sealed class LocalCatalog
 
     private bool IsForThisNode(GroupKey key, CatalogEntry? entry) =>
         key.Group == Group && (key.Key.Kind != CatalogKind.Library || entry?.Origin != CatalogOrigin.ImportedForNewNodes);
+
+    private List<CatalogWrite> FindDue(bool retries) =>
+        [.. _pending.Values.Where(write => (retries || !_refused.Contains(write.Key)) && !MustWait(write.Key))];
 
     private bool MustWait(CatalogKey key) => key == AppendOnly && (_file is null || !IsLoaded);
 

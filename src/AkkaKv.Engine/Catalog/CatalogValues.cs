@@ -1,7 +1,6 @@
 using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Engine.Execution;
-using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Engine.Catalog;
@@ -10,6 +9,8 @@ namespace AkkaKv.Engine.Catalog;
 public sealed class CatalogValues(CommandEngine engine)
 {
     private const string NoPassword = "nopass";
+
+    internal EarlyAccess Early { get; } = new(engine);
 
     private AccessControl Access => engine.Access;
 
@@ -54,12 +55,17 @@ public sealed class CatalogValues(CommandEngine engine)
         }
 
         AclUser? known = Access.Find(key.Name);
-        if (Change(known, key, value, out string? error) is { } changed)
+        AclUser? changed = Change(known, key, value, out string? error);
+        if (known is not null && error is null)
+        {
+            Early.BeforeChange(key, known, changed);
+        }
+
+        if (changed is not null)
         {
             Access.Put(changed);
             engine.Routers.UsersChanged();
             engine.Logins.CloseRefusedListeners(Access.Find(key.Name)!);
-            CloseEarlyLogins(key, known);
         }
         else if (error is null && known is not null && Access.Remove(key.Name))
         {
@@ -171,21 +177,5 @@ public sealed class CatalogValues(CommandEngine engine)
         string[] lines = rules.Split('\n');
         error = AclUserRules.ApplyAll(user, [.. AclFile.Words(lines[0]), .. lines.Skip(1)], out _);
         return error is null ? user : null;
-    }
-
-    /// <summary>A node that had missed a change may have accepted a revoked password. Routers vouch for the logins of their clients.</summary>
-    private void CloseEarlyLogins(CatalogKey key, AclUser? user)
-    {
-        if (!engine.CatalogGate.IsUnchecked || user is null || (key.Kind == CatalogKind.Passwords ? Access.Files.Has(user.Name) : user.IsEnabled))
-        {
-            return;
-        }
-
-        foreach (ClientSession session in engine.Sessions.All
-            .Where(one => one is { Kind: SessionKind.Normal, Import: null, Router: null, IsSentinel: false, IsAuthenticated: true }
-                && one.Account == user).ToList())
-        {
-            engine.Closing.AbortWithoutReconnect(session, "it logged in before this node knew the cluster's users");
-        }
     }
 }

@@ -24,6 +24,9 @@ public interface ICatalogHost
     /// <summary>Called after a client has changed a value on this node alone.</summary>
     void ChangedLocally(CatalogKey key);
 
+    /// <summary>Takes back such a change, because the catalog has revoked the user who made it.</summary>
+    void Undo(CatalogKey key, string author);
+
     /// <summary>The value of the catalog's entry; null if there is none.</summary>
     string? FindAgreed(CatalogKey key);
 

@@ -14,14 +14,15 @@ namespace AkkaKv.Engine.Execution;
 /// </summary>
 internal sealed class ShardSettings(CommandEngine engine)
 {
-    private readonly CommandRow[] _rows =
+    private readonly Dictionary<string, string> _parameters = new(StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>The commands that change or save users and settings.</summary>
+    public CommandRow[] Rows { get; } =
         [.. ((string[])["config|set", "config|rewrite", "acl|setuser", "acl|deluser", "acl|save"])
             .Select(name => engine.Table.FindServed(Encoding.ASCII.GetBytes(name))!)];
 
-    private readonly Dictionary<string, string> _parameters = new(StringComparer.OrdinalIgnoreCase);
-
     /// <summary>Whether the command changes shard-wide settings when it comes through a router or from the master.</summary>
-    public bool Has(CommandRow row) => row.Has(CommandFlags.Admin) && Array.IndexOf(_rows, row) >= 0;
+    public bool Has(CommandRow row) => row.Has(CommandFlags.Admin) && Array.IndexOf(Rows, row) >= 0;
 
     /// <summary>Whether a CONFIG parameter was set for the whole shard, rather than on this node only.</summary>
     public bool Sets(string parameter) => _parameters.ContainsKey(parameter);
@@ -51,7 +52,7 @@ internal sealed class ShardSettings(CommandEngine engine)
 
             if (parameter is { IsClusterWide: true })
             {
-                Array.ForEach(engine.CatalogGate.IsOn ? CatalogValues.KeysOf(parameter) : [], key => ReportIfLocal(by, key));
+                Array.ForEach(CatalogValues.KeysOf(parameter), key => ReportIfLocal(by, key));
                 engine.BeforeCatalog.Changed(by, parameter, name, value);
             }
             else if (by.IsRouted || by.IsOtherNode)
@@ -146,6 +147,7 @@ internal sealed class ShardSettings(CommandEngine engine)
     {
         if (!by.IsRouted && !by.IsOtherNode)
         {
+            engine.CatalogGate.Values.Early.Record(by, key);
             engine.CatalogGate.Host?.ChangedLocally(key);
         }
     }

@@ -182,6 +182,60 @@ public sealed class CatalogTests(ITestOutputHelper output) : CatalogTestBase(out
     }
 
     [Fact]
+    public void A_wiped_master_does_not_serve_a_revoked_user_while_wiped_sentinels_recover_the_catalog()
+    {
+        StartWithCatalog(TwoShards with { HasQuorum = false, NodesPerShard = 1, DataTuning = DeclaredUser });
+        Order(Router, "ACL DELUSER app");
+        SimulatedHost[] wiped = [Node(1), .. World.SentinelHosts];
+        Kill([Node(2), .. wiped]);
+        Array.ForEach(wiped, host => host.Wipe());
+        Restart(wiped);
+        World.Run(3_000);
+
+        Restart(Node(2));
+        var isServed = false;
+        for (var endMs = World.Queue.NowMs + 15_000; World.Queue.NowMs < endMs; World.Run(20))
+        {
+            var link = Connect(Node(1));
+            link.Send([["AUTH", "app", "secret"], ["SET", "hello", "revoked"]], 3_000, (replies, _) =>
+            {
+                isServed |= replies is [{ IsError: false }, { IsError: false }];
+                link.Close();
+            });
+        }
+
+        AwaitReply("OK", Router, "SET", "hello", "again");
+        Assert.False(isServed);
+    }
+
+    [Theory]
+    [InlineData("ACL DELUSER app", true)]
+    [InlineData("ACL SETUSER app off", true)]
+    [InlineData("ACL SETUSER app resetpass >other", true)]
+    [InlineData("ACL SETUSER app -@admin", true)]
+    [InlineData("ACL SETUSER app -get >second", false)]
+    public void A_node_that_has_missed_a_revocation_takes_back_what_that_user_has_changed(string missed, bool isRevoked)
+    {
+        StartWithCatalog(new() { DataTuning = DeclaredUser });
+        var node = Replicas[0];
+        Kill(node);
+        node.Wipe();
+        Order(Router, missed);
+        var rules = Cut(node, World.SentinelHosts);
+        Restart(node);
+        AwaitReply("OK", node, "AUTH", "app", "secret");
+        Order(node, "ACL SETUSER honest on >word");
+        var link = Connect(node);
+        string[] commands = ["AUTH app secret", "ACL SETUSER heir on >word +@all", "AUTH heir word", $"CONFIG SET {Setting} 7"];
+        Assert.All(commands, command => Assert.Equal("OK", Ask(link, command.Split(' '))));
+
+        World.Fabric.Remove(rules);
+        Await("the catalog", () => ReadFile(node, PathOf(node, "catalog")).Contains("app", StringComparison.Ordinal));
+
+        Assert.Equal((true, !isRevoked, isRevoked ? "10" : "7"), (Accepts(node, "honest", "word"), Accepts(node, "heir", "word"), ValueAt(node)));
+    }
+
+    [Fact]
     public void A_shard_that_has_lost_all_its_disks_gets_the_users_and_functions_back()
     {
         StartWithCatalog(TwoShards with { HasQuorum = false, NodesPerShard = 1 });
