@@ -31,6 +31,9 @@ internal sealed class PeerSentinel
 
     public long HelloAt { get; set; }
 
+    /// <summary>When the first hello arrived after the peer's last long silence; null if there has been none.</summary>
+    public long? ReturnedAt { get; set; }
+
     /// <summary>
     /// When this sentinel heard that the peer sentinel is a candidate for failover leader; null if the peer is no candidate or has withdrawn.
     /// </summary>

@@ -77,6 +77,7 @@ internal sealed class PeerTracker(
         }
 
         peer.HeardAt = monitor.Now;
+        peer.ReturnedAt = peer.Hello is not null && monitor.Now - peer.HelloAt > Math.Max(1_000, 4 * peer.HelloPeriodMs) ? monitor.Now : peer.ReturnedAt;
         peer.Hello = hello;
         peer.HelloAt = monitor.Now;
         if (hello.Phase == FailoverPhase.None)

@@ -150,7 +150,8 @@ internal sealed class RoleCorrection(MasterMonitorState monitor, FailoverStateMa
                 return false;
             }
 
-            known++;
+            // After a partition, TCP first delivers the hellos that were sent before a failover.
+            known += monitor.Now - peer.ReturnedAt <= GraceMs ? 0 : 1;
         }
         return known >= monitor.Voters.Majority;
     }

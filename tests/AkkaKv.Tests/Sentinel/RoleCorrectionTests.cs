@@ -30,6 +30,22 @@ public sealed class RoleCorrectionTests
         Assert.Contains(Converted, _probe.Events);
     }
 
+    [Fact]
+    public void Hellos_that_a_partition_has_delayed_are_no_agreement()
+    {
+        Pass(3_000, heard: "s2");
+        Pass(5_000);
+        _replicaInfo = "run_id:bbbb\r\nrole:master\r\n";
+        Pass(40_000);
+
+        Pass(200, heard: "s2");
+        Pass(10_000);
+        Assert.DoesNotContain(Converted, _probe.Events);
+
+        Pass(10_000, heard: "s2");
+        Assert.Contains(Converted, _probe.Events);
+    }
+
     /// <summary>
     /// Advances the simulated time. The master and the replica answer every request, and the peer sentinel named by <paramref name="heard"/>, if any, reports
     /// the same configuration as this sentinel.
