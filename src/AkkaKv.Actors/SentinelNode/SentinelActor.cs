@@ -81,7 +81,7 @@ public sealed class SentinelActor : LightweightReceiveActor, IWithTimers
         _passwordFiles = new SentinelPasswordFiles(_profile, _masters, _journal, turns, _log);
         _passwordFiles.Start(settings, users);
         _clients = new SentinelClients(_masters, directory, statistics, shutdown, users, machine.Clock) { Status = StatusCollector.Of(Context) };
-        _description = new SentinelViewBuilder(settings, _profile, _shards, _level, _catalog);
+        _description = new SentinelViewBuilder(settings, _profile, _shards, _level, _catalog, _journal);
         _port = new SentinelPort(settings.Sentinel, _clients, Self.AsMailbox(), tls, traffic, machine.Network);
         var reports = new NodeReportRouter(_masters, _peers, _shards, ownNode);
 

@@ -183,6 +183,12 @@ internal sealed class ClusterHealthCheck(HealthCheckInput facts, ObservedCluster
                 "Check its network and its certificates.");
         }
 
+        if (view.CannotWrite)
+        {
+            yield return new("sentinel_cannot_write", ProblemSeverity.Degraded, "A sentinel cannot write its files, and takes no part in failovers or changes",
+                "Check its disk and its log.");
+        }
+
         if (view.IsInTilt)
         {
             yield return new("sentinel_tilt", ProblemSeverity.Degraded, "A sentinel was stalled, and starts no failover for now (TILT)",

@@ -19,7 +19,7 @@ public sealed record SentinelOutlook(MasterOutlook[] Masters, EventOutlook[] Eve
     /// <summary>
     /// The version of the types in which a sentinel sends its view of the cluster. Increment it whenever a name, a field or the namespace in this file changes.
     /// </summary>
-    public const int Version = 4;
+    public const int Version = 5;
 
     private static readonly ProcessOutlook Nobody = new("", "", "", "");
 
@@ -57,6 +57,9 @@ public sealed record SentinelOutlook(MasterOutlook[] Masters, EventOutlook[] Eve
 
     /// <summary>Whether the sentinel is in TILT mode.</summary>
     public bool IsInTilt { get; init; }
+
+    /// <summary>Whether the sentinel's last write of a file has failed, or that of the catalog has taken some seconds so far.</summary>
+    public bool CannotWrite { get; init; }
 
     /// <summary>The cluster's feature level; 0 from a sentinel without a cluster port, or of an earlier release.</summary>
     public int FeatureLevel { get; init; }

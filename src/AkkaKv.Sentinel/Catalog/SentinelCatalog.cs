@@ -46,6 +46,7 @@ internal sealed class SentinelCatalog
     /// <summary>The last announcement of a chosen catalog that this sentinel has made or taken, for sentinels that lack it.</summary>
     private ValueChosen<ClusterCatalog>? _announced;
     private long _explainAt;
+    private long _writingSince;
     private volatile bool _isFileBusy;
     private bool _isFailing;
 
@@ -76,6 +77,9 @@ internal sealed class SentinelCatalog
 
     /// <summary>The client addresses of the data nodes that lag behind <see cref="Chosen"/>.</summary>
     public IEnumerable<string> LaggingNodes => _followers.FindLagging(Now);
+
+    /// <summary>Whether the last write has failed, or the running one takes longer than a change lives.</summary>
+    public bool CannotWrite => _isFailing || (_isFileBusy && Now - _writingSince >= ChangeLifetimeMs);
 
     private long Now => _machine.Clock.SentinelMs();
 
@@ -271,7 +275,7 @@ internal sealed class SentinelCatalog
 
     private void Write(ConsensusState<ClusterCatalog> state)
     {
-        _state = state;
+        (_state, _writingSince) = (state, Now);
         _isFileBusy = true;
         _machine.Workers.Run(() =>
         {

@@ -14,13 +14,15 @@ internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelConfF
 {
     private readonly List<Action> _whenDurable = [];
     private JournalWriteInProgress? _running;
-    private bool _isFailing;
 
     /// <summary>The sentinel state that sentinel.json holds, or will hold after the next write.</summary>
     public SentinelState State { get; private set; } = state;
 
     /// <summary>Whether the sentinel's state has changes that are neither saved nor part of a running write to the state file.</summary>
     public bool IsDirty { get; private set; }
+
+    /// <summary>Whether the last write has failed.</summary>
+    public bool IsFailing { get; private set; }
 
     /// <summary>Reads the sentinel's state. If the sentinel was started with a sentinel.conf, that file is kept up to date from now on.</summary>
     /// <exception cref="FormatException">The state file is damaged.</exception>
@@ -78,21 +80,21 @@ internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelConfF
         _running = null;
         if (write.Outcome.Problem is { } problem)
         {
-            if (!_isFailing)
+            if (!IsFailing)
             {
                 log.Error("Cannot write {0}; votes are withheld until it can be written: {1}", file.FilePath, problem);
             }
 
-            _isFailing = IsDirty = true;
+            IsFailing = IsDirty = true;
             return problem;
         }
 
-        if (_isFailing)
+        if (IsFailing)
         {
             log.Warning("{0} can be written again", file.FilePath);
         }
 
-        _isFailing = false;
+        IsFailing = false;
         var durable = _whenDurable[..write.CallbackCount];
         _whenDurable.RemoveRange(0, write.CallbackCount);
         foreach (var tell in durable)

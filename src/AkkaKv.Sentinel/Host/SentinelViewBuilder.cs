@@ -10,7 +10,8 @@ namespace AkkaKv.Sentinel.Host;
 /// Builds the part of a sentinel's status that is not about masters: its identity, the voters and the spare nodes. It is only shown to operators.
 /// </summary>
 internal sealed class SentinelViewBuilder(
-    NodeSettings settings, SentinelIdentityAndSettings profile, SentinelShardCoordinator? shards, SentinelFeatureLevel level, SentinelCatalog? catalog)
+    NodeSettings settings, SentinelIdentityAndSettings profile, SentinelShardCoordinator? shards, SentinelFeatureLevel level, SentinelCatalog? catalog,
+    SentinelStateJournal journal)
 {
     private readonly Dictionary<string, NodeAnnouncement> _voters = new(StringComparer.Ordinal);
 
@@ -31,6 +32,7 @@ internal sealed class SentinelViewBuilder(
         HasShards = settings.HasShards,
         NodesPerShard = settings.AutoShards?.NodesPerShard ?? 0,
         IsBalancePaused = profile.Options.Balance == false,
+        CannotWrite = journal.IsFailing || catalog?.CannotWrite == true,
         FeatureLevel = settings.Cluster.Enabled ? profile.FeatureLevel : 0,
         FeatureLevelObstacle = level.Obstacle,
         CatalogVersion = catalog?.Chosen?.Version ?? 0,

@@ -22,6 +22,7 @@ public sealed class ClusterHealthDiagnosisTests
         ["a replica has a wrong masterauth"] = ("Degraded login_mismatch", c => c.Info(1, "masterauth_mismatch:1")),
         ["a replica lacks the newest catalog"] =
             ("Healthy catalog_lagging", c => c.Views(view => view with { CatalogLaggards = [new("", "", "n1:6379", "")] })),
+        ["the sentinels' disks fail"] = ("Degraded sentinel_cannot_write", c => c.Views(view => view with { CannotWrite = true })),
         ["a replica differs"] = ("Degraded data_may_differ", c => c.Info(1, "slave_data_may_differ:1")),
         ["the master does not hear a replica"] = ("Degraded no_failover", c => c.Info(0, "quorum_nodes_present:2/3")),
         ["the master hears no replica"] = ("Down no_majority", c => c.Info(0, "quorum_nodes_present:1/3")),
