@@ -18,7 +18,17 @@ internal sealed class ConfiguredQuorumMembers(QuorumSettings settings)
     /// </param>
     public string? Change(string nodes, bool mayLend)
     {
-        var declared = new List<string>();
+        var problem = Read(nodes, mayLend, out var declared);
+        Names = problem is null ? declared : Names;
+        return problem;
+    }
+
+    /// <summary>Why an operator's new list would be refused; null if it would not.</summary>
+    public string? FindProblem(string nodes) => Read(nodes, mayLend: false, out _);
+
+    private string? Read(string nodes, bool mayLend, out List<string> declared)
+    {
+        declared = [];
         foreach (var word in nodes.Split(' ', StringSplitOptions.RemoveEmptyEntries))
         {
             if (!HostPort.TryParse(word, out var node))
@@ -46,7 +56,6 @@ internal sealed class ConfiguredQuorumMembers(QuorumSettings settings)
                 CultureInfo.InvariantCulture, $"the quorum needs at least {settings.NodesMin} data nodes (akkakv.replication.quorum.min-nodes)");
         }
 
-        Names = declared;
         return null;
     }
 }

@@ -189,6 +189,9 @@ internal sealed class ShardQuorum : IWriteQuorumState
     /// <param name="nodes">The members as <c>host:port</c>, separated by spaces.</param>
     public string? Declare(string nodes) => Declare(nodes, mayLend: false);
 
+    /// <inheritdoc cref="ConfiguredQuorumMembers.FindProblem"/>
+    public string? FindProblem(string nodes) => _declared.FindProblem(nodes);
+
     /// <summary>
     /// Sets a new list of quorum members at a sentinel's request. If all current members are present, the list may be one member short of the configured
     /// minimum, so that the sentinels can swap a replica with another shard.

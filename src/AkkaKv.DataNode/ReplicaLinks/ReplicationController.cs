@@ -324,6 +324,9 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     public void ApplyOutputLimit(ClientOutputLimit limit) => _parameters.ApplyOutputLimit(limit);
 
     /// <inheritdoc/>
+    public string? CheckQuorumNodes(string nodes) => Quorum.FindProblem(nodes);
+
+    /// <inheritdoc/>
     public void Append(ReadOnlySpan<byte> bytes) => _history.Buffer.Append(bytes);
 
     /// <inheritdoc/>

@@ -75,6 +75,7 @@ internal sealed class AtomicConfigSetApplier(CommandEngine engine)
             undo.Push(() => _ = mayBeRefused ? engine.Server.ApplySetting(parameter) : null);
             undo.Push(parameter.CaptureUndo(engine.Settings));
             isValid = (parameter.Change(engine.Settings, values[i].Value) ?? engine.DiskRequests.Refusal(parameter, engine.Settings.Get(Setting.Dir))
+                ?? (parameter == Setting.QuorumNodes ? engine.Replication.CheckQuorumNodes(engine.Settings.Get(Setting.QuorumNodes)) : null)
                 ?? (mayBeRefused ? engine.Server.ApplySetting(parameter) : null)) is null;
         }
 

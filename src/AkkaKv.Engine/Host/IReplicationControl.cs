@@ -36,6 +36,9 @@ public interface IReplicationControl
     /// <summary>Bytes of the replication buffer that belong to the backlog. Read before every command while <c>maxmemory</c> is set.</summary>
     long BacklogMemory => Execution.Eviction.MaxMemoryAccounting.BacklogOf(GetFacts());
 
+    /// <summary>Why a value of <c>quorum-nodes</c> would be refused; null if it would not.</summary>
+    string? CheckQuorumNodes(string nodes) => null;
+
     /// <summary>The replication bytes received from masters so far.</summary>
     long InputBytes { get; }
 
