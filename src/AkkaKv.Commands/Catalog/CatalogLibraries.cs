@@ -61,6 +61,10 @@ public sealed class CatalogLibraries(CommandEngine engine)
 
     internal bool Has(string name) => _wanted.ContainsKey(name);
 
+    /// <summary>Whether this master has yet to take a change of a library, as while it may not write.</summary>
+    internal bool Lags() => AreStale && !engine.Replication.IsReplica
+        && _wanted.Any(library => !IsPresent(library.Key, library.Value) && !_refused.Contains(new CatalogKey(CatalogKind.Library, library.Key)));
+
     /// <summary>Changes the libraries that differ from the catalog's. The node must be allowed to write.</summary>
     internal void CatchUp()
     {
@@ -80,11 +84,13 @@ public sealed class CatalogLibraries(CommandEngine engine)
         (_comparedVersion, AreStale) = (Functions.Version, false);
     }
 
+    private bool IsPresent(string name, byte[]? code) =>
+        Functions.FindLibrary(name)?.Code is var present && (present == code || (present is not null && code is not null && present.SequenceEqual(code)));
+
     private bool Write(string name, byte[]? code, out string? error)
     {
         error = null;
-        byte[]? present = Functions.FindLibrary(name)?.Code;
-        if (code is null ? present is null : present is not null && (present == code || present.AsSpan().SequenceEqual(code)))
+        if (IsPresent(name, code))
         {
             return true;
         }

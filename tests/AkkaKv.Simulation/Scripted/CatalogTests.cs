@@ -298,6 +298,56 @@ public sealed class CatalogTests(ITestOutputHelper output) : CatalogTestBase(out
         string Result(string key) => Call(Router, "FCALL", "lib", "1", key) is { IsError: false } reply ? $"{reply.Integer}" : "error";
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_master_that_cannot_write_yet_does_not_run_a_replaced_function(bool isPromoted)
+    {
+        StartWithCatalog(TwoShards);
+        Assert.Equal("lib", Ask(Router, "FUNCTION", "LOAD", Reading(1)));
+        var master = MasterOf("shard2");
+        SimulatedHost[] asked = isPromoted ? [.. World.Monitoring.ShardOf(master).Except([master])] : [master];
+        if (isPromoted)
+        {
+            Pause(master);
+        }
+        else
+        {
+            Order(master, "CLIENT PAUSE 4000 WRITE");
+        }
+
+        var routed = Connect(MasterOf("shard1"));
+        Assert.Equal("OK", Ask(routed, "CLIENT", "ROUTED", "12345"));
+        Assert.Equal("lib", Ask(routed, "FUNCTION", "LOAD", "REPLACE", Reading(2)));
+        List<long> results = [];
+        for (var endMs = World.Queue.NowMs + 8_000; World.Queue.NowMs < endMs; World.Run(10))
+        {
+            foreach (var link in asked.Select(Connect))
+            {
+                link.Call(["FCALL", "lib", "1", "a"], PatienceMs, reply =>
+                {
+                    results.AddRange(reply is { IsError: false } ? [reply.Integer] : []);
+                    link.Close();
+                });
+            }
+        }
+
+        Assert.Equal([2], results.Distinct());
+
+        static string Reading(int result) =>
+            $"#!lua name=lib\nredis.register_function{{function_name='lib', callback=function() return {result} end, flags={{'no-writes'}}}}";
+    }
+
+    [Fact]
+    public void A_refused_list_of_quorum_members_leaves_the_other_settings_of_its_command_alone()
+    {
+        StartWithCatalog(new());
+
+        Assert.Contains("'nonsense' is not host:port", Ask(Router, "CONFIG", "SET", "quorum-nodes", "nonsense", Setting, "7"));
+
+        Assert.All(World.DataHosts, node => Assert.Equal("10", ValueAt(node)));
+    }
+
     [Fact]
     public void A_selector_whose_pattern_ends_in_a_parenthesis_reaches_every_node()
     {
