@@ -62,8 +62,13 @@ public sealed class CatalogLibraries(CommandEngine engine)
     internal bool Has(string name) => _wanted.ContainsKey(name);
 
     /// <summary>Whether this master has yet to take a change of a library, as while it may not write.</summary>
-    internal bool Lags() => AreStale && !engine.Replication.IsReplica
-        && _wanted.Any(library => !IsPresent(library.Key, library.Value) && !_refused.Contains(new CatalogKey(CatalogKind.Library, library.Key)));
+    /// <param name="function">A function, whose library alone counts if the master has it; empty for all libraries.</param>
+    internal bool Lags(ReadOnlySpan<byte> function)
+    {
+        FunctionLibrary? own = Functions.Find(function) is { } found ? Functions.All.FirstOrDefault(library => library.Functions.Contains(found)) : null;
+        return !engine.Replication.IsReplica && _wanted.Any(library => (own is null || own.Name == library.Key) && !IsPresent(library.Key, library.Value)
+            && !_refused.Contains(new CatalogKey(CatalogKind.Library, library.Key)));
+    }
 
     /// <summary>Changes the libraries that differ from the catalog's. The node must be allowed to write.</summary>
     internal void CatchUp()

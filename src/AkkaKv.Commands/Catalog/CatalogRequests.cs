@@ -90,7 +90,7 @@ public sealed class CatalogRequests : CatalogGate
         if (Resumed is not { } decided)
         {
             return Holds(session, row, request, nowMs) is { } wait ? dispatcher.HoldBack(session, wait)
-                : !NeedsMissingLibrary(session, row) ? null
+                : !NeedsMissingLibrary(session, row, request) ? null
                 : _engine.Pause.IsActive(nowMs)
                     ? dispatcher.HoldBack(session, new BlockedByPause(new OwnedRequestArguments(request)) { DeadlineMs = long.MaxValue })
                     : dispatcher.Rejections.Reject(session, row, "TRYAGAIN This master has not taken a change of a library yet; nothing was executed"u8);
@@ -111,15 +111,15 @@ public sealed class CatalogRequests : CatalogGate
         }
     }
 
-    private static bool UsesLibraries(CommandRow row) => row.FullName is "fcall" or "fcall_ro" or "function|list" or "function|dump";
+    private bool UsesMissingLibrary(CommandRow row, in RequestArguments request) =>
+        row.FullName is "fcall" or "fcall_ro" ? Libraries.Lags(request[1]) : row.FullName is "function|list" or "function|dump" && Libraries.Lags([]);
 
     /// <summary>A master that may read but not write cannot take a changed library, and must not serve the former one.</summary>
-    private bool NeedsMissingLibrary(ClientSession session, CommandRow row) =>
+    private bool NeedsMissingLibrary(ClientSession session, CommandRow row, in RequestArguments request) =>
         Libraries.AreStale && session is { Kind: SessionKind.Normal, Import: null } && _engine.Shard.Refusal is null
         && (session.Transaction is { } transaction
-            ? row == _engine.ExecRow && transaction.Commands.Any(queued => UsesLibraries(queued.Row))
-            : UsesLibraries(row))
-        && Libraries.Lags();
+            ? row == _engine.ExecRow && transaction.Commands.Any(queued => UsesMissingLibrary(queued.Row, queued.Arguments.View))
+            : UsesMissingLibrary(row, request));
 
     /// <summary>Returns the wait of a request that must not run before the catalog is checked; otherwise null.</summary>
     private BlockedOnCatalog? Holds(ClientSession session, CommandRow row, in RequestArguments request, long nowMs)
