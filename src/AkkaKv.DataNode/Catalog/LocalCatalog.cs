@@ -222,16 +222,11 @@ internal sealed class LocalCatalog
     /// <inheritdoc cref="ICatalogHost.Undo"/>
     public void Undo(CatalogKey key, string author)
     {
-        _context.Log.Warning("This node takes back a change of {0}, because its user {1} had been revoked. Save the node's files again", key, author);
-        if (Find(key) is not { } entry)
-        {
-            _pending[key] = new CatalogWrite(key, _precedence.Loaded(key));
-        }
-        else if (_precedence.FindReplaced(key, entry) is { } replaced)
-        {
-            _pending[key] = replaced;
-            _precedence.OnUndone(key);
-        }
+        _context.Log.Warning("This node takes back a change of {0}, because the user {1} may have made it with a revoked right or password", key, author);
+        var entry = Find(key);
+        _pending[key] = (entry is null ? null : _precedence.FindReplaced(key, entry))
+            ?? new CatalogWrite(key, entry is null || _precedence.KeepsOwnValue(key) ? _precedence.Loaded(key) : entry.Value);
+        _precedence.OnUndone(key);
     }
 
     /// <summary>Schedules an entry to be applied again, unless the node has a value of its own.</summary>

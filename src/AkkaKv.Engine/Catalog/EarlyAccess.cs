@@ -18,11 +18,11 @@ internal sealed class EarlyAccess(CommandEngine engine)
 
     private bool IsEarly => engine.CatalogGate.IsUnchecked || engine.Cluster is { AwaitsUsers: true };
 
-    /// <summary>Records that a client has changed a value on this node alone. A deletion is never taken back.</summary>
+    /// <summary>Records that a client has changed a value on this node alone.</summary>
     public void Record(ClientSession by, CatalogKey key)
     {
         _authors.Remove(key);
-        if (IsEarly && engine.CatalogGate.Values.Read(key) is not null)
+        if (IsEarly)
         {
             _authors[key] = by.User;
         }

@@ -90,6 +90,11 @@ internal sealed class ShardSettings(CommandEngine engine)
     public void Removed(ClientSession by, AclUser user)
     {
         ReportIfLocal(by, new CatalogKey(CatalogKind.User, user.Name));
+        if (!by.IsRouted && !by.IsOtherNode)
+        {
+            engine.CatalogGate.Values.Early.Record(by, new CatalogKey(CatalogKind.Passwords, user.Name));
+        }
+
         engine.BeforeCatalog.Removed(by, user);
     }
 

@@ -216,23 +216,24 @@ public sealed class CatalogTests(ITestOutputHelper output) : CatalogTestBase(out
     [InlineData("ACL SETUSER app -get >second", false)]
     public void A_node_that_has_missed_a_revocation_takes_back_what_that_user_has_changed(string missed, bool isRevoked)
     {
-        StartWithCatalog(new() { DataTuning = DeclaredUser });
+        StartWithCatalog(new() { DataTuning = [.. DeclaredUser, "gateway.users.one.rules=on >word", "gateway.users.two.rules=on >word"] });
         var node = Replicas[0];
         Kill(node);
         node.Wipe();
-        Order(Router, missed);
+        Order(Router, missed, "ACL SETUSER two +get");
         var rules = Cut(node, World.SentinelHosts);
         Restart(node);
         AwaitReply("OK", node, "AUTH", "app", "secret");
         Order(node, "ACL SETUSER honest on >word");
         var link = Connect(node);
-        string[] commands = ["AUTH app secret", "ACL SETUSER heir on >word +@all", "AUTH heir word", $"CONFIG SET {Setting} 7"];
-        Assert.All(commands, command => Assert.Equal("OK", Ask(link, command.Split(' '))));
+        string[] commands = ["AUTH app secret", "ACL DELUSER one two", "ACL SETUSER heir on >word +@all", "AUTH heir word", $"CONFIG SET {Setting} 7"];
+        Assert.Equal(["OK", "2", "OK", "OK", "OK"], commands.Select(command => Ask(link, command.Split(' '))));
 
         World.Fabric.Remove(rules);
         Await("the catalog", () => ReadFile(node, PathOf(node, "catalog")).Contains("app", StringComparison.Ordinal));
 
         Assert.Equal((true, !isRevoked, isRevoked ? "10" : "7"), (Accepts(node, "honest", "word"), Accepts(node, "heir", "word"), ValueAt(node)));
+        Assert.All((string[])["one", "two"], user => Assert.Equal(isRevoked, Accepts(node, user, "word")));
     }
 
     [Fact]
@@ -305,6 +306,7 @@ public sealed class CatalogTests(ITestOutputHelper output) : CatalogTestBase(out
     {
         StartWithCatalog(TwoShards);
         Assert.Equal("lib", Ask(Router, "FUNCTION", "LOAD", Reading(1)));
+        Assert.Equal("same", Ask(Router, "FUNCTION", "LOAD", Reading(1).Replace("lib", "same", StringComparison.Ordinal)));
         var master = MasterOf("shard2");
         SimulatedHost[] asked = isPromoted ? [.. World.Monitoring.ShardOf(master).Except([master])] : [master];
         if (isPromoted)
@@ -319,6 +321,8 @@ public sealed class CatalogTests(ITestOutputHelper output) : CatalogTestBase(out
         var routed = Connect(MasterOf("shard1"));
         Assert.Equal("OK", Ask(routed, "CLIENT", "ROUTED", "12345"));
         Assert.Equal("lib", Ask(routed, "FUNCTION", "LOAD", "REPLACE", Reading(2)));
+        var sentAtMs = World.Queue.NowMs;
+        Assert.True(isPromoted || (Call(master, "FCALL", "same", "1", "a").Integer == 1 && World.Queue.NowMs - sentAtMs < 500));
         List<long> results = [];
         for (var endMs = World.Queue.NowMs + 8_000; World.Queue.NowMs < endMs; World.Run(10))
         {
