@@ -119,6 +119,8 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
 
         try
         {
+            // After an exception, a router's transaction may still be open.
+            _engine.Recorder.EndBatch();
             if (message is AofProgress or GroupCommit)
             {
                 // This node's own file may complete a majority.

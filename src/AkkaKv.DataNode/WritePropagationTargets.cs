@@ -53,4 +53,7 @@ internal sealed class WritePropagationTargets(ReplicationController replication,
         aof.Stream?.EndOfCommand();
         Moving?.EndOfCommand();
     }
+
+    /// <inheritdoc/>
+    public void EndOfCommandInTransaction() => Moving?.EndOfCommand();
 }

@@ -10,6 +10,7 @@ using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Execution.Eviction;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Migrations;
+using AkkaKv.Engine.Results;
 using AkkaKv.Engine.Scripts;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Engine.Statistics;
@@ -61,7 +62,9 @@ public sealed class CommandEngine : IDisposable
         Replication = replication;
         SlowLog = new CommandLog(settings, Setting.SlowLogMaxLength);
         Calls = new CommandCallRecorder(this);
-        Propagation = new WriteCommandPropagator(stream, replication, areRenamed: settings.Commands != Table);
+        var results = new StoredResults();
+        (Recorder, Results) = (new ResultRecorder(this, results), new RouterResults(this, results));
+        Propagation = new WriteCommandPropagator(stream, replication, Recorder, areRenamed: settings.Commands != Table);
         StartupMemory = store.UsedMemory;
         WatchedKeys = new WatchedKeys(store.DatabaseCount);
         AwaitedKeys = new BlockingKeyWaitQueues(store.DatabaseCount);
@@ -207,6 +210,12 @@ public sealed class CommandEngine : IDisposable
     /// <summary>Writes executed commands to the replication stream.</summary>
     public WriteCommandPropagator Propagation { get; }
 
+    /// <summary>Adds the replies to routers' writes to the replication stream.</summary>
+    public ResultRecorder Recorder { get; }
+
+    /// <summary>The stored results of routers' writes.</summary>
+    internal RouterResults Results { get; }
+
     /// <summary>Frees large values and whole databases, at once or in the background.</summary>
     internal LazyFree LazyFree { get; }
 
@@ -346,6 +355,11 @@ public sealed class CommandEngine : IDisposable
             Slots.Imports.SourceDisconnected(import);
         }
 
+        if (session.Link is { } link)
+        {
+            Results.Disconnected(link);
+        }
+
         MoveMarks.Disconnected(session);
         Server.Checkpoints?.Forget(session);
         Admission.Release(session);
@@ -411,6 +425,11 @@ public sealed class CommandEngine : IDisposable
             _runner.Begin(follows);
             long replied = session.Output.Length;
             ExecutionResult result = _dispatcher.Dispatch(session, request, nowMs);
+            if (session.Link is { RegistrationId: not 0 })
+            {
+                Recorder.EndRequest(session, replied, isAnswered: result != ExecutionResult.Blocked);
+            }
+
             SessionTraffic traffic = session.Traffic;
             traffic.Requests++;
             traffic.Pipelines += follows ? 0 : 1;

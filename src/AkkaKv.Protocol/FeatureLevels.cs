@@ -21,6 +21,9 @@ public static class FeatureLevels
     /// <summary>The replication stream and the files have the records of <c>records.proto</c>.</summary>
     public const int StreamRecords = 2;
 
+    /// <summary>The results of routers' writes travel in the replication stream.</summary>
+    public const int RequestResults = 2;
+
     /// <summary>The highest level that this program supports.</summary>
     public const int Supported = ServingWithoutLease;
 }

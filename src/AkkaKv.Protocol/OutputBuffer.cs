@@ -285,6 +285,25 @@ public sealed class OutputBuffer : IBufferWriter<byte>
     /// <summary>Enumerates the bytes of the buffer's segments in order, without copying or allocating.</summary>
     public OutputSegmentEnumerator GetEnumerator() => new(_head);
 
+    /// <summary>Fills <paramref name="target"/> with the most recently written bytes.</summary>
+    public void CopyLast(Span<byte> target)
+    {
+        if (_tail is { } tail && tail.Length >= target.Length)
+        {
+            tail.Content.Span[^target.Length..].CopyTo(target);
+            return;
+        }
+
+        long skipped = Length - target.Length;
+        foreach (ReadOnlyMemory<byte> segment in this)
+        {
+            ReadOnlySpan<byte> part = segment.Span[(int)Math.Min(skipped, segment.Length)..];
+            part.CopyTo(target);
+            target = target[part.Length..];
+            skipped -= segment.Length - part.Length;
+        }
+    }
+
     /// <summary>Copies all buffered bytes into a new array.</summary>
     public byte[] ToArray()
     {

@@ -104,6 +104,10 @@ internal static class RouterErrors
     public static bool IsUnconfirmed(ReadOnlySpan<byte> error) =>
         error.StartsWith("-UNKNOWNOUTCOME "u8) || error.StartsWith("-TRYAGAIN This master cannot confirm "u8);
 
+    /// <summary>As <see cref="IsUnconfirmed"/>, but without the errors of the catalog, which concern only their own request.</summary>
+    public static bool IsWithheldByQuorum(ReadOnlySpan<byte> error) =>
+        error.StartsWith("-UNKNOWNOUTCOME The command was executed, and it is not known "u8) || error.StartsWith("-TRYAGAIN This master cannot confirm "u8);
+
     /// <summary>Whether a refusal, which may be that of an EXEC, comes from a master without a lease.</summary>
     public static bool IsFenced(ReadOnlySpan<byte> error) => error.IndexOf("READONLY This master "u8) > 0;
 

@@ -28,9 +28,9 @@ internal static class ServerHandlers
         var clientPause = new ClientPauseCommands(engine.Sessions, engine.Calls, engine.Waiting, engine.Pause);
         var trustedRouter = new TrustedRouterCommands(
             engine.Server, engine.Replication, engine.Sessions, engine.Scripts, engine.Access, engine.Logins, engine.Routers,
-            engine.Shard, engine.Catalog, engine.Handlers);
+            engine.Shard, engine.Catalog, engine.Handlers, new RouterResultCommands(engine.Results));
         var routedClient = new RoutedClientCommand(
-            engine.Server, engine.Replication, engine.Sessions, engine.Routers, engine.Admission, engine.Closing, trustedRouter);
+            engine.Server, engine.Replication, engine.Sessions, engine.Routers, engine.Admission, engine.Closing, trustedRouter, engine.Results);
         var connection = new ConnectionCommands(engine.Logins, engine.PubSub, engine.Tracking, engine.Slots, engine.WatchedKeys, engine.Monitors);
         var serverProcess = new ServerProcessCommands(engine.Server, engine.Scripts, engine.Waiting, engine.Pause, engine.Monitors);
         var flushAuditRecorder = new FlushAuditRecorder(engine.Server, engine.Replication, engine.Scripts);
@@ -53,7 +53,7 @@ internal static class ServerHandlers
         var checkpoint = new CheckpointCommands(engine.Server, engine.Catalog);
         var failover = new Server.FailoverCommand(engine.Replication);
         var replication = new ReplicationCommands(
-            engine.Server, engine.Replication, engine.Scripts, engine.Waiting, engine.Admission, engine.DemotedMasterClients, engine.MoveMarks);
+            engine.Server, engine.Replication, engine.Scripts, engine.Waiting, engine.Admission, engine.DemotedMasterClients, engine.MoveMarks, engine.Results);
         var acl = new AclCommands(engine.Server, engine.Access, engine.Logins, engine.ShardSettings, engine.BeforeCatalog, engine.Catalog.Values);
         var aclFile = new AclFileCommands(engine.Server, engine.Access, engine.Logins, engine.ShardSettings, engine.DiskRequests);
         var eval = new EvalCommands(engine.Scripts);

@@ -1,6 +1,8 @@
 using AkkaKv.DataNode.ReplicaLinks;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Results;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Network;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
@@ -87,6 +89,11 @@ internal sealed class ClientConnection(ConnectedSocket socket, ClientConnectionS
         LogInByCertificate(turn.Engine, Session, turn.NowMs);
         while (NextRequest < Batch.Count)
         {
+            if (TrySkipAcknowledgement(Session))
+            {
+                continue;
+            }
+
             var now = Services.Clock.UnixMs();
             if (turn.Engine.ExecuteWhileBusy(Session, Batch[NextRequest++], now) == ExecutionResult.Close)
             {
@@ -131,6 +138,8 @@ internal sealed class ClientConnection(ConnectedSocket socket, ClientConnectionS
         }
 
         NoteReply(session);
+        turn.Engine.Recorder.BeginBatch(session);
+        var follows = false;
         while (NextRequest < Batch.Count)
         {
             if (NextRequest - first >= RequestsPerClockRead && (NextRequest - first) % RequestsPerClockRead == 0 && Services.Clock.Since(since) >= TurnMax)
@@ -148,13 +157,23 @@ internal sealed class ClientConnection(ConnectedSocket socket, ClientConnectionS
                 lookAheadAt = turn.Engine.LookAhead(session, Batch, NextRequest);
             }
 
-            var follows = NextRequest > first;
+            if (TrySkipAcknowledgement(session))
+            {
+                continue;
+            }
+
             if (follows)
             {
                 turn.RefreshTime();
             }
 
             var result = turn.Engine.Execute(session, Batch[NextRequest++], turn.NowMs, follows);
+            follows = true;
+            if (result != ExecutionResult.Continue)
+            {
+                turn.Engine.Recorder.EndBatch();
+            }
+
             NoteReply(session);
             if (Large is { IsTaken: true })
             {
@@ -187,6 +206,7 @@ internal sealed class ClientConnection(ConnectedSocket socket, ClientConnectionS
             }
         }
 
+        turn.Engine.Recorder.EndBatch();
         SendMessagesFirst(session);
         if (MayAnswer(turn))
         {
@@ -198,12 +218,21 @@ internal sealed class ClientConnection(ConnectedSocket socket, ClientConnectionS
         }
     }
 
+    /// <summary>Counts the next request if it comes from a router, and skips it if it only acknowledges replies.</summary>
+    private bool TrySkipAcknowledgement(ClientSession session)
+    {
+        var skips = session.Link is { } link && ResultRecorder.TryTakeAcknowledgement(link, Batch[NextRequest]);
+        NextRequest += skips ? 1 : 0;
+        return skips;
+    }
+
     /// <summary>
     /// Sends the replies produced so far by a request batch that is not finished yet. If the master's lease has expired, it closes the connection instead and
     /// returns false.
     /// </summary>
     private bool TryAnswerSoFar(KeyspaceWorkContext turn, long before)
     {
+        turn.Engine.Recorder.EndBatch();
         if (!MayAnswer(turn))
         {
             Close();

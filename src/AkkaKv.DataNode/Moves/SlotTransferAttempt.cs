@@ -23,6 +23,7 @@ internal sealed class SlotTransferAttempt
     /// <summary>How long the target gets to catch up before writers are throttled, so that the slot move ends however fast the writers are.</summary>
     private const long CatchUpMs = 200;
     private const long ThrottleMs = 5;
+    private const long CommitPollMs = 1;
 
     private readonly SlotMoveServices _host;
     private readonly SlotMove _move;
@@ -33,6 +34,7 @@ internal sealed class SlotTransferAttempt
     private MoveTargetInfo _target = new(RoomBytes: null, HasQuorum: false);
     private SlotMoveMemoryEstimator? _size;
     private long _catchUpSince;
+    private long _resultsOffset;
     private bool _isStartRefused;
     private bool _isClosed;
 
@@ -88,7 +90,7 @@ internal sealed class SlotTransferAttempt
             Copying => Copy(),
             Following => Follow(),
             AwaitingReplica when isAnswered => OnReplicaCount(),
-            HandingOver when isAnswered => new TransferAttemptResult.KeysDelivered(),
+            HandingOver when isAnswered => AwaitResults(),
             AwaitingReplica or HandingOver when Now - _history.HeldSince >= HoldMaxMs =>
                 new TransferAttemptResult.RetryableTransferFailure("the target has not confirmed all keys and writes in time"),
             _ => null,
@@ -276,6 +278,7 @@ internal sealed class SlotTransferAttempt
     {
         _host.HoldRequests(true);
         _history.HeldSince = Now;
+        _resultsOffset = Math.Min(_host.Engine.Recorder.RecordedOffset, _host.Quorum.Offset);
         _feed.SendRest();
 
         // Before the slots are handed over, make sure that the target shard has replicated their data. With a quorum, its replies already prove that; without
@@ -318,6 +321,23 @@ internal sealed class SlotTransferAttempt
         _feed.Send("CLUSTER", "IMPORTSLOTS", "END", _move.Id);
         _feed.SendProbe();
         Enter(HandingOver);
+    }
+
+    /// <summary>
+    /// Results stay at the source, so its majority must have them before the target takes over their writes. Otherwise a successor of this master could tell a
+    /// router that such a write has had no effect.
+    /// </summary>
+    private TransferAttemptResult? AwaitResults()
+    {
+        if (_resultsOffset == 0 || _host.Quorum.AnswerableOffset >= _resultsOffset)
+        {
+            return new TransferAttemptResult.KeysDelivered();
+        }
+
+        _pacer.TickAfter(CommitPollMs);
+        return Now - _history.HeldSince < HoldMaxMs
+            ? null
+            : new TransferAttemptResult.RetryableTransferFailure("a majority of this shard has not confirmed the last writes in time");
     }
 
     private void Enter(SlotExportStage stage) => _state.Enter(stage, Now);

@@ -117,6 +117,12 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     public int FeatureLevel => Quorum.FeatureLevel;
 
     /// <inheritdoc/>
+    public long? QuorumGeneration => Quorum.IsOn ? Quorum.MemberState.Epoch / EpochGeneration.Length : null;
+
+    /// <inheritdoc/>
+    public bool LeadsQuorum => Quorum is { ServesByLease: true, MayAppend: true };
+
+    /// <inheritdoc/>
     public long Offset => _history.Offset;
 
     /// <inheritdoc/>

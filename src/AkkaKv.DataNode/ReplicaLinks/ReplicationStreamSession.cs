@@ -1,7 +1,9 @@
 using System.Buffers;
 using AkkaKv.DataNode.Durability;
 using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Results;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Protocol;
 using AkkaKv.Replication;
 
 namespace AkkaKv.DataNode.ReplicaLinks;
@@ -20,6 +22,7 @@ internal sealed class ReplicationStreamSession(
 
     private ClientSession? _session;
     private int _lastDatabase;
+    private int _lookAheadAt;
     private bool _isExecuting;
     private bool _ackRequested;
     private bool _hasDiverged;
@@ -85,9 +88,9 @@ internal sealed class ReplicationStreamSession(
         }
 
         commands.AckRequestedAt = -1;
-        var engine = context.Engine;
         var batch = commands.Connection.Commands;
-        for (var (index, lookAheadAt) = (0, 0); index < batch.Count; index++)
+        _lookAheadAt = 0;
+        for (var index = 0; index < batch.Count; index++)
         {
             var request = batch[index];
             if (request.Raw.IsEmpty)
@@ -96,22 +99,18 @@ internal sealed class ReplicationStreamSession(
                 return false;
             }
 
-            if (index == lookAheadAt)
+            if (ReplicatedResultTransaction.TryBegin(context.Engine, session, batch, index) is var exec and >= 0)
             {
-                lookAheadAt = engine.LookAhead(session, batch, index);
+                if (!TryExecuteUnqueued(session, batch, index, exec, nowMs))
+                {
+                    return false;
+                }
+
+                index = exec;
+                continue;
             }
 
-            _ackRequested = false;
-            _isExecuting = true;
-            var errors = session.Reply.ErrorCount;
-            engine.Execute(session, request, nowMs, follows: index > 0);
-            _isExecuting = false;
-            if (session.Reply.ErrorCount != errors)
-            {
-                _failed.Add(request, session.Reply, nowMs);
-            }
-
-            if (session.IsClosing || session != _session || _hasDiverged)
+            if (!TryExecute(session, batch, index, nowMs, follows: index > 0))
             {
                 return false;
             }
@@ -147,6 +146,55 @@ internal sealed class ReplicationStreamSession(
     }
 
     void ISessionHost.Close(string reason) => giveUp(reason);
+
+    private bool TryExecute(ClientSession session, RequestBatch batch, int index, long nowMs, bool follows)
+    {
+        if (index >= _lookAheadAt)
+        {
+            _lookAheadAt = context.Engine.LookAhead(session, batch, index);
+        }
+
+        _ackRequested = false;
+        _isExecuting = true;
+        var errors = session.Reply.ErrorCount;
+        context.Engine.Execute(session, batch[index], nowMs, follows);
+        _isExecuting = false;
+        if (session.Reply.ErrorCount != errors)
+        {
+            _failed.Add(batch[index], session.Reply, nowMs);
+        }
+
+        return !session.IsClosing && session == _session && !_hasDiverged;
+    }
+
+    /// <summary>Executes a <see cref="ReplicatedResultTransaction"/>, given the indexes of its MULTI and its EXEC.</summary>
+    private bool TryExecuteUnqueued(ClientSession session, RequestBatch batch, int multi, int exec, long nowMs)
+    {
+        var next = multi + 1;
+        try
+        {
+            while (next < exec && TryExecute(session, batch, next, nowMs, follows: next > 1))
+            {
+                next++;
+            }
+        }
+        finally
+        {
+            ReplicatedResultTransaction.End(context.Engine);
+            if (next < exec && !_hasDiverged)
+            {
+                // A partial resynchronisation would repeat the commands that have run.
+                context.Engine.Replication.Diverged();
+            }
+        }
+
+        for (var index = multi; index <= exec && next == exec; index++)
+        {
+            history.Buffer.Append(batch[index].Raw);
+        }
+
+        return next == exec;
+    }
 
     private void Pass(ReadOnlySpan<byte> raw, bool insideTransaction)
     {

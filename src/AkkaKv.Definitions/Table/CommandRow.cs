@@ -57,6 +57,9 @@ public sealed class CommandRow
     /// <summary>Whether running the command has no effect, so that a client that gets no result may simply repeat it.</summary>
     public bool IsPlainRead { get; private set; }
 
+    /// <summary>Whether the command writes keys or runs a script, and has no effect outside the replication stream. A router's master records its result.</summary>
+    public bool HasRecordedResult { get; private set; }
+
     /// <summary>Whether the command is a plain read whose reply depends only on the keys among its arguments.</summary>
     internal bool ReadsOnlyItsKeys { get; private set; }
 
@@ -214,6 +217,8 @@ public sealed class CommandRow
         IsPlainRead = (Has(CommandFlags.ReadOnly) && parent?.Name != "ft.cursor") || showsData || FullName is "ping" or "echo" or "time" or "info";
         ReadsOnlyItsKeys = IsPlainRead && !Has(CommandFlags.RunsScript) && Keys.Count > 0
             && Keys.All(spec => spec.Begin is not KeyStartUnknown && !spec.Flags.Contains("not_key", StringComparison.Ordinal));
+        HasRecordedResult = !Has(CommandFlags.Admin) && !ChangesCatalog && Name != "migrate"
+            && (Has(CommandFlags.RunsScript) || (Has(CommandFlags.Write) && Keys.Count > 0) || Name is "pfcount" or "swapdb");
         SingleKeyPosition = Keys is [{ Begin: KeyStartAtPosition first, Find: KeyArgumentRange { Last: 0 } }] && (Arity >= 0 ? Arity : -Arity) > first.Position
             ? first.Position
             : 0;

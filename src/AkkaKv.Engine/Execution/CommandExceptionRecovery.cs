@@ -26,6 +26,7 @@ internal static class CommandExceptionRecovery
             if (MayHaveChanged(engine, context, row, usedBefore))
             {
                 engine.Propagation.Suppress();
+                engine.Recorder.BeginWrite();
                 engine.Replication.Diverged();
             }
 

@@ -8,6 +8,7 @@ using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Catalog;
 using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Results;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 
@@ -272,7 +273,8 @@ internal sealed class CommandPreconditions
 
         return _engine.Pause.HoldsAllCommands(nowMs)
             || MayChange(session, row, request)
-            || (_engine.Shard.ReadsWait && (FlagsWithTransaction(session, row, request) & DataAccessFlags) != 0);
+            || (_engine.Shard.ReadsWait && (FlagsWithTransaction(session, row, request) & DataAccessFlags) != 0)
+            || (_engine.Shard.ReadsWait && RouterResults.IsQuestion(session, request));
     }
 
     /// <summary>Whether a pause, a migration, a slot move or a handover keeps the command from running here now.</summary>

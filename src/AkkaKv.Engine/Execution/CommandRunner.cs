@@ -1,6 +1,7 @@
 using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Results;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Engine.Statistics;
 using AkkaKv.Engine.Tracking;
@@ -18,6 +19,7 @@ internal sealed class CommandRunner
     private readonly CommandEngine _engine;
     private readonly CommandRow _execRow;
     private readonly WriteCommandPropagator _propagation;
+    private readonly ResultRecorder _recorder;
     private readonly ServerStatistics _statistics;
     private readonly CommandCallRecorder _calls;
     private readonly KeyChangeNotifier _keyChanges;
@@ -33,6 +35,7 @@ internal sealed class CommandRunner
         _engine = engine;
         _execRow = engine.ExecRow;
         _propagation = engine.Propagation;
+        _recorder = engine.Recorder;
         _statistics = engine.Statistics;
         _calls = engine.Calls;
         _keyChanges = engine.KeyChanges;
@@ -86,6 +89,11 @@ internal sealed class CommandRunner
         _context.NowMs = nowMs;
         HasBlocked = false;
         _engine.Tracking.Current = session;
+        if (session.Link is { RegistrationId: not 0 } || _recorder.IsActive)
+        {
+            _recorder.BeginCommand(session, row);
+        }
+
         if (row == _execRow || (session.IsSubscribed && (session.Router is not null || _engine.Settings.RepliesAsRedis8)))
         {
             CallWithDeferredMessages(session, row, request);
@@ -224,6 +232,7 @@ internal sealed class CommandRunner
             _context.Changes = 0;
             _context.MayDropFields = true;
             _engine.Tracking.Current = session;
+            _recorder.BeginCommand(session, blocked.Row);
             _propagation.BeginCommand();
             _errorsSeen = session.Reply.ErrorCount;
             long replied = session.Output.Length;
@@ -236,6 +245,7 @@ internal sealed class CommandRunner
             long nanoseconds = _engine.Server.TimestampNanoseconds - started;
             _propagation.Changes += _context.Changes;
             _propagation.EndCommand(blocked.Row, _context.Args, awaited.DatabaseIndex, changed: false);
+            _recorder.EndRequest(session, replied, isAnswered: ended);
             if (!ended)
             {
                 continue;

@@ -99,6 +99,7 @@ public sealed class EngineBackgroundTasks(CommandEngine engine)
         engine.MemoryLimit.Continue(nowMs);
         engine.ClientEviction.Cron();
         engine.Scripts.Cron(nowMs);
+        engine.Results.Cron(nowMs);
         engine.Defragmentation.Cron();
         engine.ServeAwaitedKeys(nowMs);
         engine.Statistics.RecordMemory(engine.MemoryLimit.CountedBytes + engine.Store.SnapshotMemory, nowMs / 1000);

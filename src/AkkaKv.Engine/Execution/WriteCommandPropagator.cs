@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Results;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
 
@@ -23,11 +24,13 @@ public sealed class WriteCommandPropagator
 
     private readonly IReplicationStream _stream;
     private readonly IReplicationControl _replication;
+    private readonly ResultRecorder _recorder;
     private readonly bool _areRenamed;
 
     // Buffers the encoded commands that the running request will send to the replication stream, if it sends more than one.
     private readonly OutputBuffer _pending = new();
     private readonly OutputBuffer _scratch = new();
+    private readonly OutputBuffer _results = new();
     private int _pendingCount;
 
     // The numeric arguments to rewrite in decimal before the running command is replicated, by argument position. Used only while the propagation mode is
@@ -45,12 +48,14 @@ public sealed class WriteCommandPropagator
 
     /// <param name="stream">Receives the replication stream.</param>
     /// <param name="replication">The node's replication state.</param>
+    /// <param name="recorder">Wraps the writes of a router's requests in transactions of its own.</param>
     /// <param name="areRenamed">Whether some commands are renamed. The stream must use their original names.</param>
-    internal WriteCommandPropagator(IReplicationStream stream, IReplicationControl replication, bool areRenamed)
+    internal WriteCommandPropagator(IReplicationStream stream, IReplicationControl replication, ResultRecorder recorder, bool areRenamed)
     {
         _areRenamed = areRenamed;
         _stream = stream;
         _replication = replication;
+        _recorder = recorder;
     }
 
     private enum PropagationMode
@@ -224,9 +229,21 @@ public sealed class WriteCommandPropagator
     {
         if (HasStreamConsumers)
         {
-            RequestWriter.Write(_pending, StreamRecords.Encode(record, _replication.FeatureLevel).View);
+            RequestWriter.Write(_pending, StreamRecords.Encode(record, FeatureLevels.StreamRecords).View);
             _pendingCount++;
         }
+    }
+
+    /// <summary>Opens a transaction for the writes of a router's requests.</summary>
+    internal void BeginResultTransaction() => _stream.Append("*1\r\n$5\r\nMULTI\r\n"u8);
+
+    /// <summary>Ends that transaction with the requests' results. What the running command has pending stays so.</summary>
+    internal void EndResultTransaction(in LinkResultsRecord record)
+    {
+        record.Write(_results);
+        _results.Write("*1\r\n$4\r\nEXEC\r\n"u8);
+        AppendAndClear(_results);
+        _stream.EndOfCommand();
     }
 
     /// <summary>Propagates a finished command as needed; <paramref name="changed"/> says whether it changed data.</summary>
@@ -256,6 +273,7 @@ public sealed class WriteCommandPropagator
             }
 
             AppendAndClear(_scratch);
+            bool isWrapped = _recorder.BeginWrite();
             if (request.Raw.IsEmpty || !otherName.IsEmpty)
             {
                 AppendInPieces(request, otherName);
@@ -265,7 +283,7 @@ public sealed class WriteCommandPropagator
                 _stream.Append(request.Raw);
             }
 
-            _stream.EndOfCommand();
+            EndOfCommand(isWrapped);
             return;
         }
 
@@ -295,7 +313,8 @@ public sealed class WriteCommandPropagator
         }
 
         AppendAndClear(_scratch);
-        bool several = _pendingCount > 1 && !_sendsSeparately;
+        bool isWrapped = _recorder.BeginWrite();
+        bool several = _pendingCount > 1 && !_sendsSeparately && !isWrapped;
         if (several)
         {
             _stream.Append("*1\r\n$5\r\nMULTI\r\n"u8);
@@ -310,7 +329,19 @@ public sealed class WriteCommandPropagator
         _pendingCount = 0;
         _lengthBefore = 0;
         _countBefore = 0;
-        _stream.EndOfCommand();
+        EndOfCommand(isWrapped);
+    }
+
+    private void EndOfCommand(bool isWrapped)
+    {
+        if (isWrapped)
+        {
+            _stream.EndOfCommandInTransaction();
+        }
+        else
+        {
+            _stream.EndOfCommand();
+        }
     }
 
     /// <summary>Returns the original name of a command that the request calls by a renamed name; empty if the request uses the original name.</summary>
@@ -362,6 +393,7 @@ public sealed class WriteCommandPropagator
     private void AppendToReplicas(in RequestArguments request, ReadOnlySpan<byte> otherName)
     {
         AppendAndClear(_scratch);
+        bool isWrapped = _recorder.BeginNotice();
         Write(_scratch, request, otherName);
         foreach (ReadOnlyMemory<byte> segment in _scratch)
         {
@@ -369,7 +401,7 @@ public sealed class WriteCommandPropagator
         }
 
         _scratch.Restart();
-        _stream.EndOfCommand();
+        EndOfCommand(isWrapped);
     }
 
     private void WriteSelect(OutputBuffer target, int database)

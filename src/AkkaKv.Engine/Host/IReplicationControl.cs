@@ -88,6 +88,12 @@ public interface IReplicationControl
     /// <summary>The feature level of the node's cluster, as far as it is stored.</summary>
     int FeatureLevel => FeatureLevels.Initial;
 
+    /// <summary>The generation of the quorum's epoch, which changes when a loss is accepted; null if the shard has no quorum.</summary>
+    long? QuorumGeneration => null;
+
+    /// <summary>Whether this node serves as the master of a quorum, and has proved that it has every acknowledged write.</summary>
+    bool LeadsQuorum => false;
+
     /// <summary>Whether a failover that FAILOVER began is under way.</summary>
     bool IsFailingOver { get; }
 

@@ -25,4 +25,9 @@ public interface IReplicationStream
     void EndOfCommand()
     {
     }
+
+    /// <summary>Takes the place of <see cref="EndOfCommand"/> if the request's transaction stays open for later requests and their results.</summary>
+    void EndOfCommandInTransaction()
+    {
+    }
 }

@@ -2,6 +2,7 @@ using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Results;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Engine.Sessions;
@@ -71,6 +72,9 @@ public sealed class ClientSession
     /// The state that is kept for a connection from a router; null unless the client has proved that it is a router that knows the cluster's secret.
     /// </summary>
     public RouterConnectionState? Router { get; internal set; }
+
+    /// <summary>The numbers and replies of a trusted router's requests; null unless the shard has a quorum.</summary>
+    public RouterLink? Link { get; internal set; }
 
     /// <summary>The challenge that a router must answer to prove that it knows the cluster's secret.</summary>
     internal string? RouterChallenge { get; set; }

@@ -14,7 +14,7 @@ public static class StreamRecords
     /// <summary>Describes a record that cannot be read, in errors and log lines.</summary>
     public const string Unreadable = "a record that is damaged, or of a kind that only a later release knows";
 
-    private static ReadOnlySpan<byte> Prefix => "record:"u8;
+    internal static ReadOnlySpan<byte> Prefix => "record:"u8;
 
     /// <summary>The command that carries a record in a cluster with the given feature level.</summary>
     public static OwnedRequestArguments Encode(StreamRecord record, int featureLevel) => new(

@@ -163,6 +163,7 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
     public void OnSent(MasterConnection connection, RoutedRequest request)
     {
         (Current, WaitingSinceMs, request.ShardRoute, request.State) = (connection, null, this, RequestState.Sent);
+        request.HadNoEffect = false;
         InFlight += request.Count;
         client.Routes.InFlight += request.Count;
         _readsSinceHeld = request.MayBeHeld ? 0 : _readsSinceHeld + request.Count;

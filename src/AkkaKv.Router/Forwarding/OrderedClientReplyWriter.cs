@@ -1,5 +1,6 @@
 using AkkaKv.Definitions.Table;
 using AkkaKv.Node.Operations;
+using AkkaKv.Protocol.Records;
 using AkkaKv.Router.Clients;
 using AkkaKv.Router.Masters;
 using AkkaKv.Router.Requests;
@@ -58,7 +59,7 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
         {
             OnComplete(connection, request);
         }
-        else if (isPassedOn && (request.IsStreaming || request.Reply.Length > WholeReplyMax))
+        else if (isPassedOn && (request.IsStreaming || request.Reply.Length > WholeReplyMaxOf(connection)))
         {
             request.IsStreaming = true;
             client.Output.Write(request.Reply.Span);
@@ -186,6 +187,9 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
             RemoveHead();
         }
     }
+
+    /// <summary>A stored reply can replace a lost one only if the client has got no part of that.</summary>
+    private static int WholeReplyMaxOf(MasterConnection connection) => connection.Link is { AwaitsWrite: true } ? RecordedReplies.ReplyBytesMax : WholeReplyMax;
 
     private static bool ConcernsConnection(RoutedRequest request) =>
         request.Transaction is { } transaction ? request.IsQueued || transaction.StateChanges is not null : request.Command.Rule.To == RoutingTarget.Router;

@@ -11,9 +11,9 @@ namespace AkkaKv.Router.Forwarding;
 /// <summary>Decides whether to retry or fail a client's requests after one was refused or lost. It runs when the client has no request in flight.</summary>
 /// <remarks>
 /// A request is resent if it certainly was not executed or is read-only; later reads are then resent too, because they must see its effect. A write whose reply
-/// was lost is never resent. Neither is a request that a later write of the same client may have overtaken, even on other keys: after <c>GET data</c>, <c>DEL
-/// lock</c>, a repeated GET could see a write of the lock's next holder. Requests to other shards always count as independent; requests to other slots of the
-/// same shard do so only after a MOVED reply.
+/// was lost is resent only if a master has ruled out its effect (<see cref="Results.LostLink"/>). No request is resent that a later write of the same client
+/// may have overtaken, even on other keys: after <c>GET data</c>, <c>DEL lock</c>, a repeated GET could see a write of the lock's next holder. Requests to
+/// other shards always count as independent; requests to other slots of the same shard do so only after a MOVED reply.
 /// </remarks>
 internal sealed class RequestRetryHandler(RoutedClient client)
 {
@@ -76,7 +76,7 @@ internal sealed class RequestRetryHandler(RoutedClient client)
 
     private static bool MayHaveWritten(RoutedRequest request) => MayWrite(request) && request.State switch
     {
-        RequestState.Lost => true,
+        RequestState.Lost => !request.HadNoEffect,
         RequestState.Refused => false,
         _ when request.Command.Row is null && RouterErrors.SaysNotUnderstood(request.Reply.Span) => false,
         _ => !RouterErrors.SaysNotExecuted(request.Reply.Span)
@@ -184,18 +184,20 @@ internal sealed class RequestRetryHandler(RoutedClient client)
 
     private bool DecideLost(RoutedRequest request, bool isOvertaken)
     {
+        var mayHaveWritten = MayHaveWritten(request);
+
         // Close the connection rather than send an error if a blocking command cannot be retried. Job queue workers treat an error as fatal or as an empty
         // queue, but recover from a disconnect.
-        if (request.IsStreaming || (request.Blocks && (client.IsLeaving || MayWrite(request) || !BlockingRequests.CanRepeat(client, request))))
+        if (request.IsStreaming || (request.Blocks && (client.IsLeaving || mayHaveWritten || !BlockingRequests.CanRepeat(client, request))))
         {
             return false;
         }
 
-        if (MayWrite(request) || (++request.EnsureDetails().TimesLost > TimesLostMax && request.Command.Rule.To != RoutingTarget.Router && !request.Blocks))
+        if (mayHaveWritten || (++request.EnsureDetails().TimesLost > TimesLostMax && request.Command.Rule.To != RoutingTarget.Router && !request.Blocks))
         {
             // PFCOUNT travels with the writes, but changes only a cache.
-            var isInDoubt = MayWrite(request) && request.Command.Row is not { IsPlainRead: true };
-            Replies.Fail(request, isInDoubt ? RouterErrors.UnknownOutcome : RouterErrors.ReadUnanswered);
+            var isInDoubt = mayHaveWritten && request.Command.Row is not { IsPlainRead: true };
+            Replies.Fail(request, isInDoubt ? RouterErrors.UnknownOutcome : request.HadNoEffect ? RouterErrors.NoMaster : RouterErrors.ReadUnanswered);
         }
         else if (isOvertaken)
         {
@@ -226,6 +228,11 @@ internal sealed class RequestRetryHandler(RoutedClient client)
             }
 
             return true;
+        }
+
+        if (request is { State: RequestState.Lost, HadNoEffect: true })
+        {
+            return DecideLost(request, isOvertaken);
         }
 
         if (request.State == RequestState.Lost)

@@ -2,6 +2,7 @@ using AkkaKv.Definitions.Table;
 using AkkaKv.Router.Clients;
 using AkkaKv.Router.Masters;
 using AkkaKv.Router.Requests;
+using AkkaKv.Router.Results;
 
 namespace AkkaKv.Router.Forwarding;
 
@@ -12,7 +13,9 @@ internal sealed class RequestSender(RoutedClient client)
 
     private ClientTransactionState Transactions => client.Forwarder.Transactions;
 
-    public bool MustDrain(RoutedRequest request, ClientShardRoute lane) => lane.MustDrain(request, MayShare(request, lane));
+    /// <summary>A write also waits for reads whose replies the master does not keep, because they could be neither recovered nor repeated after it.</summary>
+    public bool MustDrain(RoutedRequest request, ClientShardRoute lane) =>
+        lane.MustDrain(request, MayShare(request, lane)) || (lane is { InFlight: > 0, Current.Link.IsResting: true } && RecordedLink.Covers(request));
 
     public MasterConnection? FindConnection(RoutedRequest request, ClientShardRoute lane) =>
         lane.FindConnection(MayShare(request, lane), request.MayBeHeld);
@@ -38,6 +41,7 @@ internal sealed class RequestSender(RoutedClient client)
             return TrySendOnDedicated(request, lane, own);
         }
 
+        connection.Link?.Prepare(request, expectsWrites: connection is SharedConnection { CarriesWrites: true });
         connection.Output.Write(request.Bytes.Span);
         lane.OnSent(connection, request);
         return true;
@@ -92,6 +96,7 @@ internal sealed class RequestSender(RoutedClient client)
             return true;
         }
 
+        own.Link?.Prepare(request, expectsWrites: client.HasWritesInInput && lane.InFlight == 0);
         Transactions.DiscardOther(request, own);
         SetCaching(request, own);
         Transactions.Prepare(request, own);
@@ -125,6 +130,8 @@ internal sealed class RequestSender(RoutedClient client)
 
     private void SendWithoutReply(RoutedRequest request, DedicatedConnection own)
     {
+        // The master would count a request that the router does not.
+        own.Link?.Rest();
         own.Output.Write(request.Bytes.Span);
         own.Schedule();
         client.Replies.Answer(request, default);

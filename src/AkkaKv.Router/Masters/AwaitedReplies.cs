@@ -21,13 +21,28 @@ internal sealed class AwaitedReplies
 
     public int Count => _members.Count + _sent.Count;
 
+    /// <summary>How many requests were ever sent on the connection. Each member of a group counts.</summary>
+    public long SentCount { get; private set; }
+
+    /// <summary>How many of those have left this queue.</summary>
+    public long AnsweredCount { get; private set; }
+
     private Queue<AwaitedReply> Front => _members.Count > 0 ? _members : _sent;
 
-    public void Enqueue(AwaitedReply awaited) => _sent.Enqueue(awaited);
+    public void Enqueue(AwaitedReply awaited)
+    {
+        _sent.Enqueue(awaited);
+        SentCount += awaited.Request?.Count ?? 1;
+    }
 
     public bool TryPeek(out AwaitedReply next) => Front.TryPeek(out next);
 
-    public AwaitedReply Dequeue() => Front.Dequeue();
+    public AwaitedReply Dequeue()
+    {
+        var first = Front.Dequeue();
+        AnsweredCount += first.Request?.Count ?? 1;
+        return first;
+    }
 
     /// <summary>
     /// If the oldest unanswered request is a <see cref="PipelinedRequestGroup"/>, splits it into its individual requests, so that their replies are handled one

@@ -105,6 +105,11 @@ internal sealed class ControlConnection(RoutedShard shard, MasterAddress address
         {
             Shard.ServingState = MasterServingState.Read(reply);
             Shard.JudgeDownReport();
+            if (Shard.ServingState.WantsRegister)
+            {
+                _askedAtMs = IsIdle ? Loop.NowMs : _askedAtMs;
+                Shard.Registration.Renew(this);
+            }
         }
     }
 }

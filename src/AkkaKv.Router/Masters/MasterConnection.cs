@@ -2,6 +2,7 @@ using AkkaKv.Definitions.Access;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Router.Requests;
+using AkkaKv.Router.Results;
 
 namespace AkkaKv.Router.Masters;
 
@@ -51,6 +52,9 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
 
     /// <summary>Whether the master uses the client id that the router chose for this connection.</summary>
     public bool HasItsId { get; private set; }
+
+    /// <summary>Null unless the master can record the results of this connection's writes.</summary>
+    public RecordedLink? Link { get; private set; }
 
     /// <summary>The error with which the master refused the connection.</summary>
     public string? Refusal { get; private set; }
@@ -103,6 +107,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     public void Await(RoutedRequest request)
     {
         _awaited.Enqueue(new AwaitedReply(request, null, 0));
+        Link?.OnSent(request);
         Schedule();
     }
 
@@ -133,6 +138,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         if (Socket is { } socket)
         {
             _watchdog.Cron(socket);
+            Link?.Cron();
         }
     }
 
@@ -156,15 +162,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         _frame.Clear();
         _ownCount = 0;
         shard.Remove(this);
-        while (!IsIdle)
-        {
-            _awaited.SplitFirst();
-            if (_awaited.Dequeue().Request is { } lost)
-            {
-                lost.ShardRoute!.Client.Replies.OnLost(lost);
-            }
-        }
-
+        LoseRequests();
         OnEnded();
     }
 
@@ -316,6 +314,41 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         return true;
     }
 
+    private void LoseRequests()
+    {
+        var lostLink = Link is { AwaitsWrite: true } ? new LostLink(this, Link) : null;
+        shard.Registration.HasEndedLinks |= Link is { Registration: not 0 };
+        while (!IsIdle)
+        {
+            _awaited.SplitFirst();
+            if (_awaited.Dequeue().Request is not { } lost)
+            {
+                continue;
+            }
+
+            if (lostLink is null)
+            {
+                lost.ShardRoute!.Client.Replies.OnLost(lost);
+            }
+            else
+            {
+                lostLink.Add(_awaited.AnsweredCount, lost);
+            }
+        }
+
+        if (lostLink is { IsEmpty: false })
+        {
+            shard.LostLinks.Add(lostLink);
+        }
+    }
+
+    /// <summary>
+    /// Whether an error takes the place of a reply that the next master may have. After <c>park-timeout</c> at a master without a successor, the error stands.
+    /// </summary>
+    private bool HidesResult(RoutedRequest request, ReadOnlySpan<byte> lastPiece) =>
+        Link is { AwaitsWrite: true } && RouterErrors.IsWithheldByQuorum([.. request.Reply.Span, .. lastPiece])
+        && (!IsUsable || request.Blocks || Loop.NowMs - (request.Root.ArrivedAtNanoseconds / 1_000_000) < Loop.Limits.RetryTimeoutMs);
+
     private void Take(ReadOnlySpan<byte> piece, bool isLast)
     {
         if (!_collectsFrame)
@@ -348,6 +381,12 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     private void Answer(ReadOnlySpan<byte> piece, bool isLast)
     {
         var request = NextAwaited!;
+        if (isLast && _scanner.Type == (byte)'-' && HidesResult(request, piece))
+        {
+            Close();
+            return;
+        }
+
         var isComplete = isLast && (--request.FramesLeft == 0 || _scanner.Type == (byte)'-');
         if (isComplete)
         {
@@ -461,6 +500,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         }
 
         (RunId, HasItsId) = (runId.Text, true);
+        Link = reply.Items is [_, _, _, var link, ..] ? new RecordedLink(link.Integer, this, _awaited) : null;
         OnTrusted(dismissed.Integer != 0, replica.Integer != 0);
     }
 

@@ -9,13 +9,14 @@ namespace AkkaKv.Router.Masters;
 /// <param name="RefusesAll">The master serves neither reads nor writes.</param>
 /// <param name="TakesWrites">Whether the master accepts writes: it has its lease and reaches a majority of its quorum, where these are required.</param>
 /// <param name="IsOpen">Clients may send every command without a login.</param>
-internal readonly record struct MasterServingState(bool RefusesAll, bool TakesWrites, bool IsOpen)
+/// <param name="WantsRegister">The router should renew its <see cref="Results.ShardRegistration"/>.</param>
+internal readonly record struct MasterServingState(bool RefusesAll, bool TakesWrites, bool IsOpen, bool WantsRegister = false)
 {
     private const int SettingsCount = 10;
 
     /// <summary>Reads the reply to CLIENT ROUTED REPORT.</summary>
     public static MasterServingState Read(RespValue reply) =>
-        reply.Items.Skip(SettingsCount).Select(item => item.Integer != 0).ToArray() is [var refusesAll, var takesWrites, var isOpen, ..]
-            ? new(refusesAll, takesWrites, isOpen)
+        reply.Items.Skip(SettingsCount).Select(item => item.Integer != 0).ToArray() is [var refusesAll, var takesWrites, var isOpen, .. var later]
+            ? new(refusesAll, takesWrites, isOpen, WantsRegister: later is [true, ..])
             : default;
 }

@@ -1,4 +1,5 @@
 using AkkaKv.Router.Clients;
+using AkkaKv.Router.Results;
 
 namespace AkkaKv.Router.Masters;
 
@@ -45,6 +46,12 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     public int Index => index;
 
     public IdleClientPacer Pacer => field ??= new IdleClientPacer(this);
+
+    public ShardRegistration Registration => field ??= new ShardRegistration(this);
+
+    public LostLinkResolver LostLinks => field ??= new LostLinkResolver(this);
+
+    public IReadOnlyCollection<MasterConnection> Connections => _connections;
 
     public string Name { get; set; } = "";
 
@@ -270,7 +277,7 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
             loop.Host.RequestCron();
         }
 
-        return _hasRetired || (Master is not null && (Control is null || !IsInUse));
+        return LostLinks.Tick() || _hasRetired || (Master is not null && (Control is null || !IsInUse));
     }
 
     /// <summary>Does the periodic maintenance of the shard's connections. Returns whether it must run again, even without clients.</summary>
@@ -279,8 +286,9 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
         AbandonBrokenConnections();
         JudgeDownReport();
         var isWatched = Control is not null && (_isReportedDown || Control is not { IsUsable: true, IsIdle: true });
-        if (hasClients || isWatched)
+        if (hasClients || isWatched || Registration.HasEndedLinks)
         {
+            Registration.HasEndedLinks = false;
             Control?.SendHeartbeat();
         }
 

@@ -95,6 +95,9 @@ internal sealed class RoutedRequest(bool isForGroups = false)
     /// <summary>Whether the request's reply is expected to wait for the master's quorum.</summary>
     public bool MayBeHeld => Command.MayWrite || WasDeclined;
 
+    /// <summary>Whether a master has confirmed that this lost write has had no effect, and never will.</summary>
+    public bool HadNoEffect { get; set; }
+
     /// <summary>Whether part of the request's reply has already been sent to the client.</summary>
     public bool IsStreaming { get; set; }
 
@@ -125,7 +128,7 @@ internal sealed class RoutedRequest(bool isForGroups = false)
         Generation++;
         Count = 1;
         (Next, ShardRoute, Transaction, Details, State) = (null, null, null, null, RequestState.Unsent);
-        IsPlanned = IsMuted = HasCaching = Blocks = IsStreaming = WasDeclined = false;
+        IsPlanned = IsMuted = HasCaching = Blocks = IsStreaming = WasDeclined = HadNoEffect = false;
     }
 }
 

@@ -181,6 +181,11 @@ internal sealed class ClusterSimulation : IDisposable
         }
 
         Trace.Note(host.Name, $"| {line}");
+        if (host.HasRouter && line.Contains("does not respond, so its requests fail", StringComparison.Ordinal))
+        {
+            Workload.Outcomes.OnSilentMaster($"{host.Address}:{SimulatedClusterTopology.RouterPort}");
+        }
+
         Logged?.Invoke(host, line);
     }
 
@@ -188,7 +193,11 @@ internal sealed class ClusterSimulation : IDisposable
 
     public void OnRolledBack(SimulatedHost host) => RolledBack?.Invoke(host);
 
-    public void OnStarting(SimulatedHost host) => Starting?.Invoke(host);
+    public void OnStarting(SimulatedHost host)
+    {
+        Workload.Outcomes.OnRouterStarting($"{host.Address}:{SimulatedClusterTopology.RouterPort}");
+        Starting?.Invoke(host);
+    }
 
     public void OnSignalled(SimulatedHost host) => Signalled?.Invoke(host);
 

@@ -79,6 +79,7 @@ internal sealed class ClusterSimulationRun
 
         world.Counts["acknowledged writes"] = world.Workload.Acknowledged;
         world.Counts["writes with an unknown outcome"] = world.Workload.Unknown;
+        world.Counts["writes whose outcome had to be known"] = world.Workload.Outcomes.Checked;
         foreach (var (kind, count) in world.Workload.ModuleWrites)
         {
             world.Counts[$"writes of {kind}"] = count;

@@ -38,6 +38,8 @@ internal sealed class Workload(
     /// <summary>The number of search queries whose results were compared with a scan. Failed queries do not count.</summary>
     public long ComparedSearches => _searched.Sum(documents => documents.Compared);
 
+    public UnknownOutcomeChecker Outcomes => _context.Outcomes;
+
     /// <summary>The simulation time of the last acknowledged write.</summary>
     public long LastAcknowledgedMs => _context.LastAcknowledgedMs;
 

@@ -32,6 +32,8 @@ internal sealed class WorkloadContext(
     /// <summary>All sets of keys that are verified at the end of the simulation.</summary>
     public List<IVerifiableWorkloadKeys> Checked { get; } = [];
 
+    public UnknownOutcomeChecker Outcomes => field ??= new UnknownOutcomeChecker(this);
+
     public bool IsStopped { get; set; }
 
     public bool IsIdle => _turnsRunning == 0;
@@ -72,6 +74,7 @@ internal sealed class WorkloadContext(
 
     public void Count(RequestResult answer)
     {
+        Outcomes.Check(answer);
         if (answer is { Request.IsWrite: true, Outcome: RequestOutcome.Executed })
         {
             (Acknowledged, LastAcknowledgedMs) = (Acknowledged + 1, answer.EndedMs);

@@ -1,7 +1,9 @@
+using System.Globalization;
 using System.Text;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Access;
 using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Results;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 
@@ -13,9 +15,12 @@ namespace AkkaKv.Commands.Handlers.Connection;
 /// </summary>
 internal sealed class RoutedClientCommand(
     IServerControl server, IReplicationControl replication, SessionRegistry sessions, RouterReconnectHistory routers, ConnectionAdmission admission,
-    ClientSessionCloser closer, TrustedRouterCommands trustedRouter)
+    ClientSessionCloser closer, TrustedRouterCommands trustedRouter, RouterResults results)
 {
     private const int ChallengeBytes = 16;
+
+    /// <summary>A link is named by so many hexadecimal digits of its challenge, which give a positive number.</summary>
+    private const int LinkDigits = 15;
 
     public void Run(CommandContext context)
     {
@@ -90,7 +95,7 @@ internal sealed class RoutedClientCommand(
     /// <summary>
     /// CLIENT ROUTED TRUST proof id address local-address age-ms: authenticates a router's connection. The address is that of the router's client; it is empty
     /// if many clients share the connection. The reply contains the node's run id, whether the node had deliberately disconnected that client, and whether the
-    /// node is a replica.
+    /// node is a replica. A member of a quorum adds the id of the <see cref="RouterLink"/>.
     /// </summary>
     private void Trust(CommandContext context)
     {
@@ -135,9 +140,14 @@ internal sealed class RoutedClientCommand(
         {
             Role = args[5].IsEmpty ? RouterConnectionRole.Shared : RouterConnectionRole.Extra,
         };
-        context.Reply.Array(3);
+        results.Open(session, long.Parse(challenge.AsSpan(0, LinkDigits), NumberStyles.HexNumber, CultureInfo.InvariantCulture));
+        context.Reply.Array(session.Link is null ? 3 : 4);
         context.Reply.Bulk(server.Facts.RunId);
         context.Reply.Integer(routers.WasClosedDeliberately(id) ? 1 : 0);
         context.Reply.Integer(context.IsOnReplica ? 1 : 0);
+        if (session.Link is { } link)
+        {
+            context.Reply.Integer(link.Id);
+        }
     }
 }

@@ -22,7 +22,7 @@ namespace AkkaKv.Commands.Handlers.Connection;
 /// </summary>
 internal sealed class TrustedRouterCommands(
     IServerControl server, IReplicationControl replication, SessionRegistry sessions, ScriptEngine scripts, AccessControl access, SessionAccessControl logins,
-    RouterReconnectHistory routers, QuorumAccessState quorum, CatalogRequests catalog, CommandHandlerTable handlers)
+    RouterReconnectHistory routers, QuorumAccessState quorum, CatalogRequests catalog, CommandHandlerTable handlers, RouterResultCommands results)
 {
     private const int FirstArgument = 3;
 
@@ -71,6 +71,14 @@ internal sealed class TrustedRouterCommands(
         else if (count == 1 && context.IsWord(2, "LASTID"u8))
         {
             ReplyWithLastId(context);
+        }
+        else if (count > 0 && context.IsWord(2, "REGISTER"u8))
+        {
+            results.Register(context);
+        }
+        else if (count == 2 && context.IsWord(2, "OUTCOME"u8))
+        {
+            results.Outcome(context);
         }
         else if (count % 2 == 0 && context.IsWord(2, "REPORT"u8))
         {
@@ -248,7 +256,7 @@ internal sealed class TrustedRouterCommands(
     /// <summary>
     /// CLIENT ROUTED REPORT [id command]…: a router reports that the listed clients have been active on other connections, with each one's last command. The
     /// reply contains the settings that the router must apply to its clients, followed by flags that describe this master's ACL rules and say whether it serves
-    /// reads and writes.
+    /// reads and writes, and whether the router should send REGISTER.
     /// </summary>
     private void Report(CommandContext context)
     {
@@ -272,6 +280,7 @@ internal sealed class TrustedRouterCommands(
             quorum is { Refusal: null, WriteRefusal: null }
                 && replication.GetFacts() is { Lease: null or { Right: MasterWritePermission.Granted } } or { Quorum.ServesWithoutLease: true } ? 1 : 0,
             access.Find("default") is { IsOpen: true, HasAllPermissions: true } ? 1 : 0,
+            results.WantsRegister(context.Session) ? 1 : 0,
         ];
         context.Reply.Array(settings.Length);
         foreach (long setting in settings)

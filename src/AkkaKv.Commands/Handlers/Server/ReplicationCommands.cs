@@ -4,6 +4,7 @@ using AkkaKv.Definitions;
 using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Results;
 using AkkaKv.Engine.Scripts;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Engine.Upgrade;
@@ -14,7 +15,7 @@ namespace AkkaKv.Commands.Handlers.Server;
 /// <summary>ROLE, REPLICAOF and WAIT, plus PSYNC, SYNC and REPLCONF, which are passed on to the server's replication code.</summary>
 internal sealed class ReplicationCommands(
     IServerControl server, IReplicationControl replication, ScriptEngine scripts, BlockedSessions blockedSessions, ConnectionAdmission admission,
-    DemotedMasterClients demotedClients, SlotMoveWriteTagger moveMarks)
+    DemotedMasterClients demotedClients, SlotMoveWriteTagger moveMarks, RouterResults results)
 {
     public void Role(CommandContext context)
     {
@@ -131,7 +132,8 @@ internal sealed class ReplicationCommands(
             admission.Recognize(context.Session);
         }
 
-        if (!StreamRecordHandler.TryExecute(context, scripts.Shared, moveMarks) && !ScriptsAsCommands.TryTakeMark(scripts.Cache, context.Session, context.Args))
+        if (!StreamRecordHandler.TryExecute(context, scripts.Shared, results, moveMarks)
+            && !ScriptsAsCommands.TryTakeMark(scripts.Cache, context.Session, context.Args))
         {
             replication.ReplicaConfiguration(context.Session, context.Args);
         }

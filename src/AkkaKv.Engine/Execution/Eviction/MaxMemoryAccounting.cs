@@ -17,9 +17,9 @@ internal static class MaxMemoryAccounting
     /// <summary>The memory of all sessions, and of the connection buffers except those of replicas.</summary>
     public static long OfClients(CommandEngine engine) => engine.Sessions.Bytes + engine.Server.ConnectionMemory;
 
-    /// <summary>Memory that belongs to no connection: tracked keys, the texts of scripts and libraries, search cursors and the fixed part of indexes.</summary>
+    /// <summary>Memory that belongs to no connection: tracked keys, scripts and libraries, search cursors, the fixed part of indexes, and results.</summary>
     public static long SharedOverhead(CommandEngine engine) =>
-        engine.Tracking.Bytes + engine.Scripts.Cache.Bytes + engine.Scripts.Functions.Bytes + engine.ModuleBytes;
+        engine.Tracking.Bytes + engine.Scripts.Cache.Bytes + engine.Scripts.Functions.Bytes + engine.ModuleBytes + engine.Results.Bytes;
 
     /// <summary>
     /// The bytes of the replication buffer that count as backlog, at most the configured backlog size. Any excess is kept for a connected or just disconnected

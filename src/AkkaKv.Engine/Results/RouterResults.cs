@@ -1,0 +1,176 @@
+using AkkaKv.Engine.Sessions;
+using AkkaKv.Protocol;
+using AkkaKv.Protocol.Records;
+
+namespace AkkaKv.Engine.Results;
+
+/// <summary>
+/// Lets routers find out what became of the requests on a lost connection. It registers routers, closes their lost links, and releases the results that
+/// <see cref="ResultRecorder"/> has stored. A master does each of these by a record, which its replicas apply in the same way.
+/// </summary>
+internal sealed class RouterResults(CommandEngine engine, StoredResults stored)
+{
+    /// <summary>How long a serving master keeps the results of a router that is not connected to it.</summary>
+    private const long AbandonedMaxMs = 60_000;
+
+    private readonly Dictionary<long, RouterLink> _links = [];
+    private readonly List<StreamRecord> _due = [];
+
+    public long Bytes => stored.Bytes;
+
+    /// <summary>Whether the shard records results at all.</summary>
+    public bool IsOn => engine.Replication is { QuorumGeneration: not null, FeatureLevel: >= FeatureLevels.RequestResults };
+
+    /// <summary>Whether a request asks what became of a link's requests, and so must wait for a new master as a read does.</summary>
+    public static bool IsQuestion(ClientSession session, in RequestArguments request) =>
+        session.Link is not null && request.Count == 5 && request[2].SequenceEqual("OUTCOME"u8) && request[1].SequenceEqual("ROUTED"u8);
+
+    /// <summary>Whether this node may write records now. With a quorum it then has the result of every write that can survive.</summary>
+    public bool MayRecord(long nowMs) => engine.ExpiresKeys(nowMs) && engine.MaySendToReplicas && engine.Shard is { Refusal: null, WriteRefusal: null }
+        && engine.Replication is { QuorumGeneration: null } or { LeadsQuorum: true };
+
+    /// <summary>Makes a trusted router's connection a link, if the shard has a quorum.</summary>
+    public void Open(ClientSession session, long id)
+    {
+        if (engine.Replication.QuorumGeneration is not null && session.Link is null)
+        {
+            _links.Add(id, session.Link = new RouterLink(id, session, stored));
+        }
+    }
+
+    public void Disconnected(RouterLink link)
+    {
+        link.Unrecorded.Clear();
+        link.RegistrationId = 0;
+        _links.Remove(link.Id);
+    }
+
+    /// <summary>A registration whose results are complete; null if it is unknown, or older than an accepted loss.</summary>
+    public RouterRegistration? Find(long id) => stored.Find(id) is { } found && found.Generation == engine.Replication.QuorumGeneration ? found : null;
+
+    public RouterRegistration Register()
+    {
+        Span<byte> random = stackalloc byte[sizeof(long)];
+        engine.Server.FillRandom(random);
+        long id = (BitConverter.ToInt64(random) & long.MaxValue) | 1;
+        Propagate(new() { RouterRegistered = new() { Registration = id, Generation = engine.Replication.QuorumGeneration!.Value } });
+        return stored.Find(id)!;
+    }
+
+    /// <summary>The links that have results but no connection to this node. Only their router knows whether it still needs those.</summary>
+    public IEnumerable<long> FindEndedLinks(RouterRegistration registration) => registration.Links.Keys.Where(link => !_links.ContainsKey(link));
+
+    public void Release(RouterRegistration registration, long link) => Propagate(ReleaseRecord(registration, link, long.MaxValue));
+
+    /// <summary>
+    /// Closes a link at whichever node has it. Its delayed requests could otherwise run after the router has sent them again: here, or at a former master that
+    /// is promoted once more.
+    /// </summary>
+    public void Close(long link) => Propagate(new() { LinkClosed = link });
+
+    /// <summary>Releases the results of idle links, and those of routers that are gone. A busy link releases its results with its next record.</summary>
+    public void Cron(long nowMs)
+    {
+        if (stored.Registrations.Count == 0)
+        {
+            return;
+        }
+
+        (bool mayRecord, long monotonicMs) = (MayRecord(nowMs), engine.Server.TimestampNanoseconds / 1_000_000);
+        foreach (RouterRegistration registration in stored.Registrations)
+        {
+            bool isAbandoned = mayRecord && registration.Holder is not { IsClosing: false };
+            registration.AbandonedSinceMs = isAbandoned ? registration.AbandonedSinceMs ?? monotonicMs : null;
+            if (mayRecord && (monotonicMs - registration.AbandonedSinceMs >= AbandonedMaxMs || Find(registration.Id) is null))
+            {
+                _due.Add(new() { RouterGone = registration.Id });
+            }
+            else if (mayRecord)
+            {
+                AddReleases(registration);
+            }
+        }
+
+        if (_due.Count > 0)
+        {
+            _due.ForEach(Propagate);
+            _due.Clear();
+            engine.Propagation.Flush();
+        }
+    }
+
+    /// <summary>Applies a record of results. Returns false if it is of another kind, or damaged.</summary>
+    public bool TryApply(StreamRecord? record)
+    {
+        switch (record)
+        {
+            case { LinkResults: { } results }:
+                return TryApply(LinkResultsRecord.Of(results));
+            case { RouterRegistered: { } router }:
+                stored.Register(router.Registration, router.Generation);
+                return true;
+            case { HasRouterGone: true }:
+                stored.Unregister(record.RouterGone);
+                return true;
+            case { HasLinkClosed: true }:
+                Abort(_links.GetValueOrDefault(record.LinkClosed));
+                return true;
+            default:
+                return false;
+        }
+    }
+
+    /// <inheritdoc cref="StoredResults.TryApply"/>
+    public bool TryApply(in LinkResultsRecord record)
+    {
+        if (!record.Replies.IsEmpty)
+        {
+            // The offset of a result from a master or a file is not known here.
+            engine.Recorder.RecordedOffset = long.MaxValue;
+        }
+
+        return stored.TryApply(record);
+    }
+
+    /// <inheritdoc cref="StoredResults.GetRecords"/>
+    public List<StreamRecord> GetRecords() => stored.GetRecords();
+
+    /// <summary>Call it before the records of a snapshot are applied. A replica closes all links, because it has skipped the records that closed some.</summary>
+    public void ForgetRecords()
+    {
+        stored.Clear();
+        engine.Recorder.RecordedOffset = 0;
+        if (engine.Replication.IsReplica)
+        {
+            Array.ForEach([.. _links.Values], Abort);
+        }
+    }
+
+    private static StreamRecord ReleaseRecord(RouterRegistration registration, long link, long number) =>
+        new() { LinkResults = new() { Registration = registration.Id, Link = link, Released = number } };
+
+    private void AddReleases(RouterRegistration registration)
+    {
+        foreach ((long id, ReplyLog log) in registration.Links)
+        {
+            if (_links.TryGetValue(id, out RouterLink? link) && link.Acknowledged >= log.Last)
+            {
+                _due.Add(ReleaseRecord(registration, id, link.Acknowledged));
+            }
+        }
+    }
+
+    private void Abort(RouterLink? link)
+    {
+        if (link is not null)
+        {
+            engine.Closing.Abort(link.Session, "its router has given the connection up");
+        }
+    }
+
+    private void Propagate(StreamRecord record)
+    {
+        engine.Propagation.AddRecord(record);
+        TryApply(record);
+    }
+}

@@ -1,0 +1,298 @@
+using AkkaKv.Protocol;
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Links;
+using AkkaKv.Simulation.Workloads;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Scripted;
+
+/// <summary>Behind a router, a shard with a quorum hides the loss of its master: each request runs once, and gets its reply.</summary>
+public sealed class ExactlyOnceTests(ITestOutputHelper output) : ScriptedTestBase(output)
+{
+    /// <summary>A hash tag of the first shard, and its slot.</summary>
+    private const string Tag = "hello", Slot = "866";
+
+    private ExactlyOnceClients? _clients;
+    private FirewallRule[] _cut = [];
+    private Func<RespValue?> _lostReply = () => null;
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData("always")]
+    public void Kills_of_the_master_are_hidden(string? appendFsync)
+    {
+        StartWithClients(new() { AppendFsync = appendFsync });
+        for (var kills = 0; kills < 4; kills++)
+        {
+            var master = Master;
+            Hurry();
+            Kill(master);
+            AwaitProgress();
+            Rejoin(master);
+        }
+    }
+
+    [Fact]
+    public void A_frozen_master_is_hidden()
+    {
+        StartWithClients(new());
+        var master = Master;
+        Hurry();
+        Pause(master);
+        AwaitProgress();
+        Resume(master);
+        AwaitProgress();
+    }
+
+    [Fact]
+    public void A_master_that_is_replaced_while_it_answers_the_router_is_hidden()
+    {
+        StartWithClients(new());
+        var master = Master;
+        FirewallRule[] cut = [.. World.Hosts.Except([master, Router]).SelectMany(host => Cut(host, master))];
+        Hurry();
+        World.Fabric.Add(cut);
+        Await("the failover", () => Master != master);
+        World.Fabric.Remove(cut);
+        AwaitProgress();
+    }
+
+    [Fact]
+    public void Broken_links_to_a_healthy_master_are_hidden()
+    {
+        StartWithClients(new());
+        for (var breaks = 0; breaks < 5; breaks++)
+        {
+            Hurry();
+            BreakLinks(Master);
+            AwaitProgress();
+        }
+    }
+
+    [Fact]
+    public void Two_failovers_in_a_row_are_hidden()
+    {
+        StartWithClients(new() { NodesPerShard = 5, DownAfterMs = 500 });
+        var first = Master;
+        CutRouterFrom(Replicas);
+        Hurry();
+        Kill(first);
+        Await("the first failover", () => Master != first && Ask(Master, "SET", "probe", "1") == "OK");
+        Kill(Master);
+        World.Fabric.Remove(_cut);
+        AwaitProgress();
+    }
+
+    [Fact]
+    public void A_master_that_got_the_results_with_a_snapshot_knows_them()
+    {
+        var writer = StartWithLostReply(new(), "INCR", "counter");
+        foreach (var node in (SimulatedHost[])[.. Replicas, Master])
+        {
+            Kill(node);
+            node.Wipe();
+            Rejoin(node);
+        }
+
+        Assert.Equal(("1", "2"), (AwaitLostReply().Text, Ask(writer, "INCR", "counter")));
+    }
+
+    [Theory]
+    [InlineData("PING")]
+    [InlineData("BGREWRITEAOF")]
+    public void Results_outlast_a_restart_of_all_data_nodes(string command)
+    {
+        var writer = StartWithLostReply(new() { AppendFsync = "always" }, "INCR", "counter");
+        SimulatedHost[] nodes = [.. World.DataHosts];
+        Array.ForEach(nodes, node => Ask(node, command));
+        World.Run(2_000);
+        Kill(nodes);
+        Rejoin(nodes);
+        Assert.Equal(("1", "2"), (AwaitLostReply().Text, Ask(writer, "INCR", "counter")));
+    }
+
+    [Fact]
+    public void A_reply_of_a_megabyte_is_kept_and_a_larger_one_is_unknown()
+    {
+        const string Script = "redis.call('INCR', KEYS[1]) return string.rep('x', ARGV[1])";
+        StartWithLostReply(new(), "EVAL", Script, "1", "counter", $"{1 << 20}");
+        Kill(Master);
+        Assert.Equal(1 << 20, AwaitLostReply().Bytes.Length);
+
+        LoseReply(Connect(Router), "EVAL", Script, "1", "counter", $"{3 << 20}");
+        Assert.StartsWith("UNKNOWNOUTCOME", AwaitLostReply().Text);
+        Assert.Equal("2", Ask(Router, "GET", "counter"));
+    }
+
+    [Fact]
+    public void A_write_stays_unknown_when_its_router_was_away_for_so_long_that_the_shard_has_forgotten_it()
+    {
+        var writer = StartWithLostReply(new(), "INCR", "counter");
+        Kill(Master);
+        World.Run(70_000);
+        Assert.StartsWith("UNKNOWNOUTCOME", AwaitLostReply().Text);
+        Assert.Equal("2", Ask(writer, "INCR", "counter"));
+
+        World.Run(1_000);
+        LoseReply(writer, "INCR", "counter");
+        Assert.Equal("3", AwaitLostReply().Text);
+    }
+
+    [Fact]
+    public void Results_count_as_memory_until_the_router_has_them_or_is_gone()
+    {
+        Start(new() { DataTuning = ["replication.backlog-size=16kb"] });
+        AwaitRegistration();
+        var (client, idle) = (Connect(Router), Used(Replicas[0]));
+        string[] write = ["EVAL", "redis.call('INCR', KEYS[1]) return string.rep('x', 1000000)", "1", "counter"];
+        foreach (var leave in (Action[])[() => { }, client.Close, () => Kill(Router)])
+        {
+            Assert.Equal(1_000_000, Ask(client, write).Length);
+            Await("the result at a replica", () => Used(Replicas[0]) > idle + 1_000_000, timeoutMs: 200);
+            leave();
+            Await("the release", () => Used(Replicas[0]) < idle + 500_000, Router.Process is null ? 62_000 : 2_000);
+        }
+
+        long Used(SimulatedHost node) => long.Parse(Info(node, "memory", "used_memory"), System.Globalization.CultureInfo.InvariantCulture);
+    }
+
+    [Fact]
+    public void A_connection_keeps_its_state_and_a_lost_watch_aborts_its_transaction()
+    {
+        Start(new());
+        AwaitRegistration();
+        var (open, watching, replies) = (Connect(Router), Connect(Router), new RespValue?[2]);
+        Assert.Equal(["OK", "OK", "OK", "QUEUED"], [Ask(open, "SELECT", "1"), Ask(open, "CLIENT", "SETNAME", "me"), Ask(open, "MULTI"), Ask(open, "INCR", "a")]);
+        Assert.Equal(["OK", "OK", "QUEUED"], [Ask(watching, "WATCH", "b"), Ask(watching, "MULTI"), Ask(watching, "INCR", "b")]);
+        var master = Master;
+        Pause(master);
+        open.Call(["EXEC"], PatienceMs, reply => replies[0] = reply);
+        watching.Call(["EXEC"], PatienceMs, reply => replies[1] = reply);
+        World.Run(10);
+        Kill(master);
+        Await("the replies", () => replies.All(reply => reply is not null));
+        Assert.Equal(("1", true), (replies[0]![0].Text, replies[1]!.IsNull));
+        Assert.Equal(("me", "1", "0"), (Ask(open, "CLIENT", "GETNAME"), Ask(open, "GET", "a"), Ask(watching, "EXISTS", "a", "b")));
+    }
+
+    [Fact]
+    public void Kills_during_and_after_a_slot_move_are_hidden()
+    {
+        StartWithClients(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2, AppendFsync = null });
+        foreach (var delayMs in (int[])[2, 10, 30, 100])
+        {
+            var masters = World.DataHosts.Where(node => Info(node, "replication", "role") == "master").ToList();
+            var source = masters.Single(node => Ask(node, "EXISTS", Tag) == "0");
+            var target = masters.Single(node => node != source);
+            Hurry();
+            Assert.Equal("OK", Ask(source, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", Slot, Slot, "NODE", Ask(target, "CLUSTER", "MYID")));
+            World.Run(delayMs);
+            Kill(source);
+            AwaitProgress();
+            Rejoin(source);
+        }
+    }
+
+    [Fact]
+    public void Slots_are_not_handed_over_with_a_write_whose_result_the_source_may_lose()
+    {
+        Start(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2, AppendFsync = null });
+        AwaitRegistration();
+        var (source, writer, reply) = (Node(1), Connect(Router), (string?)null);
+        Assert.Equal("1", Ask(writer, "INCR", Tag));
+        World.Fabric.Add([.. ((SimulatedHost[])[Node(2), Node(3)]).SelectMany(replica => Cut(replica, source))]);
+        writer.Call(["INCR", Tag], PatienceMs, answer => reply = answer?.Text);
+        World.Run(5);
+        Assert.Equal("OK", Ask(source, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", Slot, Slot, "NODE", Ask(Node(4), "CLUSTER", "MYID")));
+        World.Run(400);
+        Kill(source);
+        Await("the reply", () => reply is not null);
+        Assert.Equal(("2", "2"), (reply, Ask(writer, "GET", Tag)));
+    }
+
+    private static FirewallRule[] Cut(SimulatedHost one, SimulatedHost other) =>
+        [new(one.Address, other.Address, null, PacketDeliveryOutcome.Dropped), new(other.Address, one.Address, null, PacketDeliveryOutcome.Dropped)];
+
+    private void AwaitRegistration()
+    {
+        AwaitFeatureLevel();
+        var client = Connect(Router);
+        Assert.Equal("OK", Ask(client, "MSET", "probe", "1", "other probe", "1"));
+        World.Run(1_000);
+        client.Close();
+    }
+
+    private void StartWithClients(ClusterOptions options)
+    {
+        Start(options);
+        AwaitRegistration();
+        _clients = new ExactlyOnceClients(World.Queue, () => Connect(Router), Tag);
+        AwaitProgress();
+    }
+
+    private void Hurry() => World.Run(_clients!.Hurry());
+
+    private void AwaitProgress()
+    {
+        var before = _clients!.Rounds;
+        Await("three more rounds of each client", () => _clients.Rounds.Zip(before).All(rounds => rounds.First >= rounds.Second + 3));
+    }
+
+    /// <summary>Starts a cluster whose router is patient, and loses the reply to a write.</summary>
+    private SimulatedRespClient StartWithLostReply(ClusterOptions options, params string[] write)
+    {
+        Launch(options);
+        Router.Tuning = ["router.park-timeout=2m"];
+        AwaitOrder();
+        AwaitRegistration();
+        var writer = Connect(Router);
+        LoseReply(writer, write);
+        return writer;
+    }
+
+    /// <summary>Lets the master execute a write, and cuts the router off from all data nodes before the reply arrives.</summary>
+    private void LoseReply(SimulatedRespClient writer, params string[] write)
+    {
+        var (master, reply) = (Master, (RespValue?)null);
+        Assert.Equal("OK", Ask(writer, "SET", "probe", "1"));
+        Array.ForEach(LinksOf(master), end => end.Stall(durationUs: 1_000_000));
+        writer.Call(write, 2 * PatienceMs, answer => reply = answer);
+        World.Run(500);
+        CutRouterFrom([.. World.DataHosts]);
+        BreakLinks(master);
+        _lostReply = () => reply;
+    }
+
+    private RespValue AwaitLostReply()
+    {
+        Assert.Null(_lostReply());
+        World.Fabric.Remove(_cut);
+        Await("the lost reply", () => _lostReply() is not null);
+        return _lostReply()!;
+    }
+
+    private void CutRouterFrom(SimulatedHost[] nodes) => World.Fabric.Add(
+        _cut = [.. nodes.Select(node => new FirewallRule(Router.Address, node.Address, SimulatedClusterTopology.DataPort, PacketDeliveryOutcome.Rejected))]);
+
+    /// <summary>A node's ends of the router's connections.</summary>
+    private SimulatedTcpEndpoint[] LinksOf(SimulatedHost node) =>
+        [.. World.Fabric.OpenEnds.Where(end => (end.Host, end.Port, end.Peer.Host) == (node.Address, SimulatedClusterTopology.DataPort, Router.Address))];
+
+    private void BreakLinks(SimulatedHost node)
+    {
+        foreach (var end in LinksOf(node))
+        {
+            end.Reset();
+            end.Peer.Reset();
+        }
+    }
+
+    /// <summary>Restarts nodes, and waits until they count towards their quorum again.</summary>
+    private void Rejoin(params SimulatedHost[] nodes)
+    {
+        Restart(nodes);
+        Await("the replicas", () => World.DataHosts.Count(node => Info(node, "replication", "master_link_status") == "up")
+            == World.Options.Shards * (World.Options.NodesPerShard - 1));
+        World.Run(3_000);
+    }
+}
