@@ -346,7 +346,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     /// Whether an error takes the place of a reply that the next master may have. After <c>park-timeout</c> at a master without a successor, the error stands.
     /// </summary>
     private bool HidesResult(RoutedRequest request, ReadOnlySpan<byte> lastPiece) =>
-        Link is { AwaitsWrite: true } && RouterErrors.IsWithheldByQuorum([.. request.Reply.Span, .. lastPiece])
+        Link is { AwaitsWrite: true } && RouterErrors.IsWithheldByQuorum(request.Reply.Length == 0 ? lastPiece : [.. request.Reply.Span, .. lastPiece])
         && (!IsUsable || request.Blocks || Loop.NowMs - (request.Root.ArrivedAtNanoseconds / 1_000_000) < Loop.Limits.RetryTimeoutMs);
 
     private void Take(ReadOnlySpan<byte> piece, bool isLast)

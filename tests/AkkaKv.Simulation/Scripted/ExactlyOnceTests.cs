@@ -12,6 +12,8 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output) : ScriptedTestBas
     /// <summary>A hash tag of the first shard, and its slot.</summary>
     private const string Tag = "hello", Slot = "866";
 
+    private const string LongReplyScript = "redis.call('INCR', KEYS[1]) return string.rep('x', ARGV[1])";
+
     private ExactlyOnceClients? _clients;
     private FirewallRule[] _cut = [];
     private Func<RespValue?> _lostReply = () => null;
@@ -86,7 +88,7 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output) : ScriptedTestBas
     [Fact]
     public void A_master_that_got_the_results_with_a_snapshot_knows_them()
     {
-        var writer = StartWithLostReply(new(), "INCR", "counter");
+        var writer = StartWithLostReply(new(), ["INCR", "counter"]);
         foreach (var node in (SimulatedHost[])[.. Replicas, Master])
         {
             Kill(node);
@@ -102,7 +104,7 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output) : ScriptedTestBas
     [InlineData("BGREWRITEAOF")]
     public void Results_outlast_a_restart_of_all_data_nodes(string command)
     {
-        var writer = StartWithLostReply(new() { AppendFsync = "always" }, "INCR", "counter");
+        var writer = StartWithLostReply(new() { AppendFsync = "always" }, ["INCR", "counter"]);
         SimulatedHost[] nodes = [.. World.DataHosts];
         Array.ForEach(nodes, node => Ask(node, command));
         World.Run(2_000);
@@ -112,14 +114,54 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output) : ScriptedTestBas
     }
 
     [Fact]
+    public void A_job_that_was_popped_for_a_waiting_worker_reaches_it_after_the_failover()
+    {
+        StartWithLostReply(new(), ["BRPOP", "jobs", "0"], meanwhile: ["LPUSH", "jobs", "first", "second"]);
+        Kill(Master);
+        Assert.Equal(("first", "second"), (AwaitLostReply()[1].Text, Ask(Router, "RPOP", "jobs")));
+    }
+
+    [Fact]
+    public void A_delayed_write_does_not_run_after_it_was_sent_again()
+    {
+        Start(new());
+        AwaitRegistration();
+        var (writer, reply) = (Connect(Router), (string?)null);
+        Assert.Equal("1", Ask(writer, "INCR", "counter"));
+        var ends = LinksOf(Master);
+        Array.ForEach(ends, end => end.Peer.ExtraDelayUs = 1_000_000);
+        writer.Call(["INCR", "counter"], PatienceMs, answer => reply = answer?.Text);
+        World.Run(10);
+
+        // Only the router learns that its connections have ended, as behind a proxy.
+        Array.ForEach(ends, end => end.ShutDownSending());
+        World.Run(3_000);
+        Assert.Equal(("2", "2"), (reply, Ask(writer, "GET", "counter")));
+    }
+
+    [Fact]
+    public void A_replica_that_has_a_write_has_its_result()
+    {
+        Start(new() { Weather = NetworkConditions.Calm with { WindowBytes = 64 * 1024 } });
+        AwaitRegistration();
+        var (master, replicas, reply) = (Master, Replicas, (RespValue?)null);
+        World.Fabric.OpenEnds.Where(end => end.Host == master.Address && replicas.Any(replica => replica.Address == end.Peer.Host)).ToList()
+            .ForEach(end => end.ExtraDelayUs = 50_000);
+        Connect(Router).Call(["EVAL", LongReplyScript, "1", "counter", $"{1 << 20}"], PatienceMs, answer => reply = answer);
+        Await("the write at a replica", () => replicas.Any(replica => Ask(replica, "GET", "counter") == "1"));
+        Kill(master);
+        Await("the reply", () => reply is not null);
+        Assert.Equal((1 << 20, "1"), (reply!.Bytes.Length, Ask(Router, "GET", "counter")));
+    }
+
+    [Fact]
     public void A_reply_of_a_megabyte_is_kept_and_a_larger_one_is_unknown()
     {
-        const string Script = "redis.call('INCR', KEYS[1]) return string.rep('x', ARGV[1])";
-        StartWithLostReply(new(), "EVAL", Script, "1", "counter", $"{1 << 20}");
+        StartWithLostReply(new(), ["EVAL", LongReplyScript, "1", "counter", $"{1 << 20}"]);
         Kill(Master);
         Assert.Equal(1 << 20, AwaitLostReply().Bytes.Length);
 
-        LoseReply(Connect(Router), "EVAL", Script, "1", "counter", $"{3 << 20}");
+        LoseReply(Connect(Router), ["EVAL", LongReplyScript, "1", "counter", $"{3 << 20}"]);
         Assert.StartsWith("UNKNOWNOUTCOME", AwaitLostReply().Text);
         Assert.Equal("2", Ask(Router, "GET", "counter"));
     }
@@ -127,14 +169,14 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output) : ScriptedTestBas
     [Fact]
     public void A_write_stays_unknown_when_its_router_was_away_for_so_long_that_the_shard_has_forgotten_it()
     {
-        var writer = StartWithLostReply(new(), "INCR", "counter");
+        var writer = StartWithLostReply(new(), ["INCR", "counter"]);
         Kill(Master);
         World.Run(70_000);
         Assert.StartsWith("UNKNOWNOUTCOME", AwaitLostReply().Text);
         Assert.Equal("2", Ask(writer, "INCR", "counter"));
 
         World.Run(1_000);
-        LoseReply(writer, "INCR", "counter");
+        LoseReply(writer, ["INCR", "counter"]);
         Assert.Equal("3", AwaitLostReply().Text);
     }
 
@@ -144,7 +186,7 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output) : ScriptedTestBas
         Start(new() { DataTuning = ["replication.backlog-size=16kb"] });
         AwaitRegistration();
         var (client, idle) = (Connect(Router), Used(Replicas[0]));
-        string[] write = ["EVAL", "redis.call('INCR', KEYS[1]) return string.rep('x', 1000000)", "1", "counter"];
+        string[] write = ["EVAL", LongReplyScript, "1", "counter", "1000000"];
         foreach (var leave in (Action[])[() => { }, client.Close, () => Kill(Router)])
         {
             Assert.Equal(1_000_000, Ask(client, write).Length);
@@ -239,25 +281,27 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output) : ScriptedTestBas
     }
 
     /// <summary>Starts a cluster whose router is patient, and loses the reply to a write.</summary>
-    private SimulatedRespClient StartWithLostReply(ClusterOptions options, params string[] write)
+    private SimulatedRespClient StartWithLostReply(ClusterOptions options, string[] write, string[]? meanwhile = null)
     {
         Launch(options);
         Router.Tuning = ["router.park-timeout=2m"];
         AwaitOrder();
         AwaitRegistration();
         var writer = Connect(Router);
-        LoseReply(writer, write);
+        LoseReply(writer, write, meanwhile);
         return writer;
     }
 
     /// <summary>Lets the master execute a write, and cuts the router off from all data nodes before the reply arrives.</summary>
-    private void LoseReply(SimulatedRespClient writer, params string[] write)
+    private void LoseReply(SimulatedRespClient writer, string[] write, string[]? meanwhile = null)
     {
         var (master, reply) = (Master, (RespValue?)null);
         Assert.Equal("OK", Ask(writer, "SET", "probe", "1"));
         Array.ForEach(LinksOf(master), end => end.Stall(durationUs: 1_000_000));
         writer.Call(write, 2 * PatienceMs, answer => reply = answer);
-        World.Run(500);
+        World.Run(200);
+        Ask(master, meanwhile ?? ["PING"]);
+        World.Run(200);
         CutRouterFrom([.. World.DataHosts]);
         BreakLinks(master);
         _lostReply = () => reply;

@@ -19,6 +19,10 @@ internal sealed class FakeReplication : IReplicationControl, IReplicationStream
 
     public int FeatureLevel { get; set; } = FeatureLevels.Initial;
 
+    public long? QuorumGeneration { get; set; }
+
+    public bool LeadsQuorum => QuorumGeneration is not null && !IsReplica;
+
     public long Offset { get; set; }
 
     /// <summary>The offsets that the replicas have acknowledged.</summary>
