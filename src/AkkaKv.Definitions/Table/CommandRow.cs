@@ -57,7 +57,7 @@ public sealed class CommandRow
     /// <summary>Whether running the command has no effect, so that a client that gets no result may simply repeat it.</summary>
     public bool IsPlainRead { get; private set; }
 
-    /// <summary>Whether the command writes keys or runs a script, and has no effect outside the replication stream. A router's master records its result.</summary>
+    /// <summary>Whether the command writes keys or runs a script, and has no effect outside the replication stream, so a router can recover it.</summary>
     public bool HasRecordedResult { get; private set; }
 
     /// <summary>Whether the command is a plain read whose reply depends only on the keys among its arguments.</summary>

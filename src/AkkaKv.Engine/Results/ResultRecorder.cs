@@ -106,7 +106,7 @@ public sealed class ResultRecorder
         }
     }
 
-    /// <summary>Called before writes are appended to the stream. Returns true if they are inside a link's transaction, and so must not open their own.</summary>
+    /// <summary>Called before writes are appended to the stream. Returns true if they are inside a link's transaction, and need no other.</summary>
     internal bool BeginWrite()
     {
         if (_running is null)
@@ -190,7 +190,8 @@ public sealed class ResultRecorder
         }
 
         _open = null;
-        var record = new LinkResultsRecord(link.Registration?.Id ?? 0, link.Id, link.Acknowledged, link.Unrecorded.First, link.Unrecorded.Through(link.LastWrite));
+        ReadOnlySpan<byte> replies = link.Unrecorded.Through(link.LastWrite);
+        var record = new LinkResultsRecord(link.Registration?.Id ?? 0, link.Id, link.Acknowledged, link.Unrecorded.First, replies);
         _engine.Propagation.EndResultTransaction(record);
         _stored.TryApply(record);
         link.Unrecorded.DropThrough(link.LastWrite);

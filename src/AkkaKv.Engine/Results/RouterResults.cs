@@ -135,7 +135,7 @@ internal sealed class RouterResults(CommandEngine engine, StoredResults stored)
     /// <inheritdoc cref="StoredResults.GetRecords"/>
     public List<StreamRecord> GetRecords() => stored.GetRecords();
 
-    /// <summary>Call it before the records of a snapshot are applied. A replica closes all links, because it has skipped the records that closed some.</summary>
+    /// <summary>Call it before a snapshot's records are applied. A replica closes all links, because it has skipped the records that closed some.</summary>
     public void ForgetRecords()
     {
         stored.Clear();

@@ -6,7 +6,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Failover;
 
-/// <summary>A router's clients get no error, no disconnect and no second execution when real masters are killed. MASTER_KILLS sets the number of kills.</summary>
+/// <summary>A router's clients get no error, no disconnect and no second execution when real masters are killed. MASTER_KILLS says how many.</summary>
 public sealed class ExactlyOnceTests
 {
     private const string Script = "redis.call('RPUSH', KEYS[2], 'x') return redis.call('INCR', KEYS[1])";

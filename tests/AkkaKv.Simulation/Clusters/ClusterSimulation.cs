@@ -52,6 +52,7 @@ internal sealed class ClusterSimulation : IDisposable
             SkewMaxMs = options.DateErrorMaxMs + 1,
             Eviction = options.Eviction,
             KeepsAcknowledgedWrites = options.HasQuorum,
+            RecoversReplies = options.HasQuorum,
         };
         Workload = new Workload(options.Workload, target, NetworkOf(ClientHost), Queue, random.Fork(), Trace);
     }

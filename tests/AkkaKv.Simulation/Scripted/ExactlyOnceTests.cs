@@ -204,7 +204,8 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output) : ScriptedTestBas
         Start(new());
         AwaitRegistration();
         var (open, watching, replies) = (Connect(Router), Connect(Router), new RespValue?[2]);
-        Assert.Equal(["OK", "OK", "OK", "QUEUED"], [Ask(open, "SELECT", "1"), Ask(open, "CLIENT", "SETNAME", "me"), Ask(open, "MULTI"), Ask(open, "INCR", "a")]);
+        Assert.Equal(["OK", "OK"], [Ask(open, "SELECT", "1"), Ask(open, "CLIENT", "SETNAME", "me")]);
+        Assert.Equal(["OK", "QUEUED"], [Ask(open, "MULTI"), Ask(open, "INCR", "a")]);
         Assert.Equal(["OK", "OK", "QUEUED"], [Ask(watching, "WATCH", "b"), Ask(watching, "MULTI"), Ask(watching, "INCR", "b")]);
         var master = Master;
         Pause(master);

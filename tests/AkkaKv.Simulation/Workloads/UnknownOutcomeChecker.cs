@@ -36,12 +36,13 @@ internal sealed class UnknownOutcomeChecker(WorkloadContext context)
 
     public void Check(RequestResult result)
     {
-        var key = (result.Server, TagOf(result.Request));
-        if (!result.Request.IsWrite || !context.Target.Routers.Any(router => $"{router.Host}:{router.Port}" == result.Server))
+        if (!context.Target.RecoversReplies || !result.Request.IsWrite
+            || !context.Target.Routers.Any(router => $"{router.Host}:{router.Port}" == result.Server))
         {
             return;
         }
 
+        var key = (result.Server, TagOf(result.Request));
         var isKnown = _acknowledged.TryGetValue(key, out var span) && result.EndedMs - span.LastMs < PauseMaxMs && !context.MayHaveLostSince(span.FirstMs);
         if (isKnown && Math.Min(span.LastMs, result.SentMs) - span.FirstMs >= RegisteredAfterMs && result.Request.Commands.All(HasOnlyRecordedEffects))
         {

@@ -34,6 +34,9 @@ internal sealed record WorkloadClusterDescription
     /// </summary>
     public required bool KeepsAcknowledgedWrites { get; init; }
 
+    /// <summary>Whether routers find out what became of the writes whose replies are lost, as they do with a quorum.</summary>
+    public bool RecoversReplies { get; init; }
+
     public bool MayEvict(bool hasExpiry) =>
         Eviction is EvictionPolicy.AllKeysLru or EvictionPolicy.AllKeysRandom || (hasExpiry && Eviction == EvictionPolicy.VolatileLru);
 }
