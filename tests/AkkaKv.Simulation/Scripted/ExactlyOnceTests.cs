@@ -247,7 +247,9 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output) : ScriptedTestBas
         writer.Call(["INCR", Tag], PatienceMs, answer => reply = answer?.Text);
         World.Run(5);
         Assert.Equal("OK", Ask(source, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", Slot, Slot, "NODE", Ask(Node(4), "CLUSTER", "MYID")));
-        World.Run(400);
+        Await("the handover", () => Call(source, "CLUSTER", "GETSLOTMIGRATIONS")[0].Items.Any(field => field.Text is "failover-paused" or "success"), 1_000);
+        World.Run(300);
+        Assert.StartsWith("MOVED", Ask(Node(4), "GET", Tag));
         Kill(source);
         Await("the reply", () => reply is not null);
         Assert.Equal(("2", "2"), (reply, Ask(writer, "GET", Tag)));
