@@ -2,10 +2,12 @@ using System.Text;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine;
 using AkkaKv.Tests.Commands.Harness;
+using AkkaKv.Tests.Protocol;
 using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Commands;
 
+[Collection(AllocationTestCollection.Name)]
 public sealed class CommandTableTests
 {
     private static readonly CommandTable Table = CommandTable.Default;

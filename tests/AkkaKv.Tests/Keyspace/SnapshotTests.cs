@@ -1,10 +1,12 @@
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Snapshots;
+using AkkaKv.Tests.Protocol;
 using AkkaKv.Tests.Support;
 using static AkkaKv.Tests.Keyspace.TestKeyHelpers;
 
 namespace AkkaKv.Tests.Keyspace;
 
+[Collection(AllocationTestCollection.Name)]
 public sealed class SnapshotTests
 {
     [Theory]

@@ -1,8 +1,10 @@
 using AkkaKv.Replication;
+using AkkaKv.Tests.Protocol;
 using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Replication;
 
+[Collection(AllocationTestCollection.Name)]
 public sealed class ReplicationBufferTests
 {
     private const int Block = ReplicationBuffer.BlockSize;

@@ -2,11 +2,13 @@ using System.Text;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 using AkkaKv.Tests.Commands.Harness;
+using AkkaKv.Tests.Protocol;
 using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Commands.VectorSets;
 
 /// <summary>The commands on vector sets. Replies and errors are those of Redis 8.8, unless a test says otherwise.</summary>
+[Collection(AllocationTestCollection.Name)]
 public sealed class VectorSetCommandTests : IDisposable
 {
     private const string InvalidVector = "ERR invalid vector specification";

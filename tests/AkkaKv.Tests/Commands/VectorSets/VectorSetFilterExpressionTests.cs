@@ -1,11 +1,13 @@
 using System.Text;
 using System.Text.Json;
 using AkkaKv.Commands.Handlers.VectorSets.Filtering;
+using AkkaKv.Tests.Protocol;
 using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Commands.VectorSets;
 
 /// <summary>The language of VSIM's FILTER.</summary>
+[Collection(AllocationTestCollection.Name)]
 public sealed class VectorSetFilterExpressionTests
 {
     private const string Attributes = """

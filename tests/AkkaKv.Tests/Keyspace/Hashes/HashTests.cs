@@ -1,10 +1,12 @@
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Hashes;
+using AkkaKv.Tests.Protocol;
 using AkkaKv.Tests.Support;
 using static AkkaKv.Tests.Keyspace.TestKeyHelpers;
 
 namespace AkkaKv.Tests.Keyspace.Hashes;
 
+[Collection(AllocationTestCollection.Name)]
 public sealed class HashTests
 {
     [Theory]

@@ -1,11 +1,13 @@
 using System.Text;
 using AkkaKv.Modules.Vectors;
 using AkkaKv.Modules.VectorSets;
+using AkkaKv.Tests.Protocol;
 using AkkaKv.Tests.Support;
 using static AkkaKv.Tests.Keyspace.VectorSets.SampleVectorSet;
 
 namespace AkkaKv.Tests.Keyspace.VectorSets;
 
+[Collection(AllocationTestCollection.Name)]
 public sealed class VectorGraphTests
 {
     private static readonly VectorSetParameters Shape = new(32, Quantization.Q8, M: 8);

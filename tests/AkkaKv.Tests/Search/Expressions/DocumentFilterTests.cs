@@ -1,11 +1,13 @@
 using AkkaKv.Search.Expressions;
 using AkkaKv.Search.Schema;
 using AkkaKv.Tests.Commands.Harness;
+using AkkaKv.Tests.Protocol;
 using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Search.Expressions;
 
 /// <summary>Tests the FILTER option of FT.CREATE.</summary>
+[Collection(AllocationTestCollection.Name)]
 public sealed class DocumentFilterTests : IDisposable
 {
     private readonly TestNode _node = new();

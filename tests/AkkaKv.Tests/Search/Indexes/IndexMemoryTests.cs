@@ -4,11 +4,13 @@ using AkkaKv.Keyspace.Memory;
 using AkkaKv.Search.Indexes;
 using AkkaKv.Search.Matching;
 using AkkaKv.Tests.Keyspace;
+using AkkaKv.Tests.Protocol;
 using AkkaKv.Tests.Support;
 using static AkkaKv.Tests.Search.Indexes.IndexedStoreFixture;
 
 namespace AkkaKv.Tests.Search.Indexes;
 
+[Collection(AllocationTestCollection.Name)]
 public sealed class IndexMemoryTests
 {
     [Theory]

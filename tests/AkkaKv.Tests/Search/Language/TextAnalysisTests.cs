@@ -3,10 +3,12 @@ using System.Text.RegularExpressions;
 using AkkaKv.Search.Queries;
 using AkkaKv.Search.Schema;
 using AkkaKv.Search.Text;
+using AkkaKv.Tests.Protocol;
 using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Search.Language;
 
+[Collection(AllocationTestCollection.Name)]
 public sealed class TextAnalysisTests
 {
     [Theory]

@@ -1,11 +1,13 @@
 using AkkaKv.Keyspace.Memory;
 using AkkaKv.Search.Schema;
 using AkkaKv.Tests.Keyspace;
+using AkkaKv.Tests.Protocol;
 using AkkaKv.Tests.Support;
 using static AkkaKv.Tests.Search.Vectors.SampleVectorField;
 
 namespace AkkaKv.Tests.Search.Vectors;
 
+[Collection(AllocationTestCollection.Name)]
 public sealed class VectorIndexTests
 {
     [Fact]
