@@ -21,18 +21,21 @@ internal sealed class RouterResults(CommandEngine engine, StoredResults stored)
     /// <summary>Whether the shard records results at all.</summary>
     public bool IsOn => engine.Replication is { QuorumGeneration: not null, FeatureLevel: >= FeatureLevels.RequestResults };
 
+    /// <summary>A master that has lost its disk returns as a spare, at the address that routers still use. Only its successor knows the results.</summary>
+    private bool IsSpare => engine.Cluster is { ShardName.Length: 0 };
+
     /// <summary>Whether a request asks what became of a link's requests, and so must wait for a new master as a read does.</summary>
     public static bool IsQuestion(ClientSession session, in RequestArguments request) =>
         session.Link is not null && request.Count == 5 && request[2].SequenceEqual("OUTCOME"u8) && request[1].SequenceEqual("ROUTED"u8);
 
     /// <summary>Whether this node may write records now. With a quorum it then has the result of every write that can survive.</summary>
     public bool MayRecord(long nowMs) => engine.ExpiresKeys(nowMs) && engine.MaySendToReplicas && engine.Shard is { Refusal: null, WriteRefusal: null }
-        && engine.Replication is { QuorumGeneration: null } or { LeadsQuorum: true };
+        && engine.Replication is { QuorumGeneration: null } or { LeadsQuorum: true } && !IsSpare;
 
-    /// <summary>Makes a trusted router's connection a link, if the shard has a quorum.</summary>
+    /// <summary>Makes a trusted router's connection a link, if the shard has or may have a quorum.</summary>
     public void Open(ClientSession session, long id)
     {
-        if (engine.Replication.QuorumGeneration is not null && session.Link is null)
+        if ((engine.Replication.QuorumGeneration is not null || IsSpare) && session.Link is null)
         {
             _links.Add(id, session.Link = new RouterLink(id, session, stored));
         }

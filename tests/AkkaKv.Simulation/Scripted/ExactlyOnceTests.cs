@@ -86,6 +86,27 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output) : ScriptedTestBas
     }
 
     [Fact]
+    public void A_master_that_returns_as_a_spare_is_not_taken_for_one_that_has_lost_the_results()
+    {
+        Launch(new() { Layout = DataNodeLayout.FoundShards, Shards = 1 });
+        Router.Tuning = ["router.park-timeout=2m"];
+        AwaitOrder();
+        AwaitRegistration();
+        _clients = new ExactlyOnceClients(World.Queue, () => Connect(Router), Tag);
+        AwaitProgress();
+        var master = MasterOf("shard1");
+        SimulatedHost[] sentinels = [.. World.SentinelHosts];
+        Hurry();
+        Kill([master, .. sentinels]);
+        master.Wipe();
+        Restart(master);
+        World.Run(3_000);
+
+        Restart(sentinels);
+        AwaitProgress();
+    }
+
+    [Fact]
     public void A_master_that_got_the_results_with_a_snapshot_knows_them()
     {
         var writer = StartWithLostReply(new(), ["INCR", "counter"]);
