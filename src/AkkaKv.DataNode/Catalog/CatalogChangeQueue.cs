@@ -1,6 +1,8 @@
+using System.Text;
 using AkkaKv.Cluster.Catalog;
 using AkkaKv.Definitions;
 using AkkaKv.Engine.Catalog;
+using AkkaKv.Engine.Host;
 using AkkaKv.Platform;
 
 namespace AkkaKv.DataNode.Catalog;
@@ -10,6 +12,11 @@ internal interface ICatalogChangeSource
 {
     /// <summary>Whether anyone still waits for the outcome.</summary>
     bool IsWanted { get; }
+
+    /// <summary>
+    /// Whether another node may be the master by now. A router may then have repeated the request there, and this copy could undo a later change.
+    /// </summary>
+    MasterWritePermission Permission => MasterWritePermission.Granted;
 
     /// <summary>The entries to write on top of the present catalog. Empty if there is nothing to change.</summary>
     List<(CatalogWrite Write, CatalogOrigin Origin)> Plan();
@@ -153,7 +160,12 @@ internal sealed class CatalogChangeQueue(LocalCatalog local, IRandomSource rando
                 _stage = Stage.Checking;
                 beginCheck();
             }
-            else if (_stage == Stage.Checking && local.Current is { } catalog && check().Confirms(catalog.Version))
+            else if (_stage == Stage.Checking && First.Permission == MasterWritePermission.Refused)
+            {
+                Finish(isAgreed: false, Encoding.ASCII.GetString(CommonErrorReplies.ReadOnly));
+            }
+            else if (_stage == Stage.Checking && First.Permission == MasterWritePermission.Granted && local.Current is { } catalog
+                && check().Confirms(catalog.Version))
             {
                 Propose(catalog, check(), now);
             }

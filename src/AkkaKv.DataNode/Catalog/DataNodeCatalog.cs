@@ -7,6 +7,7 @@ using AkkaKv.DataNode.Saving;
 using AkkaKv.DataNode.Upgrade;
 using AkkaKv.Engine;
 using AkkaKv.Engine.Catalog;
+using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Node.Identity;
 using AkkaKv.Node.LifeCycle;
@@ -185,7 +186,7 @@ internal sealed class DataNodeCatalog : ICatalogHost
     public void Submit(BlockedOnCatalog request)
     {
         TakeImports();
-        _changes.Add(new ClientChange(Requests, request), Requests.IsOn ? Now : Now + FormingMs);
+        _changes.Add(new ClientChange(this, request), Requests.IsOn ? Now : Now + FormingMs);
         _context.Later(0, Advance);
     }
 
@@ -343,15 +344,19 @@ internal sealed class DataNodeCatalog : ICatalogHost
 
     private void Send(CatalogEnvelope message) => _context.Shell.Announcer.Post(new CatalogMessage(message));
 
-    private sealed class ClientChange(CatalogRequests requests, BlockedOnCatalog wait) : ICatalogChangeSource
+    private sealed class ClientChange(DataNodeCatalog node, BlockedOnCatalog wait) : ICatalogChangeSource
     {
         public bool IsWanted => ReferenceEquals(wait.Session.Blocked, wait);
 
-        public List<(CatalogWrite Write, CatalogOrigin Origin)> Plan() => [.. requests.Plan(wait).Select(write => (write, CatalogOrigin.Command))];
+        public MasterWritePermission Permission =>
+            node._engine.Replication.IsReplica ? MasterWritePermission.Refused
+            : node.IsIsolated ? MasterWritePermission.Awaited : MasterWritePermission.Granted;
+
+        public List<(CatalogWrite Write, CatalogOrigin Origin)> Plan() => [.. node.Requests.Plan(wait).Select(write => (write, CatalogOrigin.Command))];
 
         public bool Finish(bool isAgreed, string? error)
         {
-            requests.Resume(wait, isAgreed, error);
+            node.Requests.Resume(wait, isAgreed, error);
             return isAgreed;
         }
     }

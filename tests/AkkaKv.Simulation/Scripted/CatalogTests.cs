@@ -343,6 +343,26 @@ public sealed class CatalogTests(ITestOutputHelper output) : CatalogTestBase(out
     }
 
     [Fact]
+    public void A_former_master_does_not_propose_a_change_that_has_waited_at_it()
+    {
+        StartWithCatalog(new() { DownAfterMs = 500 });
+        var master = Master;
+        var routed = Connect(master);
+        Assert.Equal("OK", Ask(routed, "CLIENT", "ROUTED", "12345"));
+        var cut = Cut(master, World.SentinelHosts);
+        RespValue? reply = null;
+        routed.Call(["ACL", "SETUSER", "app", "on", ">secret"], PatienceMs, answer => reply = answer);
+        Await("the failover", () => Master != master);
+        Order(Router, "ACL SETUSER app on >secret", "ACL DELUSER app");
+
+        World.Fabric.Remove(cut);
+        World.Run(10_000);
+
+        Assert.False(reply is { IsError: false });
+        Assert.All(World.DataHosts, node => Assert.False(Accepts(node, "app", "secret")));
+    }
+
+    [Fact]
     public void A_refused_list_of_quorum_members_leaves_the_other_settings_of_its_command_alone()
     {
         StartWithCatalog(new());
