@@ -20,6 +20,23 @@ public sealed class RequestBatch
     /// <summary>The number of complete requests in the batch.</summary>
     public int Count { get; private set; }
 
+    /// <summary>Whether a request has no <see cref="RequestArguments.Raw"/> bytes, as an inline command.</summary>
+    public bool HasInline
+    {
+        get
+        {
+            foreach (ref readonly RequestBufferRange request in _requests.AsSpan(0, Count))
+            {
+                if (request.RawLength == 0)
+                {
+                    return true;
+                }
+            }
+
+            return false;
+        }
+    }
+
     /// <summary>The request at <paramref name="index"/>, in the order of arrival.</summary>
     public RequestArguments this[int index]
     {

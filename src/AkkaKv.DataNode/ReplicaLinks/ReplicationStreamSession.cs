@@ -1,4 +1,3 @@
-using System.Buffers;
 using AkkaKv.DataNode.Durability;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Results;
@@ -17,7 +16,7 @@ namespace AkkaKv.DataNode.ReplicaLinks;
 internal sealed class ReplicationStreamSession(
     ReplicationContext context, ReplicationHistory history, ShardQuorum quorum, ConfirmableOffsets offsets, Action<string> giveUp) : ISessionHost
 {
-    private readonly ArrayBufferWriter<byte> _openTransaction = new();
+    private readonly SplitTransactionBuffer _split = new();
     private readonly FailedReplicatedCommandCounter _failed = new(context);
 
     private ClientSession? _session;
@@ -67,7 +66,7 @@ internal sealed class ReplicationStreamSession(
     public void End()
     {
         _lastDatabase = Database;
-        _openTransaction.ResetWrittenCount();
+        _split.Clear();
         if (_session is not null)
         {
             context.Engine.Disconnect(_session);
@@ -89,40 +88,26 @@ internal sealed class ReplicationStreamSession(
 
         commands.AckRequestedAt = -1;
         var batch = commands.Connection.Commands;
-        _lookAheadAt = 0;
-        for (var index = 0; index < batch.Count; index++)
+        if (batch.HasInline)
         {
-            var request = batch[index];
-            if (request.Raw.IsEmpty)
+            giveUp("the master's stream contains an inline command");
+            return false;
+        }
+
+        _lookAheadAt = 0;
+        for (int first = 0, last; first < batch.Count; first = last + 1)
+        {
+            last = _split.IsEmpty && !SplitTransactionBuffer.IsMulti(batch[first]) ? first : SplitTransactionBuffer.FindEnd(batch, first);
+            if (last < 0)
             {
-                giveUp("the master's stream contains an inline command");
-                return false;
+                _split.Add(batch, first, batch.Count - 1);
+                break;
             }
 
-            if (ReplicatedResultTransaction.TryBegin(context.Engine, session, batch, index) is var exec and >= 0)
-            {
-                if (!TryExecuteUnqueued(session, batch, index, exec, nowMs))
-                {
-                    return false;
-                }
-
-                index = exec;
-                continue;
-            }
-
-            if (!TryExecute(session, batch, index, nowMs, follows: index > 0))
+            if (!(_split.IsEmpty ? TryApply(session, commands, batch, first, last, nowMs) : TryApplySplit(session, commands, last, nowMs)))
             {
                 return false;
             }
-
-            if (_ackRequested)
-            {
-                commands.AckRequestedAt = history.Offset;
-                offsets.AckRequested(history.Offset);
-            }
-
-            Pass(request.Raw, session.Transaction is not null);
-            quorum.ApplyPendingMark();
         }
 
         commands.Offset = history.Offset;
@@ -147,69 +132,87 @@ internal sealed class ReplicationStreamSession(
 
     void ISessionHost.Close(string reason) => giveUp(reason);
 
-    private bool TryExecute(ClientSession session, RequestBatch batch, int index, long nowMs, bool follows)
+    /// <summary>Applies the transaction that began in an earlier batch, and ends at <paramref name="last"/> of this one.</summary>
+    private bool TryApplySplit(ClientSession session, MasterCommandBatch commands, int last, long nowMs)
     {
-        if (index >= _lookAheadAt)
+        _split.Add(commands.Connection.Commands, first: 0, last);
+        var whole = _split.Parse();
+        var isApplied = TryApply(session, commands, whole, first: 0, whole.Count - 1, nowMs);
+        _split.Clear();
+        _lookAheadAt = 0;
+        return isApplied;
+    }
+
+    /// <summary>Executes one command or one whole transaction, and appends it to this node's stream.</summary>
+    private bool TryApply(ClientSession session, MasterCommandBatch commands, RequestBatch batch, int first, int last, long nowMs)
+    {
+        var isExecuted = last > first && ReplicatedResultTransaction.TryBegin(context.Engine, batch[last - 1], batch[last])
+            ? TryExecuteUnqueued(session, batch, first, last, nowMs)
+            : TryExecute(session, batch, first, last, nowMs);
+        if (!isExecuted)
         {
-            _lookAheadAt = context.Engine.LookAhead(session, batch, index);
+            return false;
         }
 
-        _ackRequested = false;
-        _isExecuting = true;
-        var errors = session.Reply.ErrorCount;
-        context.Engine.Execute(session, batch[index], nowMs, follows);
-        _isExecuting = false;
-        if (session.Reply.ErrorCount != errors)
+        if (_ackRequested)
         {
-            _failed.Add(batch[index], session.Reply, nowMs);
+            commands.AckRequestedAt = history.Offset;
+            offsets.AckRequested(history.Offset);
         }
 
-        return !session.IsClosing && session == _session && !_hasDiverged;
+        for (var index = first; index <= last; index++)
+        {
+            history.Buffer.Append(batch[index].Raw);
+        }
+
+        quorum.ApplyPendingMark();
+        return true;
+    }
+
+    private bool TryExecute(ClientSession session, RequestBatch batch, int first, int last, long nowMs)
+    {
+        for (var index = first; index <= last; index++)
+        {
+            if (index >= _lookAheadAt)
+            {
+                _lookAheadAt = context.Engine.LookAhead(session, batch, index);
+            }
+
+            _ackRequested = false;
+            _isExecuting = true;
+            var (request, errors) = (batch[index], session.Reply.ErrorCount);
+            context.Engine.Execute(session, request, nowMs, follows: index > 0 && (index > first || first == last));
+            _isExecuting = false;
+            if (session.Reply.ErrorCount != errors)
+            {
+                _failed.Add(request, session.Reply, nowMs);
+            }
+
+            if (session.IsClosing || session != _session || _hasDiverged)
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 
     /// <summary>Executes a <see cref="ReplicatedResultTransaction"/>, given the indexes of its MULTI and its EXEC.</summary>
     private bool TryExecuteUnqueued(ClientSession session, RequestBatch batch, int multi, int exec, long nowMs)
     {
-        var next = multi + 1;
+        var isExecuted = false;
         try
         {
-            while (next < exec && TryExecute(session, batch, next, nowMs, follows: next > 1))
-            {
-                next++;
-            }
+            return isExecuted = TryExecute(session, batch, multi + 1, exec - 1, nowMs);
         }
         finally
         {
             ReplicatedResultTransaction.End(context.Engine);
-            if (next < exec && !_hasDiverged)
+            if (!isExecuted && !_hasDiverged)
             {
                 // A partial resynchronisation would repeat the commands that have run.
                 context.Engine.Replication.Diverged();
             }
         }
-
-        for (var index = multi; index <= exec && next == exec; index++)
-        {
-            history.Buffer.Append(batch[index].Raw);
-        }
-
-        return next == exec;
-    }
-
-    private void Pass(ReadOnlySpan<byte> raw, bool insideTransaction)
-    {
-        if (insideTransaction)
-        {
-            _openTransaction.Write(raw);
-            return;
-        }
-
-        if (_openTransaction.WrittenCount > 0)
-        {
-            history.Buffer.Append(_openTransaction.WrittenSpan);
-            _openTransaction.ResetWrittenCount();
-        }
-
-        history.Buffer.Append(raw);
     }
 }

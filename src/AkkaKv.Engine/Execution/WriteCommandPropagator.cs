@@ -43,6 +43,7 @@ public sealed class WriteCommandPropagator
     private int _selected = -1;
     private PropagationMode _mode;
     private bool _grouping;
+    private bool _isInReplicatedTransaction;
     private bool _sendsSeparately;
     private bool _isAdding;
 
@@ -79,7 +80,7 @@ public sealed class WriteCommandPropagator
     /// <summary>
     /// Whether the commands of a transaction or script are still being collected, so that their changes are not in the replication stream yet.
     /// </summary>
-    public bool IsInGroup => _grouping;
+    public bool IsInGroup => _grouping || _isInReplicatedTransaction;
 
     /// <summary>Whether the changes of all finished commands are in the replication stream.</summary>
     internal bool IsFlushed => !_grouping && _pendingCount == 0;
@@ -246,6 +247,26 @@ public sealed class WriteCommandPropagator
         _stream.EndOfCommand();
     }
 
+    /// <summary>At a replica, opens a transaction in the append-only file, into which the following commands go without being collected first.</summary>
+    internal void BeginReplicatedTransaction()
+    {
+        _isInReplicatedTransaction = HasStreamConsumers;
+        if (_isInReplicatedTransaction)
+        {
+            BeginResultTransaction();
+        }
+    }
+
+    internal void EndReplicatedTransaction()
+    {
+        if (_isInReplicatedTransaction)
+        {
+            _isInReplicatedTransaction = false;
+            _stream.Append("*1\r\n$4\r\nEXEC\r\n"u8);
+            _stream.EndOfCommand();
+        }
+    }
+
     /// <summary>Propagates a finished command as needed; <paramref name="changed"/> says whether it changed data.</summary>
     internal void EndCommand(CommandRow row, in RequestArguments request, int database, bool changed)
     {
@@ -273,7 +294,7 @@ public sealed class WriteCommandPropagator
             }
 
             AppendAndClear(_scratch);
-            bool isWrapped = _recorder.BeginWrite();
+            bool isWrapped = _isInReplicatedTransaction || _recorder.BeginWrite();
             if (request.Raw.IsEmpty || !otherName.IsEmpty)
             {
                 AppendInPieces(request, otherName);
@@ -313,7 +334,7 @@ public sealed class WriteCommandPropagator
         }
 
         AppendAndClear(_scratch);
-        bool isWrapped = _recorder.BeginWrite();
+        bool isWrapped = _isInReplicatedTransaction || _recorder.BeginWrite();
         bool several = _pendingCount > 1 && !_sendsSeparately && !isWrapped;
         if (several)
         {
@@ -393,7 +414,7 @@ public sealed class WriteCommandPropagator
     private void AppendToReplicas(in RequestArguments request, ReadOnlySpan<byte> otherName)
     {
         AppendAndClear(_scratch);
-        bool isWrapped = _recorder.BeginNotice();
+        bool isWrapped = _isInReplicatedTransaction || _recorder.BeginNotice();
         Write(_scratch, request, otherName);
         foreach (ReadOnlyMemory<byte> segment in _scratch)
         {

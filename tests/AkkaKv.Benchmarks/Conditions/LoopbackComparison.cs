@@ -3,7 +3,7 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Conditions;
 
-/// <summary>Compares the rates of two builds' clusters on loopback. They take many short turns, so that the machine's changes of speed affect both.</summary>
+/// <summary>Compares two builds' clusters on loopback. They take many short turns, so that the machine's changes of speed affect both.</summary>
 /// <remarks>Each round has new clusters, because two processes of one build differ too: the runtime compiles each by its own profile.</remarks>
 internal sealed class LoopbackComparison(ConditionBenchmarkOptions options)
 {
@@ -29,8 +29,9 @@ internal sealed class LoopbackComparison(ConditionBenchmarkOptions options)
         foreach (var row in Enumerable.Range(0, options.Rounds).SelectMany(_ => MeasureRound()).GroupBy(turn => (turn.Load, turn.Server)))
         {
             MarkdownTable.Row($"{row.Key.Load} with a quorum (control: the other build)", row.Key.Server,
-                $"{row.Average(turn => turn.Before):N0} a second", $"{row.Average(turn => turn.Ours):N0} a second",
-                $"{MedianWithConfidenceInterval.Of(row.Select(turn => turn.Ours / turn.Before))} times");
+                $"{row.Average(turn => turn.Before.Rate):N0} a second", $"{row.Average(turn => turn.Ours.Rate):N0} a second",
+                $"{MedianWithConfidenceInterval.Of(row.Select(turn => turn.Ours.Rate / turn.Before.Rate))} times; data nodes' processor time "
+                + $"{row.Sum(turn => turn.Ours.Microseconds) / row.Sum(turn => turn.Before.Microseconds):F2} times");
         }
     }
 
@@ -38,11 +39,13 @@ internal sealed class LoopbackComparison(ConditionBenchmarkOptions options)
     {
         using var ours = new LocalClusterProcesses(options.AkkaKvProgram, options.BasePort);
         using var before = new LocalClusterProcesses(options.Before, options.BasePort + LocalClusterProcesses.ShardOffset);
-        return [.. Measure("AkkaKv", ours.MasterPort(0), before.MasterPort(0)), .. Measure("AkkaKv, router", ours.RouterPort, before.RouterPort)];
+        return [.. Measure("AkkaKv", ours, before, cluster => cluster.MasterPort(0)), .. Measure("AkkaKv, router", ours, before, cluster => cluster.RouterPort)];
     }
 
-    private IEnumerable<TurnRates> Measure(string server, int port, int portBefore)
+    private IEnumerable<TurnRates> Measure(
+        string server, LocalClusterProcesses ourCluster, LocalClusterProcesses clusterBefore, Func<LocalClusterProcesses, int> portOf)
     {
+        var (port, portBefore) = (portOf(ourCluster), portOf(clusterBefore));
         foreach (var one in (int[])[port, portBefore])
         {
             Polling.UntilAccepted(one, "SET ready 1");
@@ -59,10 +62,23 @@ internal sealed class LoopbackComparison(ConditionBenchmarkOptions options)
             warmUp = TimeSpan.FromMilliseconds(options.Size(1_000));
             for (var turn = 0; turn < TurnsPerRound; turn++)
             {
-                yield return new TurnRates($"{request[..3]} -c {clients} -P {pipeline}", server, before.Run(batch, Turn).Rate, ours.Run(batch, Turn).Rate);
+                yield return new TurnRates(
+                    $"{request[..3]} -c {clients} -P {pipeline}", server, TakeTurn(clusterBefore, before, batch), TakeTurn(ourCluster, ours, batch));
             }
         }
     }
 
-    private sealed record TurnRates(string Load, string Server, double Before, double Ours);
+    private static TurnResult TakeTurn(LocalClusterProcesses cluster, LoadGenerator load, RequestBatch batch)
+    {
+        var timeBefore = DataNodeTime();
+        var result = load.Run(batch, Turn);
+        return new TurnResult(result.Rate, (DataNodeTime() - timeBefore).TotalMicroseconds / result.Requests);
+
+        TimeSpan DataNodeTime() => cluster.ProcessorTime("master") + cluster.ProcessorTime("replica");
+    }
+
+    /// <summary>Requests a second, and the processor time of the three data nodes for one request.</summary>
+    private sealed record TurnResult(double Rate, double Microseconds);
+
+    private sealed record TurnRates(string Load, string Server, TurnResult Before, TurnResult Ours);
 }
