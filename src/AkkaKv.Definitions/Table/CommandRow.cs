@@ -57,8 +57,11 @@ public sealed class CommandRow
     /// <summary>Whether running the command has no effect, so that a client that gets no result may simply repeat it.</summary>
     public bool IsPlainRead { get; private set; }
 
-    /// <summary>Whether the command writes keys or runs a script, and has no effect outside the replication stream, so a router can recover it.</summary>
+    /// <summary>Whether the command writes data or runs a script, and has not run unless the replication stream says so. A router can recover it.</summary>
     public bool HasRecordedResult { get; private set; }
+
+    /// <summary>Whether the command is PUBLISH or SPUBLISH.</summary>
+    public bool Publishes { get; private set; }
 
     /// <summary>Whether the command is a plain read whose reply depends only on the keys among its arguments.</summary>
     internal bool ReadsOnlyItsKeys { get; private set; }
@@ -217,8 +220,12 @@ public sealed class CommandRow
         IsPlainRead = (Has(CommandFlags.ReadOnly) && parent?.Name != "ft.cursor") || showsData || FullName is "ping" or "echo" or "time" or "info";
         ReadsOnlyItsKeys = IsPlainRead && !Has(CommandFlags.RunsScript) && Keys.Count > 0
             && Keys.All(spec => spec.Begin is not KeyStartUnknown && !spec.Flags.Contains("not_key", StringComparison.Ordinal));
-        HasRecordedResult = !Has(CommandFlags.Admin) && !ChangesCatalog && Name != "migrate"
-            && (Has(CommandFlags.RunsScript) || (Has(CommandFlags.Write) && Keys.Count > 0) || Name is "pfcount" or "swapdb");
+
+        // A flush drops the catalog's indexes before it runs, which its repetition would do just the same.
+        HasRecordedResult = FullName is "flushall" or "flushdb" or "swapdb" or "script|flush" or "pfcount"
+            || (!Has(CommandFlags.Admin) && !ChangesCatalog && Name != "migrate"
+                && (Has(CommandFlags.RunsScript) || (Has(CommandFlags.Write) && Keys.Count > 0)));
+        Publishes = Routing?.Action == RouterAction.Publish;
         SingleKeyPosition = Keys is [{ Begin: KeyStartAtPosition first, Find: KeyArgumentRange { Last: 0 } }] && (Arity >= 0 ? Arity : -Arity) > first.Position
             ? first.Position
             : 0;

@@ -94,10 +94,15 @@ public sealed class ResultRecorder
     {
         EndFailedCommand();
         RouterLink? link = session.Link;
-        _mustEnd = row.Has(CommandFlags.RunsScript) || !(row.HasRecordedResult || row.ReadsOnlyItsKeys);
+        _mustEnd = row.Has(CommandFlags.RunsScript) || row.ChangesCatalog || !(row.HasRecordedResult || row.ReadsOnlyItsKeys);
         if (_mustEnd || _open != link)
         {
             EndTransaction();
+        }
+
+        if (row.Publishes && link is { RegistrationId: not 0 })
+        {
+            RecordEarlierReplies(link);
         }
 
         if (link is { RegistrationId: not 0 } && (row.HasRecordedResult || row == _engine.ExecRow) && IsRegistered(link) && !_engine.Replication.IsReplica)
@@ -159,6 +164,21 @@ public sealed class ResultRecorder
 
     private bool IsRegistered(RouterLink link) =>
         link.Registration is { IsRemoved: false } || (link.Registration = _stored.Find(link.RegistrationId)) is not null;
+
+    /// <summary>
+    /// Records the replies before a publication, which needs no result itself. A request that was repeated later could see what a subscriber has done since.
+    /// </summary>
+    private void RecordEarlierReplies(RouterLink link)
+    {
+        if (link.Unrecorded.Count > 0 && link.Unrecorded.Last > link.LastPublication && IsRegistered(link) && _engine.MaySendToReplicas)
+        {
+            (_open, link.LastWrite) = (link, link.Unrecorded.Last);
+            _engine.Propagation.BeginResultTransaction();
+            EndTransaction();
+        }
+
+        link.LastPublication = link.Number;
+    }
 
     private void KeepReply(RouterLink link, long length)
     {

@@ -27,6 +27,9 @@ public sealed class RouterLink
     /// <summary>The number of the last request that has changed something.</summary>
     internal long LastWrite { get; set; }
 
+    /// <summary>The number of the last PUBLISH or SPUBLISH outside a transaction.</summary>
+    internal long LastPublication { get; set; }
+
     /// <summary>The router has the replies up to this request.</summary>
     internal long Acknowledged { get; set; }
 

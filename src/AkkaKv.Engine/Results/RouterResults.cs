@@ -15,18 +15,27 @@ internal sealed class RouterResults(CommandEngine engine, StoredResults stored)
 
     private readonly Dictionary<long, RouterLink> _links = [];
     private readonly List<StreamRecord> _due = [];
+    private bool? _coversRenamedCommands;
 
     public long Bytes => stored.Bytes;
 
     /// <summary>Whether the shard records results at all.</summary>
     public bool IsOn => engine.Replication is { QuorumGeneration: not null, FeatureLevel: >= FeatureLevels.RequestResults };
 
+    /// <summary>Whether each command that has another name here only reads, or has a recorded result. A router knows only the original names.</summary>
+    public bool CoversRenamedCommands => _coversRenamedCommands ??= engine.Settings.Commands.Rows
+        .All(row => row.HasRecordedResult || row.IsPlainRead || engine.Settings.Commands.Find(row.NameBytes.Span) == row);
+
     /// <summary>A master that has lost its disk returns as a spare, at the address that routers still use. Only its successor knows the results.</summary>
     private bool IsSpare => engine.Cluster is { ShardName.Length: 0 };
 
-    /// <summary>Whether a request asks what became of a link's requests, and so must wait for a new master as a read does.</summary>
+    /// <summary>Whether this node has proved that it has every acknowledged write, or that a loss was accepted.</summary>
+    public bool LeadsQuorum => engine.Replication.LeadsQuorum;
+
+    /// <summary>Whether a request asks about a registration or a link's requests, and so must wait for a new master as a read does.</summary>
     public static bool IsQuestion(ClientSession session, in RequestArguments request) =>
-        session.Link is not null && request.Count == 5 && request[2].SequenceEqual("OUTCOME"u8) && request[1].SequenceEqual("ROUTED"u8);
+        session.Link is not null && request.Count >= 4 && request[1].SequenceEqual("ROUTED"u8)
+        && (request[2].SequenceEqual("OUTCOME"u8) || request[2].SequenceEqual("REGISTER"u8));
 
     /// <summary>Whether this node may write records now. With a quorum it then has the result of every write that can survive.</summary>
     public bool MayRecord(long nowMs) => engine.ExpiresKeys(nowMs) && engine.MaySendToReplicas && engine.Shard is { Refusal: null, WriteRefusal: null }

@@ -28,7 +28,12 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
 
     /// <summary>The connection of the client's last write to this shard.</summary>
     private MasterConnection? _writtenOn;
-    private bool _hasWritesElsewhere;
+
+    /// <summary>The router's registration when that write was answered; 0 if it had none.</summary>
+    private long _writtenUnder;
+
+    /// <summary>The same for the first master that has answered writes and was then replaced; null if there is none.</summary>
+    private long? _writtenElsewhereUnder;
     private long _readsSinceHeld;
 
     public RoutedClient Client => client;
@@ -185,25 +190,26 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
     /// <summary>Records that a master has executed a write, which a later WAIT must cover.</summary>
     public void OnWritten(MasterConnection connection)
     {
-        if (connection == _writtenOn)
+        if (connection != _writtenOn)
         {
-            return;
+            NoteMaster(connection);
+            _writtenOn = connection;
         }
 
-        _hasWritesElsewhere |= _writtenOn is not null && !IsSameMaster(_writtenOn, connection);
-        _writtenOn = connection;
+        _writtenUnder = connection.Link is not { } link ? 0 : connection.IsUsable ? shard.Registration.Id : link.Registration;
     }
 
     /// <summary>
-    /// Whether the master on this connection has executed all of the client's writes to the shard. If some writes went to a previous master, returns false once
-    /// and stops tracking those writes.
+    /// Whether the master on this connection has all of the client's writes to the shard. It has those of previous masters if it knows the registration of
+    /// that time, because a majority had them and no loss was accepted since. Otherwise this returns false once, and stops tracking those writes.
     /// </summary>
     public bool ConfirmHasAllWrites(MasterConnection connection)
     {
-        var vouches = !_hasWritesElsewhere && (_writtenOn is null || IsSameMaster(_writtenOn, connection));
+        NoteMaster(connection);
+        var vouches = _writtenElsewhereUnder is not { } registration || shard.Registration.IsConfirmed(registration, connection);
         if (!vouches)
         {
-            (_hasWritesElsewhere, _writtenOn) = (false, null);
+            (_writtenElsewhereUnder, _writtenOn) = (null, null);
         }
 
         return vouches;
@@ -284,6 +290,9 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
     }
 
     private static bool IsSameMaster(MasterConnection a, MasterConnection b) => a == b || (a.IsTrusted && a.RunId == b.RunId && a.Address == b.Address);
+
+    private void NoteMaster(MasterConnection connection) =>
+        _writtenElsewhereUnder ??= _writtenOn is null || IsSameMaster(_writtenOn, connection) ? null : _writtenUnder;
 
     /// <summary>
     /// Reads follow the client's writes on their connection, but only until those are answered. Otherwise a client that always has a read in flight would stay

@@ -64,7 +64,7 @@ internal sealed class ClientTransactionState(RoutedClient client)
 
         open.Slot = request.Slot >= 0 ? request.Slot : open.Slot;
         open.Effects |= request.Command.MayWrite ? request.Command.Repeat.EffectsOf(arguments) : RequestRetrySafety.Reads;
-        open.HasUnrecordedEffects |= request.Command is { MayWrite: true, Row: not { HasRecordedResult: true }, Action: not RouterAction.Publish };
+        open.HasUnrecordedEffects |= request.Command.HasUnrecordedEffects;
         if (request.Command.ChangesState)
         {
             (open.StateChanges ??= []).Add((open.CommandCount, new OwnedRequestArguments(arguments)));

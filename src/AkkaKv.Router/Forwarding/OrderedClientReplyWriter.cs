@@ -259,8 +259,9 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
             return;
         }
 
-        // A master that loses its quorum may fail reads together with the writes before them. The next master can answer the reads.
-        if (RouterErrors.IsUnconfirmed(reply) && !request.Blocks && !RequestRetryHandler.MayWrite(request))
+        // A master that loses its quorum may fail reads together with the writes before them. The next master can answer the reads, and WAIT.
+        if (RouterErrors.IsUnconfirmed(reply) && !RequestRetryHandler.MayWrite(request)
+            && (!request.Blocks || (request.Command.Rule.To == RoutingTarget.WrittenShards && connection.Shard.Registration.Id != 0)))
         {
             Queue.ClearReply(request);
             Queue.AddReply(request, RouterErrors.ReadUnanswered.Reply);

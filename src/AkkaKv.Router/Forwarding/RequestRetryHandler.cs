@@ -34,10 +34,13 @@ internal sealed class RequestRetryHandler(RoutedClient client)
 
     private OrderedClientReplyWriter Replies => client.Replies;
 
-    /// <summary>Whether executing the request may change something.</summary>
+    /// <summary>
+    /// Whether executing the request may change something. At a shard that hides failovers, unanswered administration that is safe to repeat counts as a read.
+    /// </summary>
     public static bool MayWrite(RoutedRequest request) => request.Transaction is { } transaction
         ? !request.IsQueued && (transaction.Effects & ~RequestRetrySafety.Reads) != 0
-        : request.Command.MayWrite;
+        : request.Command.MayWrite
+            && request is not { Command.IsRepeatableAdministration: true, State: not RequestState.Answered, ShardRoute.Shard.Registration.Id: not 0 };
 
     /// <summary>
     /// Retries or fails the client's requests that a master refused or whose replies were lost. Returns true if one of them was refused more than once, in
@@ -184,6 +187,13 @@ internal sealed class RequestRetryHandler(RoutedClient client)
 
     private bool DecideLost(RoutedRequest request, bool isOvertaken)
     {
+        // Subscribers may have the message, and must not get it twice. Applications expect a lost message, but no error.
+        if (request is { HadNoEffect: true, Command.Action: RouterAction.Publish })
+        {
+            Replies.Answer(request, ":0\r\n"u8);
+            return true;
+        }
+
         var mayHaveWritten = MayHaveWritten(request);
 
         // Close the connection rather than send an error if a blocking command cannot be retried. Job queue workers treat an error as fatal or as an empty

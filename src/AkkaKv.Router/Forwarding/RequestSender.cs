@@ -13,9 +13,14 @@ internal sealed class RequestSender(RoutedClient client)
 
     private ClientTransactionState Transactions => client.Forwarder.Transactions;
 
-    /// <summary>A write also waits for reads whose replies the master does not keep, because they could be neither recovered nor repeated after it.</summary>
+    /// <summary>
+    /// A write also waits for reads whose replies the master does not keep, because they could be neither recovered nor repeated after it. It waits for the
+    /// router's registration too, and so does WAIT.
+    /// </summary>
     public bool MustDrain(RoutedRequest request, ClientShardRoute lane) =>
-        lane.MustDrain(request, MayShare(request, lane)) || (lane is { InFlight: > 0, Current.Link.IsResting: true } && RecordedLink.Covers(request));
+        lane.MustDrain(request, MayShare(request, lane)) || (lane is { InFlight: > 0, Current.Link.IsResting: true } && RecordedLink.Covers(request))
+        || (!lane.Shard.Registration.IsSettled && (RecordedLink.Covers(request) || request.Command.Rule.To == RoutingTarget.WrittenShards)
+            && lane.Shard.Registration.Delays(request, lane));
 
     public MasterConnection? FindConnection(RoutedRequest request, ClientShardRoute lane) =>
         lane.FindConnection(MayShare(request, lane), request.MayBeHeld);

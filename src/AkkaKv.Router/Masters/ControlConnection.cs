@@ -105,11 +105,8 @@ internal sealed class ControlConnection(RoutedShard shard, MasterAddress address
         {
             Shard.ServingState = MasterServingState.Read(reply);
             Shard.JudgeDownReport();
-            if (Shard.ServingState.WantsRegister)
-            {
-                _askedAtMs = IsIdle ? Loop.NowMs : _askedAtMs;
-                Shard.Registration.Renew(this);
-            }
+            _askedAtMs = IsIdle ? Loop.NowMs : _askedAtMs;
+            Shard.Registration.OnReport(this, Shard.ServingState.WantsRegister);
         }
     }
 }

@@ -500,7 +500,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         }
 
         (RunId, HasItsId) = (runId.Text, true);
-        Link = reply.Items is [_, _, _, var link, ..] ? new RecordedLink(link.Integer, this, _awaited) : null;
+        Link = reply.Items is [_, _, _, var link, var coversUnknown, ..] ? new RecordedLink(link.Integer, coversUnknown.Integer != 0, this, _awaited) : null;
         OnTrusted(dismissed.Integer != 0, replica.Integer != 0);
     }
 

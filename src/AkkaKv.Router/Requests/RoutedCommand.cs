@@ -7,6 +7,15 @@ namespace AkkaKv.Router.Requests;
 /// <summary>The routing properties of a command, derived once from its row in the command table.</summary>
 internal sealed class RoutedCommand
 {
+    /// <summary>Administrative commands that only read, or that leave one server the same whether they run once or twice.</summary>
+    private static readonly HashSet<string> RepeatableNames =
+    [
+        "acl|dryrun", "acl|getuser", "acl|list", "acl|save", "acl|users", "checkpoint|nodes", "checkpoint|settings", "client|unpause",
+        "cluster|count-failure-reports", "cluster|getslotmigrations", "cluster|replicas", "cluster|saveconfig", "cluster|slaves", "commandlog|reset",
+        "config|resetstat", "config|rewrite", "latency|doctor", "latency|graph", "latency|histogram", "latency|reset", "module|list", "pfselftest", "save",
+        "slowlog|reset",
+    ];
+
     private static readonly RoutedCommand[] ById = [.. CommandTable.Default.RowsAndSubcommands.OrderBy(row => row.Id).Select(row => new RoutedCommand(row))];
 
     private RoutedCommand(CommandRow row)
@@ -19,6 +28,8 @@ internal sealed class RoutedCommand
         var reportsOnly = Rule.To == RoutingTarget.Router || (Rule.To == RoutingTarget.AllShards && !Rule.Changes) || Rule.Merge == ReplyMergeMode.Clients
             || Name == "config|get";
         MayWrite = Rule.Changes || row.Has(CommandFlags.Write | CommandFlags.MayReplicate) || (row.Has(CommandFlags.Admin) && !reportsOnly);
+        IsRecoverable = MayWrite && (row.HasRecordedResult || row.Publishes);
+        IsRepeatableAdministration = RepeatableNames.Contains(Name);
 
         // MIGRATE and scripts never use a connection that clients share. MIGRATE waits for another server, and a long script would delay the BUSY errors that
         // other clients should get.
@@ -30,7 +41,8 @@ internal sealed class RoutedCommand
         Repeat = RetrySafeWrites.Rules.GetValueOrDefault(Name);
     }
 
-    private RoutedCommand() => (Name, Rule, MayWrite, IsAllowedWhenSubscribed) = ("", new RoutingRule(RoutingTarget.AnyShard), true, true);
+    private RoutedCommand() =>
+        (Name, Rule, MayWrite, IsRecoverable, IsAllowedWhenSubscribed) = ("", new RoutingRule(RoutingTarget.AnyShard), true, true, true);
 
     /// <summary>
     /// A command that is not in the table, or has the wrong number of arguments. Any master can produce the error, and a master with modules or renamed
@@ -51,6 +63,12 @@ internal sealed class RoutedCommand
     /// <summary>Whether the command may change data, publish or administer. If not, it can be retried.</summary>
     public bool MayWrite { get; }
 
+    /// <summary>Whether the command may write, and a shard that records results can tell what to do when its reply is lost.</summary>
+    public bool IsRecoverable { get; }
+
+    /// <summary>Whether the command is one of <see cref="RepeatableNames"/>.</summary>
+    public bool IsRepeatableAdministration { get; }
+
     public bool MayBlock { get; }
 
     /// <summary>Whether the command may use a shared connection: it never blocks, and depends only on the user, the protocol and the database.</summary>
@@ -65,6 +83,13 @@ internal sealed class RoutedCommand
 
     /// <summary>Whether the command, once accepted, changes the client state that the router keeps.</summary>
     public bool ChangesState => Action is RouterAction.Login or RouterAction.Remember or RouterAction.Subscription or RouterAction.Reset;
+
+    /// <summary>
+    /// Whether a stored reply cannot stand in for a transaction with this command. Its effect is not in the replication stream, or is a state that needs
+    /// the lost connection: only that knows the user of a login, and has the messages since a subscription or the keys that were tracked.
+    /// </summary>
+    public bool HasUnrecordedEffects => Row is null || (MayWrite && !IsRecoverable && !IsRepeatableAdministration)
+        || (ChangesState && (Action != RouterAction.Remember || Name is "client|tracking" or "monitor"));
 
     /// <summary>Looks a command up by name. Returns <see cref="Unknown"/> also for a command with subcommands.</summary>
     public static RoutedCommand OfName(ReadOnlySpan<byte> name) =>

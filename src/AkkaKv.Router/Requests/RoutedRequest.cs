@@ -95,7 +95,7 @@ internal sealed class RoutedRequest(bool isForGroups = false)
     /// <summary>Whether the request's reply is expected to wait for the master's quorum.</summary>
     public bool MayBeHeld => Command.MayWrite || WasDeclined;
 
-    /// <summary>Whether a master has confirmed that this lost write has had no effect, and never will.</summary>
+    /// <summary>Whether a master has confirmed that this lost write has changed no data, and never will. A publication may have reached subscribers.</summary>
     public bool HadNoEffect { get; set; }
 
     /// <summary>Whether part of the request's reply has already been sent to the client.</summary>

@@ -58,7 +58,7 @@ internal sealed class LostLink(MasterConnection connection, RecordedLink link)
             }
             else
             {
-                request.HadNoEffect = number > last && number > link.KeptAfter && RecordedLink.Covers(request);
+                request.HadNoEffect = number > last && link.RulesOut(number, request);
                 client.Replies.OnLost(request);
             }
         }

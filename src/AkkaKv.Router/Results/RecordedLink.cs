@@ -10,9 +10,10 @@ namespace AkkaKv.Router.Results;
 /// A link on which nothing is written rests, and costs neither side anything.
 /// </summary>
 /// <param name="id">The name that the master has given the connection.</param>
+/// <param name="coversUnknown">Whether each command that the master knows by another name only reads, or has a recorded result.</param>
 /// <param name="connection">The connection to the master.</param>
 /// <param name="requests">The connection's requests, whose count gives each its number.</param>
-internal sealed class RecordedLink(long id, MasterConnection connection, AwaitedReplies requests)
+internal sealed class RecordedLink(long id, bool coversUnknown, MasterConnection connection, AwaitedReplies requests)
 {
     private long _acknowledged;
     private long _lastWrite;
@@ -32,10 +33,14 @@ internal sealed class RecordedLink(long id, MasterConnection connection, Awaited
     /// <summary>Whether the link rests although the shard would keep replies.</summary>
     public bool IsResting => Registration == 0 && connection.Shard.Registration.Id != 0;
 
-    /// <summary>Whether a request is a write whose effects all travel in the replication stream, so that it has none unless it has a result.</summary>
+    /// <summary>Whether the router asks a master what became of a request if its reply is lost.</summary>
     public static bool Covers(RoutedRequest request) => request.Transaction is { } transaction
-        ? RequestRetryHandler.MayWrite(request) && transaction is { HasUnrecordedEffects: false, StateChanges: null }
-        : request.Command is { MayWrite: true, Row.HasRecordedResult: true };
+        ? !transaction.HasUnrecordedEffects && !request.IsQueued && (RequestRetryHandler.MayWrite(request) || transaction.StateChanges is not null)
+        : request.Command.IsRecoverable;
+
+    /// <summary>Whether a request has changed no data unless it has a result.</summary>
+    public bool RulesOut(long number, RoutedRequest request) =>
+        number > KeptAfter && Covers(request) && (coversUnknown || request.Command != RoutedCommand.Unknown);
 
     /// <summary>Called before a client's request is written to the connection.</summary>
     /// <param name="request">The client's request.</param>

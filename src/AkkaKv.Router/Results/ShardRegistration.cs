@@ -1,3 +1,4 @@
+using AkkaKv.Router.Clients;
 using AkkaKv.Router.Masters;
 using AkkaKv.Router.Requests;
 
@@ -11,19 +12,79 @@ internal sealed class ShardRegistration(RoutedShard shard)
 {
     private ControlConnection? _askedOn;
 
+    /// <summary>The connection whose master has confirmed the registration, or needs none.</summary>
+    private ControlConnection? _settledOn;
+    private ControlConnection? _confirmedOn;
+
+    /// <summary>The last attempt to register that has failed.</summary>
+    private (ControlConnection? On, long AtMs) _refused;
+    private long? _delaysSinceMs;
+
     /// <summary>The registration's number; 0 until a master has given one.</summary>
     public long Id { get; private set; }
 
     /// <summary>Whether a link has ended since the master's last report, which is how the router learns of results to release.</summary>
     public bool HasEndedLinks { get; set; }
 
-    /// <summary>Called when a master reports that it lacks the registration's holder, or has results of ended links.</summary>
-    public void Renew(ControlConnection control)
+    /// <summary>Whether the current master has confirmed <see cref="Id"/>, or has reported that it records no results.</summary>
+    public bool IsSettled => _settledOn is not null && _settledOn == shard.Control;
+
+    /// <summary>Whether the master on a connection has confirmed a registration. If so, no loss has been accepted since that was made.</summary>
+    public bool IsConfirmed(long id, MasterConnection connection) =>
+        id == Id && _confirmedOn is { } control && control.RunId == connection.RunId && control == shard.Control;
+
+    /// <summary>Handles a master's report.</summary>
+    /// <param name="control">The connection to the master.</param>
+    /// <param name="wantsRegister">Whether the master lacks the registration's holder, or has results of ended links.</param>
+    public void OnReport(ControlConnection control, bool wantsRegister)
     {
-        if (_askedOn != control)
+        if (_askedOn == control)
         {
-            Register(control, released: []);
+            return;
         }
+
+        if (!wantsRegister && _refused.On != control)
+        {
+            Settle(control);
+            return;
+        }
+
+        _settledOn = _confirmedOn == control ? _settledOn : null;
+        Register(control, released: []);
+    }
+
+    /// <summary>
+    /// Whether a request must wait for the registration, without which its outcome could not be found out. Its client is woken later. After
+    /// <c>park-timeout</c> a request waits for only one more attempt, so that its client hears from the master why that takes no writes.
+    /// </summary>
+    public bool Delays(RoutedRequest request, ClientShardRoute lane)
+    {
+        var (loop, control) = (shard.Loop, shard.Control);
+        if (control is not { IsUsable: true, Link: not null } && lane.Own is not { IsUsable: true, Link: not null })
+        {
+            return false;
+        }
+
+        if (loop.NowMs - (_delaysSinceMs ??= loop.NowMs) >= loop.Limits.RetryTimeoutMs
+            && (control is not { IsAnswering: true } || _refused.AtMs >= request.Root.ArrivedAtNanoseconds / 1_000_000))
+        {
+            return false;
+        }
+
+        if (control is { IsIdle: true })
+        {
+            control.Report();
+        }
+
+        shard.AddWaiter(lane.Client);
+        loop.ReviewAtTick(lane.Client);
+        return true;
+    }
+
+    private void Settle(ControlConnection control)
+    {
+        (_settledOn, _refused, _delaysSinceMs) = (control, default, null);
+        shard.WakeWaiters();
     }
 
     private void Register(ControlConnection control, long[] released)
@@ -31,13 +92,20 @@ internal sealed class ShardRegistration(RoutedShard shard)
         _askedOn = control;
         control.Ask(RouterRequestBuilder.Routed(["REGISTER", .. released.Prepend(Id).Select(RouterRequestBuilder.Number)]).View, reply =>
         {
-            _askedOn = null;
-            if (control != shard.Control || reply.Items is not [var registration, ..])
+            if (control != shard.Control)
             {
                 return;
             }
 
-            Id = registration.Integer;
+            _askedOn = null;
+            if (reply.Items is not [var registration, ..])
+            {
+                (_settledOn, _refused) = (null, (control, shard.Loop.NowMs));
+                return;
+            }
+
+            (Id, _confirmedOn) = (registration.Integer, control);
+            Settle(control);
             var ended = reply.Items.Skip(1).Select(link => link.Integer).Where(link => !shard.LostLinks.Has(link));
 
             // A link to a former master may still be open, and be lost later.

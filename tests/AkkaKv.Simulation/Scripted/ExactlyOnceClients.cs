@@ -5,8 +5,8 @@ using AkkaKv.Simulation.Workloads;
 namespace AkkaKv.Simulation.Scripted;
 
 /// <summary>
-/// A router's clients that always have writes in flight: pipelines, transactions, scripts, blocking pops and moves, consumer groups and split requests. Each
-/// knows every reply in advance, so an error, a disconnect, a lost write and a second execution all show.
+/// A router's clients that always have writes in flight: pipelines, transactions, scripts, functions, blocking pops and moves, consumer groups, module
+/// commands, publications and split requests. Each knows every reply in advance, so an error, a disconnect, a lost write and a second execution all show.
 /// </summary>
 internal sealed class ExactlyOnceClients
 {
@@ -15,6 +15,7 @@ internal sealed class ExactlyOnceClients
     /// <summary>The pause between two rounds, which keeps long waits cheap to simulate.</summary>
     private const long IdleMs = 100;
     private const string Script = "redis.call('RPUSH', KEYS[2], 'x') return {redis.call('INCR', KEYS[1]), redis.call('LPOP', KEYS[2])}";
+    private const string Library = "#!lua name=counters\nredis.register_function('count', function(keys) return redis.call('INCR', keys[1]) end)";
 
     private readonly EventQueue _queue;
     private readonly Func<SimulatedRespClient> _connect;
@@ -37,6 +38,13 @@ internal sealed class ExactlyOnceClients
             Run(protocol, n => [(["EVAL", Script, "2", key + "e", key + "f"], $"{n} x")]);
             Run(protocol, n => [(["MSET", key + "g", $"{n}", "foo" + protocol, $"{n}"], "OK"), (["DEL", key + "g", "foo" + protocol], "2")]);
             Run(protocol, n => [(["JSON.SET", key + "h", "$", "0", "NX"], n == 1 ? "OK" : ""), (["JSON.NUMINCRBY", key + "h", ".", "1"], $"{n}")]);
+            Run(protocol, n => [(["BF.ADD", key + "i", $"{n}"], "1"), (["DEL", key + "i"], "1")]);
+            Run(protocol, n => [(["FCALL", "count", "1", key + "j"], $"{n}")], first: ["FUNCTION", "LOAD", "REPLACE", Library]);
+            Run(protocol, n => [(["INCR", key + "k"], $"{(2 * n) - 1}"), (["PUBLISH", key, "news"], "0"), (["INCR", key + "k"], $"{2 * n}"),
+                (["GET", key + "k"], $"{2 * n}"), (["SPUBLISH", key, "news"], "0")]);
+            Run(protocol, n => [(["SCRIPT", "LOAD", $"return {n}"], null), (["INCR", key + "l"], $"{n}"), (["WAIT", "1", "0"], null)]);
+            Run(protocol, n => [(["MULTI"], "OK"), (["CLIENT", "SETNAME", $"n{n}"], "QUEUED"), (["INCR", key + "m"], "QUEUED"), (["EXEC"], $"OK {n}"),
+                (["CLIENT", "GETNAME"], $"n{n}")]);
             Run(protocol, n => [(["LPUSH", key + "jobs", $"{n}"], null)], pauseMs: 3);
             Run(protocol, n => [(["BLMOVE", key + "jobs", key + "taken", "RIGHT", "LEFT", "0"], $"{n}")]);
             Run(protocol, n => [(["BRPOP", key + "taken", "0"], $"{key}taken {n}")]);

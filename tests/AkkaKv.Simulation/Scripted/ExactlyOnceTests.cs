@@ -1,13 +1,12 @@
 using AkkaKv.Protocol;
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Links;
-using AkkaKv.Simulation.Workloads;
 using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
 /// <summary>Behind a router, a shard with a quorum hides the loss of its master: each request runs once, and gets its reply.</summary>
-public sealed class ExactlyOnceTests(ITestOutputHelper output) : ScriptedTestBase(output)
+public sealed class ExactlyOnceTests(ITestOutputHelper output) : ExactlyOnceTestBase(output)
 {
     /// <summary>A hash tag of the first shard, and its slot.</summary>
     private const string Tag = "hello", Slot = "866";
@@ -15,8 +14,6 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output) : ScriptedTestBas
     private const string LongReplyScript = "redis.call('INCR', KEYS[1]) return string.rep('x', ARGV[1])";
 
     private ExactlyOnceClients? _clients;
-    private FirewallRule[] _cut = [];
-    private Func<RespValue?> _lostReply = () => null;
 
     [Theory]
     [InlineData(null)]
@@ -81,7 +78,7 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output) : ScriptedTestBas
         Kill(first);
         Await("the first failover", () => Master != first && Ask(Master, "SET", "probe", "1") == "OK");
         Kill(Master);
-        World.Fabric.Remove(_cut);
+        ReconnectRouter();
         AwaitProgress();
     }
 
@@ -132,6 +129,27 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output) : ScriptedTestBas
         Kill(nodes);
         Rejoin(nodes);
         Assert.Equal(("1", "2"), (AwaitLostReply().Text, Ask(writer, "INCR", "counter")));
+    }
+
+    [Fact]
+    public void The_first_write_of_a_new_router_is_covered()
+    {
+        Start(new());
+        AwaitFeatureLevel();
+        Kill(Router);
+        var (master, replicas) = (Master, Replicas);
+
+        // The master's stream, and so the registration, is still on its way when the write arrives.
+        World.Fabric.OpenEnds.Where(end => end.Host == master.Address && replicas.Any(replica => replica.Address == end.Peer.Host)).ToList()
+            .ForEach(end => end.Stall(durationUs: 5_000_000));
+        Restart(Router);
+        Await("the router", () => Ask(Router, "PING") == "PONG");
+        string? reply = null;
+        Connect(Router).Call(["INCR", "counter"], PatienceMs, answer => reply = answer?.Text);
+        World.Run(50);
+        Kill(master);
+        Await("the reply", () => reply is not null);
+        Assert.Equal(("1", "1"), (reply, Ask(Router, "GET", "counter")));
     }
 
     [Fact]
@@ -196,7 +214,6 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output) : ScriptedTestBas
         Assert.StartsWith("UNKNOWNOUTCOME", AwaitLostReply().Text);
         Assert.Equal("2", Ask(writer, "INCR", "counter"));
 
-        World.Run(1_000);
         LoseReply(writer, ["INCR", "counter"]);
         Assert.Equal("3", AwaitLostReply().Text);
     }
@@ -276,18 +293,6 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output) : ScriptedTestBas
         Assert.Equal(("2", "2"), (reply, Ask(writer, "GET", Tag)));
     }
 
-    private static FirewallRule[] Cut(SimulatedHost one, SimulatedHost other) =>
-        [new(one.Address, other.Address, null, PacketDeliveryOutcome.Dropped), new(other.Address, one.Address, null, PacketDeliveryOutcome.Dropped)];
-
-    private void AwaitRegistration()
-    {
-        AwaitFeatureLevel();
-        var client = Connect(Router);
-        Assert.Equal("OK", Ask(client, "MSET", "probe", "1", "other probe", "1"));
-        World.Run(1_000);
-        client.Close();
-    }
-
     private void StartWithClients(ClusterOptions options)
     {
         Start(options);
@@ -302,65 +307,5 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output) : ScriptedTestBas
     {
         var before = _clients!.Rounds;
         Await("three more rounds of each client", () => _clients.Rounds.Zip(before).All(rounds => rounds.First >= rounds.Second + 3));
-    }
-
-    /// <summary>Starts a cluster whose router is patient, and loses the reply to a write.</summary>
-    private SimulatedRespClient StartWithLostReply(ClusterOptions options, string[] write, string[]? meanwhile = null)
-    {
-        Launch(options);
-        Router.Tuning = ["router.park-timeout=2m"];
-        AwaitOrder();
-        AwaitRegistration();
-        var writer = Connect(Router);
-        LoseReply(writer, write, meanwhile);
-        return writer;
-    }
-
-    /// <summary>Lets the master execute a write, and cuts the router off from all data nodes before the reply arrives.</summary>
-    private void LoseReply(SimulatedRespClient writer, string[] write, string[]? meanwhile = null)
-    {
-        var (master, reply) = (Master, (RespValue?)null);
-        Assert.Equal("OK", Ask(writer, "SET", "probe", "1"));
-        Array.ForEach(LinksOf(master), end => end.Stall(durationUs: 1_000_000));
-        writer.Call(write, 2 * PatienceMs, answer => reply = answer);
-        World.Run(200);
-        Ask(master, meanwhile ?? ["PING"]);
-        World.Run(200);
-        CutRouterFrom([.. World.DataHosts]);
-        BreakLinks(master);
-        _lostReply = () => reply;
-    }
-
-    private RespValue AwaitLostReply()
-    {
-        Assert.Null(_lostReply());
-        World.Fabric.Remove(_cut);
-        Await("the lost reply", () => _lostReply() is not null);
-        return _lostReply()!;
-    }
-
-    private void CutRouterFrom(SimulatedHost[] nodes) => World.Fabric.Add(
-        _cut = [.. nodes.Select(node => new FirewallRule(Router.Address, node.Address, SimulatedClusterTopology.DataPort, PacketDeliveryOutcome.Rejected))]);
-
-    /// <summary>A node's ends of the router's connections.</summary>
-    private SimulatedTcpEndpoint[] LinksOf(SimulatedHost node) =>
-        [.. World.Fabric.OpenEnds.Where(end => (end.Host, end.Port, end.Peer.Host) == (node.Address, SimulatedClusterTopology.DataPort, Router.Address))];
-
-    private void BreakLinks(SimulatedHost node)
-    {
-        foreach (var end in LinksOf(node))
-        {
-            end.Reset();
-            end.Peer.Reset();
-        }
-    }
-
-    /// <summary>Restarts nodes, and waits until they count towards their quorum again.</summary>
-    private void Rejoin(params SimulatedHost[] nodes)
-    {
-        Restart(nodes);
-        Await("the replicas", () => World.DataHosts.Count(node => Info(node, "replication", "master_link_status") == "up")
-            == World.Options.Shards * (World.Options.NodesPerShard - 1));
-        World.Run(3_000);
     }
 }

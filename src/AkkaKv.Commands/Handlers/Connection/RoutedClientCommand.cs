@@ -141,13 +141,14 @@ internal sealed class RoutedClientCommand(
             Role = args[5].IsEmpty ? RouterConnectionRole.Shared : RouterConnectionRole.Extra,
         };
         results.Open(session, long.Parse(challenge.AsSpan(0, LinkDigits), NumberStyles.HexNumber, CultureInfo.InvariantCulture));
-        context.Reply.Array(session.Link is null ? 3 : 4);
+        context.Reply.Array(session.Link is null ? 3 : 5);
         context.Reply.Bulk(server.Facts.RunId);
         context.Reply.Integer(routers.WasClosedDeliberately(id) ? 1 : 0);
         context.Reply.Integer(context.IsOnReplica ? 1 : 0);
         if (session.Link is { } link)
         {
             context.Reply.Integer(link.Id);
+            context.Reply.Integer(results.CoversRenamedCommands ? 1 : 0);
         }
     }
 }

@@ -19,7 +19,7 @@ internal sealed class RouterResultCommands(RouterResults results)
     /// CLIENT ROUTED REGISTER registration [link]…: keeps a registration alive while this connection is open, and releases the results of the given links.
     /// If it is not known, a new one is made. Replies with the registration and its ended links, or with null if this node cannot register a router now.
     /// </summary>
-    /// <remarks>The reply need not wait for the quorum: a successor that lacks the registration says so, and the outcomes then count as unknown.</remarks>
+    /// <remarks>A router learns of a new registration only when a majority has it, so every successor knows it.</remarks>
     public void Register(CommandContext context)
     {
         if (!context.TryReadInteger(FirstArgument, out long id))
@@ -27,11 +27,18 @@ internal sealed class RouterResultCommands(RouterResults results)
             return;
         }
 
+        // Only a master that leads its quorum knows whether a loss was accepted since the registration.
         bool mayRecord = MayRecord(context);
-        if (context.Session.Link is not { } link || (results.Find(id) ?? (mayRecord && results.IsOn ? results.Register() : null)) is not { } registration)
+        if (context.Session.Link is not { } link || !results.LeadsQuorum
+            || (results.Find(id) ?? (mayRecord && results.IsOn ? Offer(link) : null)) is not { } registration)
         {
             context.Reply.NullBulk();
             return;
+        }
+
+        if (registration.Id != id)
+        {
+            AwaitMajority(context.Session);
         }
 
         (link.Held, registration.Holder) = (registration, context.Session);
@@ -73,12 +80,18 @@ internal sealed class RouterResultCommands(RouterResults results)
 
         // The answer holds only once a majority has the stream up to here.
         results.Close(link);
-        (context.Session.HasTouchedData, context.Session.HasRunDataCommand, context.Session.RevealedOffset) = (true, true, long.MaxValue);
+        AwaitMajority(context.Session);
         ReplyLog? log = registration.Links.GetValueOrDefault(link);
         context.Reply.Array(2);
         context.Reply.Integer(log?.First ?? 0);
         context.Reply.Bulk(log is null ? [] : log.Bytes);
     }
+
+    private static void AwaitMajority(ClientSession session) =>
+        (session.HasTouchedData, session.HasRunDataCommand, session.RevealedOffset) = (true, true, long.MaxValue);
+
+    /// <summary>A new registration, or the one of an earlier attempt that no majority has confirmed in time.</summary>
+    private RouterRegistration Offer(RouterLink link) => (link.Held is { } held ? results.Find(held.Id) : null) ?? results.Register();
 
     private bool MayRecord(CommandContext context) => !context.IsInScript && results.MayRecord(context.NowMs);
 }

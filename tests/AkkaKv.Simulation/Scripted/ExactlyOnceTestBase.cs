@@ -1,0 +1,98 @@
+using AkkaKv.Protocol;
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Links;
+using AkkaKv.Simulation.Workloads;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Scripted;
+
+/// <summary>Loses the replies between a master and a router.</summary>
+public abstract class ExactlyOnceTestBase(ITestOutputHelper output) : ScriptedTestBase(output)
+{
+    private FirewallRule[] _cut = [];
+    private Func<RespValue?[]?> _lostReplies = () => null;
+
+    private protected static FirewallRule[] Cut(SimulatedHost one, SimulatedHost other) =>
+        [new(one.Address, other.Address, null, PacketDeliveryOutcome.Dropped), new(other.Address, one.Address, null, PacketDeliveryOutcome.Dropped)];
+
+    private protected void AwaitRegistration()
+    {
+        AwaitFeatureLevel();
+        var client = Connect(Router);
+        Assert.Equal("OK", Ask(client, "MSET", "probe", "1", "other probe", "1"));
+        World.Run(1_000);
+        client.Close();
+    }
+
+    private protected void StartWithPatientRouter(ClusterOptions options)
+    {
+        Launch(options);
+        Router.Tuning = ["router.park-timeout=2m"];
+        AwaitOrder();
+        AwaitRegistration();
+    }
+
+    /// <summary>Starts a cluster whose router is patient, and loses the reply to a write.</summary>
+    private protected SimulatedRespClient StartWithLostReply(ClusterOptions options, string[] write, string[]? meanwhile = null)
+    {
+        StartWithPatientRouter(options);
+        var writer = Connect(Router);
+        LoseReply(writer, write, meanwhile);
+        return writer;
+    }
+
+    /// <summary>Lets the master execute a write, and cuts the router off from all data nodes before the reply arrives.</summary>
+    private protected void LoseReply(SimulatedRespClient writer, string[] write, string[]? meanwhile = null) =>
+        LoseReplies(writer, [write], meanwhile);
+
+    private protected void LoseReplies(SimulatedRespClient writer, string[][] pipeline, string[]? meanwhile = null)
+    {
+        var (master, replies) = (Master, (RespValue?[]?)null);
+        Assert.Equal("OK", Ask(writer, "SET", "probe", "1"));
+        Array.ForEach(LinksOf(master), end => end.Stall(durationUs: 1_000_000));
+        writer.Send(pipeline, 2 * PatienceMs, (answers, _) => replies = answers);
+        World.Run(200);
+        Ask(master, meanwhile ?? ["PING"]);
+        World.Run(200);
+        CutRouterFrom([.. World.DataHosts]);
+        BreakLinks(master);
+        _lostReplies = () => replies;
+    }
+
+    private protected RespValue AwaitLostReply() => AwaitLostReplies()[0];
+
+    private protected RespValue[] AwaitLostReplies()
+    {
+        Assert.Null(_lostReplies());
+        ReconnectRouter();
+        Await("the lost replies", () => _lostReplies() is not null);
+        return [.. _lostReplies()!.Select(Assert.IsType<RespValue>)];
+    }
+
+    private protected void ReconnectRouter() => World.Fabric.Remove(_cut);
+
+    private protected void CutRouterFrom(SimulatedHost[] nodes) => World.Fabric.Add(
+        _cut = [.. nodes.Select(node => new FirewallRule(Router.Address, node.Address, SimulatedClusterTopology.DataPort, PacketDeliveryOutcome.Rejected))]);
+
+    /// <summary>A node's ends of the router's connections.</summary>
+    private protected SimulatedTcpEndpoint[] LinksOf(SimulatedHost node) =>
+        [.. World.Fabric.OpenEnds.Where(end => (end.Host, end.Port, end.Peer.Host) == (node.Address, SimulatedClusterTopology.DataPort, Router.Address))];
+
+    private protected void BreakLinks(SimulatedHost node)
+    {
+        foreach (var end in LinksOf(node))
+        {
+            end.Reset();
+            end.Peer.Reset();
+        }
+    }
+
+    /// <summary>Restarts nodes, and waits until they count towards their quorum again.</summary>
+    private protected void Rejoin(params SimulatedHost[] nodes)
+    {
+        Restart(nodes);
+        Await("the replicas", () => World.DataHosts.Count(node => Info(node, "replication", "master_link_status") == "up")
+            == World.Options.Shards * (World.Options.NodesPerShard - 1));
+        World.Run(3_000);
+    }
+}

@@ -1,0 +1,226 @@
+using AkkaKv.Protocol;
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Workloads;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Scripted;
+
+/// <summary>What a router's client gets for requests other than writes of keys when their master dies, and what its connection keeps.</summary>
+public sealed class LostRequestKindTests(ITestOutputHelper output) : ExactlyOnceTestBase(output)
+{
+    [Theory]
+    [InlineData("PUBLISH", "SUBSCRIBE")]
+    [InlineData("SPUBLISH", "SSUBSCRIBE")]
+    public void A_publication_is_not_repeated_and_the_requests_around_it_run_once(string publish, string subscribe)
+    {
+        StartWithPatientRouter(new());
+        var (client, heard) = (ConnectWriter(), Listen("2", subscribe, "news"));
+        Assert.Equal("1 0 2", SendToDyingMaster(client, $"INCR n | {publish} news lost | INCR n"));
+        Assert.Equal("1", Ask(client, publish, "news", "next"));
+        Await("the message", () => heard.Count > 0);
+        Assert.Equal(["next"], heard.Select(message => message[2].Text));
+    }
+
+    [Fact]
+    public void A_read_before_a_publication_does_not_see_what_a_subscriber_has_done_since()
+    {
+        StartWithPatientRouter(new());
+        Assert.Equal("OK", Ask(Router, "SET", "job", "open"));
+        LoseReplies(Connect(Router), Parse("GET job | SETNX job mine | PUBLISH news read"), meanwhile: ["DEL", "job"]);
+        Kill(Master);
+        Assert.Equal("open 0 0", Show(AwaitLostReplies()));
+    }
+
+    [Fact]
+    public void Publications_alone_record_no_results()
+    {
+        StartWithPatientRouter(new() { AppendFsync = "always" });
+        var client = Connect(Router);
+        var before = CountTransactions();
+        Assert.Equal("0 0 0", Send(client, "PUBLISH news a | PUBLISH news b | PUBLISH news c"));
+        Assert.Equal(before, CountTransactions());
+        Assert.Equal("1 0", Send(client, "EXISTS probe | PUBLISH news d"));
+        Assert.Equal(before + 1, CountTransactions());
+
+        int CountTransactions() => Master.Disk.Files.Sum(file => ReadFile(Master, file.Path).AsSpan().Count("MULTI"));
+    }
+
+    [Theory]
+    [InlineData("FLUSHALL")]
+    [InlineData("FLUSHDB")]
+    [InlineData("wipe")]
+    public void A_flush_runs_once(string flush)
+    {
+        StartWithPatientRouter(new() { DataTuning = flush == "wipe" ? ["gateway.rename-commands=[\"FLUSHALL=wipe\"]"] : [] });
+        var (client, master) = (Connect(Router), Master);
+        LoseReply(client, [flush], meanwhile: ["SET", "later", "1"]);
+        Kill(master);
+        Assert.Equal(("OK", "0", "1"), (AwaitLostReply().Text, Ask(client, "EXISTS", "probe"), Ask(client, "EXISTS", "later")));
+
+        Rejoin(master);
+        Assert.Equal("OK 0", SendToDyingMaster(client, $"{flush} | DBSIZE"));
+    }
+
+    [Fact]
+    public void A_flush_of_several_shards_drops_their_keys_and_indexes()
+    {
+        StartWithPatientRouter(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2 });
+        var client = Connect(Router);
+        AwaitReply("OK", Router, "FT.CREATE", "idx", "SCHEMA", "f", "TAG");
+        Assert.Equal("OK", Ask(client, "MSET", "hello", "1", "foo", "1"));
+        Assert.Equal("OK 0", SendToDyingMaster(client, "FLUSHALL | DBSIZE", Node(1)));
+        Assert.Empty(Call(Router, "FT._LIST").Items);
+    }
+
+    [Theory]
+    [InlineData("SCRIPT FLUSH", "OK")]
+    [InlineData("ACL USERS", "default")]
+    [InlineData("CONFIG RESETSTAT", "OK")]
+    [InlineData("MULTI | SLOWLOG RESET | EXEC", "OK QUEUED OK")]
+    [InlineData("NOSUCHCOMMAND", "ERR")]
+    [InlineData("BGREWRITEAOF", "UNKNOWNOUTCOME")]
+    public void Administration_is_repeated_only_if_that_is_safe(string pipeline, string expected)
+    {
+        StartWithPatientRouter(new());
+        Assert.Equal(expected, SendToDyingMaster(ConnectWriter(), pipeline));
+    }
+
+    [Fact]
+    public void A_command_stays_unknown_if_it_may_be_renamed_administration()
+    {
+        StartWithPatientRouter(new() { DataTuning = ["gateway.rename-commands=[\"BGSAVE=dump-all\"]"] });
+        Assert.Equal("UNKNOWNOUTCOME", SendToDyingMaster(ConnectWriter(), "dump-all"));
+    }
+
+    [Fact]
+    public void A_transaction_that_selects_a_database_runs_once()
+    {
+        StartWithPatientRouter(new());
+        var (client, master) = (Connect(Router), Master);
+        Assert.Equal("OK QUEUED QUEUED", Send(client, "MULTI | SELECT 1 | INCR n"));
+        Array.ForEach(LinksOf(master), end => end.Stall(durationUs: 1_000_000));
+        Assert.Equal("OK 1 2", Send(client, "EXEC | INCR n", () => Kill(master)));
+
+        Rejoin(master);
+        Assert.Equal("OK QUEUED QUEUED", Send(client, "MULTI | SELECT 2 | EXISTS n"));
+        Assert.Equal("OK 0 1", SendToDyingMaster(client, "EXEC | INCR n"));
+        Assert.Equal("0", Ask(Router, "EXISTS", "n"));
+    }
+
+    [Theory]
+    [InlineData("WAIT 1 0", "1")]
+    [InlineData("WAITAOF 1 1 0", "1 1")]
+    public void The_next_master_confirms_earlier_writes(string wait, string expected)
+    {
+        StartWithPatientRouter(new());
+        var client = Connect(Router);
+        Assert.Equal("1", Ask(client, "INCR", "n"));
+        Assert.Equal(expected, SendToDyingMaster(client, wait));
+    }
+
+    [Fact]
+    public void WAIT_does_not_confirm_writes_from_before_an_accepted_loss()
+    {
+        StartWithPatientRouter(new() { AppendFsync = "always" });
+        var (client, master, replicas) = (Connect(Router), Master, Replicas);
+        Kill(replicas[0]);
+        Assert.Equal("1", Ask(client, "INCR", "n"));
+        Kill(master, replicas[1]);
+        master.Wipe();
+        replicas[1].Wipe();
+        Restart([master, .. replicas]);
+        World.Run(5_000);
+        AwaitReply("OK", Sentinel, "SENTINEL", "ACCEPT-DATA-LOSS", "mymaster");
+        AwaitReply("OK", Router, "SET", "marker", "1");
+        Assert.Equal("1", Ask(client, "INCR", "n"));
+        Assert.StartsWith("UNKNOWNOUTCOME", Ask(client, "WAIT", "1", "100"));
+    }
+
+    [Theory]
+    [InlineData("2")]
+    [InlineData("3")]
+    public void A_connection_keeps_its_user_name_and_protocol(string protocol)
+    {
+        StartWithPatientRouter(new());
+        AwaitReply("OK", Router, "ACL", "SETUSER", "worker", "on", ">secret", "~*", "+@all", "-del");
+        var client = Connect(Router);
+        Ask(client, "HELLO", protocol, "AUTH", "worker", "secret", "SETNAME", "me");
+        LoseReply(client, ["ZINCRBY", "scores", "1.5", "me"]);
+        Kill(Master);
+        var score = AwaitLostReply();
+        Assert.Equal(("1.5", protocol == "3" ? RespKind.Double : RespKind.Bulk), (score.Text, score.Kind));
+        Assert.Equal("worker me NOPERM 1.5", Send(client, "ACL WHOAMI | CLIENT GETNAME | DEL scores | ZSCORE scores me"));
+        Assert.Contains($"resp={protocol}", Ask(client, "CLIENT", "INFO"));
+    }
+
+    [Theory]
+    [InlineData("2")]
+    [InlineData("3")]
+    public void Subscribers_go_on_receiving(string protocol)
+    {
+        StartWithPatientRouter(new());
+        List<RespValue>[] heard = [Listen(protocol, "SUBSCRIBE", "news"), Listen(protocol, "PSUBSCRIBE", "n*"), Listen(protocol, "SSUBSCRIBE", "news")];
+        var client = Connect(Router);
+        Assert.Equal("2 1", Send(client, "PUBLISH news before | SPUBLISH news before"));
+        Assert.Equal("1", SendToDyingMaster(client, "INCR n"));
+        Assert.Equal("2 1", Send(client, "PUBLISH news after | SPUBLISH news after"));
+        Assert.All(heard, messages => Assert.Equal(["before", "after"], messages.Select(message => message.Items[^1].Text)));
+    }
+
+    [Fact]
+    public void A_tracking_client_is_told_to_drop_its_cache_and_is_tracked_again()
+    {
+        StartWithPatientRouter(new());
+        var (client, told) = (Connect(Router), new List<RespValue>());
+        client.Pushed += told.Add;
+        Send(client, "HELLO 3 | CLIENT TRACKING ON | GET n");
+        Assert.Equal("1", SendToDyingMaster(ConnectWriter(), "INCR n"));
+        World.Run(500);
+        Assert.NotEmpty(told);
+        Assert.All(told, message => Assert.Equal(("invalidate", true), (message[0].Text, message[1].IsNull)));
+
+        Assert.Equal(("1", "2"), (Ask(client, "GET", "n"), Ask(Router, "INCR", "n")));
+        Await("the invalidation", () => told[^1][1].Items is [{ Text: "n" }]);
+    }
+
+    private static string[][] Parse(string pipeline) => [.. pipeline.Split(" | ").Select(command => command.Split(' '))];
+
+    /// <summary>The replies' values, and the codes of errors.</summary>
+    private static string Show(IEnumerable<RespValue?> replies) => string.Join(' ', replies.Select(reply =>
+        reply is null ? NoAnswer : reply.IsError ? reply.Text.Split(' ')[0] : reply.Items.Count > 0 ? Show(reply.Items) : reply.Text));
+
+    /// <summary>A client whose connections to the master are open, so that the router passes its next requests on at once.</summary>
+    private SimulatedRespClient ConnectWriter()
+    {
+        var client = Connect(Router);
+        Assert.Equal("OK QUEUED OK", Send(client, "MULTI | SET probe 1 | EXEC"));
+        return client;
+    }
+
+    private List<RespValue> Listen(string protocol, params string[] subscription)
+    {
+        var (subscriber, heard) = (Connect(Router), new List<RespValue>());
+        Ask(subscriber, "HELLO", protocol);
+        Ask(subscriber, subscription);
+        subscriber.Pushed += heard.Add;
+        return heard;
+    }
+
+    private string Send(SimulatedRespClient client, string pipeline, Action? meanwhile = null)
+    {
+        RespValue?[]? replies = null;
+        client.Send(Parse(pipeline), PatienceMs, (answers, _) => replies = answers);
+        World.Run(50);
+        meanwhile?.Invoke();
+        Await("the replies", () => replies is not null);
+        return Show(replies!);
+    }
+
+    /// <summary>Sends a pipeline that reaches the master, which dies before it executes any of it.</summary>
+    private string SendToDyingMaster(SimulatedRespClient client, string pipeline, SimulatedHost? master = null)
+    {
+        master ??= Master;
+        Pause(master);
+        return Send(client, pipeline, () => Kill(master));
+    }
+}
