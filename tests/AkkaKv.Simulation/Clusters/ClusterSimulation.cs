@@ -194,11 +194,7 @@ internal sealed class ClusterSimulation : IDisposable
 
     public void OnRolledBack(SimulatedHost host) => RolledBack?.Invoke(host);
 
-    public void OnStarting(SimulatedHost host)
-    {
-        Workload.Outcomes.OnRouterStarting($"{host.Address}:{SimulatedClusterTopology.RouterPort}");
-        Starting?.Invoke(host);
-    }
+    public void OnStarting(SimulatedHost host) => Starting?.Invoke(host);
 
     public void OnSignalled(SimulatedHost host) => Signalled?.Invoke(host);
 

@@ -1,4 +1,6 @@
+using System.Text;
 using AkkaKv.Definitions.Table;
+using AkkaKv.Protocol;
 using AkkaKv.Router;
 using AkkaKv.Simulation.Engine;
 
@@ -7,29 +9,18 @@ namespace AkkaKv.Simulation.Workloads;
 /// <summary>Fails the simulation if a router's client of a shard with a quorum gets UNKNOWNOUTCOME in a case that docs/failover.md does not list.</summary>
 internal sealed class UnknownOutcomeChecker(WorkloadContext context)
 {
-    /// <summary>A router has registered at a shard when the shard has acknowledged its writes for this long.</summary>
-    private const long RegisteredAfterMs = 1_500;
-
-    /// <summary>After such a pause between a router's acknowledged writes, the shard may have dropped its registration.</summary>
-    private const long PauseMaxMs = 30_000;
+    /// <summary>A shard has reached the feature level, and the routers have learnt of it, when it has acknowledged writes for this long.</summary>
+    private const long RecordsAfterMs = 1_500;
 
     /// <summary>The router's <c>park-timeout</c>, less the drift of its clock.</summary>
     private static readonly long OutageMs = new RouterLimits().ParkTimeoutMs * 94 / 100;
 
-    /// <summary>The first and the last write that each router has acknowledged. With shards, a hash tag stands for its shard.</summary>
-    private readonly Dictionary<(string Router, string Tag), (long FirstMs, long LastMs)> _acknowledged = [];
+    /// <summary>The first and the last write that any router has acknowledged. With shards, a hash tag stands for its shard.</summary>
+    private readonly Dictionary<string, (long FirstMs, long LastMs)> _acknowledged = [];
     private readonly Dictionary<string, long> _silenceReportedAtMs = [];
 
     /// <summary>The number of writes at routers whose outcome had to be known.</summary>
     public long Checked { get; private set; }
-
-    public void OnRouterStarting(string router)
-    {
-        foreach (var key in _acknowledged.Keys.Where(key => key.Router == router).ToArray())
-        {
-            _acknowledged.Remove(key);
-        }
-    }
 
     /// <summary>Notes that a master has not responded to a router for <c>park-timeout</c>. That outage may have begun before a request was sent.</summary>
     public void OnSilentMaster(string router) => _silenceReportedAtMs[router] = context.Queue.NowMs;
@@ -42,9 +33,9 @@ internal sealed class UnknownOutcomeChecker(WorkloadContext context)
             return;
         }
 
-        var key = (result.Server, TagOf(result.Request));
-        var isKnown = _acknowledged.TryGetValue(key, out var span) && result.EndedMs - span.LastMs < PauseMaxMs && !context.MayHaveLostSince(span.FirstMs);
-        if (isKnown && Math.Min(span.LastMs, result.SentMs) - span.FirstMs >= RegisteredAfterMs && result.Request.Commands.All(HasOnlyRecordedEffects))
+        var key = TagOf(result.Request);
+        var isKnown = _acknowledged.TryGetValue(key, out var span) && !context.MayHaveLostSince(span.FirstMs);
+        if (isKnown && Math.Min(span.LastMs, result.SentMs) - span.FirstMs >= RecordsAfterMs && !result.Request.Commands.Any(IsListed))
         {
             Checked++;
             if (ReplyClassifier.IsError(result.Reply, "UNKNOWNOUTCOME ") && !IsListed(result))
@@ -59,9 +50,11 @@ internal sealed class UnknownOutcomeChecker(WorkloadContext context)
         }
     }
 
-    private static bool HasOnlyRecordedEffects(string[] command) =>
-        command[0] is "WATCH" or "MULTI" or "EXEC"
-        || CommandTable.Default.Find(System.Text.Encoding.ASCII.GetBytes(command[0])) is { HasRecordedResult: true } or { IsPlainRead: true };
+    /// <summary>Whether the manual lists a command: a change of the catalog, administration, MIGRATE or FT.CURSOR.</summary>
+    private static bool IsListed(string[] command) =>
+        CommandTable.Default.FindForCall(new OwnedRequestArguments([.. command.Take(2).Select(Encoding.UTF8.GetBytes)]).View)
+            is { HasRecordedResult: false } row
+        && (row.ChangesCatalog || row.Has(CommandFlags.Admin) || (row.Parent ?? row).Name is "migrate" or "ft.cursor");
 
     private bool IsListed(RequestResult result) => result.EndedMs - result.SentMs >= OutageMs
         || _silenceReportedAtMs.GetValueOrDefault(result.Server, long.MinValue) >= result.SentMs
