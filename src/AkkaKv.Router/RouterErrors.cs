@@ -111,6 +111,15 @@ internal static class RouterErrors
     /// <summary>Whether a refusal, which may be that of an EXEC, comes from a master without a lease.</summary>
     public static bool IsFenced(ReadOnlySpan<byte> error) => error.IndexOf("READONLY This master "u8) > 0;
 
+    /// <summary>Whether a member of a quorum has refused a request, or its EXEC, because it lacks a majority or is still loading.</summary>
+    public static bool IsNotServingYet(ReadOnlySpan<byte> error)
+    {
+        var aborted = "-EXECABORT Transaction discarded because of: "u8;
+        var reason = error[(error.StartsWith(aborted) ? aborted.Length : 1)..];
+        return (reason.StartsWith("NOREPLICAS "u8) && reason.EndsWith(". Nothing was executed.\r\n"u8))
+            || reason.StartsWith(CommonErrorReplies.Loading) || reason.StartsWith("LOADING This node does not have the users "u8);
+    }
+
     public static bool IsDeclined(ReadOnlySpan<byte> reply) => reply.SequenceEqual(CommonErrorReplies.DeclinedReadReply);
 
     /// <summary>Whether an error is a MOVED redirection to another shard.</summary>

@@ -15,8 +15,8 @@ namespace AkkaKv.Engine.Results;
 /// </remarks>
 public sealed class ResultRecorder
 {
-    /// <summary>The most bytes of replies in one record.</summary>
-    private const int RecordBytesMax = 16 * 1024 * 1024;
+    /// <summary>A transaction ends once its record has this many bytes of replies.</summary>
+    private const int RecordBytesMax = 1024 * 1024;
 
     // The limit for all results is an eighth of maxmemory, within these bounds.
     private const long TotalBytesMin = 8 * 1024 * 1024;
@@ -156,7 +156,7 @@ public sealed class ResultRecorder
         }
 
         (_running, _hasWritten) = (null, false);
-        if (_mustEnd || _open != _batch)
+        if (_mustEnd || _open != _batch || _open?.Unrecorded.Bytes.Length >= RecordBytesMax)
         {
             EndTransaction();
         }
@@ -184,8 +184,7 @@ public sealed class ResultRecorder
     {
         long maxMemory = _engine.Settings.MaxMemory;
         long totalMax = maxMemory == 0 ? TotalBytesMax : Math.Clamp(maxMemory / 8, TotalBytesMin, TotalBytesMax);
-        bool fits = length is > 0 and <= RecordedReplies.ReplyBytesMax && link.Unrecorded.Bytes.Length + length <= RecordBytesMax
-            && _stored.Bytes + length <= totalMax;
+        bool fits = length is > 0 and <= RecordedReplies.ReplyBytesMax && _stored.Bytes + length <= totalMax;
         link.Session.Output.CopyLast(link.Unrecorded.Add(link.Number, fits ? (int)length : 0));
         link.LastWrite = _hasWritten ? link.Number : link.LastWrite;
     }

@@ -88,8 +88,7 @@ internal sealed class ClientStateSync(RoutedClient client)
 
         if (_userQueryConnection is { State: ConnectionState.Closed })
         {
-            // Disconnect the client: the connection to the master closed before the router could learn which user the client is now logged in as.
-            client.Dismiss(RouterErrorKind.StateLost);
+            OnUserQueryLost(request);
         }
         else if (_userQueryConnection is not null || (MustWaitForShards(request) && client.Routes.All.Exists(IsBehind)))
         {
@@ -98,6 +97,23 @@ internal sealed class ClientStateSync(RoutedClient client)
         }
 
         (Pending, _userQueryConnection, request.State) = (null, null, RequestState.Answered);
+    }
+
+    /// <summary>
+    /// The master is gone before it has said which user the client now is. New connections repeat an accepted login with its password, and ask again. A login
+    /// that failed or was queued may have left any user, and a subscriber would miss messages, so those clients are disconnected.
+    /// </summary>
+    private void OnUserQueryLost(RoutedRequest request)
+    {
+        if (request.Transaction is not null || RouterErrors.IsError(request.Reply.Span) || client.State.Listens)
+        {
+            client.Dismiss(RouterErrorKind.StateLost);
+            return;
+        }
+
+        client.State.ForgetUser();
+        client.Routes.Disconnect();
+        client.Review();
     }
 
     private static bool IsBehind(ClientShardRoute lane) => lane.Shard.IsUp

@@ -65,6 +65,7 @@ internal sealed class ClientTransactionState(RoutedClient client)
         open.Slot = request.Slot >= 0 ? request.Slot : open.Slot;
         open.Effects |= request.Command.MayWrite ? request.Command.Repeat.EffectsOf(arguments) : RequestRetrySafety.Reads;
         open.HasUnrecordedEffects |= request.Command.HasUnrecordedEffects;
+        open.HasUnknownCommand |= request.Command == RoutedCommand.Unknown;
         if (request.Command.ChangesState)
         {
             (open.StateChanges ??= []).Add((open.CommandCount, new OwnedRequestArguments(arguments)));

@@ -248,6 +248,12 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
             return;
         }
 
+        if (connection.Link is not null && RouterErrors.IsError(reply) && RouterErrors.IsNotServingYet(reply))
+        {
+            OnRefused(connection, request, lacksMajority: true);
+            return;
+        }
+
         // The master replied with an error that hides whether the request changed the connection's state. The router no longer knows that state, so it closes
         // its connection to the master and starts recovery.
         if (own is not null && RouterErrors.HidesReply(reply) && ConcernsConnection(request))

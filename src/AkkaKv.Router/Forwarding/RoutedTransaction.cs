@@ -51,6 +51,9 @@ internal sealed class RoutedTransaction(WatchedKeysConnection? watch)
     /// <summary>Whether one of the commands may have an effect that is not in the replication stream, such as CONFIG SET.</summary>
     public bool HasUnrecordedEffects { get; set; }
 
+    /// <summary>Whether one of the commands is <see cref="RoutedCommand.Unknown"/>.</summary>
+    public bool HasUnknownCommand { get; set; }
+
     /// <summary>Whether the client has read an error for one of the transaction's commands, so that EXEC must not run the transaction.</summary>
     public bool IsBroken { get; set; }
 

@@ -88,7 +88,7 @@ internal sealed class RoutedCommand
     /// Whether a stored reply cannot stand in for a transaction with this command. Its effect is not in the replication stream, or is a state that needs
     /// the lost connection: only that knows the user of a login, and has the messages since a subscription or the keys that were tracked.
     /// </summary>
-    public bool HasUnrecordedEffects => Row is null || (MayWrite && !IsRecoverable && !IsRepeatableAdministration)
+    public bool HasUnrecordedEffects => (MayWrite && !IsRecoverable && !IsRepeatableAdministration)
         || (ChangesState && (Action != RouterAction.Remember || Name is "client|tracking" or "monitor"));
 
     /// <summary>Looks a command up by name. Returns <see cref="Unknown"/> also for a command with subcommands.</summary>

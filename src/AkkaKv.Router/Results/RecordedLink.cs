@@ -40,7 +40,8 @@ internal sealed class RecordedLink(long id, bool coversUnknown, MasterConnection
 
     /// <summary>Whether a request has changed no data unless it has a result.</summary>
     public bool RulesOut(long number, RoutedRequest request) =>
-        number > KeptAfter && Covers(request) && (coversUnknown || request.Command != RoutedCommand.Unknown);
+        number > KeptAfter && Covers(request) && (coversUnknown || request.Command != RoutedCommand.Unknown)
+        && (coversUnknown || request.Transaction is not { HasUnknownCommand: true });
 
     /// <summary>Called before a client's request is written to the connection.</summary>
     /// <param name="request">The client's request.</param>

@@ -78,6 +78,7 @@ public sealed class LostRequestKindTests(ITestOutputHelper output) : ExactlyOnce
     [InlineData("CONFIG RESETSTAT", "OK")]
     [InlineData("MULTI | SLOWLOG RESET | EXEC", "OK QUEUED OK")]
     [InlineData("NOSUCHCOMMAND", "ERR")]
+    [InlineData("INCR n | GET | INCR n", "1 ERR 2")]
     [InlineData("BGREWRITEAOF", "UNKNOWNOUTCOME")]
     public void Administration_is_repeated_only_if_that_is_safe(string pipeline, string expected)
     {
@@ -181,6 +182,83 @@ public sealed class LostRequestKindTests(ITestOutputHelper output) : ExactlyOnce
 
         Assert.Equal(("1", "2"), (Ask(client, "GET", "n"), Ask(Router, "INCR", "n")));
         Await("the invalidation", () => told[^1][1].Items is [{ Text: "n" }]);
+    }
+
+    [Fact]
+    public void A_lost_transaction_with_a_malformed_command_is_aborted()
+    {
+        StartWithPatientRouter(new());
+        var (client, master) = (ConnectWriter(), Master);
+        LoseReplies(client, Parse("MULTI | INCR n | HSET h | EXEC"));
+        Kill(master);
+        var replies = Show(AwaitLostReplies());
+        Assert.Equal(("EXECABORT", "0"), (replies.Split(' ')[^1], Ask(client, "EXISTS", "n")));
+    }
+
+    [Theory]
+    [InlineData("INCR n | GET n | INCR n", "1 1 2")]
+    [InlineData("MULTI | INCR n | EXEC", "OK QUEUED 1")]
+    [InlineData("BLPOP jobs 0 | INCR n", "jobs one 1")]
+    public void Requests_wait_while_the_master_has_no_majority(string pipeline, string expected)
+    {
+        StartWithPatientRouter(new());
+        var (client, master, replicas) = (ConnectWriter(), Master, Replicas);
+        Assert.Equal("1", Ask(client, "RPUSH", "jobs", "one"));
+        Kill(replicas);
+        AwaitReply("NOREPLICAS", master, "DEL", "nothing");
+        Assert.Equal(expected, Send(client, pipeline, () =>
+        {
+            World.Run(2_000);
+            Restart(replicas);
+        }));
+    }
+
+    [Fact]
+    public void Requests_wait_while_all_nodes_restart_from_their_files()
+    {
+        StartWithPatientRouter(new() { AppendFsync = "always" });
+        SimulatedRespClient[] clients = [.. Enumerable.Range(0, 60).Select(_ => ConnectWriter())];
+        var replies = new List<RespValue?>();
+        Kill([.. World.DataHosts]);
+        Restart([.. World.DataHosts]);
+        foreach (var client in clients)
+        {
+            client.Send([["INCR", "n"]], PatienceMs, (answers, _) => replies.AddRange(answers));
+            World.Run(50);
+        }
+
+        Await("the replies", () => replies.Count == clients.Length);
+        Assert.Equal(Enumerable.Range(1, clients.Length).Select(n => $"{n}").Order(), replies.Select(reply => Show([reply])).Order());
+    }
+
+    [Fact]
+    public void A_login_survives_a_master_that_dies_right_after_accepting_it()
+    {
+        StartWithPatientRouter(new());
+        AwaitReply("OK", Router, "ACL", "SETUSER", "app", "on", ">secret", "~*", "+@all");
+        var (client, master) = (ConnectWriter(), Master);
+        RespValue?[]? replies = null;
+
+        // The router gets the reply to AUTH late, and its question for the user then goes to a frozen master.
+        Array.ForEach(LinksOf(master), end => end.Stall(durationUs: 100_000));
+        client.Send(Parse("AUTH app secret | ACL WHOAMI"), PatienceMs, (answers, _) => replies = answers);
+        World.Run(50);
+        Pause(master);
+        World.Run(150);
+        Kill(master);
+        Await("the replies", () => replies is not null);
+        Assert.Equal("OK app", Show(replies!));
+    }
+
+    [Fact]
+    public void Large_replies_of_many_writes_are_all_kept()
+    {
+        StartWithPatientRouter(new());
+        var (client, master, value) = (Connect(Router), Master, new string('v', 1024 * 1024));
+        Assert.Equal("OK", Ask(client, "SET", "large", value));
+        LoseReplies(client, [.. Enumerable.Range(0, 20).Select(n => new[] { "GETEX", "large", "EX", $"{1000 + n}" })]);
+        Kill(master);
+        Assert.All(AwaitLostReplies(), reply => Assert.Equal(value.Length, reply.Bytes.Length));
     }
 
     private static string[][] Parse(string pipeline) => [.. pipeline.Split(" | ").Select(command => command.Split(' '))];
