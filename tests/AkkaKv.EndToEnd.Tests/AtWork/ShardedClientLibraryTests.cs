@@ -141,6 +141,5 @@ public sealed class ShardedClientLibraryTests(ITestOutputHelper output) : IAsync
                 !line.Text.Contains("on their way", StringComparison.Ordinal)), Patience);
     }
 
-    private async Task<int> MasterAsync(int shard) =>
-        int.Parse((await RespConnection.OnceAsync(_cluster.SentinelPorts[0], "SENTINEL", "GET-MASTER-ADDR-BY-NAME", $"shard{shard}"))[1].Text, null);
+    private Task<int> MasterAsync(int shard) => _cluster.MasterPortAsync(shard - 1);
 }

@@ -12,6 +12,7 @@ public sealed class LocalCluster : IDisposable
         BasePort = FreePorts.Block(60 + ((shards - 1) * ShardOffset));
         DataPorts = [.. Enumerable.Range(BasePort + 1, replicas + 1)];
         SentinelPorts = [.. Enumerable.Range(BasePort + 11, sentinels)];
+        ShardNames = shards == 1 ? ["mymaster"] : [.. Enumerable.Range(1, shards).Select(shard => $"shard{shard}")];
         Process = TestProcess.Start(program ?? TestProcess.Program, [
             "local", "--base-port", $"{BasePort}", "--replicas", $"{replicas}", "--sentinels", $"{sentinels}",
             "--data-dir", _directory.FullName, .. arguments,
@@ -32,6 +33,9 @@ public sealed class LocalCluster : IDisposable
 
     /// <summary>The sentinels' ports.</summary>
     public IReadOnlyList<int> SentinelPorts { get; }
+
+    /// <summary>The names under which the sentinels know the masters.</summary>
+    public IReadOnlyList<string> ShardNames { get; }
 
     /// <summary>The <c>akkakv local</c> process, the parent of all nodes.</summary>
     public TestProcess Process { get; }
@@ -69,11 +73,14 @@ public sealed class LocalCluster : IDisposable
         }
     }
 
-    /// <summary>The port of the master, as the first sentinel that answers knows it.</summary>
-    public Task<int> MasterPortAsync() => MasterPortAsync(_ => true);
+    /// <summary>The port of a shard's master, as the first sentinel that answers knows it. Shards count from 0.</summary>
+    public Task<int> MasterPortAsync(int shard = 0) => MasterPortAsync(shard, _ => true);
 
     /// <summary>Waits until the sentinels name another master than <paramref name="old"/>, and returns its port.</summary>
-    public Task<int> MasterOtherThanAsync(int old) => MasterPortAsync(port => port != old);
+    public Task<int> MasterOtherThanAsync(int old) => MasterPortAsync(ShardOf(old), port => port != old);
+
+    /// <summary>The shard of a data node.</summary>
+    public int ShardOf(int port) => ShardNames.Count == 1 ? 0 : (port - BasePort) / ShardOffset;
 
     /// <summary>The process id of a data node, sentinel or router, as it says itself.</summary>
     public static async Task<int> ProcessIdAsync(int port) =>
@@ -97,12 +104,12 @@ public sealed class LocalCluster : IDisposable
         _directory.Dispose();
     }
 
-    private async Task<int> MasterPortAsync(Predicate<int> expected) => int.Parse(
+    private async Task<int> MasterPortAsync(int shard, Predicate<int> expected) => int.Parse(
         await Eventually.ResultAsync("the sentinels' answer who is master", async () =>
         {
             foreach (int sentinel in SentinelPorts)
             {
-                RespValue address = await RespConnection.OnceAsync(sentinel, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster");
+                RespValue address = await RespConnection.OnceAsync(sentinel, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", ShardNames[shard]);
                 if (address.Items.Count == 2 && expected((int)long.Parse(address[1].Text, null)))
                 {
                     return address[1].Text;

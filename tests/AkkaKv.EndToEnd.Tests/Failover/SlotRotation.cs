@@ -1,0 +1,88 @@
+using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.EndToEnd.Tests.Failover;
+
+/// <summary>Moves the given slots in turn to the next shard, without a pause. A move that a kill has ended is begun again.</summary>
+internal sealed class SlotRotation : IDisposable
+{
+    private readonly CancellationTokenSource _end = new();
+    private readonly LocalCluster _cluster;
+    private readonly Task _work;
+    private volatile Move? _current;
+
+    public SlotRotation(LocalCluster cluster, int[] slots)
+    {
+        _cluster = cluster;
+        _work = RotateAsync(slots);
+    }
+
+    /// <summary>How many moves have succeeded.</summary>
+    public int Finished { get; private set; }
+
+    /// <summary>Waits for a move that has begun and is not known to have ended.</summary>
+    public Task<Move> AwaitMoveAsync() => Eventually.ResultAsync("a move", () =>
+    {
+        Assert.False(_work.IsCompleted, _work.Exception?.Message);
+        return Task.FromResult(_current);
+    });
+
+    /// <summary>Lets the current move succeed, and begins no other.</summary>
+    public async Task StopAsync()
+    {
+        await _end.CancelAsync();
+        await _work;
+    }
+
+    public void Dispose()
+    {
+        _end.Cancel();
+        _end.Dispose();
+    }
+
+    private async Task RotateAsync(int[] slots)
+    {
+        for (; !_end.IsCancellationRequested; Finished++)
+        {
+            int slot = slots[Finished % slots.Length];
+            await Eventually.TrueAsync($"a move of slot {slot}", () => MoveAsync(slot), TimeSpan.FromSeconds(60));
+        }
+    }
+
+    private async Task<bool> MoveAsync(int slot)
+    {
+        RespValue ranges = await RespConnection.OnceAsync(await _cluster.MasterPortAsync(), "CLUSTER", "SLOTS");
+        int from = _cluster.ShardOf((int)ranges.Items.Single(range => range[0].Integer <= slot && slot <= range[1].Integer)[2][1].Integer);
+        int to = (from + 1) % _cluster.ShardNames.Count;
+        RespValue target = await RespConnection.OnceAsync(await _cluster.MasterPortAsync(to), "CLUSTER", "MYID");
+        using RespConnection source = await RespConnection.OpenAsync(await _cluster.MasterPortAsync(from));
+        if (await source.CallAsync("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", $"{slot}", $"{slot}", "NODE", target.Text) is { IsError: true } refusal)
+        {
+            throw new InvalidOperationException(refusal.Text);
+        }
+
+        _current = new Move(from, to);
+        try
+        {
+            return "success" == await Eventually.ResultAsync("the end of the move", async () =>
+            {
+                try
+                {
+                    string state = (await source.CallAsync("CLUSTER", "GETSLOTMIGRATIONS"))[0].Field("state");
+                    return state is "success" or "failed" or "cancelled" ? state : null;
+                }
+                catch (IOException)
+                {
+                    return "the source was killed";
+                }
+            });
+        }
+        finally
+        {
+            _current = null;
+        }
+    }
+
+    /// <summary>The shards of a move.</summary>
+    public sealed record Move(int Source, int Target);
+}
