@@ -137,10 +137,10 @@ public sealed class RedisDataExchangeTests
             && info.Contains("aof_rewrite_in_progress:0", StringComparison.Ordinal) && info.Contains("aof_rewrite_scheduled:0", StringComparison.Ordinal));
     }
 
-    private static void CopyRdb(string from, string to) =>
+    internal static void CopyRdb(string from, string to) =>
         File.Copy(Path.Combine(from, "dump.rdb"), Path.Combine(Directory.CreateDirectory(to).FullName, "dump.rdb"));
 
-    private static void CopyAof(string from, string to)
+    internal static void CopyAof(string from, string to)
     {
         var target = Directory.CreateDirectory(Path.Combine(to, AofDirectory));
         foreach (var file in new DirectoryInfo(Path.Combine(from, AofDirectory)).GetFiles())
