@@ -67,12 +67,13 @@ Task("Differential")
 });
 
 Task("Libraries")
-    .Description("Client libraries of five languages at work while masters change and slots move. Each part needs the whole machine.")
+    .Description("Client libraries of five languages at work while masters change and slots move, and job frameworks through --kills=N with --jobs=N. Each part needs the whole machine.")
     .IsDependentOn("Build")
     .Does(() =>
 {
     RunEndToEnd("ClientLibraryFailover", ("LIBRARIES_AT_WORK", "1"));
     RunEndToEnd("ShardedClientLibrary", ("LIBRARIES_AT_WORK", "1"));
+    RunEndToEnd("JobFrameworkTests", ("LIBRARIES_AT_WORK", "1"), ("FRAMEWORK_JOBS", Argument("jobs", "10000")), ("MASTER_KILLS", Argument("kills", "10")));
 });
 
 Task("Upgrade")

@@ -91,7 +91,8 @@ public sealed record ClientLibrary(string Name, string Program, string Script, p
         }
     }
 
-    private static readonly string? Folder = FindFolder();
+    /// <summary>The folder of this project's sources; null outside of the source tree.</summary>
+    public static string? Folder { get; } = FindFolder();
 
     private static string? FindFolder()
     {

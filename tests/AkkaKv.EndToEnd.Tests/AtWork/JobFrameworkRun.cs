@@ -1,0 +1,83 @@
+using System.Text.RegularExpressions;
+using AkkaKv.EndToEnd.Tests.Harness;
+
+namespace AkkaKv.EndToEnd.Tests.AtWork;
+
+/// <summary>The running producer and workers of a <see cref="JobFramework"/>. Their jobs are numbered, and record their executions outside the server.</summary>
+internal sealed class JobFrameworkRun : IDisposable
+{
+    /// <summary>How many jobs the producer is asked for beyond those that have run.</summary>
+    private const int BacklogMax = 40;
+
+    private const int LineLength = 9;
+
+    private readonly TestDirectory _directory = new();
+    private readonly string _log;
+    private readonly WatchingProxy _proxy;
+    private readonly TestProcess _producer;
+    private readonly TestProcess[] _workers;
+
+    public JobFrameworkRun(JobFramework framework, int routerPort)
+    {
+        (Name, _log, _proxy) = (framework.Name, _directory.Write("executions", ""), new WatchingProxy(routerPort));
+        _producer = JobFramework.Start(framework.Producer, _proxy.Port, _log);
+        _workers = [.. framework.Workers.Select(worker => JobFramework.Start(worker, _proxy.Port, _log))];
+    }
+
+    public string Name { get; }
+
+    /// <summary>How many jobs the producer has been asked for.</summary>
+    public int Ordered { get; private set; }
+
+    /// <summary>How many executions there have been.</summary>
+    public int Executed => (int)(new FileInfo(_log).Length / LineLength);
+
+    private TestProcess[] Programs => [_producer, .. _workers];
+
+    /// <summary>Fails if anything has gone wrong so far. Otherwise fills the backlog, up to a total of <paramref name="limit"/> jobs.</summary>
+    public void Feed(int limit = int.MaxValue)
+    {
+        Check(_proxy.Incidents.IsEmpty, $"saw this: {string.Join("; ", _proxy.Incidents)}");
+        Check(!Programs.Any(program => program.HasEnded), "has lost a process");
+        for (int last = Math.Min(limit, Executed + BacklogMax); Ordered < last;)
+        {
+            _producer.Input.WriteLine(Line(++Ordered));
+        }
+    }
+
+    /// <summary>Stops the programs, and checks that none has complained, that each job ran once, and that none is left to run again.</summary>
+    public async Task FinishAsync()
+    {
+        Feed(Ordered);
+        Array.ForEach(_workers, worker => worker.Signal("TERM"));
+        await Task.WhenAll(_workers.Select(worker => worker.EndAsync()));
+        _producer.Input.Close();
+        await _producer.EndAsync();
+        Check(Programs.All(program => program.ExitCode == 0), "has a process that failed");
+        Check(_producer.Output.Split('\n').Contains("unfinished: 0"), "has unfinished jobs");
+
+        string[] complaints = [.. Programs.SelectMany(program => program.Output.Split('\n')).Where(IsComplaint).Take(10)];
+        Check(complaints.Length == 0, $"logged this:\n{string.Join('\n', complaints)}");
+        Assert.Equal(Enumerable.Range(1, Ordered).Select(Line), File.ReadLines(_log).Order(StringComparer.Ordinal));
+    }
+
+    public void Dispose()
+    {
+        Array.ForEach(Programs, program => program.Dispose());
+        _proxy.Dispose();
+        _directory.Dispose();
+    }
+
+    private static string Line(int job) => $"{job:D8}";
+
+    private static bool IsComplaint(string line) => Regex.IsMatch(line, "(?i:error|exception|traceback|reconnect|retry|failed)|WARN|CRITICAL");
+
+    private void Check(bool condition, string problem)
+    {
+        if (!condition)
+        {
+            IEnumerable<string> ends = Programs.Select(program => string.Join('\n', program.Output.Split('\n').TakeLast(15)));
+            Assert.Fail($"After {Executed} of {Ordered} jobs, {Name} {problem}\nIts programs last wrote:\n{string.Join("\n--\n", ends)}");
+        }
+    }
+}

@@ -1,0 +1,76 @@
+using AkkaKv.EndToEnd.Tests.Differential;
+using AkkaKv.EndToEnd.Tests.Failover;
+using AkkaKv.EndToEnd.Tests.Harness;
+using Xunit.Abstractions;
+
+namespace AkkaKv.EndToEnd.Tests.AtWork;
+
+/// <summary>
+/// Celery, RQ, Sidekiq and BullMQ work at once through a router while masters are killed. MASTER_KILLS says how many, and FRAMEWORK_JOBS how many jobs each
+/// framework runs at least.
+/// </summary>
+public sealed class JobFrameworkTests(ITestOutputHelper output)
+{
+    /// <summary>So many jobs show that a framework is at work.</summary>
+    private const int Progress = 10;
+
+    private static readonly int Jobs = DifferentialTestHelpers.Setting("FRAMEWORK_JOBS", 300);
+
+    [JobFrameworkTheory]
+    [InlineData(1)]
+    public async Task No_framework_notices_a_kill_and_each_job_runs_once(int shards)
+    {
+        using LocalCluster cluster = await LocalCluster.StartShardsAsync(shards, replicas: 2, MasterKiller.PatientCluster);
+        using var killer = new MasterKiller(cluster);
+        JobFrameworkRun[] runs = [.. JobFramework.All.Select(framework => new JobFrameworkRun(framework, cluster.RouterPort))];
+        try
+        {
+            for (int kill = 0; kill < MasterKiller.Kills; kill++)
+            {
+                // Each kill is in the middle of its share of the jobs. The fast frameworks wait for the slow ones before it.
+                await RunUntilAsync(runs, Jobs * ((2 * kill) + 1) / (2 * MasterKiller.Kills));
+                await (kill == 0 ? MasterKiller.AwaitRecordingAsync(cluster) : Task.CompletedTask);
+                MasterKiller.Victim master = await killer.AwaitVictimAsync(kill % shards);
+
+                // From here to the end of the failover no framework runs out of jobs.
+                await RunAllAsync(runs);
+                string state = string.Join(", ", runs.Select(run => $"{run.Name} {run.Executed} of {run.Ordered}"));
+                await killer.KillAsync(master);
+                output.WriteLine($"Kill {kill + 1}, with these jobs done: {state}");
+                await RunAllAsync(runs);
+            }
+
+            await RunUntilAsync(runs, Jobs);
+            await Task.WhenAll(runs.Select(run => run.FinishAsync()));
+            output.WriteLine($"Ran once: {string.Join(", ", runs.Select(run => $"{run.Name} {run.Executed}"))}");
+        }
+        finally
+        {
+            Array.ForEach(runs, run => run.Dispose());
+        }
+    }
+
+    /// <summary>Feeds all frameworks until each has made progress, and leaves each with a full backlog.</summary>
+    private static Task RunAllAsync(JobFrameworkRun[] runs)
+    {
+        int[] before = [.. runs.Select(run => run.Executed)];
+        return Eventually.TrueAsync("progress of each framework", () =>
+        {
+            Array.ForEach(runs, run => run.Feed());
+            return Task.FromResult(runs.Zip(before).All(pair => pair.First.Executed >= pair.Second + Progress));
+        });
+    }
+
+    /// <summary>Runs the jobs that have been ordered, and more up to a total of <paramref name="jobs"/> for each framework.</summary>
+    private static Task RunUntilAsync(JobFrameworkRun[] runs, int jobs) => Task.WhenAll(runs.Select(async run =>
+    {
+        while (run.Executed is var before && before < Math.Max(jobs, run.Ordered))
+        {
+            await Eventually.TrueAsync($"{run.Name}'s next execution after {before}", () =>
+            {
+                run.Feed(jobs);
+                return Task.FromResult(run.Executed > before);
+            });
+        }
+    }));
+}
