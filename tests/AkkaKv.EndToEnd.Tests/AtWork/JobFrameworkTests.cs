@@ -16,6 +16,9 @@ public sealed class JobFrameworkTests(ITestOutputHelper output)
 
     private static readonly int Jobs = DifferentialTestHelpers.Setting("FRAMEWORK_JOBS", 300);
 
+    /// <summary>More than a dozen interpreters start at once, which takes long on a busy machine.</summary>
+    private static readonly TimeSpan StartDeadline = TimeSpan.FromSeconds(90);
+
     [JobFrameworkTheory]
     [InlineData(1)]
     public async Task No_framework_notices_a_kill_and_each_job_runs_once(int shards)
@@ -70,7 +73,7 @@ public sealed class JobFrameworkTests(ITestOutputHelper output)
             {
                 run.Feed(jobs);
                 return Task.FromResult(run.Executed > before);
-            });
+            }, before == 0 ? StartDeadline : null);
         }
     }));
 }

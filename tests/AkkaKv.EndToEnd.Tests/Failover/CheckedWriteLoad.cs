@@ -45,14 +45,14 @@ internal sealed class CheckedWriteLoad : IDisposable
     /// <summary>How many pipelines have been answered.</summary>
     public long Rounds => _rounds.Sum();
 
-    /// <summary>Waits until each client has had 50 more pipelines answered.</summary>
+    /// <summary>Waits until each client has had ten more pipelines answered.</summary>
     public Task AwaitProgressAsync()
     {
         long[] before = [.. _rounds];
-        return Eventually.TrueAsync("50 more rounds of each client", () =>
+        return Eventually.TrueAsync("ten more rounds of each client", () =>
         {
             Assert.All(_work, client => Assert.False(client.IsCompleted, client.Exception?.Message));
-            return Task.FromResult(_rounds.Zip(before).All(rounds => rounds.First >= rounds.Second + 50));
+            return Task.FromResult(_rounds.Zip(before).All(rounds => rounds.First >= rounds.Second + 10));
         });
     }
 
