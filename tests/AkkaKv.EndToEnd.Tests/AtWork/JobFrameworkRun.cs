@@ -3,7 +3,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.AtWork;
 
-/// <summary>The running producer and workers of a <see cref="JobFramework"/>. Their jobs are numbered, and record their executions outside the server.</summary>
+/// <summary>The producer and workers of a <see cref="JobFramework"/>. Their jobs are numbered, and record their executions outside the server.</summary>
 internal sealed class JobFrameworkRun : IDisposable
 {
     /// <summary>How many jobs the producer is asked for beyond those that have run.</summary>

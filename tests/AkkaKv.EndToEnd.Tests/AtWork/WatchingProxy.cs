@@ -6,7 +6,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.AtWork;
 
-/// <summary>A TCP proxy that notes each error reply and each disconnect by the server, because libraries recover from many of them without a log line.</summary>
+/// <summary>A TCP proxy that notes each error reply and each disconnect by the server, because libraries recover from many without a log line.</summary>
 internal sealed class WatchingProxy : IDisposable
 {
     private readonly int _target;
