@@ -27,14 +27,9 @@ internal sealed class WatchingProxy : IDisposable
     /// <summary>Accepts no more connections. The open ones end with their clients.</summary>
     public void Dispose() => _listener.Dispose();
 
-    private static IEnumerable<string> ErrorsIn(RespValue reply) => reply.IsError ? [reply.Text] : reply.Items.SelectMany(ErrorsIn);
-
-    /// <summary>
-    /// NOSCRIPT is how a library learns that it has to load a script. PUBLISH runs at most once, so its outcome may be unknown: Celery publishes a heartbeat
-    /// every two seconds, and carries on without one that fails.
-    /// </summary>
-    private static bool IsExpected(string error, bool answersPublish) =>
-        error.StartsWith("NOSCRIPT", StringComparison.Ordinal) || (answersPublish && error.StartsWith("UNKNOWNOUTCOME", StringComparison.Ordinal));
+    /// <summary>NOSCRIPT does not count: it is how a library learns that it has to load a script.</summary>
+    private static IEnumerable<string> ErrorsIn(RespValue reply) =>
+        reply.IsError && !reply.Text.StartsWith("NOSCRIPT", StringComparison.Ordinal) ? [reply.Text] : reply.Items.SelectMany(ErrorsIn);
 
     private async Task AcceptAsync()
     {
@@ -56,36 +51,25 @@ internal sealed class WatchingProxy : IDisposable
         using TcpClient client = accepted, server = new() { NoDelay = true };
         client.NoDelay = true;
         await server.ConnectAsync(IPAddress.Loopback, _target);
-        bool isPublishing = false;
-        Task<bool> replies = CarryRepliesAsync(server.GetStream(), client.GetStream(), error => IsExpected(error, isPublishing));
-        if (await Task.WhenAny(CarryRequestsAsync(server.GetStream(), client.GetStream()), replies) == replies && await replies)
+        Task<bool> replies = CarryRepliesAsync(server.GetStream(), client.GetStream());
+        if (await Task.WhenAny(client.GetStream().CopyToAsync(server.GetStream()), replies) == replies && await replies)
         {
             Incidents.Enqueue("the server closed a connection");
-        }
-
-        async Task CarryRequestsAsync(NetworkStream to, NetworkStream from)
-        {
-            for (byte[] buffer = new byte[16 * 1024]; await from.ReadAsync(buffer) is var length and > 0;)
-            {
-                isPublishing = buffer.AsSpan(0, length).StartsWith("*3\r\n$7\r\nPUBLISH\r\n"u8);
-                await to.WriteAsync(buffer.AsMemory(0, length));
-            }
         }
     }
 
     /// <summary>Returns true if the server ends the connection, and false if the client does.</summary>
-    private async Task<bool> CarryRepliesAsync(NetworkStream server, NetworkStream client, Predicate<string> isExpected)
+    private async Task<bool> CarryRepliesAsync(NetworkStream server, NetworkStream client)
     {
         var (reader, buffer, end, isReading) = (new ReplyReader(), new byte[64 * 1024], 0, true);
         try
         {
             for (; await server.ReadAsync(buffer.AsMemory(end)) is var length and > 0; isReading = true)
             {
-                // Replies are judged before they are passed on, because the client then sends its next request.
                 int start = 0;
                 while (reader.Read(buffer.AsSpan(0, end + length), ref start, out RespValue reply) == ParseStatus.Ok)
                 {
-                    ErrorsIn(reply).Where(error => !isExpected(error)).ToList().ForEach(Incidents.Enqueue);
+                    ErrorsIn(reply).ToList().ForEach(Incidents.Enqueue);
                 }
 
                 isReading = false;
