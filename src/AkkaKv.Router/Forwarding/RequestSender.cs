@@ -19,11 +19,10 @@ internal sealed class RequestSender(RoutedClient client)
     /// </summary>
     public bool MustDrain(RoutedRequest request, ClientShardRoute lane) =>
         lane.MustDrain(request, MayShare(request, lane)) || (lane is { InFlight: > 0, Current.Link.IsResting: true } && RecordedLink.Covers(request))
-        || (!lane.Shard.Registration.IsSettled && (RecordedLink.Covers(request) || request.Command.Rule.To == RoutingTarget.WrittenShards)
-            && lane.Shard.Registration.Delays(request, lane));
+        || (!lane.Shard.Registration.IsSettled && NeedsRegistration(request) && lane.Shard.Registration.Delays(request, lane));
 
     public MasterConnection? FindConnection(RoutedRequest request, ClientShardRoute lane) =>
-        lane.FindConnection(MayShare(request, lane), request.MayBeHeld);
+        lane.Shard.Registration.IsAwaited && NeedsRegistration(request) ? null : lane.FindConnection(MayShare(request, lane), request.MayBeHeld);
 
     /// <summary>If the client has sent PSYNC, forwards its request to the master without expecting a reply. Otherwise does nothing and returns false.</summary>
     public bool TryTunnel(RoutedRequest request)
@@ -51,6 +50,8 @@ internal sealed class RequestSender(RoutedClient client)
         lane.OnSent(connection, request);
         return true;
     }
+
+    private static bool NeedsRegistration(RoutedRequest request) => RecordedLink.Covers(request) || request.Command.Rule.To == RoutingTarget.WrittenShards;
 
     private bool MayShare(RoutedRequest request, ClientShardRoute lane) =>
         request is { Command.IsPlain: true, Transaction: null, Bytes.Length: <= ClientLimits.SharedBytesMax } && client.Limits.MayShare

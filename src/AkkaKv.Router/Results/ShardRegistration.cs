@@ -29,6 +29,9 @@ internal sealed class ShardRegistration(RoutedShard shard)
     /// <summary>Whether the current master has confirmed <see cref="Id"/>, or has reported that it records no results.</summary>
     public bool IsSettled => _settledOn is not null && _settledOn == shard.Control;
 
+    /// <summary>Whether the master has yet to answer the attempt to register. Requests that need the registration wait as for a missing master.</summary>
+    public bool IsAwaited => !IsSettled && _askedOn is not null && _askedOn == shard.Control;
+
     /// <summary>Whether the master on a connection has confirmed a registration. If so, no loss has been accepted since that was made.</summary>
     public bool IsConfirmed(long id, MasterConnection connection) =>
         id == Id && _confirmedOn is { } control && control.RunId == connection.RunId && control == shard.Control;
@@ -43,7 +46,8 @@ internal sealed class ShardRegistration(RoutedShard shard)
             return;
         }
 
-        if (!wantsRegister && _refused.On != control)
+        // A spare at a lost master's address wants no registration, but its successor will know this one.
+        if (!wantsRegister && _refused.On != control && (Id == 0 || control.Link is null || _confirmedOn == control))
         {
             Settle(control);
             return;
@@ -71,12 +75,17 @@ internal sealed class ShardRegistration(RoutedShard shard)
             return false;
         }
 
+        shard.AddWaiter(lane.Client);
+        if (IsAwaited)
+        {
+            return false;
+        }
+
         if (control is { IsIdle: true })
         {
             control.Report();
         }
 
-        shard.AddWaiter(lane.Client);
         loop.ReviewAtTick(lane.Client);
         return true;
     }

@@ -65,7 +65,8 @@ public sealed class ReplicationObserverTests(ITestOutputHelper output) : BackupT
         var words = string.Join(' ', _stream.Split("\r\n").Where(line => line is not ['*' or '$', ..]));
         const string Results = "REPLCONF capa record:.{1,120}";
         Assert.Matches(
-            $@"(?s)capa record:.{{11}}{who} (SELECT 0 )?FLUSHALL .*capa record:.{{11}}{who} MULTI SET a 1 FLUSHDB SET b 1 {Results} EXEC "
+            $@"(?s)capa record:.{{11}}{who} (SELECT 0 )?MULTI FLUSHALL {Results} EXEC "
+                + $@".*capa record:.{{11}}{who} MULTI SET a 1 FLUSHDB SET b 1 {Results} EXEC "
                 + $@".*{who} in a script MULTI REPLCONF capa record:.* FLUSHALL {Results} EXEC", words);
         Assert.All(Replicas, replica => Assert.Equal("0", Info(replica, "stats", "unexpected_error_replies")));
         Assert.DoesNotContain(Master.Disk.Files, file => ReadFile(Master, file.Path).Contains("name=deploy", StringComparison.Ordinal));
