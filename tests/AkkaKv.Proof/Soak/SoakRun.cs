@@ -52,7 +52,10 @@ internal static class SoakRun
         var random = new Random(options.Seed);
         var faults = new FaultRunner(
             topology, new RandomFaultPicker(topology, random, options.Faults, !options.IsAsynchronous), watch, timeline, clock, random);
-        WorkloadClient[] clients = [.. new WorkloadPlan(topology, options.Replicas).Clients(history, options.PaceMs, options.Seed)];
+
+        // Without a quorum a failover may lose transactions.
+        SharedTransactionWorkload? transactions = options.IsAsynchronous ? null : new SharedTransactionWorkload(clock, options.Seed);
+        WorkloadClient[] clients = [.. new WorkloadPlan(topology, options.Replicas).Clients(history, transactions, options.PaceMs, options.Seed)];
         using var endOfLoad = new CancellationTokenSource();
         using var end = new CancellationTokenSource();
 
@@ -71,6 +74,13 @@ internal static class SoakRun
         await load;
         var violations = new List<ConsistencyViolation>([.. faults.Violations, .. history.Violations]);
         HistoryCheckResult? examination = await ExamineAsync(topology, watch, history, options.IsAsynchronous, violations);
+        if (examination is not null && transactions is not null)
+        {
+            using var reader = new WorkloadClient(new FixedPortServerLocator(WorkloadPlan.RouterRoute, topology.Router.Port), transactions, history, 0, random);
+            violations.AddRange(await transactions.CheckAsync(reader));
+            timeline.Note($"{transactions.Committed} transactions were checked for strict serializability");
+        }
+
         await end.CancelAsync();
         await watching;
 

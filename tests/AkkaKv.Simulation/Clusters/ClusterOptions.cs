@@ -191,7 +191,8 @@ internal sealed record ClusterOptions
         options = PinnedSeeds.WithOlderCommands.Contains(seed) ? options : DrawNewerFeatures(options, random.Fork());
         options = PinnedSeeds.WithoutZones.Contains(seed) ? options : DrawZones(options, random.Fork());
         options = PinnedSeeds.WithoutModules.Contains(seed) ? options : DrawModules(options, random.Fork());
-        return PinnedSeeds.WithoutSearch.Contains(seed) ? options : DrawSearch(options, random.Fork());
+        options = PinnedSeeds.WithoutSearch.Contains(seed) ? options : DrawSearch(options, random.Fork());
+        return PinnedSeeds.WithoutSharedTransactions.Contains(seed) ? options : DrawSharedTransactions(options, random.Fork());
     }
 
     public override string ToString() =>
@@ -246,6 +247,9 @@ internal sealed record ClusterOptions
             ClockReadingNs = random.Pick(options.ClockReadingNs, 20_000, 50_000, 50_000),
             Workload = options.Workload with { HasSearch = true, Database = 0 },
         };
+
+    private static ClusterOptions DrawSharedTransactions(ClusterOptions options, SimulationRandom random) =>
+        options with { Workload = options.Workload with { HasSharedTransactions = options.HasQuorum && random.Chance(options.HasShards ? 0.5 : 0.15) } };
 
     private static string[] DrawDataTuning(SimulationRandom random) =>
     [

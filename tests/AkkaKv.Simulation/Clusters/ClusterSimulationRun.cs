@@ -90,6 +90,11 @@ internal sealed class ClusterSimulationRun
             world.Counts["compared searches"] = world.Workload.ComparedSearches;
         }
 
+        if (world.Options.Workload.HasSharedTransactions)
+        {
+            world.Counts["serializable transactions"] = world.Workload.CheckedTransactions;
+        }
+
         world.Counts[ClusterSimulationResult.GaveUp + "key groups with too many possible states"] = world.Workload.UncheckedGroups;
         world.Counts[ClusterSimulationResult.GaveUp + "writers and slot maps after wiped sentinels"] = SentinelProtocolChecker.RemembersThePast(world) ? 0 : 1;
         world.Counts[ClusterSimulationResult.GaveUp + "leaders after wiped sentinels or a forced failover"] =

@@ -28,4 +28,7 @@ internal static class PinnedSeeds
 
     /// <summary>Regression seeds whose simulations never use search.</summary>
     public static IReadOnlyList<ulong> WithoutSearch { get; } = [.. WithoutModules, 15001998];
+
+    /// <summary>Regression seeds whose simulations never have the clients whose transactions share keys.</summary>
+    public static IReadOnlyList<ulong> WithoutSharedTransactions { get; } = [.. WithoutSearch, 16001056, 16002019, 16003202, 41000021, 55000075, 437867523537];
 }

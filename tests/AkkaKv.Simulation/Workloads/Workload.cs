@@ -16,12 +16,15 @@ internal sealed class Workload(
     private const long CachePauseMs = 300;
     private const long ProducerPauseMs = 200;
     private const long ModulePauseMs = 150;
+    private const long TransactionPauseMs = 100;
+    private const int TransactionClients = 4;
 
     private readonly WorkloadContext _context = new(options, target, network, queue, trace);
     private readonly ReferenceEngine _reference = new(target.UnixStartMs, options.RedisVersion);
     private readonly HashSet<string> _coldKeys = [];
     private readonly Dictionary<ModuleWorkloadKind, long> _moduleWrites = options.ModuleKinds.ToDictionary(kind => kind, _ => 0L);
     private readonly List<DocumentSearchWorkload> _searched = [];
+    private TransactionWorkload? _transactions;
 
     /// <summary>The number of writes that were acknowledged.</summary>
     public long Acknowledged => _context.Acknowledged;
@@ -37,6 +40,9 @@ internal sealed class Workload(
 
     /// <summary>The number of search queries whose results were compared with a scan. Failed queries do not count.</summary>
     public long ComparedSearches => _searched.Sum(documents => documents.Compared);
+
+    /// <inheritdoc cref="TransactionWorkload.Committed"/>
+    public long CheckedTransactions => _transactions?.Committed ?? 0;
 
     public UnknownOutcomeChecker Outcomes => _context.Outcomes;
 
@@ -70,6 +76,19 @@ internal sealed class Workload(
         {
             StartSearch(random.Fork());
         }
+
+        if (options.HasSharedTransactions)
+        {
+            StartTransactions(TransactionClients, TransactionPauseMs);
+        }
+    }
+
+    /// <summary>Starts only the clients whose transactions share keys. <see cref="Verify"/> checks their history.</summary>
+    public TransactionWorkload StartTransactions(int clients, long meanPauseMs)
+    {
+        _transactions = new TransactionWorkload(_context, random.Fork());
+        _transactions.Start(clients, meanPauseMs);
+        return _transactions;
     }
 
     /// <summary>Whether the key is one that the simulated clients write only once, and that is never deleted and never expires.</summary>
@@ -99,7 +118,11 @@ internal sealed class Workload(
     public void Verify(Action done)
     {
         Stop();
-        new FinalKeyVerification(_context, random.Fork(), done).Start();
+        new FinalKeyVerification(_context, random.Fork(), () =>
+        {
+            _transactions?.CheckHistory();
+            done();
+        }).Start();
     }
 
     /// <summary>Frees the native memory of the reference engine.</summary>

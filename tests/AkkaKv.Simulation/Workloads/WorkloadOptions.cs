@@ -77,6 +77,9 @@ internal sealed record WorkloadOptions
     /// </summary>
     public bool HasSearch { get; init; }
 
+    /// <summary>Whether the workload has extra clients whose transactions share keys, and must be strictly serializable. That needs a quorum.</summary>
+    public bool HasSharedTransactions { get; init; }
+
     /// <summary>The approximate total rate of all clients while the cluster answers.</summary>
     public int RequestsPerSecond { get; init; } = 60;
 
@@ -111,6 +114,7 @@ internal sealed record WorkloadOptions
         .. ModuleKinds.Select(kind => kind.ToString()),
         .. ModuleKinds.Count > 0 ? (string[])["modules"] : [],
         .. HasSearch ? (string[])["search"] : [],
+        .. HasSharedTransactions ? (string[])["serializability"] : [],
         HasNewerCommands ? "newer-commands" : "older-commands",
         RedisVersion.ToString(),
         .. DirectShare > 0 ? (string[])["direct-clients"] : [],
@@ -141,5 +145,6 @@ internal sealed record WorkloadOptions
     public override string ToString() =>
         $"{string.Join(',', Kinds)} requests/s={RequestsPerSecond} direct={DirectShare} pipelines={PipelineShare} timeout={TimeoutMaxMs}ms "
             + $"database={Database}{(HasNewerCommands ? $" newer-commands {RedisVersion}" : "")}"
-        + (ModuleKinds.Count > 0 ? $" modules={string.Join(',', ModuleKinds)}" : "") + (HasSearch ? " search" : "");
+        + (ModuleKinds.Count > 0 ? $" modules={string.Join(',', ModuleKinds)}" : "") + (HasSearch ? " search" : "")
+        + (HasSharedTransactions ? " serializability" : "");
 }

@@ -37,11 +37,13 @@ internal static class ScalingRun
 
         var router = new FixedPortServerLocator(WorkloadPlan.RouterRoute, topology.Router.Port);
         PerClientCountersWorkload[] counters = [.. Enumerable.Range(0, CountingClients).Select(number => new PerClientCountersWorkload($"{number}"))];
+        var transactions = new SharedTransactionWorkload(clock, seed);
         IWorkload[] workloads =
         [
             .. counters, .. WorkloadPlan.OfRoute(router, replicas: 0), new DeleteWorkload(WorkloadPlan.DeletePrefix),
             new UniqueElementAddWorkload("RPUSH", WorkloadPlan.Collections[0], "a", 0),
             new UniqueElementAddWorkload("SADD", WorkloadPlan.Collections[2], "b", 0),
+            .. Enumerable.Repeat(transactions, SharedTransactionWorkload.Clients),
         ];
         WorkloadClient[] clients = [.. workloads.Select((workload, i) => new WorkloadClient(router, workload, history, paceMs, new Random((seed * 1000) + i)))];
         await ServesAsync(clients[0], clock);
@@ -60,10 +62,11 @@ internal static class ScalingRun
             await counter.LookAsync(client);
         }
 
+        IReadOnlyList<ConsistencyViolation> anomalies = await transactions.CheckAsync(clients[0]);
         HistoryCheckResult examination = HistoryCheckResult.Of(history.Operations(), await FinalNodeKeyValues.ReadAsync(topology.Router), []);
         ConsistencyViolation[] violations =
         [
-            .. events.Violations, .. history.Violations, .. examination.Violations,
+            .. events.Violations, .. history.Violations, .. examination.Violations, .. anomalies,
             .. history.Errors.Where(error => OfSlots.Any(kind => error.Key.Contains($" {kind} ", StringComparison.Ordinal)))
                 .Select(error => new ConsistencyViolation("clients of the router know nothing of slots", "", $"{error.Key} {error.Value} times")),
             .. SessionGuarantees.All.Where(promise => !history.Kept.ContainsKey(promise))
@@ -81,6 +84,7 @@ internal static class ScalingRun
             $"- {endUs / 60_000_000.0:0.0} minutes, seed {seed}: {string.Join(", ", events.Counts.Select(count => $"{count.Key} {count.Value}"))}"));
         await output.WriteLineAsync($"- operations: {history.Operations().Count}; acknowledged additions {examination.Acknowledged}, "
             + $"counters that went on by one {history.Kept.GetValueOrDefault(PerClientCountersWorkload.CountersGoOn)}");
+        await output.WriteLineAsync($"- transactions checked for strict serializability: {transactions.Committed}");
         await output.WriteLineAsync($"- stretches of history that are linearizable: "
             + $"{examination.Stretches - examination.Undecided} of {examination.Stretches}, {examination.Undecided} undecided");
         await output.WriteLineAsync(

@@ -143,6 +143,13 @@ internal sealed class WorkloadClient(IServerLocator route, IWorkload workload, C
         return await AskAsync(request);
     }
 
+    /// <summary>Closes the connection. The client reconnects before its next step.</summary>
+    public void Drop()
+    {
+        _client?.Dispose();
+        _client = null;
+    }
+
     private async Task ConnectAsync()
     {
         using var deadline = new CancellationTokenSource(ConnectPatience);
@@ -160,11 +167,5 @@ internal sealed class WorkloadClient(IServerLocator route, IWorkload workload, C
         {
             history.Count($"{route.Name}: not connected");
         }
-    }
-
-    private void Drop()
-    {
-        _client?.Dispose();
-        _client = null;
     }
 }

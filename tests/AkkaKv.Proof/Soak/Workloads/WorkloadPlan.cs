@@ -29,7 +29,7 @@ internal sealed class WorkloadPlan(SoakTestCluster topology, int replicas)
     public static readonly IReadOnlyList<string> Registers = ["register:0", "register:1"];
 
     /// <summary>All clients of a run.</summary>
-    public IEnumerable<WorkloadClient> Clients(ClientOperationHistory history, int paceMs, int seed)
+    public IEnumerable<WorkloadClient> Clients(ClientOperationHistory history, SharedTransactionWorkload? transactions, int paceMs, int seed)
     {
         var router = new FixedPortServerLocator(RouterRoute, topology.Router.Port);
         var sentinels = new SentinelMasterLocator(topology);
@@ -50,6 +50,11 @@ internal sealed class WorkloadPlan(SoakTestCluster topology, int replicas)
 
         clients.AddRange(topology.DataNodes.Select(node =>
             ((IServerLocator)new FixedPortServerLocator(node.Name, node.Port + topology.ClientOffset), (IWorkload)new ReadWorkload(Counters[0]))));
+        if (transactions is not null)
+        {
+            clients.AddRange(Enumerable.Repeat<(IServerLocator, IWorkload)>((router, transactions), SharedTransactionWorkload.Clients));
+        }
+
         return clients.Select((client, i) => new WorkloadClient(client.Route, client.Workload, history, paceMs, new Random((seed * 1000) + i)));
     }
 

@@ -1,0 +1,172 @@
+using AkkaKv.Proof.Histories;
+using AkkaKv.Proof.Transactions;
+using AkkaKv.Protocol;
+using AkkaKv.Simulation.Engine;
+
+namespace AkkaKv.Simulation.Workloads.Scenarios;
+
+/// <summary>
+/// Clients that append to shared keys and read them: in transactions with and without WATCH, by MGET, and by single commands. Their history must be strictly
+/// serializable.
+/// </summary>
+internal sealed class TransactionWorkload(WorkloadContext context, SimulationRandom random) : IVerifiableWorkloadKeys
+{
+    /// <summary>Whether all keys have one hash tag. Without it they lie on any shards.</summary>
+    private const bool HasHashTag = true;
+
+    private const int ViolationsShownMax = 3;
+
+    private readonly List<Period> _periods = [];
+
+    /// <summary>A logical clock, which also orders a reply and a request of the same microsecond.</summary>
+    private long _now;
+    private long _finalReadsBegin = long.MaxValue;
+
+    /// <summary>The number of acknowledged requests with several keys in the checked history.</summary>
+    public long Committed { get; private set; }
+
+    public IReadOnlyList<string> Keys => [.. _periods.SelectMany(period => period.Planner.Keys)];
+
+    public IEnumerable<WorkloadRequest> FinalReads
+    {
+        get
+        {
+            _finalReadsBegin = ++_now;
+            return Keys.Select(key => WorkloadRequest.Read(TransactionPlanner.ReadOf(key)));
+        }
+    }
+
+    /// <summary>Starts the clients of the routers, and one more that uses one key at a time and may talk to the masters directly.</summary>
+    public void Start(int clients, long meanPauseMs)
+    {
+        context.Checked.Add(this);
+        for (var index = 0; index < clients; index++)
+        {
+            var client = new SimulatedRedisClient(context, random, "transactions", needsRouter: true);
+            context.Repeat(random, meanPauseMs, next => Turn(client, CurrentPeriod(), next));
+        }
+
+        var single = new SimulatedRedisClient(context, random, "single-keys");
+        context.Repeat(random, meanPauseMs, next =>
+        {
+            var period = CurrentPeriod();
+            Send(single, period, RequestOf(period.Planner.DrawSingleKeyCommand()), next);
+        });
+    }
+
+    public void CheckFinal(RequestResult answer) =>
+        Record(_periods.First(period => period.Planner.Keys.Contains(answer.Request.Commands[0][1])), answer, _finalReadsBegin, []);
+
+    /// <summary>Checks the history so far. It shows all lost writes only after the final reads.</summary>
+    public void CheckHistory()
+    {
+        if (_periods.SelectMany(period => SerializabilityChecker.Violations(period.History)).ToList() is { Count: > 0 } violations)
+        {
+            throw new InvariantViolation("serializability", string.Join('\n', violations.Take(ViolationsShownMax)));
+        }
+    }
+
+    private static WorkloadRequest RequestOf(string[] command) => new([command], TransactionPlanner.IsAppend(command));
+
+    private static WorkloadRequest RequestOf(string[][] commands) =>
+        WorkloadRequest.Transaction(commands) with { IsWrite = commands.Any(TransactionPlanner.IsAppend) };
+
+    private static IEnumerable<TransactionStep> StepsOf(RequestResult answer, bool usesReply)
+    {
+        var (commands, reply) = (answer.Request.Commands, usesReply ? answer.Result : null);
+        if (commands is [var command])
+        {
+            return TransactionPlanner.StepsOf(command, reply);
+        }
+
+        return commands[1..^1].SelectMany((queued, index) => TransactionPlanner.StepsOf(queued, reply?[index]));
+    }
+
+    private static bool IsWhole(RespValue reply, int commands) => reply.Items.Count == commands && !reply.Items.Any(item => item.IsError);
+
+    /// <summary>After an accepted loss the clients go on with new keys, whose history can be checked again.</summary>
+    private Period CurrentPeriod()
+    {
+        if (_periods.Count == 0 || (context.MayHaveLostSince(_periods[^1].StartMs) && !context.MayHaveLostSince(context.Queue.NowMs)))
+        {
+            // A brace that is never closed makes no hash tag.
+            var prefix = HasHashTag ? context.NewTag() : context.NewTag().TrimEnd('}');
+            _periods.Add(new Period(context.Queue.NowMs, new TransactionPlanner(prefix, count => (int)random.Between(0, count - 1)), []));
+        }
+
+        return _periods[^1];
+    }
+
+    private void Turn(SimulatedRedisClient client, Period period, Action next)
+    {
+        var (planner, roll) = (period.Planner, random.Between(0, 9));
+        if (roll < 2)
+        {
+            Watch(client, period, next);
+            return;
+        }
+
+        var request = roll < 7 ? RequestOf(planner.DrawTransaction()) : RequestOf(roll < 9 ? planner.DrawMultiGet() : planner.DrawSingleKeyCommand());
+        Send(client, period, request, next);
+    }
+
+    private void Send(SimulatedRedisClient client, Period period, WorkloadRequest request, Action next)
+    {
+        var invoked = ++_now;
+        client.Send(request, answer =>
+        {
+            Record(period, answer, invoked, []);
+            next();
+        });
+    }
+
+    /// <summary>If a watched transaction commits, what was read after the WATCH is still current. So those reads count as its first steps.</summary>
+    private void Watch(SimulatedRedisClient client, Period period, Action next)
+    {
+        var (keys, invoked) = (period.Planner.DrawWatchedKeys(), ++_now);
+        client.Send([WorkloadRequest.Read(["WATCH", .. keys]), .. keys.Select(key => RequestOf(TransactionPlanner.ReadOf(key)))], answers =>
+        {
+            Array.ForEach(answers[1..], read => Record(period, read, invoked, []));
+            if (!client.IsConnected || answers.Any(answer => answer.Outcome != RequestOutcome.Executed) || answers[0].Result.Text != "OK")
+            {
+                Abandon();
+                return;
+            }
+
+            invoked = ++_now;
+            client.Send(RequestOf(period.Planner.DrawTransaction()) with { FollowsWatch = true }, answer =>
+            {
+                Record(period, answer, invoked, answers[1..].SelectMany(read => StepsOf(read, usesReply: true)));
+                (answer.Reply is { IsError: false } ? next : Abandon)();
+            });
+        });
+
+        // A WATCH that stayed in force could abort a later transaction.
+        void Abandon()
+        {
+            client.Disconnect();
+            next();
+        }
+    }
+
+    private void Record(Period period, RequestResult answer, long invoked, IEnumerable<TransactionStep> watchedReads)
+    {
+        var isExecuted = answer.Outcome == RequestOutcome.Executed;
+        if (isExecuted && answer.Request.Name == "EXEC" && !IsWhole(answer.Result, answer.Request.Commands.Length - 2))
+        {
+            throw new InvariantViolation("transactions", $"{answer}: each command must have a result");
+        }
+
+        // A reply that arrives after a loss was allowed proves nothing.
+        var isReliable = !context.MayHaveLostSince(period.StartMs) && !context.Target.MayEvict(hasExpiry: false);
+        var outcome = answer.Outcome == RequestOutcome.Refused ? OperationOutcome.Refused
+            : isExecuted && isReliable ? OperationOutcome.Acknowledged : OperationOutcome.Unknown;
+        TransactionStep[] steps = [.. isReliable ? watchedReads : [], .. StepsOf(answer, isExecuted).Where(step => isReliable || step is AppendStep)];
+        var name = $"{(answer.Request.FollowsWatch ? "watched " : "")}{answer.Request.Name} at {answer.Server}, {answer.SentMs} to {answer.EndedMs} ms";
+        period.History.Add(new RecordedTransaction(name, steps, invoked, ++_now, outcome));
+        Committed += outcome == OperationOutcome.Acknowledged && steps.Length > 1 ? 1 : 0;
+    }
+
+    /// <summary>The keys and the history from one accepted loss to the next.</summary>
+    private sealed record Period(long StartMs, TransactionPlanner Planner, List<RecordedTransaction> History);
+}
