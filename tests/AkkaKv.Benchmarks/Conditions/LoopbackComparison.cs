@@ -39,7 +39,7 @@ internal sealed class LoopbackComparison(ConditionBenchmarkOptions options)
     {
         using var ours = new LocalClusterProcesses(options.AkkaKvProgram, options.BasePort);
         using var before = new LocalClusterProcesses(options.Before, options.BasePort + LocalClusterProcesses.ShardOffset);
-        return [.. Measure("AkkaKv", ours, before, cluster => cluster.MasterPort(0)), .. Measure("AkkaKv, router", ours, before, cluster => cluster.RouterPort)];
+        return [.. Measure("AkkaKv", ours, before, one => one.MasterPort(0)), .. Measure("AkkaKv, router", ours, before, one => one.RouterPort)];
     }
 
     private IEnumerable<TurnRates> Measure(
