@@ -1,5 +1,6 @@
 using AkkaKv.Commands;
 using AkkaKv.DataNode.Catalog;
+using AkkaKv.DataNode.CrossShard;
 using AkkaKv.DataNode.Moves;
 using AkkaKv.DataNode.ReplicaLinks;
 using AkkaKv.DataNode.Saving;
@@ -50,6 +51,7 @@ internal sealed class DataNodeCompositionRoot : ISaveAndLoadHost, IReplicationLi
             var cluster = Engine.Cluster = InitialClusterState.Of(settings, machine.Clock.UnixMs());
             Mover = new SlotMover(new SlotMoveServices(context, Engine, Replication, Streams));
             Bootstrap = new ClusterBootstrapStateExchange(machine, cluster, Replication, context.Shell, log);
+            Engine.CrossShard.Peers = Peers = Replication.Quorum.IsOn ? new ShardPeers(context, Engine, Replication, Aof.Commits) : null;
         }
 
         Turn = new KeyspaceWorkContext(Engine, Aof.Commits, setup.Fence, machine) { Reserved = context.Reserved };
@@ -82,6 +84,9 @@ internal sealed class DataNodeCompositionRoot : ISaveAndLoadHost, IReplicationLi
 
     /// <summary>Exchanges the state that bootstraps a manually created cluster; null in a node without shards.</summary>
     public ClusterBootstrapStateExchange? Bootstrap { get; }
+
+    /// <summary>The connections for transactions across shards; null without shards or without a quorum.</summary>
+    public ShardPeers? Peers { get; }
 
     public WriteBackpressure Backpressure { get; }
 
@@ -135,6 +140,7 @@ internal sealed class DataNodeCompositionRoot : ISaveAndLoadHost, IReplicationLi
     /// <summary>Closes the node's files and frees its data.</summary>
     public void Dispose()
     {
+        Peers?.Dispose();
         Passwords.Dispose();
         Startup.Abandon();
         Aof.Dispose();

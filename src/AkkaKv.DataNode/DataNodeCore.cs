@@ -225,6 +225,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
             _replication.Cron();
             _parts.Catalog?.Cron();
             _parts.Mover?.Cron();
+            _parts.Peers?.Review();
             _parts.Bootstrap?.Cron(_turn.NowMs);
             _aof.Cron(_turn.NowMs);
             _parts.Backpressure.Cron();
@@ -257,6 +258,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
 
         _engine.Slots.Learn(view, _turn.NowMs);
         _parts.Mover?.ShardsChanged(isNewMap);
+        _parts.Peers?.Review();
     }
 
     private bool TryReleaseAssignment(ReleaseShardAssignment request)

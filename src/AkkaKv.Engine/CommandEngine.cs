@@ -6,6 +6,8 @@ using AkkaKv.Engine.Access;
 using AkkaKv.Engine.Catalog;
 using AkkaKv.Engine.Channels;
 using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.CrossShard;
+using AkkaKv.Engine.CrossShard.Plans;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Execution.Eviction;
 using AkkaKv.Engine.Host;
@@ -80,6 +82,7 @@ public sealed class CommandEngine : IDisposable
         PingRow = Table.Find("ping"u8)!;
         _runner = new CommandRunner(this);
         _dispatcher = new RequestDispatcher(this, _runner);
+        CrossShard = new CrossShardTransactions(this, _dispatcher);
         Scripts = new ScriptEngine(this, _runner);
         Waiting = new BlockedSessions(this);
         (DiskRequests, DiskReplies) = (new RequestsAwaitingDisk(this), new RepliesAwaitingDisk(this));
@@ -215,6 +218,9 @@ public sealed class CommandEngine : IDisposable
 
     /// <summary>The stored results of routers' writes.</summary>
     internal RouterResults Results { get; }
+
+    /// <summary>Runs routers' requests whose keys are on several shards.</summary>
+    public CrossShardTransactions CrossShard { get; }
 
     /// <summary>Frees large values and whole databases, at once or in the background.</summary>
     internal LazyFree LazyFree { get; }
@@ -361,6 +367,7 @@ public sealed class CommandEngine : IDisposable
         }
 
         MoveMarks.Disconnected(session);
+        CrossShard.Fence.Lift(session);
         Server.Checkpoints?.Forget(session);
         Admission.Release(session);
         Sessions.Remove(session);
@@ -532,6 +539,8 @@ public sealed class CommandEngine : IDisposable
     /// </summary>
     internal bool Owns(ReadOnlySpan<byte> key) => Cluster is not { } cluster || cluster.Owns(KeySlot.Of(key));
 
+    internal bool MayEvict(ReadOnlySpan<byte> key) => Owns(key) && !CrossShard.Locks.Keeps(key);
+
     /// <summary>Runs the queued commands and propagates them as one transaction.</summary>
     internal void RunTransaction(Transaction transaction) => _runner.RunTransaction(transaction);
 
@@ -544,7 +553,7 @@ public sealed class CommandEngine : IDisposable
         }
     }
 
-    internal bool IsForeign(ReadOnlySpan<byte> key) => MoveMarks.IsMarked || ForeignKeys.Hides(key);
+    internal bool IsForeign(ReadOnlySpan<byte> key) => MoveMarks.IsMarked || ForeignKeys.Hides(key) || (Cluster is not null && KeyCopies.IsCopy(key));
 
     /// <summary>The access clock (the LRU time or LFU counter used for eviction) that a new key gets under the current maxmemory-policy.</summary>
     private uint EntryClockAt(long nowMs) => Settings.MaxMemoryPolicy.IsLfu ? LfuCounter.New(nowMs) : KeyLastAccessClock.At(nowMs);

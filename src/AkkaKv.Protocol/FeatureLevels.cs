@@ -24,6 +24,9 @@ public static class FeatureLevels
     /// <summary>The results of routers' writes travel in the replication stream.</summary>
     public const int RequestResults = 2;
 
+    /// <summary>Masters coordinate routers' requests whose keys are on several shards.</summary>
+    public const int CrossShardTransactions = 2;
+
     /// <summary>The highest level that this program supports.</summary>
     public const int Supported = ServingWithoutLease;
 }

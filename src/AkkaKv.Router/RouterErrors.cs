@@ -126,13 +126,13 @@ internal static class RouterErrors
     public static bool IsRedirection(ReadOnlySpan<byte> error) => error.StartsWith("-MOVED "u8);
 
     /// <summary>
-    /// Whether an error means that the node did not execute the request because it is not, or not yet, the master. The message text is matched as well as the
-    /// error code, because a script that has already written may return the same code.
+    /// Whether an error means that the node did not execute the request because it, or another shard's node that it needs, is not a serving master. The text is
+    /// matched as well as the code, because a script that has already written may return the same code.
     /// </summary>
     public static bool IsFromNonMaster(ReadOnlySpan<byte> error) =>
         error.StartsWith("-READONLY You can't write "u8) || error.StartsWith("-READONLY This master "u8) || error.StartsWith("-READONLY Can not run script "u8)
         || error.StartsWith("-UNBLOCKED force unblock"u8) || (error.StartsWith("-EXECABORT "u8) && error.IndexOf("READONLY "u8) > 0)
-        || error.StartsWith("-TRYAGAIN This node has not heard "u8);
+        || error.StartsWith("-TRYAGAIN This node has not heard "u8) || error.StartsWith("-TRYAGAIN A transaction across shards "u8);
 
     /// <summary>Whether an error is transient, so that the same request may succeed in a moment.</summary>
     public static bool IsTransient(string error) =>

@@ -17,6 +17,9 @@ public sealed record RouterLimits
     /// <summary>The most bytes that the router holds for all clients together. Above this limit it disconnects the client that uses the most memory.</summary>
     public long TotalBytesMax { get; init; } = 4L * 1024 * 1024 * 1024;
 
+    /// <summary>Whether multi-key commands that can be split among shards are, although they could be atomic.</summary>
+    public bool SplitsMultiKey { get; init; }
+
     /// <summary>How long a replaced master may take to answer the requests in flight.</summary>
     public long DrainTimeoutMs { get; init; } = 250;
 

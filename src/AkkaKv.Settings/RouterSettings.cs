@@ -33,6 +33,9 @@ public sealed record RouterSettings
     /// <summary>How long a request waits for a master before it is answered with an error.</summary>
     public required TimeSpan ParkTimeout { get; init; }
 
+    /// <summary>Whether multi-key commands that can be split among shards are, although they could be atomic.</summary>
+    public bool SplitsMultiKey { get; init; }
+
     /// <summary>The limit on one client's waiting request bytes; above it, the router stops reading from that client.</summary>
     public required long ParkBytes { get; init; }
 
@@ -58,6 +61,7 @@ public sealed record RouterSettings
             Sentinels = reader.Endpoints($"{At}.sentinels"),
             MaxClients = reader.Whole($"{At}.max-clients", 1, 1_000_000),
             ParkTimeout = reader.Duration($"{At}.park-timeout", TimeSpan.Zero, TimeSpan.FromHours(1)),
+            SplitsMultiKey = reader.Switch($"{At}.split-multi-key"),
             ParkBytes = reader.Bytes($"{At}.park-bytes", 16 << 10, 1L << 30),
             ClientBytes = reader.Bytes($"{At}.client-bytes", 1 << 20, long.MaxValue),
             MaxBytes = reader.Bytes($"{At}.max-bytes", 1 << 20, long.MaxValue),

@@ -4,6 +4,7 @@ namespace AkkaKv.Backup.Recording;
 /// Makes a backup wait until all masters have answered CHECKPOINT MARK before it sends CHECKPOINT COMMIT. If every master is still withholding its client
 /// replies when the wait ends, all masters were paused at the same instant.
 /// </summary>
+/// <remarks>A <see cref="TransactionBarrier"/> counts the answers to CHECKPOINT SETTLE in the same way.</remarks>
 internal sealed class CheckpointBarrier(JobEventLoop loop, int masters, int lengthMaxMs)
 {
     private readonly EventLoopConditionVariable _ended = new(loop);

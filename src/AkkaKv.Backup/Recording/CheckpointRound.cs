@@ -7,7 +7,10 @@ namespace AkkaKv.Backup.Recording;
 internal sealed class CheckpointRound(long timeMs, long startedAt, bool seeksPoint)
 {
     /// <summary>The Unix time just before the round's first checkpoint request was sent. A follower's rounds have rising times.</summary>
-    public long TimeMs => timeMs;
+    public long TimeMs { get; set; } = timeMs;
+
+    /// <summary>Keeps transactions across shards whole; null if the round seeks no point, or has only one master to ask.</summary>
+    public TransactionBarrier? Transactions { get; init; }
 
     /// <summary>The start of the checkpoint round on the monotonic clock.</summary>
     public long StartedAt => startedAt;

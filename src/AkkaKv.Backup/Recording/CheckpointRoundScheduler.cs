@@ -12,6 +12,9 @@ internal sealed class CheckpointRoundScheduler(BackupRecorderContext run, Cluste
     /// </summary>
     public const int HoldSpacing = 50;
 
+    /// <summary>As <see cref="HoldSpacing"/>, for the time in which masters refuse new transactions across shards.</summary>
+    private const int SettleSpacing = 10;
+
     private const long StragglerWaitMinMs = 500;
     private const long StartIntervalMaxMs = 100;
 
@@ -36,7 +39,10 @@ internal sealed class CheckpointRoundScheduler(BackupRecorderContext run, Cluste
 
         var intervalMs = run.LastPoint is null ? Math.Min(run.Options.PointIntervalMs, StartIntervalMaxMs) : run.Options.PointIntervalMs;
         var stragglerWaitMs = _last.Outstanding == 0 ? 0 : shards.Select(shard => 2 * shard.LatencyMs).Append(StragglerWaitMinMs).Max();
-        return _last.StartedAt + Math.Max(intervalMs, stragglerWaitMs);
+        var transactionWaitMs = _last.Transactions is { Answers.IsOver: false }
+            ? 2 * TransactionBarrier.LengthMaxMs
+            : Math.Min(SettleSpacing * (_last.Transactions?.BusyMs ?? 0), 2 * TransactionBarrier.LengthMaxMs);
+        return _last.StartedAt + Math.Max(intervalMs, Math.Max(stragglerWaitMs, transactionWaitMs));
     }
 
     public void Start(List<ShardRecorder> shards)
@@ -50,7 +56,10 @@ internal sealed class CheckpointRoundScheduler(BackupRecorderContext run, Cluste
         var seeksPoint = IneligibleReason is null && (run.IsContinuous || (points.IsEmpty && (mayHold || !wantsHold)));
         var hold = seeksPoint && wantsHold && mayHold ? new CheckpointBarrier(run.Loop, owners.Count, run.Options.HoldMs) : null;
 
-        _last = new CheckpointRound(timeMs, run.Loop.NowMs, seeksPoint);
+        _last = new CheckpointRound(timeMs, run.Loop.NowMs, seeksPoint)
+        {
+            Transactions = seeksPoint && owners.Count > 1 && owners.TrueForAll(shard => shard.Last!.CanHold) ? new(run.Loop, owners.Count) : null,
+        };
         if (seeksPoint)
         {
             points.Enqueue(_last, hold is not null);
@@ -58,12 +67,12 @@ internal sealed class CheckpointRoundScheduler(BackupRecorderContext run, Cluste
 
         if (hold is not null)
         {
-            run.Watch(RateLimitHoldsAsync(hold));
+            run.Watch(RateLimitHoldsAsync(hold, _last.Transactions!));
         }
 
         foreach (var shard in available)
         {
-            run.Watch(shard.TakeCheckpointAsync(_last, owners.Contains(shard) ? hold : null));
+            run.Watch(shard.TakeCheckpointAsync(_last, owners.Contains(shard), owners.Contains(shard) ? hold : null));
         }
     }
 
@@ -88,10 +97,12 @@ internal sealed class CheckpointRoundScheduler(BackupRecorderContext run, Cluste
         return owners.Find(shard => !shard.Feed.IsStreaming) is { } waiting ? $"the base or stream of {waiting.Name} is not being stored" : null;
     }
 
-    private async Task RateLimitHoldsAsync(CheckpointBarrier hold)
+    private async Task RateLimitHoldsAsync(CheckpointBarrier hold, TransactionBarrier transactions)
     {
+        _holdAt = long.MaxValue;
+        await transactions.Answers.WaitAsync(CancellationToken.None);
         var (startedAt, startedNs) = (run.Loop.NowMs, run.Loop.Machine.Clock.Nanoseconds);
-        (run.Hold, _holdAt) = (hold, long.MaxValue);
+        run.Hold = hold;
         await hold.WaitAsync(CancellationToken.None);
         var heldMs = Math.Min((run.Loop.Machine.Clock.Nanoseconds - startedNs) / 1e6, hold.LengthMaxMs);
         _holdAt = startedAt + (long)(heldMs * HoldSpacing);

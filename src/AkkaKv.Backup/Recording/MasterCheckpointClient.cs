@@ -16,15 +16,16 @@ internal sealed class MasterCheckpointClient(BackupRecorderContext run, ServerCo
 
     public HostPort Address => connection.Address;
 
-    public async Task<MasterOffsetCheckpoint> TakeAsync(CheckpointRound round, CheckpointBarrier? hold, CancellationToken stop)
+    public async Task<MasterOffsetCheckpoint> TakeAsync(CheckpointRound round, bool isOwner, CheckpointBarrier? hold, CancellationToken stop)
     {
         if (cluster.Layout.HasCheckpoints && !_lacksCheckpoints)
         {
+            var isSettled = isOwner && round.Transactions is { } barrier && await SettleAsync(round, barrier, stop);
             var askedMs = run.ReadUnixMs();
             var mark = await connection.CallAsync(["CHECKPOINT", "MARK", $"{hold?.LengthMaxMs ?? 0}"], stop);
             if (!mark.IsError)
             {
-                return await CommitAsync(mark, askedMs, round, hold, stop);
+                return await CommitAsync(mark, askedMs, round, hold, isSettled, stop);
             }
 
             // Fall back to reading the replication offset if this master does not know CHECKPOINT, which can happen during a rolling upgrade.
@@ -101,7 +102,32 @@ internal sealed class MasterCheckpointClient(BackupRecorderContext run, ServerCo
     public static string FindField(string info, string name) =>
         info.Split("\r\n").FirstOrDefault(line => line.StartsWith($"{name}:", StringComparison.Ordinal))?[(name.Length + 1)..] ?? "";
 
-    private async Task<MasterOffsetCheckpoint> CommitAsync(RespValue mark, long askedMs, CheckpointRound round, CheckpointBarrier? hold, CancellationToken stop)
+    private async Task<bool> SettleAsync(CheckpointRound round, TransactionBarrier barrier, CancellationToken stop)
+    {
+        var reply = await connection.CallAsync(["CHECKPOINT", "SETTLE"], stop);
+        if (reply.IsError && reply.Text.StartsWith("NOPERM", StringComparison.Ordinal))
+        {
+            run.Warn("Transactions", "the source refuses CHECKPOINT SETTLE, so a point may have part of a transaction. Grant +checkpoint to prevent that");
+        }
+        else if (reply.IsError && !reply.Text.StartsWith("ERR unknown ", StringComparison.Ordinal))
+        {
+            // An earlier release lacks the subcommand, and transactions across shards too.
+            throw connection.Refusal("CHECKPOINT", reply.Text);
+        }
+
+        var isLast = !barrier.Answers.IsOver;
+        barrier.Count(reply.Integer);
+        if (isLast && barrier.Answers.IsOver)
+        {
+            round.TimeMs = Math.Max(round.TimeMs, run.ReadUnixMs());
+        }
+
+        await barrier.Answers.WaitAsync(stop);
+        return barrier.Answers.IsComplete;
+    }
+
+    private async Task<MasterOffsetCheckpoint> CommitAsync(
+        RespValue mark, long askedMs, CheckpointRound round, CheckpointBarrier? hold, bool isSettled, CancellationToken stop)
     {
         RequireTimely(round);
         var answeredMs = run.ReadUnixMs();
@@ -122,6 +148,7 @@ internal sealed class MasterCheckpointClient(BackupRecorderContext run, ServerCo
         {
             ClockSkewMs = clock.Integer - ((askedMs + answeredMs) / 2),
             CanHold = true,
+            WasSettled = isSettled,
             WasHeld = hold is { IsComplete: true } && commit.Integer == 1,
         };
     }

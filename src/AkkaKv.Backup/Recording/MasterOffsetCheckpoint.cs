@@ -28,6 +28,9 @@ internal sealed class MasterOffsetCheckpoint(HostPort master, string replication
     /// <summary>Whether this master delayed its replies to clients until all masters had answered the backup's CHECKPOINT MARK command.</summary>
     public bool WasHeld { get; init; }
 
+    /// <summary>Whether the checkpoint was taken behind a complete <see cref="TransactionBarrier"/>.</summary>
+    public bool WasSettled { get; init; }
+
     /// <summary>Whether a slot is moving key by key to or from this master, so that no shard has all of it.</summary>
     public bool HasSplitSlot { get; init; }
 

@@ -55,6 +55,11 @@ internal sealed class RestorePointQueue(BackupRecorderContext run, ClusterLayout
 
     private void Add(long timeMs, List<(ShardRecorder Shard, MasterOffsetCheckpoint Checkpoint)> owners, bool hadHold)
     {
+        if (owners.Count > 1 && owners.TrueForAll(owner => owner.Checkpoint.CanHold) && !owners.TrueForAll(owner => owner.Checkpoint.WasSettled))
+        {
+            return;
+        }
+
         var isOrdered = owners.Count == 1 || owners.TrueForAll(owner => owner.Checkpoint.WasHeld);
         if (hadHold)
         {

@@ -53,11 +53,11 @@ internal sealed class ShardRecorder(BackupRecorderContext run, ClusterLayoutMoni
     /// Takes a backup checkpoint of the shard's replication offset. The request to the master is sent before the first await. Requires
     /// <see cref="IsAvailable"/>.
     /// </summary>
-    public async Task TakeCheckpointAsync(CheckpointRound round, CheckpointBarrier? hold)
+    public async Task TakeCheckpointAsync(CheckpointRound round, bool isOwner, CheckpointBarrier? hold)
     {
         _isBusy = true;
         round.Outstanding++;
-        var checkpoint = await AskAsync(_probe!, round, hold, _closed.Token);
+        var checkpoint = await AskAsync(_probe!, round, isOwner, hold, _closed.Token);
         if (checkpoint is null)
         {
             return;
@@ -93,11 +93,12 @@ internal sealed class ShardRecorder(BackupRecorderContext run, ClusterLayoutMoni
         _replacement?.Dispose();
     }
 
-    private async Task<MasterOffsetCheckpoint?> AskAsync(MasterCheckpointClient probe, CheckpointRound round, CheckpointBarrier? hold, CancellationToken closed)
+    private async Task<MasterOffsetCheckpoint?> AskAsync(
+        MasterCheckpointClient probe, CheckpointRound round, bool isOwner, CheckpointBarrier? hold, CancellationToken closed)
     {
         try
         {
-            var checkpoint = await probe.TakeAsync(round, hold, closed);
+            var checkpoint = await probe.TakeAsync(round, isOwner, hold, closed);
             if (probe.IsCatalogDue(mustBeFresh: round.SeeksPoint && !run.IsContinuous))
             {
                 _users = await probe.ReadUsersAsync(_users, closed);
@@ -110,6 +111,7 @@ internal sealed class ShardRecorder(BackupRecorderContext run, ClusterLayoutMoni
         catch (BackupException e) when (run.MayRetry(e))
         {
             hold?.End();
+            (isOwner ? round.Transactions : null)?.Answers.End();
             Fail(e);
             return null;
         }

@@ -22,7 +22,8 @@ internal static class DataTypeHandlers
         var keyListing = new KeyListingCommands(engine.ForeignKeys);
         var migrate = new MigrateCommand(engine.Server, engine.MigratingKeys);
         var replication = new ReplicationCommands(
-            engine.Server, engine.Replication, engine.Scripts, engine.Waiting, engine.Admission, engine.DemotedMasterClients, engine.MoveMarks, engine.Results);
+            engine.Server, engine.Replication, engine.Scripts, engine.Waiting, engine.Admission, engine.DemotedMasterClients, engine.MoveMarks, engine.Results,
+            engine.CrossShard.Records);
         return
         [
             ("copy", RenameAndCopyCommands.Copy),

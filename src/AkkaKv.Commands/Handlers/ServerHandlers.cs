@@ -28,9 +28,10 @@ internal static class ServerHandlers
         var clientPause = new ClientPauseCommands(engine.Sessions, engine.Calls, engine.Waiting, engine.Pause);
         var trustedRouter = new TrustedRouterCommands(
             engine.Server, engine.Replication, engine.Sessions, engine.Scripts, engine.Access, engine.Logins, engine.Routers,
-            engine.Shard, engine.Catalog, engine.Handlers, new RouterResultCommands(engine.Results));
+            engine.Shard, engine.Catalog, engine.Handlers, new RouterResultCommands(engine.Results, engine.CrossShard));
         var routedClient = new RoutedClientCommand(
-            engine.Server, engine.Replication, engine.Sessions, engine.Routers, engine.Admission, engine.Closing, trustedRouter, engine.Results);
+            engine.Server, engine.Replication, engine.Sessions, engine.Routers, engine.Admission, engine.Closing, trustedRouter, engine.Results,
+            new CrossShardCommands(engine.CrossShard));
         var connection = new ConnectionCommands(engine.Logins, engine.PubSub, engine.Tracking, engine.Slots, engine.WatchedKeys, engine.Monitors);
         var serverProcess = new ServerProcessCommands(engine.Server, engine.Scripts, engine.Waiting, engine.Pause, engine.Monitors);
         var flushAuditRecorder = new FlushAuditRecorder(engine.Server, engine.Replication, engine.Scripts);
@@ -50,10 +51,11 @@ internal static class ServerHandlers
         var commandLog = new CommandLogCommands(engine.Calls, engine.SlowLog);
         var hotKeys = new HotKeysCommands(engine.Calls);
         var hotKeysStart = new HotKeysStartCommand(engine.Calls);
-        var checkpoint = new CheckpointCommands(engine.Server, engine.Catalog);
+        var checkpoint = new CheckpointCommands(engine.Server, engine.Catalog, engine.CrossShard.Fence);
         var failover = new Server.FailoverCommand(engine.Replication);
         var replication = new ReplicationCommands(
-            engine.Server, engine.Replication, engine.Scripts, engine.Waiting, engine.Admission, engine.DemotedMasterClients, engine.MoveMarks, engine.Results);
+            engine.Server, engine.Replication, engine.Scripts, engine.Waiting, engine.Admission, engine.DemotedMasterClients, engine.MoveMarks, engine.Results,
+            engine.CrossShard.Records);
         var acl = new AclCommands(engine.Server, engine.Access, engine.Logins, engine.ShardSettings, engine.BeforeCatalog, engine.Catalog.Values);
         var aclFile = new AclFileCommands(engine.Server, engine.Access, engine.Logins, engine.ShardSettings, engine.DiskRequests);
         var eval = new EvalCommands(engine.Scripts);
@@ -183,6 +185,7 @@ internal static class ServerHandlers
             ("checkpoint|mark", checkpoint.Mark),
             ("checkpoint|nodes", checkpoint.Nodes),
             ("checkpoint|settings", checkpoint.Settings),
+            ("checkpoint|settle", checkpoint.Settle),
             ("failover", failover.Run),
             ("psync", replication.Synchronize),
             ("replconf", replication.Configure),
@@ -285,7 +288,7 @@ internal static class ServerHandlers
     /// <summary>Creates the handler of INFO, which reads most parts of the engine.</summary>
     public static InfoCommand CreateInfo(CommandEngine engine)
     {
-        var replicationInfoSection = new ReplicationInfoSection(engine.Server, engine.Replication, engine.Definitions);
+        var replicationInfoSection = new ReplicationInfoSection(engine.Server, engine.Replication, engine.Definitions, engine.CrossShard);
         var portAndTlsInfoFields = new PortAndTlsInfoFields(engine.Server);
         var counterReader = new NonResettableCounterReader(engine.Server, engine.Replication, engine.Defragmentation);
         var serverInfoSections = new ServerInfoSections(

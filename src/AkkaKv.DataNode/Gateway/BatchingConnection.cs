@@ -70,7 +70,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
             return false;
         }
 
-        _parser.BulkLengthMax = engine.Settings.ProtoMaxBulkLength;
+        _parser.BulkLengthMax = session.IsShardPeer ? int.MaxValue : engine.Settings.ProtoMaxBulkLength;
         _parser.MultibulkMax = engine.Settings.QueryBufferLimit / RequestLimits.ItemBytesMin;
         Batch.Clear();
         NextRequest = 0;

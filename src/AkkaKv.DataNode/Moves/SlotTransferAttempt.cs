@@ -114,6 +114,7 @@ internal sealed class SlotTransferAttempt
     public void Close()
     {
         _isClosed = true;
+        _host.Cluster.IsDraining = false;
         if (_host.Streams.Moving == this)
         {
             _host.Streams.Moving = null;
@@ -256,9 +257,15 @@ internal sealed class SlotTransferAttempt
 
         // While writes are forwarded to the target shard, the slot move counts as making progress only if the backlog of writes is shrinking.
         _state.Progress.Reached((int)Following, -_feed.Backlog, Now);
+        _host.Cluster.IsDraining = Now >= _history.HandOverFrom && (_host.Cluster.IsDraining || _feed.IsNearlyCaughtUp);
         if (Now < _history.HandOverFrom)
         {
             _catchUpSince = Now;
+        }
+        else if (_feed.IsNearlyCaughtUp && _host.Engine.CrossShard.Uses(_move))
+        {
+            // Locks do not move with the slots, and what their rounds write must still reach the target.
+            _pacer.TickAfter(CommitPollMs);
         }
         else if (_feed.IsNearlyCaughtUp)
         {

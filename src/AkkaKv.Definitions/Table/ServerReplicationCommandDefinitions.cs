@@ -44,6 +44,12 @@ internal static class ServerReplicationCommandDefinitions
                     Summary = "Lists the settings in the cluster's catalog, without passwords.",
                     Complexity = "O(N)",
                 },
+                new("settle", 2, "7.4.0", Admin | NoScript | Stale | NoMulti)
+                {
+                    Routing = RoutingRules.OneServerOnly,
+                    Summary = "Waits until no transaction across shards is half done here, and admits none until MARK.",
+                    Complexity = "O(N)",
+                },
             ],
         },
         new("failover", -1, "6.2.0", Admin | NoScript | Stale)

@@ -67,6 +67,9 @@ public sealed class ClusterState(string shardName, ShardNode self)
     /// </summary>
     public bool IsHolding { get; private set; }
 
+    /// <summary>Whether transactions across shards get no new locks in the slots of <see cref="OwnMove"/>, which is about to hand them over.</summary>
+    public bool IsDraining { get => field && OwnMove is not null; set; }
+
     /// <summary>The incoming slot import; null if there is none.</summary>
     internal SlotImport? Import { get; private set; }
 
@@ -110,6 +113,7 @@ public sealed class ClusterState(string shardName, ShardNode self)
     public void SetOwnMove(SlotMove? move)
     {
         (OwnMove, _servingPolicy.OwnMove, IsHolding) = (move, move?.Id, false);
+        IsDraining = false;
         UpdateHolds();
     }
 

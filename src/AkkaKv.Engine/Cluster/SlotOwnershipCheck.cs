@@ -1,7 +1,9 @@
 using System.Globalization;
 using System.Text;
+using AkkaKv.Definitions;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.CrossShard;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 using AkkaKv.Scripting.Runtime;
@@ -98,9 +100,10 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
             return default;
         }
 
-        if (slots.Foreign >= 0)
+        if (slots.Foreign >= 0 || (row == engine.ExecRow && session.Transaction?.OtherWatches is not null))
         {
-            return Moved(cluster, slots.Foreign);
+            bool coordinates = engine.CrossShard.MaySpanShards = slots.HasOwn && engine.CrossShard.Coordinates(session);
+            return coordinates ? default : Moved(cluster, slots.Foreign >= 0 ? slots.Foreign : slots.First);
         }
 
         if (cluster.LoadScan is { } survey)
@@ -147,11 +150,18 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
             return UsesWholeKeyspace(row) ? CheckWholeKeyspaceCall(cluster, caller, row) : default;
         }
 
-        var slots = new RequestSlots(cluster, allowsDifferent: false);
+        bool mayUseAnySlot = caller.IsRouted && engine.CrossShard.IsOn;
+        var slots = new RequestSlots(cluster, mayUseAnySlot);
         Add(ref slots, row, request);
         if (slots.First < 0)
         {
             return default;
+        }
+
+        if (mayUseAnySlot && slots.Foreign >= 0)
+        {
+            return Encoding.Latin1.GetBytes("ERR Script attempted to access a non local key in a cluster node: "
+                + $"'{FindForeignKey(cluster, row, request)}' is on another shard. Declare it in KEYS, or give the script's keys a common hash tag");
         }
 
         if (!cluster.IsKnown || slots.HasUnassigned || slots.Foreign >= 0)
@@ -159,15 +169,20 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
             return "ERR Script attempted to access a non local key in a cluster node"u8;
         }
 
-        // A script from a router's client must stay in one hash slot. That client does not know which slots share a node, so a multi-slot script would break as
-        // soon as a slot moved.
-        bool mayChangeSlot = !caller.IsRouted && (flags & (ScriptFlags.Compatibility | ScriptFlags.AllowCrossSlotKeys)) != 0;
+        // Without transactions across shards, a script from a router's client must stay in one hash slot. That client does not know which slots share a node,
+        // so the script would break as soon as a slot moved.
+        bool mayChangeSlot = mayUseAnySlot || (!caller.IsRouted && (flags & (ScriptFlags.Compatibility | ScriptFlags.AllowCrossSlotKeys)) != 0);
         if (slots.AreDifferent || (slot >= 0 && slot != slots.First && !mayChangeSlot))
         {
             return "ERR Script attempted to access keys that do not hash to the same slot"u8;
         }
 
-        if (!engine.Replication.IsReplica && slots.IsHeld)
+        if (!engine.Replication.IsReplica && engine.CrossShard.Locks.Any && engine.CrossShard.KeyCheck.StateOfKeys(row, request) != LockState.Free)
+        {
+            return "ERR Script attempted to access an undeclared key that is locked by a transaction which waits for another shard"u8;
+        }
+
+        if (!engine.Replication.IsReplica && slots.IsHeld && !engine.CrossShard.Runner.IsRunning)
         {
             return "ERR Script attempted to access an undeclared key whose slot is changing its shard"u8;
         }
@@ -198,6 +213,13 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
         return cluster.HoldsAny && row.Has(CommandFlags.Write) && !engine.Replication.IsReplica
             ? "ERR Script attempted to change all keys while a slot is changing its shard"u8
             : default;
+    }
+
+    private string FindForeignKey(ClusterState cluster, CommandRow row, RequestArguments request)
+    {
+        _keys.Clear();
+        CommandKeyExtractor.TryFind(row, request, _keys, withChannels: true);
+        return CommonErrorReplies.Shown(request[_keys.Find(key => !cluster.Owns(KeySlot.Of(request[key.Position]))).Position]);
     }
 
     private bool HasUnnamedKeys(ClusterState cluster, Transaction transaction) =>
@@ -232,6 +254,20 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
             if (!IsRouterSubscription(session, queued.Row))
             {
                 Add(ref slots, queued.Row, queued.Arguments.View);
+            }
+        }
+
+        // The keys that a router's client watches need not share a slot with its commands. Their changes at another shard would go unnoticed here.
+        for (int i = 0; i < session.Watched.Count && session.IsRouted && cluster.IsKnown; i++)
+        {
+            byte[] key = session.Watched.Keys[i].Key;
+            if (cluster.Owns(KeySlot.Of(key)))
+            {
+                slots.Add(key);
+            }
+            else
+            {
+                session.Watched.IsDirty = true;
             }
         }
 
@@ -288,6 +324,8 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
 
         public bool HasUnassigned;
 
+        public bool HasOwn;
+
         /// <summary>Whether one of the request's slots is being handed over to or from another shard.</summary>
         public bool IsHeld;
 
@@ -313,7 +351,11 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
 
             IsHeld |= cluster.HoldsAny && cluster.Holds(slot);
             HasUnassigned |= cluster.View.Map!.IndexOfOwner(slot) < 0;
-            if (Foreign < 0 && !cluster.Owns(slot))
+            if (cluster.Owns(slot))
+            {
+                HasOwn = true;
+            }
+            else if (Foreign < 0)
             {
                 Foreign = slot;
             }

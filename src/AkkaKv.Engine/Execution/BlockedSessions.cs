@@ -1,3 +1,4 @@
+using AkkaKv.Engine.CrossShard;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Migrations;
 using AkkaKv.Engine.Sessions;
@@ -137,6 +138,9 @@ internal sealed class BlockedSessions(CommandEngine engine)
             case BlockedForFsync wait:
                 ReplyFsyncs(session, wait);
                 break;
+            case BlockedOnShards:
+                session.Reply.NullArray();
+                break;
             case BlockedOnKeys:
                 session.Reply.NullArray();
                 engine.Calls.RecordAbortedWait(session, failed: false);
@@ -202,6 +206,13 @@ internal sealed class BlockedSessions(CommandEngine engine)
     {
         _prepared.Enqueue(wait);
         engine.Housekeeping.RequestTurn();
+    }
+
+    /// <summary>Runs a request again at once. Call it outside of any command.</summary>
+    public void ResumeNow(QueuedForResume wait, long nowMs)
+    {
+        _prepared.Enqueue(wait);
+        ResumeReady(nowMs);
     }
 
     /// <summary>Marks the requests that wait for a decision on slot ownership as ready to be retried.</summary>
@@ -403,7 +414,7 @@ internal sealed class BlockedSessions(CommandEngine engine)
     /// </summary>
     private ExecutionResult ExecuteHeldBack(ClientSession session, HeldBackRequest request, long nowMs)
     {
-        engine.DiskRequests.Current = request as BlockedOnPreparation;
+        (engine.DiskRequests.Current, engine.CrossShard.Resumed) = (request as BlockedOnPreparation, request as BlockedOnShards);
         engine.CatalogGate.Resumed = request is BlockedOnCatalog wait && (wait.IsAgreed || wait.Error is not null) ? wait : null;
         try
         {
@@ -417,7 +428,7 @@ internal sealed class BlockedSessions(CommandEngine engine)
         }
         finally
         {
-            (engine.DiskRequests.Current, engine.CatalogGate.Resumed) = (null, null);
+            (engine.DiskRequests.Current, engine.CatalogGate.Resumed, engine.CrossShard.Resumed) = (null, null, null);
         }
     }
 }

@@ -277,10 +277,11 @@ internal sealed class CommandPreconditions
             || (_engine.Shard.ReadsWait && RouterResults.IsQuestion(session, request));
     }
 
-    /// <summary>Whether a pause, a migration, a slot move or a handover keeps the command from running here now.</summary>
+    /// <summary>Whether a pause, a migration, a slot move, a handover or a lock keeps the command from running here now.</summary>
     public bool MustWait(ClientSession session, CommandRow row, in RequestArguments request, long nowMs) =>
         IsHeldBack(session, row, request, nowMs) || (_engine.MigratingKeys.Any && IsHeldBackByMigration(session, row, request))
-        || IsHeldBackByMove(session, row, request) || (_engine.SuccessorForwarder.IsForwarding && IsForSuccessor(session, row, request));
+        || IsHeldBackByMove(session, row, request) || (_engine.SuccessorForwarder.IsForwarding && IsForSuccessor(session, row, request))
+        || _engine.CrossShard.Delays(session, row, request);
 
     /// <summary>Whether the <see cref="WriteThrottle"/> applies. A sentinel's hello passes, because its PINGs would wait behind it.</summary>
     public bool IsThrottled(ClientSession session, CommandRow row, in RequestArguments request) =>

@@ -226,6 +226,11 @@ internal sealed class CommandRunner
             }
 
             var blocked = (BlockedOnKeys)session.Blocked!;
+            if (_engine.CrossShard.Locks.Any && _engine.CrossShard.KeyCheck.Postpones(blocked, _context.Database, awaited.Key))
+            {
+                continue;
+            }
+
             _context.Session = session;
             _context.Row = blocked.Row;
             _context.Args = blocked.Request.View;
@@ -291,6 +296,21 @@ internal sealed class CommandRunner
         finally
         {
             _engine.PubSub.EndReply();
+        }
+    }
+
+    /// <summary>Runs a command of a transaction across shards, inside another command or between two.</summary>
+    public void CallAsInTransaction(ClientSession session, CommandRow row, in RequestArguments request, long nowMs)
+    {
+        (long NowMs, bool IsInTransaction, ClientSession? Tracked) outer = (_context.NowMs, _context.IsInTransaction, _engine.Tracking.Current);
+        (_context.NowMs, _context.IsInTransaction, _engine.Tracking.Current, _beginsAtLastEnd) = (nowMs, true, session, false);
+        try
+        {
+            CallNested(session, row, request);
+        }
+        finally
+        {
+            (_context.NowMs, _context.IsInTransaction, _engine.Tracking.Current) = outer;
         }
     }
 

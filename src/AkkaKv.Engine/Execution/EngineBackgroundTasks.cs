@@ -25,6 +25,7 @@ public sealed class EngineBackgroundTasks(CommandEngine engine)
             DoBackgroundWork(nowMs);
         }
 
+        engine.CrossShard.Cron(nowMs);
         engine.DemotedMasterClients.Cron(nowMs);
         engine.Slots.Redirections.Update(nowMs);
         engine.Slots.Notices.Cron(engine.Cluster, nowMs);
@@ -64,6 +65,7 @@ public sealed class EngineBackgroundTasks(CommandEngine engine)
     /// </summary>
     public void EndTurn(long nowMs)
     {
+        engine.CrossShard.EndTurn(nowMs);
         engine.ClientEviction.Enforce();
         if (!engine.Settings.PausesCron)
         {

@@ -53,7 +53,7 @@ public sealed class ExpiredKeyRemover
         }
 
         int slot = KeySlot.Of(key);
-        return cluster.Owns(slot) && !cluster.Holds(slot);
+        return cluster.Owns(slot) && !cluster.Holds(slot) && !_engine.CrossShard.Locks.Keeps(key);
     }
 
     /// <summary>Reconsiders keys whose expiry was deferred, after a slot move has completed or been aborted.</summary>

@@ -110,6 +110,11 @@ internal sealed class RequestDispatcher(CommandEngine engine, CommandRunner runn
             return ExecutionResult.Continue;
         }
 
+        if (_engine.CrossShard.NeedsAttention && _engine.CrossShard.Dispatch(session, row, request, nowMs) is { } taken)
+        {
+            return taken;
+        }
+
         if (session.Router is { DeclinesHeldReads: true } && _engine.Unconfirmed?.WouldHold(row, request, session.DatabaseIndex) == true)
         {
             session.Output.Write(CommonErrorReplies.DeclinedReadReply);

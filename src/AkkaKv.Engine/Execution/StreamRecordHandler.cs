@@ -1,4 +1,5 @@
 using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.CrossShard;
 using AkkaKv.Engine.Results;
 using AkkaKv.Engine.Scripts;
 using AkkaKv.Engine.Sessions;
@@ -11,7 +12,7 @@ namespace AkkaKv.Engine.Execution;
 internal static class StreamRecordHandler
 {
     /// <summary>Executes a REPLCONF if it is such a record. Returns false if it is left to the replication controller.</summary>
-    public static bool TryExecute(CommandContext context, ReplicatedScripts scripts, RouterResults results, SlotMoveWriteTagger moveMarks)
+    public static bool TryExecute(CommandContext context, ReplicatedScripts scripts, RouterResults results, RoundRecords rounds, SlotMoveWriteTagger moveMarks)
     {
         ClientSession session = context.Session;
         if (session.Kind == SessionKind.Master && LinkResultsRecord.TryRead(context.Args, out LinkResultsRecord batch) && results.TryApply(batch))
@@ -44,7 +45,7 @@ internal static class StreamRecordHandler
                 break;
             default:
                 // The error counts as a lost write: it is logged and reported, and the sentinels prefer another replica.
-                if (ApplyState(scripts, results, record) is { } error)
+                if (ApplyState(scripts, results, rounds, record) is { } error)
                 {
                     context.Reply.Error(error);
                     return true;
@@ -59,7 +60,7 @@ internal static class StreamRecordHandler
     }
 
     /// <summary>Applies a record that builds state, from the stream or from a snapshot. Returns the error, or null.</summary>
-    public static string? ApplyState(ReplicatedScripts scripts, RouterResults results, StreamRecord? record)
+    public static string? ApplyState(ReplicatedScripts scripts, RouterResults results, RoundRecords rounds, StreamRecord? record)
     {
         switch (record)
         {
@@ -69,7 +70,7 @@ internal static class StreamRecordHandler
                 scripts.ApplyFlush();
                 return null;
             default:
-                return results.TryApply(record) ? null : $"UNKNOWNRECORD The stream has {StreamRecords.Unreadable}";
+                return results.TryApply(record) || rounds.TryApply(record) ? null : $"UNKNOWNRECORD The stream has {StreamRecords.Unreadable}";
         }
     }
 

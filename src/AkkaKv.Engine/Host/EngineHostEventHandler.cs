@@ -38,6 +38,7 @@ public sealed class EngineHostEventHandler(CommandEngine engine)
         engine.Propagation.ForgetSelectedDatabase();
         if (engine.Replication.IsReplica)
         {
+            engine.CrossShard.BecameReplica();
             engine.Waiting.DisconnectAll();
         }
         else

@@ -36,7 +36,8 @@ public sealed class NonKeyStateTransfer(CommandEngine engine)
         engine.Scripts.Functions.LoadAll(libraries, keepsOthers, replaces, out _);
 
     /// <summary>The records that rebuild the state that records have built. Call it in the turn in which a snapshot begins.</summary>
-    public IReadOnlyList<StreamRecord> GetRecords() => [.. engine.Scripts.Shared.GetRecords(), .. engine.Results.GetRecords()];
+    public IReadOnlyList<StreamRecord> GetRecords() =>
+        [.. engine.Scripts.Shared.GetRecords(), .. engine.Results.GetRecords(), .. engine.CrossShard.Records.GetRecords()];
 
     /// <summary>Replaces the state that records have built by that of a snapshot.</summary>
     public void ReplaceRecords(IReadOnlyList<StreamRecord> records)
@@ -44,10 +45,11 @@ public sealed class NonKeyStateTransfer(CommandEngine engine)
         const int warning = 3;
         engine.Scripts.Shared.ForgetRecords();
         engine.Results.ForgetRecords();
+        engine.CrossShard.Records.Clear();
         foreach (StreamRecord record in records)
         {
             // A script may not fit into this node's memory for scripts. That must not keep the keys from loading, and a router loads it again.
-            if (StreamRecordHandler.ApplyState(engine.Scripts.Shared, engine.Results, record) is { } error)
+            if (StreamRecordHandler.ApplyState(engine.Scripts.Shared, engine.Results, engine.CrossShard.Records, record) is { } error)
             {
                 engine.Server.Log(warning, $"A record of the loaded data ({record.KindCase}) is left out: {error}");
             }

@@ -162,6 +162,22 @@ public sealed class ResultRecorder
         }
     }
 
+    /// <summary>
+    /// Names the link's last request, whose result <see cref="RouterResults.Store"/> gets later, and records the replies before it. Call it inside the
+    /// transaction that commits the request.
+    /// </summary>
+    internal RoundRequest Postpone(RouterLink link)
+    {
+        long registration = link.RegistrationId != 0 && IsRegistered(link) ? link.RegistrationId : 0;
+        if (registration != 0 && link.Unrecorded.Count > 0)
+        {
+            _engine.Results.Propagate(new LinkResultsRecord(registration, link.Id, link.Acknowledged, link.Unrecorded.First, link.Unrecorded.Bytes).ToRecord());
+            link.Unrecorded.DropThrough(link.Number);
+        }
+
+        return new RoundRequest { Registration = registration, Link = link.Id, Released = link.Acknowledged, Number = link.Number };
+    }
+
     private bool IsRegistered(RouterLink link) =>
         link.Registration is { IsRemoved: false } || (link.Registration = _stored.Find(link.RegistrationId)) is not null;
 

@@ -80,6 +80,28 @@ internal sealed class RouterResults(CommandEngine engine, StoredResults stored)
     /// </summary>
     public void Close(long link) => Propagate(new() { LinkClosed = link });
 
+    /// <summary>The session of a link that is open here.</summary>
+    public ClientSession? FindSession(long link) => _links.GetValueOrDefault(link)?.Session;
+
+    /// <summary>Stores the reply to a request that <see cref="ResultRecorder.Postpone"/> has named.</summary>
+    public void Store(RoundRequest request, ReadOnlySpan<byte> reply)
+    {
+        if (request.Registration != 0)
+        {
+            ReadOnlySpan<byte> kept = reply.Length <= RecordedReplies.ReplyBytesMax ? reply : [];
+            byte[] encoded = new byte[RecordedReplies.SizeOfLength(kept.Length) + kept.Length];
+            kept.CopyTo(encoded.AsSpan(RecordedReplies.WriteLength(encoded, kept.Length)));
+            Propagate(new LinkResultsRecord(request.Registration, request.Link, request.Released, request.Number, encoded).ToRecord());
+        }
+    }
+
+    /// <summary>Writes a record of results into the stream, and applies it.</summary>
+    public void Propagate(StreamRecord record)
+    {
+        engine.Propagation.AddRecord(record);
+        TryApply(record);
+    }
+
     /// <summary>Releases the results of idle links, and those of routers that are gone. A busy link releases its results with its next record.</summary>
     public void Cron(long nowMs)
     {
@@ -178,11 +200,5 @@ internal sealed class RouterResults(CommandEngine engine, StoredResults stored)
         {
             engine.Closing.Abort(link.Session, "its router has given the connection up");
         }
-    }
-
-    private void Propagate(StreamRecord record)
-    {
-        engine.Propagation.AddRecord(record);
-        TryApply(record);
     }
 }

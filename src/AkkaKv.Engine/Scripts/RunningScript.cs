@@ -127,13 +127,20 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
     public void Kill(string reason) => _killReason = reason;
 
     /// <inheritdoc/>
-    public ReadOnlySpan<byte> Call(in RequestArguments request)
+    public ReadOnlySpan<byte> Call(scoped in RequestArguments request) =>
+        _engine.CrossShard.Copies is { } copies && Session.Commands.FindForCall(request) is { } row && row.AcceptsCount(request.Count)
+            && copies.Translate(row, request, DatabaseIndex) is { } translated
+            ? copies.TranslateBack(CallHere(translated.View, request))
+            : CallHere(request, request);
+
+    /// <summary>Runs a call. Permissions apply to the keys that the script has named, which <paramref name="request"/> may replace by copies.</summary>
+    private ReadOnlySpan<byte> CallHere(scoped in RequestArguments request, scoped in RequestArguments named)
     {
         ClientSession session = Session;
         OutputBuffer output = session.Output;
         output.Restart();
         CommandRow? row = session.Commands.FindForCall(request);
-        ReadOnlySpan<byte> refusal = row is null ? "ERR Unknown Redis command called from script"u8 : CheckCall(row, request);
+        ReadOnlySpan<byte> refusal = row is null ? "ERR Unknown Redis command called from script"u8 : CheckCall(row, request, named);
         if (!refusal.IsEmpty)
         {
             session.Reply.Error(refusal);
@@ -222,7 +229,7 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
     }
 
     /// <summary>Checks a command called by a script, in the order of Redis's scriptCall. Returns the error; empty if it may run.</summary>
-    private ReadOnlySpan<byte> CheckCall(CommandRow row, in RequestArguments request)
+    private ReadOnlySpan<byte> CheckCall(CommandRow row, in RequestArguments request, in RequestArguments named)
     {
         if (!row.AcceptsCount(request.Count))
         {
@@ -241,7 +248,7 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
             return "ERR Can not execute the command on a stale replica"u8;
         }
 
-        if (!fromMaster && _engine.Logins.CheckAccess(Caller, row, request, AclRequestOrigin.Script) is { IsAllowed: false } denial)
+        if (!fromMaster && _engine.Logins.CheckAccess(Caller, row, named, AclRequestOrigin.Script) is { IsAllowed: false } denial)
         {
             return AclByteStringConverter.Bytes(denial.ErrorInScript());
         }
@@ -258,7 +265,8 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
         }
 
         // Once a script has written, skip the checks of the server's state and memory: the script must continue, because its writes cannot be rolled back.
-        if (HasWritten || fromMaster)
+        // Neither can those of the other shards in its transaction.
+        if (HasWritten || fromMaster || _engine.CrossShard.Runner.IsRunning)
         {
             return default;
         }

@@ -65,6 +65,9 @@ public sealed class ClientSession
     /// <summary>Whether the requests come from another data node: this node's master, or the source of a slot move.</summary>
     internal bool IsOtherNode => Import is not null || Kind == SessionKind.Master;
 
+    /// <summary>Whether the master of another shard coordinates transactions over this connection. The limits for clients' requests do not apply.</summary>
+    public bool IsShardPeer { get; internal set; }
+
     /// <summary>Whether the client is a backup tool: it has sent CHECKPOINT MARK, which needs administrator permissions.</summary>
     internal bool IsBackupTool { get; set; }
 

@@ -15,7 +15,7 @@ public sealed class ClientSessionCloser(CommandEngine engine)
         {
             job.HandleHalfClose();
         }
-        else if (session.Blocked is not (null or BlockedOnDisk or QueuedForResume))
+        else if (session.Blocked is CrossShard.BlockedOnShards or not (null or BlockedOnDisk or QueuedForResume))
         {
             Abort(session, "its client has hung up");
         }

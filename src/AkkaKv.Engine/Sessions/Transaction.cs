@@ -29,6 +29,9 @@ public sealed class Transaction
     /// <summary>Whether a queued command has <see cref="CommandRow.ChangesCatalog"/>.</summary>
     internal bool ChangesCatalog { get; private set; }
 
+    /// <summary>The links on which a router's client watches keys of other shards; null if there are none.</summary>
+    internal List<(string Shard, long Link)>? OtherWatches { get; set; }
+
     /// <summary>The last SELECT command queued in the transaction; null if there is none.</summary>
     internal QueuedCommand? LastSelect { get; private set; }
 

@@ -162,6 +162,15 @@ public sealed class TrackingTable : IKeyObserver
         }
     }
 
+    /// <summary>Tells one client not to cache the given keys.</summary>
+    internal void InvalidateFor(ClientSession session, IEnumerable<byte[]> keys)
+    {
+        foreach (byte[] key in keys)
+        {
+            SendInvalidation(session, key);
+        }
+    }
+
     /// <summary>Tells every tracking client to drop its whole cache.</summary>
     internal void InvalidateAll()
     {

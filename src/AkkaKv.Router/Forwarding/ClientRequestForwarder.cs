@@ -11,8 +11,8 @@ namespace AkkaKv.Router.Forwarding;
 /// shard or many.
 /// </summary>
 /// <remarks>
-/// Requests for different shards can overtake each other. A request that changes the client's state, blocks, or goes to all shards runs alone instead: earlier
-/// requests are answered before it is sent, and it is answered before the next is sent.
+/// Requests for different shards can overtake each other. A request that changes the client's state, blocks, or needs several shards runs alone instead:
+/// earlier requests are answered before it is sent, and it is answered before the next is sent.
 /// </remarks>
 internal sealed class ClientRequestForwarder
 {
@@ -202,6 +202,11 @@ internal sealed class ClientRequestForwarder
             return true;
         }
 
+        if (request is { Details.Slots: { } slots, Transaction: null })
+        {
+            request.Details.MaySpanShards = _loop.Shards.MaySpanShards(slots[0], slots);
+        }
+
         var runsAlone = RunsAlone(request);
         if (runsAlone && Routes.InFlight > 0)
         {
@@ -255,10 +260,10 @@ internal sealed class ClientRequestForwarder
         var (action, to) = (request.Command.Action, request.Command.Rule.To);
         if (request.Transaction is { } transaction)
         {
-            return action == RouterAction.Discard || (!request.IsQueued && transaction.StateChanges is not null);
+            return action == RouterAction.Discard || (!request.IsQueued && (transaction.StateChanges is not null || transaction.MaySpanShards(_loop.Shards)));
         }
 
-        if (request.Blocks)
+        if (request.Blocks || request.Details is { MaySpanShards: true } || request.Command == RoutedCommand.SplitWatch)
         {
             return true;
         }
@@ -386,7 +391,7 @@ internal sealed class ClientRequestForwarder
             return Transactions.RouteOf(transaction);
         }
 
-        var slot = request is { Command.Action: RouterAction.Caching, Next: { } next } ? ClientTransactionState.FindNextSlot(next) : request.Slot;
+        var slot = request is { Command.Action: RouterAction.Caching, Next: { } next } ? Transactions.FindNextSlot(next) : request.FirstSlot;
         if (slot >= 0)
         {
             return Routes.Of(_loop.Shards.OwnerOf(slot));

@@ -62,7 +62,8 @@ internal sealed class ClientTransactionState(RoutedClient client)
             return refusal;
         }
 
-        open.Slot = request.Slot >= 0 ? request.Slot : open.Slot;
+        open.AddSlot(request.FirstSlot);
+        request.Details?.Slots?.ForEach(open.AddSlot);
         open.Effects |= request.Command.MayWrite ? request.Command.Repeat.EffectsOf(arguments) : RequestRetrySafety.Reads;
         open.HasUnrecordedEffects |= request.Command.HasUnrecordedEffects;
         open.HasUnknownCommand |= request.Command == RoutedCommand.Unknown;
@@ -77,14 +78,14 @@ internal sealed class ClientTransactionState(RoutedClient client)
     }
 
     /// <summary>The slot of a request's first key or, for MULTI, of the first key among the transaction's commands that have arrived.</summary>
-    public static int FindNextSlot(RoutedRequest request)
+    public int FindNextSlot(RoutedRequest request)
     {
         var isInTransaction = request.Command.Action == RouterAction.Multi;
         for (var next = request; next is { Command.Action: not (RouterAction.Exec or RouterAction.Discard) }; next = next.Next)
         {
-            if (next.Slot >= 0 || !isInTransaction)
+            if (next.Slot != RoutedRequest.NoSlot || !isInTransaction)
             {
-                return next.Slot;
+                return next.Slot == RoutedRequest.SeveralSlots ? client.Loop.Requests.SlotsOf(next)[0] : next.Slot;
             }
         }
 
@@ -200,16 +201,11 @@ internal sealed class ClientTransactionState(RoutedClient client)
         }
     }
 
-    /// <summary>Checks whether the client's WATCH is still valid. A watch is lost when its slot moves, even if the slot comes back.</summary>
-    public void Review()
-    {
-        if (Watch is { Slot: >= 0 } watch && client.Loop.Shards.OwnerOf(watch.Slot) != watch.Connection.Shard)
-        {
-            watch.IsLost = true;
-        }
-    }
+    /// <summary>Checks whether the client's WATCH is still valid.</summary>
+    public void Review() => Watch?.Review(client.Loop.Shards);
 
-    private static bool IsCrossSlot(int slot, int next) => next == RoutedRequest.SeveralSlots || (slot >= 0 && next >= 0 && slot != next);
+    private bool IsCrossSlot(int slot, int next) =>
+        (next == RoutedRequest.SeveralSlots || (slot >= 0 && next >= 0 && slot != next)) && !client.Loop.Shards.HasTransactions;
 
     private static void Add(RoutedRequest request, RoutedTransaction transaction)
     {
@@ -259,24 +255,17 @@ internal sealed class ClientTransactionState(RoutedClient client)
 
     private void OnAnsweredOutside(RoutedRequest request, bool isError)
     {
-        if (isError)
-        {
-            return;
-        }
-
         switch (request.Command.Action)
         {
-            case RouterAction.Watch when request.ShardRoute?.Current is DedicatedConnection connection:
-                if (Watch?.Connection != connection)
-                {
-                    Watch = new WatchedKeysConnection(connection, request.Slot) { IsLost = Unwatch(Watch) };
-                }
-
+            case RouterAction.Watch:
+                (request.Details?.Parts ?? [request]).ForEach(AddWatch);
                 break;
-            case RouterAction.Unwatch:
+            case RouterAction.Unwatch when !isError:
+                Watch?.End(isOverAtFirst: true);
                 Watch = null;
                 break;
-            case RouterAction.Reset:
+            case RouterAction.Reset when !isError:
+                Watch?.End(isOverAtFirst: true);
                 (request.ShardRoute?.Current as DedicatedConnection)?.OpenTransaction = null;
                 (Open, Watch) = (null, null);
                 break;
@@ -303,21 +292,30 @@ internal sealed class ClientTransactionState(RoutedClient client)
         }
 
         // A leftover WATCH would abort a later transaction on the same connection to the master.
-        if (transaction.Watch is { } watch && (!isOverAtMaster || watch.Connection != transaction.Connection))
-        {
-            Unwatch(watch);
-        }
+        transaction.Watch?.End(isOverAtFirst: isOverAtMaster && transaction.Watch.Connection == transaction.Connection);
     }
 
-    /// <summary>Ends a client's WATCH. Returns whether there was a watch to end.</summary>
-    private static bool Unwatch(WatchedKeysConnection? watch)
+    /// <summary>Notes an accepted WATCH, or one shard's part of it.</summary>
+    private void AddWatch(RoutedRequest request)
     {
-        if (watch?.Connection is { State: ConnectionState.Ready, OpenTransaction: null } connection)
+        if (request.ShardRoute?.Current is not DedicatedConnection connection || RouterErrors.IsError(request.Reply.Span))
         {
-            connection.Repeat(RouterRequestBuilder.Of("UNWATCH"));
+            return;
         }
 
-        return watch is not null;
+        var slots = request.Slot == RoutedRequest.SeveralSlots ? client.Loop.Requests.SlotsOf(request) : [request.Slot];
+        var watch = Watch ??= new WatchedKeysConnection(connection, slots[0]);
+        if (watch.Connection != connection && (watch.Connection.Shard == connection.Shard || slots.Contains(watch.Slot)))
+        {
+            watch.End(isOverAtFirst: false);
+            watch = Watch = new WatchedKeysConnection(connection, slots[0]) { IsLost = true };
+        }
+
+        foreach (var slot in slots)
+        {
+            watch.IsLost |= watch.Slots.GetValueOrDefault(slot, connection) != connection;
+            watch.Slots[slot] = connection;
+        }
     }
 
     private void Discard(DedicatedConnection connection)
@@ -329,7 +327,7 @@ internal sealed class ClientTransactionState(RoutedClient client)
 
         connection.OpenTransaction = null;
         open.Watch?.IsLost = true;
-        if (Watch?.Connection == connection)
+        if (Watch?.Slots.ContainsValue(connection) == true)
         {
             Watch.IsLost = true;
         }

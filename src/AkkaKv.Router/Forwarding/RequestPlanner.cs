@@ -12,6 +12,9 @@ namespace AkkaKv.Router.Forwarding;
 /// </summary>
 internal sealed class RequestPlanner(RoutedClient client, ClientTransactionState transactions)
 {
+    /// <summary>Masters refuse a larger request with keys on several shards.</summary>
+    private const int AtomicBytesMax = 128 * 1024 * 1024;
+
     private readonly ClientReplyModeFilter _filter = new();
     private bool _hasCaching;
     private bool _isReplica;
@@ -120,8 +123,41 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactionState
             return FindDebugRefusal(request);
         }
 
-        return request.Slot == RoutedRequest.SeveralSlots && !MaySplit(request) ? RouterErrors.CrossSlot : null;
+        return request.Slot == RoutedRequest.SeveralSlots && !TryPlanSeveralSlots(request) ? RouterErrors.CrossSlot : null;
     }
+
+    /// <summary>Chooses between one atomic request and a part for each shard. Returns false if neither is possible.</summary>
+    private bool TryPlanSeveralSlots(RoutedRequest request)
+    {
+        if (!client.Loop.Shards.HasTransactions)
+        {
+            return MaySplit(request);
+        }
+
+        if (request.Command.Action == RouterAction.Watch)
+        {
+            request.Command = RoutedCommand.SplitWatch;
+        }
+        else if (transactions.Open is not null || !PrefersParts(request) || !MaySplit(request))
+        {
+            var slots = request.EnsureDetails().Slots = client.Loop.Requests.SlotsOf(request);
+
+            // The client has a connection to its home shard already, and any of its shards can coordinate such a command.
+            if (request is { Command.Rule.To: RoutingTarget.SplitKeys } && transactions.Open is null
+                && slots.FindIndex(slot => client.Loop.Shards.OwnerOf(slot) == client.Routes.Home?.Shard) is > 0 and var home)
+            {
+                (slots[0], slots[home]) = (slots[home], slots[0]);
+            }
+        }
+
+        return true;
+    }
+
+    /// <summary>
+    /// A request that can be split does not wait for the feature level. A shard tracks only the keys that were read on the client's own connection to it.
+    /// </summary>
+    private bool PrefersParts(RoutedRequest request) => client.Loop.Limits.SplitsMultiKey || !client.Loop.Common.HasCatalog
+        || request.Bytes.Length > AtomicBytesMax || (client.State.IsTracking && !request.Command.MayWrite);
 
     private bool MaySplit(RoutedRequest request) =>
         request.Command.Rule.To == RoutingTarget.SplitKeys

@@ -75,7 +75,11 @@ internal sealed class RequestRetryHandler(RoutedClient client)
 
     private static bool IsMoved(RoutedRequest request) => request.State == RequestState.Refused && RouterErrors.IsRedirection(request.Reply.Span);
 
-    private static int SlotOf(RoutedRequest request) => request.Transaction?.Slot ?? request.Slot;
+    private static int SlotOf(RoutedRequest request) =>
+        request.Transaction is { OtherSlots: not null } ? RoutedRequest.SeveralSlots : request.Transaction?.Slot ?? request.Slot;
+
+    /// <summary>Whether a request with several slots was sent whole. Unlike others, it is executed even if one of its slots has moved.</summary>
+    private static bool MayReachAnySlot(RoutedRequest request) => request.Transaction?.OtherSlots is not null || request.Details?.Slots is not null;
 
     private static bool MayHaveWritten(RoutedRequest request) => MayWrite(request) && request.State switch
     {
@@ -105,7 +109,7 @@ internal sealed class RequestRetryHandler(RoutedClient client)
         {
             var later = HistoryOf(request.ShardRoute!);
             var isOfOneSlot = SlotOf(request) >= 0 && (IsMoved(request) || request.State == RequestState.Answered);
-            if (later.HasWrite && (!isOfOneSlot || later.WrittenSlots.Contains(SlotOf(request))))
+            if (later.HasWrite && (!isOfOneSlot || later.HasWrittenAnySlot || later.WrittenSlots.Contains(SlotOf(request))))
             {
                 overtaken.Add(request);
             }
@@ -116,6 +120,7 @@ internal sealed class RequestRetryHandler(RoutedClient client)
             }
 
             later.HasWrite = true;
+            later.HasWrittenAnySlot |= MayReachAnySlot(request);
             later.WrittenSlots.Add(SlotOf(request));
         }
 
@@ -324,6 +329,8 @@ internal sealed class RequestRetryHandler(RoutedClient client)
     {
         public bool HasWrite { get; set; }
 
+        public bool HasWrittenAnySlot { get; set; }
+
         public HashSet<int> WrittenSlots { get; } = [];
 
         public bool RepeatsAnySlot { get; set; }
@@ -334,6 +341,7 @@ internal sealed class RequestRetryHandler(RoutedClient client)
         /// Whether an earlier request that is being retried may affect the given read. If so, the read must be repeated too, so that it does not return older
         /// data than the retried request sees.
         /// </summary>
-        public bool Precedes(RoutedRequest read) => RepeatsAnySlot || RepeatedSlots.Contains(SlotOf(read));
+        public bool Precedes(RoutedRequest read) =>
+            RepeatsAnySlot || RepeatedSlots.Contains(SlotOf(read)) || (RepeatedSlots.Count > 0 && MayReachAnySlot(read));
     }
 }

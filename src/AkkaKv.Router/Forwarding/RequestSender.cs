@@ -55,7 +55,7 @@ internal sealed class RequestSender(RoutedClient client)
 
     private bool MayShare(RoutedRequest request, ClientShardRoute lane) =>
         request is { Command.IsPlain: true, Transaction: null, Bytes.Length: <= ClientLimits.SharedBytesMax } && client.Limits.MayShare
-            && client.State.Identity is not null && !lane.PrefersOwn;
+            && client.State.Identity is not null && !lane.PrefersOwn && request.Details is not { MaySpanShards: true };
 
     private bool TrySendOnDedicated(RoutedRequest request, ClientShardRoute lane, DedicatedConnection own)
     {
@@ -106,6 +106,11 @@ internal sealed class RequestSender(RoutedClient client)
         Transactions.DiscardOther(request, own);
         SetCaching(request, own);
         Transactions.Prepare(request, own);
+        if (request is { IsQueued: false, Transaction.Watch: { } watch })
+        {
+            watch.NameOthers();
+        }
+
         if (command.Action == RouterAction.NameScript)
         {
             client.Forwarder.Scripts.Prepare(own, command, client.Loop.Requests.Parse(request));

@@ -1,19 +1,9 @@
 using AkkaKv.Protocol;
 using AkkaKv.Router.Clients;
+using AkkaKv.Router.Masters;
 using AkkaKv.Router.Requests;
 
 namespace AkkaKv.Router.Forwarding;
-
-/// <summary>A client's watched keys. Only the connection that was sent WATCH knows whether they have changed.</summary>
-internal sealed class WatchedKeysConnection(DedicatedConnection connection, int slot)
-{
-    public DedicatedConnection Connection => connection;
-
-    public int Slot => slot;
-
-    /// <summary>Whether the master no longer watches the client's keys, so that EXEC must reply as if a watched key had changed.</summary>
-    public bool IsLost { get; set; }
-}
 
 /// <summary>
 /// The router's state of one client transaction, starting at MULTI. No command runs before EXEC, so the router can queue the transaction again on another
@@ -31,8 +21,11 @@ internal sealed class RoutedTransaction(WatchedKeysConnection? watch)
     /// <summary>The transaction's commands that change the client's session state, each with the index of its result in EXEC's reply.</summary>
     public List<(int Index, OwnedRequestArguments Request)>? StateChanges { get; set; }
 
-    /// <summary>The hash slot of the transaction's keys so far.</summary>
+    /// <summary>The hash slot of the transaction's first key.</summary>
     public int Slot { get; set; } = watch?.Slot ?? RoutedRequest.NoSlot;
+
+    /// <summary>The slots of its other keys, watched ones too; null while there are none.</summary>
+    public HashSet<int>? OtherSlots { get; private set; } = watch?.Slots.Count > 1 ? [.. watch.Slots.Keys] : null;
 
     /// <summary>
     /// The hash slot of the first key in the commands that were pipelined after MULTI, found by looking ahead. The router uses it to choose the transaction's
@@ -62,4 +55,18 @@ internal sealed class RoutedTransaction(WatchedKeysConnection? watch)
     /// and so would not abort EXEC by itself.
     /// </summary>
     public bool IsBrokenElsewhere { get; set; }
+
+    public void AddSlot(int slot)
+    {
+        if (Slot < 0)
+        {
+            Slot = slot;
+        }
+        else if (slot >= 0 && slot != Slot)
+        {
+            (OtherSlots ??= []).Add(slot);
+        }
+    }
+
+    public bool MaySpanShards(ShardRoutingTable shards) => OtherSlots is not null && shards.MaySpanShards(Slot, OtherSlots);
 }

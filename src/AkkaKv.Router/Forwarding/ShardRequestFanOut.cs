@@ -23,7 +23,7 @@ internal sealed class ShardRequestFanOut(RoutedClient client)
     /// <summary>Whether a request outside a transaction must be split into parts.</summary>
     public bool Applies(RoutedRequest request) => Shards.HasSlots && request.Command.Rule.To switch
     {
-        RoutingTarget.SplitKeys => request.Slot == RoutedRequest.SeveralSlots,
+        RoutingTarget.SplitKeys => request is { Slot: RoutedRequest.SeveralSlots, Details: null or { Slots: null } },
         RoutingTarget.AllShards when request.Details?.Parts is null && client.Loop.Common.HasCatalog && IsForCatalog(request) => false,
         RoutingTarget.AllShards or RoutingTarget.LiveShards or RoutingTarget.WrittenShards or RoutingTarget.Cursor => request.Slot == RoutedRequest.NoSlot,
         RoutingTarget.Owners or RoutingTarget.Query or RoutingTarget.IndexDefinitions => true,

@@ -52,6 +52,7 @@ internal sealed class RouterCore
         var limits = new RouterLimits
         {
             ParkTimeoutMs = (long)settings.ParkTimeout.TotalMilliseconds,
+            SplitsMultiKey = settings.SplitsMultiKey,
             ParkBytesMax = settings.ParkBytes,
             ClientBytesMax = settings.ClientBytes,
             TotalBytesMax = settings.MaxBytes,

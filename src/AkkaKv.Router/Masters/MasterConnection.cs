@@ -501,6 +501,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
 
         (RunId, HasItsId) = (runId.Text, true);
         Link = reply.Items is [_, _, _, var link, var coversUnknown, ..] ? new RecordedLink(link.Integer, coversUnknown.Integer != 0, this, _awaited) : null;
+        shard.HasQuorum = Link is not null;
         OnTrusted(dismissed.Integer != 0, replica.Integer != 0);
     }
 

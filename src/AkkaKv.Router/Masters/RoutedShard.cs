@@ -57,6 +57,9 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
 
     public MasterAddress? Master { get; private set; }
 
+    /// <summary>Whether the shard has a quorum; null until one of its masters has trusted this router.</summary>
+    public bool? HasQuorum { get; set; }
+
     public bool HasSlots { get; private set; }
 
     /// <summary>Whether the shard owns slots or is the target of a slot move.</summary>

@@ -36,6 +36,14 @@ internal sealed class ShardRoutingTable(RouterLoop loop, bool hasSlots)
     /// <summary>Whether all masters that own hash slots allow access without authentication, according to their latest reports.</summary>
     public bool AllowsUnauthenticated => _shards.Exists(shard => shard.HasSlots) && _shards.TrueForAll(shard => !shard.HasSlots || shard.ServingState.IsOpen);
 
+    /// <summary>Whether a master makes a request atomic whatever slots its keys are in.</summary>
+    public bool HasTransactions => loop.Common is { AwaitsCatalog: true } or { HasCatalog: true }
+        && _shards.Exists(shard => shard.HasQuorum == true) && !_shards.Exists(shard => shard is { HasSlots: true, HasQuorum: false });
+
+    /// <summary>Whether other shards than the owner of <paramref name="first"/> own some of the slots, or may own them by now.</summary>
+    public bool MaySpanShards(int first, IEnumerable<int> slots) =>
+        AreSlotsMoving || HasJustMoved(RoutedRequest.SeveralSlots) || slots.Any(slot => OwnerOf(slot) != OwnerOf(first));
+
     /// <summary>The owner of a slot. An unassigned slot goes to the first shard, which replies with the error.</summary>
     public RoutedShard OwnerOf(int slot) => _shards[Map is { } map ? Math.Max(0, map.IndexOfOwner(slot)) : 0];
 

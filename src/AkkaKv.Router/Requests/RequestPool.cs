@@ -96,6 +96,13 @@ internal sealed class RequestPool
         return _keys;
     }
 
+    /// <summary>The slot of each of a stored request's keys.</summary>
+    public List<int> SlotsOf(RoutedRequest request)
+    {
+        var arguments = Parse(request);
+        return FindKeys(request.Command.Row!, arguments).ConvertAll(key => KeySlot.Of(arguments[key.Position]));
+    }
+
     /// <summary>The slot that an FT.CURSOR id belongs to. A non-numeric id gets no slot, because any master can produce the error.</summary>
     private static int SlotOfCursor(in RequestArguments arguments) =>
         arguments.Count > CursorIdAt && DecimalNumber.TryParse(arguments[CursorIdAt], out long id) ? (int)(id & (KeySlot.Count - 1)) : RoutedRequest.NoSlot;

@@ -50,13 +50,17 @@ internal sealed class RoutedCommand
     /// </summary>
     public static RoutedCommand Unknown { get; } = new();
 
+    /// <summary>A WATCH with keys in several slots. Each shard watches its own on the client's connection.</summary>
+    public static RoutedCommand SplitWatch { get; } =
+        new(CommandTable.Default.Find("watch"u8)!) { Rule = new RoutingRule(RoutingTarget.SplitKeys) { Action = RouterAction.Watch }, IsPlain = false };
+
     /// <summary>The command's row in the command table; null for <see cref="Unknown"/>.</summary>
     public CommandRow? Row { get; }
 
     /// <summary>The command's full name in lower case, such as <c>client|id</c>.</summary>
     public string Name { get; }
 
-    public RoutingRule Rule { get; }
+    public RoutingRule Rule { get; private init; }
 
     public RouterAction Action { get; }
 
@@ -72,7 +76,7 @@ internal sealed class RoutedCommand
     public bool MayBlock { get; }
 
     /// <summary>Whether the command may use a shared connection: it never blocks, and depends only on the user, the protocol and the database.</summary>
-    public bool IsPlain { get; }
+    public bool IsPlain { get; private init; }
 
     /// <summary>Whether the command may be part of a <see cref="PipelinedRequestGroup"/>.</summary>
     public bool MayJoinGroup { get; }

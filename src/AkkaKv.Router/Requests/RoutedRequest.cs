@@ -72,6 +72,9 @@ internal sealed class RoutedRequest(bool isForGroups = false)
     /// <summary>The hash slot of the request's keys, <see cref="NoSlot"/> or <see cref="SeveralSlots"/>.</summary>
     public int Slot { get; set; }
 
+    /// <summary>The slot that decides where the request is sent whole; negative if there is none.</summary>
+    public int FirstSlot => Details?.Slots?[0] ?? Slot;
+
     public long ArrivedAtNanoseconds { get; set; }
 
     /// <summary>The client's route to the shard to which the request was last sent.</summary>
@@ -137,6 +140,12 @@ internal sealed class RarelyUsedRequestFields
 {
     /// <summary>Push messages that are buffered until this request's reply has been sent to the client.</summary>
     public ByteBuffer? Pushes { get; set; }
+
+    /// <summary>For a request with keys in several slots that goes whole to the master of the first: those slots.</summary>
+    public List<int>? Slots { get; set; }
+
+    /// <summary>Whether such a request may need other shards too, by the slot map with which it is being sent.</summary>
+    public bool MaySpanShards { get; set; }
 
     /// <summary>For a fan-out request: its part for each shard.</summary>
     public List<RoutedRequest>? Parts { get; set; }

@@ -20,6 +20,16 @@ internal static class ReplicationMetrics
             text.Gauge("akkakv_quorum_serving", "Whether the master has every acknowledged write and serves clients", info.Number("quorum_serving"));
         }
 
+        if (info["cross_shard_requests"] is { Length: > 0 })
+        {
+            text.Counter("akkakv_cross_shard_requests_total", "Requests across shards that this node has coordinated", info.Number("cross_shard_requests"));
+            text.Counter("akkakv_cross_shard_rounds_total", "Two-phase commits that those requests took", info.Number("cross_shard_rounds"));
+            text.Counter("akkakv_cross_shard_retries_total", "Requests and rounds that began again", info.Number("cross_shard_retries"));
+            text.Counter("akkakv_cross_shard_lock_waits_total", "Waits for a locked key", info.Number("cross_shard_lock_waits"));
+            text.Gauge("akkakv_cross_shard_locked_keys", "Keys that transactions across shards have locked", info.Number("cross_shard_locked_keys"));
+            text.Gauge("akkakv_cross_shard_stuck_keys", "Keys that have been locked for more than 2 s", info.Number("cross_shard_stuck_keys"));
+        }
+
         foreach ((_, string name, string value) in info.Lines)
         {
             // A replica's INFO line looks like: slave0:ip=10.0.0.6,port=6379,state=online,offset=1234,lag=0

@@ -15,7 +15,7 @@ namespace AkkaKv.Commands.Handlers.Connection;
 /// </summary>
 internal sealed class RoutedClientCommand(
     IServerControl server, IReplicationControl replication, SessionRegistry sessions, RouterReconnectHistory routers, ConnectionAdmission admission,
-    ClientSessionCloser closer, TrustedRouterCommands trustedRouter, RouterResults results)
+    ClientSessionCloser closer, TrustedRouterCommands trustedRouter, RouterResults results, CrossShardCommands crossShard)
 {
     private const int ChallengeBytes = 16;
 
@@ -38,7 +38,7 @@ internal sealed class RoutedClientCommand(
         {
             Trust(context);
         }
-        else if (context.Session.Router is not { } link || !trustedRouter.TryRun(context, link))
+        else if (context.Session.Router is not { } link || !(crossShard.TryRun(context) || trustedRouter.TryRun(context, link)))
         {
             MarkRouted(context);
         }
@@ -95,7 +95,7 @@ internal sealed class RoutedClientCommand(
     /// <summary>
     /// CLIENT ROUTED TRUST proof id address local-address age-ms: authenticates a router's connection. The address is that of the router's client; it is empty
     /// if many clients share the connection. The reply contains the node's run id, whether the node had deliberately disconnected that client, and whether the
-    /// node is a replica. A member of a quorum adds the id of the <see cref="RouterLink"/>.
+    /// node is a replica. A member of a quorum adds the id of the <see cref="RouterLink"/>. The master of another shard sends the id 0.
     /// </summary>
     private void Trust(CommandContext context)
     {
@@ -113,7 +113,11 @@ internal sealed class RoutedClientCommand(
             return;
         }
 
-        if (!sessions.TryRename(session, id))
+        if (id == 0)
+        {
+            (session.IsShardPeer, session.IsAuthenticated, session.Account, session.IsNoEvict) = (true, true, null, true);
+        }
+        else if (!sessions.TryRename(session, id))
         {
             if (sessions.Find(id) is { IsRouted: true } former)
             {

@@ -1,4 +1,5 @@
 using AkkaKv.Engine;
+using AkkaKv.Engine.CrossShard;
 using AkkaKv.Engine.Results;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
@@ -6,7 +7,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Handlers.Connection;
 
 /// <summary>The CLIENT ROUTED subcommands with which a trusted router uses the shard's <see cref="RouterResults"/>.</summary>
-internal sealed class RouterResultCommands(RouterResults results)
+internal sealed class RouterResultCommands(RouterResults results, CrossShardTransactions transactions)
 {
     private const int FirstArgument = 3;
     private const int EndedLinksMax = 10_000;
@@ -69,6 +70,12 @@ internal sealed class RouterResultCommands(RouterResults results)
         if (!MayRecord(context))
         {
             context.Reply.Error("TRYAGAIN This node is not a master that takes writes"u8);
+            return;
+        }
+
+        if (transactions.IsCommitting(link))
+        {
+            context.Reply.Error("TRYAGAIN Other shards are still executing a request of this link"u8);
             return;
         }
 

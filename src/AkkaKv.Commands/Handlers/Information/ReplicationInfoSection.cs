@@ -1,12 +1,14 @@
 using System.Globalization;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.CrossShard;
 using AkkaKv.Engine.Host;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Information;
 
 /// <summary>INFO's replication section, with the fields of Redis 7.0, because both our sentinels and Redis's parse it.</summary>
-internal sealed class ReplicationInfoSection(IServerControl server, IReplicationControl replication, NonKeyStateTransfer definitions)
+internal sealed class ReplicationInfoSection(
+    IServerControl server, IReplicationControl replication, NonKeyStateTransfer definitions, CrossShardTransactions crossShard)
 {
     public void Write(CommandContext context, InfoText text)
     {
@@ -70,6 +72,7 @@ internal sealed class ReplicationInfoSection(IServerControl server, IReplication
         if (facts.Quorum is { } quorum)
         {
             WriteQuorum(text, quorum);
+            WriteCrossShard(text);
         }
 
         text.Field("master_replid", facts.ReplicationId);
@@ -80,6 +83,20 @@ internal sealed class ReplicationInfoSection(IServerControl server, IReplication
         text.Field("repl_backlog_size", facts.BacklogSize);
         text.Field("repl_backlog_first_byte_offset", facts.BacklogFirstByteOffset);
         text.Field("repl_backlog_histlen", facts.BacklogHistoryLength);
+    }
+
+    private void WriteCrossShard(InfoText text)
+    {
+        if (crossShard.Peers is not null)
+        {
+            text.Field("cross_shard_requests", crossShard.Statistics.Requests);
+            text.Field("cross_shard_rounds", crossShard.Statistics.Rounds);
+            text.Field("cross_shard_retries", crossShard.Statistics.Retries);
+            text.Field("cross_shard_lock_waits", crossShard.Statistics.LockWaits);
+            text.Field("cross_shard_open_rounds", crossShard.Records.Parts.Count + crossShard.Records.Decided.Count);
+            text.Field("cross_shard_locked_keys", crossShard.Locks.KeyCount);
+            text.Field("cross_shard_stuck_keys", crossShard.Locks.StuckKeyCount);
+        }
     }
 
     private static void WriteQuorum(InfoText text, QuorumStatusInfo quorum)

@@ -1,12 +1,13 @@
 using System.Text;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Engine.Catalog;
+using AkkaKv.Engine.CrossShard;
 using AkkaKv.Engine.Host;
 
 namespace AkkaKv.Commands.Handlers.Server;
 
 /// <summary>CHECKPOINT, with which a backup finds mutually consistent offsets in the replication streams of all shards.</summary>
-internal sealed class CheckpointCommands(IServerControl server, CatalogGate catalog)
+internal sealed class CheckpointCommands(IServerControl server, CatalogGate catalog, BackupFence fence)
 {
     private const int HoldMaxMs = 1000;
 
@@ -29,7 +30,20 @@ internal sealed class CheckpointCommands(IServerControl server, CatalogGate cata
         else
         {
             context.Session.IsBackupTool = true;
+            fence.Lift(context.Session);
             Find(context)?.Mark(context.Session, (int)holdMs);
+        }
+    }
+
+    public void Settle(CommandContext context)
+    {
+        if (context.Session.Router is not null)
+        {
+            context.Reply.Error("ERR Send CHECKPOINT SETTLE to a master, not to a router; CHECKPOINT NODES lists the nodes"u8);
+        }
+        else
+        {
+            fence.Settle(context);
         }
     }
 

@@ -2,6 +2,7 @@ using System.Text;
 using AkkaKv.Commands.Handlers.Connection;
 using AkkaKv.Definitions;
 using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.CrossShard;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Results;
@@ -15,7 +16,7 @@ namespace AkkaKv.Commands.Handlers.Server;
 /// <summary>ROLE, REPLICAOF and WAIT, plus PSYNC, SYNC and REPLCONF, which are passed on to the server's replication code.</summary>
 internal sealed class ReplicationCommands(
     IServerControl server, IReplicationControl replication, ScriptEngine scripts, BlockedSessions blockedSessions, ConnectionAdmission admission,
-    DemotedMasterClients demotedClients, SlotMoveWriteTagger moveMarks, RouterResults results)
+    DemotedMasterClients demotedClients, SlotMoveWriteTagger moveMarks, RouterResults results, RoundRecords rounds)
 {
     public void Role(CommandContext context)
     {
@@ -132,7 +133,7 @@ internal sealed class ReplicationCommands(
             admission.Recognize(context.Session);
         }
 
-        if (!StreamRecordHandler.TryExecute(context, scripts.Shared, results, moveMarks)
+        if (!StreamRecordHandler.TryExecute(context, scripts.Shared, results, rounds, moveMarks)
             && !ScriptsAsCommands.TryTakeMark(scripts.Cache, context.Session, context.Args))
         {
             replication.ReplicaConfiguration(context.Session, context.Args);

@@ -113,7 +113,7 @@ internal sealed class EvictionVictimSearch(CommandEngine engine)
             return null;
         }
 
-        if (!engine.Owns(earliest.NextExpiringEntry.Key))
+        if (!engine.MayEvict(earliest.NextExpiringEntry.Key))
         {
             return FindAny();
         }
@@ -123,11 +123,12 @@ internal sealed class EvictionVictimSearch(CommandEngine engine)
     }
 
     /// <summary>
-    /// Moves keys in other shards' slots away from the front of the expiry index, because they must not be evicted. Moves a limited number of keys per call.
+    /// Moves locked keys and those of other shards away from the front of the expiry index, because they must not be evicted. Moves a limited
+    /// number of keys per call.
     /// </summary>
     private void DeferForeignKeys(Database database)
     {
-        for (int i = 0; i < DrawsMax && database.NextExpiringEntry is { Exists: true } entry && !engine.Owns(entry.Key); i++)
+        for (int i = 0; i < DrawsMax && database.NextExpiringEntry is { Exists: true } entry && !engine.MayEvict(entry.Key); i++)
         {
             database.DeferExpiry(entry);
         }
@@ -138,7 +139,7 @@ internal sealed class EvictionVictimSearch(CommandEngine engine)
             ? byte.MaxValue - LfuCounter.At(entry.AccessClock, nowMs, engine.Settings.LfuDecayMinutes)
             : KeyLastAccessClock.IdleSeconds(entry.AccessClock, nowMs);
 
-    private bool IsEvictable(KeyValueEntry entry) => (!_policy.OnlyExpiring || entry.ExpireAtMs != Database.NoExpiry) && engine.Owns(entry.Key);
+    private bool IsEvictable(KeyValueEntry entry) => (!_policy.OnlyExpiring || entry.ExpireAtMs != Database.NoExpiry) && engine.MayEvict(entry.Key);
 
     private long CountOf(Database database) => _policy.OnlyExpiring ? database.ExpiringCount : database.Count;
 
@@ -147,7 +148,7 @@ internal sealed class EvictionVictimSearch(CommandEngine engine)
         for (int i = 0; i < DrawsMax; i++)
         {
             KeyValueEntry entry = _policy.OnlyExpiring ? database.RandomExpiringEntry(engine.Random.Next()) : database.RandomEntry(engine.Random.Next());
-            if (engine.Owns(entry.Key) && !ImportMarkerKeys.IsNeverEvicted(entry.Key))
+            if (engine.MayEvict(entry.Key) && !ImportMarkerKeys.IsNeverEvicted(entry.Key))
             {
                 return entry;
             }

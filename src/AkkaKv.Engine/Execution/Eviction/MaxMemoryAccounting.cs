@@ -19,7 +19,8 @@ internal static class MaxMemoryAccounting
 
     /// <summary>Memory that belongs to no connection: tracked keys, scripts and libraries, search cursors, the fixed part of indexes, and results.</summary>
     public static long SharedOverhead(CommandEngine engine) =>
-        engine.Tracking.Bytes + engine.Scripts.Cache.Bytes + engine.Scripts.Functions.Bytes + engine.ModuleBytes + engine.Results.Bytes;
+        engine.Tracking.Bytes + engine.Scripts.Cache.Bytes + engine.Scripts.Functions.Bytes + engine.ModuleBytes + engine.Results.Bytes
+        + engine.CrossShard.Records.Bytes;
 
     /// <summary>
     /// The bytes of the replication buffer that count as backlog, at most the configured backlog size. Any excess is kept for a connected or just disconnected

@@ -1,0 +1,82 @@
+using System.Text;
+using AkkaKv.Definitions;
+using AkkaKv.Engine.CrossShard;
+using AkkaKv.Protocol;
+using AkkaKv.Protocol.Records;
+using Google.Protobuf;
+
+namespace AkkaKv.Commands.Handlers.Connection;
+
+/// <summary>The CLIENT ROUTED subcommands of transactions across shards. Their sender has proved that it knows the cluster's secret.</summary>
+internal sealed class CrossShardCommands(CrossShardTransactions transactions)
+{
+    private const int FirstArgument = 3;
+
+    /// <summary>Returns false for any other subcommand.</summary>
+    public bool TryRun(CommandContext context)
+    {
+        if (context.Args.Count == FirstArgument + 2 && context.IsWord(2, "WATCHED"u8))
+        {
+            AddWatch(context);
+            return true;
+        }
+
+        if (context.Args.Count != FirstArgument + 1 || !context.Session.IsShardPeer || !context.MayWait)
+        {
+            return false;
+        }
+
+        try
+        {
+            return TryAnswerCoordinator(context, context.Args[FirstArgument]);
+        }
+        catch (InvalidProtocolBufferException)
+        {
+            context.Reply.Error(CommonErrorReplies.Syntax);
+            return true;
+        }
+    }
+
+    /// <summary>CLIENT ROUTED WATCHED shard link: the open transaction also depends on the keys that a link to another shard watches.</summary>
+    private static void AddWatch(CommandContext context)
+    {
+        if (context.Session.Transaction is not { } transaction || !DecimalNumber.TryParse(context.Args[FirstArgument + 1], out long link))
+        {
+            context.Reply.Error(CommonErrorReplies.Syntax);
+            return;
+        }
+
+        (transaction.OtherWatches ??= []).Add((Encoding.UTF8.GetString(context.Args[FirstArgument]), link));
+        context.Reply.Ok();
+    }
+
+    private bool TryAnswerCoordinator(CommandContext context, ReadOnlySpan<byte> payload)
+    {
+        if (context.IsWord(2, "LOCK"u8) && LockRequest.Parser.ParseFrom(payload) is { Part: not null } locks)
+        {
+            transactions.Participant.Lock(context, locks);
+        }
+        else if (context.IsWord(2, "COMMIT"u8) && CommitRequest.Parser.ParseFrom(payload) is { Part: not null } commit)
+        {
+            transactions.Participant.Commit(context, commit);
+        }
+        else if (context.IsWord(2, "UNLOCK"u8))
+        {
+            transactions.Participant.Unlock(context, RoundList.Parser.ParseFrom(payload));
+        }
+        else if (context.IsWord(2, "ENDED"u8))
+        {
+            transactions.Participant.ListEnded(context, RoundList.Parser.ParseFrom(payload));
+        }
+        else if (context.IsWord(2, "AWAIT"u8))
+        {
+            transactions.Pops.Answer(context, AwaitRequest.Parser.ParseFrom(payload));
+        }
+        else
+        {
+            return false;
+        }
+
+        return true;
+    }
+}

@@ -1,0 +1,227 @@
+using System.Text;
+using AkkaKv.Engine.CrossShard.Plans;
+using AkkaKv.Protocol;
+using AkkaKv.Protocol.Records;
+using AkkaKv.Slots;
+using Google.Protobuf;
+
+namespace AkkaKv.Engine.CrossShard;
+
+/// <summary>The first phase of a round: locks the keys of its requests at all their shards. It exists only in the coordinator's memory.</summary>
+/// <remarks>
+/// A round waits for a lock only if it holds none at a shard with a later name, so rounds cannot deadlock. The first attempt asks the other shards at once,
+/// and only the last one may wait. After a conflict a new round asks them one after the other.
+/// </remarks>
+internal sealed class LockingRound
+{
+    public const string NoAnswer = "TRYAGAIN A transaction across shards cannot reach one of its shards; nothing was executed";
+
+    private readonly CommandEngine _engine;
+    private readonly CrossShardTransactions _parts;
+    private readonly long _id;
+    private readonly List<BlockedOnShards> _requests;
+    private readonly Action<string?> _onEnded;
+    private readonly string _self;
+    private readonly LockKind _kind;
+    private readonly SortedDictionary<string, LockRequest> _wanted = new(StringComparer.Ordinal);
+
+    /// <summary>The shards that have yet to be asked. Those of one step are asked at once.</summary>
+    private readonly Queue<string[]> _steps;
+
+    /// <summary>The other shards at which the round holds locks.</summary>
+    private readonly List<string> _granted = [];
+    private HeldLocks? _local;
+    private int _awaited;
+    private bool _isOver;
+
+    /// <param name="engine">The coordinator's engine.</param>
+    /// <param name="parts">The other parts of transactions across shards.</param>
+    /// <param name="id">A random number that names the round.</param>
+    /// <param name="requests">Requests of one kind for the same shards.</param>
+    /// <param name="isOrdered">Whether the shards are asked one after the other.</param>
+    /// <param name="onEnded">Gets the error, after the locks were released; or null, and must then call <see cref="Decide"/>.</param>
+    public LockingRound(CommandEngine engine, CrossShardTransactions parts, long id, List<BlockedOnShards> requests, bool isOrdered, Action<string?> onEnded)
+    {
+        (_engine, _parts, _id, _requests, _onEnded) = (engine, parts, id, requests, onEnded);
+        (_self, _kind) = (engine.Cluster!.ShardName, requests[0].Plan.Kind);
+        foreach (string shard in requests[0].Plan.Shards.Keys)
+        {
+            _wanted[shard] = RequestFor(shard);
+            _wanted[shard].MayWait = isOrdered || shard == requests[0].Plan.Shards.Keys.Last();
+        }
+
+        string[] others = [.. _wanted.Keys.Where(shard => shard != _self)];
+        _steps = new(isOrdered ? _wanted.Keys.Select(shard => new[] { shard }) : [[_self], others]);
+    }
+
+    public void Advance()
+    {
+        if (_steps.TryDequeue(out string[]? shards))
+        {
+            _awaited = shards.Length;
+            Array.ForEach(shards, shard => Ask(shard, isLast: shards.Length == 1 && _steps.Count == 0));
+        }
+        else if (_kind == LockKind.Read && _granted.Count > 0)
+        {
+            ValidateReads();
+        }
+        else if (_parts.Admission.Serves(_kind, _parts.UnixMs))
+        {
+            _isOver = true;
+            _onEnded(null);
+        }
+        else
+        {
+            Fail(LockAdmission.Unavailable);
+        }
+    }
+
+    public void Fail(string error)
+    {
+        if (_isOver)
+        {
+            return;
+        }
+
+        _isOver = true;
+        _parts.Locks.Release(_local);
+        _granted.ForEach(Unlock);
+        _onEnded(error);
+    }
+
+    /// <summary>Executes this shard's part, and commits the round. Returns null if nothing is left to do.</summary>
+    public (RoundDecided Decided, List<BlockedOnShards> Clients)? Decide()
+    {
+        _parts.Locks.Release(_local);
+        var decision = new RoundDecision(_engine, _parts, _id, _kind);
+        decision.Record.Slots.AddRange(KeyLocks.KeysOf(_wanted[_self].Part).Select(key => KeySlot.Of(key.Key.Span)).Distinct());
+        bool isFinished = decision.Make(_requests);
+        _granted.FindAll(shard => decision.Record.Parts.All(part => part.Shard != shard)).ForEach(Unlock);
+        return isFinished ? null : (decision.Record, decision.Clients);
+    }
+
+    private LockRequest RequestFor(string shard)
+    {
+        ShardKeys[] keys = [.. _requests.Select(wait => wait.Plan.Shards[shard])];
+        HashSet<ByteString> written = [];
+        var part = new PartState { Round = _id, Coordinator = _self, MapVersion = _engine.Cluster!.View.Map!.Version };
+        part.LocksAll = Array.Exists(keys, one => one.LocksAll);
+        part.Written.AddRange(keys.SelectMany(one => one.Written).Where(written.Add));
+        part.Read.AddRange(keys.SelectMany(one => one.Read).Where(written.Add));
+        return new LockRequest
+        {
+            Shard = shard,
+            Part = part,
+            Kind = _kind,
+            WatchLinks = { keys.SelectMany(one => one.WatchLinks) },
+            Probes = { shard == _self ? [] : ProbesAt(shard).Select(probe => probe.ToMessage()) },
+        };
+    }
+
+    private IEnumerable<ShardCommand> ProbesAt(string shard) => _requests.SelectMany(wait => wait.Plan.Shards[shard].Probes);
+
+    private void Ask(string shard, bool isLast)
+    {
+        if (shard == _self)
+        {
+            LockHere(_parts.UnixMs);
+            return;
+        }
+
+        // The last shard of a round that only reads keeps no lock: all others are held at the moment at which it reads.
+        _wanted[shard].IsLast = isLast;
+        _parts.Call(shard, "LOCK", _wanted[shard], reply => OnAnswer(shard, reply));
+    }
+
+    private void LockHere(long nowMs)
+    {
+        if (_isOver)
+        {
+            return;
+        }
+
+        LockRequest request = _wanted[_self];
+        if (_parts.Admission.FindRefusal(request, nowMs) is { } refusal)
+        {
+            Fail(refusal);
+            return;
+        }
+
+        switch (_parts.Locks.StateOf(request.Part))
+        {
+            case LockState.Stuck:
+                Fail(Encoding.ASCII.GetString(LockedKeyCheck.Stuck));
+                break;
+            case LockState.Held:
+                _parts.Statistics.LockWaits++;
+                _parts.Locks.Wait(LockHere, request.Part.LocksAll);
+                break;
+            default:
+                _local = _parts.Locks.Take(request.Part);
+                Advance();
+                break;
+        }
+    }
+
+    private void OnAnswer(string shard, RespValue? reply)
+    {
+        bool isGranted = reply is { IsError: false, IsNull: false };
+        if (isGranted && !(_kind == LockKind.Read && _wanted[shard].IsLast))
+        {
+            _granted.Add(shard);
+        }
+
+        if (_isOver)
+        {
+            _granted.FindAll(granted => granted == shard).ForEach(Unlock);
+        }
+        else if (isGranted)
+        {
+            foreach ((ShardCommand probe, RespValue answer) in ProbesAt(shard).Zip(reply!.Items))
+            {
+                probe.Reply = answer.Bytes;
+            }
+
+            CountAnswer();
+        }
+        else
+        {
+            // A transaction with WATCH has a round of its own. Its next dispatch replies with null.
+            _requests[0].Session.Watched.IsDirty |= reply is { IsNull: true } && _requests[0].IsCurrent;
+            Fail(reply is null ? NoAnswer : reply.IsNull ? LockAdmission.Unavailable : reply.Text);
+        }
+    }
+
+    /// <summary>The locks of reads are not replicated, so each shard must confirm that it has kept them until all shards had read.</summary>
+    private void ValidateReads()
+    {
+        string[] holders = [.. _granted];
+        _granted.Clear();
+        _awaited = holders.Length;
+        foreach (string shard in holders)
+        {
+            _parts.Call(shard, "UNLOCK", new RoundList { Rounds = { _id } }, reply =>
+            {
+                if (reply is { IsError: false, Integer: 1 })
+                {
+                    CountAnswer();
+                }
+                else
+                {
+                    Fail(LockAdmission.Unavailable);
+                }
+            });
+        }
+    }
+
+    private void CountAnswer()
+    {
+        if (--_awaited == 0 && !_isOver)
+        {
+            Advance();
+        }
+    }
+
+    /// <summary>If this is lost, the shard asks what has become of the round.</summary>
+    private void Unlock(string shard) => _parts.Call(shard, "UNLOCK", new RoundList { Rounds = { _id } }, static _ => { });
+}

@@ -1,0 +1,71 @@
+using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Sessions;
+using AkkaKv.Protocol;
+using AkkaKv.Protocol.Records;
+using Google.Protobuf;
+
+namespace AkkaKv.Engine.CrossShard;
+
+/// <summary>Runs the commands of a round at this shard, and takes their replies. All checks were made before the keys were locked.</summary>
+internal sealed class PartRunner(CommandEngine engine, CommandRunner runner) : ISessionHost
+{
+    /// <summary>The session in which the commands of another shard's clients run.</summary>
+    public ClientSession Session => field ??= new ClientSession(0, this, "cross-shard", "", 0) { IsAuthenticated = true, IsRouted = true };
+
+    /// <summary>Whether such a command is running.</summary>
+    public bool IsRunning { get; private set; }
+
+    ConnectionBufferSizes ISessionHost.Buffers => default;
+
+    /// <summary>Runs a command that a coordinator has sent.</summary>
+    public ByteString Run(PartCommand command, long nowMs)
+    {
+        ClientSession session = Session;
+        session.Account = command.HasUser ? engine.Access.Find(command.User) : null;
+        if (command.HasUser && session.Account is null)
+        {
+            return ByteString.CopyFrom("-NOPERM The user no longer exists\r\n"u8);
+        }
+
+        (session.DatabaseIndex, session.IsNoTouch) = (command.Database, command.IsNoTouch);
+        (session.Reply.RespVersion, session.Reply.ShortestDoubles) = (command.IsResp3 ? 3 : 2, engine.Settings.RepliesAsRedis8);
+        var request = new OwnedRequestArguments([.. command.Words.Select(word => word.ToByteArray())]);
+        return UnsafeByteOperations.UnsafeWrap(Run(session, request.View, nowMs));
+    }
+
+    /// <summary>Runs a command in a session, as inside a transaction, and removes its reply from the session's output.</summary>
+    public byte[] Run(ClientSession session, in RequestArguments request, long nowMs)
+    {
+        if (engine.Table.FindForCall(request) is not { } row || !row.AcceptsCount(request.Count) || session.DatabaseIndex >= engine.Store.DatabaseCount)
+        {
+            return "-ERR This shard does not have the command or its database\r\n"u8.ToArray();
+        }
+
+        long before = session.Output.Length;
+        IsRunning = true;
+        engine.PubSub.BeginReply(session);
+        try
+        {
+            runner.CallAsInTransaction(session, row, request, nowMs);
+            byte[] reply = new byte[session.Output.Length - before];
+            session.Output.CopyLast(reply);
+            return reply;
+        }
+        finally
+        {
+            IsRunning = false;
+            session.Output.Truncate(before);
+            engine.PubSub.EndReply();
+        }
+    }
+
+    void ISessionHost.OutputReady()
+    {
+    }
+
+    void ISessionHost.Close(string reason)
+    {
+    }
+}

@@ -1,0 +1,33 @@
+using System.Globalization;
+using System.Text;
+using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Sessions;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Engine.CrossShard.Plans;
+
+/// <summary>A key of a command.</summary>
+/// <param name="Position">Its index among the command's words.</param>
+/// <param name="Name">The key.</param>
+/// <param name="Shard">Its owner.</param>
+/// <param name="IsWritten">Whether the command may change it.</param>
+internal sealed record CommandKey(int Position, byte[] Name, string Shard, bool IsWritten);
+
+/// <summary>One command of a client's request, with its keys and the database that is selected when it runs.</summary>
+internal sealed record ClientCommand(ClientSession Session, CommandRow Row, List<byte[]> Words, List<CommandKey> Keys, int Database)
+{
+    public bool IsScript => Row.Has(CommandFlags.RunsScript);
+
+    public bool SpansShards => Keys.Exists(key => key.Shard != Keys[0].Shard);
+
+    public OwnedRequestArguments Arguments => new([.. Words]);
+
+    public static byte[] Word(string text) => Encoding.ASCII.GetBytes(text);
+
+    public static byte[] Word(long number) => Word(number.ToString(CultureInfo.InvariantCulture));
+
+    public bool Is(int index, ReadOnlySpan<byte> word) => Ascii.EqualsIgnoreCase(Words[index], word);
+
+    /// <summary>The command <c>name key arguments…</c> for a key's shard.</summary>
+    public ShardCommand On(CommandKey key, string name, params byte[][] arguments) => new(key.Shard, [Word(name), key.Name, .. arguments], this);
+}

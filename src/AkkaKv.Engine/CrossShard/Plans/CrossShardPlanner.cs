@@ -1,0 +1,141 @@
+using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Sessions;
+using AkkaKv.Protocol;
+using AkkaKv.Protocol.Records;
+using AkkaKv.Slots;
+using Google.Protobuf;
+
+namespace AkkaKv.Engine.CrossShard.Plans;
+
+/// <summary>Makes the <see cref="RequestPlan"/> of one request.</summary>
+internal sealed class CrossShardPlanner(CommandEngine engine, ClientSession session)
+{
+    /// <summary>The largest request that runs on several shards, in bytes.</summary>
+    public const long BytesMax = 128 * 1024 * 1024;
+
+    private const string Remedy = "give the keys a common hash tag";
+
+    private readonly List<(int Position, KeySpec Spec)> _positions = [];
+    private readonly string _self = engine.Cluster!.ShardName;
+    private int _database = session.DatabaseIndex;
+
+    public RequestPlan Plan(CommandRow row, in RequestArguments request)
+    {
+        Transaction? transaction = row == engine.ExecRow ? session.Transaction : null;
+        List<ClientCommand> commands = transaction is null
+            ? [Read(row, request)]
+            : [.. transaction.Commands.Select(queued => Read(queued.Row, queued.Arguments.View))];
+        var plan = new RequestPlan { IsTransaction = transaction is not null, Bytes = transaction?.QueuedBytes ?? request.TotalLength };
+        plan.Kind = commands.Exists(command => command.Row.Has(CommandFlags.DenyOom) || (command.IsScript && LockedKeyCheck.Writes(command.Row)))
+            ? LockKind.Grow
+            : commands.Exists(command => command.Row.Has(CommandFlags.Write) || (command.Row.Has(CommandFlags.MayReplicate) && !command.Row.IsPlainRead))
+                ? LockKind.Write
+                : LockKind.Read;
+        AddKeys(plan, commands, transaction);
+        plan.Refusal = FindRefusal(plan, commands);
+        AddCommands(plan, commands);
+        List<ShardCommand> probes = [.. plan.Commands.SelectMany(command => command.Probes)];
+        probes.ForEach(probe => plan.At(probe.Shard).Probes.Add(probe));
+        bool isWatching = transaction is not null && (session.Watched.Count > 0 || transaction.OtherWatches is not null);
+        plan.MayShareRound = !isWatching && !commands.Exists(command => command.IsScript)
+            && (plan.Kind == LockKind.Read ? !plan.Commands.Exists(command => command is CopyPlan) : probes.Count == 0);
+        return plan;
+    }
+
+    private static string? FindRefusal(RequestPlan plan, List<ClientCommand> commands)
+    {
+        if (plan.Bytes > BytesMax)
+        {
+            return $"CROSSSLOT A request with keys on several shards may have at most 128 MB; {Remedy}";
+        }
+
+        ClientCommand? refused = commands.Find(command => (command.Row.Has(CommandFlags.Admin) && command.Keys.Count == 0) || command.Row.ChangesCatalog
+            || command.Row.Name == "migrate" || (command.Row.Name is "xread" or "xreadgroup" && command.SpansShards));
+        return refused is null ? null : $"CROSSSLOT '{refused.Row.FullName}' cannot be part of a request with keys on several shards; {Remedy}";
+    }
+
+    private ClientCommand Read(CommandRow row, in RequestArguments request)
+    {
+        List<byte[]> words = request.ToList();
+        words[0] = (row.Parent ?? row).NameBytes.ToArray();
+
+        // Another shard may not have the script.
+        if (row.Name is "evalsha" or "evalsha_ro" && engine.Scripts.Cache.Find(words[1]) is { } script)
+        {
+            (words[0], words[1]) = (ClientCommand.Word(row.Name == "evalsha" ? "eval" : "eval_ro"), script.Source);
+        }
+
+        _positions.Clear();
+        if (row.Has(CommandFlags.SubscribedContext) || !CommandKeyExtractor.TryFind(row, request, _positions, withChannels: true))
+        {
+            _positions.Clear();
+        }
+
+        List<CommandKey> keys = _positions.ConvertAll(key => new CommandKey(
+            key.Position, words[key.Position], OwnerOf(words[key.Position]),
+            IsWritten: LockedKeyCheck.Writes(row) && (!key.Spec.Flags.StartsWith("RO", StringComparison.Ordinal) || row.Name == "xreadgroup")));
+        var command = new ClientCommand(session, row, words, keys, _database);
+        if (row.FullName == "select" && DecimalNumber.TryParse(words[1], out long selected) && selected >= 0 && selected < engine.Store.DatabaseCount)
+        {
+            _database = (int)selected;
+        }
+
+        return command;
+    }
+
+    /// <summary>By the map that decides which keys this node serves. A slot without an owner goes to a shard that does not exist.</summary>
+    private string OwnerOf(byte[] key) => engine.Cluster!.NewestMap!.OwnerOf(KeySlot.Of(key)) ?? "";
+
+    private void AddKeys(RequestPlan plan, List<ClientCommand> commands, Transaction? transaction)
+    {
+        foreach (CommandKey key in commands.SelectMany(command => command.Keys))
+        {
+            (key.IsWritten ? plan.At(key.Shard).Written : plan.At(key.Shard).Read).Add(UnsafeByteOperations.UnsafeWrap(key.Name));
+        }
+
+        ShardKeys own = plan.At(_self);
+        foreach (WatchedKey watched in transaction is null ? [] : session.Watched.Keys)
+        {
+            own.Read.Add(UnsafeByteOperations.UnsafeWrap(watched.Key));
+        }
+
+        foreach ((string shard, long link) in transaction?.OtherWatches ?? [])
+        {
+            plan.At(shard).WatchLinks.Add(link);
+        }
+    }
+
+    private void AddCommands(RequestPlan plan, List<ClientCommand> commands)
+    {
+        HashSet<byte[]> written = new(ByteKeyComparer.Instance);
+        foreach (ClientCommand command in commands)
+        {
+            CommandPlan next = PlanCommand(command, plan.Kind == LockKind.Read);
+
+            // A probe at another shard runs before the transaction's first command.
+            if (next.Probes.Count > 0 && command.Keys.Exists(key => key.Shard != _self && written.Contains(key.Name)))
+            {
+                plan.Commands.Clear();
+                plan.Commands.Add(new CopyPlan(commands, _self, engine.Store.DatabaseCount));
+                plan.At(_self).LocksAll |= commands.Exists(one => one.IsScript);
+                return;
+            }
+
+            plan.Commands.Add(next);
+            plan.At(next is SplitPlan ? command.Keys[0].Shard : _self).LocksAll |= command.IsScript;
+            written.UnionWith(command.Keys.Where(key => key.IsWritten).Select(key => key.Name));
+        }
+    }
+
+    private CommandPlan PlanCommand(ClientCommand command, bool onlyReads) => command switch
+    {
+        { Keys.Count: 0 } => new KeylessPlan(command),
+        { SpansShards: false } => new SplitPlan(command, onlyReads),
+        _ when SplitPlan.Applies(command) => new SplitPlan(command, onlyReads),
+        _ when PopPlan.Applies(command) => new PopPlan(command),
+        _ when ListMovePlan.Applies(command) => new ListMovePlan(command),
+        { Row.Name: "smove" } => new SetMovePlan(command),
+        _ => new CopyPlan([command], _self, engine.Store.DatabaseCount),
+    };
+}

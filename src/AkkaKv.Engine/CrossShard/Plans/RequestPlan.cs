@@ -1,0 +1,50 @@
+using AkkaKv.Protocol.Records;
+using Google.Protobuf;
+
+namespace AkkaKv.Engine.CrossShard.Plans;
+
+/// <summary>What a request needs at one shard.</summary>
+internal sealed class ShardKeys
+{
+    public List<ByteString> Written { get; } = [];
+
+    public List<ByteString> Read { get; } = [];
+
+    /// <summary>Whether a script runs there, which may use any key.</summary>
+    public bool LocksAll { get; set; }
+
+    /// <summary>The router's links on which the client watches keys there.</summary>
+    public List<long> WatchLinks { get; } = [];
+
+    /// <summary>The reads that run there as soon as the keys are locked.</summary>
+    public List<ShardCommand> Probes { get; } = [];
+}
+
+/// <summary>How a command or a transaction runs on several shards, by one version of the slot map.</summary>
+internal sealed class RequestPlan
+{
+    /// <summary>The shards by name. The coordinator is always one of them.</summary>
+    public SortedDictionary<string, ShardKeys> Shards { get; } = new(StringComparer.Ordinal);
+
+    public List<CommandPlan> Commands { get; } = [];
+
+    public LockKind Kind { get; set; }
+
+    public bool IsTransaction { get; init; }
+
+    /// <summary>The size of the commands.</summary>
+    public long Bytes { get; init; }
+
+    /// <summary>Whether other requests can precede it in a round. Their writes would outdate its probes and its WATCH.</summary>
+    public bool MayShareRound { get; set; }
+
+    /// <summary>The error if the request cannot run on several shards.</summary>
+    public string? Refusal { get; set; }
+
+    public ShardKeys At(string shard) => Shards.TryGetValue(shard, out ShardKeys? keys) ? keys : Shards[shard] = new ShardKeys();
+
+    /// <summary>When the request times out if it blocks, in Unix milliseconds; null if it never blocks.</summary>
+    public long? FindDeadline(long nowMs) => !IsTransaction && Commands is [{ TimeoutSeconds: { } seconds }]
+        ? seconds is > 0 and < int.MaxValue ? nowMs + (long)Math.Ceiling(seconds * 1000) : long.MaxValue
+        : null;
+}

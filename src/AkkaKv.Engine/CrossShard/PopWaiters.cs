@@ -1,0 +1,125 @@
+using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Sessions;
+using AkkaKv.Keyspace;
+using AkkaKv.Protocol;
+using AkkaKv.Protocol.Records;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Engine.CrossShard;
+
+/// <summary>
+/// The blocking pops across shards that have found no element. The master of each key reports when it has one, without consuming it. That wakes one waiter,
+/// whose next round looks at all its keys in order.
+/// </summary>
+internal sealed class PopWaiters(CommandEngine engine, CrossShardTransactions parts)
+{
+    /// <summary>A question is repeated after this long, which ends it if its waiters are gone.</summary>
+    private const long QuestionMaxMs = 1_000;
+
+    /// <summary>Each question needs a connection. The waiters for further keys look for themselves from time to time.</summary>
+    private const int QuestionsMax = 256;
+
+    private const long PollMs = 100;
+
+    /// <summary>The time that a woken waiter gets to take the element, before the key is asked for again.</summary>
+    private const long WakePauseMs = 2;
+
+    private readonly Dictionary<AwaitRequest, Queue<BlockedOnShards>> _byKey = [];
+    private int _questions;
+
+    /// <summary>Lets a pop time out or be unblocked while it belongs to no round. Returns its new state.</summary>
+    public BlockedOnShards Park(BlockedOnShards wait)
+    {
+        engine.Waiting.Remove(wait.Session);
+        BlockedOnShards parked = wait with { IsParked = true, DeadlineMs = wait.PopDeadlineMs!.Value };
+        wait.Session.Blocked = parked;
+        engine.Waiting.Add(wait.Session);
+        return parked;
+    }
+
+    public void Await(BlockedOnShards parked, IEnumerable<AwaitRequest> keys)
+    {
+        (parked.Failures, parked.FailingSinceMs) = (0, null);
+        foreach (AwaitRequest key in keys)
+        {
+            bool isNew = _byKey.TryAdd(key, new Queue<BlockedOnShards>());
+            _byKey[key].Enqueue(parked);
+            if (isNew)
+            {
+                Ask(key);
+            }
+        }
+    }
+
+    /// <summary>Wakes all waiters, because this node is no longer their master.</summary>
+    public void WakeAll() => Array.ForEach([.. _byKey.Values.SelectMany(waiters => waiters)], parts.Resume);
+
+    /// <summary>At the key's master: replies OK when the key has an element, and null after a while.</summary>
+    public void Answer(CommandContext context, AwaitRequest request)
+    {
+        ReadOnlySpan<byte> key = request.Key.Span;
+        if (!engine.Owns(key) || engine.Replication.IsReplica || request.Database >= engine.Store.DatabaseCount)
+        {
+            context.Reply.Error(LockAdmission.Unavailable);
+            return;
+        }
+
+        var type = request.IsSortedSet ? DataType.ZSet : DataType.List;
+        if (engine.Store[request.Database].Find(key) is { Exists: true } entry && entry.Type == type && !entry.IsExpired(context.NowMs))
+        {
+            context.Reply.Ok();
+            return;
+        }
+
+        var blocked = new BlockedOnKeys(new OwnedRequestArguments(context.Args), context.Row, request.Database, new ElementReport(type))
+        {
+            DeadlineMs = context.NowMs + QuestionMaxMs,
+        };
+        engine.AwaitedKeys.Add(context.Session, blocked, key);
+        context.Block(blocked);
+    }
+
+    private void Ask(AwaitRequest key)
+    {
+        Queue<BlockedOnShards> waiters = _byKey[key] = new(_byKey[key].Where(wait => wait.IsCurrent));
+        if (waiters.Count == 0)
+        {
+            _byKey.Remove(key);
+        }
+        else if (_questions < QuestionsMax && engine.Cluster!.View.Map!.OwnerOf(KeySlot.Of(key.Key.Span)) is { } shard)
+        {
+            _questions++;
+            parts.Call(shard, "AWAIT", key, reply =>
+            {
+                _questions--;
+                OnAnswer(key, wakes: reply is { IsError: false, IsNull: false }, pauseMs: reply is null or { IsError: true } ? PollMs : WakePauseMs);
+            });
+        }
+        else
+        {
+            parts.Peers!.Later(PollMs, () => OnAnswer(key, wakes: true, WakePauseMs));
+        }
+    }
+
+    private void OnAnswer(AwaitRequest key, bool wakes, long pauseMs)
+    {
+        while (wakes && _byKey[key].TryDequeue(out BlockedOnShards? wait))
+        {
+            wakes = !wait.IsCurrent;
+            parts.Resume(wait);
+        }
+
+        parts.Peers!.Later(pauseMs, () => Ask(key));
+    }
+
+    private sealed class ElementReport(DataType type) : BlockingCommandHandler
+    {
+        public override DataType Type => type;
+
+        public override bool Serve(CommandContext context, ReadOnlySpan<byte> key)
+        {
+            context.Reply.Ok();
+            return true;
+        }
+    }
+}

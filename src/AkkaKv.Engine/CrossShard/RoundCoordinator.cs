@@ -1,0 +1,180 @@
+using AkkaKv.Protocol.Records;
+
+namespace AkkaKv.Engine.CrossShard;
+
+/// <summary>Groups this master's requests across shards into rounds, and repeats those whose round has failed.</summary>
+/// <remarks>
+/// A lock lasts for several round trips, which would limit the rate of transactions on a hot key. So requests for the same shards wait in a lane while its
+/// round runs, and the next round takes all of them.
+/// </remarks>
+internal sealed class RoundCoordinator(CommandEngine engine, CrossShardTransactions parts)
+{
+    private const int BatchRequestsMax = 512;
+    private const int BatchBytesMax = 1024 * 1024;
+
+    /// <summary>How many rounds of single requests a lane runs at once. Each needs a connection to each of its shards.</summary>
+    private const int SingleRoundsMax = 16;
+
+    /// <summary>After this long the router gets an error. It repeats the request too, but loses its WATCH.</summary>
+    private const long RetryMaxMs = 1_000;
+
+    private const int PauseMaxMs = 50;
+
+    private readonly Dictionary<(string Shards, LockKind Kind, bool IsAlone), Lane> _lanes = [];
+    private readonly Dictionary<long, LockingRound> _locking = [];
+    private readonly Dictionary<long, CommittingRound> _committing = [];
+
+    /// <summary>Whether a decided round has no <see cref="CommittingRound"/>, as after a promotion.</summary>
+    public bool HasOrphans => parts.Records.Decided.Count > _committing.Count;
+
+    /// <summary>Whether a round has executed its part here, and has yet to tell the other shards.</summary>
+    public bool HasUnannounced => HasOrphans || _committing.Values.Any(round => !round.IsConfirmed);
+
+    public bool IsActive(long round) => _locking.ContainsKey(round) || parts.Records.Decided.ContainsKey(round);
+
+    public void Submit(BlockedOnShards wait)
+    {
+        var name = (string.Join('\n', wait.Plan.Shards.Keys), wait.Plan.Kind, IsAlone: wait.IsAlone || !wait.Plan.MayShareRound);
+        if (!_lanes.TryGetValue(name, out Lane? lane))
+        {
+            _lanes[name] = lane = new Lane(name.IsAlone);
+        }
+
+        lane.Waiting.Enqueue(wait);
+        parts.IsDue = true;
+    }
+
+    /// <summary>Starts the rounds that may start. Call it outside of any command.</summary>
+    public void Advance(long nowMs)
+    {
+        if (HasOrphans && parts.Admission.Serves(LockKind.Write, nowMs))
+        {
+            foreach (RoundDecided decided in parts.Records.Decided.Values.Where(round => !_committing.ContainsKey(round.Round)).ToArray())
+            {
+                Commit(decided, clients: [], onAnswered: null);
+            }
+        }
+
+        foreach ((var name, Lane lane) in _lanes)
+        {
+            while (lane.Running < (lane.IsAlone ? SingleRoundsMax : 1) && TakeBatch(lane) is [_, ..] batch)
+            {
+                lane.Running++;
+                Begin(lane, batch, isOrdered: false);
+            }
+
+            if (lane is { Running: 0, Waiting.Count: 0 })
+            {
+                _lanes.Remove(name);
+            }
+        }
+    }
+
+    public void Cron() => Array.ForEach([.. _committing.Values], round => round.Cron());
+
+    /// <summary>Gives up all rounds, because this node is no longer the master. Its successor finishes those that a majority knows.</summary>
+    public void Abandon()
+    {
+        Array.ForEach([.. _locking.Values], round => round.Fail(LockAdmission.Unavailable));
+        Array.ForEach([.. _committing.Values], round => round.Abandon());
+        _committing.Clear();
+    }
+
+    public void OnFinished(long round) => _committing.Remove(round);
+
+    /// <summary>Dispatches a request again, after a pause that grows with its failures.</summary>
+    public void Retry(BlockedOnShards wait, string error)
+    {
+        if (!wait.IsCurrent)
+        {
+            return;
+        }
+
+        parts.Statistics.Retries++;
+        wait.FailingSinceMs ??= parts.MonotonicMs;
+        long pauseMs = Math.Min(PauseMaxMs, 1 << Math.Min(wait.Failures++, PauseMaxMs / 8));
+        if (LockAdmission.IsFinal(error) || (wait.PopDeadlineMs is null && parts.MonotonicMs - wait.FailingSinceMs >= RetryMaxMs))
+        {
+            (wait.Error, pauseMs) = (LockAdmission.IsFinal(error) || error.StartsWith(CrossShardTransactions.RetryPrefix, StringComparison.Ordinal)
+                ? error
+                : LockAdmission.Unavailable, 0);
+        }
+
+        // Workers take an error of a blocking pop for fatal, so it is tried until its own timeout.
+        BlockedOnShards paused = wait is { PopDeadlineMs: not null, Error: null } ? parts.Pops.Park(wait) : wait;
+        parts.Peers!.Later(pauseMs, () => parts.Resume(paused));
+    }
+
+    private static List<BlockedOnShards> TakeBatch(Lane lane)
+    {
+        (List<BlockedOnShards> batch, long bytes) = ([], 0);
+        while (batch.Count < (lane.IsAlone ? 1 : BatchRequestsMax) && bytes < BatchBytesMax && lane.Waiting.TryDequeue(out BlockedOnShards? wait))
+        {
+            if (wait.IsCurrent)
+            {
+                batch.Add(wait);
+                bytes += wait.Plan.Bytes;
+            }
+        }
+
+        return batch;
+    }
+
+    private void Begin(Lane lane, List<BlockedOnShards> batch, bool isOrdered)
+    {
+        long id = parts.NewRoundId();
+        var round = _locking[id] = new LockingRound(engine, parts, id, batch, isOrdered, error => OnLockingEnded(id, lane, batch, error));
+        round.Advance();
+    }
+
+    /// <summary>Ends a round's first phase, in which it holds all its locks unless there is an <paramref name="error"/>.</summary>
+    private void OnLockingEnded(long id, Lane lane, List<BlockedOnShards> batch, string? error)
+    {
+        _locking.Remove(id, out LockingRound? round);
+        if (error == RoundParticipant.Locked)
+        {
+            parts.Statistics.Retries++;
+            Begin(lane, batch, isOrdered: true);
+        }
+        else if (error is not null)
+        {
+            bool isStuck = error.Contains("has locked a key", StringComparison.Ordinal);
+            batch.ForEach(wait => wait.IsAlone |= isStuck);
+            batch.ForEach(wait => Retry(wait, error));
+
+            // The waiting requests need the same shards. One after the other, their timeouts would add up.
+            while (error == LockingRound.NoAnswer && lane.Waiting.TryDequeue(out BlockedOnShards? wait))
+            {
+                Retry(wait, error);
+            }
+
+            Leave(lane);
+        }
+        else if (round!.Decide() is var (decided, clients))
+        {
+            Commit(decided, clients, () => Leave(lane));
+        }
+        else
+        {
+            Leave(lane);
+        }
+    }
+
+    private void Commit(RoundDecided decided, List<BlockedOnShards> clients, Action? onAnswered) =>
+        (_committing[decided.Round] = new CommittingRound(engine, parts, decided, clients, onAnswered)).Confirm();
+
+    private void Leave(Lane lane)
+    {
+        lane.Running--;
+        parts.IsDue = true;
+    }
+
+    private sealed class Lane(bool isAlone)
+    {
+        public bool IsAlone => isAlone;
+
+        public Queue<BlockedOnShards> Waiting { get; } = new();
+
+        public int Running { get; set; }
+    }
+}

@@ -1,0 +1,155 @@
+using System.Text;
+using AkkaKv.Engine.CrossShard.Plans;
+using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Sessions;
+using AkkaKv.Protocol;
+using AkkaKv.Protocol.Records;
+using Google.Protobuf;
+
+namespace AkkaKv.Engine.CrossShard;
+
+/// <summary>
+/// Commits a round that holds all its locks. It executes the coordinator's own commands, and in the same transaction of the replication stream records the
+/// other shards' commands and how to build the replies. The round takes effect exactly if a majority gets that transaction.
+/// </summary>
+internal sealed class RoundDecision(CommandEngine engine, CrossShardTransactions parts, long round, LockKind kind)
+{
+    /// <summary>The index of the part that has the replies which are known already.</summary>
+    private const int Known = 0;
+
+    private ClientSession? _session;
+
+    public RoundDecided Record { get; } = new() { Round = round, Parts = { new RoundPart() } };
+
+    /// <summary>The requests that <see cref="Record"/> lists, in its order.</summary>
+    public List<BlockedOnShards> Clients { get; } = [];
+
+    public CommandEngine Engine => engine;
+
+    public bool OnlyReads => kind == LockKind.Read;
+
+    public long NowMs { get; } = parts.UnixMs;
+
+    /// <summary>Decides the requests in order. Returns true if no other shard has anything to execute, so that they are answered already.</summary>
+    public bool Make(List<BlockedOnShards> requests)
+    {
+        engine.SetEntryClock(NowMs);
+        parts.RunAtomically(() =>
+        {
+            requests.ForEach(Add);
+            if (Record.Parts.Count > 1)
+            {
+                parts.Records.Propagate(new() { RoundDecided = Record });
+            }
+            else
+            {
+                new RoundReplies(engine, Record).Deliver(Clients, isRecorded: !OnlyReads);
+            }
+        });
+        parts.Statistics.Rounds++;
+        parts.Statistics.Requests += Clients.Count;
+        return Record.Parts.Count == 1;
+    }
+
+    /// <summary>The reply to a probe. One for this shard runs now, and so sees the transaction's earlier writes.</summary>
+    public byte[] Read(ShardCommand probe) => probe.Reply ?? RunHere(probe);
+
+    /// <inheritdoc cref="Read"/>
+    public RespValue ReadValue(ShardCommand probe)
+    {
+        int position = 0;
+        new ReplyReader { BulkLengthMax = int.MaxValue }.Read(Read(probe), ref position, out RespValue value);
+        return value;
+    }
+
+    /// <summary>Has a command run at its shard. Returns the part that has its reply, which <see cref="AddReply"/> must name.</summary>
+    public int Run(ShardCommand command)
+    {
+        if (command.Reply is not null || command.Shard == engine.Cluster!.ShardName)
+        {
+            return Keep(Read(command));
+        }
+
+        RoundPart? part = Record.Parts.FirstOrDefault(one => one.Shard == command.Shard);
+        if (part is null)
+        {
+            Record.Parts.Add(part = new RoundPart { Shard = command.Shard });
+        }
+
+        part.Commands.Add(command.ToMessage());
+        return Enumerable.Range(0, Record.Parts.Count).First(index => ReferenceEquals(Record.Parts[index], part));
+    }
+
+    /// <summary>As <see cref="Run"/>, for a reply that is known.</summary>
+    public int Keep(ReadOnlySpan<byte> reply)
+    {
+        Record.Parts[Known].Replies.Add(ByteString.CopyFrom(reply));
+        return Known;
+    }
+
+    /// <summary>Appends to the request's reply what the next replies of the given parts merge into.</summary>
+    public ReplyPiece AddReply(PieceKind merge, params IEnumerable<int> sources)
+    {
+        var piece = new ReplyPiece { Kind = merge, Parts = { sources } };
+        Record.Requests[^1].Pieces.Add(piece);
+        return piece;
+    }
+
+    /// <summary>Appends bytes to the request's reply.</summary>
+    public void AddKnownReply(ReadOnlySpan<byte> reply) => AddReply(PieceKind.First, Keep(reply));
+
+    /// <summary>Runs a command here in the client's session, with whatever state that has by now.</summary>
+    public byte[] RunInSession(OwnedRequestArguments request) => parts.Runner.Run(_session!, request.View, NowMs);
+
+    private byte[] RunHere(ShardCommand command)
+    {
+        int database = _session!.DatabaseIndex;
+        _session.DatabaseIndex = command.Database;
+        try
+        {
+            return RunInSession(new OwnedRequestArguments([.. command.Words]));
+        }
+        finally
+        {
+            _session.DatabaseIndex = database;
+        }
+    }
+
+    private void Add(BlockedOnShards wait)
+    {
+        ClientSession session = _session = wait.Session;
+        if (wait.IsCurrent && session.Host.HasHungUp)
+        {
+            engine.Closing.Abort(session, "its client has hung up");
+        }
+
+        // A router whose link is closed is told that its request has had no effect.
+        if (!wait.IsCurrent)
+        {
+            return;
+        }
+
+        if (wait.Plan.IsTransaction && (session.Watched.IsDirty || WatchedKeys.HasExpired(session, engine.Store, NowMs)))
+        {
+            parts.Resume(wait);
+            return;
+        }
+
+        if (wait is { PopDeadlineMs: not null, Plan.Commands: [var pop] } && pop.FindAwaited(this) is { } keys)
+        {
+            parts.Pops.Await(parts.Pops.Park(wait), keys);
+            return;
+        }
+
+        Clients.Add(wait);
+        Record.Requests.Add(OnlyReads ? new RoundRequest() : engine.Recorder.Postpone(session.Link!));
+        if (wait.Plan.IsTransaction)
+        {
+            AddKnownReply(Encoding.ASCII.GetBytes($"*{session.Transaction!.Commands.Count}\r\n"));
+            session.Transaction = null;
+            engine.WatchedKeys.Unwatch(session);
+        }
+
+        wait.Plan.Commands.ForEach(command => command.Decide(this));
+    }
+}

@@ -1,0 +1,182 @@
+using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Sessions;
+using AkkaKv.Protocol;
+using AkkaKv.Protocol.Records;
+using Google.Protobuf;
+
+namespace AkkaKv.Engine.CrossShard;
+
+/// <summary>Answers the coordinators of other shards: locks keys for a round, executes its commands, or forgets it.</summary>
+/// <remarks>Each reply waits for the quorum, so a coordinator learns only what a successor of this master knows too.</remarks>
+internal sealed class RoundParticipant(CommandEngine engine, CrossShardTransactions parts)
+{
+    /// <summary>The reply to a request for locks that must not wait.</summary>
+    public const string Locked = "LOCKED Another transaction has one of the keys";
+
+    /// <summary>The locks of a round that only reads end by themselves. Its coordinator notices that, and begins again.</summary>
+    private const long ReadLockMaxMs = 1_000;
+
+    private readonly Dictionary<long, HeldLocks> _readLocks = [];
+
+    public bool HasReadLocks => _readLocks.Count > 0;
+
+    /// <summary>Locks keys, and replies with the replies to the probes; with null if a watched key has changed.</summary>
+    public void Lock(CommandContext context, LockRequest request)
+    {
+        PartState part = request.Part;
+        ClientSession?[] watchers = [.. request.WatchLinks.Select(engine.Results.FindSession)];
+        WatchedKey[] watched = [.. watchers.SelectMany(watcher => watcher?.Watched.Keys ?? [])];
+        if (Array.Exists(watchers, watcher => watcher is null or { Watched.Count: 0 }) || !Array.TrueForAll(watched, key => engine.Owns(key.Key)))
+        {
+            context.Reply.NullArray();
+            return;
+        }
+
+        part.Read.AddRange(watched.Select(key => ByteString.CopyFrom(key.Key)));
+        if (parts.Admission.FindRefusal(request, context.NowMs) is { } refusal)
+        {
+            context.Reply.Error(refusal);
+            return;
+        }
+
+        switch (parts.Locks.StateOf(part))
+        {
+            case LockState.Stuck:
+                context.Reply.Error(LockedKeyCheck.Stuck);
+                return;
+            case LockState.Held when request.MayWait:
+                parts.Statistics.LockWaits++;
+                context.Block(parts.KeyCheck.Wait(context.Session, context.Args, part.LocksAll));
+                return;
+            case LockState.Held:
+                context.Reply.Error(Locked);
+                return;
+        }
+
+        if (Array.Exists(watchers, watcher => watcher!.Watched.IsDirty || WatchedKeys.HasExpired(watcher, engine.Store, context.NowMs)))
+        {
+            ReplyAfterQuorum(context).NullArray();
+            return;
+        }
+
+        Grant(context, request, revealsAll: watched.Length > 0);
+    }
+
+    /// <summary>Executes a round's commands once, and replies with their replies; with null if this shard does not know the round.</summary>
+    public void Commit(CommandContext context, CommitRequest request)
+    {
+        if (!MayWriteFor(context, request.Part.Shard))
+        {
+            return;
+        }
+
+        if (parts.Records.Parts.GetValueOrDefault(request.Round) is { Locks: { } locks, State: var locked })
+        {
+            var executed = new PartState { Round = locked.Round, Coordinator = locked.Coordinator, MapVersion = locked.MapVersion, IsExecuted = true };
+            parts.Locks.Release(locks);
+            parts.RunAtomically(() =>
+            {
+                // At the time of the lock, so that no key has expired since it was judged.
+                executed.Replies.AddRange(request.Part.Commands.Select(command => parts.Runner.Run(command, locked.UnixMs)));
+                parts.Records.Propagate(new() { Part = executed });
+            });
+        }
+
+        ReplyWith(ReplyAfterQuorum(context), parts.Records.Parts.GetValueOrDefault(request.Round)?.State.Replies);
+    }
+
+    /// <summary>Releases the locks of a round that has nothing to execute here. Replies 1 if a round that only reads has had them all the time.</summary>
+    public void Unlock(CommandContext context, RoundList request)
+    {
+        long round = request.Rounds.FirstOrDefault();
+        bool wasHeld = _readLocks.Remove(round, out HeldLocks? held) && parts.Admission.Serves(LockKind.Read, context.NowMs);
+        parts.Locks.Release(held);
+        if (parts.Records.Parts.ContainsKey(round) && parts.Admission.Serves(LockKind.Write, context.NowMs))
+        {
+            parts.Records.Propagate(new() { PartsForgotten = new() { Rounds = { round } } });
+        }
+
+        context.Session.HasTouchedData = context.Session.HasRunDataCommand = true;
+        context.Reply.Integer(wasHeld ? 1 : 0);
+    }
+
+    /// <summary>Replies with those of the rounds that this shard, as their coordinator, is done with or will never commit.</summary>
+    public void ListEnded(CommandContext context, RoundList request)
+    {
+        if (MayWriteFor(context, request.Shard))
+        {
+            long[] ended = [.. request.Rounds.Where(round => !parts.Coordinator.IsActive(round))];
+            ReplyAfterQuorum(context).Array(ended.Length);
+            Array.ForEach(ended, round => context.Reply.Integer(round));
+        }
+    }
+
+    /// <summary>Releases the overdue locks of rounds that only read, or all of them.</summary>
+    public void EndReadLocks(bool endsAll)
+    {
+        foreach ((long round, HeldLocks held) in _readLocks)
+        {
+            if (endsAll || parts.MonotonicMs - held.SinceMs >= ReadLockMaxMs)
+            {
+                _readLocks.Remove(round);
+                parts.Locks.Release(held);
+            }
+        }
+    }
+
+    private static ReplyWriter ReplyAfterQuorum(CommandContext context)
+    {
+        (context.Session.HasTouchedData, context.Session.HasRunDataCommand, context.Session.RevealedOffset) = (true, true, long.MaxValue);
+        return context.Reply;
+    }
+
+    private static void ReplyWith(ReplyWriter writer, IList<ByteString>? replies)
+    {
+        if (replies is null)
+        {
+            writer.NullArray();
+            return;
+        }
+
+        writer.Array(replies.Count);
+        foreach (ByteString reply in replies)
+        {
+            writer.Bulk(reply.Span);
+        }
+    }
+
+    private void Grant(CommandContext context, LockRequest request, bool revealsAll)
+    {
+        (PartState part, ClientSession session) = (request.Part, context.Session);
+        List<ByteString> replies = [];
+        (part.UnixMs, parts.Runner.Session.RevealedOffset) = (context.NowMs, 0);
+        parts.RunAtomically(() =>
+        {
+            replies.AddRange(request.Probes.Select(probe => parts.Runner.Run(probe, context.NowMs)));
+            if (request.Kind != LockKind.Read)
+            {
+                parts.Records.Propagate(new() { Part = part });
+            }
+            else if (!request.IsLast && !_readLocks.ContainsKey(part.Round))
+            {
+                _readLocks[part.Round] = parts.Locks.Take(part);
+            }
+        });
+
+        long revealed = request.Kind != LockKind.Read || revealsAll ? long.MaxValue : Math.Max(session.RevealedOffset, parts.Runner.Session.RevealedOffset);
+        ReplyWith(ReplyAfterQuorum(context), replies);
+        session.RevealedOffset = revealed;
+    }
+
+    /// <summary>The name is checked because a node can come back at the same address in another shard.</summary>
+    private bool MayWriteFor(CommandContext context, string shard)
+    {
+        bool mayWrite = engine.Cluster?.ShardName == shard && parts.Admission.Serves(LockKind.Write, context.NowMs);
+        if (!mayWrite)
+        {
+            context.Reply.Error(LockAdmission.Unavailable);
+        }
+
+        return mayWrite;
+    }
+}

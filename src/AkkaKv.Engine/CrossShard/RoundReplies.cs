@@ -1,0 +1,104 @@
+using System.Buffers;
+using System.Buffers.Text;
+using System.Text;
+using AkkaKv.Engine.Sessions;
+using AkkaKv.Protocol;
+using AkkaKv.Protocol.Records;
+
+namespace AkkaKv.Engine.CrossShard;
+
+/// <summary>Builds the replies to a round's requests from the replies of its parts, and delivers them.</summary>
+internal sealed class RoundReplies(CommandEngine engine, RoundDecided decided)
+{
+    private readonly Queue<byte[]>[] _byPart = [.. decided.Parts.Select(part => new Queue<byte[]>(part.Replies.Select(reply => reply.ToByteArray())))];
+
+    private static ReadOnlySpan<byte> Lost => "-UNKNOWNOUTCOME A shard no longer knows its part of the transaction\r\n"u8;
+
+    public void Add(int part, IEnumerable<byte[]> replies) => _byPart[part] = new Queue<byte[]>(replies);
+
+    /// <summary>Answers the clients that still wait.</summary>
+    /// <param name="clients">The requests in the record's order; empty at a successor of their master.</param>
+    /// <param name="isRecorded">Whether the replies are also stored for routers that have lost their links.</param>
+    public void Deliver(List<BlockedOnShards> clients, bool isRecorded)
+    {
+        var reply = new ArrayBufferWriter<byte>();
+        for (int i = 0; i < decided.Requests.Count; i++)
+        {
+            reply.ResetWrittenCount();
+            foreach (ReplyPiece piece in decided.Requests[i].Pieces)
+            {
+                Merge(piece, reply);
+            }
+
+            if (isRecorded)
+            {
+                engine.Results.Store(decided.Requests[i], reply.WrittenSpan);
+            }
+
+            if (i < clients.Count && clients[i].IsCurrent)
+            {
+                Answer(clients[i], reply.WrittenSpan, isRecorded);
+            }
+        }
+    }
+
+    private void Answer(BlockedOnShards wait, ReadOnlySpan<byte> reply, bool isRecorded)
+    {
+        ClientSession session = wait.Session;
+        long start = session.Output.Length;
+        session.Output.Write(reply);
+        if (!isRecorded)
+        {
+            engine.Recorder.EndRequest(session, start, isAnswered: true);
+        }
+
+        // No other shard knows what this client has read, and an invalidation from one could have overtaken the reply.
+        if (session.Tracking is { } tracking)
+        {
+            tracking.IsCachingGiven = false;
+            engine.Tracking.InvalidateFor(session, wait.Plan.Shards.Values.SelectMany(keys => keys.Read).Select(key => key.ToByteArray()));
+        }
+
+        (session.HasTouchedData, session.HasRunDataCommand, session.RevealedOffset) = (true, true, long.MaxValue);
+        engine.Waiting.Finish(session);
+    }
+
+    private void Merge(ReplyPiece piece, ArrayBufferWriter<byte> output)
+    {
+        byte[][] replies = [.. piece.Parts.Select(part => _byPart[part].TryDequeue(out byte[]? reply) ? reply : Lost.ToArray())];
+        if (piece.Kind == PieceKind.Ignored)
+        {
+            return;
+        }
+
+        if (Array.Find(replies, reply => reply is [(byte)'-', ..]) is { } error)
+        {
+            output.Write(error);
+        }
+        else if (piece.Kind == PieceKind.Sum)
+        {
+            output.Write(Encoding.ASCII.GetBytes($":{replies.Sum(reply => Utf8Parser.TryParse(reply.AsSpan(1), out long number, out _) ? number : 0)}\r\n"));
+        }
+        else if (piece.Kind == PieceKind.ByKey)
+        {
+            MergeByKey(piece, replies, output);
+        }
+        else
+        {
+            output.Write(replies[0]);
+        }
+    }
+
+    private static void MergeByKey(ReplyPiece piece, byte[][] replies, ArrayBufferWriter<byte> output)
+    {
+        int[] positions = [.. replies.Select(reply => Array.IndexOf(reply, (byte)'\n') + 1)];
+        var scanner = new ReplyScanner();
+        output.Write(Encoding.ASCII.GetBytes($"*{piece.KeySources.Count}\r\n"));
+        foreach (int source in piece.KeySources)
+        {
+            int start = positions[source];
+            scanner.Scan(replies[source], ref positions[source]);
+            output.Write(replies[source].AsSpan(start..positions[source]));
+        }
+    }
+}
