@@ -21,11 +21,12 @@ public sealed class JobFrameworkTests(ITestOutputHelper output)
 
     [JobFrameworkTheory]
     [InlineData(1)]
+    [InlineData(3)]
     public async Task No_framework_notices_a_kill_and_each_job_runs_once(int shards)
     {
         using LocalCluster cluster = await LocalCluster.StartShardsAsync(shards, replicas: 2, MasterKiller.PatientCluster);
         using var killer = new MasterKiller(cluster);
-        JobFrameworkRun[] runs = [.. JobFramework.All.Select(framework => new JobFrameworkRun(framework, cluster.RouterPort))];
+        JobFrameworkRun[] runs = [.. JobFramework.All.Select(framework => new JobFrameworkRun(framework.For(shards), cluster.RouterPort))];
         try
         {
             for (int kill = 0; kill < MasterKiller.Kills; kill++)

@@ -97,4 +97,10 @@ public abstract class ClusterCopyTestBase(ITestOutputHelper output) : BackupTest
         Assert.Contains(text, thrown.Message, StringComparison.Ordinal);
         Assert.Equal(failure, thrown.Failure);
     }
+
+    private protected void AwaitPoint(JobProgress progress)
+    {
+        var nowMs = Tool.UnixMs;
+        Await("a new point", () => progress.CompleteUntilMs > nowMs);
+    }
 }

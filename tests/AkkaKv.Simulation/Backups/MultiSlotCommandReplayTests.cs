@@ -77,12 +77,6 @@ public sealed class MultiSlotCommandReplayTests(ITestOutputHelper output) : Clus
         Assert.DoesNotContain(Tool.Log, line => line.Contains("all keys again", StringComparison.Ordinal));
     }
 
-    private void AwaitPoint(JobProgress progress)
-    {
-        var nowMs = Tool.UnixMs;
-        Await("a new point", () => progress.CompleteUntilMs > nowMs);
-    }
-
     /// <summary>Runs the commands as a router's client, whose requests may combine the slots of one shard.</summary>
     private void RunStories(string shard)
     {

@@ -15,6 +15,22 @@ public abstract class ExactlyOnceTestBase(ITestOutputHelper output) : ScriptedTe
     private protected static FirewallRule[] Cut(SimulatedHost one, SimulatedHost other) =>
         [new(one.Address, other.Address, null, PacketDeliveryOutcome.Dropped), new(other.Address, one.Address, null, PacketDeliveryOutcome.Dropped)];
 
+    private protected static string[][] Parse(string pipeline) => [.. pipeline.Split(" | ").Select(command => command.Split(' '))];
+
+    /// <summary>The replies' values, and the codes of errors.</summary>
+    private protected static string Show(IEnumerable<RespValue?> replies) => string.Join(' ', replies.Select(reply =>
+        reply is null ? NoAnswer : reply.IsError ? reply.Text.Split(' ')[0] : reply.Items.Count > 0 ? Show(reply.Items) : reply.Text));
+
+    private protected string Send(SimulatedRespClient client, string pipeline, Action? meanwhile = null)
+    {
+        RespValue?[]? replies = null;
+        client.Send(Parse(pipeline), PatienceMs, (answers, _) => replies = answers);
+        World.Run(50);
+        meanwhile?.Invoke();
+        Await("the replies", () => replies is not null);
+        return Show(replies!);
+    }
+
     private protected void AwaitRegistration()
     {
         AwaitFeatureLevel();

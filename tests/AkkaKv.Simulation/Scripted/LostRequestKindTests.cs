@@ -261,12 +261,6 @@ public sealed class LostRequestKindTests(ITestOutputHelper output) : ExactlyOnce
         Assert.All(AwaitLostReplies(), reply => Assert.Equal(value.Length, reply.Bytes.Length));
     }
 
-    private static string[][] Parse(string pipeline) => [.. pipeline.Split(" | ").Select(command => command.Split(' '))];
-
-    /// <summary>The replies' values, and the codes of errors.</summary>
-    private static string Show(IEnumerable<RespValue?> replies) => string.Join(' ', replies.Select(reply =>
-        reply is null ? NoAnswer : reply.IsError ? reply.Text.Split(' ')[0] : reply.Items.Count > 0 ? Show(reply.Items) : reply.Text));
-
     /// <summary>A client whose connections to the master are open, so that the router passes its next requests on at once.</summary>
     private SimulatedRespClient ConnectWriter()
     {
@@ -282,16 +276,6 @@ public sealed class LostRequestKindTests(ITestOutputHelper output) : ExactlyOnce
         Ask(subscriber, subscription);
         subscriber.Pushed += heard.Add;
         return heard;
-    }
-
-    private string Send(SimulatedRespClient client, string pipeline, Action? meanwhile = null)
-    {
-        RespValue?[]? replies = null;
-        client.Send(Parse(pipeline), PatienceMs, (answers, _) => replies = answers);
-        World.Run(50);
-        meanwhile?.Invoke();
-        Await("the replies", () => replies is not null);
-        return Show(replies!);
     }
 
     /// <summary>Sends a pipeline that reaches the master, which dies before it executes any of it.</summary>

@@ -33,6 +33,38 @@ public sealed class SerializableTransactionTests(ITestOutputHelper output) : Tra
     }
 
     [Fact]
+    public void A_router_that_has_just_started_splits_nothing()
+    {
+        StartWithTransactions(TwoShards with { Routers = 1 }, clients: 8, meanPauseMs: 5);
+
+        for (var round = 0; round < 10; round++)
+        {
+            Kill(Router);
+            Restart(Router);
+            AwaitTransactions(30);
+        }
+
+        CheckTransactions();
+    }
+
+    [Fact]
+    public void Transactions_on_three_shards_survive_the_death_of_each_master_and_of_all_nodes()
+    {
+        StartWithTransactions(TwoShards with { Shards = 3, AppendFsync = "always" }, clients: 6);
+
+        foreach (var shard in (string[])["shard1", "shard2", "shard3", "all"])
+        {
+            SimulatedHost[] victims = shard == "all" ? [.. World.DataHosts] : [MasterOf(shard)];
+            Kill(victims);
+            Restart(victims);
+            AwaitTransactions();
+            AwaitOrder();
+        }
+
+        CheckTransactions();
+    }
+
+    [Fact]
     public void The_check_notices_keys_that_vanish()
     {
         StartWithTransactions(TwoShards);

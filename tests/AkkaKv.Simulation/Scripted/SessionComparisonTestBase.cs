@@ -57,6 +57,7 @@ public abstract class SessionComparisonTestBase(ITestOutputHelper output) : Scri
         {
             Disturbance = disturbance,
             HasNewerCommands = true,
+            HasTransactions = cluster.HasQuorum,
             Password = cluster.HasPassword ? SimulatedClusterTopology.Password : null,
         };
         Dictionary<string, string> failures = [];

@@ -102,7 +102,13 @@ internal sealed class DocumentedDifferences(SessionComparisonOptions options)
         int[] slots = SlotsOf(request);
         bool isBoundToSlot = IsInTransaction || request.Name == "WATCH";
         bool crosses = slots.Length > 1 ? isBoundToSlot || !Split.Contains(request.Name) : isBoundToSlot && slots.Any(slot => slot != (_slot ?? slot));
-        if (options.HasShards && (crosses || ForOneServer.Contains(request.Name)))
+        if (options.HasShards && options.HasTransactions && slots.Length > 1 && request.Name is "XREAD" or "XREADGROUP")
+        {
+            // It is refused only while its streams are on several shards.
+            return RequestComparisonMode.LeftOut;
+        }
+
+        if (options.HasShards && ((crosses && !options.HasTransactions) || ForOneServer.Contains(request.Name)))
         {
             return IsInTransaction && request.Name == "WATCH" ? RequestComparisonMode.LeftOut : RequestComparisonMode.Refused;
         }

@@ -22,6 +22,9 @@ internal sealed record SessionComparisonOptions(bool HasShards)
     /// <summary>False if a data node is tested instead of a router.</summary>
     public bool HasRouter { get; init; } = true;
 
+    /// <summary>Whether the shards have quorums, so that a request may have keys in any slots.</summary>
+    public bool HasTransactions { get; init; }
+
     public ClusterDisturbance Disturbance { get; init; }
 
     /// <summary>Whether the reference server is an AkkaKv node, so that the test can also use commands newer than Redis 7.0.</summary>

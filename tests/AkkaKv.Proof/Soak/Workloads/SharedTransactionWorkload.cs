@@ -13,8 +13,8 @@ internal sealed class SharedTransactionWorkload(RunClock clock, int seed) : IWor
 {
     public const int Clients = 4;
 
-    /// <summary>With a hash tag all keys lie in one slot, and without one on any shards.</summary>
-    private const string KeyPrefix = "{appends}";
+    /// <summary>It has no hash tag, so the keys lie on any shards.</summary>
+    private const string KeyPrefix = "appends";
 
     private const string Promise = "transactions are strictly serializable";
 

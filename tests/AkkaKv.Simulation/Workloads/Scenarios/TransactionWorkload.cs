@@ -11,9 +11,6 @@ namespace AkkaKv.Simulation.Workloads.Scenarios;
 /// </summary>
 internal sealed class TransactionWorkload(WorkloadContext context, SimulationRandom random) : IVerifiableWorkloadKeys
 {
-    /// <summary>Whether all keys have one hash tag. Without it they lie on any shards.</summary>
-    private const bool HasHashTag = true;
-
     private const int ViolationsShownMax = 3;
 
     private readonly List<Period> _periods = [];
@@ -89,8 +86,8 @@ internal sealed class TransactionWorkload(WorkloadContext context, SimulationRan
     {
         if (_periods.Count == 0 || (context.MayHaveLostSince(_periods[^1].StartMs) && !context.MayHaveLostSince(context.Queue.NowMs)))
         {
-            // A brace that is never closed makes no hash tag.
-            var prefix = HasHashTag ? context.NewTag() : context.NewTag().TrimEnd('}');
+            // A brace that is never closed makes no hash tag, so the keys lie on any shards.
+            var prefix = context.NewTag().TrimEnd('}');
             _periods.Add(new Period(context.Queue.NowMs, new TransactionPlanner(prefix, count => (int)random.Between(0, count - 1)), []));
         }
 

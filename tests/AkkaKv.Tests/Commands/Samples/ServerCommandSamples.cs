@@ -66,6 +66,7 @@ internal static class ServerCommandSamples
         new("checkpoint|mark", "CHECKPOINT MARK 10", ReplyShape.Error),
         new("checkpoint|nodes", "CHECKPOINT NODES", ReplyShape.Error),
         new("checkpoint|settings", "CHECKPOINT SETTINGS", ReplyShape.Array),
+        new("checkpoint|settle", "CHECKPOINT SETTLE", ReplyShape.Integer),
         new("client|routed", "CLIENT ROUTED 1099511627776", ReplyShape.Ok),
         new("client|setinfo", "CLIENT SETINFO LIB-NAME sample", ReplyShape.Ok),
         new("client|setname", "CLIENT SETNAME sample", ReplyShape.Ok),

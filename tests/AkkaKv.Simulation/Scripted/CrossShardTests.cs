@@ -1,0 +1,233 @@
+using AkkaKv.Protocol;
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Links;
+using AkkaKv.Simulation.Workloads;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Scripted;
+
+/// <summary>Requests with keys on several shards. Keys with the tag <c>{b}</c> are on the first shard, and those with <c>{a}</c> on the last.</summary>
+public sealed class CrossShardTests(ITestOutputHelper output) : ExactlyOnceTestBase(output)
+{
+    private const string Increments = "MULTI | INCR {b}n | INCR {a}n | EXEC";
+
+    private static readonly ClusterOptions TwoShards = new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2 };
+
+    private FirewallRule[] _betweenShards = [];
+    private RespValue?[]? _stalledReplies;
+
+    [Fact]
+    public void Commands_that_combine_keys_answer_as_one_server()
+    {
+        StartWithPatientRouter(TwoShards);
+        var client = Connect(Router);
+        Assert.Equal("1 0 1 2 0", Send(client, "MSETNX {b}1 1 {a}1 2 | MSETNX {b}2 3 {a}1 4 | MGET {b}1 {a}1 | EXISTS {b}2"));
+        Assert.Equal("0 OK 1 1 0", Send(client, "RENAMENX {b}1 {a}1 | RENAME {b}1 {a}1 | GET {a}1 | COPY {a}1 {b}1 DB 3 | EXISTS {b}1"));
+        Assert.Equal("2 x WRONGTYPE {a}l x", Send(client, "RPUSH {b}l x y | LMOVE {b}l {a}l LEFT LEFT | RPOPLPUSH {b}l {a}1 | LMPOP 2 {a}l {b}l LEFT"));
+        Assert.Equal("2 1 2 1 2", Send(client, "SADD {b}s 1 2 | SMOVE {b}s {a}s 2 | SUNIONSTORE {a}u {b}s {a}s | SUNION {b}s {a}s"));
+        Assert.Equal("OK QUEUED QUEUED QUEUED 0 OK OK 5", Send(client, "MULTI | EXISTS {b}t | SET {a}t 5 | RENAME {a}t {b}t | EXEC | GET {b}t"));
+        Assert.Equal("OK QUEUED QUEUED QUEUED 6 OK 1 1", Send(client, "MULTI | INCR {b}t | SELECT 3 | INCR {a}t | EXEC | GET {b}1"));
+        Assert.Equal("2 {a}t 2", Send(client, "EVAL return{redis.call('INCR',KEYS[2]),KEYS[2]} 2 {b}t {a}t | GET {a}t"));
+        Assert.Contains("'{a}t' is on another shard", Ask(client, "EVAL", "return redis.call('GET', '{a}t')", "1", "{b}t"));
+        Assert.Equal("2", Ask(client, "DBSIZE"));
+    }
+
+    [Theory]
+    [InlineData("PING", "OK QUEUED 1")]
+    [InlineData("SET {a}w 1", "OK QUEUED")]
+    [InlineData("SET {b}w 1", "OK QUEUED")]
+    [InlineData("MSET {a}w 1 {b}x 1", "OK QUEUED")]
+    public void A_transaction_runs_only_if_no_watched_key_of_any_shard_has_changed(string meanwhile, string expected)
+    {
+        StartWithPatientRouter(TwoShards);
+        var client = Connect(Router);
+        Assert.Equal("OK", Send(client, "WATCH {b}w {a}w"));
+        Send(Connect(Router), meanwhile);
+        Assert.StartsWith(expected, Send(client, "MULTI | INCR {b}n | EXEC"));
+        Assert.Equal(expected.EndsWith('1') ? "1" : "0", Ask(client, "EXISTS", "{b}n"));
+        Assert.Equal("OK QUEUED 1", Send(client, "MULTI | INCR {a}n | EXEC"));
+    }
+
+    [Fact]
+    public void A_script_has_its_users_permissions_at_every_shard()
+    {
+        StartWithPatientRouter(TwoShards);
+        AwaitReply("OK", Router, "ACL", "SETUSER", "app", "on", "nopass", "~*n", "+@all");
+        var replies = Send(Connect(Router), "AUTH app any | MULTI | INCR {b}n | EVAL return(redis.call('SET','{a}secret',1)) 1 {a}n | EXEC");
+        Assert.Equal(("OK OK QUEUED QUEUED 1 ERR", "0"), (replies, Ask(Router, "EXISTS", "{a}secret")));
+        Assert.Equal("OK 1", Send(Connect(Router), "AUTH app any | EVAL return(redis.call('INCR',KEYS[2])) 2 {b}n {a}n"));
+    }
+
+    [Fact]
+    public void A_shard_without_memory_refuses_the_whole_transaction()
+    {
+        StartWithPatientRouter(TwoShards);
+        Assert.Equal("OK", Ask(MasterOf("shard2"), "CONFIG", "SET", "maxmemory", "1"));
+        Assert.Equal("OK QUEUED QUEUED EXECABORT OOM 0", Send(Connect(Router), $"{Increments} | MSET {{b}}n 1 {{a}}n 1 | DEL {{b}}n {{a}}n"));
+    }
+
+    [Fact]
+    public void Blocking_pops_wait_at_all_shards_and_each_gets_one_element()
+    {
+        StartWithPatientRouter(TwoShards);
+        var popped = new List<string>();
+        foreach (var _ in Enumerable.Range(0, 3))
+        {
+            Connect(Router).Send(Parse("BLPOP {a}high {b}low 0"), PatienceMs, (replies, _) => popped.Add(Show(replies)));
+        }
+
+        World.Run(1_500);
+        Assert.Equal("OK QUEUED QUEUED 1 1", Send(Connect(Router), "MULTI | RPUSH {b}low 2 | RPUSH {a}high 1 | EXEC"));
+        Await("two pops", () => popped.Count == 2);
+        Kill(MasterOf("shard1"));
+        Assert.Equal("1", Ask(Router, "RPUSH", "{b}low", "3"));
+        Await("the last pop", () => popped.Count == 3);
+        Assert.Equal(["{a}high 1", "{b}low 2", "{b}low 3"], popped.Order());
+        Assert.True(Call(Router, "BLPOP", "{a}high", "{b}low", "0.3").IsNull);
+    }
+
+    [Fact]
+    public void Transactions_run_once_and_whole_while_masters_die()
+    {
+        StartWithPatientRouter(TwoShards);
+        var counters = new PairedCounters(World.Queue, Enumerable.Range(0, 4).Select(_ => Connect(Router)), pauseMs: 40);
+        foreach (var shard in (string[])["shard1", "shard2", "shard2", "shard1"])
+        {
+            var (master, count) = (MasterOf(shard), counters.Count);
+            Kill(master);
+            Await("more transactions", () => counters.Count >= count + 20);
+            Rejoin(master);
+        }
+
+        counters.IsStopped = true;
+        World.Run(2_000);
+        Assert.Equal($"{counters.Count} {counters.Count}", Send(Connect(Router), "MGET {b}n {a}n"));
+        Assert.All(World.DataHosts, node => Assert.Equal("0", Info(node, "replication", "cross_shard_open_rounds")));
+    }
+
+    [Fact]
+    public void Fifty_clients_on_one_hot_key_reach_ten_times_the_rate_of_one()
+    {
+        StartWithPatientRouter(TwoShards);
+        var (one, fifty) = (CountFor(clients: 1), CountFor(clients: 50));
+        Assert.True(fifty >= 10 * one, $"{one} transactions of one client, {fifty} of fifty");
+
+        int CountFor(int clients)
+        {
+            var counters = new PairedCounters(World.Queue, Enumerable.Range(0, clients).Select(_ => Connect(Router)), pauseMs: 0);
+            World.Run(300);
+            counters.IsStopped = true;
+            var count = counters.Count;
+            World.Run(500);
+            return count;
+        }
+    }
+
+    [Theory]
+    [InlineData("nothing")]
+    [InlineData("failover")]
+    [InlineData("restart")]
+    public void A_shard_keeps_its_locks_until_it_hears_the_decision(string fault)
+    {
+        StartWithStalledCommit(TwoShards with { AppendFsync = "always" });
+        SimulatedHost[] victims = fault switch { "failover" => [MasterOf("shard2")], "restart" => NodesOf("shard2"), _ => [] };
+        Kill(victims);
+        Restart(victims);
+        World.Run(10_000);
+        Assert.Equal("OK", Ask(Router, "SET", "{a}other", "1"));
+        Assert.StartsWith("TRYAGAIN", Ask(MasterOf("shard2"), "GET", "{a}n"));
+        Assert.StartsWith("TRYAGAIN", Ask(MasterOf("shard2"), "FLUSHALL"));
+        Assert.Equal("1", Info(MasterOf("shard2"), "replication", "cross_shard_stuck_keys"));
+        AssertCommitsOnce();
+    }
+
+    [Fact]
+    public void The_successor_of_a_coordinator_finishes_its_round()
+    {
+        StartWithStalledCommit(TwoShards);
+        Kill(MasterOf("shard1"));
+        AssertCommitsOnce();
+    }
+
+    [Fact]
+    public void A_decision_that_no_majority_has_takes_effect_nowhere()
+    {
+        StartWithPatientRouter(TwoShards);
+        var (client, coordinator) = (Connect(Router), MasterOf("shard1"));
+        Assert.Equal("OK QUEUED QUEUED 1 1", Send(client, Increments));
+        World.Fabric.Add([.. NodesOf("shard1").Where(node => node != coordinator).SelectMany(node => Cut(coordinator, node))]);
+        Assert.Equal("OK QUEUED QUEUED 2 2", Send(client, Increments, () => Kill(coordinator)));
+        Assert.Equal("2 2", Send(client, "MGET {b}n {a}n"));
+    }
+
+    [Fact]
+    public void A_transaction_is_finished_although_its_router_dies()
+    {
+        StartWithStalledCommit(TwoShards);
+        Kill(Router);
+        World.Fabric.Remove(_betweenShards);
+        World.Run(2_000);
+        Assert.Equal("1", Ask(MasterOf("shard2"), "GET", "{a}n"));
+    }
+
+    [Fact]
+    public void A_slot_moves_only_when_its_locks_are_gone()
+    {
+        StartWithStalledCommit(TwoShards with { Shards = 3 });
+        var (source, target) = (MasterOf("shard3"), MasterOf("shard2"));
+        Assert.Equal("OK", Ask(source, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "15495", "15495", "NODE", Ask(target, "CLUSTER", "MYID")));
+        World.Run(2_000);
+        Assert.Equal("0", Ask(source, "EXISTS", "{a}other"));
+        AssertCommitsOnce();
+        AwaitReply("1", target, "GET", "{a}n");
+    }
+
+    [Fact]
+    public void A_locked_key_neither_expires_nor_gets_the_element_of_a_blocked_move()
+    {
+        StartWithPatientRouter(TwoShards);
+        var master = MasterOf("shard2");
+        string? moved = null;
+        Connect(master).Send(Parse("BLMOVE {a}source {a}list LEFT RIGHT 0"), PatienceMs, (replies, _) => moved = Show(replies));
+        Assert.Equal("OK", Ask(master, "SET", "{a}n", "7", "PX", "1000"));
+        StallCommit("MULTI | INCR {b}n | INCR {a}n | RPUSH {a}list first | EXEC");
+        Assert.Equal("1", Ask(master, "RPUSH", "{a}source", "second"));
+        World.Run(1_500);
+        Assert.Null(moved);
+        Assert.EndsWith("1 8 1", EndStall());
+        Await("the move", () => moved is not null);
+        Assert.Equal("first second 0", Send(Connect(Router), "LRANGE {a}list 0 -1 | EXISTS {a}n"));
+    }
+
+    private SimulatedHost[] NodesOf(string shard) => [.. World.DataHosts.Chunk(World.Options.NodesPerShard).ElementAt(shard[^1] - '1')];
+
+    private void StartWithStalledCommit(ClusterOptions options)
+    {
+        StartWithPatientRouter(options);
+        StallCommit(Increments);
+    }
+
+    /// <summary>Lets the first shard commit a transaction, and keeps the last shard, which has locked its keys, from hearing that.</summary>
+    private void StallCommit(string pipeline)
+    {
+        var (client, coordinator) = (Connect(Router), MasterOf("shard1"));
+        SimulatedHost[] replicas = [.. NodesOf("shard1").Where(node => node != coordinator)];
+        Assert.Equal("OK QUEUED QUEUED OK OK", Send(client, "MULTI | SET {b}probe 1 | SET {a}probe 1 | EXEC"));
+        Pause(replicas);
+        client.Send(Parse(pipeline), PatienceMs, (replies, _) => _stalledReplies = replies);
+        World.Run(100);
+        World.Fabric.Add(_betweenShards = [.. NodesOf($"shard{World.Options.Shards}").SelectMany(node => Cut(coordinator, node))]);
+        Resume(replicas);
+        Assert.Equal("1", Ask(coordinator, "GET", "{b}n"));
+    }
+
+    private string EndStall()
+    {
+        Assert.Null(_stalledReplies);
+        World.Fabric.Remove(_betweenShards);
+        Await("the transaction's reply", () => _stalledReplies is not null);
+        return Show(_stalledReplies!);
+    }
+
+    private void AssertCommitsOnce() => Assert.Equal(("OK QUEUED QUEUED 1 1", "1 1"), (EndStall(), Send(Connect(Router), "MGET {b}n {a}n")));
+}
