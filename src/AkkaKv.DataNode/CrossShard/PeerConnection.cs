@@ -122,7 +122,15 @@ internal sealed class PeerConnection(DataNodeContext context, string shard, Shar
         _socket!.SendCommands(command);
     }
 
-    private void Post(Action action) => context.Shell.Keyspace.Post(new PeerEvent(this, action));
+    /// <summary>The keyspace runs on the thread that posts to it, which must not be one of those that carry the cluster's messages.</summary>
+    private void Post(Action action)
+    {
+        Action post = () => context.Shell.Keyspace.Post(new PeerEvent(this, action));
+        if (!context.Machine.Network.TryAtEndOfRound(post))
+        {
+            context.Machine.Workers.Run(post);
+        }
+    }
 
     private sealed record PeerEvent(PeerConnection Connection, Action Action) : IKeyspaceWorkItem
     {
