@@ -23,6 +23,9 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     private const int DoneDuringPost = 1;
     private const int LeftToActor = 2;
 
+    /// <summary>The bits of <see cref="_handoffState"/> that have one of the states above. The others count the batches.</summary>
+    private const int StateMask = 3;
+
     /// <summary>How many bytes of a request must have arrived before a separate buffer is allocated for a large argument in it.</summary>
     private const int LargePrefixBytesMin = 16 * 1024;
 
@@ -93,20 +96,22 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
             return false;
         }
 
+        var batch = (_handoffState | StateMask) + 1;
         var mayWait = session.Kind == SessionKind.Normal && _large is null && InputEnd <= GatheredBytesMax;
         if (!session.IsImportingSlots && round.ShouldGroup(mayWait))
         {
             // Leave it to the thread that finishes the request batch to resume reading from the socket. The current thread may first have to run another
             // client's long script.
-            Volatile.Write(ref _handoffState, LeftToActor);
+            Volatile.Write(ref _handoffState, batch | LeftToActor);
             Volatile.Write(ref _hasBatch, 1);
             JoinRound(mayWait);
             return false;
         }
 
-        Volatile.Write(ref _handoffState, Posted);
+        Volatile.Write(ref _handoffState, batch | Posted);
         PostBatch();
-        return Interlocked.CompareExchange(ref _handoffState, LeftToActor, Posted) == DoneDuringPost;
+        return TryChangeHandoff(batch, DoneDuringPost, LeftToActor)
+            || (!TryChangeHandoff(batch, Posted, LeftToActor) && TryChangeHandoff(batch, DoneDuringPost, LeftToActor));
     }
 
     /// <summary>
@@ -175,11 +180,26 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     /// </summary>
     public void FinishBatch()
     {
-        if (Interlocked.CompareExchange(ref _handoffState, DoneDuringPost, Posted) != Posted)
+        if (!TryChangeHandoff(Volatile.Read(ref _handoffState) & ~StateMask, Posted, DoneDuringPost))
         {
             ContinueReceiving();
         }
     }
+
+    /// <summary>
+    /// Resumes reading in place of a thread that has posted a finished batch and has not returned. It may be running another client's long script, which this
+    /// client could then never kill.
+    /// </summary>
+    public void TakeOverReading()
+    {
+        if (TryChangeHandoff(Volatile.Read(ref _handoffState) & ~StateMask, DoneDuringPost, LeftToActor))
+        {
+            ContinueReceiving();
+        }
+    }
+
+    private bool TryChangeHandoff(int batch, int from, int to) =>
+        Volatile.Read(ref _handoffState) == (batch | from) && Interlocked.CompareExchange(ref _handoffState, batch | to, batch | from) == (batch | from);
 
     /// <summary>
     /// Releases the separate buffer of a large request argument once it is no longer needed or the store has taken it over, so that its memory is not counted

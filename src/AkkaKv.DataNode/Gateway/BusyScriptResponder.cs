@@ -67,6 +67,7 @@ public sealed class BusyScriptResponder(IClock clock)
         {
             if (session.Host is ClientConnection connection && !HasUnsafeOutput(session, turn))
             {
+                connection.TakeOverReading();
                 connection.AnswerWhileBusy(turn);
             }
         }

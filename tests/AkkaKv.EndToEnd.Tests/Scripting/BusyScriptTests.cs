@@ -10,6 +10,26 @@ public sealed class BusyScriptTests
     private const string Busy = "BUSY Redis is busy running a script. You can only call SCRIPT KILL or SHUTDOWN NOSAVE.";
 
     [Fact]
+    public async Task A_client_is_heard_although_its_socket_thread_has_gone_on_to_the_script()
+    {
+        var environment = new Dictionary<string, string> { ["DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT"] = "4" };
+        using DataNode node = await DataNode.StartAsync(environment, "akkakv.persistence.save=");
+        using RespConnection looping = await node.ConnectAsync();
+        using RespConnection other = await node.ConnectAsync();
+        await looping.CallAsync("CONFIG", "SET", "busy-reply-threshold", "10");
+        await other.CallAsync("PING");
+
+        // The script arrives while the other client's thread runs the keyspace, and so is left to that thread.
+        await other.SendAsync("DEBUG", "SLEEP", "0.5");
+        await Task.Delay(200);
+        await looping.SendAsync("EVAL", Endless, "0");
+        await other.ReceiveAsync();
+
+        await Eventually.TrueAsync("the script's end", async () => (await other.CallAsync("SCRIPT", "KILL")).Text == "OK");
+        Assert.Contains("Script killed", (await looping.ReceiveAsync()).Text);
+    }
+
+    [Fact]
     public async Task Other_clients_are_answered_BUSY_and_SCRIPT_KILL_ends_the_script()
     {
         using DataNode node = await StartAsync();
