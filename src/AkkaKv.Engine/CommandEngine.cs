@@ -531,7 +531,8 @@ public sealed class CommandEngine : IDisposable
     /// Whether this server removes expired keys itself. Masters do, unless they are fenced, paused or loading. A node counts as loading until it knows its
     /// role, because an earlier removal would be written into another node's replication history.
     /// </summary>
-    internal bool ExpiresKeys(long nowMs) => !Replication.IsReplica && !Replication.IsFenced && !Pause.IsActive(nowMs) && Server.Loading is null;
+    internal bool ExpiresKeys(long nowMs) =>
+        !Replication.IsReplica && !Replication.IsFenced && (!Pause.IsActive(nowMs) || CrossShard.Runner.IsCommitting) && Server.Loading is null;
 
     /// <summary>
     /// Whether a key belongs to this node's shard. This node expires and evicts only its shard's keys; while a slot is being imported, the source shard does so

@@ -21,8 +21,6 @@ internal sealed class ShardPeers(DataNodeContext context, CommandEngine engine, 
 
     private const long IdleMaxMs = 30_000;
 
-    private static readonly TimeSpan ConnectMax = TimeSpan.FromSeconds(2);
-
     private readonly List<PeerConnection> _connections = [];
 
     /// <inheritdoc/>
@@ -39,7 +37,7 @@ internal sealed class ShardPeers(DataNodeContext context, CommandEngine engine, 
         if (connection is null)
         {
             _connections.Add(connection = new PeerConnection(context, shard, master, engine.Settings.ClusterSecret.Value));
-            connection.Open(new ConnectRequest(master.Host, master.Port, replication.OutgoingTls) { IsLongLived = true, Timeout = ConnectMax });
+            connection.Open(new ConnectRequest(master.Host, master.Port, replication.OutgoingTls) { IsLongLived = true });
         }
 
         connection.Call(verb, payload, context.MonotonicMs + CallMaxMs + (payload.Length / BytesPerMs), done);

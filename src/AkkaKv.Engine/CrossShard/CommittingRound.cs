@@ -90,7 +90,7 @@ internal sealed class CommittingRound(
 
     private void Finish()
     {
-        if (!parts.Admission.Serves(LockKind.Write, parts.UnixMs))
+        if (!parts.Admission.MayFinish)
         {
             Repeat(Finish);
             return;

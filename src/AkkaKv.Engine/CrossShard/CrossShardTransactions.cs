@@ -144,7 +144,7 @@ public sealed class CrossShardTransactions
             Locks.Wake(nowMs);
         }
 
-        Coordinator.Advance(nowMs);
+        Coordinator.Advance();
         _engine.ServeAwaitedKeys(nowMs);
         _engine.Tracking.EndCommand();
         _engine.Waiting.ResumeReady(nowMs);
@@ -154,7 +154,7 @@ public sealed class CrossShardTransactions
         }
     }
 
-    internal void Cron(long nowMs)
+    internal void Cron()
     {
         // Waiters must notice when a lock has become stuck.
         Locks.IsWakeDue |= Locks.HasWaiters;
@@ -162,7 +162,7 @@ public sealed class CrossShardTransactions
         {
             Participant.EndReadLocks(endsAll: false);
             Coordinator.Cron();
-            _collector.Cron(nowMs);
+            _collector.Cron();
         }
     }
 

@@ -22,10 +22,17 @@ internal sealed class LockAdmission(CommandEngine engine, CommandPreconditions p
     public static bool IsFinal(string error) =>
         error.Split(' ')[0] is "OOM" or "MISCONF" || error.StartsWith("NOREPLICAS Not enough good", StringComparison.Ordinal);
 
-    /// <summary>Whether this node has everything that its shard has acknowledged, and may read or write for a round now.</summary>
+    /// <summary>Whether this node has everything that its shard has acknowledged, and may begin to read or write for a round.</summary>
     public bool Serves(LockKind kind, long nowMs) => engine.CrossShard.IsOn && (kind == LockKind.Read
         ? engine.Replication.LeadsQuorum && engine.Shard is { Refusal: null, ReadsWait: false }
         : engine.Results.MayRecord(nowMs));
+
+    /// <summary>
+    /// Whether this node may execute or forget a round that holds its locks. CLIENT PAUSE does not prevent that: the locks would outlast the pause, and a
+    /// cutover would find half a transaction.
+    /// </summary>
+    public bool MayFinish => engine.CrossShard.IsOn && engine.MaySendToReplicas && engine.Replication.LeadsQuorum && !engine.Pause.AwaitsLease
+        && engine.Server.Loading is null && engine.Shard is { Refusal: null, WriteRefusal: null } && engine.Cluster!.ShardName.Length > 0;
 
     /// <summary>The error for a request for locks; null if it is admitted.</summary>
     public string? FindRefusal(LockRequest request, long nowMs)

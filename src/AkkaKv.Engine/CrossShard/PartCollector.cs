@@ -14,9 +14,9 @@ internal sealed class PartCollector(CommandEngine engine, CrossShardTransactions
 
     private readonly HashSet<string> _asked = [];
 
-    public void Cron(long nowMs)
+    public void Cron()
     {
-        if (parts.Records.Parts.Count == 0 || !parts.Admission.Serves(LockKind.Write, nowMs))
+        if (parts.Records.Parts.Count == 0 || !parts.Admission.MayFinish)
         {
             return;
         }
@@ -45,7 +45,7 @@ internal sealed class PartCollector(CommandEngine engine, CrossShardTransactions
     private void Forget(IEnumerable<long> rounds)
     {
         var ended = new RoundList { Rounds = { rounds } };
-        if (ended.Rounds.Count > 0 && parts.Admission.Serves(LockKind.Write, parts.UnixMs))
+        if (ended.Rounds.Count > 0 && parts.Admission.MayFinish)
         {
             parts.RunAtomically(() => parts.Records.Propagate(new() { PartsForgotten = ended }));
         }

@@ -17,7 +17,24 @@ internal sealed class PartRunner(CommandEngine engine, CommandRunner runner) : I
     /// <summary>Whether such a command is running.</summary>
     public bool IsRunning { get; private set; }
 
+    /// <summary>Whether a committed part is running. Its writes must remove expired keys even during a pause.</summary>
+    public bool IsCommitting { get; private set; }
+
     ConnectionBufferSizes ISessionHost.Buffers => default;
+
+    /// <summary>Runs this shard's part of a committed round.</summary>
+    public List<ByteString> RunCommitted(IEnumerable<PartCommand> commands, long nowMs)
+    {
+        IsCommitting = true;
+        try
+        {
+            return [.. commands.Select(command => Run(command, nowMs))];
+        }
+        finally
+        {
+            IsCommitting = false;
+        }
+    }
 
     /// <summary>Runs a command that a coordinator has sent.</summary>
     public ByteString Run(PartCommand command, long nowMs)

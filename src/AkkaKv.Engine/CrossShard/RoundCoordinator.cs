@@ -45,9 +45,9 @@ internal sealed class RoundCoordinator(CommandEngine engine, CrossShardTransacti
     }
 
     /// <summary>Starts the rounds that may start. Call it outside of any command.</summary>
-    public void Advance(long nowMs)
+    public void Advance()
     {
-        if (HasOrphans && parts.Admission.Serves(LockKind.Write, nowMs))
+        if (HasOrphans && parts.Admission.MayFinish)
         {
             foreach (RoundDecided decided in parts.Records.Decided.Values.Where(round => !_committing.ContainsKey(round.Round)).ToArray())
             {

@@ -24,9 +24,10 @@ internal sealed class RoundDecision(CommandEngine engine, CrossShardTransactions
     /// <summary>The requests that <see cref="Record"/> lists, in its order.</summary>
     public List<BlockedOnShards> Clients { get; } = [];
 
-    public CommandEngine Engine => engine;
+    /// <summary>The coordinator's shard.</summary>
+    public string Shard => engine.Cluster!.ShardName;
 
-    public bool OnlyReads => kind == LockKind.Read;
+    private bool OnlyReads => kind == LockKind.Read;
 
     public long NowMs { get; } = parts.UnixMs;
 
@@ -65,7 +66,7 @@ internal sealed class RoundDecision(CommandEngine engine, CrossShardTransactions
     /// <summary>Has a command run at its shard. Returns the part that has its reply, which <see cref="AddReply"/> must name.</summary>
     public int Run(ShardCommand command)
     {
-        if (command.Reply is not null || command.Shard == engine.Cluster!.ShardName)
+        if (command.Reply is not null || command.Shard == Shard)
         {
             return Keep(Read(command));
         }
@@ -99,7 +100,22 @@ internal sealed class RoundDecision(CommandEngine engine, CrossShardTransactions
     public void AddKnownReply(ReadOnlySpan<byte> reply) => AddReply(PieceKind.First, Keep(reply));
 
     /// <summary>Runs a command here in the client's session, with whatever state that has by now.</summary>
-    public byte[] RunInSession(OwnedRequestArguments request) => parts.Runner.Run(_session!, request.View, NowMs);
+    public byte[] RunInSession(OwnedRequestArguments request)
+    {
+        // A request that only reads leaves no trace of its copies in the replication stream.
+        engine.Propagation.IsSuspended = OnlyReads && parts.Copies is not null;
+        try
+        {
+            return parts.Runner.Run(_session!, request.View, NowMs);
+        }
+        finally
+        {
+            engine.Propagation.IsSuspended = false;
+        }
+    }
+
+    /// <summary>Makes scripts use copies of other shards' keys, until it is called with null.</summary>
+    public void Use(KeyCopies? copies) => parts.Copies = copies;
 
     private byte[] RunHere(ShardCommand command)
     {

@@ -77,7 +77,7 @@ internal sealed class RoundParticipant(CommandEngine engine, CrossShardTransacti
             parts.RunAtomically(() =>
             {
                 // At the time of the lock, so that no key has expired since it was judged.
-                executed.Replies.AddRange(request.Part.Commands.Select(command => parts.Runner.Run(command, locked.UnixMs)));
+                executed.Replies.AddRange(parts.Runner.RunCommitted(request.Part.Commands, locked.UnixMs));
                 parts.Records.Propagate(new() { Part = executed });
             });
         }
@@ -91,7 +91,7 @@ internal sealed class RoundParticipant(CommandEngine engine, CrossShardTransacti
         long round = request.Rounds.FirstOrDefault();
         bool wasHeld = _readLocks.Remove(round, out HeldLocks? held) && parts.Admission.Serves(LockKind.Read, context.NowMs);
         parts.Locks.Release(held);
-        if (parts.Records.Parts.ContainsKey(round) && parts.Admission.Serves(LockKind.Write, context.NowMs))
+        if (parts.Records.Parts.ContainsKey(round) && parts.Admission.MayFinish)
         {
             parts.Records.Propagate(new() { PartsForgotten = new() { Rounds = { round } } });
         }
@@ -171,7 +171,7 @@ internal sealed class RoundParticipant(CommandEngine engine, CrossShardTransacti
     /// <summary>The name is checked because a node can come back at the same address in another shard.</summary>
     private bool MayWriteFor(CommandContext context, string shard)
     {
-        bool mayWrite = engine.Cluster?.ShardName == shard && parts.Admission.Serves(LockKind.Write, context.NowMs);
+        bool mayWrite = engine.Cluster?.ShardName == shard && parts.Admission.MayFinish;
         if (!mayWrite)
         {
             context.Reply.Error(LockAdmission.Unavailable);

@@ -25,7 +25,7 @@ public sealed class EngineBackgroundTasks(CommandEngine engine)
             DoBackgroundWork(nowMs);
         }
 
-        engine.CrossShard.Cron(nowMs);
+        engine.CrossShard.Cron();
         engine.DemotedMasterClients.Cron(nowMs);
         engine.Slots.Redirections.Update(nowMs);
         engine.Slots.Notices.Cron(engine.Cluster, nowMs);

@@ -150,6 +150,19 @@ public sealed class CrossShardTests(ITestOutputHelper output) : ExactlyOnceTestB
     }
 
     [Fact]
+    public void A_pause_of_writes_lets_a_committed_round_finish()
+    {
+        StartWithPatientRouter(TwoShards);
+        var participant = MasterOf("shard2");
+        Assert.Equal("OK", Ask(participant, "DEBUG", "SET-ACTIVE-EXPIRE", "0"));
+        Assert.Equal("OK", Ask(participant, "SET", "{a}n", "7", "PX", "1"));
+        StallCommit(Increments);
+        Assert.All(new[] { MasterOf("shard1"), participant }, master => Assert.Equal("OK", Ask(master, "CLIENT", "PAUSE", "600000", "WRITE")));
+        AssertCommitsOnce();
+        Assert.All(NodesOf("shard2"), node => AwaitReply(Ask(participant, "DEBUG", "DIGEST"), node, "DEBUG", "DIGEST"));
+    }
+
+    [Fact]
     public void A_decision_that_no_majority_has_takes_effect_nowhere()
     {
         StartWithPatientRouter(TwoShards);

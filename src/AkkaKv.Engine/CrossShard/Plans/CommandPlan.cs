@@ -28,7 +28,7 @@ internal abstract class CommandPlan
     protected static byte[]? FindSyntaxError(RoundDecision decision, ClientCommand command, List<byte[]> words, int keyPosition)
     {
         words[keyPosition] = KeyCopies.NameOf(decision, index: 0);
-        byte[] reply = decision.Read(new ShardCommand(decision.Engine.Cluster!.ShardName, words, command));
+        byte[] reply = decision.Read(new ShardCommand(decision.Shard, words, command));
         return reply is [(byte)'-', ..] ? reply : null;
     }
 }

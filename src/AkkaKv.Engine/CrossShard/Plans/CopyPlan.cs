@@ -40,8 +40,8 @@ internal sealed class CopyPlan : CommandPlan
             return;
         }
 
-        CommandEngine engine = decision.Engine;
-        var names = engine.CrossShard.Copies = new KeyCopies(decision, _databases);
+        var names = new KeyCopies(decision, _databases);
+        decision.Use(names);
         try
         {
             _copies.ForEach(copy => Restore(decision, copy, names.Add(copy.Key.Name)));
@@ -50,7 +50,6 @@ internal sealed class CopyPlan : CommandPlan
                 // A script gets the real names, and each of its calls is translated.
                 OwnedRequestArguments arguments = command.Arguments;
                 OwnedRequestArguments? translated = command.IsScript ? null : names.Translate(command.Row, arguments.View, command.Database);
-                engine.Propagation.IsSuspended = decision.OnlyReads;
                 decision.AddKnownReply(names.TranslateBack(decision.RunInSession(translated ?? arguments)));
             }
 
@@ -59,7 +58,7 @@ internal sealed class CopyPlan : CommandPlan
         finally
         {
             _copies.ForEach(copy => RunHere(decision, copy, "UNLINK", names.Add(copy.Key.Name)));
-            (engine.CrossShard.Copies, engine.Propagation.IsSuspended) = (null, false);
+            decision.Use(null);
         }
     }
 
@@ -73,12 +72,8 @@ internal sealed class CopyPlan : CommandPlan
     private ShardCommand Make(string shard, int database, string name, params byte[][] arguments) =>
         new(shard, [ClientCommand.Word(name), .. arguments], _commands[0]) { Database = database };
 
-    /// <summary>A request that only reads leaves no trace of its copies in the replication stream.</summary>
-    private RespValue RunHere(RoundDecision decision, Copy copy, string name, params byte[][] arguments)
-    {
-        decision.Engine.Propagation.IsSuspended = decision.OnlyReads;
-        return decision.ReadValue(Make(_self, copy.Value.Database, name, arguments));
-    }
+    private RespValue RunHere(RoundDecision decision, Copy copy, string name, params byte[][] arguments) =>
+        decision.ReadValue(Make(_self, copy.Value.Database, name, arguments));
 
     private void Restore(RoundDecision decision, Copy copy, byte[] name)
     {
