@@ -29,8 +29,12 @@ internal sealed class ShardRegistration(RoutedShard shard)
     /// <summary>Whether the current master has confirmed <see cref="Id"/>, or has reported that it records no results.</summary>
     public bool IsSettled => _settledOn is not null && _settledOn == shard.Control;
 
-    /// <summary>Whether the master has yet to answer the attempt to register. Requests that need the registration wait as for a missing master.</summary>
-    public bool IsAwaited => !IsSettled && _askedOn is not null && _askedOn == shard.Control;
+    /// <summary>
+    /// Whether the master has yet to answer the attempt to register, or takes no writes and has refused the first one. Requests that need the registration
+    /// wait as for a missing master.
+    /// </summary>
+    public bool IsAwaited => !IsSettled && shard.Control is { } control
+        && (_askedOn == control || (Id == 0 && _refused.On == control && !shard.ServingState.TakesWrites));
 
     /// <summary>Whether the master on a connection has confirmed a registration. If so, no loss has been accepted since that was made.</summary>
     public bool IsConfirmed(long id, MasterConnection connection) =>
@@ -76,18 +80,13 @@ internal sealed class ShardRegistration(RoutedShard shard)
         }
 
         shard.AddWaiter(lane.Client);
-        if (IsAwaited)
-        {
-            return false;
-        }
-
         if (control is { IsIdle: true })
         {
             control.Report();
         }
 
         loop.ReviewAtTick(lane.Client);
-        return true;
+        return !IsAwaited;
     }
 
     private void Settle(ControlConnection control)
