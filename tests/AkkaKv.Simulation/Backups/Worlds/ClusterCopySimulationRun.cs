@@ -22,6 +22,7 @@ internal sealed class ClusterCopySimulationRun(ClusterSimulation source, BackupS
     private bool _wantsCutover;
     private bool _isCutOver;
     private bool _isPromoting;
+    private bool _hasEndedForGood;
 
     private TargetCluster Target => _target ?? throw new InvalidOperationException("The target is not started.");
 
@@ -33,7 +34,7 @@ internal sealed class ClusterCopySimulationRun(ClusterSimulation source, BackupS
         {
             _replaces |= ended.Thrown is BackupException { Failure: BackupFailureKind.InUse or BackupFailureKind.Different };
             _isCutOver = ended.HasSucceeded && ended.GetResult().IsCutOver;
-            return _isCutOver || _isPromoting;
+            return _hasEndedForGood = _isCutOver || _isPromoting;
         });
     }
 
@@ -128,7 +129,9 @@ internal sealed class ClusterCopySimulationRun(ClusterSimulation source, BackupS
         BeginFaults();
         Source.Run(Random.Between(500, 5_000));
         (_isPromoting, reportedMs) = (true, _progress.CompleteUntilMs ?? reportedMs);
-        Await("start of the copy", () => Tool.Running.Any());
+
+        // A copy that is due to start again may also end between two polls.
+        Await("start of the copy", () => _hasEndedForGood || Tool.Running.Any());
         if (Random.Chance(0.5))
         {
             Tool.CutPower();
