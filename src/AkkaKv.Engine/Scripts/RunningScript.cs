@@ -129,8 +129,10 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
     /// <inheritdoc/>
     public ReadOnlySpan<byte> Call(scoped in RequestArguments request) =>
         _engine.CrossShard.Copies is { } copies && Session.Commands.FindForCall(request) is { } row && row.AcceptsCount(request.Count)
-            && copies.Translate(row, request, DatabaseIndex) is { } translated
-            ? copies.TranslateBack(CallHere(translated.View, request))
+            && copies.Translate(row, request) is { } translated
+            ? copies.Covers(row, request, DatabaseIndex)
+                ? copies.TranslateBack(CallHere(translated.View, request))
+                : "-ERR A script can use a key of another shard only in the database in which it began; give the keys a common hash tag\r\n"u8
             : CallHere(request, request);
 
     /// <summary>Runs a call. Permissions apply to the keys that the script has named, which <paramref name="request"/> may replace by copies.</summary>

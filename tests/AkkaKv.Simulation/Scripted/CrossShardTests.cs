@@ -59,6 +59,31 @@ public sealed class CrossShardTests(ITestOutputHelper output) : ExactlyOnceTestB
     }
 
     [Fact]
+    public void A_command_whose_permission_is_withdrawn_before_EXEC_does_not_run()
+    {
+        StartWithPatientRouter(TwoShards);
+        AwaitReply("OK", Router, "ACL", "SETUSER", "app", "on", "nopass", "~*", "+@all");
+        var client = Connect(Router);
+        Assert.Equal("OK OK QUEUED QUEUED QUEUED", Send(client, "AUTH app any | MULTI | INCR {b}n | INCR {a}n | INCR {a}secret"));
+        Assert.Equal("OK", Ask(Router, "ACL", "SETUSER", "app", "resetkeys", "~*n"));
+        Assert.Equal(("1 1 NOPERM", "0"), (Send(client, "EXEC"), Ask(Router, "EXISTS", "{a}secret")));
+        Assert.Equal("OK", Ask(Router, "ACL", "SETUSER", "app", "allkeys"));
+        Assert.Equal("OK QUEUED QUEUED", Send(client, "MULTI | INCR {b}n | INCR {a}secret"));
+        Assert.Equal("OK", Ask(Router, "ACL", "SETUSER", "app", "resetkeys", "~*n"));
+        Assert.Equal(("2 NOPERM", "1"), (Send(client, "EXEC"), Ask(Router, "EXISTS", "{a}secret", "{a}n")));
+    }
+
+    [Theory]
+    [InlineData("redis.call('MOVE',KEYS[2],5)")]
+    [InlineData("redis.call('COPY',KEYS[2],KEYS[2],'DB',5)")]
+    [InlineData("redis.call('SELECT',5);redis.call('SET',KEYS[2],2)")]
+    public void A_script_cannot_strand_the_key_of_another_shard_in_another_database(string script)
+    {
+        StartWithPatientRouter(TwoShards);
+        Assert.Equal("OK ERR 1 OK 0", Send(Connect(Router), $"SET {{a}}n 1 | EVAL {script} 2 {{b}}n {{a}}n | GET {{a}}n | SELECT 5 | DBSIZE"));
+    }
+
+    [Fact]
     public void A_shard_without_memory_refuses_the_whole_transaction()
     {
         StartWithPatientRouter(TwoShards);

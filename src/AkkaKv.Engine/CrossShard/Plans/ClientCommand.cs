@@ -16,6 +16,9 @@ internal sealed record CommandKey(int Position, byte[] Name, string Shard, bool 
 /// <summary>One command of a client's request, with its keys and the database that is selected when it runs.</summary>
 internal sealed record ClientCommand(ClientSession Session, CommandRow Row, List<byte[]> Words, List<CommandKey> Keys, int Database)
 {
+    /// <summary>The error reply of a queued command that its user may no longer run; null if it may.</summary>
+    public byte[]? Denial { get; init; }
+
     public bool IsScript => Row.Has(CommandFlags.RunsScript);
 
     public bool SpansShards => Keys.Exists(key => key.Shard != Keys[0].Shard);
@@ -27,6 +30,11 @@ internal sealed record ClientCommand(ClientSession Session, CommandRow Row, List
     public static byte[] Word(long number) => Word(number.ToString(CultureInfo.InvariantCulture));
 
     public bool Is(int index, ReadOnlySpan<byte> word) => Ascii.EqualsIgnoreCase(Words[index], word);
+
+    /// <summary>The other databases that MOVE or COPY names; -1 for one that is no number.</summary>
+    public static IEnumerable<long> OtherDatabasesOf(CommandRow row, List<byte[]> words) => Enumerable.Range(2, Math.Max(0, words.Count - 2))
+        .Where(index => row.Name == "move" || (row.Name == "copy" && index > 3 && Ascii.EqualsIgnoreCase(words[index - 1], "DB"u8)))
+        .Select(index => DecimalNumber.TryParse(words[index], out long other) ? other : -1);
 
     /// <summary>The command <c>name key arguments…</c> for a key's shard.</summary>
     public ShardCommand On(CommandKey key, string name, params byte[][] arguments) => new(key.Shard, [Word(name), key.Name, .. arguments], this);

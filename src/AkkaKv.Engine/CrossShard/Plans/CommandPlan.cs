@@ -33,8 +33,8 @@ internal abstract class CommandPlan
     }
 }
 
-/// <summary>A command without keys, which runs at the coordinator in the client's session.</summary>
+/// <summary>A command without keys, which runs at the coordinator in the client's session, or one that is denied.</summary>
 internal sealed class KeylessPlan(ClientCommand command) : CommandPlan
 {
-    public override void Decide(RoundDecision decision) => decision.AddKnownReply(decision.RunInSession(command.Arguments));
+    public override void Decide(RoundDecision decision) => decision.AddKnownReply(command.Denial ?? decision.RunInSession(command.Arguments));
 }

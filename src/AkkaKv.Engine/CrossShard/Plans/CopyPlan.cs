@@ -49,8 +49,8 @@ internal sealed class CopyPlan : CommandPlan
             {
                 // A script gets the real names, and each of its calls is translated.
                 OwnedRequestArguments arguments = command.Arguments;
-                OwnedRequestArguments? translated = command.IsScript ? null : names.Translate(command.Row, arguments.View, command.Database);
-                decision.AddKnownReply(names.TranslateBack(decision.RunInSession(translated ?? arguments)));
+                OwnedRequestArguments? translated = command.IsScript ? null : names.Translate(command.Row, arguments.View);
+                decision.AddKnownReply(command.Denial ?? names.TranslateBack(decision.RunInSession(translated ?? arguments)));
             }
 
             _copies.FindAll(copy => copy.Key.IsWritten).ForEach(copy => WriteBack(decision, copy, names.Add(copy.Key.Name)));
@@ -62,9 +62,8 @@ internal sealed class CopyPlan : CommandPlan
         }
     }
 
-    private static IEnumerable<long> DatabasesOf(ClientCommand command) => Enumerable.Range(2, Math.Max(0, command.Words.Count - 2))
-        .Where(index => command.Row.Name == "move" || (command.Row.Name == "copy" && index > 3 && command.Is(index - 1, "DB"u8)))
-        .Select(index => DecimalNumber.TryParse(command.Words[index], out long other) ? other : -1).Prepend(command.Database);
+    private static IEnumerable<long> DatabasesOf(ClientCommand command) =>
+        ClientCommand.OtherDatabasesOf(command.Row, command.Words).Prepend(command.Database);
 
     private static byte[][] RestoreArguments(byte[] key, RespValue value, RespValue expiry) =>
         [key, ClientCommand.Word(Math.Max(0, expiry.Integer)), value.Bytes, ClientCommand.Word("REPLACE"), ClientCommand.Word("ABSTTL")];

@@ -1,3 +1,4 @@
+using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Sessions;
@@ -25,7 +26,7 @@ internal sealed class CrossShardPlanner(CommandEngine engine, ClientSession sess
         Transaction? transaction = row == engine.ExecRow ? session.Transaction : null;
         List<ClientCommand> commands = transaction is null
             ? [Read(row, request)]
-            : [.. transaction.Commands.Select(queued => Read(queued.Row, queued.Arguments.View))];
+            : [.. transaction.Commands.Select(ReadQueued)];
         var plan = new RequestPlan { IsTransaction = transaction is not null, Bytes = transaction?.QueuedBytes ?? request.TotalLength };
         plan.Kind = commands.Exists(command => command.Row.Has(CommandFlags.DenyOom) || (command.IsScript && LockedKeyCheck.Writes(command.Row)))
             ? LockKind.Grow
@@ -53,6 +54,20 @@ internal sealed class CrossShardPlanner(CommandEngine engine, ClientSession sess
         ClientCommand? refused = commands.Find(command => (command.Row.Has(CommandFlags.Admin) && command.Keys.Count == 0) || command.Row.ChangesCatalog
             || command.Row.Name == "migrate" || (command.Row.Name is "xread" or "xreadgroup" && command.SpansShards));
         return refused is null ? null : $"CROSSSLOT '{refused.Row.FullName}' cannot be part of a request with keys on several shards; {Remedy}";
+    }
+
+    /// <summary>The user's permissions may have changed since the command was queued.</summary>
+    private ClientCommand ReadQueued(QueuedCommand queued)
+    {
+        if (session.Account is not { HasAllPermissions: false }
+            || engine.Logins.CheckAccess(session, queued.Row, queued.Arguments.View, AclRequestOrigin.Transaction) is not { IsAllowed: false } denial)
+        {
+            return Read(queued.Row, queued.Arguments.View);
+        }
+
+        var reply = new ReplyWriter(new OutputBuffer());
+        reply.Error(denial.ErrorInExec());
+        return new ClientCommand(session, queued.Row, queued.Arguments.View.ToList(), Keys: [], _database) { Denial = reply.Output.ToArray() };
     }
 
     private ClientCommand Read(CommandRow row, in RequestArguments request)

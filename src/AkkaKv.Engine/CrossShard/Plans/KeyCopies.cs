@@ -27,14 +27,14 @@ internal sealed class KeyCopies(RoundDecision decision, HashSet<int> databases)
     public byte[] Add(byte[] key) => _names.TryGetValue(key, out byte[]? name) ? name : _names[key] = NameOf(decision, _names.Count);
 
     /// <summary>A command with the copies in place of their keys; null if it names none.</summary>
-    public OwnedRequestArguments? Translate(CommandRow row, in RequestArguments request, int database)
+    public OwnedRequestArguments? Translate(CommandRow row, in RequestArguments request)
     {
         _keys.Clear();
         CommandKeyExtractor.TryFind(row, request, _keys);
         List<byte[]>? words = null;
         foreach ((int position, _) in _keys)
         {
-            if (databases.Contains(database) && _names.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(request[position], out byte[]? name))
+            if (_names.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(request[position], out byte[]? name))
             {
                 (words ??= request.ToList())[position] = name;
             }
@@ -42,6 +42,10 @@ internal sealed class KeyCopies(RoundDecision decision, HashSet<int> databases)
 
         return words is null ? null : new OwnedRequestArguments([.. words]);
     }
+
+    /// <summary>Whether the copies exist in all databases that a command on them uses. What it wrote to another would never reach the key's shard.</summary>
+    public bool Covers(CommandRow row, in RequestArguments request, int database) => databases.Contains(database)
+        && (row.Name is not ("move" or "copy") || ClientCommand.OtherDatabasesOf(row, request.ToList()).All(other => databases.Any(known => known == other)));
 
     /// <summary>Puts the keys back into a reply that names copies, as that of LMPOP does.</summary>
     public ReadOnlySpan<byte> TranslateBack(ReadOnlySpan<byte> reply)
