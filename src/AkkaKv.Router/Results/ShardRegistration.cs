@@ -30,11 +30,11 @@ internal sealed class ShardRegistration(RoutedShard shard)
     public bool IsSettled => _settledOn is not null && _settledOn == shard.Control;
 
     /// <summary>
-    /// Whether the master has yet to answer the attempt to register, or takes no writes and has refused the first one. Requests that need the registration
-    /// wait as for a missing master.
+    /// Whether the master has yet to answer the attempt to register, or the shard takes no writes and has refused the first one, on any connection. Requests
+    /// that need the registration wait as for a missing master.
     /// </summary>
-    public bool IsAwaited => !IsSettled && shard.Control is { } control
-        && (_askedOn == control || (Id == 0 && _refused.On == control && !shard.ServingState.TakesWrites));
+    public bool IsAwaited => !IsSettled
+        && ((_askedOn is not null && _askedOn == shard.Control) || (Id == 0 && _refused.On is not null && !shard.ServingState.TakesWrites));
 
     /// <summary>Whether the master on a connection has confirmed a registration. If so, no loss has been accepted since that was made.</summary>
     public bool IsConfirmed(long id, MasterConnection connection) =>
