@@ -1,3 +1,4 @@
+using System.Globalization;
 using AkkaKv.Platform;
 
 namespace AkkaKv.Replication;
@@ -33,6 +34,38 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
 
     /// <summary>master_repl_offset: on a master the bytes produced, on a replica the bytes applied.</summary>
     public long Offset => Buffer.EndOffset;
+
+    /// <summary>The replication id, followed by the offset.</summary>
+    public string Position => string.Create(CultureInfo.InvariantCulture, $"{Id}{Offset}");
+
+    /// <summary>
+    /// Copies the stream after a <see cref="Position"/>; null if the backlog does not reach back to it. If this node was promoted before it had that much of
+    /// its master's stream, the copy begins at the promotion.
+    /// </summary>
+    public byte[]? CopySince(ReadOnlySpan<byte> position, int bytesMax)
+    {
+        if (position.Length <= ReplicationId.Length || !ReplicationId.TryParse(position[..ReplicationId.Length], out var history)
+            || !long.TryParse(position[ReplicationId.Length..], CultureInfo.InvariantCulture, out var offset))
+        {
+            return null;
+        }
+
+        offset = history == SecondId ? Math.Min(offset, SecondOffset - 1) : offset;
+        if (!Decide(history, offset).IsContinue || Offset - offset > bytesMax)
+        {
+            return null;
+        }
+
+        var (copy, cursor) = (new byte[Offset - offset], Buffer.OpenCursor(offset, lagMax: 0));
+        while (cursor.Peek() is { IsEmpty: false } part)
+        {
+            part.CopyTo(copy.AsMemory((int)(cursor.Offset - offset)));
+            cursor.Advance(part.Length);
+        }
+
+        Buffer.Release(cursor);
+        return copy;
+    }
 
     /// <summary>
     /// Decides between partial and full resynchronisation for a replica that has <paramref name="offset"/> bytes of <paramref name="history"/> (its PSYNC has

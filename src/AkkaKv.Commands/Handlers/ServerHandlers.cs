@@ -28,7 +28,8 @@ internal static class ServerHandlers
         var clientPause = new ClientPauseCommands(engine.Sessions, engine.Calls, engine.Waiting, engine.Pause);
         var trustedRouter = new TrustedRouterCommands(
             engine.Server, engine.Replication, engine.Sessions, engine.Scripts, engine.Access, engine.Logins, engine.Routers,
-            engine.Shard, engine.Catalog, engine.Handlers, new RouterResultCommands(engine.Results, engine.CrossShard));
+            engine.Shard, engine.Catalog, engine.Handlers, new RouterResultCommands(engine.Results, engine.CrossShard),
+            new RouterWatchCommands(engine.Replication, engine.WatchedKeys));
         var routedClient = new RoutedClientCommand(
             engine.Server, engine.Replication, engine.Sessions, engine.Routers, engine.Admission, engine.Closing, trustedRouter, engine.Results,
             new CrossShardCommands(engine.CrossShard));

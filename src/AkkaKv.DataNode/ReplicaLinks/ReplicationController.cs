@@ -126,6 +126,9 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     public long Offset => _history.Offset;
 
     /// <inheritdoc/>
+    public string Position => _history.Position;
+
+    /// <inheritdoc/>
     public long BacklogMemory => _history.Buffer.IsActive ? Math.Min(_history.Buffer.MemoryUsage, _history.Buffer.SizeMax) : 0;
 
     /// <inheritdoc/>
@@ -340,6 +343,9 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
 
     /// <inheritdoc/>
     public int CountReplicasFsyncedAt(long offset) => _replicas.ListedReplicas.CountFsynced(offset);
+
+    /// <inheritdoc/>
+    public byte[]? CopyStreamSince(ReadOnlySpan<byte> position, int bytesMax) => _history.CopySince(position, bytesMax);
 
     /// <inheritdoc/>
     public int CountReplicasAt(long offset) => _replicas.ListedReplicas.CountAcked(offset);

@@ -15,7 +15,7 @@ internal sealed class RoundCoordinator(CommandEngine engine, CrossShardTransacti
     /// <summary>How many rounds of single requests a lane runs at once. Each needs a connection to each of its shards.</summary>
     private const int SingleRoundsMax = 16;
 
-    /// <summary>After this long the router gets an error. It repeats the request too, but loses its WATCH.</summary>
+    /// <summary>After this long the router gets an error, and repeats the request itself.</summary>
     private const long RetryMaxMs = 1_000;
 
     private const int PauseMaxMs = 50;
@@ -93,7 +93,8 @@ internal sealed class RoundCoordinator(CommandEngine engine, CrossShardTransacti
         parts.Statistics.Retries++;
         wait.FailingSinceMs ??= parts.MonotonicMs;
         long pauseMs = Math.Min(PauseMaxMs, 1 << Math.Min(wait.Failures++, PauseMaxMs / 8));
-        if (LockAdmission.IsFinal(error) || (wait.PopDeadlineMs is null && parts.MonotonicMs - wait.FailingSinceMs >= RetryMaxMs))
+        if (LockAdmission.IsFinal(error) || error == RoundParticipant.WatchEnded
+            || (wait.PopDeadlineMs is null && parts.MonotonicMs - wait.FailingSinceMs >= RetryMaxMs))
         {
             (wait.Error, pauseMs) = (LockAdmission.IsFinal(error) || error.StartsWith(CrossShardTransactions.RetryPrefix, StringComparison.Ordinal)
                 ? error

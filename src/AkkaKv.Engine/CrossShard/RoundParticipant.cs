@@ -13,6 +13,9 @@ internal sealed class RoundParticipant(CommandEngine engine, CrossShardTransacti
     /// <summary>The reply to a request for locks that must not wait.</summary>
     public const string Locked = "LOCKED Another transaction has one of the keys";
 
+    /// <summary>The reply if a link that watched keys here has ended. Only its router can watch them again.</summary>
+    public const string WatchEnded = CrossShardTransactions.RetryPrefix + "has lost the WATCH at one of its shards; nothing was executed";
+
     /// <summary>The locks of a round that only reads end by themselves. Its coordinator notices that, and begins again.</summary>
     private const long ReadLockMaxMs = 1_000;
 
@@ -26,7 +29,13 @@ internal sealed class RoundParticipant(CommandEngine engine, CrossShardTransacti
         PartState part = request.Part;
         ClientSession?[] watchers = [.. request.WatchLinks.Select(engine.Results.FindSession)];
         WatchedKey[] watched = [.. watchers.SelectMany(watcher => watcher?.Watched.Keys ?? [])];
-        if (Array.Exists(watchers, watcher => watcher is null or { Watched.Count: 0 }) || !Array.TrueForAll(watched, key => engine.Owns(key.Key)))
+        if (Array.Exists(watchers, watcher => watcher is null or { Watched.Count: 0 }))
+        {
+            context.Reply.Error(WatchEnded);
+            return;
+        }
+
+        if (!Array.TrueForAll(watched, key => engine.Owns(key.Key)))
         {
             context.Reply.NullArray();
             return;

@@ -30,6 +30,12 @@ public interface IReplicationControl
     /// <summary>The replication offset: bytes produced (master) or applied (replica).</summary>
     long Offset { get; }
 
+    /// <summary>Names the end of the replication stream, for <see cref="CopyStreamSince"/> here or at a successor.</summary>
+    string Position => "";
+
+    /// <summary>The commands that have followed a <see cref="Position"/>; null if they are not all in the backlog, or are longer than allowed.</summary>
+    byte[]? CopyStreamSince(ReadOnlySpan<byte> position, int bytesMax) => null;
+
     /// <summary>Whether this server, as a master, has lost the right to write: another one may be the master.</summary>
     bool IsFenced => false;
 

@@ -1,15 +1,22 @@
 using System.Text;
+using AkkaKv.Node.Operations;
 using AkkaKv.Router.Masters;
+using AkkaKv.Router.Requests;
 
 namespace AkkaKv.Router.Clients;
 
 /// <summary>The messages that the router itself sends a client when a master changes.</summary>
 internal sealed class ClientFailoverNotifier(RoutedClient client)
 {
+    private const long RedirectionWaitMaxMs = 1_000;
+
     /// <summary>The sequence number of the last failover notice. Client libraries treat two notices with the same number as duplicates.</summary>
     private long _lastNumber;
 
     private RoutedShard? _failingOver;
+
+    /// <summary>The connections whose master could not reach the receiver of the client's invalidations yet.</summary>
+    private List<(DedicatedConnection Connection, long UntilMs)>? _unflushed;
 
     /// <summary>Tells a client with client-side caching to flush its cache, because the next master does not know which keys it has read.</summary>
     public void FlushCache()
@@ -22,6 +29,18 @@ internal sealed class ClientFailoverNotifier(RoutedClient client)
         else if (state.IsSubscribedToInvalidations)
         {
             client.Replies.PushLast("*3\r\n$7\r\nmessage\r\n$20\r\n__redis__:invalidate\r\n$-1\r\n"u8);
+        }
+    }
+
+    /// <summary>
+    /// Does the same for a client whose invalidations go to another client, through the master on its new connection. That other client may be at another
+    /// router, and may reach the master later.
+    /// </summary>
+    public void FlushRedirectedCache(DedicatedConnection connection)
+    {
+        if (client.State.RedirectsTracking)
+        {
+            AskForInvalidation(connection, untilMs: client.Loop.NowMs + RedirectionWaitMaxMs);
         }
     }
 
@@ -41,6 +60,12 @@ internal sealed class ClientFailoverNotifier(RoutedClient client)
 
     public void Review()
     {
+        foreach (var (connection, untilMs) in _unflushed ?? [])
+        {
+            AskForInvalidation(connection, untilMs);
+        }
+
+        _unflushed = null;
         if (!client.State.WantsMaintenanceNotifications)
         {
             return;
@@ -71,6 +96,31 @@ internal sealed class ClientFailoverNotifier(RoutedClient client)
         {
             SendNotice($">2\r\n$11\r\nFAILED_OVER\r\n:{++_lastNumber}\r\n");
         }
+    }
+
+    private void AskForInvalidation(DedicatedConnection connection, long untilMs)
+    {
+        if (!connection.IsUsable)
+        {
+            return;
+        }
+
+        connection.Ask(RouterRequestBuilder.Routed("INVALIDATE").View, reply =>
+        {
+            if (reply is { IsError: false, Integer: 1 })
+            {
+                return;
+            }
+
+            if (reply.IsError || client.Loop.NowMs >= untilMs)
+            {
+                client.Dismiss(RouterErrorKind.StateLost);
+                return;
+            }
+
+            (_unflushed ??= []).Add((connection, untilMs));
+            client.Loop.ReviewAtTick(client);
+        });
     }
 
     private void SendNotice(string notice) => client.Replies.OnPush(null, Encoding.ASCII.GetBytes(notice));

@@ -221,11 +221,12 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
 
         // If the router's lost connection went to a node that is still the master, a client that listens for pushed messages has missed some, and disconnecting
         // it is the only way to tell it. If the node is now a replica, it closed the connection during a planned failover, so the client stays connected.
+        // So it does at a shard with a quorum, which hides a lost connection.
         if (wasDismissed)
         {
             client.Dismiss(null);
         }
-        else if (connection.RunId == _lostRunId && !isReplica && client.State.Listens)
+        else if (connection.RunId == _lostRunId && !isReplica && client.State.Listens && connection.Link is null)
         {
             client.Dismiss(RouterErrorKind.StateLost);
         }
@@ -235,7 +236,7 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
     {
         // Disconnect a subscriber that reconnected to the master too late, when the router had already stopped delaying requests to wait for subscribers. It
         // may have missed published messages.
-        if (_lostRunId is not null && client.State.IsSubscribed && connection.IsTrusted && !shard.AwaitsSubscribers && !_isAtReplica)
+        if (_lostRunId is not null && client.State.IsSubscribed && connection is { IsTrusted: true, Link: null } && !shard.AwaitsSubscribers && !_isAtReplica)
         {
             client.Dismiss(RouterErrorKind.StateLost);
         }
@@ -244,6 +245,7 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
         if (_lostRunId is not null)
         {
             client.Notices.FlushCache();
+            client.Notices.FlushRedirectedCache(connection);
         }
 
         _lostRunId = null;

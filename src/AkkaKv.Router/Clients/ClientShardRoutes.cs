@@ -122,9 +122,14 @@ internal sealed class ClientShardRoutes(RoutedClient client)
         // Disconnect the client if the router cannot restore its connection state, because client libraries restore that state when they reconnect. Cached
         // scripts are not lost in a planned failover, because the old master sends them to the new one.
         var losesScripts = state.UsesScripts && !connection.IsTrusted && !(connection.HasItsId && connection.RetiredUntilMs is not null);
-        if (connection.IsTunnel || state.IsMonitor || state.RedirectsTracking || (state.IsTracking && !state.IsResp3) || losesScripts)
+        var losesTracking = state.IsTracking && (state.RedirectsTracking || !state.IsResp3) && connection.Link is null;
+        if (connection.IsTunnel || state.IsMonitor || losesTracking || losesScripts)
         {
             client.Dismiss(RouterErrorKind.StateLost);
+        }
+        else if (state.Listens && connection.Link is not null)
+        {
+            connection.Shard.AwaitSubscribers();
         }
     }
 

@@ -54,6 +54,9 @@ internal sealed class ClientState
 
     public bool IsResp3 { get; private set; }
 
+    /// <summary>The selected database, as the argument of SELECT.</summary>
+    public string Database => _settings.GetValueOrDefault("select")?.View.Text(1) ?? "0";
+
     public bool WantsMaintenanceNotifications { get; private set; }
 
     public bool KnowsId { get; private set; }
@@ -90,8 +93,7 @@ internal sealed class ClientState
     /// this client. Null if the client needs dedicated connections.
     /// </summary>
     public ConnectionSharingKey? Identity => _identity ??= User is null || Listens || IsTracking || _settings.ContainsKey("client|import-source") ? null
-        : new ConnectionSharingKey(User, HasPassword, IsResp3, _settings.GetValueOrDefault("select")?.View.Text(1) ?? "0",
-            _settings.GetValueOrDefault("client|no-touch")?.View.Is(2, "ON"u8) == true);
+        : new ConnectionSharingKey(User, HasPassword, IsResp3, Database, _settings.GetValueOrDefault("client|no-touch")?.View.Is(2, "ON"u8) == true);
 
     /// <summary>The requests that replay the client's connection state, except the login and the subscriptions.</summary>
     public IEnumerable<OwnedRequestArguments> Settings => _settings.Values.Concat(_tracking);

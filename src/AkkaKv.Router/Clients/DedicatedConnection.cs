@@ -16,6 +16,8 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
 {
     private const int LoadedScriptsMax = 1_000;
 
+    private static readonly OwnedRequestArguments PositionRequest = RouterRequestBuilder.Routed("POSITION");
+
     private HashSet<CachedLuaScript>? _scripts;
     private (RoutedRequest Request, int Generation)? _lastAnswered;
     private bool _isHome;
@@ -27,6 +29,12 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
     /// The client's transaction that is open on this connection to the master, and how many bytes of its commands were already sent to the master.
     /// </summary>
     public (RoutedTransaction Transaction, int Length)? OpenTransaction { get; set; }
+
+    /// <summary>How many transactions were executed or discarded here. Each one ends the connection's WATCH.</summary>
+    public long EndedTransactions { get; set; }
+
+    /// <summary>Where the master's replication stream ended before the last WATCH; null without a quorum.</summary>
+    public string? StreamPosition { get; private set; }
 
     /// <summary>Whether the master applies CLIENT CACHING to the next command.</summary>
     public bool HasCaching { get; set; }
@@ -127,6 +135,14 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
         if (IsUsable && IsTrusted && !HasPendingStateChange)
         {
             Require(RouterRequestBuilder.Routed("WHOAMI"));
+        }
+    }
+
+    public void AskForStreamPosition()
+    {
+        if (Link is not null)
+        {
+            Ask(PositionRequest.View, reply => StreamPosition = reply.IsError ? null : reply.Text);
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Text;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Node.Operations;
 using AkkaKv.Protocol;
@@ -13,7 +14,7 @@ internal sealed class ClientTransactionState(RoutedClient client)
     /// <summary>The client's open MULTI transaction, to which its next request would belong; null if there is none.</summary>
     public RoutedTransaction? Open { get; private set; }
 
-    public WatchedKeysConnection? Watch { get; private set; }
+    public RoutedWatch? Watch { get; private set; }
 
     /// <summary>
     /// Whether a master has accepted a MULTI from this client since it logged in. Until then, the router waits for MULTI's reply before it sends more, because
@@ -21,7 +22,7 @@ internal sealed class ClientTransactionState(RoutedClient client)
     /// </summary>
     public bool MayPipeline { get; set; }
 
-    public long Bytes => Open?.Log.Length ?? 0;
+    public long Bytes => (Open?.Log.Length ?? 0) + (Watch?.Bytes ?? 0);
 
     /// <summary>
     /// Updates the client's transaction state for its next request; requests must be passed in the order in which the client sent them. Returns an error if the
@@ -105,7 +106,7 @@ internal sealed class ClientTransactionState(RoutedClient client)
         : request.TransactionOffset == 0 || request.Transaction is null;
 
     /// <summary>Discards the open transaction on a connection to a master, unless the request is that transaction's next command.</summary>
-    public void DiscardOther(RoutedRequest request, DedicatedConnection connection)
+    public static void DiscardOther(RoutedRequest request, DedicatedConnection connection)
     {
         if (!Continues(request, connection) && request.Command.Action != RouterAction.Reset)
         {
@@ -129,7 +130,6 @@ internal sealed class ClientTransactionState(RoutedClient client)
             Discard(former);
         }
 
-        transaction.Watch?.IsLost = true;
         transaction.IsBrokenElsewhere |= transaction.IsBroken;
         var earlier = new RequestBatch();
         new RequestParser { BulkLengthMax = int.MaxValue }.Parse(transaction.Log.Array, 0, request.TransactionOffset, earlier, out _);
@@ -151,7 +151,21 @@ internal sealed class ClientTransactionState(RoutedClient client)
         var action = request.Command.Action;
         var isLogged = request.TransactionOffset == 0 || action is not (RouterAction.Discard or RouterAction.Multi or RouterAction.Watch);
         transaction.Connection = connection;
+        connection.EndedTransactions += action == RouterAction.Exec ? 1 : 0;
         connection.OpenTransaction = action == RouterAction.Exec ? null : (transaction, request.TransactionOffset + (isLogged ? request.Bytes.Length : 0));
+    }
+
+    /// <summary>Whether an EXEC must wait until the masters watch its keys again.</summary>
+    public static bool AwaitsWatch(RoutedRequest exec, DedicatedConnection connection)
+    {
+        if (exec.Transaction is not { Watch: { } watch, IsBroken: false })
+        {
+            return false;
+        }
+
+        // A later DISCARD would end the watch.
+        DiscardOther(exec, connection);
+        return !watch.TrySettle(exec);
     }
 
     /// <summary>
@@ -161,9 +175,8 @@ internal sealed class ClientTransactionState(RoutedClient client)
     public bool TryFailExec(RoutedRequest exec, DedicatedConnection connection)
     {
         var transaction = exec.Transaction!;
-        var continues = Continues(exec, connection);
-        var isBroken = transaction.IsBrokenElsewhere || (transaction.IsBroken && !continues);
-        if (!isBroken && (transaction.Watch is not { } watch || (continues && !watch.IsLost && watch.Connection == connection)))
+        var isBroken = transaction.IsBrokenElsewhere || (transaction.IsBroken && !Continues(exec, connection));
+        if (!isBroken && (transaction.Watch is not { } watch || (watch.IsInForce && watch.Connection == connection)))
         {
             return false;
         }
@@ -261,11 +274,11 @@ internal sealed class ClientTransactionState(RoutedClient client)
                 (request.Details?.Parts ?? [request]).ForEach(AddWatch);
                 break;
             case RouterAction.Unwatch when !isError:
-                Watch?.End(isOverAtFirst: true);
+                Watch?.End(request.ShardRoute?.Current);
                 Watch = null;
                 break;
             case RouterAction.Reset when !isError:
-                Watch?.End(isOverAtFirst: true);
+                Watch?.End(request.ShardRoute?.Current);
                 (request.ShardRoute?.Current as DedicatedConnection)?.OpenTransaction = null;
                 (Open, Watch) = (null, null);
                 break;
@@ -292,7 +305,7 @@ internal sealed class ClientTransactionState(RoutedClient client)
         }
 
         // A leftover WATCH would abort a later transaction on the same connection to the master.
-        transaction.Watch?.End(isOverAtFirst: isOverAtMaster && transaction.Watch.Connection == transaction.Connection);
+        transaction.Watch?.End(isOverAtMaster ? transaction.Connection : null);
     }
 
     /// <summary>Notes an accepted WATCH, or one shard's part of it.</summary>
@@ -304,34 +317,19 @@ internal sealed class ClientTransactionState(RoutedClient client)
         }
 
         var slots = request.Slot == RoutedRequest.SeveralSlots ? client.Loop.Requests.SlotsOf(request) : [request.Slot];
-        var watch = Watch ??= new WatchedKeysConnection(connection, slots[0]);
-        if (watch.Connection != connection && (watch.Connection.Shard == connection.Shard || slots.Contains(watch.Slot)))
-        {
-            watch.End(isOverAtFirst: false);
-            watch = Watch = new WatchedKeysConnection(connection, slots[0]) { IsLost = true };
-        }
-
-        foreach (var slot in slots)
-        {
-            watch.IsLost |= watch.Slots.GetValueOrDefault(slot, connection) != connection;
-            watch.Slots[slot] = connection;
-        }
+        var keys = client.Loop.Requests.Parse(request).ToList().Skip(1).Select(Encoding.Latin1.GetString);
+        (Watch ??= new RoutedWatch(slots[0])).Add(connection, slots, keys);
     }
 
-    private void Discard(DedicatedConnection connection)
+    private static void Discard(DedicatedConnection connection)
     {
-        if (connection.OpenTransaction is not var (open, _))
+        if (connection.OpenTransaction is null)
         {
             return;
         }
 
         connection.OpenTransaction = null;
-        open.Watch?.IsLost = true;
-        if (Watch?.Slots.ContainsValue(connection) == true)
-        {
-            Watch.IsLost = true;
-        }
-
+        connection.EndedTransactions++;
         if (connection.State == ConnectionState.Ready)
         {
             connection.Repeat(RouterRequestBuilder.Of("DISCARD"));

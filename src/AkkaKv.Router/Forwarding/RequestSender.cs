@@ -74,9 +74,17 @@ internal sealed class RequestSender(RoutedClient client)
             return false;
         }
 
-        if (request is { Transaction: not null, IsQueued: false } && Transactions.TryFailExec(request, own))
+        if (request is { Transaction: not null, IsQueued: false })
         {
-            return true;
+            if (ClientTransactionState.AwaitsWatch(request, own))
+            {
+                return false;
+            }
+
+            if (Transactions.TryFailExec(request, own))
+            {
+                return true;
+            }
         }
 
         if (request.Blocks && command.Rule.To == RoutingTarget.WrittenShards && !lane.ConfirmHasAllWrites(own))
@@ -103,12 +111,17 @@ internal sealed class RequestSender(RoutedClient client)
         }
 
         own.Link?.Prepare(request, expectsWrites: client.HasWritesInInput && lane.InFlight == 0);
-        Transactions.DiscardOther(request, own);
+        ClientTransactionState.DiscardOther(request, own);
         SetCaching(request, own);
         Transactions.Prepare(request, own);
         if (request is { IsQueued: false, Transaction.Watch: { } watch })
         {
             watch.NameOthers();
+        }
+
+        if (request is { Command.Action: RouterAction.Watch, Transaction: null })
+        {
+            own.AskForStreamPosition();
         }
 
         if (command.Action == RouterAction.NameScript)

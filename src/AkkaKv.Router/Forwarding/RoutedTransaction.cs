@@ -9,9 +9,9 @@ namespace AkkaKv.Router.Forwarding;
 /// The router's state of one client transaction, starting at MULTI. No command runs before EXEC, so the router can queue the transaction again on another
 /// connection.
 /// </summary>
-internal sealed class RoutedTransaction(WatchedKeysConnection? watch)
+internal sealed class RoutedTransaction(RoutedWatch? watch)
 {
-    public WatchedKeysConnection? Watch => watch;
+    public RoutedWatch? Watch => watch;
 
     /// <summary>The transaction's MULTI and queued commands, in RESP.</summary>
     public ByteBuffer Log { get; } = new();

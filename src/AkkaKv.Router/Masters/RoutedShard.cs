@@ -101,6 +101,8 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     /// </summary>
     public bool TakesRequests => !IsHandingOver && (!AwaitsSubscribers || !loop.Common.IsResubscribing);
 
+    public void AwaitSubscribers() => _resubscribeUntilMs = loop.NowMs + ResubscribeMaxMs;
+
     public void Update(MasterAddress? master, bool isReportedDown, bool hasSlots, bool isInUse)
     {
         var wasUp = IsUp;

@@ -16,8 +16,5 @@ if __name__ == '__main__':
     queue = rq.Queue(connection=server)
     for line in sys.stdin:
         queue.enqueue('rq_jobs.record', line.strip())
-    # When RQ repeats its last transaction, as after a lost WATCH, it leaves the finished job in this registry.
-    # In a long run that entry expires, and the job then counts as failed.
-    started = [job for job in queue.started_job_registry.get_job_ids() if not queue.fetch_job(job).is_finished]
-    taken = server.llen(queue.intermediate_queue_key) + len(started)
+    taken = server.llen(queue.intermediate_queue_key) + queue.started_job_registry.count
     print(f'unfinished: {queue.count + taken + queue.failed_job_registry.count}')

@@ -237,7 +237,7 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output) : ExactlyOnceTest
     }
 
     [Fact]
-    public void A_connection_keeps_its_state_and_a_lost_watch_aborts_its_transaction()
+    public void A_connection_keeps_its_state()
     {
         Start(new());
         AwaitRegistration();
@@ -252,8 +252,8 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output) : ExactlyOnceTest
         World.Run(10);
         Kill(master);
         Await("the replies", () => replies.All(reply => reply is not null));
-        Assert.Equal(("1", true), (replies[0]![0].Text, replies[1]!.IsNull));
-        Assert.Equal(("me", "1", "0"), (Ask(open, "CLIENT", "GETNAME"), Ask(open, "GET", "a"), Ask(watching, "EXISTS", "a", "b")));
+        Assert.Equal("1 1", Show(replies));
+        Assert.Equal(("me", "1", "0"), (Ask(open, "CLIENT", "GETNAME"), Ask(open, "GET", "a"), Ask(watching, "EXISTS", "a")));
     }
 
     [Fact]

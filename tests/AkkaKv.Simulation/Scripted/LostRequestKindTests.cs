@@ -168,6 +168,52 @@ public sealed class LostRequestKindTests(ITestOutputHelper output) : ExactlyOnce
         Assert.All(heard, messages => Assert.Equal(["before", "after"], messages.Select(message => message.Items[^1].Text)));
     }
 
+    [Theory]
+    [InlineData(50)]
+    [InlineData(5_000)]
+    public void A_subscriber_stays_over_a_broken_link(int outageMs)
+    {
+        StartWithPatientRouter(new());
+        var (heard, client) = (Listen("2", "SUBSCRIBE", "news"), Connect(Router));
+        CutRouterFrom([Master]);
+        BreakLinks(Master);
+        World.Run(outageMs);
+        Assert.Equal("1", Send(client, "PUBLISH news after", ReconnectRouter));
+        Await("the message", () => heard is [{ Items: [_, _, { Text: "after" }] }]);
+    }
+
+    [Theory]
+    [InlineData("2", true)]
+    [InlineData("3", true)]
+    [InlineData("2", false)]
+    [InlineData("3", false)]
+    public void The_receiver_of_redirected_invalidations_is_told_to_drop_its_cache(string protocol, bool masterDies)
+    {
+        StartWithPatientRouter(new());
+        var (receiver, told) = (Connect(Router), new List<RespValue>());
+        Ask(receiver, "HELLO", protocol);
+        var id = Ask(receiver, "CLIENT", "ID");
+        Ask(receiver, protocol == "2" ? ["SUBSCRIBE", "__redis__:invalidate"] : ["PING"]);
+        receiver.Pushed += told.Add;
+        var others = LinksOf(Master);
+        var client = Connect(Router);
+        Send(client, $"CLIENT TRACKING ON REDIRECT {id} | GET n");
+        if (masterDies)
+        {
+            Kill(Master);
+        }
+
+        foreach (var end in masterDies ? [] : LinksOf(Master).Except(others))
+        {
+            end.Reset();
+            end.Peer.Reset();
+        }
+
+        Await("the invalidation of all keys", () => told.Exists(message => message.Items[^1].IsNull));
+        Assert.Equal(("1", "1", "2"), (Ask(Router, "INCR", "n"), Ask(client, "GET", "n"), Ask(Router, "INCR", "n")));
+        Await("the invalidation", () => told[^1].Items[^1].Items is [{ Text: "n" }]);
+    }
+
     [Fact]
     public void A_tracking_client_is_told_to_drop_its_cache_and_is_tracked_again()
     {

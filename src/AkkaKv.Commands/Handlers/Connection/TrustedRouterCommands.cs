@@ -10,6 +10,7 @@ using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Scripts;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.Tracking;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Streams;
 using AkkaKv.Protocol;
@@ -22,7 +23,8 @@ namespace AkkaKv.Commands.Handlers.Connection;
 /// </summary>
 internal sealed class TrustedRouterCommands(
     IServerControl server, IReplicationControl replication, SessionRegistry sessions, ScriptEngine scripts, AccessControl access, SessionAccessControl logins,
-    RouterReconnectHistory routers, QuorumAccessState quorum, CatalogRequests catalog, CommandHandlerTable handlers, RouterResultCommands results)
+    RouterReconnectHistory routers, QuorumAccessState quorum, CatalogRequests catalog, CommandHandlerTable handlers, RouterResultCommands results,
+    RouterWatchCommands watches)
 {
     private const int FirstArgument = 3;
 
@@ -79,6 +81,18 @@ internal sealed class TrustedRouterCommands(
         else if (count == 2 && context.IsWord(2, "OUTCOME"u8))
         {
             results.Outcome(context);
+        }
+        else if (count == 0 && context.IsWord(2, "INVALIDATE"u8))
+        {
+            Invalidate(context);
+        }
+        else if (count == 0 && context.IsWord(2, "POSITION"u8))
+        {
+            watches.Position(context);
+        }
+        else if (count % 2 == 1 && context.IsWord(2, "REWATCH"u8))
+        {
+            watches.Rewatch(context);
         }
         else if (count % 2 == 0 && context.IsWord(2, "REPORT"u8))
         {
@@ -234,6 +248,20 @@ internal sealed class TrustedRouterCommands(
         }
 
         context.Reply.Ok();
+    }
+
+    /// <summary>CLIENT ROUTED INVALIDATE: tells the receiver of the client's invalidations to drop all keys. Replies 0 if it is not connected.</summary>
+    private void Invalidate(CommandContext context)
+    {
+        SessionKeyTrackingState? tracking = context.Session.Tracking;
+        bool isMissing = tracking is { RedirectTo: not 0 } && sessions.Find(tracking.RedirectTo) is null or { IsClosing: true };
+        if (!isMissing && tracking is not null)
+        {
+            tracking.IsRedirectBroken = false;
+            InvalidationMessageSender.Send(sessions, context.Session, keys: null);
+        }
+
+        context.Reply.Integer(isMissing ? 0 : 1);
     }
 
     /// <summary>

@@ -1,0 +1,135 @@
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Workloads;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Scripted;
+
+/// <summary>A WATCH outlasts its connection to the master: EXEC runs exactly if no watched key has changed.</summary>
+public sealed class CarriedWatchTests(ITestOutputHelper output) : ExactlyOnceTestBase(output)
+{
+    private const string Increment = "MULTI | INCR {b}n | EXEC";
+
+    [Theory]
+    [InlineData("SET other 1 | SADD names w", "SET other 2 | PUBLISH w w", true)]
+    [InlineData("SET w 2 | SET w 1", "PING", false)]
+    [InlineData("PING", "SET w 2 | SET w 1", false)]
+    [InlineData("SET missing 1 | DEL missing", "PING", false)]
+    [InlineData("FLUSHALL", "PING", false)]
+    [InlineData("PING", "SWAPDB 0 1", false)]
+    [InlineData("EVAL return(redis.call('APPEND','w','')) 0", "PING", false)]
+    [InlineData("RPUSH list 1 | SORT list STORE w", "PING", false)]
+    public void The_next_master_knows_whether_a_watched_key_has_changed(string before, string after, bool runs)
+    {
+        StartWithPatientRouter(new());
+        var (client, other) = (Connect(Router), Connect(Router));
+        Assert.Equal("OK OK OK", Send(client, "SET w 1 | WATCH w | WATCH missing"));
+        Send(other, before);
+        Kill(Master);
+        Send(other, after);
+        AssertRuns(client, runs);
+        Assert.StartsWith("OK QUEUED", Send(client, Increment));
+        Assert.Equal(runs ? "2" : "1", Ask(client, "GET", "{b}n"));
+    }
+
+    [Theory]
+    [InlineData("PING", true)]
+    [InlineData("SET first 1", false)]
+    [InlineData("SET second 1", false)]
+    public void A_watch_over_a_broken_link_takes_further_keys(string meanwhile, bool runs)
+    {
+        StartWithPatientRouter(new());
+        var client = Connect(Router);
+        Assert.Equal("OK OK OK", Send(client, "SELECT 3 | WATCH first | SELECT 0"));
+        BreakLinks(Master);
+        Assert.Equal("OK OK OK", Send(client, "SELECT 3 | WATCH second | SELECT 0"));
+        Send(Connect(Router), $"SELECT 3 | {meanwhile}");
+        AssertRuns(client, runs);
+    }
+
+    [Fact]
+    public void A_key_that_has_expired_since_counts_as_changed()
+    {
+        StartWithPatientRouter(new());
+        var client = Connect(Router);
+        Array.ForEach([.. World.DataHosts], node => Assert.Equal("OK", Ask(node, "DEBUG", "SET-ACTIVE-EXPIRE", "0")));
+        Assert.Equal("OK OK", Send(client, "SET w 1 PX 500 | WATCH w"));
+        Kill(Master);
+        World.Run(1_000);
+        AssertRuns(client, runs: false);
+    }
+
+    [Fact]
+    public void A_change_that_has_left_the_backlog_is_not_missed()
+    {
+        StartWithPatientRouter(new());
+        var (client, other) = (Connect(Router), Connect(Router));
+        Assert.Equal("OK", Send(client, "WATCH w"));
+        Send(other, "SET w 1");
+        Send(other, string.Join(" | ", Enumerable.Repeat($"SET filler {new string('x', 100_000)}", 20)));
+        Kill(Master);
+        AssertRuns(client, runs: false);
+    }
+
+    /// <summary>The next master writes its own changes at offsets that the former one had reached before the WATCH.</summary>
+    [Theory]
+    [InlineData("SET other 1", true)]
+    [InlineData("SET w 1", false)]
+    public void A_watch_after_writes_that_are_lost_sees_the_next_masters_changes(string after, bool runs)
+    {
+        StartWithPatientRouter(new());
+        var (client, master) = (Connect(Router), Master);
+        Assert.Equal("OK", Send(client, "SET probe 1"));
+        World.Fabric.Add([.. Replicas.SelectMany(replica => Cut(replica, master))]);
+        Connect(master).Call(["SET", "lost", new string('x', 10_000)], PatienceMs, _ => { });
+        World.Run(20);
+        Assert.Equal("OK", Send(client, "WATCH w"));
+        Kill(master);
+        Assert.Equal("OK", Send(Connect(Router), after));
+        Send(Connect(Router), $"SET filler {new string('x', 20_000)}");
+        AssertRuns(client, runs);
+    }
+
+    [Fact]
+    public void A_watch_ends_with_an_accepted_loss()
+    {
+        StartWithPatientRouter(new());
+        var (client, master, replicas) = (Connect(Router), Master, Replicas);
+        var cut = Cut(master, replicas[0]);
+        World.Fabric.Add(cut);
+        Assert.Equal("OK OK 1", Send(client, "SET w 1 | WATCH w | GET w"));
+        Kill(master, replicas[1]);
+        World.Run(5_000);
+        AwaitReply("OK", Sentinel, "SENTINEL", "ACCEPT-DATA-LOSS", "mymaster");
+        master.Wipe();
+        replicas[1].Wipe();
+        World.Fabric.Remove(cut);
+        Restart(master, replicas[1]);
+        AwaitReply("OK", Router, "SET", "marker", "1");
+        Assert.Equal("0", Ask(client, "EXISTS", "w"));
+        AssertRuns(client, runs: false);
+    }
+
+    [Theory]
+    [InlineData(true, "PING", true)]
+    [InlineData(false, "PING", true)]
+    [InlineData(true, "SET {a}w 1", false)]
+    [InlineData(false, "SET {a}w 1", false)]
+    [InlineData(true, "SET {b}w 1", false)]
+    public void A_watch_across_shards_outlasts_a_master_that_dies_during_EXEC(bool coordinatorDies, string meanwhile, bool runs)
+    {
+        StartWithPatientRouter(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2 });
+        var (client, dying) = (Connect(Router), coordinatorDies ? Node(1) : Node(4));
+        Assert.Equal("OK", Send(client, "WATCH {b}w {a}w"));
+        Send(Connect(Router), meanwhile);
+        Assert.Equal("OK QUEUED", Send(client, "MULTI | INCR {b}n"));
+        Pause(dying);
+        Assert.Equal(runs, Send(client, "EXEC", () => Kill(dying)) == "1");
+        Assert.Equal(runs ? "1" : "0", Ask(client, "EXISTS", "{b}n"));
+    }
+
+    private void AssertRuns(SimulatedRespClient client, bool runs)
+    {
+        Assert.Equal(runs ? "OK QUEUED 1" : "OK QUEUED ", Send(client, Increment));
+        Assert.Equal(runs ? "1" : "0", Ask(client, "EXISTS", "{b}n"));
+    }
+}
