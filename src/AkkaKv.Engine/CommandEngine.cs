@@ -97,6 +97,7 @@ public sealed class CommandEngine : IDisposable
         _lookAhead = new RequestPrefetcher(this);
         KeyChanges.Register(Slots.Imports);
         KeyChanges.Register(Tracking);
+        KeyChanges.Register(CrossShard.ChangeTimes);
     }
 
     /// <summary>The commands under their Redis names. <see cref="ServerSettings.Commands"/> has the names after rename-command.</summary>

@@ -69,6 +69,9 @@ public sealed class RouterLoop
 
     internal long NowMs { get; private set; }
 
+    /// <summary>The time now, whereas <see cref="NowNanoseconds"/> may be from before an input has arrived.</summary>
+    internal long ReadClock() => _clock.Nanoseconds;
+
     /// <summary>Reads the clock before the router loop handles an event.</summary>
     public void Begin()
     {

@@ -37,6 +37,7 @@ public sealed class CrossShardTransactions
         Coordinator = new RoundCoordinator(engine, this);
         Pops = new PopWaiters(engine, this);
         Fence = new BackupFence(engine, this);
+        ChangeTimes = new KeyChangeTimes(engine);
         _collector = new PartCollector(engine, this);
     }
 
@@ -77,6 +78,8 @@ public sealed class CrossShardTransactions
     internal PopWaiters Pops { get; }
 
     internal BackupFence Fence { get; }
+
+    internal KeyChangeTimes ChangeTimes { get; }
 
     internal CrossShardStatistics Statistics { get; } = new();
 
@@ -156,6 +159,8 @@ public sealed class CrossShardTransactions
 
     internal void Cron()
     {
+        ChangeTimes.Cron();
+
         // Waiters must notice when a lock has become stuck.
         Locks.IsWakeDue |= Locks.HasWaiters;
         if (Participant.HasReadLocks || Records.Parts.Count > 0 || Records.Decided.Count > 0)

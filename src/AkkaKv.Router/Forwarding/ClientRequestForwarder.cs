@@ -49,6 +49,7 @@ internal sealed class ClientRequestForwarder
         FanOut = new ShardRequestFanOut(client);
         _planner = new RequestPlanner(client, Transactions);
         _sender = new RequestSender(client);
+        Reads = new UnlockedReads(client, _sender);
     }
 
     public ClientTransactionState Transactions { get; }
@@ -58,6 +59,8 @@ internal sealed class ClientRequestForwarder
     public ClientStateSync Sync { get; }
 
     public ShardRequestFanOut FanOut { get; }
+
+    public UnlockedReads Reads { get; }
 
     /// <summary>
     /// Whether one of the client's requests was refused by a master or lost. If so, the router forwards no more of that client's requests until
@@ -125,6 +128,7 @@ internal sealed class ClientRequestForwarder
         }
 
         NeedsRecovery = false;
+        Reads.Withdraw();
         if (new RequestRetryHandler(_client).Run())
         {
             _pausedUntilMs = _loop.NowMs + RetryPauseMs;
@@ -207,6 +211,16 @@ internal sealed class ClientRequestForwarder
             request.Details.MaySpanShards = _loop.Shards.MaySpanShards(slots[0], slots);
         }
 
+        if (Reads.MustWait(request))
+        {
+            return false;
+        }
+
+        if (request.Details is { MayReadUnlocked: true } && Reads.TrySend(request) is { } isRead)
+        {
+            return isRead;
+        }
+
         var runsAlone = RunsAlone(request);
         if (runsAlone && Routes.InFlight > 0)
         {
@@ -223,6 +237,11 @@ internal sealed class ClientRequestForwarder
         if (isSent && request.State == RequestState.Sent && (runsAlone || IsBarrier(request) || MayRaceSlotMove(request)))
         {
             _barrier = request;
+        }
+
+        if (isSent)
+        {
+            Reads.OnSent(request);
         }
 
         _hasSentKeys |= isSent && request is { Slot: not RoutedRequest.NoSlot, Command: { MayWrite: true, Action: not RouterAction.Publish } };

@@ -141,6 +141,7 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactionState
         else if (transactions.Open is not null || !PrefersParts(request) || !MaySplit(request))
         {
             var slots = request.EnsureDetails().Slots = client.Loop.Requests.SlotsOf(request);
+            request.Details!.MayReadUnlocked = request.Command is { Rule.To: RoutingTarget.SplitKeys, MayWrite: false } && transactions.Open is null;
 
             // The client has a connection to its home shard already, and any of its shards can coordinate such a command.
             if (request is { Command.Rule.To: RoutingTarget.SplitKeys } && transactions.Open is null
@@ -153,11 +154,9 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactionState
         return true;
     }
 
-    /// <summary>
-    /// A request that can be split does not wait for the feature level. A shard tracks only the keys that were read on the client's own connection to it.
-    /// </summary>
+    /// <summary>A request that can be split does not wait for the feature level.</summary>
     private bool PrefersParts(RoutedRequest request) => client.Loop.Limits.SplitsMultiKey || !client.Loop.Common.HasCatalog
-        || request.Bytes.Length > AtomicBytesMax || (client.State.IsTracking && !request.Command.MayWrite);
+        || request.Bytes.Length > AtomicBytesMax;
 
     private bool MaySplit(RoutedRequest request) =>
         request.Command.Rule.To == RoutingTarget.SplitKeys

@@ -87,6 +87,10 @@ internal sealed class ShardRequestFanOut(RoutedClient client)
         {
             rounds.OnAnswered(details.Parts);
         }
+        else if (details.MayReadUnlocked)
+        {
+            client.Forwarder.Reads.OnAnswered(request);
+        }
         else
         {
             Merge(request);

@@ -147,6 +147,12 @@ internal sealed class RarelyUsedRequestFields
     /// <summary>Whether such a request may need other shards too, by the slot map with which it is being sent.</summary>
     public bool MaySpanShards { get; set; }
 
+    /// <summary>Whether such a request has yet to fail as one of the <see cref="UnlockedReads"/>.</summary>
+    public bool MayReadUnlocked { get; set; }
+
+    /// <summary>When it was sent as one, or earlier.</summary>
+    public long UnlockedSinceNanoseconds { get; set; }
+
     /// <summary>For a fan-out request: its part for each shard.</summary>
     public List<RoutedRequest>? Parts { get; set; }
 

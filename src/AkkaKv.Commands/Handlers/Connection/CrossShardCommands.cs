@@ -21,6 +21,12 @@ internal sealed class CrossShardCommands(CrossShardTransactions transactions)
             return true;
         }
 
+        if (context.Args.Count > FirstArgument && context.IsWord(2, "UNCHANGED"u8))
+        {
+            ReplyWithUnchangedTime(context);
+            return true;
+        }
+
         if (context.Args.Count != FirstArgument + 1 || !context.Session.IsShardPeer || !context.MayWait)
         {
             return false;
@@ -48,6 +54,18 @@ internal sealed class CrossShardCommands(CrossShardTransactions transactions)
 
         (transaction.OtherWatches ??= []).Add((Encoding.UTF8.GetString(context.Args[FirstArgument]), link));
         context.Reply.Ok();
+    }
+
+    /// <summary>CLIENT ROUTED UNCHANGED key…: replies with a time in nanoseconds for which none of the keys has changed.</summary>
+    private void ReplyWithUnchangedTime(CommandContext context)
+    {
+        (long now, long changedAt) = (transactions.ChangeTimes.Begin(), long.MinValue);
+        for (int i = FirstArgument; i < context.Args.Count; i++)
+        {
+            changedAt = Math.Max(changedAt, transactions.ChangeTimes.LastChangeOf(context.Database, context.Args[i]));
+        }
+
+        context.Reply.Integer(now - changedAt);
     }
 
     private bool TryAnswerCoordinator(CommandContext context, ReadOnlySpan<byte> payload)
