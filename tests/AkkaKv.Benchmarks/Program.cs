@@ -76,6 +76,7 @@ try
         ["router", .. var rest] => RouterOverheadBenchmark.Execute(RouterBenchmarkOptions.Parse(rest)),
         ["slots", .. var rest] => SlotMoveBenchmark.Execute(SlotMoveBenchmarkOptions.Parse(rest)),
         ["shards", .. var rest] => ShardingOverheadBenchmark.Execute(ShardingBenchmarkOptions.Parse(rest)),
+        ["transactions", .. var rest] => new CrossShardCostBenchmark(ShardingBenchmarkOptions.Parse(rest)).Execute(),
         ["fleet", .. var rest] => ManyShardsBenchmark.Execute(ShardingBenchmarkOptions.Parse(rest)),
         ["backup", .. var rest] => BackupBenchmarkOptions.Parse(rest).Execute(),
         ["conditions", .. var rest] => ConditionBenchmarkOptions.Parse(rest).Execute(),

@@ -7,12 +7,12 @@ internal sealed record ShardingBenchmarkOptions(string AkkaKvProgram, int Shards
 {
     public const string Usage =
         """
-        shards, fleet [--akkakv PATH] [--shards N] [--nodes N] [--rounds N] [--seconds N] [--keys N] [--base-port PORT] [--quick]
+        shards, fleet, transactions [--akkakv PATH] [--shards N] [--nodes N] [--rounds N] [--seconds N] [--keys N] [--base-port PORT] [--quick]
           --akkakv PATH      the akkakv program; by default the one that src/AkkaKv.Server was built to
           --shards N         shards (3)
           --nodes N          data nodes of each (1); with more than one, fleet kills masters
           --rounds N         rounds of which the median is shown (7)
-          --seconds N        fleet: how long a round lasts (10)
+          --seconds N        fleet: how long a round lasts; transactions: all rounds of a load (10)
           --keys N           shards: keys of each shard; requests scale with it, and with fewer only the router is measured (1000000)
           --base-port PORT   first port of the topologies (7400)
           --quick            one round

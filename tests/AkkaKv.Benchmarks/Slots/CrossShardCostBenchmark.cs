@@ -1,0 +1,95 @@
+using System.Diagnostics;
+using AkkaKv.Benchmarks.Conditions;
+using AkkaKv.Benchmarks.Load;
+using AkkaKv.Benchmarks.SideBySide;
+
+namespace AkkaKv.Benchmarks.Slots;
+
+/// <summary>Measures what atomicity across shards costs. Each request takes turns with a control, so that the machine's changes of speed affect both.</summary>
+internal sealed class CrossShardCostBenchmark(ShardingBenchmarkOptions options)
+{
+    private const int Clients = 50;
+    private const int Keys = 10_000;
+    private const int ManyShardsFactor = 4;
+
+    // Up to twelve shards, the tags b and f are on one shard, and a is on another.
+    private const string Transaction = "MULTI;INCR {b}n#;INCR {a}n#;EXEC", LocalTransaction = "MULTI;INCR {b}n#;INCR {f}n#;EXEC";
+    private const string Write = "MSET {b}# xxx {a}# xxx", LocalWrite = "MSET {b}# xxx {f}# xxx";
+    private const string Read = "MGET {b}# {a}#";
+
+    /// <summary>The warm-up of a load, which the runtime needs to compile its code, is as long as all its turns.</summary>
+    private TimeSpan Turn => options.RoundTime / options.Rounds;
+
+    public int Execute()
+    {
+        if (!LoadGenerator.CanRun())
+        {
+            return 0;
+        }
+
+        Console.WriteLine($"{Clients} clients, {options.Shards} shards of three nodes. Processor time of the router and all data nodes for a request, less their "
+            + $"time at rest. Medians of {options.Rounds} turns; in brackets {MedianWithConfidenceInterval.Bounds(options.Rounds)}.");
+        MarkdownTable.Header("", "control", "µs", "control, µs", "ratio", "thousand/s", "control, thousand/s");
+        using var atomic = Start(options.Shards, options.BasePort);
+        var otherPort = options.BasePort + ((options.Shards + 1) * LocalClusterProcesses.ShardOffset);
+        Compare("`MULTI`, two `INCR`, `EXEC`", "on one shard", new(atomic, Transaction), new(atomic, LocalTransaction));
+        Compare("`MSET` of two keys", "on one shard", new(atomic, Write), new(atomic, LocalWrite));
+        using (var split = Start(options.Shards, otherPort, "--set", "akkakv.router.split-multi-key=on"))
+        {
+            Compare("`MSET` of two keys", "split", new(atomic, Write), new(split, Write));
+            Compare("`MGET` of two keys", "split", new(atomic, Read), new(split, Read));
+            Compare("the same, -P 16", "split", new(atomic, Read, Pipeline: 16), new(split, Read, Pipeline: 16));
+        }
+
+        using var many = Start(ManyShardsFactor * options.Shards, otherPort);
+        Compare($"the transaction among {ManyShardsFactor * options.Shards} shards", $"among {options.Shards}", new(many, Transaction), new(atomic, Transaction));
+        return 0;
+    }
+
+    private static TimeSpan ProcessorTime(LocalClusterProcesses cluster) =>
+        cluster.ProcessorTime("router") + cluster.ProcessorTime("master") + cluster.ProcessorTime("replica");
+
+    private LocalClusterProcesses Start(int shards, int port, params string[] settings)
+    {
+        var cluster = new LocalClusterProcesses(options.AkkaKvProgram, port, ["--shards", $"{shards}", .. settings]);
+        Polling.UntilAccepted(cluster.RouterPort, "MSETNX {b}ready 1 {a}ready 1");
+        LoadGenerator.Fill(cluster.RouterPort, "SET {b}# xxx;SET {a}# xxx", Keys);
+        return cluster;
+    }
+
+    private void Compare(string name, string controlName, RoutedLoad measured, RoutedLoad control)
+    {
+        using LoadGenerator ours = new(measured.Cluster.RouterPort, Clients), theirs = new(control.Cluster.RouterPort, Clients);
+        ours.Run(measured.Batch, options.RoundTime);
+        theirs.Run(control.Batch, options.RoundTime);
+        var (rest, controlRest) = (LoadAtRest(measured.Cluster), LoadAtRest(control.Cluster));
+        var turns = Enumerable.Range(0, options.Rounds).Select(_ => (Ours: Take(ours, measured, rest), Control: Take(theirs, control, controlRest))).ToList();
+        MarkdownTable.Row(name, controlName, Median(turns.Select(turn => turn.Ours.Microseconds)), Median(turns.Select(turn => turn.Control.Microseconds)),
+            $"{MedianWithConfidenceInterval.Of(turns.Select(turn => turn.Ours.Microseconds / turn.Control.Microseconds))}",
+            Median(turns.Select(turn => turn.Ours.Rate / 1000)), Median(turns.Select(turn => turn.Control.Rate / 1000)));
+
+        static string Median(IEnumerable<double> values) => MarkdownTable.Number(MedianWithConfidenceInterval.Of(values).Median);
+    }
+
+    /// <summary>The processors that a cluster keeps busy without clients.</summary>
+    private double LoadAtRest(LocalClusterProcesses cluster)
+    {
+        Thread.Sleep(Turn);
+        var (before, began) = (ProcessorTime(cluster), Stopwatch.GetTimestamp());
+        Thread.Sleep(Turn);
+        return (ProcessorTime(cluster) - before) / Stopwatch.GetElapsedTime(began);
+    }
+
+    private (double Rate, double Microseconds) Take(LoadGenerator generator, RoutedLoad load, double atRest)
+    {
+        var (before, began) = (ProcessorTime(load.Cluster), Stopwatch.GetTimestamp());
+        var result = generator.Run(load.Batch, Turn);
+        var used = ProcessorTime(load.Cluster) - before - (Stopwatch.GetElapsedTime(began) * atRest);
+        return (result.Rate, used.TotalMicroseconds / result.Requests);
+    }
+
+    private sealed record RoutedLoad(LocalClusterProcesses Cluster, string Request, int Pipeline = 1)
+    {
+        public RequestBatch Batch { get; } = new(Request, Pipeline, Keys);
+    }
+}
