@@ -25,6 +25,9 @@ internal sealed class SlotTransferAttempt
     private const long ThrottleMs = 5;
     private const long CommitPollMs = 1;
 
+    /// <summary>How long a handover waits for the clients that watch keys of its slots.</summary>
+    private const long WatchWaitMaxMs = 200;
+
     private readonly SlotMoveServices _host;
     private readonly SlotMove _move;
     private readonly SlotExportStateMachine _state;
@@ -34,6 +37,7 @@ internal sealed class SlotTransferAttempt
     private MoveTargetInfo _target = new(RoomBytes: null, HasQuorum: false);
     private SlotMoveMemoryEstimator? _size;
     private long _catchUpSince;
+    private long? _caughtUpAt;
     private long _resultsOffset;
     private bool _isStartRefused;
     private bool _isClosed;
@@ -121,6 +125,7 @@ internal sealed class SlotTransferAttempt
         }
 
         _feed.Close();
+        _host.Engine.Slots.DelayWatches(false, _host.NowMs);
     }
 
     private void SendStart()
@@ -257,10 +262,18 @@ internal sealed class SlotTransferAttempt
 
         // While writes are forwarded to the target shard, the slot move counts as making progress only if the backlog of writes is shrinking.
         _state.Progress.Reached((int)Following, -_feed.Backlog, Now);
-        _host.Cluster.IsDraining = Now >= _history.HandOverFrom && (_host.Cluster.IsDraining || _feed.IsNearlyCaughtUp);
+        _caughtUpAt = Now < _history.HandOverFrom ? null : _caughtUpAt ?? (_feed.IsNearlyCaughtUp ? Now : null);
+        var awaitsWatches = Now - _caughtUpAt < WatchWaitMaxMs && _host.Engine.Slots.IsWatched(_move);
+        _host.Engine.Slots.DelayWatches(Now - _caughtUpAt < HoldMaxMs, _host.NowMs);
+        _host.Cluster.IsDraining = _caughtUpAt is not null && !awaitsWatches;
         if (Now < _history.HandOverFrom)
         {
             _catchUpSince = Now;
+        }
+        else if (awaitsWatches)
+        {
+            // The target could not tell whether a watched key has changed, so the handover would abort these transactions.
+            _pacer.TickAfter(CommitPollMs);
         }
         else if (_feed.IsNearlyCaughtUp && _host.Engine.CrossShard.Uses(_move))
         {

@@ -150,6 +150,24 @@ public sealed class SlotOwnership
         }
     }
 
+    /// <summary>Whether a router's client watches a key of a move's slots.</summary>
+    public bool IsWatched(SlotMove move) => _engine.WatchedKeys.AnyOfRouters(key => move.Has(KeySlot.Of(key)));
+
+    /// <summary>Starts or stops delaying the first WATCH of routers' clients for the slots that this master is moving.</summary>
+    public void DelayWatches(bool delays, long nowMs)
+    {
+        if (_engine.Cluster is not { } cluster || cluster.DelaysWatches == delays)
+        {
+            return;
+        }
+
+        cluster.DelaysWatches = delays;
+        if (!delays)
+        {
+            OnOwnershipDecided(nowMs);
+        }
+    }
+
     /// <summary>Sets this master's outgoing slot move, or clears it with null.</summary>
     public void SetOwnMove(SlotMove? move, long nowMs)
     {

@@ -49,6 +49,10 @@ public sealed class WatchedKeys
     /// <summary>How many different keys are watched.</summary>
     internal int KeyCount => _byDatabase.Sum(keys => keys.Count);
 
+    /// <summary>Whether a router's client watches such a key, at a shard that hides failovers, and could still run its transaction.</summary>
+    internal bool AnyOfRouters(Func<byte[], bool> matches) => _byDatabase.Any(keys => keys.Any(
+        watchers => matches(watchers.Key) && watchers.Value.Exists(watched => watched.Session is { Link: not null, Watched.IsDirty: false })));
+
     internal void Watch(ClientSession session, Database database, ReadOnlySpan<byte> key, long nowMs)
     {
         foreach (WatchedKey watched in session.Watched.Keys)

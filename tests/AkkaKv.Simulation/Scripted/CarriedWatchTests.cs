@@ -127,6 +127,43 @@ public sealed class CarriedWatchTests(ITestOutputHelper output) : ExactlyOnceTes
         Assert.Equal(runs ? "1" : "0", Ask(client, "EXISTS", "{b}n"));
     }
 
+    /// <summary>Each client begins its next transaction at once, so one of them always watches a key of the moving slot.</summary>
+    [Fact]
+    public void A_slot_move_aborts_no_short_transaction()
+    {
+        StartWithPatientRouter(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2 });
+        var (done, aborted) = (0, 0);
+        foreach (var tag in (string[])["a", "a", "b"])
+        {
+            Repeat(Connect(Router), "WATCH {a}w | GET {a}w", $"MULTI | INCR {{{tag}}}n | EXEC");
+            World.Run(7);
+        }
+
+        Assert.Equal("OK", Ask(Node(4), "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "15495", "15495", "NODE", Ask(Node(1), "CLUSTER", "MYID")));
+        AwaitReply("0", Node(1), "EXISTS", "{a}w");
+        var before = done;
+        Await("more transactions", () => done > before + 20);
+        Assert.Equal(0, aborted);
+
+        void Repeat(SimulatedRespClient client, string watch, string transaction) => client.Send(Parse(watch), PatienceMs, (_, _) =>
+            World.Queue.After(20_000, () => client.Send(Parse(transaction), PatienceMs, (replies, _) =>
+            {
+                (done, aborted) = (done + 1, aborted + (replies[^1] is { Items.Count: 1 } ? 0 : 1));
+                Repeat(client, watch, transaction);
+            })));
+    }
+
+    [Fact]
+    public void A_slot_move_ends_a_long_watch()
+    {
+        StartWithPatientRouter(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2 });
+        var client = Connect(Router);
+        Assert.Equal("OK", Send(client, "WATCH {a}w"));
+        Assert.Equal("OK", Ask(Node(4), "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "15495", "15495", "NODE", Ask(Node(1), "CLUSTER", "MYID")));
+        AwaitReply("OK", Node(1), "SET", "{a}w", "1");
+        AssertRuns(client, runs: false);
+    }
+
     private void AssertRuns(SimulatedRespClient client, bool runs)
     {
         Assert.Equal(runs ? "OK QUEUED 1" : "OK QUEUED ", Send(client, Increment));

@@ -1,6 +1,8 @@
 using AkkaKv.Definitions;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Protocol;
+using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Handlers.Transactions;
 
@@ -64,6 +66,13 @@ internal sealed class TransactionCommands(WatchedKeys watchedKeys)
         if (context.Session.Transaction is not null)
         {
             context.Reply.Error("ERR WATCH inside MULTI is not allowed"u8);
+            return;
+        }
+
+        if (context is { Session: { Link: not null, Watched.Count: 0 }, MayWait: true, Cluster: { DelaysWatches: true, OwnMove: { } move } }
+            && context.Args.ToList().Skip(1).Any(key => move.Has(KeySlot.Of(key))))
+        {
+            context.Block(new BlockedBySlotMove(new OwnedRequestArguments(context.Args)) { DeadlineMs = long.MaxValue });
             return;
         }
 
