@@ -46,6 +46,9 @@ public sealed class WatchedKeys
         }
     }
 
+    /// <summary>How often a script has turned replication off. The stream does not show what it has changed then.</summary>
+    internal long UnreplicatedRuns { get; set; }
+
     /// <summary>How many different keys are watched.</summary>
     internal int KeyCount => _byDatabase.Sum(keys => keys.Count);
 

@@ -173,7 +173,11 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
     public void SetRespVersion(int version) => Session.Reply.RespVersion = version;
 
     /// <inheritdoc/>
-    public void SetReplication(int flags) => _engine.Propagation.IsSuspended = (flags & ReplicateToReplicas) == 0;
+    public void SetReplication(int flags)
+    {
+        _engine.Propagation.IsSuspended = (flags & ReplicateToReplicas) == 0;
+        _engine.WatchedKeys.UnreplicatedRuns += _engine.Propagation.IsSuspended ? 1 : 0;
+    }
 
     /// <inheritdoc/>
     public bool? MayRun(in RequestArguments request)

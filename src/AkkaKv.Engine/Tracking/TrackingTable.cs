@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Sessions;
@@ -24,6 +25,9 @@ public sealed class TrackingTable : IKeyObserver
     private readonly CommandEngine _engine;
     private readonly SessionRegistry _sessions;
     private readonly Dictionary<byte[], HashSet<long>> _readers = new(ByteKeyComparer.Instance);
+
+    /// <summary>The connections that redirect their invalidations, by the receiver's id.</summary>
+    private readonly Dictionary<long, HashSet<ClientSession>> _redirecting = [];
     private readonly BroadcastPrefixes _broadcasts = new();
     private readonly List<(ClientSession Reader, byte[]? Key)> _deferredInvalidations = [];
     private readonly List<byte[]> _keysToEvict = new(DropsPerRound);
@@ -62,6 +66,7 @@ public sealed class TrackingTable : IKeyObserver
         {
             // Prefixes accumulate until tracking is turned off. The empty prefix, implied when no PREFIX is given, may be repeated.
             tracking.Prefixes.InsertRange(0, old.Prefixes.Where(prefix => !tracking.Prefixes.Contains(prefix, ByteKeyComparer.Instance)));
+            EndRedirection(session, old);
         }
         else
         {
@@ -70,6 +75,11 @@ public sealed class TrackingTable : IKeyObserver
         }
 
         session.Tracking = tracking;
+        if (tracking.RedirectTo != 0)
+        {
+            (CollectionsMarshal.GetValueRefOrAddDefault(_redirecting, tracking.RedirectTo, out _) ??= []).Add(session);
+        }
+
         tracking.PrefixBytes = tracking.Prefixes.Sum(static prefix => SessionMemoryEstimator.OfPrefix(prefix.Length));
         foreach (byte[] prefix in tracking.Prefixes)
         {
@@ -90,9 +100,30 @@ public sealed class TrackingTable : IKeyObserver
             _broadcasts.Remove(session, prefix);
         }
 
+        EndRedirection(session, tracking);
         session.Tracking = null;
         ClientCount--;
         _engine.KeyChanges.Refresh();
+    }
+
+    /// <summary>
+    /// Invalidates all keys for each redirection from or to a router's client that has just reconnected. Returns false if its receiver is not connected.
+    /// </summary>
+    internal bool TryInvalidateRedirected(ClientSession session)
+    {
+        long receiver = session.Tracking?.RedirectTo ?? 0;
+        if (receiver != 0 && _sessions.Find(receiver) is null or { IsClosing: true })
+        {
+            return false;
+        }
+
+        foreach (ClientSession tracker in (_redirecting.GetValueOrDefault(session.Id) ?? []).Union(receiver == 0 ? [] : [session]))
+        {
+            tracker.Tracking!.IsRedirectBroken = false;
+            SendInvalidation(tracker, null);
+        }
+
+        return true;
     }
 
     /// <summary>Tracks the request's keys, which the connection has read and may cache.</summary>
@@ -103,6 +134,14 @@ public sealed class TrackingTable : IKeyObserver
         foreach ((int position, _) in _keys)
         {
             Remember(session, request[position]);
+        }
+    }
+
+    private void EndRedirection(ClientSession session, SessionKeyTrackingState tracking)
+    {
+        if (_redirecting.TryGetValue(tracking.RedirectTo, out HashSet<ClientSession>? trackers) && trackers.Remove(session) && trackers.Count == 0)
+        {
+            _redirecting.Remove(tracking.RedirectTo);
         }
     }
 

@@ -33,12 +33,12 @@ internal sealed class ClientFailoverNotifier(RoutedClient client)
     }
 
     /// <summary>
-    /// Does the same for a client whose invalidations go to another client, through the master on its new connection. That other client may be at another
-    /// router, and may reach the master later.
+    /// Does the same for invalidations that are redirected from or to the client, through the master on its new connection. Only that knows both ends. The
+    /// receiver may be at another router, and may reach the master later.
     /// </summary>
     public void FlushRedirectedCache(DedicatedConnection connection)
     {
-        if (client.State.RedirectsTracking)
+        if (client.State.RedirectsTracking || (client.State is { KnowsId: true, IsResp3: true } && connection.Link is not null))
         {
             AskForInvalidation(connection, untilMs: client.Loop.NowMs + RedirectionWaitMaxMs);
         }

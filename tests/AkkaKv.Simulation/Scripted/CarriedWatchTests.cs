@@ -14,6 +14,7 @@ public sealed class CarriedWatchTests(ITestOutputHelper output) : ExactlyOnceTes
     [InlineData("SET w 2 | SET w 1", "PING", false)]
     [InlineData("PING", "SET w 2 | SET w 1", false)]
     [InlineData("SET missing 1 | DEL missing", "PING", false)]
+    [InlineData("COPY w copy", "PING", true)]
     [InlineData("FLUSHALL", "PING", false)]
     [InlineData("PING", "SWAPDB 0 1", false)]
     [InlineData("EVAL return(redis.call('APPEND','w','')) 0", "PING", false)]
@@ -34,12 +35,14 @@ public sealed class CarriedWatchTests(ITestOutputHelper output) : ExactlyOnceTes
     [Theory]
     [InlineData("PING", true)]
     [InlineData("SET first 1", false)]
+    [InlineData("PFCOUNT first", false)]
+    [InlineData("EVAL redis.set_repl(0);redis.call('DEL','first') 0", false)]
     [InlineData("SET second 1", false)]
     public void A_watch_over_a_broken_link_takes_further_keys(string meanwhile, bool runs)
     {
         StartWithPatientRouter(new());
         var client = Connect(Router);
-        Assert.Equal("OK OK OK", Send(client, "SELECT 3 | WATCH first | SELECT 0"));
+        Assert.Equal("OK 1 OK OK", Send(client, "SELECT 3 | PFADD first x | WATCH first | SELECT 0"));
         BreakLinks(Master);
         Assert.Equal("OK OK OK", Send(client, "SELECT 3 | WATCH second | SELECT 0"));
         Send(Connect(Router), $"SELECT 3 | {meanwhile}");

@@ -183,13 +183,16 @@ public sealed class LostRequestKindTests(ITestOutputHelper output) : ExactlyOnce
     }
 
     [Theory]
-    [InlineData("2", true)]
-    [InlineData("3", true)]
-    [InlineData("2", false)]
-    [InlineData("3", false)]
-    public void The_receiver_of_redirected_invalidations_is_told_to_drop_its_cache(string protocol, bool masterDies)
+    [InlineData("2", "master")]
+    [InlineData("3", "master")]
+    [InlineData("2", "tracker's link")]
+    [InlineData("3", "tracker's link")]
+    [InlineData("2", "receiver's link")]
+    [InlineData("3", "receiver's link")]
+    public void The_receiver_of_redirected_invalidations_is_told_to_drop_its_cache(string protocol, string lost)
     {
         StartWithPatientRouter(new());
+        var earlier = LinksOf(Master);
         var (receiver, told) = (Connect(Router), new List<RespValue>());
         Ask(receiver, "HELLO", protocol);
         var id = Ask(receiver, "CLIENT", "ID");
@@ -198,12 +201,12 @@ public sealed class LostRequestKindTests(ITestOutputHelper output) : ExactlyOnce
         var others = LinksOf(Master);
         var client = Connect(Router);
         Send(client, $"CLIENT TRACKING ON REDIRECT {id} | GET n");
-        if (masterDies)
+        if (lost == "master")
         {
             Kill(Master);
         }
 
-        foreach (var end in masterDies ? [] : LinksOf(Master).Except(others))
+        foreach (var end in lost == "master" ? [] : lost == "tracker's link" ? LinksOf(Master).Except(others) : others.Except(earlier))
         {
             end.Reset();
             end.Peer.Reset();

@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Text;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Execution;
@@ -19,8 +21,10 @@ internal sealed class RouterWatchCommands(IReplicationControl replication, Watch
     /// <summary>Bounds the time of a search, whatever the size of the backlog.</summary>
     private const int SearchedBytesMax = 4 * 1024 * 1024;
 
+    private string PositionPrefix => string.Create(CultureInfo.InvariantCulture, $"{watchedKeys.UnreplicatedRuns}:");
+
     /// <summary>CLIENT ROUTED POSITION: replies with the end of the replication stream, for a later REWATCH.</summary>
-    public void Position(CommandContext context) => context.Reply.Bulk(replication.Position);
+    public void Position(CommandContext context) => context.Reply.Bulk(PositionPrefix + replication.Position);
 
     /// <summary>CLIENT ROUTED REWATCH position [database key]…: watches keys as if WATCH had run at that position.</summary>
     public void Rewatch(CommandContext context)
@@ -41,12 +45,13 @@ internal sealed class RouterWatchCommands(IReplicationControl replication, Watch
             keys.Add(context.Args[i + 1].ToArray());
         }
 
-        context.Session.Watched.IsDirty |= hasExpired || replication.IsReplica
-            || replication.CopyStreamSince(context.Args[FirstArgument], SearchedBytesMax) is not { } stream || MayChange(stream, keys);
+        ReadOnlySpan<byte> position = context.Args[FirstArgument], prefix = Encoding.ASCII.GetBytes(PositionPrefix);
+        context.Session.Watched.IsDirty |= hasExpired || replication.IsReplica || !position.StartsWith(prefix)
+            || replication.CopyStreamSince(position[prefix.Length..], SearchedBytesMax) is not { } stream || MayChange(stream, keys);
         context.Reply.Ok();
     }
 
-    /// <summary>Whether a command names one of the keys, in any database, or writes without naming keys, as FLUSHALL does.</summary>
+    /// <summary>Whether a command may write one of the keys, in any database, or writes without naming keys, as FLUSHALL does.</summary>
     private static bool MayChange(byte[] stream, HashSet<byte[]> keys)
     {
         var (commands, found, watched) = (new RequestBatch(), new List<(int Position, KeySpec Spec)>(), keys.GetAlternateLookup<ReadOnlySpan<byte>>());
@@ -65,14 +70,14 @@ internal sealed class RouterWatchCommands(IReplicationControl replication, Watch
                 return true;
             }
 
-            if (row.Has(CommandFlags.Write) && (!CommandKeyExtractor.TryFind(row, command, found) || found.Count == 0))
+            if ((!CommandKeyExtractor.TryFind(row, command, found) || found.Count == 0) && row.Has(CommandFlags.Write))
             {
                 return true;
             }
 
-            foreach ((int position, _) in found)
+            foreach ((int position, KeySpec spec) in found)
             {
-                if (watched.Contains(command[position]))
+                if (watched.Contains(command[position]) && !spec.Flags.StartsWith("RO", StringComparison.Ordinal))
                 {
                     return true;
                 }

@@ -24,7 +24,7 @@ namespace AkkaKv.Commands.Handlers.Connection;
 internal sealed class TrustedRouterCommands(
     IServerControl server, IReplicationControl replication, SessionRegistry sessions, ScriptEngine scripts, AccessControl access, SessionAccessControl logins,
     RouterReconnectHistory routers, QuorumAccessState quorum, CatalogRequests catalog, CommandHandlerTable handlers, RouterResultCommands results,
-    RouterWatchCommands watches)
+    RouterWatchCommands watches, TrackingTable tracking)
 {
     private const int FirstArgument = 3;
 
@@ -84,7 +84,7 @@ internal sealed class TrustedRouterCommands(
         }
         else if (count == 0 && context.IsWord(2, "INVALIDATE"u8))
         {
-            Invalidate(context);
+            context.Reply.Integer(tracking.TryInvalidateRedirected(context.Session) ? 1 : 0);
         }
         else if (count == 0 && context.IsWord(2, "POSITION"u8))
         {
@@ -248,20 +248,6 @@ internal sealed class TrustedRouterCommands(
         }
 
         context.Reply.Ok();
-    }
-
-    /// <summary>CLIENT ROUTED INVALIDATE: tells the receiver of the client's invalidations to drop all keys. Replies 0 if it is not connected.</summary>
-    private void Invalidate(CommandContext context)
-    {
-        SessionKeyTrackingState? tracking = context.Session.Tracking;
-        bool isMissing = tracking is { RedirectTo: not 0 } && sessions.Find(tracking.RedirectTo) is null or { IsClosing: true };
-        if (!isMissing && tracking is not null)
-        {
-            tracking.IsRedirectBroken = false;
-            InvalidationMessageSender.Send(sessions, context.Session, keys: null);
-        }
-
-        context.Reply.Integer(isMissing ? 0 : 1);
     }
 
     /// <summary>
