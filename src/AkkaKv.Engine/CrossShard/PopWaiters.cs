@@ -1,21 +1,17 @@
-using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Sessions;
-using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
 using AkkaKv.Slots;
+using Google.Protobuf;
 
 namespace AkkaKv.Engine.CrossShard;
 
 /// <summary>
-/// The blocking pops across shards that have found no element. The master of each key reports when it has one, without consuming it. That wakes one waiter,
-/// whose next round looks at all its keys in order.
+/// The blocking pops and stream reads across shards that have found no element. The master of each key reports when it has one, without consuming it. That
+/// wakes one waiter, or all those of an XREAD. A waiter's next round looks at all its keys in order.
 /// </summary>
 internal sealed class PopWaiters(CommandEngine engine, CrossShardTransactions parts)
 {
-    /// <summary>A question is repeated after this long, which ends it if its waiters are gone.</summary>
-    private const long QuestionMaxMs = 1_000;
-
     /// <summary>Each question needs a connection. The waiters for further keys look for themselves from time to time.</summary>
     private const int QuestionsMax = 256;
 
@@ -55,7 +51,7 @@ internal sealed class PopWaiters(CommandEngine engine, CrossShardTransactions pa
     public void WakeAll() => Array.ForEach([.. _byKey.Values.SelectMany(waiters => waiters)], parts.Resume);
 
     /// <summary>At the key's master: replies OK when the key has an element, and null after a while.</summary>
-    public void Answer(CommandContext context, AwaitRequest request)
+    public void Answer(CommandContext context, AwaitRequest request, AwaitedKeyReport report)
     {
         ReadOnlySpan<byte> key = request.Key.Span;
         if (!engine.Owns(key) || engine.Replication.IsReplica || request.Database >= engine.Store.DatabaseCount)
@@ -64,19 +60,47 @@ internal sealed class PopWaiters(CommandEngine engine, CrossShardTransactions pa
             return;
         }
 
-        var type = request.IsSortedSet ? DataType.ZSet : DataType.List;
-        if (engine.Store[request.Database].Find(key) is { Exists: true } entry && entry.Type == type && !entry.IsExpired(context.NowMs))
+        if (report.IsReady(engine.Store[request.Database], key, context.NowMs))
         {
             context.Reply.Ok();
             return;
         }
 
-        var blocked = new BlockedOnKeys(new OwnedRequestArguments(context.Args), context.Row, request.Database, new ElementReport(type))
+        var blocked = new BlockedOnKeys(new OwnedRequestArguments(context.Args), context.Row, request.Database, report)
         {
-            DeadlineMs = context.NowMs + QuestionMaxMs,
+            DeadlineMs = context.NowMs + report.QuestionMaxMs,
         };
         engine.AwaitedKeys.Add(context.Session, blocked, key);
         context.Block(blocked);
+    }
+
+    /// <summary>
+    /// Answers a router's CLIENT ROUTED LASTID for another shard's stream; with null if that fails. The XREAD behind it waits meanwhile, so the router never
+    /// resumes that from a later id.
+    /// </summary>
+    public void AskLastId(CommandContext context, ReadOnlySpan<byte> key)
+    {
+        (ClientSession session, var wait) = (context.Session, new BlockedOnPeer { DeadlineMs = long.MaxValue });
+        var question = new AwaitRequest { Key = ByteString.CopyFrom(key), Database = session.DatabaseIndex };
+        context.Block(wait);
+        parts.Call(engine.Cluster!.NewestMap?.OwnerOf(KeySlot.Of(key)) ?? "", "LASTOF", question, reply =>
+        {
+            if (!ReferenceEquals(session.Blocked, wait))
+            {
+                return;
+            }
+
+            if (reply is { IsError: false, IsNull: false })
+            {
+                session.Reply.Bulk(reply.Bytes);
+            }
+            else
+            {
+                session.Reply.NullBulk();
+            }
+
+            engine.Waiting.Finish(session);
+        });
     }
 
     private void Ask(AwaitRequest key)
@@ -105,21 +129,15 @@ internal sealed class PopWaiters(CommandEngine engine, CrossShardTransactions pa
     {
         while (wakes && _byKey[key].TryDequeue(out BlockedOnShards? wait))
         {
-            wakes = !wait.IsCurrent;
+            wakes = !wait.IsCurrent || key.Stream is { HasGroup: false };
             parts.Resume(wait);
         }
 
         parts.Peers!.Later(pauseMs, () => Ask(key));
     }
 
-    private sealed class ElementReport(DataType type) : BlockingCommandHandler
+    private sealed record BlockedOnPeer : BlockedState
     {
-        public override DataType Type => type;
-
-        public override bool Serve(CommandContext context, ReadOnlySpan<byte> key)
-        {
-            context.Reply.Ok();
-            return true;
-        }
+        public override bool CanBeUnblocked => false;
     }
 }

@@ -153,7 +153,7 @@ internal sealed class RoundDecision(CommandEngine engine, CrossShardTransactions
 
         if (wait is { PopDeadlineMs: not null, Plan.Commands: [var pop] } && pop.FindAwaited(this) is { } keys)
         {
-            parts.Pops.Await(parts.Pops.Park(wait), keys);
+            parts.Pops.Await(parts.Pops.Park(wait with { Request = pop.Pin(wait.Request) }), keys);
             return;
         }
 

@@ -83,6 +83,12 @@ internal sealed class RoundReplies(CommandEngine engine, RoundDecided decided)
         {
             MergeByKey(piece, replies, output);
         }
+        else if (piece.Kind == PieceKind.Streams && Array.FindAll(replies, reply => reply is [_, (byte)'1', ..]) is [var first, ..] streams)
+        {
+            // Each is an array or a map with one item; the others are null.
+            output.Write(Encoding.ASCII.GetBytes($"{(char)first[0]}{streams.Length}\r\n"));
+            Array.ForEach(streams, stream => output.Write(stream.AsSpan("*1\r\n".Length)));
+        }
         else
         {
             output.Write(replies[0]);

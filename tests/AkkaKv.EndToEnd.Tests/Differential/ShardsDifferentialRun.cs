@@ -18,8 +18,8 @@ internal sealed class ShardsDifferentialRun(int redisPort, int routerPort, int r
     /// <summary>The number of commands that the router refused because their keys are in several slots.</summary>
     public int Crossing { get; private set; }
 
-    /// <summary>The only commands that the router may refuse for that reason; null if it may refuse any.</summary>
-    public string[]? MayCross { get; init; }
+    /// <summary>Whether the router may refuse a command for that reason.</summary>
+    public bool MayCross { get; init; } = true;
 
     /// <summary>Runs the steps, and describes the first difference in replies or final data; null if there is none.</summary>
     public string? Difference(IReadOnlyList<CommandOrTransaction> steps)
@@ -36,8 +36,7 @@ internal sealed class ShardsDifferentialRun(int redisPort, int routerPort, int r
     private string? Difference(RawConnection redis, RawConnection router, IReadOnlyList<DifferentialTestCommand> requests)
     {
         List<byte[]> actual = router.Execute(requests);
-        if (actual.Exists(reply => reply.AsSpan().StartsWith("-CROSSSLOT"u8))
-            && (MayCross is null || requests.Any(request => MayCross.Contains(request.Name))))
+        if (MayCross && actual.Exists(reply => reply.AsSpan().StartsWith("-CROSSSLOT"u8)))
         {
             Crossing += requests.Count;
             return null;

@@ -1,6 +1,8 @@
 using System.Text;
+using AkkaKv.Commands.Handlers.Streams;
 using AkkaKv.Definitions;
 using AkkaKv.Engine.CrossShard;
+using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
 using Google.Protobuf;
@@ -11,6 +13,18 @@ namespace AkkaKv.Commands.Handlers.Connection;
 internal sealed class CrossShardCommands(CrossShardTransactions transactions)
 {
     private const int FirstArgument = 3;
+
+    /// <summary>CLIENT ROUTED PEEK <c>command</c>, which only a round can run. Returns false for any other subcommand.</summary>
+    public bool TryProbe(CommandContext context)
+    {
+        bool isProbe = transactions.Runner.IsRunning && context.Args.Count > FirstArgument && context.IsWord(2, "PEEK"u8);
+        if (isProbe)
+        {
+            StreamReadReport.Peek(context, context.Args.From(FirstArgument));
+        }
+
+        return isProbe;
+    }
 
     /// <summary>Returns false for any other subcommand.</summary>
     public bool TryRun(CommandContext context)
@@ -24,6 +38,13 @@ internal sealed class CrossShardCommands(CrossShardTransactions transactions)
         if (context.Args.Count > FirstArgument && context.IsWord(2, "UNCHANGED"u8))
         {
             ReplyWithUnchangedTime(context);
+            return true;
+        }
+
+        if (context.Args.Count == FirstArgument + 1 && context.IsWord(2, "LASTID"u8) && context.MayWait && transactions.Coordinates(context.Session)
+            && !context.Owns(context.Args[FirstArgument]))
+        {
+            transactions.Pops.AskLastId(context, context.Args[FirstArgument]);
             return true;
         }
 
@@ -68,6 +89,18 @@ internal sealed class CrossShardCommands(CrossShardTransactions transactions)
         context.Reply.Integer(now - changedAt);
     }
 
+    private void ReplyWithLastId(CommandContext context, AwaitRequest stream)
+    {
+        if (transactions.Admission.Serves(LockKind.Read, context.NowMs) && context.Owns(stream.Key.Span) && (uint)stream.Database < context.Store.DatabaseCount)
+        {
+            StreamReadReport.ReplyWithLastId(context, context.Store[stream.Database], stream.Key.Span);
+        }
+        else
+        {
+            context.Reply.NullBulk();
+        }
+    }
+
     private bool TryAnswerCoordinator(CommandContext context, ReadOnlySpan<byte> payload)
     {
         if (context.IsWord(2, "LOCK"u8) && LockRequest.Parser.ParseFrom(payload) is { Part: not null } locks)
@@ -88,7 +121,13 @@ internal sealed class CrossShardCommands(CrossShardTransactions transactions)
         }
         else if (context.IsWord(2, "AWAIT"u8))
         {
-            transactions.Pops.Answer(context, AwaitRequest.Parser.ParseFrom(payload));
+            AwaitRequest key = AwaitRequest.Parser.ParseFrom(payload);
+            DataType type = key.IsSortedSet ? DataType.ZSet : DataType.List;
+            transactions.Pops.Answer(context, key, key.Stream is { } stream ? new StreamReadReport(stream) : new AwaitedKeyReport(type));
+        }
+        else if (context.IsWord(2, "LASTOF"u8))
+        {
+            ReplyWithLastId(context, AwaitRequest.Parser.ParseFrom(payload));
         }
         else
         {

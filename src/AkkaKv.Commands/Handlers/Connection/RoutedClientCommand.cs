@@ -38,7 +38,8 @@ internal sealed class RoutedClientCommand(
         {
             Trust(context);
         }
-        else if (context.Session.Router is not { } link || !(crossShard.TryRun(context) || trustedRouter.TryRun(context, link)))
+        else if (!crossShard.TryProbe(context)
+            && (context.Session.Router is not { } link || !(crossShard.TryRun(context) || trustedRouter.TryRun(context, link))))
         {
             MarkRouted(context);
         }

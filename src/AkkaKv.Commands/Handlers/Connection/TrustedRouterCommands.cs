@@ -11,8 +11,6 @@ using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Scripts;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Engine.Tracking;
-using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.Streams;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Connection;
@@ -263,8 +261,7 @@ internal sealed class TrustedRouterCommands(
             return;
         }
 
-        KeyValueEntry entry = context.LookupQuiet(key);
-        context.Reply.Id(entry.Exists && entry.Type == DataType.Stream ? context.Database.ReadStream(entry).LastId : StreamId.Min);
+        StreamReadReport.ReplyWithLastId(context, context.Database, key);
     }
 
     /// <summary>

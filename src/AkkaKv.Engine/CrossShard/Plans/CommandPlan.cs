@@ -1,4 +1,5 @@
 using System.Globalization;
+using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
 
 namespace AkkaKv.Engine.CrossShard.Plans;
@@ -16,6 +17,9 @@ internal abstract class CommandPlan
 
     /// <summary>For a blocking command: the keys to wait for; null if it can be answered now.</summary>
     public virtual IEnumerable<AwaitRequest>? FindAwaited(RoundDecision decision) => null;
+
+    /// <summary>After <see cref="FindAwaited"/>: the request as it must be dispatched when the wait ends.</summary>
+    public virtual OwnedRequestArguments Pin(OwnedRequestArguments request) => request;
 
     /// <summary>Issues the commands, and adds the reply. All keys are locked.</summary>
     public abstract void Decide(RoundDecision decision);

@@ -52,7 +52,7 @@ internal sealed class CrossShardPlanner(CommandEngine engine, ClientSession sess
         }
 
         ClientCommand? refused = commands.Find(command => (command.Row.Has(CommandFlags.Admin) && command.Keys.Count == 0) || command.Row.ChangesCatalog
-            || command.Row.Name == "migrate" || (command.Row.Name is "xread" or "xreadgroup" && command.SpansShards));
+            || command.Row.Name == "migrate");
         return refused is null ? null : $"CROSSSLOT '{refused.Row.FullName}' cannot be part of a request with keys on several shards; {Remedy}";
     }
 
@@ -123,13 +123,14 @@ internal sealed class CrossShardPlanner(CommandEngine engine, ClientSession sess
 
     private void AddCommands(RequestPlan plan, List<ClientCommand> commands)
     {
-        HashSet<byte[]> written = new(ByteKeyComparer.Instance);
+        HashSet<byte[]> written = new(ByteKeyComparer.Instance), reshaped = new(ByteKeyComparer.Instance);
         foreach (ClientCommand command in commands)
         {
-            CommandPlan next = PlanCommand(command, plan.Kind == LockKind.Read);
+            CommandPlan next = PlanCommand(command, plan);
 
             // A probe at another shard runs before the transaction's first command.
-            if (next.Probes.Count > 0 && command.Keys.Exists(key => key.Shard != _self && written.Contains(key.Name)))
+            HashSet<byte[]> outdated = next is StreamReadPlan ? reshaped : written;
+            if (next.Probes.Count > 0 && command.Keys.Exists(key => key.Shard != _self && outdated.Contains(key.Name)))
             {
                 plan.Commands.Clear();
                 plan.Commands.Add(new CopyPlan(commands, _self, engine.Store.DatabaseCount));
@@ -139,15 +140,17 @@ internal sealed class CrossShardPlanner(CommandEngine engine, ClientSession sess
 
             plan.Commands.Add(next);
             plan.At(next is SplitPlan ? command.Keys[0].Shard : _self).LocksAll |= command.IsScript;
-            written.UnionWith(command.Keys.Where(key => key.IsWritten).Select(key => key.Name));
+            IEnumerable<byte[]> changed = command.Keys.Where(key => key.IsWritten).Select(key => key.Name);
+            written.UnionWith(changed);
+            reshaped.UnionWith(StreamReadPlan.KeepsErrors(command) ? [] : changed);
         }
     }
 
-    private CommandPlan PlanCommand(ClientCommand command, bool onlyReads) => command switch
+    private CommandPlan PlanCommand(ClientCommand command, RequestPlan plan) => command switch
     {
         { Keys.Count: 0 } => new KeylessPlan(command),
-        { SpansShards: false } => new SplitPlan(command, onlyReads),
-        _ when SplitPlan.Applies(command) => new SplitPlan(command, onlyReads),
+        _ when !command.SpansShards || SplitPlan.Applies(command) => new SplitPlan(command, plan.Kind == LockKind.Read),
+        _ when StreamReadPlan.Applies(command) => new StreamReadPlan(command, plan, engine.Settings.RepliesAsRedis8),
         _ when PopPlan.Applies(command) => new PopPlan(command),
         _ when ListMovePlan.Applies(command) => new ListMovePlan(command),
         { Row.Name: "smove" } => new SetMovePlan(command),

@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Definitions;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Protocol;
@@ -47,7 +48,7 @@ internal sealed class KeyCopies(RoundDecision decision, HashSet<int> databases)
     public bool Covers(CommandRow row, in RequestArguments request, int database) => databases.Contains(database)
         && (row.Name is not ("move" or "copy") || ClientCommand.OtherDatabasesOf(row, request.ToList()).All(other => databases.Any(known => known == other)));
 
-    /// <summary>Puts the keys back into a reply that names copies, as that of LMPOP does.</summary>
+    /// <summary>Puts the keys back into a reply that names copies, as that of LMPOP or the error NOGROUP does.</summary>
     public ReadOnlySpan<byte> TranslateBack(ReadOnlySpan<byte> reply)
     {
         if (reply.IndexOf(Prefix) < 0)
@@ -58,11 +59,15 @@ internal sealed class KeyCopies(RoundDecision decision, HashSet<int> databases)
         string text = Encoding.Latin1.GetString(reply);
         foreach ((byte[] key, byte[] name) in _names)
         {
-            text = text.Replace(AsBulk(name), AsBulk(key), StringComparison.Ordinal);
+            text = text[0] == '-'
+                ? text.Replace(AsQuoted(name), AsQuoted(key), StringComparison.Ordinal)
+                : text.Replace(AsBulk(name), AsBulk(key), StringComparison.Ordinal);
         }
 
         return Encoding.Latin1.GetBytes(text);
     }
+
+    private static string AsQuoted(byte[] word) => $"'{CommonErrorReplies.Shown(word, int.MaxValue).Replace('\r', ' ').Replace('\n', ' ')}'";
 
     private static string AsBulk(byte[] word) => $"${word.Length}\r\n{Encoding.Latin1.GetString(word)}\r\n";
 }

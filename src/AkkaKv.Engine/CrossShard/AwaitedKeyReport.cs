@@ -1,0 +1,30 @@
+using AkkaKv.Engine.Execution;
+using AkkaKv.Keyspace;
+
+namespace AkkaKv.Engine.CrossShard;
+
+/// <summary>Tells another shard's master that a command which is blocked there should look at a key again. It consumes nothing.</summary>
+/// <param name="type">The type of value that the command waits for.</param>
+internal class AwaitedKeyReport(DataType type) : BlockingCommandHandler
+{
+    public override DataType Type => type;
+
+    /// <summary>The question is repeated after this long, which ends it if its waiters are gone.</summary>
+    public virtual long QuestionMaxMs => 1_000;
+
+    public virtual bool IsReady(Database database, ReadOnlySpan<byte> key, long nowMs) =>
+        database.Find(key) is { Exists: true } entry && entry.Type == type && !entry.IsExpired(nowMs);
+
+    public override bool Serve(CommandContext context, ReadOnlySpan<byte> key)
+    {
+        bool isReady = IsReady(context.Database, key, context.NowMs);
+        if (isReady)
+        {
+            context.Reply.Ok();
+        }
+
+        return isReady;
+    }
+
+    public override bool OnKeyLost(CommandContext context, ReadOnlySpan<byte> key) => Serve(context, key);
+}
