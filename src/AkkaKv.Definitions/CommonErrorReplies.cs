@@ -101,4 +101,8 @@ public static class CommonErrorReplies
 
     /// <summary>The whole reply to a router's read that was not executed because it would wait for the quorum. It is not counted as an error.</summary>
     public static ReadOnlySpan<byte> DeclinedReadReply => "-WOULDWAIT\r\n"u8;
+
+    /// <summary>Asks a router to send a request again while its client has no other in flight.</summary>
+    public static ReadOnlySpan<byte> MustRunAlone =>
+        "TRYAGAIN A transaction across shards must run alone, and its script has reached another shard; nothing was executed"u8;
 }

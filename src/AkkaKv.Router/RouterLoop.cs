@@ -1,6 +1,7 @@
 using AkkaKv.Node.Operations;
 using AkkaKv.Platform;
 using AkkaKv.Router.Clients;
+using AkkaKv.Router.Forwarding;
 using AkkaKv.Router.Masters;
 using AkkaKv.Router.Requests;
 using AkkaKv.Slots;
@@ -58,6 +59,8 @@ public sealed class RouterLoop
     internal ShardRoutingTable Shards { get; }
 
     internal RequestPool Requests { get; } = new();
+
+    internal ScriptReachTable ScriptReaches => field ??= new(this);
 
     internal RouterStatistics Statistics { get; } = new();
 

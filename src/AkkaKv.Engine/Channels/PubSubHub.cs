@@ -34,6 +34,18 @@ public sealed class PubSubHub
     /// <summary>How many sessions listen to <paramref name="channel"/>, patterns not counted.</summary>
     public int CountListeners(ReadOnlySpan<byte> channel) => Count(_channels, channel);
 
+    /// <summary>What <see cref="Publish(ReadOnlySpan{byte}, ReadOnlySpan{byte})"/> would return.</summary>
+    internal long CountReceivers(ReadOnlySpan<byte> channel)
+    {
+        long receivers = CountListeners(channel);
+        foreach ((byte[] pattern, HashSet<ClientSession> listeners) in _patterns)
+        {
+            receivers += GlobPattern.IsMatch(pattern, channel) || GlobPattern.IsMatchAll(pattern) ? listeners.Count : 0;
+        }
+
+        return receivers;
+    }
+
     /// <summary>How many sessions listen to the shard channel <paramref name="channel"/>.</summary>
     public int CountShardListeners(ReadOnlySpan<byte> channel) => Count(_shardChannels, channel);
 

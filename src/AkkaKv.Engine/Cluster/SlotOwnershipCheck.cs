@@ -161,7 +161,8 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
         if (mayUseAnySlot && slots.Foreign >= 0)
         {
             return Encoding.Latin1.GetBytes("ERR Script attempted to access a non local key in a cluster node: "
-                + $"'{FindForeignKey(cluster, row, request)}' is on another shard. Declare it in KEYS, or give the script's keys a common hash tag");
+                + $"'{FindForeignKey(cluster, row, request)}' is on another shard, and the script or its transaction has already written. "
+                + ScriptRestarts.Remedy);
         }
 
         if (!cluster.IsKnown || slots.HasUnassigned || slots.Foreign >= 0)

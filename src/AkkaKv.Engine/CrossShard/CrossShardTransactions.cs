@@ -38,6 +38,7 @@ public sealed class CrossShardTransactions
         Pops = new PopWaiters(engine, this);
         Fence = new BackupFence(engine, this);
         ChangeTimes = new KeyChangeTimes(engine);
+        Restarts = new ScriptRestarts(engine, this, dispatcher);
         _collector = new PartCollector(engine, this);
     }
 
@@ -47,7 +48,7 @@ public sealed class CrossShardTransactions
     internal bool IsOn => Peers is not null && _engine.Replication.FeatureLevel >= FeatureLevels.CrossShardTransactions;
 
     /// <summary>Whether the dispatcher must call <see cref="Dispatch"/>.</summary>
-    internal bool NeedsAttention => MaySpanShards || Locks.Any;
+    internal bool NeedsAttention => MaySpanShards || Locks.Any || Resumed is not null;
 
     /// <summary>Set by the check of a request's slots in place of a redirection.</summary>
     internal bool MaySpanShards { get; set; }
@@ -55,7 +56,7 @@ public sealed class CrossShardTransactions
     /// <summary>The former attempt of the request that is being dispatched.</summary>
     internal BlockedOnShards? Resumed { get; set; }
 
-    /// <summary>The copies of other shards' keys on which commands are running.</summary>
+    /// <summary>The copies of keys on which commands are running.</summary>
     internal KeyCopies? Copies { get; set; }
 
     /// <summary>Whether <see cref="EndTurn"/> has work.</summary>
@@ -80,6 +81,8 @@ public sealed class CrossShardTransactions
     internal BackupFence Fence { get; }
 
     internal KeyChangeTimes ChangeTimes { get; }
+
+    internal ScriptRestarts Restarts { get; }
 
     internal CrossShardStatistics Statistics { get; } = new();
 
@@ -106,14 +109,15 @@ public sealed class CrossShardTransactions
     /// <summary>Takes over a request that needs other shards or a locked key. Returns null if it can run here now.</summary>
     internal ExecutionResult? Dispatch(ClientSession session, CommandRow row, in RequestArguments request, long nowMs)
     {
-        bool maySpan = MaySpanShards && Coordinates(session);
+        UndeclaredKeys? undeclared = Resumed?.Session == session ? Resumed.Plan.Undeclared : null;
+        bool maySpan = (MaySpanShards || undeclared is not null) && Coordinates(session);
         MaySpanShards = false;
         if (session is not { Kind: SessionKind.Normal, Import: null } || _engine.Replication.IsReplica || IsDoomed(session, row, nowMs))
         {
             return null;
         }
 
-        if (maySpan && new CrossShardPlanner(_engine, session).Plan(row, request) is { Shards.Count: > 1 } plan)
+        if (maySpan && new CrossShardPlanner(_engine, session, undeclared).Plan(row, request) is { Shards.Count: > 1 } plan)
         {
             return Submit(session, row, request, plan, nowMs);
         }
@@ -225,11 +229,8 @@ public sealed class CrossShardTransactions
         return BitConverter.ToInt64(random);
     }
 
-    /// <summary>Whether the request is an EXEC that will execute nothing.</summary>
-    private bool IsDoomed(ClientSession session, CommandRow row, long nowMs) => row == _engine.ExecRow
-        && (session.Transaction is null or { IsBroken: true } || session.Watched.IsDirty || WatchedKeys.HasExpired(session, _engine.Store, nowMs));
-
-    private ExecutionResult Submit(ClientSession session, CommandRow row, in RequestArguments request, RequestPlan plan, long nowMs)
+    /// <summary>Blocks a client until a round has answered its request.</summary>
+    internal ExecutionResult Submit(ClientSession session, CommandRow row, in RequestArguments request, RequestPlan plan, long nowMs)
     {
         BlockedOnShards? former = Resumed?.Session == session ? Resumed : null;
         if ((plan.Refusal ?? former?.Error) is { } error)
@@ -253,4 +254,8 @@ public sealed class CrossShardTransactions
         Coordinator.Submit(wait);
         return _dispatcher.HoldBack(session, wait);
     }
+
+    /// <summary>Whether the request is an EXEC that will execute nothing.</summary>
+    private bool IsDoomed(ClientSession session, CommandRow row, long nowMs) => row == _engine.ExecRow
+        && (session.Transaction is null or { IsBroken: true } || session.Watched.IsDirty || WatchedKeys.HasExpired(session, _engine.Store, nowMs));
 }

@@ -55,14 +55,14 @@ internal sealed class KeyLocks(CommandEngine engine)
 
     private long MonotonicMs => engine.CrossShard.MonotonicMs;
 
-    /// <summary>Whether a key may be read, or written.</summary>
-    public LockState StateOf(ReadOnlySpan<byte> key, bool writes)
+    /// <summary>Whether a key may be read, or written. The locks of <paramref name="ownRound"/> do not count.</summary>
+    public LockState StateOf(ReadOnlySpan<byte> key, bool writes, long? ownRound = null)
     {
-        LockState state = _locksOfAll > 0 && _held.Any(held => held.Part.LocksAll && StateOf(held) == LockState.Held) ? LockState.Held : LockState.Free;
+        LockState state = _locksOfAll > 0 && IsAllHeld(ownRound) ? LockState.Held : LockState.Free;
         _byKey.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(key, out Holder? holder);
         for (; holder is not null; holder = holder.Next)
         {
-            state = writes || holder.Writes ? Worse(state, StateOf(holder.Locks)) : state;
+            state = (writes || holder.Writes) && holder.Locks.Part.Round != ownRound ? Worse(state, StateOf(holder.Locks)) : state;
         }
 
         return state;
@@ -83,13 +83,17 @@ internal sealed class KeyLocks(CommandEngine engine)
         return state;
     }
 
-    /// <summary>Whether a round may take its locks. It queues behind whatever needs all keys, which overlapping rounds would otherwise starve.</summary>
-    public LockState StateOf(PartState wanted)
+    /// <summary>
+    /// Whether a round may take its locks. It queues behind whatever needs all keys, which overlapping rounds would otherwise starve, unless it only extends
+    /// the locks that it has here.
+    /// </summary>
+    public LockState StateOf(PartState wanted, bool isExtension)
     {
-        LockState state = _waitersForAll > 0 ? LockState.Held : wanted.LocksAll ? StateOfAll(writes: true, ignoresStuck: true) : LockState.Free;
+        LockState state = _waitersForAll > 0 && !isExtension ? LockState.Held
+            : wanted.LocksAll ? StateOfAll(writes: true, ignoresStuck: true) : LockState.Free;
         foreach ((ByteString key, bool writes) in Any ? KeysOf(wanted) : [])
         {
-            state = Worse(state, StateOf(key.Span, writes));
+            state = Worse(state, StateOf(key.Span, writes, wanted.Round));
         }
 
         return state;
@@ -168,6 +172,8 @@ internal sealed class KeyLocks(CommandEngine engine)
 
     public static IEnumerable<(ByteString Key, bool Writes)> KeysOf(PartState part) =>
         part.Written.Select(key => (key, true)).Concat(part.Read.Select(key => (key, false)));
+
+    private bool IsAllHeld(long? ownRound) => _held.Any(held => held.Part.LocksAll && held.Part.Round != ownRound && StateOf(held) == LockState.Held);
 
     private sealed record Holder(HeldLocks Locks, bool Writes, Holder? Next)
     {

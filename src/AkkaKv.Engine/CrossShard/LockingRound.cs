@@ -30,6 +30,7 @@ internal sealed class LockingRound
 
     /// <summary>The other shards at which the round holds locks.</summary>
     private readonly List<string> _granted = [];
+    private readonly bool _isExtension;
     private HeldLocks? _local;
     private int _awaited;
     private bool _isOver;
@@ -40,19 +41,29 @@ internal sealed class LockingRound
     /// <param name="requests">Requests of one kind for the same shards.</param>
     /// <param name="isOrdered">Whether the shards are asked one after the other.</param>
     /// <param name="onEnded">Gets the error, after the locks were released; or null, and must then call <see cref="Decide"/>.</param>
-    public LockingRound(CommandEngine engine, CrossShardTransactions parts, long id, List<BlockedOnShards> requests, bool isOrdered, Action<string?> onEnded)
+    /// <param name="former">The same round before its script missed a key. Its locks are kept and extended, so this one waits for none.</param>
+    public LockingRound(
+        CommandEngine engine, CrossShardTransactions parts, long id, List<BlockedOnShards> requests, bool isOrdered, Action<string?> onEnded,
+        LockingRound? former)
     {
+        _isExtension = former is not null;
+        _granted.AddRange(former?._granted ?? []);
         (_engine, _parts, _id, _requests, _onEnded) = (engine, parts, id, requests, onEnded);
         (_self, _kind) = (engine.Cluster!.ShardName, requests[0].Plan.Kind);
         foreach (string shard in requests[0].Plan.Shards.Keys)
         {
             _wanted[shard] = RequestFor(shard);
-            _wanted[shard].MayWait = isOrdered || shard == requests[0].Plan.Shards.Keys.Last();
+            _wanted[shard].MayWait = isOrdered || (!_isExtension && shard == requests[0].Plan.Shards.Keys.Last());
         }
 
         string[] others = [.. _wanted.Keys.Where(shard => shard != _self)];
         _steps = new(isOrdered ? _wanted.Keys.Select(shard => new[] { shard }) : [[_self], others]);
     }
+
+    public long Id => _id;
+
+    /// <summary>After <see cref="Decide"/>: the request that needs further locks; null if there is none.</summary>
+    public BlockedOnShards? Repeated { get; private set; }
 
     public void Advance()
     {
@@ -96,7 +107,8 @@ internal sealed class LockingRound
         var decision = new RoundDecision(_engine, _parts, _id, _kind);
         decision.Record.Slots.AddRange(KeyLocks.KeysOf(_wanted[_self].Part).Select(key => KeySlot.Of(key.Key.Span)).Distinct());
         bool isFinished = decision.Make(_requests);
-        _granted.FindAll(shard => decision.Record.Parts.All(part => part.Shard != shard)).ForEach(Unlock);
+        Repeated = decision.Repeated;
+        _granted.FindAll(shard => Repeated is null && decision.Record.Parts.All(part => part.Shard != shard)).ForEach(Unlock);
         return isFinished ? null : (decision.Record, decision.Clients);
     }
 
@@ -147,10 +159,13 @@ internal sealed class LockingRound
             return;
         }
 
-        switch (_parts.Locks.StateOf(request.Part))
+        switch (_parts.Locks.StateOf(request.Part, _isExtension))
         {
             case LockState.Stuck:
                 Fail(Encoding.ASCII.GetString(LockedKeyCheck.Stuck));
+                break;
+            case LockState.Held when _isExtension:
+                Fail(RoundParticipant.Locked);
                 break;
             case LockState.Held:
                 _parts.Statistics.LockWaits++;
@@ -166,7 +181,7 @@ internal sealed class LockingRound
     private void OnAnswer(string shard, RespValue? reply)
     {
         bool isGranted = reply is { IsError: false, IsNull: false };
-        if (isGranted && !(_kind == LockKind.Read && _wanted[shard].IsLast))
+        if (isGranted && !(_kind == LockKind.Read && _wanted[shard].IsLast) && !_granted.Contains(shard))
         {
             _granted.Add(shard);
         }

@@ -78,6 +78,23 @@ internal sealed class PartRunner(CommandEngine engine, CommandRunner runner) : I
         }
     }
 
+    /// <summary>Runs a command while a script may be running. It is propagated even if the script has turned that off.</summary>
+    public byte[] RunAside(int database, in RequestArguments request, long nowMs)
+    {
+        (ClientSession session, bool isSuspended) = (Session, engine.Propagation.IsSuspended);
+        (session.DatabaseIndex, engine.Propagation.IsSuspended) = (database, false);
+        try
+        {
+            runner.CallAsInTransaction(session, engine.Table.FindForCall(request)!, request, nowMs);
+            return session.Output.ToArray();
+        }
+        finally
+        {
+            session.Output.Restart();
+            engine.Propagation.IsSuspended = isSuspended;
+        }
+    }
+
     void ISessionHost.OutputReady()
     {
     }

@@ -121,10 +121,10 @@ internal sealed class RoundCoordinator(CommandEngine engine, CrossShardTransacti
         return batch;
     }
 
-    private void Begin(Lane lane, List<BlockedOnShards> batch, bool isOrdered)
+    private void Begin(Lane lane, List<BlockedOnShards> batch, bool isOrdered, LockingRound? former = null)
     {
-        long id = parts.NewRoundId();
-        var round = _locking[id] = new LockingRound(engine, parts, id, batch, isOrdered, error => OnLockingEnded(id, lane, batch, error));
+        long id = former?.Id ?? parts.NewRoundId();
+        var round = _locking[id] = new LockingRound(engine, parts, id, batch, isOrdered, error => OnLockingEnded(id, lane, batch, error), former);
         round.Advance();
     }
 
@@ -154,6 +154,10 @@ internal sealed class RoundCoordinator(CommandEngine engine, CrossShardTransacti
         else if (round!.Decide() is var (decided, clients))
         {
             Commit(decided, clients, () => Leave(lane));
+        }
+        else if (round.Repeated is { } repeated)
+        {
+            Begin(lane, [repeated], isOrdered: false, round);
         }
         else
         {

@@ -24,6 +24,9 @@ internal sealed class RoundDecision(CommandEngine engine, CrossShardTransactions
     /// <summary>The requests that <see cref="Record"/> lists, in its order.</summary>
     public List<BlockedOnShards> Clients { get; } = [];
 
+    /// <summary>The round's only request if its script has missed keys, which the round must lock too before it decides again.</summary>
+    public BlockedOnShards? Repeated { get; private set; }
+
     /// <summary>The coordinator's shard.</summary>
     public string Shard => engine.Cluster!.ShardName;
 
@@ -114,7 +117,7 @@ internal sealed class RoundDecision(CommandEngine engine, CrossShardTransactions
         }
     }
 
-    /// <summary>Makes scripts use copies of other shards' keys, until it is called with null.</summary>
+    /// <summary>Names the copies on which commands run, until it is called with null.</summary>
     public void Use(KeyCopies? copies) => parts.Copies = copies;
 
     private byte[] RunHere(ShardCommand command)
@@ -157,6 +160,21 @@ internal sealed class RoundDecision(CommandEngine engine, CrossShardTransactions
             return;
         }
 
+        if (wait.Plan.Commands is not [ScriptPlan scripts])
+        {
+            Accept(wait);
+            wait.Plan.Commands.ForEach(command => command.Decide(this));
+        }
+        else if (scripts.TryDecide(this, () => Accept(wait)) is { } missed)
+        {
+            Repeated = parts.Restarts.Repeat(wait, missed);
+        }
+    }
+
+    /// <summary>Makes a request part of the round, and begins its reply.</summary>
+    private void Accept(BlockedOnShards wait)
+    {
+        ClientSession session = wait.Session;
         Clients.Add(wait);
         Record.Requests.Add(OnlyReads ? new RoundRequest() : engine.Recorder.Postpone(session.Link!));
         if (wait.Plan.IsTransaction)
@@ -165,7 +183,5 @@ internal sealed class RoundDecision(CommandEngine engine, CrossShardTransactions
             session.Transaction = null;
             engine.WatchedKeys.Unwatch(session);
         }
-
-        wait.Plan.Commands.ForEach(command => command.Decide(this));
     }
 }

@@ -48,7 +48,7 @@ internal sealed class RoundParticipant(CommandEngine engine, CrossShardTransacti
             return;
         }
 
-        switch (parts.Locks.StateOf(part))
+        switch (parts.Locks.StateOf(part, isExtension: parts.Records.Parts.ContainsKey(part.Round)))
         {
             case LockState.Stuck:
                 context.Reply.Error(LockedKeyCheck.Stuck);

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Text;
 using System.Text;
+using AkkaKv.Engine.CrossShard.Plans;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
@@ -56,7 +57,8 @@ internal sealed class RoundReplies(CommandEngine engine, RoundDecided decided)
         if (session.Tracking is { } tracking)
         {
             tracking.IsCachingGiven = false;
-            engine.Tracking.InvalidateFor(session, wait.Plan.Shards.Values.SelectMany(keys => keys.Read).Select(key => key.ToByteArray()));
+            var read = wait.Plan.Shards.Values.SelectMany(keys => wait.Plan.Commands is [ScriptPlan] ? keys.Read.Concat(keys.Written) : keys.Read);
+            engine.Tracking.InvalidateFor(session, read.Select(key => key.ToByteArray()).Where(key => !KeyCopies.IsCopy(key)));
         }
 
         (session.HasTouchedData, session.HasRunDataCommand, session.RevealedOffset) = (true, true, long.MaxValue);

@@ -59,6 +59,9 @@ internal sealed class CommandRunner
     /// <summary>The command that is running.</summary>
     public CommandRow RunningRow => _context.Row;
 
+    /// <summary>The position of the running command in its transaction.</summary>
+    public int QueuedIndex { get; private set; }
+
     /// <summary>How long the last request ran, with its transaction or script.</summary>
     public long ElapsedMs => _lastNanoseconds / 1_000_000;
 
@@ -136,12 +139,18 @@ internal sealed class CommandRunner
         _propagation.BeginGroup();
         try
         {
-            foreach (QueuedCommand queued in transaction.Commands)
+            for (QueuedIndex = 0; QueuedIndex < transaction.Commands.Count; QueuedIndex++)
             {
+                QueuedCommand queued = transaction.Commands[QueuedIndex];
                 _context.Args = queued.Arguments.View;
                 if (IsStillAllowed(queued))
                 {
                     Call(_context.Session, queued.Row, queued.Arguments.View);
+                }
+
+                if (_engine.CrossShard.Restarts.EndsTransaction(_context.Session))
+                {
+                    break;
                 }
             }
         }

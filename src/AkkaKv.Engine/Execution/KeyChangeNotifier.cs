@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.CrossShard.Plans;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Keyspace;
 
@@ -45,6 +46,7 @@ public sealed class KeyChangeNotifier(CommandEngine engine)
     {
         engine.Unconfirmed?.KeyChanged(database.Index, key);
         engine.WatchedKeys.Touch(database, key);
+        engine.CrossShard.Copies?.Touched.Add(KeyCopies.IdOf(database.Index, key));
         engine.MigratingKeys.Touch(database, key);
         engine.AwaitedKeys.Signal(database, key);
         if (by is not null && engine.Replication.IsReplica)

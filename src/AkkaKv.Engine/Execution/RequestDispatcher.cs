@@ -125,6 +125,7 @@ internal sealed class RequestDispatcher(CommandEngine engine, CommandRunner runn
             || (session.Transaction is { } open && ((open.AnyFlags & CommandFlags.Admin) != 0 || open.ChangesCatalog));
         return mayWait && session.Kind == SessionKind.Normal
             ? ExecuteWhenPrepared(session, row, request, nowMs)
+            : row.Has(CommandFlags.RunsScript) || row == _engine.ExecRow ? _engine.CrossShard.Restarts.Execute(session, row, request, nowMs)
             : _runner.Execute(session, row, request, nowMs);
     }
 

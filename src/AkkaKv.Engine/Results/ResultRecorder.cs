@@ -1,4 +1,5 @@
 using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.CrossShard;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
@@ -150,7 +151,8 @@ public sealed class ResultRecorder
         }
 
         // A request that waits for keys may have removed expired ones or created a consumer, which its repetition would do just the same.
-        if (session.Link is { RegistrationId: not 0 } link && (isAnswered || (_hasWritten && session.Blocked is not BlockedOnKeys)))
+        // So may a script that was discarded to run across shards.
+        if (session.Link is { RegistrationId: not 0 } link && (isAnswered || (_hasWritten && session.Blocked is not (BlockedOnKeys or BlockedOnShards))))
         {
             KeepReply(link, isAnswered && !session.IsClosing ? session.Output.Length - start : 0);
         }

@@ -30,6 +30,9 @@ public sealed class RouterLink
     /// <summary>The number of the last PUBLISH or SPUBLISH outside a transaction.</summary>
     internal long LastPublication { get; set; }
 
+    /// <summary>The number of the last request beside which the client has had none in flight at any shard.</summary>
+    internal long AloneRequest { get; set; }
+
     /// <summary>The router has the replies up to this request.</summary>
     internal long Acknowledged { get; set; }
 

@@ -3,6 +3,7 @@ using AkkaKv.Definitions;
 using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.CrossShard;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Sessions;
@@ -20,6 +21,8 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
     private const long LoadLimitMs = 500;
 
     private const int ReplicateToReplicas = 2;
+
+    private const string Discarded = "ERR The run is discarded";
 
     private readonly CommandEngine _engine;
     private readonly CommandRunner _runner;
@@ -76,7 +79,12 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
     /// <inheritdoc/>
     public double ClockSeconds => (_engine.Server.TimestampNanoseconds - _createdNanoseconds) / 1e9;
 
+    /// <inheritdoc/>
+    public string? StopReason => Restarts.MustStop ? Discarded : null;
+
     ConnectionBufferSizes ISessionHost.Buffers => default;
+
+    private ScriptRestarts Restarts => _engine.CrossShard.Restarts;
 
     /// <summary>The internal session on which the script's commands run.</summary>
     private ClientSession Session => _session ??= new ClientSession(0, this, "lua", "", 0) { IsAuthenticated = true };
@@ -127,37 +135,54 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
     public void Kill(string reason) => _killReason = reason;
 
     /// <inheritdoc/>
-    public ReadOnlySpan<byte> Call(scoped in RequestArguments request) =>
-        _engine.CrossShard.Copies is { } copies && Session.Commands.FindForCall(request) is { } row && row.AcceptsCount(request.Count)
-            && copies.Translate(row, request) is { } translated
-            ? copies.Covers(row, request, DatabaseIndex)
-                ? copies.TranslateBack(CallHere(translated.View, request))
-                : "-ERR A script can use a key of another shard only in the database in which it began; give the keys a common hash tag\r\n"u8
-            : CallHere(request, request);
-
-    /// <summary>Runs a call. Permissions apply to the keys that the script has named, which <paramref name="request"/> may replace by copies.</summary>
-    private ReadOnlySpan<byte> CallHere(scoped in RequestArguments request, scoped in RequestArguments named)
+    public ReadOnlySpan<byte> Call(scoped in RequestArguments request)
     {
-        ClientSession session = Session;
-        OutputBuffer output = session.Output;
-        output.Restart();
-        CommandRow? row = session.Commands.FindForCall(request);
-        ReadOnlySpan<byte> refusal = row is null ? "ERR Unknown Redis command called from script"u8 : CheckCall(row, request, named);
+        CommandRow? row = Session.Commands.FindForCall(request);
+        ReadOnlySpan<byte> refusal = row is null ? "ERR Unknown Redis command called from script"u8 : CheckPermission(row, request);
         if (!refusal.IsEmpty)
         {
-            session.Reply.Error(refusal);
-            _engine.Statistics.RecordError(session.Reply.LastErrorCode);
-            if (row is not null)
-            {
-                _engine.Statistics.RecordRejected(row);
-            }
-        }
-        else
-        {
-            HasWritten |= row!.Has(CommandFlags.Write);
-            _runner.CallFromScript(session, row, request);
+            return Refuse(row, refusal);
         }
 
+        if (Restarts.Tentative is not { } run)
+        {
+            return CallHere(row!, request);
+        }
+
+        return run.Intercept(row!, request, DatabaseIndex)
+            ?? run.Copies.TranslateBack(run.Copies.Translate(row!, request) is { } translated ? CallHere(row!, translated.View) : CallHere(row!, request));
+    }
+
+    private ReadOnlySpan<byte> CallHere(CommandRow row, scoped in RequestArguments request)
+    {
+        if (CheckState(row, request) is { IsEmpty: false } refusal)
+        {
+            return Restarts.TryDiscard(row, request, DatabaseIndex) ? ScriptRestarts.DiscardedReply : Refuse(row, refusal);
+        }
+
+        HasWritten |= row.Has(CommandFlags.Write);
+        Restarts.MayDiscard &= !HasWritten && !row.Publishes;
+        Session.Output.Restart();
+        _runner.CallFromScript(Session, row, request);
+        return TakeReply(row);
+    }
+
+    private ReadOnlySpan<byte> Refuse(CommandRow? row, scoped ReadOnlySpan<byte> refusal)
+    {
+        Session.Output.Restart();
+        Session.Reply.Error(refusal);
+        _engine.Statistics.RecordError(Session.Reply.LastErrorCode);
+        if (row is not null)
+        {
+            _engine.Statistics.RecordRejected(row);
+        }
+
+        return TakeReply(row);
+    }
+
+    private ReadOnlySpan<byte> TakeReply(CommandRow? row)
+    {
+        OutputBuffer output = Session.Output;
         if (output.IsEmpty)
         {
             throw new InvalidOperationException($"'{row?.FullName}' gave a script no reply.");
@@ -213,7 +238,8 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
             _engine.Server.ServeWhileBusy();
         }
 
-        return _killReason;
+        // A discarded run goes on with wrong data, on which it may never end.
+        return Restarts.IsDiscarded ? Discarded : _killReason;
     }
 
     void ISessionHost.OutputReady()
@@ -235,7 +261,7 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
     }
 
     /// <summary>Checks a command called by a script, in the order of Redis's scriptCall. Returns the error; empty if it may run.</summary>
-    private ReadOnlySpan<byte> CheckCall(CommandRow row, in RequestArguments request, in RequestArguments named)
+    private ReadOnlySpan<byte> CheckPermission(CommandRow row, scoped in RequestArguments request)
     {
         if (!row.AcceptsCount(request.Count))
         {
@@ -254,16 +280,20 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
             return "ERR Can not execute the command on a stale replica"u8;
         }
 
-        if (!fromMaster && _engine.Logins.CheckAccess(Caller, row, named, AclRequestOrigin.Script) is { IsAllowed: false } denial)
+        if (!fromMaster && _engine.Logins.CheckAccess(Caller, row, request, AclRequestOrigin.Script) is { IsAllowed: false } denial)
         {
             return AclByteStringConverter.Bytes(denial.ErrorInScript());
         }
 
-        if (_isReadOnly && row.Has(CommandFlags.Write | CommandFlags.MayReplicate))
-        {
-            return "ERR Write commands are not allowed from read-only scripts."u8;
-        }
+        return _isReadOnly && row.Has(CommandFlags.Write | CommandFlags.MayReplicate)
+            ? "ERR Write commands are not allowed from read-only scripts."u8
+            : default;
+    }
 
+    /// <summary>The checks that follow <see cref="CheckPermission"/>. The request may name copies in place of its keys.</summary>
+    private ReadOnlySpan<byte> CheckState(CommandRow row, in RequestArguments request)
+    {
+        bool fromMaster = Caller!.Kind == SessionKind.Master;
         if (_engine.Cluster is { } cluster && !fromMaster
             && _slots.CheckScriptCall(cluster, Caller, _flags, ref _slot, row, request) is { IsEmpty: false } foreign)
         {

@@ -101,7 +101,7 @@ internal sealed class ScriptEngine : IDisposable
         try
         {
             RequestArguments request = context.Args;
-            bool isWatched = mayTakeLong && _engine.Settings.BusyReplyThresholdMs > 0;
+            bool isWatched = mayTakeLong && (_engine.Settings.BusyReplyThresholdMs > 0 || _engine.CrossShard.Restarts.Tentative is not null);
             _runner.BeginScript();
             ScriptResult result;
             try
@@ -115,7 +115,11 @@ internal sealed class ScriptEngine : IDisposable
                 _runner.EndScript();
             }
 
-            if (result.Error is null)
+            if (_engine.CrossShard.Restarts.IsDiscarded)
+            {
+                lua.DropValue();
+            }
+            else if (result.Error is null)
             {
                 _runner.ErrorIsCounted = lua.WriteValue(context.Reply, Running.RespVersion);
             }

@@ -221,7 +221,8 @@ internal sealed class ClientRequestForwarder
             return isRead;
         }
 
-        var runsAlone = RunsAlone(request);
+        request.Reach = request.Command.IsPlain ? ScriptReach.OwnShard : _loop.ScriptReaches.Of(request);
+        var runsAlone = request.Reach != ScriptReach.OwnShard || RunsAlone(request);
         if (runsAlone && Routes.InFlight > 0)
         {
             return false;

@@ -339,6 +339,11 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
     private void OnExecuted(MasterConnection connection, RoutedRequest request, int replyLength)
     {
         client.Limits.OnReply(replyLength, request.Count);
+        if (request.Reach == ScriptReach.Unknown)
+        {
+            client.Loop.ScriptReaches.Learn(request, ScriptReach.OwnShard);
+        }
+
         if (RequestRetryHandler.MayWrite(request))
         {
             request.ShardRoute!.OnWritten(connection);

@@ -70,8 +70,13 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactionState
             return;
         }
 
-        if (request.Transaction is not null)
+        if (request.Transaction is { } transaction)
         {
+            if (client.Loop.ScriptReaches.NameOf(request) is { } script)
+            {
+                (transaction.Scripts ??= []).Add(script);
+            }
+
             return;
         }
 

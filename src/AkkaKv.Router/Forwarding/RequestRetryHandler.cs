@@ -13,7 +13,7 @@ namespace AkkaKv.Router.Forwarding;
 /// A request is resent if it certainly was not executed or is read-only; later reads are then resent too, because they must see its effect. A write whose reply
 /// was lost is resent only if a master has ruled out its effect (<see cref="Results.LostLink"/>). No request is resent that a later write of the same client
 /// may have overtaken, even on other keys: after <c>GET data</c>, <c>DEL lock</c>, a repeated GET could see a write of the lock's next holder. Requests to
-/// other shards always count as independent; requests to other slots of the same shard do so only after a MOVED reply.
+/// other shards count as independent, unless a script reaches them; requests to other slots of the same shard do so only after a MOVED reply.
 /// </remarks>
 internal sealed class RequestRetryHandler(RoutedClient client)
 {
@@ -156,8 +156,28 @@ internal sealed class RequestRetryHandler(RoutedClient client)
         }
     }
 
+    /// <summary>The script may use the keys of any later request, at any shard.</summary>
+    private void DecideScriptOfOtherShards(RoutedRequest request)
+    {
+        client.Loop.ScriptReaches.Learn(request, ScriptReach.AnyShard);
+        if (_laterWrite is not null)
+        {
+            Replies.Fail(request, RouterErrors.OvertakenScript);
+            return;
+        }
+
+        client.Routes.All.ForEach(lane => HistoryOf(lane).RepeatsAnySlot = true);
+        Repeat(request);
+    }
+
     private void DecideRefused(RoutedRequest request, bool isOvertaken)
     {
+        if (RouterErrors.MustRunAlone(request.Reply.Span) && request.Reach != ScriptReach.AnyShard && client.Loop.ScriptReaches.IsNeeded)
+        {
+            DecideScriptOfOtherShards(request);
+            return;
+        }
+
         var (limits, details, isMoved) = (client.Loop.Limits, request.EnsureDetails(), IsMoved(request));
         if (client.Loop.NowMs - details.SentAtMs >= AcceptedAfterMs)
         {

@@ -1,4 +1,5 @@
 using AkkaKv.Definitions.Table;
+using AkkaKv.Protocol;
 using AkkaKv.Router.Clients;
 using AkkaKv.Router.Masters;
 using AkkaKv.Router.Requests;
@@ -9,6 +10,8 @@ namespace AkkaKv.Router.Forwarding;
 /// <summary>Chooses the connection for a request whose shard is known, and writes the request with any setup commands that it needs.</summary>
 internal sealed class RequestSender(RoutedClient client)
 {
+    private static readonly OwnedRequestArguments Alone = RouterRequestBuilder.Routed("ALONE");
+
     private DedicatedConnection? _tunnel;
 
     private ClientTransactionState Transactions => client.Forwarder.Transactions;
@@ -132,6 +135,11 @@ internal sealed class RequestSender(RoutedClient client)
         if (command.Action == RouterAction.Subscription && request.Transaction is null)
         {
             request.FramesLeft = client.State.CountConfirmations(command, client.Loop.Requests.Parse(request));
+        }
+
+        if (request.Reach == ScriptReach.AnyShard && own.Link is not null)
+        {
+            own.Ask(Alone.View);
         }
 
         if (request.Blocks)

@@ -92,6 +92,9 @@ internal sealed class RoutedRequest(bool isForGroups = false)
     /// <summary>Whether the request is a blocking command, which may wait at the master until the command's timeout.</summary>
     public bool Blocks { get; set; }
 
+    /// <summary>What the router knew of the request's scripts when it last sent it.</summary>
+    public ScriptReach Reach { get; set; }
+
     /// <summary>Whether a master has declined this read, because its reply would have delayed other clients' reads.</summary>
     public bool WasDeclined { get; set; }
 
@@ -129,7 +132,7 @@ internal sealed class RoutedRequest(bool isForGroups = false)
         Bytes.Clear();
         Reply.Clear();
         Generation++;
-        Count = 1;
+        (Count, Reach) = (1, ScriptReach.OwnShard);
         (Next, ShardRoute, Transaction, Details, State) = (null, null, null, null, RequestState.Unsent);
         IsPlanned = IsMuted = HasCaching = Blocks = IsStreaming = WasDeclined = HadNoEffect = false;
     }

@@ -11,6 +11,9 @@ public interface IScriptHost
     /// <summary>Whether numbers reach commands in their shortest form, as since Redis 7.2, instead of with 17 digits.</summary>
     bool ShortestDoubles => false;
 
+    /// <summary>Read after each <see cref="Call"/>: a reason to abort the script, which it cannot catch; null to continue.</summary>
+    string? StopReason => null;
+
     /// <summary>
     /// Runs a command for a script, and returns its reply in RESP; a refused command gives an error reply. The reply is valid until the next call, and
     /// <paramref name="request"/> is not kept.

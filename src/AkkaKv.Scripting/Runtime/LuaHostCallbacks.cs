@@ -157,6 +157,11 @@ internal static unsafe class LuaHostCallbacks
         }
 
         ReadOnlySpan<byte> reply = runtime.Host.Call(runtime.Request.Build());
+        if (runtime.Host.StopReason is { } reason)
+        {
+            runtime.Kill(state, reason);
+        }
+
         bool isError = reply[0] == '-';
         if (isError)
         {

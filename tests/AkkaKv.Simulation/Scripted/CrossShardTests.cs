@@ -28,7 +28,7 @@ public sealed class CrossShardTests(ITestOutputHelper output) : ExactlyOnceTestB
         Assert.Equal("OK QUEUED QUEUED QUEUED 0 OK OK 5", Send(client, "MULTI | EXISTS {b}t | SET {a}t 5 | RENAME {a}t {b}t | EXEC | GET {b}t"));
         Assert.Equal("OK QUEUED QUEUED QUEUED 6 OK 1 1", Send(client, "MULTI | INCR {b}t | SELECT 3 | INCR {a}t | EXEC | GET {b}1"));
         Assert.Equal("2 {a}t 2", Send(client, "EVAL return{redis.call('INCR',KEYS[2]),KEYS[2]} 2 {b}t {a}t | GET {a}t"));
-        Assert.Contains("'{a}t' is on another shard", Ask(client, "EVAL", "return redis.call('GET', '{a}t')", "1", "{b}t"));
+        Assert.Equal("2", Ask(client, "EVAL", "return redis.call('GET', '{a}t')", "1", "{b}t"));
         Assert.Equal("2", Ask(client, "DBSIZE"));
     }
 
@@ -46,6 +46,23 @@ public sealed class CrossShardTests(ITestOutputHelper output) : ExactlyOnceTestB
         Assert.StartsWith(expected, Send(client, "MULTI | INCR {b}n | EXEC"));
         Assert.Equal(expected.EndsWith('1') ? "1" : "0", Ask(client, "EXISTS", "{b}n"));
         Assert.Equal("OK QUEUED 1", Send(client, "MULTI | INCR {a}n | EXEC"));
+    }
+
+    [Theory]
+    [InlineData("COPY {b}w {a}w REPLACE", "{a}w", true)]
+    [InlineData("EVAL redis.call('SET',KEYS[1],1) 2 {b}w {a}w", "{b}w", true)]
+    [InlineData("EVAL redis.call('INCR',KEYS[2]);redis.call('DECR',KEYS[2]) 2 {b}w {a}w", "{a}w", true)]
+    [InlineData("EVAL redis.call('SET',KEYS[2],1);redis.call('DEL',KEYS[2]) 2 {b}w {a}none", "{a}none", true)]
+    [InlineData("EVAL redis.call('SETNX',KEYS[1],2);redis.call('SETNX',KEYS[2],2) 2 {b}w {a}w", "{b}w {a}w", false)]
+    [InlineData("RENAMENX {b}w {a}w", "{b}w {a}w", false)]
+    public void WATCH_notices_a_write_that_leaves_a_whole_value_as_it_was(string write, string watched, bool notices)
+    {
+        StartWithPatientRouter(TwoShards);
+        var client = Connect(Router);
+        Assert.Equal("OK OK", Send(client, $"MSET {{b}}w 1 {{a}}w 1 | WATCH {watched}"));
+        Send(Connect(Router), write);
+        Send(client, "MULTI | INCR {b}n | EXEC");
+        Assert.Equal(notices ? "1 1 0" : "1 1 1", Send(client, "MGET {b}w {a}w | EXISTS {b}n {a}none"));
     }
 
     [Fact]
@@ -74,13 +91,14 @@ public sealed class CrossShardTests(ITestOutputHelper output) : ExactlyOnceTestB
     }
 
     [Theory]
-    [InlineData("redis.call('MOVE',KEYS[2],5)")]
-    [InlineData("redis.call('COPY',KEYS[2],KEYS[2],'DB',5)")]
-    [InlineData("redis.call('SELECT',5);redis.call('SET',KEYS[2],2)")]
-    public void A_script_cannot_strand_the_key_of_another_shard_in_another_database(string script)
+    [InlineData("redis.call('MOVE',KEYS[2],5)", 0)]
+    [InlineData("redis.call('COPY',KEYS[2],KEYS[2],'DB',5)", 1)]
+    [InlineData("redis.call('SELECT',5);redis.call('SET',KEYS[2],7)", 1)]
+    public void A_script_cannot_strand_the_key_of_another_shard_in_another_database(string script, int left)
     {
         StartWithPatientRouter(TwoShards);
-        Assert.Equal("OK ERR 1 OK 0", Send(Connect(Router), $"SET {{a}}n 1 | EVAL {script} 2 {{b}}n {{a}}n | GET {{a}}n | SELECT 5 | DBSIZE"));
+        Assert.Equal($"OK 0 {left} OK 1 7",
+            Send(Connect(Router), $"SET {{a}}n 7 | EVAL {script};return(0) 2 {{b}}n {{a}}n | EXISTS {{a}}n | SELECT 5 | DBSIZE | GET {{a}}n"));
     }
 
     [Fact]

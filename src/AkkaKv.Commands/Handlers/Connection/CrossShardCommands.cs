@@ -41,6 +41,14 @@ internal sealed class CrossShardCommands(CrossShardTransactions transactions)
             return true;
         }
 
+        // CLIENT ROUTED ALONE: the next request may reach other shards, because none of the client's requests can overtake it there or be overtaken.
+        if (context.Args.Count == FirstArgument && context.IsWord(2, "ALONE"u8) && context.Session.Link is { } link)
+        {
+            link.AloneRequest = link.Number + 1;
+            context.Reply.Ok();
+            return true;
+        }
+
         if (context.Args.Count == FirstArgument + 1 && context.IsWord(2, "LASTID"u8) && context.MayWait && transactions.Coordinates(context.Session)
             && !context.Owns(context.Args[FirstArgument]))
         {

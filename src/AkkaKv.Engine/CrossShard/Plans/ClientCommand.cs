@@ -31,10 +31,21 @@ internal sealed record ClientCommand(ClientSession Session, CommandRow Row, List
 
     public bool Is(int index, ReadOnlySpan<byte> word) => Ascii.EqualsIgnoreCase(Words[index], word);
 
-    /// <summary>The other databases that MOVE or COPY names; -1 for one that is no number.</summary>
-    public static IEnumerable<long> OtherDatabasesOf(CommandRow row, List<byte[]> words) => Enumerable.Range(2, Math.Max(0, words.Count - 2))
-        .Where(index => row.Name == "move" || (row.Name == "copy" && index > 3 && Ascii.EqualsIgnoreCase(words[index - 1], "DB"u8)))
-        .Select(index => DecimalNumber.TryParse(words[index], out long other) ? other : -1);
+    /// <summary>The databases that a command uses: the selected one, and those that MOVE or COPY names.</summary>
+    public static List<int> DatabasesOf(CommandRow row, in RequestArguments request, int selected, int databaseCount)
+    {
+        List<int> databases = [selected];
+        for (int i = 2; i < request.Count && row.Name is "move" or "copy"; i++)
+        {
+            if ((row.Name == "move" || (i > 3 && Ascii.EqualsIgnoreCase(request[i - 1], "DB"u8)))
+                && DecimalNumber.TryParse(request[i], out long other) && other >= 0 && other < databaseCount)
+            {
+                databases.Add((int)other);
+            }
+        }
+
+        return databases;
+    }
 
     /// <summary>The command <c>name key arguments…</c> for a key's shard.</summary>
     public ShardCommand On(CommandKey key, string name, params byte[][] arguments) => new(key.Shard, [Word(name), key.Name, .. arguments], this);

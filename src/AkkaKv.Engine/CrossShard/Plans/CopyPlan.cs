@@ -5,98 +5,139 @@ using AkkaKv.Protocol.Records;
 namespace AkkaKv.Engine.CrossShard.Plans;
 
 /// <summary>
-/// The general way, for commands that combine whole values, for scripts, and for transactions whose commands depend on each other: the other shards' keys
-/// are copied to the coordinator, the commands run there, and the changed values are written back. Its cost grows with the size of those values.
+/// The general way, for commands that combine whole values and for transactions whose commands depend on each other: the other shards' keys are copied to the
+/// coordinator, the commands run there, and the changed values are written back. Its cost grows with the size of those values.
 /// </summary>
-internal sealed class CopyPlan : CommandPlan
+internal class CopyPlan : CommandPlan
 {
     /// <summary>The most bytes of values that a request may fetch from other shards.</summary>
     public const long BytesMax = 256 * 1024 * 1024;
 
-    private readonly List<ClientCommand> _commands;
     private readonly string _self;
-    private readonly HashSet<int> _databases;
     private readonly List<Copy> _copies = [];
 
-    public CopyPlan(List<ClientCommand> commands, string self, int databaseCount)
+    /// <param name="commands">The commands, in their order.</param>
+    /// <param name="keys">The keys that they use.</param>
+    /// <param name="databases">The databases in which they do so.</param>
+    /// <param name="self">The coordinator's shard.</param>
+    public CopyPlan(List<ClientCommand> commands, IEnumerable<CommandKey> keys, HashSet<int> databases, string self)
     {
-        (_commands, _self) = (commands, self);
-        _databases = [.. commands.SelectMany(DatabasesOf).Where(database => database >= 0 && database < databaseCount).Select(database => (int)database)];
-        foreach (var uses in commands.SelectMany(command => command.Keys).Where(key => key.Shard != self).GroupBy(key => Encoding.Latin1.GetString(key.Name)))
+        (Commands, Databases, _self) = (commands, databases, self);
+        foreach (var uses in keys.Where(key => key.Shard != self).GroupBy(key => Encoding.Latin1.GetString(key.Name)))
         {
-            CommandKey key = uses.First() with { IsWritten = uses.Any(use => use.IsWritten) };
-            _copies.AddRange(_databases.Select(database =>
-                new Copy(key, Make(key.Shard, database, "DUMP", key.Name), Make(key.Shard, database, "PEXPIRETIME", key.Name))));
+            AddCopies(uses.First() with { IsWritten = uses.Any(use => use.IsWritten) });
         }
 
         Probes.AddRange(_copies.SelectMany(copy => new[] { copy.Value, copy.Expiry }));
     }
 
+    protected List<ClientCommand> Commands { get; }
+
+    protected HashSet<int> Databases { get; }
+
     public override void Decide(RoundDecision decision)
     {
-        if (_copies.Sum(copy => (long)decision.Read(copy.Value).Length) > BytesMax)
+        if (IsTooLarge(decision))
         {
-            _commands.ForEach(_ => decision.AddKnownReply("-CROSSSLOT The keys on other shards exceed 256 MB; give the keys a common hash tag\r\n"u8));
+            Commands.ForEach(_ => decision.AddKnownReply("-CROSSSLOT The keys on other shards exceed 256 MB; give the keys a common hash tag\r\n"u8));
             return;
         }
 
-        var names = new KeyCopies(decision, _databases);
+        WithCopies(decision, names =>
+        {
+            foreach (ClientCommand command in Commands)
+            {
+                OwnedRequestArguments arguments = command.Arguments;
+                decision.AddKnownReply(command.Denial ?? names.TranslateBack(decision.RunInSession(names.Translate(command.Row, arguments.View) ?? arguments)));
+            }
+
+            WriteBack(decision, names);
+        });
+    }
+
+    protected bool IsTooLarge(RoundDecision decision) => _copies.Sum(copy => (long)decision.Read(copy.Value).Length) > BytesMax;
+
+    /// <summary>Makes the copies, and removes them after <paramref name="run"/>.</summary>
+    protected void WithCopies(RoundDecision decision, Action<KeyCopies> run)
+    {
+        var names = new KeyCopies(decision);
         decision.Use(names);
         try
         {
-            _copies.ForEach(copy => Restore(decision, copy, names.Add(copy.Key.Name)));
-            foreach (ClientCommand command in _commands)
-            {
-                // A script gets the real names, and each of its calls is translated.
-                OwnedRequestArguments arguments = command.Arguments;
-                OwnedRequestArguments? translated = command.IsScript ? null : names.Translate(command.Row, arguments.View);
-                decision.AddKnownReply(command.Denial ?? names.TranslateBack(decision.RunInSession(translated ?? arguments)));
-            }
-
-            _copies.FindAll(copy => copy.Key.IsWritten).ForEach(copy => WriteBack(decision, copy, names.Add(copy.Key.Name)));
+            _copies.ForEach(copy => Restore(decision, copy, names));
+            run(names);
         }
         finally
         {
-            _copies.ForEach(copy => RunHere(decision, copy, "UNLINK", names.Add(copy.Key.Name)));
+            foreach (byte[] name in names.All)
+            {
+                Array.ForEach([.. Databases], database => decision.Read(Make(_self, database, "UNLINK", name)));
+            }
+
             decision.Use(null);
         }
     }
 
-    private static IEnumerable<long> DatabasesOf(ClientCommand command) =>
-        ClientCommand.OtherDatabasesOf(command.Row, command.Words).Prepend(command.Database);
+    /// <summary>Lets <see cref="WriteBack(RoundDecision, KeyCopies)"/> cover a key, in each database.</summary>
+    protected void AddCopies(CommandKey key) => _copies.AddRange(Databases.Select(database =>
+        new Copy(key, Make(key.Shard, database, "DUMP", key.Name), Make(key.Shard, database, "PEXPIRETIME", key.Name))));
+
+    protected void WriteBack(RoundDecision decision, KeyCopies names)
+    {
+        foreach (ShardCommand write in _copies.Where(copy => copy.Key.IsWritten).SelectMany(copy => FindWrites(decision, copy, names)))
+        {
+            decision.AddReply(PieceKind.Ignored, decision.Run(write));
+        }
+    }
 
     private static byte[][] RestoreArguments(byte[] key, RespValue value, RespValue expiry) =>
         [key, ClientCommand.Word(Math.Max(0, expiry.Integer)), value.Bytes, ClientCommand.Word("REPLACE"), ClientCommand.Word("ABSTTL")];
 
     private ShardCommand Make(string shard, int database, string name, params byte[][] arguments) =>
-        new(shard, [ClientCommand.Word(name), .. arguments], _commands[0]) { Database = database };
+        new(shard, [ClientCommand.Word(name), .. arguments], Commands[0]) { Database = database };
 
     private RespValue RunHere(RoundDecision decision, Copy copy, string name, params byte[][] arguments) =>
         decision.ReadValue(Make(_self, copy.Value.Database, name, arguments));
 
-    private void Restore(RoundDecision decision, Copy copy, byte[] name)
+    private void Restore(RoundDecision decision, Copy copy, KeyCopies names)
     {
+        byte[] name = names.Add(copy.Key.Name);
         if (decision.ReadValue(copy.Value) is { IsNull: false } value)
         {
             RunHere(decision, copy, "RESTORE", RestoreArguments(name, value, decision.ReadValue(copy.Expiry)));
+            names.Touched.Remove(KeyCopies.IdOf(copy.Value.Database, name));
         }
     }
 
-    private void WriteBack(RoundDecision decision, Copy copy, byte[] name)
+    /// <summary>The commands that make a key like its copy. One that was written is written even if it ends as it began, because WATCH must notice.</summary>
+    private ShardCommand[] FindWrites(RoundDecision decision, Copy copy, KeyCopies names)
     {
-        (RespValue value, RespValue expiry) = (RunHere(decision, copy, "DUMP", name), RunHere(decision, copy, "PEXPIRETIME", name));
-        if (value.Bytes.AsSpan().SequenceEqual(decision.ReadValue(copy.Value).Bytes) && expiry.Integer == decision.ReadValue(copy.Expiry).Integer)
+        (string shard, int database, byte[] key, byte[] name) = (copy.Key.Shard, copy.Value.Database, copy.Key.Name, names.Add(copy.Key.Name));
+        bool isTouched = names.Touched.Contains(KeyCopies.IdOf(database, name));
+        if (!isTouched && !names.WasGivenToWrite(name))
         {
-            return;
+            return [];
         }
 
-        (string shard, int database) = (copy.Key.Shard, copy.Value.Database);
-        ShardCommand write = value.IsNull
-            ? Make(shard, database, "DEL", copy.Key.Name)
-            : Make(shard, database, "RESTORE", RestoreArguments(copy.Key.Name, value, expiry));
-        decision.AddReply(PieceKind.Ignored, decision.Run(write));
+        RespValue expiry = RunHere(decision, copy, "PEXPIRETIME", name);
+        bool exists = expiry.Integer >= -1;
+        if (isTouched && exists && shard == _self)
+        {
+            return [Make(shard, database, "RENAME", name, key)];
+        }
+
+        // Some writes touch no key, such as those to consumer groups.
+        (RespValue value, RespValue formerExpiry) = (RunHere(decision, copy, "DUMP", name), decision.ReadValue(copy.Expiry));
+        if (!isTouched && expiry.Integer == formerExpiry.Integer && value.Bytes.AsSpan().SequenceEqual(decision.ReadValue(copy.Value).Bytes))
+        {
+            return [];
+        }
+
+        return exists ? [Make(shard, database, "RESTORE", RestoreArguments(key, value, expiry))]
+            : formerExpiry.Integer >= -1 ? [Make(shard, database, "DEL", key)]
+            : [Make(shard, database, "SET", key, []), Make(shard, database, "DEL", key)];
     }
 
-    /// <summary>A key of another shard in one database, with the probes that fetch it.</summary>
+    /// <summary>A key in one database, with the reads that fetch it.</summary>
     private sealed record Copy(CommandKey Key, ShardCommand Value, ShardCommand Expiry);
 }

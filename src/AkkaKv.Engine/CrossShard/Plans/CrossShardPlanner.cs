@@ -10,7 +10,10 @@ using Google.Protobuf;
 namespace AkkaKv.Engine.CrossShard.Plans;
 
 /// <summary>Makes the <see cref="RequestPlan"/> of one request.</summary>
-internal sealed class CrossShardPlanner(CommandEngine engine, ClientSession session)
+/// <param name="engine">The coordinator's engine.</param>
+/// <param name="session">The request's client.</param>
+/// <param name="undeclared">What the discarded runs of the request's scripts have missed.</param>
+internal sealed class CrossShardPlanner(CommandEngine engine, ClientSession session, UndeclaredKeys? undeclared)
 {
     /// <summary>The largest request that runs on several shards, in bytes.</summary>
     public const long BytesMax = 128 * 1024 * 1024;
@@ -21,21 +24,30 @@ internal sealed class CrossShardPlanner(CommandEngine engine, ClientSession sess
     private readonly string _self = engine.Cluster!.ShardName;
     private int _database = session.DatabaseIndex;
 
+    /// <summary>By the map that decides which keys this node serves. A slot without an owner goes to a shard that does not exist.</summary>
+    public static string OwnerOf(CommandEngine engine, ReadOnlySpan<byte> key) => engine.Cluster!.NewestMap!.OwnerOf(KeySlot.Of(key)) ?? "";
+
     public RequestPlan Plan(CommandRow row, in RequestArguments request)
     {
         Transaction? transaction = row == engine.ExecRow ? session.Transaction : null;
         List<ClientCommand> commands = transaction is null
             ? [Read(row, request)]
             : [.. transaction.Commands.Select(ReadQueued)];
-        var plan = new RequestPlan { IsTransaction = transaction is not null, Bytes = transaction?.QueuedBytes ?? request.TotalLength };
+        var plan = new RequestPlan
+        {
+            Row = row,
+            IsTransaction = transaction is not null,
+            Undeclared = undeclared,
+            Bytes = transaction?.QueuedBytes ?? request.TotalLength,
+        };
         plan.Kind = commands.Exists(command => command.Row.Has(CommandFlags.DenyOom) || (command.IsScript && LockedKeyCheck.Writes(command.Row)))
             ? LockKind.Grow
             : commands.Exists(command => command.Row.Has(CommandFlags.Write) || (command.Row.Has(CommandFlags.MayReplicate) && !command.Row.IsPlainRead))
+                || ScriptRestarts.NeedsLastingLocks(undeclared)
                 ? LockKind.Write
                 : LockKind.Read;
-        AddKeys(plan, commands, transaction);
         plan.Refusal = FindRefusal(plan, commands);
-        AddCommands(plan, commands);
+        AddKeys(plan, AddCommands(plan, commands), transaction);
         List<ShardCommand> probes = [.. plan.Commands.SelectMany(command => command.Probes)];
         probes.ForEach(probe => plan.At(probe.Shard).Probes.Add(probe));
         bool isWatching = transaction is not null && (session.Watched.Count > 0 || transaction.OtherWatches is not null);
@@ -88,8 +100,7 @@ internal sealed class CrossShardPlanner(CommandEngine engine, ClientSession sess
         }
 
         List<CommandKey> keys = _positions.ConvertAll(key => new CommandKey(
-            key.Position, words[key.Position], OwnerOf(words[key.Position]),
-            IsWritten: LockedKeyCheck.Writes(row) && (!key.Spec.Flags.StartsWith("RO", StringComparison.Ordinal) || row.Name == "xreadgroup")));
+            key.Position, words[key.Position], OwnerOf(engine, words[key.Position]), IsWritten: KeyCopies.MayChange(row, key.Spec)));
         var command = new ClientCommand(session, row, words, keys, _database);
         if (row.FullName == "select" && DecimalNumber.TryParse(words[1], out long selected) && selected >= 0 && selected < engine.Store.DatabaseCount)
         {
@@ -99,12 +110,9 @@ internal sealed class CrossShardPlanner(CommandEngine engine, ClientSession sess
         return command;
     }
 
-    /// <summary>By the map that decides which keys this node serves. A slot without an owner goes to a shard that does not exist.</summary>
-    private string OwnerOf(byte[] key) => engine.Cluster!.NewestMap!.OwnerOf(KeySlot.Of(key)) ?? "";
-
-    private void AddKeys(RequestPlan plan, List<ClientCommand> commands, Transaction? transaction)
+    private void AddKeys(RequestPlan plan, IEnumerable<CommandKey> keys, Transaction? transaction)
     {
-        foreach (CommandKey key in commands.SelectMany(command => command.Keys))
+        foreach (CommandKey key in keys)
         {
             (key.IsWritten ? plan.At(key.Shard).Written : plan.At(key.Shard).Read).Add(UnsafeByteOperations.UnsafeWrap(key.Name));
         }
@@ -121,8 +129,16 @@ internal sealed class CrossShardPlanner(CommandEngine engine, ClientSession sess
         }
     }
 
-    private void AddCommands(RequestPlan plan, List<ClientCommand> commands)
+    /// <summary>Returns the keys to lock.</summary>
+    private IEnumerable<CommandKey> AddCommands(RequestPlan plan, List<ClientCommand> commands)
     {
+        // A script whose declared keys share a shard runs in place there. Its transaction is committed by then, so it cannot begin again.
+        if (undeclared is not null
+            || commands.Exists(command => command.IsScript && (command.Keys.Count == 0 || command.SpansShards || plan.Kind == LockKind.Read)))
+        {
+            return RunWholeOnCopies(plan, commands);
+        }
+
         HashSet<byte[]> written = new(ByteKeyComparer.Instance), reshaped = new(ByteKeyComparer.Instance);
         foreach (ClientCommand command in commands)
         {
@@ -132,10 +148,7 @@ internal sealed class CrossShardPlanner(CommandEngine engine, ClientSession sess
             HashSet<byte[]> outdated = next is StreamReadPlan ? reshaped : written;
             if (next.Probes.Count > 0 && command.Keys.Exists(key => key.Shard != _self && outdated.Contains(key.Name)))
             {
-                plan.Commands.Clear();
-                plan.Commands.Add(new CopyPlan(commands, _self, engine.Store.DatabaseCount));
-                plan.At(_self).LocksAll |= commands.Exists(one => one.IsScript);
-                return;
+                return RunWholeOnCopies(plan, commands);
             }
 
             plan.Commands.Add(next);
@@ -144,7 +157,37 @@ internal sealed class CrossShardPlanner(CommandEngine engine, ClientSession sess
             written.UnionWith(changed);
             reshaped.UnionWith(StreamReadPlan.KeepsErrors(command) ? [] : changed);
         }
+
+        return commands.SelectMany(command => command.Keys);
     }
+
+    private List<CommandKey> RunWholeOnCopies(RequestPlan plan, List<ClientCommand> commands)
+    {
+        List<CommandKey> keys = [.. commands.SelectMany(command => command.Keys)];
+        plan.Commands.Clear();
+        if (!commands.Exists(command => command.IsScript))
+        {
+            plan.Commands.Add(new CopyPlan(commands, keys, DatabasesOf(commands), _self));
+            return keys;
+        }
+
+        keys.AddRange(undeclared?.Keys.Select(key => new CommandKey(Position: 0, key, OwnerOf(engine, key), IsWritten: false)) ?? []);
+        if (!keys.Exists(key => key.Shard == _self))
+        {
+            // The copies need a slot here, which must not move before the round has ended.
+            byte[] anchor = KeyCopies.PrefixIn(Enumerable.Range(0, KeySlot.Count).FirstOrDefault(engine.Cluster!.Owns));
+            keys.Add(new CommandKey(Position: 0, anchor, _self, IsWritten: false));
+        }
+
+        // A script may write any of the keys, also one that only another command names.
+        keys = keys.ConvertAll(key => key with { IsWritten = plan.Kind != LockKind.Read });
+        plan.Commands.Add(new ScriptPlan(engine, commands, keys, [.. DatabasesOf(commands), .. undeclared?.Databases ?? []]));
+        plan.At(_self).LocksAll = true;
+        return keys;
+    }
+
+    private HashSet<int> DatabasesOf(List<ClientCommand> commands) =>
+        [.. commands.SelectMany(command => ClientCommand.DatabasesOf(command.Row, command.Arguments.View, command.Database, engine.Store.DatabaseCount))];
 
     private CommandPlan PlanCommand(ClientCommand command, RequestPlan plan) => command switch
     {
@@ -154,6 +197,6 @@ internal sealed class CrossShardPlanner(CommandEngine engine, ClientSession sess
         _ when PopPlan.Applies(command) => new PopPlan(command),
         _ when ListMovePlan.Applies(command) => new ListMovePlan(command),
         { Row.Name: "smove" } => new SetMovePlan(command),
-        _ => new CopyPlan([command], _self, engine.Store.DatabaseCount),
+        _ => new CopyPlan([command], command.Keys, DatabasesOf([command]), _self),
     };
 }

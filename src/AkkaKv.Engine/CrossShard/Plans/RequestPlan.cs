@@ -1,3 +1,4 @@
+using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol.Records;
 using Google.Protobuf;
 
@@ -30,7 +31,13 @@ internal sealed class RequestPlan
 
     public LockKind Kind { get; set; }
 
+    /// <summary>The request's command; EXEC for a transaction.</summary>
+    public required CommandRow Row { get; init; }
+
     public bool IsTransaction { get; init; }
+
+    /// <summary>What the earlier runs of its scripts have missed; null if none was discarded.</summary>
+    public UndeclaredKeys? Undeclared { get; init; }
 
     /// <summary>The size of the commands.</summary>
     public long Bytes { get; init; }

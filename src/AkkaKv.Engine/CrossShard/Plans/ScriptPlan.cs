@@ -1,0 +1,86 @@
+using AkkaKv.Protocol;
+using AkkaKv.Protocol.Records;
+
+namespace AkkaKv.Engine.CrossShard.Plans;
+
+/// <summary>
+/// The general way for a whole request that has a script. The script may turn out to need keys that the round has not locked, so the request runs as a
+/// <see cref="TentativeRun"/>, and takes effect only if that has missed none.
+/// </summary>
+internal sealed class ScriptPlan(CommandEngine engine, List<ClientCommand> commands, IEnumerable<CommandKey> keys, HashSet<int> databases)
+    : CopyPlan(commands, keys, databases, engine.Cluster!.ShardName)
+{
+    /// <summary>Runs the request. If it has had all its keys, calls <paramref name="accept"/> and commits it; otherwise returns what it has missed.</summary>
+    public UndeclaredKeys? TryDecide(RoundDecision decision, Action accept)
+    {
+        if (IsTooLarge(decision))
+        {
+            accept();
+            Decide(decision);
+            return null;
+        }
+
+        TentativeRun? run = null;
+        List<byte[]?> replies = [];
+        WithCopies(decision, names =>
+        {
+            engine.CrossShard.Restarts.Tentative = run = new TentativeRun(engine, names, Databases, decision.NowMs);
+            try
+            {
+                replies.AddRange(Commands.TakeWhile(_ => !run.MustStop).Select(command => Run(decision, run, command)));
+            }
+            finally
+            {
+                engine.CrossShard.Restarts.Tentative = null;
+            }
+
+            if (!run.IsDiscarded)
+            {
+                accept();
+                run.OwnKeys.ForEach(key => AddCopies(new CommandKey(Position: 0, key, decision.Shard, IsWritten: true)));
+                WriteBack(decision, names);
+            }
+        });
+
+        if (run!.Missed is null)
+        {
+            Finish(decision, run, replies);
+        }
+
+        return run.Missed;
+    }
+
+    /// <summary>Returns null for a command whose effect could not be discarded, such as PUBLISH or SELECT. Its reply depends on no key.</summary>
+    private static byte[]? Run(RoundDecision decision, TentativeRun run, ClientCommand command)
+    {
+        run.Command = command;
+        if (command.Denial is not null || (!command.IsScript && (command.Keys.Count == 0 || command.Row.Publishes)))
+        {
+            return command.Denial;
+        }
+
+        // A script gets the real names, and each of its calls is translated.
+        if (command.IsScript)
+        {
+            return decision.Read(new ShardCommand(decision.Shard, command.Words, command));
+        }
+
+        OwnedRequestArguments arguments = command.Arguments;
+        return run.Intercept(command.Row, arguments.View, command.Database) ?? run.Copies.TranslateBack(decision.Read(
+            new ShardCommand(decision.Shard, (run.Copies.Translate(command.Row, arguments.View) ?? arguments).View.ToList(), command))).ToArray();
+    }
+
+    /// <summary>Runs what was put off, in its order, and adds the replies.</summary>
+    private void Finish(RoundDecision decision, TentativeRun run, List<byte[]?> replies)
+    {
+        foreach ((ClientCommand command, byte[]? reply) in Commands.Zip(replies))
+        {
+            while (run.Publications.TryPeek(out var publication) && ReferenceEquals(publication.Source, command))
+            {
+                decision.AddReply(PieceKind.Ignored, decision.Run(run.Publications.Dequeue().Command));
+            }
+
+            decision.AddKnownReply(reply ?? decision.RunInSession(command.Arguments));
+        }
+    }
+}

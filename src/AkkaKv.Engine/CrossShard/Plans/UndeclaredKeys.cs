@@ -1,0 +1,21 @@
+namespace AkkaKv.Engine.CrossShard.Plans;
+
+/// <summary>What the discarded runs of a request's scripts have needed beyond the request's own keys.</summary>
+internal sealed class UndeclaredKeys
+{
+    /// <summary>The keys of other shards, in the order in which they were missed.</summary>
+    public List<byte[]> Keys { get; } = [];
+
+    public HashSet<int> Databases { get; } = [];
+
+    /// <summary>How many runs were discarded.</summary>
+    public int Runs { get; private set; } = 1;
+
+    /// <summary>Adds what the runs before these have missed.</summary>
+    public void Add(UndeclaredKeys earlier)
+    {
+        Keys.InsertRange(0, earlier.Keys);
+        Databases.UnionWith(earlier.Databases);
+        Runs += earlier.Runs;
+    }
+}

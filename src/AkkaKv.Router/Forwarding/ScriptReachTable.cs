@@ -1,0 +1,71 @@
+using AkkaKv.Definitions.Table;
+using AkkaKv.Router.Requests;
+
+namespace AkkaKv.Router.Forwarding;
+
+/// <summary>Whether a request's scripts use undeclared keys of other shards, as far as the router knows. Later values need more care.</summary>
+internal enum ScriptReach
+{
+    /// <summary>They have not done so yet, or there are none. The request is pipelined with those for other shards.</summary>
+    OwnShard,
+
+    /// <summary>One has never run. The request runs alone, so that it can be repeated if the master refuses it.</summary>
+    Unknown,
+
+    /// <summary>One has done so. The request runs alone, and the master is told that it may let the script reach any shard.</summary>
+    AnyShard,
+}
+
+/// <summary>
+/// Remembers which scripts reach other shards. Such a script must not run beside its client's other requests, which could use the same keys in the wrong order.
+/// To hold every script to that would cost a pipeline a round trip for each, so a master refuses the first one that turns out to need it.
+/// </summary>
+/// <remarks>A script is known by a hash of its text, digest or function name. A wrong entry costs time or a refusal, never the order.</remarks>
+internal sealed class ScriptReachTable(RouterLoop loop)
+{
+    private const int ScriptsMax = 16 * 1024;
+
+    private readonly Dictionary<int, ScriptReach> _byName = [];
+
+    /// <summary>Whether a script can reach other shards at all.</summary>
+    public bool IsNeeded => loop.Shards.All.Count > 1 && loop.Common.HasCatalog && loop.Shards.HasTransactions;
+
+    /// <summary>The name of the script that a request runs; null if it runs none.</summary>
+    public int? NameOf(RoutedRequest request)
+    {
+        if (request.Command.Row?.Has(CommandFlags.RunsScript) != true || !loop.Shards.HasSlots)
+        {
+            return null;
+        }
+
+        var hash = new HashCode();
+        hash.AddBytes(loop.Requests.Parse(request)[1]);
+        return hash.ToHashCode();
+    }
+
+    public ScriptReach Of(RoutedRequest request)
+    {
+        if (request.Transaction is not { } transaction)
+        {
+            return NameOf(request) is { } name && IsNeeded ? Of(name) : ScriptReach.OwnShard;
+        }
+
+        return !request.IsQueued && transaction.Scripts is { } names && IsNeeded ? names.Max(Of) : ScriptReach.OwnShard;
+    }
+
+    /// <summary>Notes that a request has run in place, or has been refused.</summary>
+    public void Learn(RoutedRequest request, ScriptReach reach)
+    {
+        if (_byName.Count >= ScriptsMax)
+        {
+            _byName.Clear();
+        }
+
+        foreach (var name in request.Transaction?.Scripts ?? (NameOf(request) is { } own ? [own] : []))
+        {
+            _byName[name] = Of(name) == ScriptReach.AnyShard ? ScriptReach.AnyShard : reach;
+        }
+    }
+
+    private ScriptReach Of(int name) => _byName.GetValueOrDefault(name, ScriptReach.Unknown);
+}

@@ -1,0 +1,173 @@
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Workloads;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Scripted;
+
+/// <summary>Scripts with undeclared keys. Keys with the tag <c>{b}</c> are on the first shard, and those with <c>{a}</c> on the last.</summary>
+public sealed class UndeclaredKeyTests(ITestOutputHelper output) : ExactlyOnceTestBase(output)
+{
+    private const string Increment = "EVAL return(redis.call('INCR',ARGV[1])) 1 {b}n";
+
+    /// <summary>Takes the next number from an undeclared key, and writes a key that is named after it, as job queues do.</summary>
+    private const string AddJob = "local id = redis.call('INCR', ARGV[1]); redis.call('RPUSH', KEYS[1], id); redis.call('INCR', 'job:' .. id); return id";
+
+    private static readonly ClusterOptions TwoShards = new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2 };
+
+    [Fact]
+    public void Scripts_and_functions_use_undeclared_keys_of_any_shard()
+    {
+        StartWithPatientRouter(TwoShards with { Shards = 3 });
+        var client = Connect(Router);
+        Assert.Equal("1 2 2", Send(client, Increment + " {a}n | EVAL return(redis.call('INCR','{a}n')) 0 | EVAL_RO return(redis.call('GET','{a}n')) 1 {c}n"));
+        Assert.Equal("lib", Ask(client, "FUNCTION", "LOAD",
+            "#!lua name=lib\nredis.register_function('sum', function() return redis.call('INCRBY', '{c}n', redis.call('GET', '{a}n')) end)"));
+        Assert.Equal("2 4", Send(client, "FCALL sum 1 {b}n | FCALL sum 1 {a}n"));
+        Assert.Equal("2", Ask(client, "EVAL", "local ok, value = pcall(redis.call, 'GET', '{a}n'); while not ok do end; return value", "1", "{b}n"));
+        Assert.Equal("2", Ask(client, "EVAL", "redis.call('GET', '{c}n'); local n = redis.call('GET', '{a}n'); while not n do end; return n", "0"));
+        Assert.Equal("500", Ask(client, "EVAL", "redis.call('GET', '{a}n'); for i = 1, 500 do redis.call('SET', 'key' .. i, i) end; return 500", "1", "{b}n"));
+        Assert.Equal("2 1 500 504", Send(client, "EXISTS probe {a}n | MGET key1 key500 | DBSIZE"));
+    }
+
+    [Fact]
+    public void A_discarded_run_writes_nothing_and_publishes_nothing()
+    {
+        StartWithPatientRouter(TwoShards);
+        var heard = new List<string>();
+        foreach (var subscription in Parse("PSUBSCRIBE n* | SSUBSCRIBE {a}news"))
+        {
+            var subscriber = Connect(Router);
+            Ask(subscriber, subscription);
+            subscriber.Pushed += message => heard.Add(Show(message.Items.TakeLast(2)));
+        }
+
+        Assert.Equal("2", Ask(Router, "EVAL", """
+            local own = redis.call('INCR', KEYS[1]); redis.call('INCR', KEYS[2]); redis.call('RPUSH', '{b}list', own)
+            local receivers = redis.call('PUBLISH', 'news', own) + redis.call('SPUBLISH', '{a}news', own)
+            redis.call('INCR', '{a}first'); redis.call('INCR', '{a}after' .. redis.call('GET', '{a}first'))
+            return receivers
+            """, "2", "{b}n", "{a}n"));
+        Assert.Equal("1 1 1 1 1 7", Send(Connect(Router), "MGET {b}n {a}n {a}first {a}after1 | LRANGE {b}list 0 -1 | DBSIZE"));
+        Assert.Equal(["news 1", "{a}news 1"], heard.Order(StringComparer.Ordinal));
+        Assert.All(NodesOfFirstShard(), node => AwaitReply(Ask(MasterOf("shard1"), "DEBUG", "DIGEST"), node, "DEBUG", "DIGEST"));
+    }
+
+    [Theory]
+    [InlineData("EVAL redis.call('INCR',KEYS[1]);redis.call('GET','{a}n') 1 {b}n")]
+    [InlineData("MULTI | INCR {b}n | EVAL redis.call('GET','{a}n') 1 {b}n | EXEC")]
+    [InlineData("MULTI | EVAL redis.call('INCR',KEYS[1]) 1 {b}n | EVAL redis.call('GET','{a}n') 1 {b}n | EXEC")]
+    public void A_script_that_has_written_in_place_gets_an_error_with_the_key_and_the_remedy(string pipeline)
+    {
+        StartWithPatientRouter(TwoShards);
+        string? error = null;
+        Connect(Router).Send(Parse(pipeline), PatienceMs, (replies, _) => error = (replies[^1]!.IsError ? replies[^1]! : replies[^1]!.Items[^1]).Text);
+        Await("the reply", () => error is not null);
+        Assert.Contains("'{a}n' is on another shard", error);
+        Assert.Contains("Declare the key in KEYS, give the keys a common hash tag, or add a placement rule", error);
+        Assert.Equal("1", Ask(Router, "GET", "{b}n"));
+    }
+
+    [Fact]
+    public void A_script_that_has_published_in_place_does_not_begin_again()
+    {
+        StartWithPatientRouter(TwoShards);
+        Assert.Equal("ERR", Send(Connect(Router), "EVAL redis.call('PUBLISH','news',1);redis.call('GET','{a}n') 1 {b}n"));
+    }
+
+    [Fact]
+    public void A_transaction_begins_again_as_a_whole()
+    {
+        StartWithPatientRouter(TwoShards);
+        var client = Connect(Router);
+        Assert.EndsWith("QUEUED 0 OK 1 1 0 1 OK 0", Send(client,
+            $"MULTI | EXISTS {{b}}n | SELECT 2 | {Increment} {{a}}n | INCR {{b}}n | PUBLISH news 1 | EXEC | GET {{a}}n | SELECT 0 | EXISTS {{a}}n {{b}}n"));
+        Assert.EndsWith("QUEUED 1 0 1 1 1 1", Send(client,
+            "MULTI | INCR {b}n | EXISTS {a}n | EVAL redis.call('INCR','{a}n');return(redis.call('INCR','{a}m')) 0 | EXEC | MGET {b}n {a}n {a}m"));
+    }
+
+    [Fact]
+    public void A_transaction_that_begins_again_keeps_its_WATCH()
+    {
+        StartWithPatientRouter(TwoShards);
+        var (client, coordinator, other) = (Connect(Router), MasterOf("shard1"), MasterOf("shard2"));
+        Assert.Equal("OK OK QUEUED 1", Send(client, $"WATCH {{b}}n | MULTI | {Increment} {{a}}n | EXEC"));
+        Assert.Equal("OK OK QUEUED", Send(client, $"WATCH {{b}}n | MULTI | {Increment} {{a}}n"));
+        Assert.Equal("OK", Ask(other, "CLIENT", "PAUSE", "300", "WRITE"));
+        Send(client, "EXEC", () => Ask(coordinator, "SET", "{b}n", "changed"));
+        Assert.Equal("changed 1", Send(client, "MGET {b}n {a}n"));
+    }
+
+    [Fact]
+    public void Undeclared_keys_need_their_users_permission()
+    {
+        StartWithPatientRouter(TwoShards);
+        AwaitReply("OK", Router, "ACL", "SETUSER", "app", "on", "nopass", "~*n", "+@all");
+        Assert.Equal("OK 1 ERR", Send(Connect(Router), $"AUTH app any | {Increment} {{a}}n | {Increment} {{a}}secret"));
+        Assert.Equal("0", Ask(Router, "EXISTS", "{a}secret"));
+    }
+
+    [Fact]
+    public void A_script_that_always_needs_another_key_ends_without_an_effect()
+    {
+        StartWithPatientRouter(TwoShards);
+        var client = Connect(Router);
+        Assert.Equal("OK", Ask(client, ["MSET", .. Enumerable.Range(0, 40).SelectMany(link => new[] { $"{{a}}{link}", $"{{a}}{link + 1}" })]));
+        const string Follow = "local key = ARGV[1]; for i = 1, ARGV[2] do key = redis.call('GET', key) end; ";
+        Assert.Equal("{a}20", Ask(client, "EVAL_RO", Follow + "return key", "1", "{b}n", "{a}0", "20"));
+        var error = Ask(client, "EVAL", "redis.call('INCR', KEYS[1]); " + Follow, "2", "{b}n", "{a}n", "{a}0", "40");
+        Assert.Contains("nothing was executed: '{a}31' is on another shard. Declare the key", error);
+        Assert.Equal("0", Send(client, "EXISTS {b}n"));
+        World.Run(1_000);
+        Assert.All(World.DataHosts, node => Assert.Equal("0", Info(node, "replication", "cross_shard_open_rounds")));
+    }
+
+    [Fact]
+    public void A_pipeline_keeps_its_order_around_a_script_that_reaches_another_shard()
+    {
+        StartWithPatientRouter(TwoShards);
+        var client = Connect(Router);
+        const string Around = "SET {a}n 5 | " + Increment + " {a}n | INCRBY {a}n 10 | " + Increment + " {a}n | GET {a}n";
+        Assert.Equal(("OK 6 16 17 17", "OK 6 16 17 17"), (Send(client, Around), Send(client, Around)));
+
+        // These scripts have stayed at their shard so far, so the router sends the next requests without waiting for them.
+        const string BeforeRead = "EVAL return(redis.call('INCRBY',ARGV[1],2)) 1 {b}n", BeforeWrite = "EVAL return(redis.call('INCRBY',ARGV[1],3)) 1 {b}n";
+        Assert.Equal("2 5", Send(client, $"{BeforeRead} {{b}}n | {BeforeWrite} {{b}}n"));
+        Assert.Equal("OK 3 3", Send(client, $"SET {{a}}n 1 | {BeforeRead} {{a}}n | GET {{a}}n"));
+        Assert.Equal("TRYAGAIN OK 0", Send(client, $"{BeforeWrite} {{a}}n | SET {{a}}n 0 | GET {{a}}n"));
+        Assert.Equal("3 OK 0", Send(client, $"{BeforeWrite} {{a}}n | SET {{a}}n 0 | GET {{a}}n"));
+    }
+
+    [Theory]
+    [InlineData(40, "")]
+    [InlineData(3, "shard1 shard2 shard2 shard1")]
+    public void Scripts_that_name_keys_after_a_counter_run_once_and_whole(int clients, string victims)
+    {
+        StartWithPatientRouter(TwoShards);
+        var (ids, isStopped) = (new List<string>(), false);
+        Assert.All(Enumerable.Range(0, clients), _ => Add(Connect(Router)));
+        Await("the first jobs", () => ids.Count >= 100);
+        foreach (var shard in victims.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+        {
+            var (master, count) = (MasterOf(shard), ids.Count);
+            Kill(master);
+            Await("more jobs", () => ids.Count >= count + 20);
+            Rejoin(master);
+        }
+
+        isStopped = true;
+        World.Run(3_000);
+        string[] expected = [.. Enumerable.Range(1, ids.Count).Select(id => $"{id}")];
+        Assert.Equal(expected.Order(), ids.Order());
+        Assert.Equal(expected, Call(Router, "LRANGE", "{b}jobs", "0", "-1").Items.Select(id => id.Text));
+        Assert.All(Call(Router, ["MGET", .. expected.Select(id => "job:" + id)]).Items, job => Assert.Equal("1", job.Text));
+        Assert.Equal($"{ids.Count + 4}", Ask(Router, "DBSIZE"));
+
+        void Add(SimulatedRespClient client) => client.Call(["EVAL", AddJob, "1", "{b}jobs", "{a}next"], PatienceMs, id =>
+        {
+            ids.Add(id?.Text ?? NoAnswer);
+            World.Queue.AfterMs(40, () => (isStopped ? null : client)?.Call(["PING"], PatienceMs, _ => Add(client)));
+        });
+    }
+
+    private IEnumerable<SimulatedHost> NodesOfFirstShard() => World.DataHosts.Take(World.Options.NodesPerShard);
+}
