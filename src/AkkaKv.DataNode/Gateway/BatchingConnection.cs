@@ -87,7 +87,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
         ProtocolError = status == ParseStatus.Error && !HasInputLeft ? _parser.ErrorMessage : null;
         if (Batch.Count == 0 && ProtocolError is null && !HasInputLeft)
         {
-            if (IsWithinQueryLimit(engine, InputEnd - InputStart) && TakeLarge(engine))
+            if (IsWithinQueryLimit(engine, session, InputEnd - InputStart) && TakeLarge(engine, session))
             {
                 return true;
             }
@@ -116,11 +116,11 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
 
     /// <summary>
     /// Whether the client's input is within the query buffer limit. If it is not, counts a disconnection in the statistics, because the caller then disconnects
-    /// the client.
+    /// the client. Another shard's master has no limit: it would repeat a committed round for ever, and the round's keys would stay locked.
     /// </summary>
-    private static bool IsWithinQueryLimit(CommandEngine engine, long bytes)
+    private static bool IsWithinQueryLimit(CommandEngine engine, ClientSession session, long bytes)
     {
-        if (bytes <= engine.Settings.QueryBufferLimit)
+        if (bytes <= engine.Settings.QueryBufferLimit || session.IsShardPeer)
         {
             return true;
         }
@@ -232,7 +232,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     /// Starts receiving a large argument directly into its final memory. The client must have sent part of the argument first, so that a mere length prefix
     /// allocates nothing. Returns false if the argument exceeds the client's limit.
     /// </summary>
-    private bool TakeLarge(CommandEngine engine)
+    private bool TakeLarge(CommandEngine engine, ClientSession session)
     {
         var length = _parser.AwaitedLength;
         if (length < LargeValueReceiveBuffer.LengthMin || InputEnd - InputStart < LargePrefixBytesMin || !_parser.MayUseExternalBuffer)
@@ -240,7 +240,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
             return true;
         }
 
-        if (!IsWithinQueryLimit(engine, _parser.AwaitedOffset + (long)length))
+        if (!IsWithinQueryLimit(engine, session, _parser.AwaitedOffset + (long)length))
         {
             return false;
         }

@@ -71,6 +71,9 @@ public sealed class RouterStatistics
     /// <summary>The bytes of requests and replies that the router holds.</summary>
     public long BufferedBytes { get; internal set; }
 
+    /// <summary>The requests that were split, and so were not atomic, because they were too large for a transaction across shards.</summary>
+    public long OversizedSplits { get; internal set; }
+
     /// <summary>The upper bound of a latency bucket: from 33 µs, doubling, to 8.6 s.</summary>
     public static long BoundNanoseconds(int bucket) => 1L << (FirstBoundShift + bucket);
 
@@ -98,5 +101,6 @@ public sealed class RouterStatistics
         }
 
         sum.LatencySumNanoseconds += LatencySumNanoseconds;
+        sum.OversizedSplits += OversizedSplits;
     }
 }

@@ -34,6 +34,9 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
 
     /// <summary>The same for the first master that has answered writes and was then replaced; null if there is none.</summary>
     private long? _writtenElsewhereUnder;
+
+    /// <summary>Whether a request that another shard has coordinated may have written here.</summary>
+    private bool _hasIndirectWrites;
     private long _readsSinceHeld;
 
     public RoutedClient Client => client;
@@ -55,7 +58,7 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
     /// <summary>Whether the last attempt to connect to this master failed.</summary>
     public bool HasFailed { get; private set; }
 
-    public bool HasWrites => _writtenOn is not null;
+    public bool HasWrites => _writtenOn is not null || _hasIndirectWrites;
 
     /// <summary>The error with which the master has just refused the client's connection.</summary>
     public string? Refusal => IsBackingOff ? _refusal : null;
@@ -199,6 +202,13 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
         _writtenUnder = connection.Link is not { } link ? 0 : connection.IsUsable ? shard.Registration.Id : link.Registration;
     }
 
+    /// <summary>Records that a request across shards may have written here, at a master that the router does not know. A later WAIT must cover it.</summary>
+    public void OnWrittenIndirectly()
+    {
+        _hasIndirectWrites = true;
+        _writtenElsewhereUnder ??= shard.Registration.Id == 0 ? null : shard.Registration.Id;
+    }
+
     /// <summary>
     /// Whether the master on this connection has all of the client's writes to the shard. It has those of previous masters if it knows the registration of
     /// that time, because a majority had them and no loss was accepted since. Otherwise this returns false once, and stops tracking those writes.
@@ -209,7 +219,7 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
         var vouches = _writtenElsewhereUnder is not { } registration || shard.Registration.IsConfirmed(registration, connection);
         if (!vouches)
         {
-            (_writtenElsewhereUnder, _writtenOn) = (null, null);
+            (_writtenElsewhereUnder, _writtenOn, _hasIndirectWrites) = (null, null, false);
         }
 
         return vouches;

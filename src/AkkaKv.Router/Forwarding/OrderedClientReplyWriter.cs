@@ -347,6 +347,28 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
         if (RequestRetryHandler.MayWrite(request))
         {
             request.ShardRoute!.OnWritten(connection);
+            if (request.Reach == ScriptReach.AnyShard || request.Details is { MaySpanShards: true } || request.Transaction?.OtherSlots is not null)
+            {
+                NoteOtherShards(request);
+            }
+        }
+    }
+
+    /// <summary>Tells the routes to the other shards of a write. Which those are is not known for a script, nor while slots move.</summary>
+    private void NoteOtherShards(RoutedRequest request)
+    {
+        var shards = client.Loop.Shards;
+        if (request.Reach != ScriptReach.AnyShard && request.Transaction?.MaySpanShards(shards) == false)
+        {
+            return;
+        }
+
+        var mayBeAny = request.Transaction?.Scripts is not null || request.Command.Row?.Has(CommandFlags.RunsScript) == true
+            || shards.AreSlotsMoving || shards.HasJustMoved(RoutedRequest.SeveralSlots);
+        IEnumerable<int> slots = request.Transaction?.OtherSlots ?? request.Details?.Slots ?? Enumerable.Empty<int>();
+        foreach (var shard in mayBeAny ? shards.All.Where(shard => shard.HasSlots) : slots.Select(shards.OwnerOf))
+        {
+            (shard == request.ShardRoute!.Shard ? null : client.Routes.Of(shard))?.OnWrittenIndirectly();
         }
     }
 

@@ -155,6 +155,11 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactionState
                 (slots[0], slots[home]) = (slots[home], slots[0]);
             }
         }
+        else if (request.Bytes.Length > AtomicBytesMax && client.Loop.Requests.SlotsOf(request) is var all
+            && client.Loop.Shards.MaySpanShards(all[0], all))
+        {
+            client.Loop.Statistics.OversizedSplits++;
+        }
 
         return true;
     }

@@ -33,6 +33,8 @@ internal static class RouterMetrics
                 "akkakv_router_errors_total", "Errors that the router answered itself, and connections that it closed", statistics.Errors(kind),
                 ("kind", JsonNamingPolicy.SnakeCaseLower.ConvertName(kind.ToString())));
         }
+
+        text.Counter("akkakv_router_oversized_splits_total", "Requests that were too large to be atomic across shards", statistics.OversizedSplits);
         text.Gauge("akkakv_router_waiting_requests", "Requests that are not sent to a master yet", statistics.WaitingRequests);
         text.Gauge("akkakv_router_requests_in_flight", "Requests that masters have not answered yet", statistics.RequestsInFlight);
         text.Gauge("akkakv_router_buffered_bytes", "Bytes of requests and replies that the router holds", statistics.BufferedBytes);

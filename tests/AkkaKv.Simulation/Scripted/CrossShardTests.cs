@@ -101,6 +101,40 @@ public sealed class CrossShardTests(ITestOutputHelper output) : ExactlyOnceTestB
             Send(Connect(Router), $"SET {{a}}n 7 | EVAL {script};return(0) 2 {{b}}n {{a}}n | EXISTS {{a}}n | SELECT 5 | DBSIZE | GET {{a}}n"));
     }
 
+    [Theory]
+    [InlineData("MSET {b}n 1 {a}n 1", 1)]
+    [InlineData(Increments, 1)]
+    [InlineData("EVAL redis.call('INCR','{a}n') 1 {b}n", 1)]
+    [InlineData("MULTI | INCR {b}n | INCR {b}m | EXEC | MGET {b}n {a}n", 2)]
+    public void WAIT_counts_the_replicas_of_each_shard_that_was_written(string write, int replicas)
+    {
+        StartWithPatientRouter(TwoShards with { AppendFsync = "always" });
+        Pause(NodesOf("shard2").First(node => node != MasterOf("shard2")));
+        var client = Connect(Router);
+        Send(client, write);
+        Assert.Equal($"{replicas} 1 {replicas}", Send(client, "WAIT 2 300 | WAITAOF 1 2 300"));
+    }
+
+    [Fact]
+    public void WAIT_counts_the_writes_of_a_request_across_shards_at_the_next_master()
+    {
+        StartWithPatientRouter(TwoShards);
+        var client = Connect(Router);
+        Assert.Equal("OK 2", Send(client, "MSET {b}n 1 {a}n 1 | WAIT 2 0"));
+        Kill(MasterOf("shard2"));
+        AwaitReply("OK", Router, "SET", "{a}other", "1");
+        Assert.Equal("1", Send(client, "WAIT 2 3000"));
+    }
+
+    [Fact]
+    public void The_limit_of_a_query_buffer_does_not_apply_between_masters()
+    {
+        StartWithPatientRouter(TwoShards);
+        var client = Connect(Router);
+        Assert.Equal("OK", Ask(client, "CONFIG", "SET", "client-query-buffer-limit", "1mb", "rdbcompression", "no"));
+        Assert.Equal("3000001 OK 3000001", Send(client, "SETRANGE {b}large 3000000 x | RENAME {b}large {a}large | STRLEN {a}large"));
+    }
+
     [Fact]
     public void A_shard_without_memory_refuses_the_whole_transaction()
     {
