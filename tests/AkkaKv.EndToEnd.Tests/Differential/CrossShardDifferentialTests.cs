@@ -18,5 +18,26 @@ public sealed class CrossShardDifferentialTests
             string? difference = run.Difference(new MultiShardCommandGenerator(round, usesTags: false).Steps(CommandsPerRound));
             Assert.True(difference is null, $"Round {round}: {difference}");
         }
+
+        CompareStreamsAndScripts(redis, cluster);
+    }
+
+    [RequiresProgram(ReferenceServer.Redis88Server)]
+    public async Task Streams_and_scripts_answer_as_in_redis_8()
+    {
+        using ReferenceRedisServer redis = new(ReferenceServer.Redis88);
+        using var cluster = await LocalCluster.StartWithOneSentinelAsync(
+            shards: 3, replicas: 2, "--set", "akkakv.sentinel.master-defaults.down-after=10s", "--set", "akkakv.redis-version=8.8");
+        CompareStreamsAndScripts(redis, cluster);
+    }
+
+    private static void CompareStreamsAndScripts(ReferenceRedisServer redis, LocalCluster cluster)
+    {
+        for (int round = 0; round < DifferentialTestHelpers.RoundsOr(2); round++)
+        {
+            ShardsDifferentialRun run = new(redis.Port, cluster.RouterPort, respVersion: 2 + (round % 2)) { MayCross = false };
+            string? difference = run.Difference(new CrossShardStepGenerator(round, redis.Peer == ReferenceServer.Redis88).Steps(CommandsPerRound / 4));
+            Assert.True(difference is null, $"Round {round} of streams and scripts: {difference}");
+        }
     }
 }

@@ -1,0 +1,76 @@
+namespace AkkaKv.EndToEnd.Tests.Differential;
+
+/// <summary>Generates reads of several streams that mostly succeed, and scripts with undeclared keys. The other generators rarely make either.</summary>
+/// <param name="seed">The seed of the random generator.</param>
+/// <param name="isRedis8">Whether the options of Redis 8 may be used.</param>
+internal sealed class CrossShardStepGenerator(int seed, bool isRedis8)
+{
+    /// <summary>
+    /// Runs the commands in ARGV, each ended by a semicolon. It first reads a key of each shard, because a script that writes in place cannot reach another.
+    /// </summary>
+    private const string Script = """
+        redis.call('EXISTS', '{a}', '{b}', '{c}')
+        local replies, call = {}, {}
+        for _, word in ipairs(ARGV) do
+            if word == ';' then replies[#replies + 1] = redis.pcall(unpack(call)); call = {} else call[#call + 1] = word end
+        end
+        return replies
+        """;
+
+    private readonly Random _random = new(seed);
+    private int _lastId;
+
+    public List<CommandOrTransaction> Steps(int count) => [.. Enumerable.Range(0, count).Select(_ => Step())];
+
+    private CommandOrTransaction Step()
+    {
+        string[][] requests = _random.Next(10) switch
+        {
+            0 => [["MULTI"], .. Several(() => Words(Command(mayBlock: true))), ["EXEC"]],
+            1 => [["MULTI"], Eval(), .. Several(() => Chance(50) ? Eval() : Words(Command(mayBlock: true))), ["EXEC"]],
+            2 or 3 => [Eval()],
+            _ => [Words(Command(mayBlock: true))],
+        };
+        return new CommandOrTransaction([.. requests.Select(DifferentialTestCommand.Of)]);
+    }
+
+    private static string[] Words(string text) => text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+
+    private string[] Eval()
+    {
+        string[] declared = [.. Enumerable.Range(0, _random.Next(3)).Select(_ => Key())];
+        return ["EVAL", Script, $"{declared.Length}", .. declared, .. Several(() => Words(Command(mayBlock: false) + " ;")).SelectMany(words => words)];
+    }
+
+    private string Command(bool mayBlock) => _random.Next(40) switch
+    {
+        < 10 => $"XADD {Stream()} {++_lastId} f {_lastId}",
+        < 14 => $"XGROUP CREATE {Stream()} g 0 MKSTREAM",
+        < 19 => $"XREAD {Options(mayBlock)} {Streams(() => Pick("$", "0", $"{_lastId}", $"{_lastId * 9 / 10}", isRedis8 ? "+" : "$"))}",
+        < 27 => $"XREADGROUP GROUP g c{_random.Next(9)} {Options(mayBlock)} {Pick("", "", "NOACK", isRedis8 ? "CLAIM 9000000" : "")} "
+            + Streams(() => Chance(85) ? ">" : Pick("0", $"{_lastId * 9 / 10}", Chance(20) ? "$" : ">")),
+        < 29 => $"XACK {Stream()} g {_random.Next(_lastId + 1)} {_lastId}",
+        < 31 => Pick($"XPENDING {Stream()} g", $"XINFO GROUPS {Stream()}", $"XTRIM {Stream()} MAXLEN 3"),
+        < 32 => Pick($"DEL {Stream()}", $"XGROUP DESTROY {Stream()} g", $"RENAME {Key()} {Stream()}", $"MOVE {Key()} 1", $"COPY {Key()} {Key()} DB 2"),
+        _ => Pick($"INCR {Key()}", $"SETNX {Key()} 7", $"DEL {Key()}", $"MGET {Key()} {Key()}", $"RPUSH {Key()} x", $"RPOPLPUSH {Key()} {Key()}",
+            $"RENAME {Key()} {Key()}", $"PEXPIREAT {Key()} 9000000000000", "PUBLISH news 1"),
+    };
+
+    private string Options(bool mayBlock) => $"{Pick("", "COUNT 1", "COUNT 3")} {(mayBlock && Chance(25) ? "BLOCK 1" : "")}";
+
+    private string Streams(Func<string> id)
+    {
+        string[] streams = Several(Stream);
+        return $"STREAMS {string.Join(' ', streams)} {string.Join(' ', streams.Select(_ => id()))}";
+    }
+
+    private string Stream() => $"stream{_random.Next(5)}";
+
+    private string Key() => $"key{_random.Next(8)}";
+
+    private T[] Several<T>(Func<T> make) => [.. Enumerable.Range(0, _random.Next(1, 5)).Select(_ => make())];
+
+    private string Pick(params string[] choices) => choices[_random.Next(choices.Length)];
+
+    private bool Chance(int percent) => _random.Next(100) < percent;
+}
