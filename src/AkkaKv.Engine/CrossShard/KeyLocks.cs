@@ -58,7 +58,7 @@ internal sealed class KeyLocks(CommandEngine engine)
     /// <summary>Whether a key may be read, or written. The locks of <paramref name="ownRound"/> do not count.</summary>
     public LockState StateOf(ReadOnlySpan<byte> key, bool writes, long? ownRound = null)
     {
-        LockState state = _locksOfAll > 0 && IsAllHeld(ownRound) ? LockState.Held : LockState.Free;
+        LockState state = _locksOfAll > 0 && _held.Any(held => held.Part.LocksAll && StateOf(held) == LockState.Held) ? LockState.Held : LockState.Free;
         _byKey.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(key, out Holder? holder);
         for (; holder is not null; holder = holder.Next)
         {
@@ -172,8 +172,6 @@ internal sealed class KeyLocks(CommandEngine engine)
 
     public static IEnumerable<(ByteString Key, bool Writes)> KeysOf(PartState part) =>
         part.Written.Select(key => (key, true)).Concat(part.Read.Select(key => (key, false)));
-
-    private bool IsAllHeld(long? ownRound) => _held.Any(held => held.Part.LocksAll && held.Part.Round != ownRound && StateOf(held) == LockState.Held);
 
     private sealed record Holder(HeldLocks Locks, bool Writes, Holder? Next)
     {

@@ -71,7 +71,6 @@ internal sealed class LockAdmission(CommandEngine engine, CommandPreconditions p
         };
         (ClientSession session, CommandRow row, RequestArguments request) =
             (runner.Session, engine.Table.Find(name)!, new OwnedRequestArguments(name.ToArray(), key).View);
-        session.Account = null;
         ReadOnlySpan<byte> refusal = preconditions.Check(session, row, request, nowMs);
         if (refusal.IsEmpty && kind != LockKind.Read && engine.Throttle is { IsOn: true, Refusal: { } stalled })
         {

@@ -40,12 +40,6 @@ internal sealed class PartRunner(CommandEngine engine, CommandRunner runner) : I
     public ByteString Run(PartCommand command, long nowMs)
     {
         ClientSession session = Session;
-        session.Account = command.HasUser ? engine.Access.Find(command.User) : null;
-        if (command.HasUser && session.Account is null)
-        {
-            return ByteString.CopyFrom("-NOPERM The user no longer exists\r\n"u8);
-        }
-
         (session.DatabaseIndex, session.IsNoTouch) = (command.Database, command.IsNoTouch);
         (session.Reply.RespVersion, session.Reply.ShortestDoubles) = (command.IsResp3 ? 3 : 2, engine.Settings.RepliesAsRedis8);
         var request = new OwnedRequestArguments([.. command.Words.Select(word => word.ToByteArray())]);

@@ -83,6 +83,7 @@ public sealed class UndeclaredKeyTests(ITestOutputHelper output) : ExactlyOnceTe
             $"MULTI | EXISTS {{b}}n | SELECT 2 | {Increment} {{a}}n | INCR {{b}}n | PUBLISH news 1 | EXEC | GET {{a}}n | SELECT 0 | EXISTS {{a}}n {{b}}n"));
         Assert.EndsWith("QUEUED 1 0 1 1 1 1", Send(client,
             "MULTI | INCR {b}n | EXISTS {a}n | EVAL redis.call('INCR','{a}n');return(redis.call('INCR','{a}m')) 0 | EXEC | MGET {b}n {a}n {a}m"));
+        Assert.EndsWith("QUEUED 2 3", Send(client, "MULTI | INCR {b}n | EVAL return(redis.call('INCR','{b}n')) 1 {a}n | EXEC"));
     }
 
     [Fact]

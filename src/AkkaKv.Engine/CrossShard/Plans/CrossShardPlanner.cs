@@ -86,13 +86,6 @@ internal sealed class CrossShardPlanner(CommandEngine engine, ClientSession sess
     {
         List<byte[]> words = request.ToList();
         words[0] = (row.Parent ?? row).NameBytes.ToArray();
-
-        // Another shard may not have the script.
-        if (row.Name is "evalsha" or "evalsha_ro" && engine.Scripts.Cache.Find(words[1]) is { } script)
-        {
-            (words[0], words[1]) = (ClientCommand.Word(row.Name == "evalsha" ? "eval" : "eval_ro"), script.Source);
-        }
-
         _positions.Clear();
         if (row.Has(CommandFlags.SubscribedContext) || !CommandKeyExtractor.TryFind(row, request, _positions, withChannels: true))
         {
@@ -132,9 +125,8 @@ internal sealed class CrossShardPlanner(CommandEngine engine, ClientSession sess
     /// <summary>Returns the keys to lock.</summary>
     private IEnumerable<CommandKey> AddCommands(RequestPlan plan, List<ClientCommand> commands)
     {
-        // A script whose declared keys share a shard runs in place there. Its transaction is committed by then, so it cannot begin again.
-        if (undeclared is not null
-            || commands.Exists(command => command.IsScript && (command.Keys.Count == 0 || command.SpansShards || plan.Kind == LockKind.Read)))
+        // A script at another shard would run after the commit, when it could no longer begin again with further keys.
+        if (commands.Exists(command => command.IsScript))
         {
             return RunWholeOnCopies(plan, commands);
         }
@@ -152,7 +144,6 @@ internal sealed class CrossShardPlanner(CommandEngine engine, ClientSession sess
             }
 
             plan.Commands.Add(next);
-            plan.At(next is SplitPlan ? command.Keys[0].Shard : _self).LocksAll |= command.IsScript;
             IEnumerable<byte[]> changed = command.Keys.Where(key => key.IsWritten).Select(key => key.Name);
             written.UnionWith(changed);
             reshaped.UnionWith(StreamReadPlan.KeepsErrors(command) ? [] : changed);

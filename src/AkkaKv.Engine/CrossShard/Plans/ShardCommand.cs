@@ -18,22 +18,11 @@ internal sealed class ShardCommand(string shard, IReadOnlyList<byte[]> words, Cl
     /// <summary>The reply, if the command has run as a probe at another shard.</summary>
     public byte[]? Reply { get; set; }
 
-    public PartCommand ToMessage()
+    public PartCommand ToMessage() => new()
     {
-        var message = new PartCommand
-        {
-            Words = { words.Select(word => UnsafeByteOperations.UnsafeWrap(word)) },
-            Database = Database,
-            IsResp3 = source.Session.Reply.RespVersion == 3,
-            IsNoTouch = source.Session.IsNoTouch,
-        };
-
-        // Only a script's calls have yet to be checked against the user's permissions.
-        if (source.IsScript && source.Session.Account is { } user)
-        {
-            message.User = user.Name;
-        }
-
-        return message;
-    }
+        Words = { words.Select(word => UnsafeByteOperations.UnsafeWrap(word)) },
+        Database = Database,
+        IsResp3 = source.Session.Reply.RespVersion == 3,
+        IsNoTouch = source.Session.IsNoTouch,
+    };
 }
