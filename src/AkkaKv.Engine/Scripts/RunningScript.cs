@@ -200,6 +200,12 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
     /// <inheritdoc/>
     public void SetReplication(int flags)
     {
+        // The replicas need a copy as it is here, because it takes the place of its key.
+        if (Restarts.Tentative is not null)
+        {
+            return;
+        }
+
         _engine.Propagation.IsSuspended = (flags & ReplicateToReplicas) == 0;
         _engine.WatchedKeys.UnreplicatedRuns += _engine.Propagation.IsSuspended ? 1 : 0;
     }

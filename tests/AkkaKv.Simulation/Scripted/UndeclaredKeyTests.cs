@@ -42,6 +42,7 @@ public sealed class UndeclaredKeyTests(ITestOutputHelper output) : ExactlyOnceTe
         }
 
         Assert.Equal("2", Ask(Router, "EVAL", """
+            redis.set_repl(redis.REPL_NONE)
             local own = redis.call('INCR', KEYS[1]); redis.call('INCR', KEYS[2]); redis.call('RPUSH', '{b}list', own)
             local receivers = redis.call('PUBLISH', 'news', own) + redis.call('SPUBLISH', '{a}news', own)
             redis.call('INCR', '{a}first'); redis.call('INCR', '{a}after' .. redis.call('GET', '{a}first'))
