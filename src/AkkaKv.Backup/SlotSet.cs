@@ -5,6 +5,10 @@ using AkkaKv.Slots;
 namespace AkkaKv.Backup;
 
 /// <summary>An immutable set of hash slots. A server without shards has <see cref="All"/>.</summary>
+/// <remarks>
+/// Which keys are in the slots depends on <see cref="Placement"/>, and a source and its target may differ in that. Operations and equality look only at the
+/// numbers, and a result has the placement of the left set. <see cref="Cover"/> converts a set.
+/// </remarks>
 internal sealed class SlotSet : IEquatable<SlotSet>
 {
     private BitArray? _members;
@@ -17,6 +21,9 @@ internal sealed class SlotSet : IEquatable<SlotSet>
 
     /// <summary>The set's slot ranges in ascending order; no two are adjacent.</summary>
     public IReadOnlyList<SlotRange> Ranges { get; }
+
+    /// <summary>The rules of the cluster to which these slots belong.</summary>
+    public KeyPlacement Placement { get; private init; } = KeyPlacement.None;
 
     public int Count => Ranges.Sum(range => range.Count);
 
@@ -45,9 +52,17 @@ internal sealed class SlotSet : IEquatable<SlotSet>
 
     public bool Has(int slot) => (_members ??= ListMembers())[slot];
 
-    public SlotSet Union(SlotSet other) => new(Ranges.Concat(other.Ranges));
+    public bool HasKey(ReadOnlySpan<byte> key) => Has(Placement.SlotOf(key));
 
-    public SlotSet Except(SlotSet other) => new(Ranges.SelectMany(range => range.Without(other.Ranges)));
+    /// <summary>The same numbers in a cluster with the given rules.</summary>
+    public SlotSet In(KeyPlacement placement) => placement.Equals(Placement) ? this : new(Ranges) { Placement = placement };
+
+    /// <summary>The slots in which other rules may place the keys of this set.</summary>
+    public SlotSet Cover(KeyPlacement placement) => (IsEmpty || placement.Equals(Placement) ? this : All).In(placement);
+
+    public SlotSet Union(SlotSet other) => new(Ranges.Concat(other.Ranges)) { Placement = Placement };
+
+    public SlotSet Except(SlotSet other) => new(Ranges.SelectMany(range => range.Without(other.Ranges))) { Placement = Placement };
 
     public SlotSet Intersect(SlotSet other) => Except(Except(other));
 

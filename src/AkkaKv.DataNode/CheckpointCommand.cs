@@ -52,13 +52,18 @@ internal sealed class CheckpointCommand(DataNodeContext context, CommandEngine e
             connection.NextReply = ReplyWaitCondition.None;
         }
 
-        reply.Array(6);
+        var rules = engine.Cluster?.Placement.ToString() ?? "";
+        reply.Array(rules.Length > 0 ? 7 : 6);
         reply.Bulk(mark.HistoryId);
         reply.Integer(replication.Offset);
         reply.Bulk(mark.Slots);
         reply.Integer(engine.Server.UnixTimeMicroseconds / 1000);
         reply.Bulk(context.ShardName);
         reply.Bulk(ClusterIds.IsId(replication.ClusterId) ? replication.ClusterId : "");
+        if (rules.Length > 0)
+        {
+            reply.Bulk(rules);
+        }
     }
 
     /// <inheritdoc/>

@@ -12,6 +12,7 @@ using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Execution.Eviction;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Migrations;
+using AkkaKv.Engine.Placement;
 using AkkaKv.Engine.Results;
 using AkkaKv.Engine.Scripts;
 using AkkaKv.Engine.Sessions;
@@ -20,7 +21,6 @@ using AkkaKv.Engine.Tracking;
 using AkkaKv.Engine.Upgrade;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
-using AkkaKv.Slots;
 
 namespace AkkaKv.Engine;
 
@@ -30,8 +30,6 @@ namespace AkkaKv.Engine;
 /// </summary>
 public sealed class CommandEngine : IDisposable
 {
-    private static readonly KeySlotGrouping SlotGrouping = new(KeySlot.Count, KeySlot.Of);
-
     private readonly RequestDispatcher _dispatcher;
     private readonly CommandRunner _runner;
     private readonly RequestPrefetcher _lookAhead;
@@ -94,6 +92,7 @@ public sealed class CommandEngine : IDisposable
         ForeignKeys = new ForeignSlotKeys(this);
         MoveMarks = new SlotMoveWriteTagger(this);
         Slots = new SlotOwnership(this);
+        Placement = new ShardPlacement(this);
         _lookAhead = new RequestPrefetcher(this);
         KeyChanges.Register(Slots.Imports);
         KeyChanges.Register(Tracking);
@@ -197,13 +196,16 @@ public sealed class CommandEngine : IDisposable
         set
         {
             field = value;
-            Store.Grouping = value is null ? null : SlotGrouping;
+            Store.Grouping = value is null ? null : Placement.GetGrouping();
             KeyChanges.Refresh();
         }
     }
 
     /// <summary>Applies changes of slot ownership to sessions and keys.</summary>
     public SlotOwnership Slots { get; }
+
+    /// <summary>The placement rules of this shard's keys.</summary>
+    public ShardPlacement Placement { get; }
 
     /// <summary>Manages the keys stored here in hash slots that this shard does not own.</summary>
     internal ForeignSlotKeys ForeignKeys { get; }
@@ -539,7 +541,7 @@ public sealed class CommandEngine : IDisposable
     /// Whether a key belongs to this node's shard. This node expires and evicts only its shard's keys; while a slot is being imported, the source shard does so
     /// for that slot.
     /// </summary>
-    internal bool Owns(ReadOnlySpan<byte> key) => Cluster is not { } cluster || cluster.Owns(KeySlot.Of(key));
+    internal bool Owns(ReadOnlySpan<byte> key) => Cluster is not { } cluster || cluster.Owns(cluster.SlotOf(key));
 
     internal bool MayEvict(ReadOnlySpan<byte> key) => Owns(key) && !CrossShard.Locks.Keeps(key);
 

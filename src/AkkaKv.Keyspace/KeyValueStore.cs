@@ -316,6 +316,17 @@ public sealed class KeyValueStore : IDisposable
         (first.Contents, second.Contents) = (second.Contents, first.Contents);
     }
 
+    /// <summary>Replaces <see cref="Grouping"/>. The keys are counted again, unless the caller knows that none of them changes its group.</summary>
+    public void Regroup(KeySlotGrouping grouping, bool keepsCounts)
+    {
+        foreach (var database in keepsCounts ? _databases : [])
+        {
+            database.Contents.Groups?.Grouping = grouping;
+        }
+
+        Grouping = grouping;
+    }
+
     /// <summary>
     /// Takes over all databases of another store after a full resynchronisation, and returns the old contents for the caller to free. The other store is empty
     /// afterwards.

@@ -7,7 +7,7 @@ internal sealed class SlotKeyCounts(KeySlotGrouping grouping)
     private int[] _counts = [];
 
     /// <summary>The mapping of keys to groups (hash slots).</summary>
-    public KeySlotGrouping Grouping => grouping;
+    public KeySlotGrouping Grouping { get; set; } = grouping;
 
     public int this[int group] => _counts.Length == 0 ? 0 : _counts[group];
 
@@ -16,12 +16,12 @@ internal sealed class SlotKeyCounts(KeySlotGrouping grouping)
     {
         if (_counts.Length == 0)
         {
-            _counts = new int[grouping.Count];
+            _counts = new int[Grouping.Count];
         }
 
-        _counts[grouping.GroupOf(key)]++;
+        _counts[Grouping.GroupOf(key)]++;
     }
 
     /// <summary>Decrements the key count of the hash slot that a removed key belongs to.</summary>
-    public void Remove(ReadOnlySpan<byte> key) => _counts[grouping.GroupOf(key)]--;
+    public void Remove(ReadOnlySpan<byte> key) => _counts[Grouping.GroupOf(key)]--;
 }

@@ -19,13 +19,16 @@ public enum CatalogKind
 
     /// <summary>The FT.CREATE or FT.ALIASADD that defines a name, in RESP, one character for each byte; no value if the index or alias is deleted.</summary>
     Index = 4,
+
+    /// <summary>The one entry with all placement rules: a <see cref="Records.PlacementState"/> in Base64.</summary>
+    Placement = 5,
 }
 
 /// <summary>Names an entry of the catalog, which holds the state of a cluster that is not a key.</summary>
 public readonly record struct CatalogKey(CatalogKind Kind, string Name) : IComparable<CatalogKey>
 {
     /// <summary>Whether the value is saved and replicated with the keys. No node has one of its own in a configuration file.</summary>
-    public bool IsWrittenByMasters => Kind is CatalogKind.Library or CatalogKind.Index;
+    public bool IsWrittenByMasters => Kind is CatalogKind.Library or CatalogKind.Index or CatalogKind.Placement;
 
     /// <inheritdoc/>
     public int CompareTo(CatalogKey other) => Kind != other.Kind ? Kind - other.Kind : string.CompareOrdinal(Name, other.Name);
@@ -37,6 +40,7 @@ public readonly record struct CatalogKey(CatalogKind Kind, string Name) : ICompa
         CatalogKind.User => $"the user {Name}",
         CatalogKind.Passwords => $"the password of the user {Name}",
         CatalogKind.Index => $"the search index or alias {Name.ReplaceLineEndings(" ")}",
+        CatalogKind.Placement => "the placement rules",
         _ => $"the function library {Name}",
     };
 }

@@ -137,7 +137,8 @@ internal static class RouterErrors
     public static bool IsFromNonMaster(ReadOnlySpan<byte> error) =>
         error.StartsWith("-READONLY You can't write "u8) || error.StartsWith("-READONLY This master "u8) || error.StartsWith("-READONLY Can not run script "u8)
         || error.StartsWith("-UNBLOCKED force unblock"u8) || (error.StartsWith("-EXECABORT "u8) && error.IndexOf("READONLY "u8) > 0)
-        || error.StartsWith("-TRYAGAIN This node has not heard "u8) || error.StartsWith("-TRYAGAIN A transaction across shards "u8);
+        || error.StartsWith("-TRYAGAIN This node has not heard "u8) || error.StartsWith("-TRYAGAIN A transaction across shards "u8)
+        || error.StartsWith("-TRYAGAIN A placement rule "u8);
 
     /// <summary>Whether an error is transient, so that the same request may succeed in a moment.</summary>
     public static bool IsTransient(string error) =>

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace AkkaKv.Slots;
 
 /// <summary>
@@ -14,8 +16,12 @@ public static class KeySlot
     /// <summary>The CRC16 lookup tables for slicing-by-4: the CRC of each byte value followed by none, one, two and three zero bytes.</summary>
     private static readonly ushort[] Table = BuildTable();
 
-    /// <summary>Computes the hash slot of a key.</summary>
-    public static int Of(ReadOnlySpan<byte> key)
+    /// <summary>Computes the hash slot of a key without placement rules. For a client's key, use <see cref="KeyPlacement.SlotOf"/>.</summary>
+    public static int Of(ReadOnlySpan<byte> key) => Crc16(HashedPartOf(key)) & (Count - 1);
+
+    /// <summary>The key's hash tag, or the whole key if it has none.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    internal static ReadOnlySpan<byte> HashedPartOf(ReadOnlySpan<byte> key)
     {
         var open = key.IndexOf((byte)'{');
         if (open >= 0)
@@ -27,7 +33,7 @@ public static class KeySlot
             }
         }
 
-        return Crc16(key) & (Count - 1);
+        return key;
     }
 
     /// <summary>CRC16/XMODEM: polynomial 0x1021, start 0, not reflected.</summary>

@@ -1,3 +1,5 @@
+using AkkaKv.Slots;
+
 namespace AkkaKv.Backup.Archives;
 
 /// <summary>
@@ -18,6 +20,9 @@ internal sealed record RestorePoint(long TimeMs, IReadOnlyList<ShardRestorePosit
 {
     /// <summary>The settings of the cluster's catalog, without passwords. Each is a name, a space and a value.</summary>
     public IReadOnlyList<string> Settings { get; init; } = [];
+
+    /// <summary>The source's placement rules, which the slots of all shards have.</summary>
+    public KeyPlacement Placement => Shards.Count > 0 ? Shards[0].Slots.Placement : KeyPlacement.None;
 }
 
 /// <summary>One shard's part of a <see cref="RestorePoint"/>.</summary>

@@ -32,7 +32,7 @@ internal sealed class Cutover(JobEventLoop loop, CopyStagingArchive work, LiveCo
 
         progress.Begin("comparing");
         var (nowMs, clears) = (loop.Machine.Clock.UnixMs(), standby.Clears);
-        var digests = await Task.WhenAll(source.DigestAsync(nowMs, pause.Lost), target.DigestAsync(nowMs, pause.Lost));
+        var digests = await Task.WhenAll(source.DigestAsync(last.Placement, nowMs, pause.Lost), target.DigestAsync(last.Placement, nowMs, pause.Lost));
 
         var after = await TakePointAsync();
         foreach (var shard in after.Shards)

@@ -4,6 +4,7 @@ using AkkaKv.Client;
 using AkkaKv.Commands.Search;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
+using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Copying;
 
@@ -51,14 +52,16 @@ internal sealed class LiveCopyClusterReader(JobEventLoop loop, ServerConnectionO
     /// <summary>
     /// Computes per-slot hashes of the data in a fresh snapshot from every master. Throws a transient failure if the masters or their slots change meanwhile.
     /// </summary>
-    public async Task<SlotDigests> DigestAsync(long expiredAtMs, CancellationToken stop)
+    public async Task<SlotDigests> DigestAsync(KeyPlacement countedBy, long expiredAtMs, CancellationToken stop)
     {
-        var digests = new SlotDigests();
+        var digests = new SlotDigests(countedBy);
         var masters = await FindMastersAsync(stop);
         await Task.WhenAll(masters.Select(async master =>
         {
-            using var sink = new SnapshotDigestSink(digests, master.Slots, expiredAtMs);
-            await ReadSnapshotAsync(master.Address, new RdbReader(sink, SnapshotDigestSink.Limits), stop);
+            using var connection = await ConnectAsync(master.Address, stop);
+            var info = await AskMasterAsync(connection, stop);
+            using var sink = new SnapshotDigestSink(digests, master.Slots.In(KeyPlacement.Parse(info["placement_rules"])), expiredAtMs);
+            await ReadSnapshotAsync(connection, (long)info.Number("master_repl_offset"), new RdbReader(sink, SnapshotDigestSink.Limits), stop);
             digests.AddDefinitions(sink.DigestDefinitions());
             digests.LeftOut.AddRange(IndexDefinitionSet.Of(sink.Indexes).SkipErrors);
         }));
@@ -67,17 +70,15 @@ internal sealed class LiveCopyClusterReader(JobEventLoop loop, ServerConnectionO
             : throw new BackupException(BackupFailureKind.Unreachable, $"The masters or slots of {access.Address} have changed");
     }
 
-    private async Task ReadSnapshotAsync(HostPort address, RdbReader reader, CancellationToken stop)
+    private async Task ReadSnapshotAsync(ServerConnection connection, long offset, RdbReader reader, CancellationToken stop)
     {
-        using var connection = await ConnectAsync(address, stop);
-        var offset = (long)(await AskMasterAsync(connection, stop)).Number("master_repl_offset");
         var link = new PassiveReplicaLink(loop, connection) { Preparing = () => Activity++ };
         await link.SynchronizeAsync(null, stop);
 
         // Reject a snapshot that is older than this request: a master may attach a new replica to a snapshot that it is already writing.
         if (link.SnapshotOffset < offset)
         {
-            throw new BackupException(BackupFailureKind.Unreachable, $"{address} is busy with an older snapshot");
+            throw new BackupException(BackupFailureKind.Unreachable, $"{connection.Address} is busy with an older snapshot");
         }
 
         try
@@ -93,7 +94,7 @@ internal sealed class LiveCopyClusterReader(JobEventLoop loop, ServerConnectionO
         }
         catch (RdbFormatException e)
         {
-            throw new BackupException(BackupFailureKind.Other, $"The snapshot of {address} cannot be compared: {e.Problem}");
+            throw new BackupException(BackupFailureKind.Other, $"The snapshot of {connection.Address} cannot be compared: {e.Problem}");
         }
     }
 }

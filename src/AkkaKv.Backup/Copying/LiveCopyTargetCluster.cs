@@ -122,7 +122,7 @@ internal sealed class LiveCopyTargetCluster(JobEventLoop loop, ClusterRestoreTar
     public async Task RebuildAsync(SlotSet slots, CancellationToken stop)
     {
         var point = Applied!;
-        Applied = null;
+        (Applied, slots) = (null, slots.Cover(point.Placement));
         await _marking.ClearAsync(slots, null, stop);
         await _replayer!.FillAsync(point, slots, stop);
         await CompleteAsync(point, stop);

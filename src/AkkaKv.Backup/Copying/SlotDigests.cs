@@ -4,8 +4,9 @@ using AkkaKv.Slots;
 namespace AkkaKv.Backup.Copying;
 
 /// <summary>The digest and the number of keys of each slot of a cluster, and the digests of each master's function libraries and search indexes.</summary>
-/// <remarks>Several threads may add keys concurrently, as long as no two of them add keys of the same hash slot.</remarks>
-internal sealed class SlotDigests
+/// <remarks>Several threads may add keys concurrently.</remarks>
+/// <param name="placement">The rules by which keys are counted. A target's digests need those of the source to be compared with its.</param>
+internal sealed class SlotDigests(KeyPlacement placement)
 {
     private readonly ulong[] _sums = new ulong[KeySlot.Count];
     private readonly long[] _keys = new long[KeySlot.Count];
@@ -13,6 +14,8 @@ internal sealed class SlotDigests
 
     /// <summary>What the snapshots hold that AkkaKv cannot, and that no digest therefore covers.</summary>
     public List<string> LeftOut { get; } = [];
+
+    public KeyPlacement Placement => placement;
 
     public long Keys => _keys.Sum();
 
@@ -23,8 +26,8 @@ internal sealed class SlotDigests
 
     public void AddKey(int slot, ulong digest)
     {
-        _sums[slot] += digest;
-        _keys[slot]++;
+        Interlocked.Add(ref _sums[slot], digest);
+        Interlocked.Increment(ref _keys[slot]);
     }
 
     public void AddDefinitions(IReadOnlySet<ulong> ofOneMaster) => _definitions.Add(ofOneMaster);
@@ -32,8 +35,8 @@ internal sealed class SlotDigests
     public long KeysIn(SlotSet slots) => _keys.Where((_, slot) => slots.Has(slot)).Sum();
 
     public SlotSet SlotsDifferentFrom(SlotDigests other) =>
-        new(Enumerable.Range(0, KeySlot.Count).Where(slot => _sums[slot] != other._sums[slot] || _keys[slot] != other._keys[slot])
-            .Select(slot => new SlotRange(slot, slot)));
+        new SlotSet(Enumerable.Range(0, KeySlot.Count).Where(slot => _sums[slot] != other._sums[slot] || _keys[slot] != other._keys[slot])
+            .Select(slot => new SlotRange(slot, slot))).In(placement);
 
     /// <summary>
     /// Whether each master of this cluster has exactly the function libraries and search indexes that the source cluster's masters have between them.

@@ -9,7 +9,6 @@ using AkkaKv.Modules;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Persistence.Rdb.Indexes;
 using AkkaKv.Persistence.Rdb.Packed;
-using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Copying;
 
@@ -231,8 +230,8 @@ internal sealed class SnapshotDigestSink(SlotDigests digests, SlotSet slots, lon
 
     private void Begin(ReadOnlySpan<byte> type, ReadOnlySpan<byte> key, in RdbKeyMetadata facts)
     {
-        _slot = KeySlot.Of(key);
-        _counts = slots.Has(_slot) && !ClusterRestoreTarget.IsMark(key) && (facts.ExpireAtMs == RdbKeyMetadata.None || facts.ExpireAtMs > expiredAtMs);
+        _slot = digests.Placement.SlotOf(key);
+        _counts = slots.HasKey(key) && !ClusterRestoreTarget.IsMark(key) && (facts.ExpireAtMs == RdbKeyMetadata.None || facts.ExpireAtMs > expiredAtMs);
         _key = OrderSensitiveHash.Of(type).With(_database).With(key).With(facts.ExpireAtMs);
         (_sum, _parts) = (0, 0);
     }

@@ -30,7 +30,7 @@ internal sealed class SourceDataLossDetector(
         }
 
         var nowMs = loop.Machine.Clock.UnixMs();
-        var offered = new SlotDigests();
+        var offered = new SlotDigests(point.Placement);
         foreach (var shard in strangers)
         {
             await ReadBaseAsync(shard.ChainId, offered, stop);
@@ -39,7 +39,7 @@ internal sealed class SourceDataLossDetector(
         SlotDigests? held = null;
         foreach (var slots in strangers.Select(shard => shard.Slots).Where(slots => offered.KeysIn(slots) * ShrinkFactorMax < targetKeys))
         {
-            held ??= await target.DigestAsync(nowMs, stop);
+            held ??= await target.DigestAsync(point.Placement, nowMs, stop);
             if (offered.KeysIn(slots) * ShrinkFactorMax < held.KeysIn(slots) && !await HasImportedAsync(slots, held.KeysIn(slots), stop))
             {
                 throw new BackupException(
@@ -57,7 +57,8 @@ internal sealed class SourceDataLossDetector(
     /// that moved to its shard after it was taken.
     /// </summary>
     private async Task<bool> HasImportedAsync(SlotSet slots, long heldKeys, CancellationToken stop) =>
-        (await source.Finder.FindAsync(stop)).IsSharded && (await source.DigestAsync(expiredAtMs: 0, stop)).KeysIn(slots) * ShrinkFactorMax >= heldKeys;
+        (await source.Finder.FindAsync(stop)).IsSharded
+        && (await source.DigestAsync(slots.Placement, expiredAtMs: 0, stop)).KeysIn(slots) * ShrinkFactorMax >= heldKeys;
 
     /// <summary>
     /// Finds the restore point's shards whose replication history does not continue from the data on the target, and returns each with the affected hash slots.

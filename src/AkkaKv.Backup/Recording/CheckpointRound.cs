@@ -45,7 +45,12 @@ internal sealed class CheckpointRound(long timeMs, long startedAt, bool seeksPoi
                 return "a slot is being migrated key by key. If no resharding is running, close it with redis-cli --cluster fix";
             }
 
-            var joined = owned.Union(checkpoint.Slots);
+            if (!owned.IsEmpty && !checkpoint.Slots.IsEmpty && !owned.Placement.Equals(checkpoint.Slots.Placement))
+            {
+                return "a placement rule is being changed";
+            }
+
+            var joined = owned.IsEmpty ? checkpoint.Slots : owned.Union(checkpoint.Slots);
             if (joined.Count != owned.Count + checkpoint.Slots.Count)
             {
                 return "two masters claim the same slot";

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using AkkaKv.Backup.Servers;
 using AkkaKv.Protocol;
+using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Recording;
 
@@ -98,6 +99,9 @@ internal sealed class MasterCheckpointClient(BackupRecorderContext run, ServerCo
 
     public void Dispose() => connection.Dispose();
 
+    /// <summary>The placement rules in a reply to CHECKPOINT MARK, which names them only if there are any.</summary>
+    public static KeyPlacement PlacementOf(RespValue mark) => KeyPlacement.Parse(mark.Items is [_, _, _, _, _, _, var rules, ..] ? rules.Text : "");
+
     /// <summary>The value of a field of INFO; empty if there is none.</summary>
     public static string FindField(string info, string name) =>
         info.Split("\r\n").FirstOrDefault(line => line.StartsWith($"{name}:", StringComparison.Ordinal))?[(name.Length + 1)..] ?? "";
@@ -144,7 +148,7 @@ internal sealed class MasterCheckpointClient(BackupRecorderContext run, ServerCo
         }
 
         cluster.RequireSameCluster(clusterId.Text);
-        return new MasterOffsetCheckpoint(Address, id.Text, offset.Integer, slots, round)
+        return new MasterOffsetCheckpoint(Address, id.Text, offset.Integer, slots.In(PlacementOf(mark)), round)
         {
             ClockSkewMs = clock.Integer - ((askedMs + answeredMs) / 2),
             CanHold = true,

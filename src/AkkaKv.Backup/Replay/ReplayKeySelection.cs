@@ -42,7 +42,7 @@ internal sealed class ReplayKeySelection(SlotSet slots, byte[]? glob)
 
         // Give the key a temporary name in one of the hash slots being restored, so that clearing those slots also removes it. Prefer the key's own slot, so
         // that replayed commands do not span shards.
-        var slot = KeySlot.Of(key);
+        var slot = slots.Placement.SlotOf(key);
         var tag = TagOfSlot.Value[slots.Has(slot) ? slot : slots.Ranges[0].First];
         _temporaryNames.Add(key.ToArray(), [.. "akkakv-replay:{"u8, .. Digits(tag), (byte)'}', .. key]);
         return true;
@@ -64,7 +64,7 @@ internal sealed class ReplayKeySelection(SlotSet slots, byte[]? glob)
     }
 
     private bool Wants(ReadOnlySpan<byte> key) =>
-        (_hasAllSlots || slots.Has(KeySlot.Of(key))) && (glob is null || GlobPattern.IsMatch(glob, key)) && !ClusterRestoreTarget.IsMark(key);
+        (_hasAllSlots || slots.HasKey(key)) && (glob is null || GlobPattern.IsMatch(glob, key)) && !ClusterRestoreTarget.IsMark(key);
 
     private byte[]? TemporaryNameOf(ReadOnlySpan<byte> key) =>
         HasInputs && _temporaryNames.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(key, out var name) ? name : null;

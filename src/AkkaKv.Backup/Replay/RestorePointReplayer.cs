@@ -26,8 +26,14 @@ internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader arc
     /// </summary>
     public async Task AdvanceAsync(RestorePoint? from, RestorePoint to, CancellationToken stop)
     {
-        var stale = SlotSet.All;
-        if (from is not null)
+        var stale = SlotSet.All.In(to.Placement);
+        if (from is not null && !from.Placement.Equals(to.Placement))
+        {
+            // One shard's log may delete a key that another's creates again, and the logs have no common order.
+            loop.Log.Warning("The source's placement rules have changed. Writing all keys again");
+            await target.ClearAsync(stale, null, stop);
+        }
+        else if (from is not null)
         {
             foreach (var shard in to.Shards)
             {
@@ -68,7 +74,7 @@ internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader arc
                 break;
             }
 
-            (slots, _sentLibraries, _sentIndexes) = (lost, null, null);
+            (slots, _sentLibraries, _sentIndexes) = (lost.Cover(point.Placement), null, null);
             loop.Log.Warning("The target may have lost writes. Writing {0} again", Plural.Of(slots.Count, "slot"));
             await target.ClearAsync(slots, null, stop);
         }

@@ -7,7 +7,6 @@ using AkkaKv.Definitions.Table;
 using AkkaKv.Keyspace;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
-using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Replay;
 
@@ -90,7 +89,7 @@ internal sealed class SelectedKeyWriter(IKeyWriteTarget target, ReplayKeySelecti
     /// </summary>
     public void Skip(ReadOnlySpan<byte> key, bool exists)
     {
-        if (target is SpooledHistory history && selection.Slots.Has(KeySlot.Of(key)))
+        if (target is SpooledHistory history && selection.Slots.HasKey(key))
         {
             history.NoteMark(key, exists);
         }
@@ -102,7 +101,7 @@ internal sealed class SelectedKeyWriter(IKeyWriteTarget target, ReplayKeySelecti
     /// </summary>
     public async Task RemoveInputsAsync(SlotSet slots, CancellationToken stop)
     {
-        foreach (var input in selection.Inputs.Where(input => slots.Has(KeySlot.Of(input))))
+        foreach (var input in selection.Inputs.Where(input => slots.HasKey(input)))
         {
             Begin("UNLINK"u8);
             _request.Add(selection.NameOf(input));

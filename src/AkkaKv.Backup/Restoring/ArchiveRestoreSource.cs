@@ -18,8 +18,9 @@ internal sealed class ArchiveRestoreSource(JobEventLoop loop, IArchiveReader arc
 
     public async Task<(RestoreReport Report, FunctionLibrarySet Libraries, IndexDefinitionSet Indexes)> StageAsync(StagedKeys keys, CancellationToken stop)
     {
-        var (bytes, missing, shards) = (0L, options.Slots, new HashSet<string>());
-        var needed = point.Shards.Where(shard => !shard.Slots.Intersect(options.Slots).IsEmpty).ToList();
+        var wanted = keys.Options.Slots.Cover(point.Placement);
+        var (bytes, missing, shards) = (0L, wanted, new HashSet<string>());
+        var needed = point.Shards.Where(shard => !shard.Slots.Intersect(wanted).IsEmpty).ToList();
         foreach (var shard in needed)
         {
             var chain = await archive.FindChainAsync(shard.ChainId, stop);

@@ -101,6 +101,7 @@ internal static class RestoreJob
     {
         // The target's clock decides which keys have expired, as it would if they were sent.
         var state = await AdmitAsync(cluster, options, stop);
+        options = options with { Slots = options.Slots.In(cluster.Placement) };
         using var keys = new StagedKeys(loop, new StagingOptions(options.WorkDirectory, state.Databases, options.Slots, state.UnixMs)
         {
             EncodingLimits = state.EncodingLimits,

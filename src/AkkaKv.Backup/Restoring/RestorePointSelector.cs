@@ -98,6 +98,12 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
             clean = earlier;
         }
 
+        // The flush may have made room for a change of the rules. The keys from before it lie by the earlier ones.
+        if (!clean.Placement.Equals(point.Placement))
+        {
+            point = clean;
+        }
+
         var flushed = SlotSet.None;
         var cuts = new List<(ShardRestorePosition Position, SlotSet FormerSlots)>();
         foreach (var shard in point.Shards)

@@ -8,7 +8,6 @@ using AkkaKv.Keyspace;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
-using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Staging;
 
@@ -65,7 +64,7 @@ internal sealed class ScratchEngine : IDisposable
             }
             while (cursor != 0);
 
-            foreach (var key in keys.Where(key => slots.Has(KeySlot.Of(key))))
+            foreach (var key in keys.Where(key => slots.HasKey(key)))
             {
                 Store[index].Remove(key);
             }

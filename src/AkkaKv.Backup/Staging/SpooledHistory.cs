@@ -105,10 +105,11 @@ internal sealed class SpooledHistory : IKeyWriteTarget, IDisposable
     {
         if (database is null or 0)
         {
-            RestoreMarks.RemoveWhere(key => slots.Has(KeySlot.Of(Encoding.Latin1.GetBytes(key))));
+            RestoreMarks.RemoveWhere(key => slots.HasKey(Encoding.Latin1.GetBytes(key)));
         }
 
-        _writes.Add(database ?? AllDatabases, ClearLabel, new OwnedRequestArguments(Encoding.ASCII.GetBytes(slots.ToString())).View);
+        var words = new OwnedRequestArguments(Encoding.ASCII.GetBytes(slots.ToString()), Encoding.ASCII.GetBytes(slots.Placement.ToString()));
+        _writes.Add(database ?? AllDatabases, ClearLabel, words.View);
         return Task.CompletedTask;
     }
 
@@ -130,7 +131,7 @@ internal sealed class SpooledHistory : IKeyWriteTarget, IDisposable
                 }
                 else if (SlotSet.TryParse(Encoding.ASCII.GetString(command[0]), out var slots))
                 {
-                    engine.Clear(slots, database == AllDatabases ? null : database);
+                    engine.Clear(slots.In(KeyPlacement.Parse(Encoding.ASCII.GetString(command[1]))), database == AllDatabases ? null : database);
                 }
             }
         }
@@ -138,7 +139,7 @@ internal sealed class SpooledHistory : IKeyWriteTarget, IDisposable
 
     public void Dispose() => _file.Dispose();
 
-    private bool IsWanted(ReadOnlySpan<byte> key) => _options.Slots.IsAll || _options.Slots.Has(KeySlot.Of(key));
+    private bool IsWanted(ReadOnlySpan<byte> key) => _options.Slots.IsAll || _options.Slots.HasKey(key);
 
     /// <summary>Splits a command whose keys are independent, so that it links none of them.</summary>
     private void WriteEachKey(int database, in RequestArguments command, int width)

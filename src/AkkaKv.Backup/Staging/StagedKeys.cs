@@ -9,7 +9,6 @@ using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
 using AkkaKv.Search.Indexes;
-using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Staging;
 
@@ -117,7 +116,7 @@ internal sealed class StagedKeys : IDisposable
 
     private void Visit(KeyValueEntry entry)
     {
-        _slot = KeySlot.Of(entry.Key);
+        _slot = Options.Slots.Placement.SlotOf(entry.Key);
         if (!Options.Slots.Has(_slot) || ImportMarkerKeys.IsPartialValue(entry.Key))
         {
             return;
@@ -190,7 +189,7 @@ internal sealed class StagedKeys : IDisposable
 
     private bool TryBeginLarge(int database, KeyValueEntry entry)
     {
-        (_database, _slot) = (database, KeySlot.Of(entry.Key));
+        (_database, _slot) = (database, Options.Slots.Placement.SlotOf(entry.Key));
         return _largeKeys.Remove((database, Encoding.Latin1.GetString(entry.Key)));
     }
 

@@ -5,7 +5,7 @@ namespace AkkaKv.Backup.Staging;
 /// <summary>How a restore prepares its local copy of the data.</summary>
 /// <param name="Directory">Where the scratch files are.</param>
 /// <param name="Databases">The number of databases at the target.</param>
-/// <param name="Slots">The slots whose keys are kept.</param>
+/// <param name="Slots">The target's slots whose keys are kept.</param>
 /// <param name="ExpiredAtMs">Keys that expire before this Unix time are left out.</param>
 internal sealed record StagingOptions(string Directory, int Databases, SlotSet Slots, long ExpiredAtMs)
 {

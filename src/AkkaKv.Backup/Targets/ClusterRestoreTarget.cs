@@ -3,6 +3,7 @@ using AkkaKv.Backup.Servers;
 using AkkaKv.Commands.Search;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Protocol;
+using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Targets;
 
@@ -24,15 +25,15 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
 
     /// <summary>Cancels running batches on disposal. A batch outlives the call that sent it, so that call's token cannot be used.</summary>
     private readonly CancellationTokenSource _disposed = new();
-    private CommandBatch _filling = new();
-    private CommandBatch _sent = new();
+    private CommandBatch _filling;
+    private CommandBatch _sent;
     private Task _sending = Task.CompletedTask;
     private long _nextCheckMs = long.MinValue;
 
-    private ClusterRestoreTarget(JobEventLoop loop, ServerConnectionOptions access, TargetClusterOptions options)
+    private ClusterRestoreTarget(JobEventLoop loop, ServerConnectionOptions access, TargetClusterOptions options, TargetMasters masters)
     {
-        (_loop, _access, _options) = (loop, access, options);
-        _masters = new TargetMasters(loop, access, options.UnavailableTimeoutMs);
+        (_loop, _access, _options, _masters) = (loop, access, options, masters);
+        (_filling, _sent) = (new(masters.Placement), new(masters.Placement));
         _claim = new RestoreTargetLock(loop, _masters, options);
         _sender = new TargetShardBatchSender(_masters, _claim, options);
     }
@@ -40,15 +41,18 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
     /// <inheritdoc/>
     public bool HasCatalog => _masters.Shards.Any(shard => shard.MasterInfo.HasCatalog);
 
+    /// <inheritdoc cref="TargetMasters.Placement"/>
+    public KeyPlacement Placement => _masters.Placement;
+
     public bool IsFull => _filling.IsFull;
 
     /// <summary>Connects to the masters of the restore's target cluster, without writing anything to them.</summary>
     public static async Task<ClusterRestoreTarget> OpenAsync(
         JobEventLoop loop, ServerConnectionOptions access, TargetClusterOptions options, CancellationToken stop)
     {
-        var target = new ClusterRestoreTarget(loop, access, options);
-        await target._masters.RetryAsync(() => Task.CompletedTask, stop);
-        return target;
+        var masters = new TargetMasters(loop, access, options.UnavailableTimeoutMs);
+        await masters.RetryAsync(() => Task.CompletedTask, stop);
+        return new ClusterRestoreTarget(loop, access, options, masters);
     }
 
     public static bool IsMark(ReadOnlySpan<byte> key) => ImportMarkerKeys.IsKey(key);

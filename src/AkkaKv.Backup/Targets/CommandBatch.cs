@@ -13,7 +13,8 @@ namespace AkkaKv.Backup.Targets;
 /// A batch of RESP-encoded commands for the target cluster, each with the hash slots of its keys. Commands are assigned to shards only when the batch is sent,
 /// because slots may move until then.
 /// </summary>
-internal sealed class CommandBatch
+/// <param name="placement">The target's rules.</param>
+internal sealed class CommandBatch(KeyPlacement placement)
 {
     /// <summary>
     /// The size at which a batch is full. A master executes its share of a batch without interruption, which takes a few milliseconds at this size.
@@ -68,7 +69,7 @@ internal sealed class CommandBatch
 
         RequestWriter.WriteArgument(_bytes, key);
         RequestWriter.WriteArgument(_bytes, value);
-        _slots.Add(KeySlot.Of(key));
+        _slots.Add(placement.SlotOf(key));
         _entries.Add(new BatchedCommand(database, start.._bytes.WrittenCount, (_slots.Count - 1).._slots.Count, isPair));
     }
 
@@ -168,7 +169,7 @@ internal sealed class CommandBatch
                 }
 
                 return true;
-            case "smove" when KeySlot.Of(command[1]) != KeySlot.Of(command[2]):
+            case "smove" when placement.SlotOf(command[1]) != placement.SlotOf(command[2]):
                 BeginPart("SREM"u8, command[1]).Add(command[3]);
                 AddPart(database, _part);
                 BeginPart("SADD"u8, command[2]).Add(command[3]);
@@ -191,7 +192,7 @@ internal sealed class CommandBatch
         var keys = new List<(int Slot, int Position)>(_keys.Count);
         foreach (var (position, _) in _keys)
         {
-            keys.Add((KeySlot.Of(command[position]), position));
+            keys.Add((placement.SlotOf(command[position]), position));
         }
 
         foreach (var group in keys.GroupBy(key => key.Slot, key => key.Position))
@@ -223,7 +224,7 @@ internal sealed class CommandBatch
             return;
         }
 
-        _slots.Add(KeySlot.Of(command[1]));
+        _slots.Add(placement.SlotOf(command[1]));
         Encode(database, command, _slots.Count - 1);
     }
 
@@ -237,7 +238,7 @@ internal sealed class CommandBatch
         var firstSlot = _slots.Count;
         foreach (var (position, _) in _keys)
         {
-            var slot = KeySlot.Of(command[position]);
+            var slot = placement.SlotOf(command[position]);
             if (_slots.Count == firstSlot || _slots[^1] != slot)
             {
                 _slots.Add(slot);

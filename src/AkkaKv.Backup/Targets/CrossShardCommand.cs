@@ -46,8 +46,8 @@ internal sealed class CrossShardCommand
                     + $"Use a target without shards, or start from a snapshot that was taken after this command.");
         }
 
-        _destinationSlot = KeySlot.Of(_words[destination]);
-        _sources = [.. keys.Select(key => key.Position).Where(position => KeySlot.Of(_words[position]) != _destinationSlot)];
+        _destinationSlot = masters.Placement.SlotOf(_words[destination]);
+        _sources = [.. keys.Select(key => key.Position).Where(position => masters.Placement.SlotOf(_words[position]) != _destinationSlot)];
     }
 
     private bool MovesElement => _name is "lmove" or "blmove" or "rpoplpush" or "brpoplpush";
@@ -73,7 +73,7 @@ internal sealed class CrossShardCommand
             RequestWriter.Write(requests, read.View);
             RequestWriter.Write(requests, new OwnedRequestArguments(Word("PEXPIRETIME"), key).View);
             RequestWriter.Write(requests, "SELECT", "0");
-            _masters.OwnerOf(KeySlot.Of(key)).Connection.Send(requests);
+            _masters.OwnerOf(_masters.Placement.SlotOf(key)).Connection.Send(requests);
         }
     }
 
@@ -120,7 +120,7 @@ internal sealed class CrossShardCommand
 
     private async Task<(byte[]? Value, long ExpireAtMs)> ReadAsync(byte[] key, Action<TargetShard, string> onError, CancellationToken stop)
     {
-        var shard = _masters.OwnerOf(KeySlot.Of(key));
+        var shard = _masters.OwnerOf(_masters.Placement.SlotOf(key));
         var usualSilenceMs = shard.Connection.SilenceMaxMs;
         shard.Connection.SilenceMaxMs = ReadSilenceMaxMs;
         await shard.ReadAsync("SELECT", stop);

@@ -2,7 +2,6 @@ using System.Globalization;
 using AkkaKv.Definitions;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Protocol;
-using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Targets;
 
@@ -95,5 +94,5 @@ internal sealed class TargetCapacityCheck(RestoreFootprint footprint, SlotSet sl
     }
 
     private bool IsReplaced(byte[] key) =>
-        ImportMarkerKeys.IsPartialValue(key) || (slots.Has(KeySlot.Of(key)) && (glob is null || GlobPattern.IsMatch(glob, key)));
+        ImportMarkerKeys.IsPartialValue(key) || (slots.HasKey(key) && (glob is null || GlobPattern.IsMatch(glob, key)));
 }

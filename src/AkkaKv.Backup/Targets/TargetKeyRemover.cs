@@ -1,5 +1,4 @@
 using AkkaKv.Protocol;
-using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Targets;
 
@@ -14,10 +13,11 @@ internal sealed class TargetKeyRemover(TargetMasters masters, RestoreTargetLock 
         }
 
         // Scan each shard for keys to remove. If the shards were just flushed, the scan finds only keys that the flush missed because their slot was moving.
-        while (!slots.IsEmpty)
+        var left = slots.Cover(masters.Placement);
+        while (!left.IsEmpty)
         {
             TargetShard? shard = null;
-            await claim.RetryAsync(() => (shard = masters.OwnerOf(slots.Ranges[0].First)).RefreshMasterInfoAsync(stop), stop);
+            await claim.RetryAsync(() => (shard = masters.OwnerOf(left.Ranges[0].First)).RefreshMasterInfoAsync(stop), stop);
             foreach (var used in shard!.MasterInfo.UsedDatabases.Where(used => database is null || used == database))
             {
                 await SweepAsync(shard, used, slots, glob, stop);
@@ -26,7 +26,7 @@ internal sealed class TargetKeyRemover(TargetMasters masters, RestoreTargetLock 
             await claim.CheckAsync(stop);
             if (masters.Shards.Contains(shard))
             {
-                slots = slots.Except(shard.Slots);
+                left = left.Except(shard.Slots);
             }
         }
     }
@@ -43,7 +43,7 @@ internal sealed class TargetKeyRemover(TargetMasters masters, RestoreTargetLock 
     /// </summary>
     private async Task SweepAsync(TargetShard shard, int database, SlotSet slots, byte[]? glob, CancellationToken stop)
     {
-        var batch = new CommandBatch();
+        var batch = new CommandBatch(masters.Placement);
         var cursor = "0";
         do
         {
@@ -56,7 +56,7 @@ internal sealed class TargetKeyRemover(TargetMasters masters, RestoreTargetLock 
             }
 
             cursor = page[0].Text;
-            foreach (var key in page[1].Items.Where(key => slots.Has(KeySlot.Of(key.Bytes))))
+            foreach (var key in page[1].Items.Where(key => slots.HasKey(key.Bytes)))
             {
                 batch.AddRemoval(database, key.Bytes);
             }

@@ -25,11 +25,14 @@ internal sealed class TargetMasters(JobEventLoop loop, ServerConnectionOptions a
     /// <summary>The connected shards. Each reconnection creates a new list; empty while there is no connection.</summary>
     public IReadOnlyList<TargetShard> Shards { get; private set; } = [];
 
+    /// <summary>The target's placement rules at the first connection. A change ends the job, whose prepared commands have their slots by these.</summary>
+    public KeyPlacement Placement { get; private set; } = KeyPlacement.None;
+
     public int IndexOfOwner(int slot) => _owners[slot];
 
     public TargetShard OwnerOf(int slot) => Shards[_owners[slot]];
 
-    public TargetShard OwnerOf(string key) => OwnerOf(KeySlot.Of(Encoding.UTF8.GetBytes(key)));
+    public TargetShard OwnerOf(string key) => OwnerOf(Placement.SlotOf(Encoding.UTF8.GetBytes(key)));
 
     /// <summary>
     /// Runs an operation against the target's masters, connecting first if necessary. After a transient failure, reconnects and runs it again.
@@ -156,6 +159,14 @@ internal sealed class TargetMasters(JobEventLoop loop, ServerConnectionOptions a
                 "Not every slot of the target has exactly one master: a shard is down or missing, or slots are moving. akkakv status shows which.");
         }
 
+        if (shards.Select(shard => shard.Slots.Placement).Distinct().ToList() is not [var placement])
+        {
+            throw new BackupException(BackupFailureKind.Unreachable, "The target's masters have different placement rules, because one is being changed.");
+        }
+
+        Placement = !_hasConnected || placement.Equals(Placement)
+            ? placement
+            : throw new BackupException(BackupFailureKind.Other, "The target's placement rules have changed meanwhile. Run this again.");
         for (var index = 0; index < shards.Count; index++)
         {
             foreach (var range in shards[index].Slots.Ranges)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using AkkaKv.Backup.Recording;
 using AkkaKv.Backup.Servers;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Platform;
@@ -68,7 +69,7 @@ internal sealed class TargetShard(string name, ServerConnection connection, Slot
     public async Task CheckRoleAsync(CancellationToken stop)
     {
         var now = await ReadRoleAsync(connection, stop);
-        if (now.ReplicationId != replicationId || !now.Slots.Equals(slots))
+        if (now.ReplicationId != replicationId || !now.Slots.Equals(slots) || !now.Slots.Placement.Equals(slots.Placement))
         {
             throw Changed("its slots or its role have changed");
         }
@@ -177,7 +178,7 @@ internal sealed class TargetShard(string name, ServerConnection connection, Slot
     {
         var reply = await connection.RequireAsync(["CHECKPOINT", "MARK", "0"], stop);
         return reply.Items is [var id, _, var text, ..] && SlotSet.TryParse(text.Text, out var slots)
-            ? (id.Text, slots)
+            ? (id.Text, slots.In(MasterCheckpointClient.PlacementOf(reply)))
             : throw new BackupException(
                 BackupFailureKind.Other, $"{connection.Address} has not reported its slots. Use the same release of akkakv as the target does.");
     }

@@ -36,7 +36,7 @@ internal sealed class TargetShardBatchSender(TargetMasters masters, RestoreTarge
     /// <summary>Returns the target cluster's hash slots that may have lost writes since the previous call.</summary>
     public SlotSet TakeLost()
     {
-        var lost = Lost;
+        var lost = Lost.In(masters.Placement);
         (claim.Lost, _hasCrossSlotCommand) = (SlotSet.None, false);
         return lost;
     }
@@ -217,7 +217,7 @@ internal sealed class TargetShardBatchSender(TargetMasters masters, RestoreTarge
     {
         var commands = crossings.Select(index => new CrossShardCommand(masters, batch, index)).ToList();
         commands.ForEach(command => command.SendReads());
-        var replacement = new CommandBatch();
+        var replacement = new CommandBatch(masters.Placement);
         foreach (var (command, index) in commands.Zip(crossings))
         {
             await command.ReplaceAsync(replacement, (shard, error) => NoteError(shard, batch, index, error), stop);

@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Commands.Handlers.Cluster;
 using AkkaKv.Commands.Handlers.Scripting;
 using AkkaKv.Commands.Handlers.Server;
 using AkkaKv.Commands.Search;
@@ -8,6 +9,7 @@ using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Catalog;
 using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Placement;
 using AkkaKv.Engine.Scripts;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
@@ -94,6 +96,10 @@ internal sealed class CatalogChangePlanner(CommandEngine engine, ClientSession s
             case var _ when row.Module == BuiltInModule.Search && engine.Cluster is not null
                 && ShardedIndexDefinitionCommands.FindRefusal(engine.Cluster, hasCatalog: true, session, row, request, isQueued) is null:
                 AddIndexChange(row, request);
+                break;
+            case "cluster|placement" when new PlacementCommand(engine.Placement, engine.Catalog, engine.CrossShard).Plan(request, out var next) is null
+                && next is not null:
+                Write(PlacementChange.WriteOf(next));
                 break;
             case "config|set" when session.IsRouted:
                 AddSettings(request);

@@ -1,6 +1,7 @@
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Catalog;
 using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Placement;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 
@@ -26,8 +27,25 @@ public sealed class CatalogRequests : CatalogGate
     /// <summary>The catalog's search indexes and aliases.</summary>
     public CatalogIndexes Indexes { get; }
 
+    private bool IsStale => Libraries.AreStale || Indexes.AreStale || _engine.Placement.IsStale;
+
     /// <summary>Records an entry whose key <see cref="CatalogKey.IsWrittenByMasters"/>. <see cref="CatchUp"/> writes it.</summary>
-    public void Set(CatalogWrite entry) => (entry.Key.Kind == CatalogKind.Library ? Libraries.Set : (Action<CatalogWrite>)Indexes.Set)(entry);
+    public void Set(CatalogWrite entry)
+    {
+        switch (entry.Key.Kind)
+        {
+            case CatalogKind.Library:
+                Libraries.Set(entry);
+                break;
+            case CatalogKind.Index:
+                Indexes.Set(entry);
+                break;
+            default:
+                _engine.Placement.Agreed = PlacementChange.Read(entry.Value);
+                Refresh();
+                break;
+        }
+    }
 
     /// <summary>Notices libraries and indexes that may differ from the catalog's. Call it several times a second, and at a promotion.</summary>
     public void Review(bool isPromoted = false)
@@ -36,10 +54,10 @@ public sealed class CatalogRequests : CatalogGate
         Indexes.Review(isPromoted);
     }
 
-    /// <summary>Changes the libraries and indexes that differ from the catalog's, if the node may write.</summary>
+    /// <summary>Changes the libraries, indexes and placement rules that differ from the catalog's, if the node may write.</summary>
     public void CatchUp(long nowMs)
     {
-        if (!(Libraries.AreStale || Indexes.AreStale) || !_engine.MaySendToReplicas || !_engine.ExpiresKeys(nowMs)
+        if (!IsStale || !_engine.MaySendToReplicas || !_engine.ExpiresKeys(nowMs)
             || _engine.Shard is not { Refusal: null, WriteRefusal: null })
         {
             return;
@@ -51,6 +69,7 @@ public sealed class CatalogRequests : CatalogGate
         }
 
         Indexes.CatchUp(nowMs);
+        _engine.Placement.CatchUp(nowMs);
         _engine.Propagation.Flush();
     }
 
@@ -75,7 +94,7 @@ public sealed class CatalogRequests : CatalogGate
         _held.Clear();
     }
 
-    internal override void Refresh() => NeedsAttention = IsUnchecked || Resumed is not null || Libraries.AreStale || Indexes.AreStale;
+    internal override void Refresh() => NeedsAttention = IsUnchecked || Resumed is not null || IsStale;
 
     /// <summary>Sends a write of <see cref="CatchUp"/> to the replicas and the append-only file.</summary>
     internal void Propagate(int database, byte[][] request)

@@ -29,7 +29,7 @@ internal static class ServerHandlers
         var trustedRouter = new TrustedRouterCommands(
             engine.Server, engine.Replication, engine.Sessions, engine.Scripts, engine.Access, engine.Logins, engine.Routers,
             engine.Shard, engine.Catalog, engine.Handlers, new RouterResultCommands(engine.Results, engine.CrossShard),
-            new RouterWatchCommands(engine.Replication, engine.WatchedKeys), engine.Tracking);
+            new RouterWatchCommands(engine.Replication, engine.WatchedKeys), engine.Tracking, engine.Placement);
         var routedClient = new RoutedClientCommand(
             engine.Server, engine.Replication, engine.Sessions, engine.Routers, engine.Admission, engine.Closing, trustedRouter, engine.Results,
             new CrossShardCommands(engine.CrossShard));
@@ -56,7 +56,7 @@ internal static class ServerHandlers
         var failover = new Server.FailoverCommand(engine.Replication);
         var replication = new ReplicationCommands(
             engine.Server, engine.Replication, engine.Scripts, engine.Waiting, engine.Admission, engine.DemotedMasterClients, engine.MoveMarks, engine.Results,
-            engine.CrossShard.Records);
+            engine.CrossShard.Records, engine.Placement);
         var acl = new AclCommands(engine.Server, engine.Access, engine.Logins, engine.ShardSettings, engine.BeforeCatalog, engine.Catalog.Values);
         var aclFile = new AclFileCommands(engine.Server, engine.Access, engine.Logins, engine.ShardSettings, engine.DiskRequests);
         var eval = new EvalCommands(engine.Scripts);
@@ -258,6 +258,7 @@ internal static class ServerHandlers
             ("cluster|getslotmigrations", slotMove.Show),
             ("cluster|help", ClusterCommands.Help),
             ("cluster|importslots", slotMove.Import),
+            ("cluster|placement", new PlacementCommand(engine.Placement, engine.Catalog, engine.CrossShard).Run),
             ("cluster|info", cluster.Info),
             ("cluster|keyslot", ClusterCommands.GetKeySlot),
             ("cluster|leave", slotMove.Leave),

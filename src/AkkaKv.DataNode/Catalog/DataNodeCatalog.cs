@@ -39,6 +39,7 @@ internal sealed class DataNodeCatalog : ICatalogHost
     private readonly CatalogChangeQueue _changes;
     private readonly CatalogImport _import;
     private readonly UnagreedIndexes _indexes;
+    private readonly PlacementProposal _placement;
     private readonly Func<CatalogCheck> _getCheck;
     private CatalogCheck _check = new(0);
     private CatalogReport? _reported;
@@ -59,7 +60,7 @@ internal sealed class DataNodeCatalog : ICatalogHost
     private bool _hasJoined;
 
     /// <summary>Applies the stored catalog. The engine must have the values of the node's own files, and no clients yet.</summary>
-    public DataNodeCatalog(DataNodeContext context, CommandEngine engine, DiskQueue queue, WriteFence? fence)
+    public DataNodeCatalog(DataNodeContext context, CommandEngine engine, DiskQueue queue, WriteFence? fence, ShardQuorum quorum)
     {
         (_context, _engine, _fence) = (context, engine, fence);
         var record = ReadClusterRecord(context);
@@ -68,6 +69,7 @@ internal sealed class DataNodeCatalog : ICatalogHost
         _changes = new CatalogChangeQueue(_local, context.Machine.Random, Send, BeginCheck);
         _import = new CatalogImport(context, engine, _local);
         _indexes = new UnagreedIndexes(context, engine);
+        _placement = new PlacementProposal(context, engine, quorum);
         _getCheck = () => _check;
         engine.Catalog.Host = this;
         engine.Catalog.IsOn = record.FeatureLevel >= FeatureLevels.Catalog || _local.Current is not null;
@@ -295,6 +297,11 @@ internal sealed class DataNodeCatalog : ICatalogHost
         Requests.Review();
         Requests.CatchUp(_context.Machine.Clock.UnixMs());
         TakeImports();
+        if (_changes.IsEmpty && _local.Current is not null && _placement.IsDue)
+        {
+            _changes.Add(_placement, Now);
+        }
+
         _changes.Advance(_getCheck, Now);
         if (!_changes.IsEmpty && !TakesChanges)
         {

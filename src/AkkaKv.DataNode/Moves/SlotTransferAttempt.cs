@@ -136,7 +136,8 @@ internal sealed class SlotTransferAttempt
         }
 
         _isStartRefused = false;
-        _feed.Send("CLUSTER", "IMPORTSLOTS", "START", _move.Id);
+        string[] placement = _host.Engine.Placement.GenerationForImport is > 0 and var generation ? [$"{generation}"] : [];
+        _feed.Send(["CLUSTER", "IMPORTSLOTS", "START", _move.Id, .. placement]);
     }
 
     private TransferAttemptResult? OnError(string error)
@@ -188,7 +189,7 @@ internal sealed class SlotTransferAttempt
 
     private TransferAttemptResult.PermanentTransferFailure? Measure()
     {
-        _size ??= new SlotMoveMemoryEstimator(_host.Engine.Store, _move);
+        _size ??= new SlotMoveMemoryEstimator(_host.Engine.Store, _host.Cluster.Placement, _move);
         var until = _host.Machine.Clock.Nanoseconds + _pacer.EarnedNanoseconds;
         var measured = _size.Continue();
         while (measured is null && _host.Machine.Clock.Nanoseconds < until)

@@ -145,11 +145,11 @@ internal static class ClusterCommandDefinitions
                     Summary = "Explains the subcommands.",
                     Complexity = "O(1)",
                 },
-                new("importslots", 4, "9.0.0", Admin | NoScript | NoMulti)
+                new("importslots", -4, "9.0.0", Admin | NoScript | NoMulti)
                 {
                     Routing = RoutingRules.AnyShard,
                     Summary = "Announces the keys of slots that another master of an AkkaKv cluster sends.",
-                    Syntax = "stage(start!START|end!END) move-id",
+                    Syntax = "stage(start!START|end!END) move-id [placement-generation.int]",
                     Complexity = "O(1)",
                 },
                 new("info", 2, "3.0.0", Stale)
@@ -219,6 +219,14 @@ internal static class ClusterCommandDefinitions
                     Summary = "Lists the nodes as this node sees them.",
                     Tips = "nondeterministic_output",
                     Complexity = "O(N)",
+                },
+                new("placement", -3, "9.0.0", Admin | NoScript | NoMulti)
+                {
+                    Routing = RoutingRules.AnyShard,
+                    ChangesCatalog = true,
+                    Summary = "Lists the prefixes that act as hash tags in an AkkaKv cluster, or begins to add or remove one.",
+                    Syntax = "action(list!LIST|add!ADD|remove!REMOVE|cancel!CANCEL) [prefix]",
+                    Complexity = "O(1)",
                 },
                 new("replicas", 3, "5.0.0", Admin | Stale)
                 {

@@ -28,6 +28,12 @@ public sealed class ClusterState(string shardName, ShardNode self)
     /// <summary>The known state of all shards. It is not reported to clients until it is complete.</summary>
     public ClusterView View { get; private set; } = ClusterView.Unknown;
 
+    /// <summary>The placement rules of the shard's keys.</summary>
+    public KeyPlacement Placement { get; internal set; } = KeyPlacement.None;
+
+    /// <summary>The prefix whose placement rule is about to change, so that no shard may serve its keys; usually null.</summary>
+    internal byte[]? ClosedPrefix { get; set; }
+
     /// <summary>Whether this node has nothing but its own files for the cluster's users and settings so far. It then refuses most clients.</summary>
     public bool AwaitsUsers { get; set; }
 
@@ -144,6 +150,12 @@ public sealed class ClusterState(string shardName, ShardNode self)
 
     /// <summary>The slot moves that a former master of this shard began and did not finish. Their hash slots are not served until these moves end.</summary>
     public IEnumerable<SlotMove> OrphanedMoves => View.Map?.Moves.Where(move => move.From == ShardName && move.Id != OwnMove?.Id) ?? [];
+
+    /// <inheritdoc cref="KeyPlacement.SlotOf"/>
+    public int SlotOf(ReadOnlySpan<byte> key) => Placement.SlotOf(key);
+
+    /// <summary>Whether a key matches <see cref="ClosedPrefix"/>.</summary>
+    internal bool IsClosed(ReadOnlySpan<byte> key) => ClosedPrefix is { } prefix && KeyPlacement.Matches(prefix, key);
 
     /// <summary>Whether the slot belongs to this node's shard.</summary>
     public bool Owns(int slot) => _servingPolicy.Owns(slot);

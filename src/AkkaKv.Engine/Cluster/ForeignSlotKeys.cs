@@ -62,7 +62,7 @@ internal sealed class ForeignSlotKeys(CommandEngine engine)
     /// </summary>
     public void ChangedByMaster(Database database, ReadOnlySpan<byte> key)
     {
-        int slot = KeySlot.Of(key);
+        int slot = engine.Placement.Rules.SlotOf(key);
         if (DeletionTracker.AllowsRemoval(slot) && database.Find(key).Exists)
         {
             DeletionTracker.Revoke(slot);
@@ -70,7 +70,7 @@ internal sealed class ForeignSlotKeys(CommandEngine engine)
     }
 
     /// <summary>Whether a key is hidden from clients because another shard owns its slot.</summary>
-    public bool Hides(ReadOnlySpan<byte> key) => MayHaveAny && engine.Cluster is { View.Map: not null } cluster && !cluster.Owns(KeySlot.Of(key));
+    public bool Hides(ReadOnlySpan<byte> key) => MayHaveAny && engine.Cluster is { View.Map: not null } cluster && !cluster.Owns(cluster.SlotOf(key));
 
     /// <summary>The number of keys in a database that are hidden because other shards own their slots.</summary>
     public long CountIn(Database database)
@@ -185,7 +185,7 @@ internal sealed class ForeignSlotKeys(CommandEngine engine)
 
     private void Collect(KeyValueEntry entry)
     {
-        if (DeletionTracker.AllowsRemoval(KeySlot.Of(entry.Key)))
+        if (DeletionTracker.AllowsRemoval(engine.Placement.Rules.SlotOf(entry.Key)))
         {
             _found.Add(entry.Key.ToArray());
         }

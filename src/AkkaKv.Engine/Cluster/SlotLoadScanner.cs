@@ -8,7 +8,8 @@ namespace AkkaKv.Engine.Cluster;
 /// between requests, because a sample would miss the few large keys that matter most.
 /// </summary>
 /// <param name="store">The store whose keys are measured.</param>
-internal sealed class SlotLoadScanner(KeyValueStore store)
+/// <param name="placement">Gives each key's slot.</param>
+internal sealed class SlotLoadScanner(KeyValueStore store, KeyPlacement placement)
 {
     private const int ScansPerRound = 128;
 
@@ -27,12 +28,14 @@ internal sealed class SlotLoadScanner(KeyValueStore store)
     /// <summary>Measures the memory of a few more keys; false if no keys were left.</summary>
     public bool MeasureSome()
     {
-        long[] bytes = Bytes;
+        (long[] Bytes, KeyPlacement Placement) sums = (Bytes, placement);
         int scans = 0;
         for (; scans < ScansPerRound && !IsComplete; scans++)
         {
             _cursor = store[_database].Scan(
-                _cursor, ref bytes, static (ref long[] sums, KeyValueEntry entry) => sums[KeySlot.Of(entry.Key)] += entry.MemoryUsage);
+                _cursor,
+                ref sums,
+                static (ref (long[] Bytes, KeyPlacement Placement) it, KeyValueEntry entry) => it.Bytes[it.Placement.SlotOf(entry.Key)] += entry.MemoryUsage);
             _database += _cursor == 0 ? 1 : 0;
         }
 

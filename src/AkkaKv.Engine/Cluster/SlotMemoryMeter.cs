@@ -28,11 +28,11 @@ internal sealed class SlotMemoryMeter(CommandEngine engine)
 
         if (!isSmall && mayWait)
         {
-            _scanner ??= new SlotLoadScanner(engine.Store);
+            _scanner ??= new SlotLoadScanner(engine.Store, engine.Placement.Rules);
             return null;
         }
 
-        var survey = new SlotLoadScanner(engine.Store);
+        var survey = new SlotLoadScanner(engine.Store, engine.Placement.Rules);
         while (!survey.IsComplete)
         {
             survey.MeasureSome();

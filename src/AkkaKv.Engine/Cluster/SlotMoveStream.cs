@@ -144,7 +144,7 @@ public sealed class SlotMoveStream
         int moving = 0;
         foreach ((int position, _) in _keys)
         {
-            moving += _move.Has(KeySlot.Of(request[position])) ? 1 : 0;
+            moving += _move.Has(_engine.Placement.Rules.SlotOf(request[position])) ? 1 : 0;
         }
 
         return moving == 0 ? MovingKeyOverlap.None : moving == _keys.Count ? MovingKeyOverlap.Whole : MovingKeyOverlap.Partly;
@@ -157,7 +157,7 @@ public sealed class SlotMoveStream
         foreach ((int position, _) in _keys)
         {
             ReadOnlySpan<byte> key = request[position];
-            if (!_move.Has(KeySlot.Of(key)))
+            if (!_move.Has(_engine.Placement.Rules.SlotOf(key)))
             {
                 continue;
             }

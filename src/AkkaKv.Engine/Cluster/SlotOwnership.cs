@@ -62,7 +62,7 @@ public sealed class SlotOwnership
             return false;
         }
 
-        _engine.Cluster!.LoadScan = new SlotLoadScanner(_engine.Store);
+        _engine.Cluster!.LoadScan = new SlotLoadScanner(_engine.Store, _engine.Placement.Rules);
         return true;
     }
 
@@ -151,7 +151,7 @@ public sealed class SlotOwnership
     }
 
     /// <summary>Whether a router's client watches a key of a move's slots.</summary>
-    public bool IsWatched(SlotMove move) => _engine.WatchedKeys.AnyOfRouters(key => move.Has(KeySlot.Of(key)));
+    public bool IsWatched(SlotMove move) => _engine.WatchedKeys.AnyOfRouters(key => move.Has(_engine.Placement.Rules.SlotOf(key)));
 
     /// <summary>Starts or stops delaying the first WATCH of routers' clients for the slots that this master is moving.</summary>
     public void DelayWatches(bool delays, long nowMs)
@@ -205,8 +205,11 @@ public sealed class SlotOwnership
     /// <summary>
     /// Starts importing the keys of a slot move over the given connection. Returns null on success, or an error if the import cannot start yet.
     /// </summary>
-    internal string? BeginImport(ClientSession session, string moveId) =>
-        _isGivenUp ? "TRYAGAIN This node is about to belong to no shard" : _isKeepingFiles ? KeepingFiles : Imports.Begin(session, moveId);
+    internal string? BeginImport(ClientSession session, string moveId, long placementGeneration) =>
+        _isGivenUp ? "TRYAGAIN This node is about to belong to no shard"
+        : _isKeepingFiles ? KeepingFiles
+        : _engine.Placement.State.Generation < placementGeneration ? "TRYAGAIN This node does not have the latest placement rules yet"
+        : Imports.Begin(session, moveId);
 
     /// <summary>
     /// Schedules the removal of keys in other shards' slots. If some may be the only copy, a copy of the data files is kept first, and the running command's
@@ -268,6 +271,15 @@ public sealed class SlotOwnership
         }
     }
 
+    /// <summary>Tells the clients that depend on keys or channels which new placement rules may have given to another shard.</summary>
+    internal void PlacementChanged(ClusterState cluster)
+    {
+        _engine.ForeignKeys.RequestRecheck();
+        EndShardSubscriptions(cluster);
+        SlotsLost(cluster);
+        _engine.Waiting.SlotsDecided();
+    }
+
     private void SlotsLost(ClusterState cluster)
     {
         // This node has lost hash slots, so invalidate all client-side caches. The slots' new owner cannot do it later, because it does not know which keys
@@ -294,7 +306,7 @@ public sealed class SlotOwnership
             return;
         }
 
-        foreach (byte[] channel in channels.ShardChannels.Where(channel => !cluster.Owns(KeySlot.Of(channel))).ToList())
+        foreach (byte[] channel in channels.ShardChannels.Where(channel => !cluster.Owns(cluster.SlotOf(channel))).ToList())
         {
             channels.EndShardChannel(channel);
         }

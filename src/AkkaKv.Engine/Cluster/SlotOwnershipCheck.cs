@@ -35,6 +35,8 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
 
     private static ReadOnlySpan<byte> NotKnown => "TRYAGAIN This node has not heard yet which keys it has; nothing was executed"u8;
 
+    private static ReadOnlySpan<byte> Closed => "TRYAGAIN A placement rule for these keys is being changed; nothing was executed"u8;
+
     private static ReadOnlySpan<byte> Unassigned => "CLUSTERDOWN Hash slot not served"u8;
 
     /// <summary>Whether an error is a cluster redirection. EXEC returns such errors unchanged, so that client libraries can find the right node.</summary>
@@ -63,6 +65,11 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
         {
             // Reply TRYAGAIN instead of CLUSTERDOWN to a client connected through a router, because that client is not cluster-aware.
             return session.IsRouted ? NotKnown : Down;
+        }
+
+        if (slots.IsClosed)
+        {
+            return Closed;
         }
 
         if (slots.HasUnassigned)
@@ -158,6 +165,11 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
             return default;
         }
 
+        if (slots.IsClosed)
+        {
+            return "ERR Script attempted to access a key whose placement rule is being changed"u8;
+        }
+
         if (mayUseAnySlot && slots.Foreign >= 0)
         {
             return Encoding.Latin1.GetBytes("ERR Script attempted to access a non local key in a cluster node: "
@@ -220,7 +232,7 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
     {
         _keys.Clear();
         CommandKeyExtractor.TryFind(row, request, _keys, withChannels: true);
-        return CommonErrorReplies.Shown(request[_keys.Find(key => !cluster.Owns(KeySlot.Of(request[key.Position]))).Position]);
+        return CommonErrorReplies.Shown(request[_keys.Find(key => !cluster.Owns(cluster.SlotOf(request[key.Position]))).Position]);
     }
 
     private bool HasUnnamedKeys(ClusterState cluster, Transaction transaction) =>
@@ -262,7 +274,7 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
         for (int i = 0; i < session.Watched.Count && session.IsRouted && cluster.IsKnown; i++)
         {
             byte[] key = session.Watched.Keys[i].Key;
-            if (cluster.Owns(KeySlot.Of(key)))
+            if (cluster.Owns(cluster.SlotOf(key)))
             {
                 slots.Add(key);
             }
@@ -327,12 +339,16 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
 
         public bool HasOwn;
 
+        /// <summary>Whether one of the keys matches a placement rule that is being changed.</summary>
+        public bool IsClosed;
+
         /// <summary>Whether one of the request's slots is being handed over to or from another shard.</summary>
         public bool IsHeld;
 
         public void Add(ReadOnlySpan<byte> key)
         {
-            int slot = KeySlot.Of(key);
+            int slot = cluster.SlotOf(key);
+            IsClosed |= cluster.IsClosed(key);
             if (slot == First)
             {
                 return;

@@ -92,7 +92,7 @@ public sealed class CrossShardTransactions
 
     /// <summary>Whether a round still needs some of the slots here, which therefore cannot be handed over.</summary>
     public bool Uses(SlotMove move) =>
-        Locks.All.Any(held => held.Part.LocksAll || KeyLocks.KeysOf(held.Part).Any(key => move.Has(KeySlot.Of(key.Key.Span))))
+        Locks.All.Any(held => held.Part.LocksAll || KeyLocks.KeysOf(held.Part).Any(key => move.Has(_engine.Cluster!.SlotOf(key.Key.Span))))
         || Records.Decided.Values.Any(round => round.Slots.Any(move.Has));
 
     /// <summary>Whether a session's requests may have keys of other shards. One that waited on a shared connection would delay other clients.</summary>

@@ -17,7 +17,7 @@ internal sealed class KeyChangeTimes(CommandEngine engine) : IKeyObserver
     private long[]? _changedAt;
     private long _allChangedAt;
     private long _askedAt;
-    private long? _mapVersion;
+    private (long? Map, long Rules) _ownership;
 
     public bool IsWatching => _changedAt is not null;
 
@@ -41,10 +41,10 @@ internal sealed class KeyChangeTimes(CommandEngine engine) : IKeyObserver
             engine.KeyChanges.Refresh();
         }
 
-        // A key of a slot that has just arrived may have been deleted at its former shard.
-        if (engine.Cluster?.NewestMap?.Version is var version && version != _mapVersion)
+        // A key that has just arrived, with its slot or by a placement rule, may have been deleted at its former shard.
+        if ((engine.Cluster?.NewestMap?.Version, engine.Placement.State.Generation) is var ownership && ownership != _ownership)
         {
-            (_mapVersion, _allChangedAt) = (version, _askedAt);
+            (_ownership, _allChangedAt) = (ownership, _askedAt);
         }
 
         return _askedAt;

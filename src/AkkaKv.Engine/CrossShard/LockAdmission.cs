@@ -5,7 +5,6 @@ using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
-using AkkaKv.Slots;
 
 namespace AkkaKv.Engine.CrossShard;
 
@@ -47,7 +46,7 @@ internal sealed class LockAdmission(CommandEngine engine, CommandPreconditions p
         foreach ((var key, _) in KeyLocks.KeysOf(request.Part))
         {
             first ??= key.ToByteArray();
-            if (!MayLock(cluster, KeySlot.Of(key.Span)))
+            if (!MayLock(cluster, cluster.SlotOf(key.Span)) || cluster.IsClosed(key.Span))
             {
                 return Unavailable;
             }

@@ -2,7 +2,6 @@ using System.Text;
 using AkkaKv.Engine.CrossShard.Plans;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
-using AkkaKv.Slots;
 using Google.Protobuf;
 
 namespace AkkaKv.Engine.CrossShard;
@@ -105,7 +104,7 @@ internal sealed class LockingRound
     {
         _parts.Locks.Release(_local);
         var decision = new RoundDecision(_engine, _parts, _id, _kind);
-        decision.Record.Slots.AddRange(KeyLocks.KeysOf(_wanted[_self].Part).Select(key => KeySlot.Of(key.Key.Span)).Distinct());
+        decision.Record.Slots.AddRange(KeyLocks.KeysOf(_wanted[_self].Part).Select(key => _engine.Cluster!.SlotOf(key.Key.Span)).Distinct());
         bool isFinished = decision.Make(_requests);
         Repeated = decision.Repeated;
         _granted.FindAll(shard => Repeated is null && decision.Record.Parts.All(part => part.Shard != shard)).ForEach(Unlock);

@@ -110,7 +110,7 @@ internal sealed class PopWaiters(CommandEngine engine, CrossShardTransactions pa
         {
             _byKey.Remove(key);
         }
-        else if (_questions < QuestionsMax && engine.Cluster!.View.Map!.OwnerOf(KeySlot.Of(key.Key.Span)) is { } shard)
+        else if (_questions < QuestionsMax && engine.Cluster!.View.Map!.OwnerOf(engine.Cluster.SlotOf(key.Key.Span)) is { } shard)
         {
             _questions++;
             parts.Call(shard, "AWAIT", key, reply =>

@@ -183,8 +183,8 @@ internal sealed class BackgroundWork(CommandEngine engine)
                 return true;
             case BackgroundJobKind.RemoveForeignKeys:
                 return engine.ForeignKeys.RemoveSome(nowMs);
-            case BackgroundJobKind.SurveySlots when engine.Cluster?.LoadScan is { } survey:
-                return survey.MeasureSome();
+            case BackgroundJobKind.SurveySlots:
+                return engine.Placement.Scan?.Continue() == true || engine.Cluster?.LoadScan?.MeasureSome() == true;
             case BackgroundJobKind.MeasureSlots:
                 return engine.Slots.Memory.MeasureSome(nowMs);
             default:

@@ -221,10 +221,13 @@ internal sealed class BlockedSessions(CommandEngine engine)
     /// <summary>
     /// Suspends the clients that are blocked on keys in the given hash slots. Their requests run again once it is decided which shard owns those slots.
     /// </summary>
-    public void HoldBack(Func<int, bool> isConcerned)
+    public void HoldBack(Func<int, bool> isConcerned) =>
+        HoldBackWhere(wait => wait.Keys.Exists(awaited => isConcerned(engine.Placement.Rules.SlotOf(awaited.Key))));
+
+    /// <summary>Suspends some of the clients that are blocked on keys, until the next <see cref="SlotsDecided"/>.</summary>
+    public void HoldBackWhere(Func<BlockedOnKeys, bool> isConcerned)
     {
-        List<ClientSession> concerned =
-            [.. _waiting.Where(session => session.Blocked is BlockedOnKeys wait && wait.Keys.Exists(awaited => isConcerned(Slots.KeySlot.Of(awaited.Key))))];
+        List<ClientSession> concerned = [.. _waiting.Where(session => session.Blocked is BlockedOnKeys wait && isConcerned(wait))];
         foreach (ClientSession session in concerned)
         {
             HoldBack(session, ((BlockedOnKeys)session.Blocked!).Request);

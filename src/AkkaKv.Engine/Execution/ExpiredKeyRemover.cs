@@ -1,6 +1,5 @@
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
-using AkkaKv.Slots;
 
 namespace AkkaKv.Engine.Execution;
 
@@ -52,7 +51,7 @@ public sealed class ExpiredKeyRemover
             return true;
         }
 
-        int slot = KeySlot.Of(key);
+        int slot = cluster.SlotOf(key);
         return cluster.Owns(slot) && !cluster.Holds(slot) && !_engine.CrossShard.Locks.Keeps(key);
     }
 

@@ -75,6 +75,9 @@ public sealed class KeyChangeNotifier(CommandEngine engine)
         engine.Unconfirmed?.AllKeysChanged();
         engine.WatchedKeys.TouchAll(database, replacement, nowMs);
         engine.MigratingKeys.TouchAll(database);
+
+        // A SWAPDB could carry keys past the scan, which therefore begins again.
+        engine.Placement.Scan = null;
         foreach (IKeyObserver observer in _observers)
         {
             observer.AllKeysChanged(database);

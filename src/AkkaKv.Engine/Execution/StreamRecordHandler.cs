@@ -1,5 +1,6 @@
 using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.CrossShard;
+using AkkaKv.Engine.Placement;
 using AkkaKv.Engine.Results;
 using AkkaKv.Engine.Scripts;
 using AkkaKv.Engine.Sessions;
@@ -12,7 +13,8 @@ namespace AkkaKv.Engine.Execution;
 internal static class StreamRecordHandler
 {
     /// <summary>Executes a REPLCONF if it is such a record. Returns false if it is left to the replication controller.</summary>
-    public static bool TryExecute(CommandContext context, ReplicatedScripts scripts, RouterResults results, RoundRecords rounds, SlotMoveWriteTagger moveMarks)
+    public static bool TryExecute(
+        CommandContext context, ReplicatedScripts scripts, RouterResults results, RoundRecords rounds, ShardPlacement placement, SlotMoveWriteTagger moveMarks)
     {
         ClientSession session = context.Session;
         if (session.Kind == SessionKind.Master && LinkResultsRecord.TryRead(context.Args, out LinkResultsRecord batch) && results.TryApply(batch))
@@ -45,7 +47,7 @@ internal static class StreamRecordHandler
                 break;
             default:
                 // The error counts as a lost write: it is logged and reported, and the sentinels prefer another replica.
-                if (ApplyState(scripts, results, rounds, record) is { } error)
+                if (ApplyState(scripts, results, rounds, placement, record) is { } error)
                 {
                     context.Reply.Error(error);
                     return true;
@@ -60,7 +62,7 @@ internal static class StreamRecordHandler
     }
 
     /// <summary>Applies a record that builds state, from the stream or from a snapshot. Returns the error, or null.</summary>
-    public static string? ApplyState(ReplicatedScripts scripts, RouterResults results, RoundRecords rounds, StreamRecord? record)
+    public static string? ApplyState(ReplicatedScripts scripts, RouterResults results, RoundRecords rounds, ShardPlacement placement, StreamRecord? record)
     {
         switch (record)
         {
@@ -68,6 +70,9 @@ internal static class StreamRecordHandler
                 return scripts.Apply(script);
             case { HasScriptsFlushed: true }:
                 scripts.ApplyFlush();
+                return null;
+            case { Placement: { } state }:
+                placement.Apply(state);
                 return null;
             default:
                 return results.TryApply(record) || rounds.TryApply(record) ? null : $"UNKNOWNRECORD The stream has {StreamRecords.Unreadable}";

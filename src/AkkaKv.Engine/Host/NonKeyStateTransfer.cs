@@ -37,7 +37,7 @@ public sealed class NonKeyStateTransfer(CommandEngine engine)
 
     /// <summary>The records that rebuild the state that records have built. Call it in the turn in which a snapshot begins.</summary>
     public IReadOnlyList<StreamRecord> GetRecords() =>
-        [.. engine.Scripts.Shared.GetRecords(), .. engine.Results.GetRecords(), .. engine.CrossShard.Records.GetRecords()];
+        [.. engine.Scripts.Shared.GetRecords(), .. engine.Results.GetRecords(), .. engine.CrossShard.Records.GetRecords(), .. engine.Placement.GetRecords()];
 
     /// <summary>Replaces the state that records have built by that of a snapshot.</summary>
     public void ReplaceRecords(IReadOnlyList<StreamRecord> records)
@@ -46,10 +46,15 @@ public sealed class NonKeyStateTransfer(CommandEngine engine)
         engine.Scripts.Shared.ForgetRecords();
         engine.Results.ForgetRecords();
         engine.CrossShard.Records.Clear();
+        if (records.All(record => record.Placement is null))
+        {
+            engine.Placement.Apply(new PlacementState());
+        }
+
         foreach (StreamRecord record in records)
         {
             // A script may not fit into this node's memory for scripts. That must not keep the keys from loading, and a router loads it again.
-            if (StreamRecordHandler.ApplyState(engine.Scripts.Shared, engine.Results, engine.CrossShard.Records, record) is { } error)
+            if (StreamRecordHandler.ApplyState(engine.Scripts.Shared, engine.Results, engine.CrossShard.Records, engine.Placement, record) is { } error)
             {
                 engine.Server.Log(warning, $"A record of the loaded data ({record.KindCase}) is left out: {error}");
             }

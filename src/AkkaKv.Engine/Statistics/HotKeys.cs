@@ -2,7 +2,6 @@ using System.Collections;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Host;
 using AkkaKv.Protocol;
-using AkkaKv.Slots;
 
 namespace AkkaKv.Engine.Statistics;
 
@@ -103,7 +102,7 @@ internal sealed class HotKeys(CommandEngine engine, HotKeysOptions options, long
         long bytes = cost.RequestBytes + cost.ReplyBytes;
         All.Add(cost.Nanoseconds, bytes);
         FindKeys(row, request);
-        if (options.Slots is { } slots && (_keys.Count == 0 || !slots[KeySlot.Of(request[_keys[0].Position])]))
+        if (options.Slots is { } slots && (_keys.Count == 0 || !slots[engine.Placement.Rules.SlotOf(request[_keys[0].Position])]))
         {
             return;
         }

@@ -3,6 +3,7 @@ using AkkaKv.Router.Clients;
 using AkkaKv.Router.Masters;
 using AkkaKv.Router.Requests;
 using AkkaKv.Router.Upgrade;
+using AkkaKv.Slots;
 
 namespace AkkaKv.Router.Forwarding;
 
@@ -35,6 +36,9 @@ internal sealed class ClientRequestForwarder
     private DedicatedConnection? _aclCheckConnection;
     private long _sentByVersion;
 
+    /// <summary>The rules by which the client's oldest requests got their slots.</summary>
+    private KeyPlacement _placement;
+
     /// <summary>Whether the client may have a write with keys in flight.</summary>
     private bool _hasSentKeys;
     private long _pausedUntilMs = long.MinValue;
@@ -42,7 +46,7 @@ internal sealed class ClientRequestForwarder
 
     public ClientRequestForwarder(RoutedClient client)
     {
-        (_client, _loop) = (client, client.Loop);
+        (_client, _loop, _placement) = (client, client.Loop, client.Loop.Requests.Placement);
         Transactions = new ClientTransactionState(client);
         Scripts = new ClientScriptLoader(client);
         Sync = new ClientStateSync(client);
@@ -156,12 +160,11 @@ internal sealed class ClientRequestForwarder
     {
         // After the slot map has changed, wait for the client's in-flight requests. Otherwise this request could reach a slot's new owner ahead of an earlier
         // request that the former owner is about to refuse.
-        if (Routes.InFlight > 0 && _sentByVersion != _loop.Shards.Version)
+        if (_sentByVersion != _loop.Shards.Version && !TryAdoptRouting())
         {
             return false;
         }
 
-        _sentByVersion = _loop.Shards.Version;
         if (_loop.NowMs < _pausedUntilMs || (!request.Command.IsPlain && AwaitsUnlistedClients(request)))
         {
             _loop.ReviewAtTick(_client);
@@ -247,6 +250,22 @@ internal sealed class ClientRequestForwarder
 
         _hasSentKeys |= isSent && request is { Slot: not RoutedRequest.NoSlot, Command: { MayWrite: true, Action: not RouterAction.Publish } };
         return isSent;
+    }
+
+    private bool TryAdoptRouting()
+    {
+        if (Routes.InFlight > 0)
+        {
+            return false;
+        }
+
+        if (_placement != _loop.Requests.Placement)
+        {
+            PlacementRefresh.Run(_client);
+        }
+
+        (_sentByVersion, _placement) = (_loop.Shards.Version, _loop.Requests.Placement);
+        return true;
     }
 
     private bool AwaitsUnlistedClients(RoutedRequest request) =>

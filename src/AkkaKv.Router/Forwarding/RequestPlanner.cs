@@ -2,7 +2,6 @@ using System.Text;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Router.Clients;
 using AkkaKv.Router.Requests;
-using AkkaKv.Slots;
 
 namespace AkkaKv.Router.Forwarding;
 
@@ -199,7 +198,7 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactionState
         switch (arguments.Text(1).ToUpperInvariant())
         {
             case "OBJECT" or "SDSLEN" or "LISTPACK" or "QUICKLIST" or "HTSTATS-KEY" or "DIGEST-VALUE" when arguments.Count > 2:
-                request.Slot = KeySlot.Of(arguments[2]);
+                request.Slot = client.Loop.Requests.Placement.SlotOf(arguments[2]);
                 return arguments.Is(1, "DIGEST-VALUE"u8) && arguments.Count > 3 ? RouterErrors.CrossSlot : null;
             case "DIGEST" or "POPULATE" or "HTSTATS" or "SEGFAULT" or "PANIC" or "RESTART" or "CRASH-AND-RECOVER":
                 return RouterErrors.OneServerOnly;

@@ -186,6 +186,12 @@ internal sealed class RequestRetryHandler(RoutedClient client)
 
         details.FirstRefusedAtMs ??= client.Loop.NowMs;
 
+        // The reason may be a placement rule that the router has not heard of.
+        if (isMoved)
+        {
+            request.ShardRoute!.Shard.Control?.Refresh();
+        }
+
         // The router cannot find the keys of a renamed command, so it takes the hash slot from the MOVED error.
         if (isMoved && request.Command.Row is null && Utf8Parser.TryParse(request.Reply.Span["-MOVED ".Length..], out ushort slot, out _))
         {

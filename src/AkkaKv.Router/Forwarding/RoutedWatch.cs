@@ -46,6 +46,9 @@ internal sealed class RoutedWatch(int slot)
     /// <summary>A watch is lost when its slot moves, even if the slot comes back.</summary>
     public void Review(ShardRoutingTable shards) => _isLost |= Slots.Any(watched => watched.Key >= 0 && shards.OwnerOf(watched.Key) != watched.Value);
 
+    /// <summary>Makes EXEC reply as if a key had changed.</summary>
+    public void Lose() => _isLost = true;
+
     /// <summary>Whether EXEC may go on, because each shard's master watches its keys or the watch is lost. Otherwise the client is woken later.</summary>
     public bool TrySettle(RoutedRequest exec)
     {

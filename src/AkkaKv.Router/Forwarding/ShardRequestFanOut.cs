@@ -9,7 +9,6 @@ using AkkaKv.Router.Merging;
 using AkkaKv.Router.Requests;
 using AkkaKv.Router.Searching;
 using AkkaKv.Router.Upgrade;
-using AkkaKv.Slots;
 
 namespace AkkaKv.Router.Forwarding;
 
@@ -208,7 +207,7 @@ internal sealed class ShardRequestFanOut(RoutedClient client)
             keyIndexes = [malformed];
         }
 
-        var slots = keys.ConvertAll(key => KeySlot.Of(arguments[key.Position]));
+        var slots = keys.ConvertAll(key => Pool.Placement.SlotOf(arguments[key.Position]));
         foreach (var group in (keyIndexes ?? Enumerable.Range(0, keys.Count)).GroupBy(index => Shards.OwnerOf(slots[index])))
         {
             var part = AddPart(request, client.Routes.Of(group.Key));

@@ -11,6 +11,9 @@ internal sealed class ControlConnection(RoutedShard shard, MasterAddress address
 {
     private const long ReportAgeMaxMs = 250;
 
+    /// <summary>The position of the placement rules in a report, after the <see cref="MasterServingState"/>.</summary>
+    private const int PlacementAt = 14;
+
     private readonly List<string> _activity = [];
     private long? _reportedAtMs;
     private long _askedAtMs = shard.Loop.NowMs;
@@ -98,6 +101,16 @@ internal sealed class ControlConnection(RoutedShard shard, MasterAddress address
 
     protected override void OnEnded() => Shard.OnControlEnded(this);
 
+    private void TakePlacement(RespValue report)
+    {
+        var placement = report.Items.Count > PlacementAt + 1 ? (report[PlacementAt].Integer, report[PlacementAt + 1].Text) : (0L, (string?)null);
+        if (placement != Shard.Placement)
+        {
+            Shard.Placement = placement;
+            Loop.Shards.ReviewPlacement();
+        }
+    }
+
     private void OnReport(RespValue reply)
     {
         (Loop.Settings, _reportedAtMs) = (MasterReportedSettings.Read(reply) ?? Loop.Settings, Loop.NowMs);
@@ -105,6 +118,7 @@ internal sealed class ControlConnection(RoutedShard shard, MasterAddress address
         {
             Shard.ServingState = MasterServingState.Read(reply);
             Shard.JudgeDownReport();
+            TakePlacement(reply);
             _askedAtMs = IsIdle ? Loop.NowMs : _askedAtMs;
             Shard.Registration.OnReport(this, Shard.ServingState.WantsRegister);
         }

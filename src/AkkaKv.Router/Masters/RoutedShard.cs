@@ -62,6 +62,9 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
 
     public bool HasSlots { get; private set; }
 
+    /// <summary>The placement rules that the shard's master last reported; null rules if the cluster has never had any.</summary>
+    public (long Generation, string? Rules) Placement { get; set; }
+
     /// <summary>Whether the shard owns slots or is the target of a slot move.</summary>
     public bool IsInUse { get; private set; }
 

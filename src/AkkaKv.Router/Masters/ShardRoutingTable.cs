@@ -23,7 +23,7 @@ internal sealed class ShardRoutingTable(RouterLoop loop, bool hasSlots)
     /// <summary>The slot map; null in a cluster without slots, and until a map is known.</summary>
     public SlotMap? Map { get; private set; }
 
-    /// <summary>A counter that changes whenever a slot gets another owner, or a slot move begins or ends.</summary>
+    /// <summary>A counter that changes whenever a slot gets another owner, a slot move begins or ends, or the placement rules change.</summary>
     public long Version { get; private set; }
 
     public bool AreSlotsMoving => Map is { Moves.Count: > 0 };
@@ -101,6 +101,17 @@ internal sealed class ShardRoutingTable(RouterLoop loop, bool hasSlots)
             var master = known is null ? null : new MasterAddress(known.Master.Host, known.Master.Port, known.Epoch);
             var isInUse = isMapped && map.IsInUse(index);
             shard.Update(isInUse ? master : null, known?.Master.IsDown ?? true, isMapped && map.HasSlots(index), isInUse);
+        }
+    }
+
+    /// <summary>Takes the newest placement rules that a master has reported.</summary>
+    public void ReviewPlacement()
+    {
+        var rules = _shards.Where(shard => shard.IsInUse).MaxBy(shard => shard.Placement.Generation)?.Placement.Rules ?? "";
+        if (rules != loop.Requests.Placement.ToString())
+        {
+            loop.Requests.Placement = KeyPlacement.Parse(rules);
+            Version++;
         }
     }
 

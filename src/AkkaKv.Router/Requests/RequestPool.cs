@@ -21,6 +21,9 @@ internal sealed class RequestPool
     private readonly RequestBatch _batch = new();
     private readonly List<(int Position, KeySpec Spec)> _keys = [];
 
+    /// <summary>The cluster's placement rules, as far as the masters have reported them. A master redirects a request that older rules send to it.</summary>
+    public KeyPlacement Placement { get; set; } = KeyPlacement.None;
+
     public RoutedRequest TakeEmpty()
     {
         var request = _free.TryPop(out var free) ? free : new RoutedRequest();
@@ -53,7 +56,7 @@ internal sealed class RequestPool
         request.Command = RoutedCommand.Of(arguments);
         if (hasSlots && request.Command is { Row: { Keys.Count: > 0 } row, Action: not RouterAction.Subscription })
         {
-            request.Slot = row.SingleKeyPosition > 0 ? KeySlot.Of(arguments[row.SingleKeyPosition]) : SlotOfKeys(row, arguments);
+            request.Slot = row.SingleKeyPosition > 0 ? Placement.SlotOf(arguments[row.SingleKeyPosition]) : SlotOfKeys(row, arguments);
         }
         else if (hasSlots && request.Command.Rule.To == RoutingTarget.QueryCursor)
         {
@@ -77,12 +80,7 @@ internal sealed class RequestPool
     public RequestArguments Parse(RoutedRequest request) => ParseAll(request)[0];
 
     /// <summary>Parses the one or more pipelined requests stored in a request object. The result is valid until the next call.</summary>
-    public RequestBatch ParseAll(RoutedRequest request)
-    {
-        _batch.Clear();
-        _parser.Parse(request.Bytes.Array, 0, request.Bytes.Length, _batch, out _);
-        return _batch;
-    }
+    public RequestBatch ParseAll(RoutedRequest request) => ParseAll(request.Bytes);
 
     /// <summary>The argument positions of a request's keys. The list is valid until the next call.</summary>
     public List<(int Position, KeySpec Spec)> FindKeys(CommandRow row, in RequestArguments arguments)
@@ -100,19 +98,42 @@ internal sealed class RequestPool
     public List<int> SlotsOf(RoutedRequest request)
     {
         var arguments = Parse(request);
-        return FindKeys(request.Command.Row!, arguments).ConvertAll(key => KeySlot.Of(arguments[key.Position]));
+        return FindKeys(request.Command.Row!, arguments).ConvertAll(key => Placement.SlotOf(arguments[key.Position]));
+    }
+
+    /// <summary>The slot of each key of some requests in RESP.</summary>
+    public List<int> SlotsOf(ByteBuffer requests)
+    {
+        var (batch, slots) = (ParseAll(requests), new List<int>());
+        for (var i = 0; i < batch.Count; i++)
+        {
+            var arguments = batch[i];
+            if (RoutedCommand.Of(arguments) is { Row: { Keys.Count: > 0 } row, Action: not RouterAction.Subscription })
+            {
+                slots.AddRange(FindKeys(row, arguments).Select(key => Placement.SlotOf(arguments[key.Position])));
+            }
+        }
+
+        return slots;
+    }
+
+    private RequestBatch ParseAll(ByteBuffer requests)
+    {
+        _batch.Clear();
+        _parser.Parse(requests.Array, 0, requests.Length, _batch, out _);
+        return _batch;
     }
 
     /// <summary>The slot that an FT.CURSOR id belongs to. A non-numeric id gets no slot, because any master can produce the error.</summary>
     private static int SlotOfCursor(in RequestArguments arguments) =>
         arguments.Count > CursorIdAt && DecimalNumber.TryParse(arguments[CursorIdAt], out long id) ? (int)(id & (KeySlot.Count - 1)) : RoutedRequest.NoSlot;
 
-    private int SlotOfKeys(CommandRow row, in RequestArguments arguments)
+    public int SlotOfKeys(CommandRow row, in RequestArguments arguments)
     {
         var slot = RoutedRequest.NoSlot;
         foreach (var (position, _) in FindKeys(row, arguments))
         {
-            var next = KeySlot.Of(arguments[position]);
+            var next = Placement.SlotOf(arguments[position]);
             if (slot != RoutedRequest.NoSlot && next != slot)
             {
                 return RoutedRequest.SeveralSlots;

@@ -1,4 +1,5 @@
 using AkkaKv.Protocol;
+using AkkaKv.Slots;
 
 namespace AkkaKv.Search.Execution;
 
@@ -13,6 +14,9 @@ public sealed record QueryExecutionContext
 
     /// <summary>The slots to search; null for all.</summary>
     public SlotFilter? Slots { get; init; }
+
+    /// <summary>Gives the slot of a document's key.</summary>
+    public KeyPlacement Placement { get; init; } = KeyPlacement.None;
 
     /// <summary>
     /// The full-text statistics of all shards, so that every shard computes relevance scores from the same numbers. If empty, the local index's statistics are

@@ -5,7 +5,6 @@ using AkkaKv.Keyspace.Table;
 using AkkaKv.Search.Execution;
 using AkkaKv.Search.Indexes.Structures;
 using AkkaKv.Search.Schema;
-using AkkaKv.Slots;
 
 namespace AkkaKv.Search.Indexes;
 
@@ -89,7 +88,7 @@ public sealed unsafe class DocumentTable
 
         ref DocumentTableRow row = ref _rows[document];
         bool hasExpired = row.ExpireAtMs != Database.NoExpiry && scope.NowMs > row.ExpireAtMs;
-        return hasExpired || scope.Slots?.Invoke(KeySlot.Of(_rows.NameOf(document))) == false ? default : row.Record;
+        return hasExpired || scope.Slots?.Invoke(scope.Placement.SlotOf(_rows.NameOf(document))) == false ? default : row.Record;
     }
 
     /// <summary>Whether a document, which must exist, is a hash with a field that expires. That field need not be in the schema.</summary>

@@ -18,7 +18,7 @@ internal sealed class ClusterCommand
     private const string PasswordVariable = "REDISCLI_AUTH";
 
     private readonly Command _command = new(
-        "cluster", $"Drain nodes, move slots and control automatic balancing in a sharded cluster. A password is read from {PasswordVariable}.");
+        "cluster", $"Drain nodes, move slots, and control balancing and key placement in a sharded cluster. A password is read from {PasswordVariable}.");
     private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Say what would happen, and change nothing.", Recursive = true };
     private readonly Option<string?> _user = new("--user") { Description = "The user to log in as.", Recursive = true };
     private readonly TlsOptions _tls;
@@ -51,15 +51,26 @@ internal sealed class ClusterCommand
         Add(new("unpin", "Include shards in balancing again.") { sentinel, shards },
             (session, parsed) => Balance(session, parsed).PinAsync(parsed.GetValue(shards)!, isPinned: false));
 
+        var prefix = new Argument<string>("PREFIX") { Description = "The beginning of keys, as in bull:." };
+        var placement = new Command("placement", "Keep all keys with a prefix on one shard, as if the prefix were their hash tag.");
+        _command.Add(placement);
+        Add(new("list", "Show the placement rules.") { node }, (session, parsed) => Rules(session, parsed).ListAsync(), placement);
+        Add(new("add", "Add a rule. No key may match it yet.") { node, prefix },
+            (session, parsed) => Rules(session, parsed).ChangeAsync(parsed.GetValue(prefix)!, adds: true), placement);
+        Add(new("remove", "Remove a rule. No key may match it any more.") { node, prefix },
+            (session, parsed) => Rules(session, parsed).ChangeAsync(parsed.GetValue(prefix)!, adds: false), placement);
+
+        PlacementRuleControl Rules(AdminSession session, ParseResult parsed) => new(session, parsed.GetValue(node));
+
         SlotBalanceControl Balance(AdminSession session, ParseResult parsed) => new(session, parsed.GetValue(sentinel));
     }
 
     /// <summary>Creates the <c>akkakv cluster</c> command.</summary>
     public static Command Create() => new ClusterCommand()._command;
 
-    private void Add(Command command, Func<AdminSession, ParseResult, Task> run)
+    private void Add(Command command, Func<AdminSession, ParseResult, Task> run, Command? parent = null)
     {
-        _command.Add(command);
+        (parent ?? _command).Add(command);
         command.SetAction(async (parsed, _) =>
         {
             if (!_tls.TryLoad(parsed, out TlsContext? tls))

@@ -29,10 +29,6 @@ internal sealed record JobFramework(string Name, string[] Producer, params strin
     /// <summary>The reason to skip a test of the frameworks; null if all can run on this machine.</summary>
     public static string? WhyMissing() => InstalledPrograms.WhyMissing(Python, "ruby", "sidekiq") ?? NodeJsScripts.WhyMissing();
 
-    /// <summary>BullMQ's scripts use undeclared keys, so with several shards its keys need a hash tag.</summary>
-    public JobFramework For(int shards) =>
-        Name == "BullMQ" && shards > 1 ? this with { Producer = [.. Producer, "{jobs}"], Workers = [[.. Workers[0], "{jobs}"]] } : this;
-
     /// <summary>Starts a producer or a worker.</summary>
     public static TestProcess Start(string[] command, int port, string log) => TestProcess.Start("env", [
         "--chdir", ClientLibrary.Folder!, $"REDIS_URL=redis://127.0.0.1:{port}", $"RQ_REDIS_URL=redis://127.0.0.1:{port}", $"JOB_LOG={log}",

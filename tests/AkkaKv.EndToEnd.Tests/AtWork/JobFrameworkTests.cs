@@ -1,6 +1,7 @@
 using AkkaKv.EndToEnd.Tests.Differential;
 using AkkaKv.EndToEnd.Tests.Failover;
 using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.EndToEnd.Tests.Shards;
 using Xunit.Abstractions;
 
 namespace AkkaKv.EndToEnd.Tests.AtWork;
@@ -26,7 +27,14 @@ public sealed class JobFrameworkTests(ITestOutputHelper output)
     {
         using LocalCluster cluster = await LocalCluster.StartShardsAsync(shards, replicas: 2, MasterKiller.PatientCluster);
         using var killer = new MasterKiller(cluster);
-        JobFrameworkRun[] runs = [.. JobFramework.All.Select(framework => new JobFrameworkRun(framework.For(shards), cluster.RouterPort))];
+        if (shards > 1)
+        {
+            // BullMQ's scripts use undeclared keys.
+            await PlacementRuleTests.AwaitCatalogAsync(cluster);
+            await PlacementRuleTests.SaysAsync(0, "is added", "add", cluster, "bull:");
+        }
+
+        JobFrameworkRun[] runs = [.. JobFramework.All.Select(framework => new JobFrameworkRun(framework, cluster.RouterPort))];
         try
         {
             for (int kill = 0; kill < MasterKiller.Kills; kill++)

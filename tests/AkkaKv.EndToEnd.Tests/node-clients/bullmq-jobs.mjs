@@ -1,12 +1,12 @@
 // A BullMQ worker or producer for JobFrameworkTests. JobFramework.cs describes input and output.
-// Usage: node bullmq-jobs.mjs work|produce [prefix]
+// Usage: node bullmq-jobs.mjs work|produce
 import { appendFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { Queue, Worker } from 'bullmq';
 
 const { hostname, port } = new URL(process.env.REDIS_URL);
 const connection = { host: hostname, port: Number(port) };
-const options = process.argv[3] ? { connection, prefix: process.argv[3] } : { connection };
+const options = { connection };
 
 if (process.argv[2] === 'work') {
   const worker = new Worker('jobs', async job => appendFileSync(process.env.JOB_LOG, `${job.data}\n`), options);

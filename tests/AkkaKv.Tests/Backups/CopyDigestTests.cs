@@ -63,7 +63,7 @@ public sealed class CopyDigestTests
         var file = new OutputBuffer();
         using var snapshot = node.Store.TryBeginSnapshot(false)!;
         Assert.True(new StoreRdbWriter(snapshot, file, new RdbPreamble(RdbPreamble.CompatibleVersion, 0, 0, Replication: null)).Continue(1 << 20));
-        var digests = new SlotDigests();
+        var digests = new SlotDigests(KeyPlacement.None);
         using var sink = new SnapshotDigestSink(digests, slots ?? SlotSet.All, expiredAtMs: node.NowMs + 10);
         var reader = new RdbReader(sink);
         reader.Feed(file.ToArray());

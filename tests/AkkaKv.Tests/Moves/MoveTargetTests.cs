@@ -46,7 +46,7 @@ public sealed class MoveTargetTests
         using var node = new TestNode();
         node.Line("SETRANGE hello 10000 x");
         node.Line("SETRANGE bar 500000 x");
-        var size = new SlotMoveMemoryEstimator(node.Store, new SlotMove("m1", "a", "b", [new SlotRange(866, 866)]));
+        var size = new SlotMoveMemoryEstimator(node.Store, KeyPlacement.None, new SlotMove("m1", "a", "b", [new SlotRange(866, 866)]));
         long? bytes = null;
         while (bytes is null)
         {

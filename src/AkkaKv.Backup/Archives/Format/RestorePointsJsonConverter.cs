@@ -1,13 +1,15 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Archives.Format;
 
 /// <summary>
-/// Consecutive restore points with the same backup chains, slots, users and settings. Each row is one restore point: its time, 1 if all shards were captured at
-/// the same moment or else 0, and its offset in each chain.
+/// Consecutive restore points with the same backup chains, slots, users, settings and placement rules. Each row is one restore point: its time, 1 if all shards
+/// were captured at the same moment or else 0, and its offset in each chain.
 /// </summary>
-internal sealed record RestorePointGroup(string[] Chains, string[] Slots, string[] Users, List<long[]> Rows, string[]? Settings = null);
+internal sealed record RestorePointGroup(
+    string[] Chains, string[] Slots, string[] Users, List<long[]> Rows, string[]? Settings = null, string[]? Placement = null);
 
 /// <summary>Converts restore points to and from JSON, as <see cref="RestorePointGroup"/>s.</summary>
 internal sealed class RestorePointsJsonConverter : JsonConverter<RestorePoint[]>
@@ -19,7 +21,10 @@ internal sealed class RestorePointsJsonConverter : JsonConverter<RestorePoint[]>
         var points = new List<RestorePoint>();
         foreach (var group in JsonSerializer.Deserialize(ref reader, ManifestJsonContext.Default.ListRestorePointGroup)!)
         {
-            var slots = Array.ConvertAll(group.Slots, text => SlotSet.TryParse(text, out var set) ? set : throw new JsonException());
+            var placement = group.Placement?.All(prefix => prefix is not null && KeyPlacement.IsValidPrefix(prefix)) == false
+                ? throw new JsonException()
+                : new KeyPlacement(group.Placement ?? []);
+            var slots = Array.ConvertAll(group.Slots, text => SlotSet.TryParse(text, out var set) ? set.In(placement) : throw new JsonException());
             if (slots.Length != group.Chains.Length || !group.Chains.All(ArchivePathNames.IsChainId)
                 || group.Rows.Any(row => row.Length != FirstOffset + slots.Length) || group.Settings?.Contains(null) == true)
             {
@@ -48,7 +53,7 @@ internal sealed class RestorePointsJsonConverter : JsonConverter<RestorePoint[]>
             {
                 groups.Add(new RestorePointGroup(
                     [.. point.Shards.Select(shard => shard.ChainId)], [.. point.Shards.Select(shard => shard.Slots.ToString())], [.. point.Users], [],
-                    point.Settings.Count > 0 ? [.. point.Settings] : null));
+                    point.Settings.Count > 0 ? [.. point.Settings] : null, point.Placement.Prefixes.Count > 0 ? [.. point.Placement.Prefixes] : null));
             }
 
             groups[^1].Rows.Add([point.TimeMs, point.IsOrdered ? 1 : 0, .. point.Shards.Select(shard => shard.Offset)]);
@@ -58,6 +63,6 @@ internal sealed class RestorePointsJsonConverter : JsonConverter<RestorePoint[]>
     }
 
     private static bool HaveSameGroup(RestorePoint a, RestorePoint b) =>
-        a.Users.SequenceEqual(b.Users) && a.Settings.SequenceEqual(b.Settings) && a.Shards.Select(shard => (shard.ChainId, shard.Slots))
-            .SequenceEqual(b.Shards.Select(shard => (shard.ChainId, shard.Slots)));
+        a.Users.SequenceEqual(b.Users) && a.Settings.SequenceEqual(b.Settings) && a.Placement.Equals(b.Placement)
+        && a.Shards.Select(shard => (shard.ChainId, shard.Slots)).SequenceEqual(b.Shards.Select(shard => (shard.ChainId, shard.Slots)));
 }

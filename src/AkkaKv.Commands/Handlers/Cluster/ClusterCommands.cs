@@ -174,9 +174,9 @@ internal sealed class ClusterCommands(IServerControl server, IReplicationControl
 
     public static void GetKeySlot(CommandContext context)
     {
-        if (Find(context) is not null)
+        if (Find(context) is { } cluster)
         {
-            context.Reply.Integer(KeySlot.Of(context.Args[2]));
+            context.Reply.Integer(cluster.SlotOf(context.Args[2]));
         }
     }
 
@@ -204,7 +204,7 @@ internal sealed class ClusterCommands(IServerControl server, IReplicationControl
         }
 
         var found = new List<byte[]>();
-        var keys = new SlotKeyCollector { Slot = slot, NowMs = context.NowMs, CountMax = max, Found = found };
+        var keys = new SlotKeyCollector { Placement = context.Cluster!.Placement, Slot = slot, NowMs = context.NowMs, CountMax = max, Found = found };
         // Keys of a slot that is being moved are not listed, so that tools do not also migrate them key by key.
         if (max > 0 && context.Cluster!.Owns(slot) && context.Database.CountOfGroup(slot) > 0 && !server.IsMoving(slot))
         {
@@ -335,6 +335,7 @@ internal sealed class ClusterCommands(IServerControl server, IReplicationControl
     /// <summary>Scans all keys of a database and collects those that belong to one hash slot.</summary>
     private struct SlotKeyCollector
     {
+        public KeyPlacement Placement;
         public int Slot;
         public long NowMs;
         public long CountMax;
@@ -353,7 +354,7 @@ internal sealed class ClusterCommands(IServerControl server, IReplicationControl
 
         private static void Visit(ref SlotKeyCollector keys, KeyValueEntry entry)
         {
-            if (KeySlot.Of(entry.Key) != keys.Slot || entry.IsExpired(keys.NowMs))
+            if (keys.Placement.SlotOf(entry.Key) != keys.Slot || entry.IsExpired(keys.NowMs))
             {
                 return;
             }

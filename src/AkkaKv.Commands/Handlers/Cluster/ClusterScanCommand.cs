@@ -166,7 +166,7 @@ internal static class ClusterScanCommand
 
         private static void Visit(ref ClusterScanState search, KeyValueEntry entry)
         {
-            int slot = KeySlot.Of(entry.Key);
+            int slot = search.Cluster.SlotOf(entry.Key);
             if (slot < search._firstSlot || slot > search.OnlySlot || !search.Cluster.Owns(slot))
             {
                 return;

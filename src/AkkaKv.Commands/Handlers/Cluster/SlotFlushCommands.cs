@@ -129,7 +129,7 @@ internal sealed class SlotFlushCommands(ForeignSlotKeys foreignKeys)
     private static void Remove(CommandContext context, List<SlotRange> ranges, bool inBackground, bool publishesEvents)
     {
         context.PropagateNothing();
-        var search = new FlushedKeyCollector(new bool[KeySlot.Count], []);
+        var search = new FlushedKeyCollector(context.Cluster?.Placement ?? KeyPlacement.None, new bool[KeySlot.Count], []);
         foreach (SlotRange range in ranges)
         {
             search.IsWanted.AsSpan(range.First, range.Count).Fill(true);
@@ -179,11 +179,11 @@ internal sealed class SlotFlushCommands(ForeignSlotKeys foreignKeys)
         keys.Clear();
     }
 
-    private readonly record struct FlushedKeyCollector(bool[] IsWanted, List<byte[]> Found)
+    private readonly record struct FlushedKeyCollector(KeyPlacement Placement, bool[] IsWanted, List<byte[]> Found)
     {
         public void Visit(KeyValueEntry entry)
         {
-            if (IsWanted[KeySlot.Of(entry.Key)])
+            if (IsWanted[Placement.SlotOf(entry.Key)])
             {
                 Found.Add(entry.Key.ToArray());
             }

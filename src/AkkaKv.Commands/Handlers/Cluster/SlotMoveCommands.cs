@@ -109,7 +109,8 @@ internal sealed class SlotMoveCommands(
     }
 
     /// <summary>
-    /// CLUSTER IMPORTSLOTS START id and END id. The source of a slot move sends them before and after the keys that it transfers on this connection.
+    /// CLUSTER IMPORTSLOTS START id [placement-generation] and END id. The source of a slot move sends them before and after the keys that it transfers on
+    /// this connection.
     /// </summary>
     public void Import(CommandContext context)
     {
@@ -120,14 +121,16 @@ internal sealed class SlotMoveCommands(
 
         string id = Encoding.Latin1.GetString(context.Args[3]);
         bool isStart = context.IsWord(2, "START"u8);
-        if (!isStart && !context.IsWord(2, "END"u8))
+        long generation = 0;
+        if ((!isStart && !context.IsWord(2, "END"u8)) || context.Args.Count > 5
+            || (context.Args.Count == 5 && !DecimalNumber.TryParse(context.Args[4], out generation)))
         {
             context.Reply.Error(CommonErrorReplies.Syntax);
             return;
         }
 
         admission.Recognize(context.Session);
-        if ((isStart ? ownership.BeginImport(context.Session, id) : ownership.Imports.Complete(context.Session, id)) is { } error)
+        if ((isStart ? ownership.BeginImport(context.Session, id, generation) : ownership.Imports.Complete(context.Session, id)) is { } error)
         {
             context.Reply.Error(error);
             return;

@@ -8,6 +8,7 @@ using AkkaKv.Engine.Access;
 using AkkaKv.Engine.Catalog;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Placement;
 using AkkaKv.Engine.Scripts;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Engine.Tracking;
@@ -22,7 +23,7 @@ namespace AkkaKv.Commands.Handlers.Connection;
 internal sealed class TrustedRouterCommands(
     IServerControl server, IReplicationControl replication, SessionRegistry sessions, ScriptEngine scripts, AccessControl access, SessionAccessControl logins,
     RouterReconnectHistory routers, QuorumAccessState quorum, CatalogRequests catalog, CommandHandlerTable handlers, RouterResultCommands results,
-    RouterWatchCommands watches, TrackingTable tracking)
+    RouterWatchCommands watches, TrackingTable tracking, ShardPlacement placement)
 {
     private const int FirstArgument = 3;
 
@@ -293,10 +294,17 @@ internal sealed class TrustedRouterCommands(
             access.Find("default") is { IsOpen: true, HasAllPermissions: true } ? 1 : 0,
             results.WantsRegister(context.Session) ? 1 : 0,
         ];
-        context.Reply.Array(settings.Length);
+        bool hasHadRules = placement.State.Generation > 0;
+        context.Reply.Array(settings.Length + (hasHadRules ? 2 : 0));
         foreach (long setting in settings)
         {
             context.Reply.Integer(setting);
+        }
+
+        if (hasHadRules)
+        {
+            context.Reply.Integer(placement.State.Generation);
+            context.Reply.Bulk(placement.Rules.ToString());
         }
     }
 }

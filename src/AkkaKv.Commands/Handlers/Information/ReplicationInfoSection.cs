@@ -75,6 +75,11 @@ internal sealed class ReplicationInfoSection(
             WriteCrossShard(text);
         }
 
+        if (context.Cluster?.Placement is { Prefixes.Count: > 0 } placement)
+        {
+            text.Field("placement_rules", placement.ToString());
+        }
+
         text.Field("master_replid", facts.ReplicationId);
         text.Field("master_replid2", facts.ReplicationId2);
         text.Field("master_repl_offset", facts.Offset);

@@ -10,6 +10,7 @@ using AkkaKv.Search.Execution;
 using AkkaKv.Search.Matching;
 using AkkaKv.Search.Queries;
 using AkkaKv.Search.Schema;
+using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Handlers.Search;
 
@@ -95,6 +96,7 @@ internal static class DropIndexCommands
             NowMs = context.NowMs,
             Reply = context.Reply,
             Slots = context.Cluster is { } cluster ? cluster.Owns : null,
+            Placement = context.Cluster?.Placement ?? KeyPlacement.None,
         };
         using var matcher = new QueryMatcher(entry.Index, new Query(new MatchAllQueryNode(), Nearest: null), scope, Scorer.None);
         foreach (WorkYieldPoint _ in matcher.Run(Add))

@@ -5,6 +5,7 @@ using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.CrossShard;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Placement;
 using AkkaKv.Engine.Results;
 using AkkaKv.Engine.Scripts;
 using AkkaKv.Engine.Sessions;
@@ -16,7 +17,7 @@ namespace AkkaKv.Commands.Handlers.Server;
 /// <summary>ROLE, REPLICAOF and WAIT, plus PSYNC, SYNC and REPLCONF, which are passed on to the server's replication code.</summary>
 internal sealed class ReplicationCommands(
     IServerControl server, IReplicationControl replication, ScriptEngine scripts, BlockedSessions blockedSessions, ConnectionAdmission admission,
-    DemotedMasterClients demotedClients, SlotMoveWriteTagger moveMarks, RouterResults results, RoundRecords rounds)
+    DemotedMasterClients demotedClients, SlotMoveWriteTagger moveMarks, RouterResults results, RoundRecords rounds, ShardPlacement placement)
 {
     public void Role(CommandContext context)
     {
@@ -133,7 +134,7 @@ internal sealed class ReplicationCommands(
             admission.Recognize(context.Session);
         }
 
-        if (!StreamRecordHandler.TryExecute(context, scripts.Shared, results, rounds, moveMarks)
+        if (!StreamRecordHandler.TryExecute(context, scripts.Shared, results, rounds, placement, moveMarks)
             && !ScriptsAsCommands.TryTakeMark(scripts.Cache, context.Session, context.Args))
         {
             replication.ReplicaConfiguration(context.Session, context.Args);

@@ -2,7 +2,6 @@ using AkkaKv.Definitions;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
-using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Handlers.Transactions;
 
@@ -70,7 +69,7 @@ internal sealed class TransactionCommands(WatchedKeys watchedKeys)
         }
 
         if (context is { Session: { Link: not null, Watched.Count: 0 }, MayWait: true, Cluster: { DelaysWatches: true, OwnMove: { } move } }
-            && context.Args.ToList().Skip(1).Any(key => move.Has(KeySlot.Of(key))))
+            && context.Args.ToList().Skip(1).Any(key => move.Has(context.Cluster.SlotOf(key))))
         {
             context.Block(new BlockedBySlotMove(new OwnedRequestArguments(context.Args)) { DeadlineMs = long.MaxValue });
             return;

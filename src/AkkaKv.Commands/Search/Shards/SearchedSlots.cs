@@ -36,6 +36,8 @@ internal sealed class SearchedSlots
     /// <summary>The filter that restricts a query to the searched slots, for <see cref="QueryExecutionContext.Slots"/>.</summary>
     public SlotFilter? Filter { get; }
 
+    public KeyPlacement Placement => _cluster.Placement;
+
     /// <summary>
     /// Returns the slot map, or throws if the map gives this shard no slots. A router may still query a node that has lost its slots or its disk, and must not
     /// rely on that node's search index definitions.

@@ -104,7 +104,7 @@ internal static class ShardedSearchQueryHandler
             }
 
             var part = new OutputBuffer();
-            var scope = queries.ScopeOf(reply, nowMs) with { Slots = slots.Filter, Statistics = stage.Inputs };
+            var scope = queries.ScopeOf(reply, nowMs) with { Slots = slots.Filter, Placement = slots.Placement, Statistics = stage.Inputs };
             try
             {
                 foreach (WorkYieldPoint step in slots.Guard(
@@ -136,7 +136,7 @@ internal static class ShardedSearchQueryHandler
         SearchedSlots.RequireAny(cluster);
         QueryScheduler queries = context.Queries;
         queries.Run(context, entry: null, request.TimeoutMs,
-            (reply, nowMs) => request.Merge(stage.Inputs, queries.ScopeOf(reply, nowMs) with { Slots = cluster.Owns }));
+            (reply, nowMs) => request.Merge(stage.Inputs, queries.ScopeOf(reply, nowMs) with { Slots = cluster.Owns, Placement = cluster.Placement }));
     }
 
     private static void CheckLength(OutputBuffer part, long bytesMax)

@@ -4,7 +4,6 @@ using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
-using AkkaKv.Slots;
 using Google.Protobuf;
 
 namespace AkkaKv.Engine.CrossShard.Plans;
@@ -25,7 +24,7 @@ internal sealed class CrossShardPlanner(CommandEngine engine, ClientSession sess
     private int _database = session.DatabaseIndex;
 
     /// <summary>By the map that decides which keys this node serves. A slot without an owner goes to a shard that does not exist.</summary>
-    public static string OwnerOf(CommandEngine engine, ReadOnlySpan<byte> key) => engine.Cluster!.NewestMap!.OwnerOf(KeySlot.Of(key)) ?? "";
+    public static string OwnerOf(CommandEngine engine, ReadOnlySpan<byte> key) => engine.Cluster!.NewestMap!.OwnerOf(engine.Cluster.SlotOf(key)) ?? "";
 
     public RequestPlan Plan(CommandRow row, in RequestArguments request)
     {

@@ -27,7 +27,7 @@ public sealed class ReplayerTests : BackupReplayTestBase
     [Fact]
     public void A_write_to_several_documents_becomes_one_for_each_slot()
     {
-        var batch = new CommandBatch();
+        var batch = new CommandBatch(KeyPlacement.None);
         batch.Add(0, [.. "JSON.MSET a $ 1 b $ 2 {a}2 $ 3 a $ 4".Split(' ').Select(Encoding.ASCII.GetBytes)]);
         Assert.Equal(
             ["JSON.MSET a $ 1 {a}2 $ 3 a $ 4", "JSON.MSET b $ 2"],

@@ -25,6 +25,7 @@ internal static class ClusterCommandSamples
         new("cluster|leave", "CLUSTER LEAVE ON", ReplyShape.Error),
         new("cluster|cancelslotmigrations", "CLUSTER CANCELSLOTMIGRATIONS", ReplyShape.Error),
         new("cluster|getslotmigrations", "CLUSTER GETSLOTMIGRATIONS", ReplyShape.Error),
+        new("cluster|placement", "CLUSTER PLACEMENT LIST", ReplyShape.Error),
         new("cluster|delstraykeys", "CLUSTER DELSTRAYKEYS", ReplyShape.Error),
         new("cluster|importslots", "CLUSTER IMPORTSLOTS START a", ReplyShape.Error),
         new("cluster|migrateslots", "CLUSTER MIGRATESLOTS SLOTSRANGE 0 1 NODE a", ReplyShape.Error),

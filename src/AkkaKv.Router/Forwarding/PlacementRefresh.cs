@@ -1,0 +1,42 @@
+using AkkaKv.Router.Clients;
+using AkkaKv.Router.Requests;
+
+namespace AkkaKv.Router.Forwarding;
+
+/// <summary>Gives a client's waiting requests their slots by new placement rules. None of them may be in flight.</summary>
+internal static class PlacementRefresh
+{
+    public static void Run(RoutedClient client)
+    {
+        var (pool, transactions) = (client.Loop.Requests, client.Forwarder.Transactions);
+        HashSet<RoutedTransaction> concerned = transactions.Open is { } open ? [open] : [];
+        for (var request = client.Queue.Head; request is not null; request = request.Next)
+        {
+            if (request.Transaction is { } transaction)
+            {
+                concerned.Add(transaction);
+            }
+
+            // A request that has been split is split again, like after a slot move.
+            if (request is not { Slot: not RoutedRequest.NoSlot, Command.Row.Keys.Count: > 0, Details: null or { Parts: null } })
+            {
+                continue;
+            }
+
+            request.Slot = pool.SlotOfKeys(request.Command.Row, pool.Parse(request));
+            if (request is { IsPlanned: true, Slot: RoutedRequest.SeveralSlots } or { Details.Slots: not null })
+            {
+                request.EnsureDetails().Slots = pool.SlotsOf(request);
+            }
+        }
+
+        // A watched key may now be written at a shard that does not watch it.
+        transactions.Watch?.Lose();
+        foreach (var transaction in concerned)
+        {
+            transaction.Watch?.Lose();
+            transaction.Slot = RoutedRequest.NoSlot;
+            pool.SlotsOf(transaction.Log).ForEach(transaction.AddSlot);
+        }
+    }
+}
