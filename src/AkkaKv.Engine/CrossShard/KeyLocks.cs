@@ -46,6 +46,10 @@ internal sealed class KeyLocks(CommandEngine engine)
 
     public int StuckKeyCount => _held.Where(held => StateOf(held) == LockState.Stuck).Sum(held => held.Part.Written.Count + held.Part.Read.Count);
 
+    /// <summary>The keys that <see cref="StuckKeyCount"/> counts, those of the oldest locks first.</summary>
+    public IEnumerable<ByteString> StuckKeys =>
+        _held.Where(held => StateOf(held) == LockState.Stuck).OrderBy(held => held.SinceMs).SelectMany(held => KeysOf(held.Part)).Select(one => one.Key);
+
     public IReadOnlyCollection<HeldLocks> All => _held;
 
     public bool HasWaiters => _waiters.Count > 0;

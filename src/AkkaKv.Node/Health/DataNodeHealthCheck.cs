@@ -1,4 +1,5 @@
 using AkkaKv.Client;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Health;
 
@@ -24,6 +25,7 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
             FindUnfinishedRestore(),
             FindClientLimit(),
             FindStrayKeys(),
+            FindStuckKeys(),
         }
             .OfType<HealthFinding>().Concat(CredentialHealthCheck.Run(Info))
         select finding with { Shard = shard.Name, Subject = finding.Subject is { } detail ? $"{node.Address} ({detail})" : node.Address };
@@ -209,6 +211,12 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
         ? new("stray_keys", ProblemSeverity.Warning, "A master holds keys of slots that it does not own",
             "They take memory and are not served. See 'Keys of other shards' in docs/recovery.md.")
         { Subject = $"{count}" }
+        : null;
+
+    private HealthFinding? FindStuckKeys() => node.IsMaster && Info.Integer("cross_shard_stuck_keys") is > 0 and var count
+        ? new("stuck_keys", ProblemSeverity.Degraded, "Keys are locked by transactions that wait for another shard",
+            "Requests for them get TRYAGAIN. Bring the other shard back, or restore the network between the masters.")
+        { Subject = $"{Plural.Of(count, "key")}: {Info["cross_shard_stuck_names"]}" }
         : null;
 
     private string? Cli(params string[] words) => HealthFinding.RedisCli(node.Address, words);

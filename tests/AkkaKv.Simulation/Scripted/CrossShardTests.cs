@@ -215,6 +215,7 @@ public sealed class CrossShardTests(ITestOutputHelper output) : ExactlyOnceTestB
         Assert.StartsWith("TRYAGAIN", Ask(MasterOf("shard2"), "GET", "{a}n"));
         Assert.StartsWith("TRYAGAIN", Ask(MasterOf("shard2"), "FLUSHALL"));
         Assert.Equal("1", Info(MasterOf("shard2"), "replication", "cross_shard_stuck_keys"));
+        Assert.Equal("{a}n", Info(MasterOf("shard2"), "replication", "cross_shard_stuck_names"));
         AssertCommitsOnce();
     }
 

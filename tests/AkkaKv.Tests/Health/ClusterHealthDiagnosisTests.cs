@@ -78,6 +78,7 @@ public sealed class ClusterHealthDiagnosisTests
         ["a replica is as full as its master"] = ("Down memory_full", c => c.Info(0, "maxmemory:1000").Info(1, "maxmemory:1000")),
         ["a replica is too small to take over"] = ("Degraded memory_full", c => c.Info(1, "maxmemory:900")),
         ["memory is nearly full"] = ("Healthy memory_low", c => c.Info(0, "maxmemory:1100")),
+        ["a transaction waits for a lost shard"] = ("Degraded stuck_keys", c => c.Info(0, "cross_shard_stuck_keys:1")),
         ["a restore is unfinished"] = ("Degraded restore_incomplete", c => c.Info(0, "restore_incomplete:1")),
         ["a cache is full"] = ("Healthy", c => c.Info(0, "maxmemory:1000|maxmemory_policy:allkeys-lru")),
         ["a cache has no volatile keys"] = ("Down memory_full", c => c.Info(0, "maxmemory:1000|maxmemory_policy:volatile-lru")),

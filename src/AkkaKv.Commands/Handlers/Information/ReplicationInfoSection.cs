@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Engine.CrossShard;
 using AkkaKv.Engine.Host;
@@ -10,6 +11,9 @@ namespace AkkaKv.Commands.Handlers.Information;
 internal sealed class ReplicationInfoSection(
     IServerControl server, IReplicationControl replication, NonKeyStateTransfer definitions, CrossShardTransactions crossShard)
 {
+    private const int StuckNamesMax = 10;
+    private const int NameBytesMax = 64;
+
     public void Write(CommandContext context, InfoText text)
     {
         ReplicationStatusInfo facts = replication.GetFacts();
@@ -101,7 +105,19 @@ internal sealed class ReplicationInfoSection(
             text.Field("cross_shard_open_rounds", crossShard.Records.Parts.Count + crossShard.Records.Decided.Count);
             text.Field("cross_shard_locked_keys", crossShard.Locks.KeyCount);
             text.Field("cross_shard_stuck_keys", crossShard.Locks.StuckKeyCount);
+            if (crossShard.Locks.StuckKeys.Distinct().Take(StuckNamesMax).Select(key => Show(key.Span)).ToList() is { Count: > 0 } names)
+            {
+                text.Field("cross_shard_stuck_names", string.Join(' ', names));
+            }
         }
+    }
+
+    /// <summary>A key as one printable word. Commas and = are escaped too, because client libraries would read the value as a list of pairs.</summary>
+    private static string Show(ReadOnlySpan<byte> key)
+    {
+        string start = Encoding.Latin1.GetString(key[..Math.Min(key.Length, NameBytesMax)]);
+        string word = string.Concat(start.Select(one => one is > ' ' and <= '~' and not ('\\' or '=' or ',') ? $"{one}" : $"\\x{(int)one:x2}"));
+        return key.IsEmpty ? "\"\"" : key.Length > NameBytesMax ? $"{word}..." : word;
     }
 
     private static void WriteQuorum(InfoText text, QuorumStatusInfo quorum)
