@@ -10,7 +10,7 @@ namespace AkkaKv.EndToEnd.Tests.AtWork;
 /// </remarks>
 /// <param name="Name">The framework's name.</param>
 /// <param name="Producer">The command line of the producer.</param>
-/// <param name="Workers">The command line of each worker.</param>
+/// <param name="Workers">The command line of each worker. A cache has none: its producer runs a round of reads and writes for each job.</param>
 internal sealed record JobFramework(string Name, string[] Producer, params string[][] Workers)
 {
     private const string Python = "python-job-queues";
@@ -24,6 +24,7 @@ internal sealed record JobFramework(string Name, string[] Producer, params strin
         new("RQ", [Python, "clients-at-work/rq_jobs.py"], [RqWorker, .. Enumerable.Repeat<string[]>([.. RqWorker, "-w", "rq.SimpleWorker"], 6)]),
         new("Sidekiq", ["ruby", "clients-at-work/sidekiq_jobs.rb"], ["sidekiq", "--require", "./clients-at-work/sidekiq_jobs.rb"]),
         new("BullMQ", ["node", "node-clients/bullmq-jobs.mjs", "produce"], ["node", "node-clients/bullmq-jobs.mjs", "work"]),
+        new("Django", [Python, "clients-at-work/django_cache.py"]),
     ];
 
     /// <summary>The reason to skip a test of the frameworks; null if all can run on this machine.</summary>

@@ -7,8 +7,8 @@ using Xunit.Abstractions;
 namespace AkkaKv.EndToEnd.Tests.AtWork;
 
 /// <summary>
-/// Celery, RQ, Sidekiq and BullMQ work at once through a router while masters are killed. MASTER_KILLS says how many, and FRAMEWORK_JOBS how many jobs each
-/// framework runs at least.
+/// Celery, RQ, Sidekiq, BullMQ and Django's cache work at once through a router while masters are killed. MASTER_KILLS says how many, and FRAMEWORK_JOBS
+/// how many jobs each framework runs at least.
 /// </summary>
 public sealed class JobFrameworkTests(ITestOutputHelper output)
 {
