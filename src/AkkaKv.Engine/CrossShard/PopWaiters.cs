@@ -1,7 +1,6 @@
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
-using AkkaKv.Slots;
 using Google.Protobuf;
 
 namespace AkkaKv.Engine.CrossShard;
@@ -83,7 +82,7 @@ internal sealed class PopWaiters(CommandEngine engine, CrossShardTransactions pa
         (ClientSession session, var wait) = (context.Session, new BlockedOnPeer { DeadlineMs = long.MaxValue });
         var question = new AwaitRequest { Key = ByteString.CopyFrom(key), Database = session.DatabaseIndex };
         context.Block(wait);
-        parts.Call(engine.Cluster!.NewestMap?.OwnerOf(KeySlot.Of(key)) ?? "", "LASTOF", question, reply =>
+        parts.Call(engine.Cluster!.NewestMap?.OwnerOf(engine.Cluster.SlotOf(key)) ?? "", "LASTOF", question, reply =>
         {
             if (!ReferenceEquals(session.Blocked, wait))
             {
