@@ -1,14 +1,16 @@
+using System.Text;
 using AkkaKv.EndToEnd.Tests.Differential;
 using AkkaKv.EndToEnd.Tests.Failover;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.EndToEnd.Tests.Shards;
+using AkkaKv.Slots;
 using Xunit.Abstractions;
 
 namespace AkkaKv.EndToEnd.Tests.AtWork;
 
 /// <summary>
-/// Celery, RQ, Sidekiq, BullMQ and Django's cache work at once through a router while masters are killed. MASTER_KILLS says how many, and FRAMEWORK_JOBS
-/// how many jobs each framework runs at least.
+/// Celery, RQ, Sidekiq, BullMQ and Django's cache work at once through a router while masters are killed and slots move. MASTER_KILLS says how many,
+/// and FRAMEWORK_JOBS how many jobs each framework runs at least.
 /// </summary>
 public sealed class JobFrameworkTests(ITestOutputHelper output)
 {
@@ -16,6 +18,9 @@ public sealed class JobFrameworkTests(ITestOutputHelper output)
     private const int Progress = 10;
 
     private static readonly int Jobs = DifferentialTestHelpers.Setting("FRAMEWORK_JOBS", 300);
+
+    /// <summary>The frameworks' queues and registries.</summary>
+    private static readonly string[] HotKeys = ["bull:", "celery", "unacked", "queue:default", "rq:queue:default", "rq:wip:default"];
 
     /// <summary>More than a dozen interpreters start at once, which takes long on a busy machine.</summary>
     private static readonly TimeSpan StartDeadline = TimeSpan.FromSeconds(90);
@@ -35,6 +40,7 @@ public sealed class JobFrameworkTests(ITestOutputHelper output)
         }
 
         JobFrameworkRun[] runs = [.. JobFramework.All.Select(framework => new JobFrameworkRun(framework, cluster.RouterPort))];
+        using SlotRotation? rotation = shards > 1 ? new(cluster, [.. HotKeys.Select(key => KeySlot.Of(Encoding.ASCII.GetBytes(key)))]) : null;
         try
         {
             for (int kill = 0; kill < MasterKiller.Kills; kill++)
@@ -53,8 +59,9 @@ public sealed class JobFrameworkTests(ITestOutputHelper output)
             }
 
             await RunUntilAsync(runs, Jobs);
+            await (rotation?.StopAsync() ?? Task.CompletedTask);
             await Task.WhenAll(runs.Select(run => run.FinishAsync()));
-            output.WriteLine($"Ran once: {string.Join(", ", runs.Select(run => $"{run.Name} {run.Executed}"))}");
+            output.WriteLine($"Ran once, through {rotation?.Finished ?? 0} moves: {string.Join(", ", runs.Select(run => $"{run.Name} {run.Executed}"))}");
         }
         finally
         {

@@ -4,6 +4,7 @@ using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
+using AkkaKv.Slots;
 using Google.Protobuf;
 
 namespace AkkaKv.Engine.CrossShard.Plans;
