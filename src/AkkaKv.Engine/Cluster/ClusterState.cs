@@ -76,7 +76,7 @@ public sealed class ClusterState(string shardName, ShardNode self)
     /// <summary>Whether transactions across shards get no new locks in the slots of <see cref="OwnMove"/>, which is about to hand them over.</summary>
     public bool IsDraining { get => field && OwnMove is not null; set; }
 
-    /// <summary>Whether routers' clients wait with a first WATCH in the slots of <see cref="OwnMove"/>, so that no transaction is open at the handover.</summary>
+    /// <summary>Whether routers' clients wait with a first WATCH in the slots of <see cref="OwnMove"/>, so that none is open at the handover.</summary>
     public bool DelaysWatches { get => field && OwnMove is not null; internal set; }
 
     /// <summary>The incoming slot import; null if there is none.</summary>
