@@ -27,8 +27,8 @@ internal sealed class CrossShardCostBenchmark(ShardingBenchmarkOptions options)
             return 0;
         }
 
-        Console.WriteLine($"{Clients} clients, {options.Shards} shards of three nodes. Processor time of the router and all data nodes for a request, less their "
-            + $"time at rest. Medians of {options.Rounds} turns; in brackets {MedianWithConfidenceInterval.Bounds(options.Rounds)}.");
+        Console.WriteLine($"{Clients} clients, {options.Shards} shards of three nodes. Processor time of the router and all data nodes for a request, "
+            + $"less their time at rest. Medians of {options.Rounds} turns; in brackets {MedianWithConfidenceInterval.Bounds(options.Rounds)}.");
         MarkdownTable.Header("", "control", "µs", "control, µs", "ratio", "thousand/s", "control, thousand/s");
         using var atomic = Start(options.Shards, options.BasePort);
         var otherPort = options.BasePort + ((options.Shards + 1) * LocalClusterProcesses.ShardOffset);
@@ -41,8 +41,9 @@ internal sealed class CrossShardCostBenchmark(ShardingBenchmarkOptions options)
             Compare("the same, -P 16", "split", new(atomic, Read, Pipeline: 16), new(split, Read, Pipeline: 16));
         }
 
-        using var many = Start(ManyShardsFactor * options.Shards, otherPort);
-        Compare($"the transaction among {ManyShardsFactor * options.Shards} shards", $"among {options.Shards}", new(many, Transaction), new(atomic, Transaction));
+        var manyShards = ManyShardsFactor * options.Shards;
+        using var many = Start(manyShards, otherPort);
+        Compare($"the transaction among {manyShards} shards", $"among {options.Shards}", new(many, Transaction), new(atomic, Transaction));
         return 0;
     }
 
