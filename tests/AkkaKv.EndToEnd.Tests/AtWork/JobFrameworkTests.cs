@@ -22,6 +22,9 @@ public sealed class JobFrameworkTests(ITestOutputHelper output)
     /// <summary>The frameworks' queues and registries.</summary>
     private static readonly string[] HotKeys = ["bull:", "celery", "unacked", "queue:default", "rq:queue:default", "rq:wip:default"];
 
+    /// <summary>Each move delays the requests for its queue, so the jobs need time in between.</summary>
+    private static readonly TimeSpan MovePause = TimeSpan.FromSeconds(2);
+
     /// <summary>More than a dozen interpreters start at once, which takes long on a busy machine.</summary>
     private static readonly TimeSpan StartDeadline = TimeSpan.FromSeconds(90);
 
@@ -40,7 +43,7 @@ public sealed class JobFrameworkTests(ITestOutputHelper output)
         }
 
         JobFrameworkRun[] runs = [.. JobFramework.All.Select(framework => new JobFrameworkRun(framework, cluster.RouterPort))];
-        using SlotRotation? rotation = shards > 1 ? new(cluster, [.. HotKeys.Select(key => KeySlot.Of(Encoding.ASCII.GetBytes(key)))]) : null;
+        using SlotRotation? rotation = shards > 1 ? new(cluster, [.. HotKeys.Select(key => KeySlot.Of(Encoding.ASCII.GetBytes(key)))], MovePause) : null;
         try
         {
             for (int kill = 0; kill < MasterKiller.Kills; kill++)

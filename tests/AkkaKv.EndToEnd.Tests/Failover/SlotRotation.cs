@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Failover;
 
-/// <summary>Moves the given slots in turn to the next shard, without a pause. A move that a kill has ended is begun again.</summary>
+/// <summary>Moves the given slots in turn to the next shard. A move that a kill has ended is begun again.</summary>
 internal sealed class SlotRotation : IDisposable
 {
     private readonly CancellationTokenSource _end = new();
@@ -11,10 +11,10 @@ internal sealed class SlotRotation : IDisposable
     private readonly Task _work;
     private volatile Move? _current;
 
-    public SlotRotation(LocalCluster cluster, int[] slots)
+    public SlotRotation(LocalCluster cluster, int[] slots, TimeSpan pause = default)
     {
         _cluster = cluster;
-        _work = RotateAsync(slots);
+        _work = RotateAsync(slots, pause);
     }
 
     /// <summary>How many moves have succeeded.</summary>
@@ -40,12 +40,13 @@ internal sealed class SlotRotation : IDisposable
         _end.Dispose();
     }
 
-    private async Task RotateAsync(int[] slots)
+    private async Task RotateAsync(int[] slots, TimeSpan pause)
     {
         for (; !_end.IsCancellationRequested; Finished++)
         {
             int slot = slots[Finished % slots.Length];
             await Eventually.TrueAsync($"a move of slot {slot}", () => MoveAsync(slot), TimeSpan.FromSeconds(60));
+            await Task.Delay(pause);
         }
     }
 
