@@ -109,7 +109,8 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
 
         if (slots.Foreign >= 0 || (row == engine.ExecRow && session.Transaction?.OtherWatches is not null))
         {
-            bool coordinates = engine.CrossShard.MaySpanShards = slots.HasOwn && engine.CrossShard.Coordinates(session);
+            // Each shard watches its own keys, so the router must split a WATCH again.
+            bool coordinates = engine.CrossShard.MaySpanShards = slots.HasOwn && row.Name != "watch" && engine.CrossShard.Coordinates(session);
             return coordinates ? default : Moved(cluster, slots.Foreign >= 0 ? slots.Foreign : slots.First);
         }
 
@@ -173,7 +174,7 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
         if (mayUseAnySlot && slots.Foreign >= 0)
         {
             return Encoding.Latin1.GetBytes("ERR Script attempted to access a non local key in a cluster node: "
-                + $"'{FindForeignKey(cluster, row, request)}' is on another shard, and the script or its transaction has already written. "
+                + $"'{FindForeignKey(cluster, row, request)}' is on another shard, and the script or its transaction has already written or published. "
                 + ScriptRestarts.Remedy);
         }
 

@@ -1,3 +1,4 @@
+using AkkaKv.Engine.CrossShard.Plans;
 using AkkaKv.Protocol.Records;
 
 namespace AkkaKv.Engine.CrossShard;
@@ -93,7 +94,11 @@ internal sealed class RoundCoordinator(CommandEngine engine, CrossShardTransacti
         parts.Statistics.Retries++;
         wait.FailingSinceMs ??= parts.MonotonicMs;
         long pauseMs = Math.Min(PauseMaxMs, 1 << Math.Min(wait.Failures++, PauseMaxMs / 8));
-        if (LockAdmission.IsFinal(error) || error == RoundParticipant.WatchEnded
+        if (error.StartsWith("OOM ", StringComparison.Ordinal) && wait.Plan is { IsTransaction: false, Commands: [ScriptPlan { LacksMemory: false }] })
+        {
+            (wait.Plan.Undeclared ??= new UndeclaredKeys()).LacksMemory = true;
+        }
+        else if (LockAdmission.IsFinal(error) || error == RoundParticipant.WatchEnded
             || (wait.PopDeadlineMs is null && parts.MonotonicMs - wait.FailingSinceMs >= RetryMaxMs))
         {
             (wait.Error, pauseMs) = (LockAdmission.IsFinal(error) || error.StartsWith(CrossShardTransactions.RetryPrefix, StringComparison.Ordinal)

@@ -46,8 +46,8 @@ public sealed class WatchedKeys
         }
     }
 
-    /// <summary>How often a script has turned replication off. The stream does not show what it has changed then.</summary>
-    internal long UnreplicatedRuns { get; set; }
+    /// <summary>Where the stream ended when a script last turned replication off. It does not show what that script has changed.</summary>
+    internal long UnreplicatedAtOffset { get; set; } = -1;
 
     /// <summary>How many different keys are watched.</summary>
     internal int KeyCount => _byDatabase.Sum(keys => keys.Count);

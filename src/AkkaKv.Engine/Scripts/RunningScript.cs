@@ -207,7 +207,10 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
         }
 
         _engine.Propagation.IsSuspended = (flags & ReplicateToReplicas) == 0;
-        _engine.WatchedKeys.UnreplicatedRuns += _engine.Propagation.IsSuspended ? 1 : 0;
+        if (_engine.Propagation.IsSuspended)
+        {
+            _engine.WatchedKeys.UnreplicatedAtOffset = _engine.Replication.Offset;
+        }
     }
 
     /// <inheritdoc/>
@@ -306,6 +309,12 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
             return foreign;
         }
 
+        bool memoryMatters = (row.FlagsAt(_engine.Settings.RedisVersion) & CommandFlags.DenyOom) != 0 && (_flags & ScriptFlags.AllowOutOfMemory) == 0;
+        if (memoryMatters && !HasWritten && Restarts.Tentative is { LacksMemory: true })
+        {
+            return CommonErrorReplies.OutOfMemory;
+        }
+
         // Once a script has written, skip the checks of the server's state and memory: the script must continue, because its writes cannot be rolled back.
         // Neither can those of the other shards in its transaction.
         if (HasWritten || fromMaster || _engine.CrossShard.Runner.IsRunning)
@@ -322,7 +331,6 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
             }
         }
 
-        bool memoryMatters = (row.FlagsAt(_engine.Settings.RedisVersion) & CommandFlags.DenyOom) != 0 && (_flags & ScriptFlags.AllowOutOfMemory) == 0;
         return memoryMatters && _engine.Settings.MaxMemory > 0 && _engine.MemoryLimit.IsOutOfMemory ? CommonErrorReplies.OutOfMemory : default;
     }
 

@@ -138,7 +138,7 @@ public sealed class CarriedWatchTests(ITestOutputHelper output) : ExactlyOnceTes
         var (done, aborted) = (0, 0);
         foreach (var tag in (string[])["a", "a", "b"])
         {
-            Repeat(Connect(Router), "WATCH {a}w | GET {a}w", $"MULTI | INCR {{{tag}}}n | EXEC");
+            Repeat(Connect(Router), "WATCH {a}w {d}w | GET {a}w", $"MULTI | INCR {{{tag}}}n | EXEC");
             World.Run(7);
         }
 

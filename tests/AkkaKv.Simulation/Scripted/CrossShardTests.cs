@@ -143,6 +143,23 @@ public sealed class CrossShardTests(ITestOutputHelper output) : ExactlyOnceTestB
         Assert.Equal("OK QUEUED QUEUED EXECABORT OOM 0", Send(Connect(Router), $"{Increments} | MSET {{b}}n 1 {{a}}n 1 | DEL {{b}}n {{a}}n"));
     }
 
+    [Theory]
+    [InlineData("shard1")]
+    [InlineData("shard2")]
+    public void Scripts_read_and_free_memory_at_a_shard_that_is_full(string full)
+    {
+        StartWithPatientRouter(TwoShards);
+        Assert.Equal("OK", Ask(Router, "MSET", "{b}n", "1", "{a}n", "2"));
+        Assert.Equal("OK", Ask(MasterOf(full), "CONFIG", "SET", "maxmemory", "1"));
+        Assert.Equal(("2", "2"), (Run("return redis.call('GET', KEYS[2])"), Run("#!lua flags=no-writes\nreturn redis.call('GET', KEYS[2])")));
+        Assert.Equal("3", Run("#!lua flags=allow-oom\nreturn redis.call('INCR', KEYS[2])"));
+        Assert.StartsWith("OOM", Run("return redis.call('INCR', KEYS[2])"));
+        Assert.StartsWith("OOM", Run("#!lua\nreturn redis.call('GET', KEYS[2])"));
+        Assert.Equal("2", Run("return redis.call('DEL', KEYS[1], KEYS[2])"));
+
+        string Run(string script) => Ask(Router, "EVAL", script, "2", "{b}n", "{a}n");
+    }
+
     [Fact]
     public void Blocking_pops_wait_at_all_shards_and_each_gets_one_element()
     {

@@ -133,6 +133,22 @@ public sealed class PlacementTests(ITestOutputHelper output) : ExactlyOnceTestBa
     }
 
     [Fact]
+    public void A_script_on_copies_strands_no_undeclared_key_of_a_closed_prefix()
+    {
+        StartWithPatientRouter(TwoShards);
+        BeginUntilAwayIsClosed();
+
+        // The next master of the paused shard grants the script's locks before it has confirmed the closed prefix.
+        var home = MasterOf(Home);
+        var other = AwayTag == "{a}" ? "{b}z" : "{a}z";
+        var writer = Begin($"EVAL return(redis.call('SET','{Stranger}',1)) 2 {AwayTag}z {other}");
+        Kill(home);
+        Await("the reply", () => writer() is not null);
+        Assert.Equal(("OK", ""), (writer(), AwaitOutcome()));
+        Assert.Equal("1", Ask(Router, "GET", Stranger));
+    }
+
+    [Fact]
     public void A_successor_keeps_the_prefix_closed_and_finishes_the_change()
     {
         StartWithPatientRouter(TwoShards);

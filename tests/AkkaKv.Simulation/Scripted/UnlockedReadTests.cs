@@ -65,6 +65,15 @@ public sealed class UnlockedReadTests(ITestOutputHelper output) : ExactlyOnceTes
         Assert.Equal(["{a}k", "{b}k"], told.Select(message => message[1][0].Text).Order());
     }
 
+    [Fact]
+    public void One_selector_must_allow_all_keys()
+    {
+        var client = StartWithReader();
+        AwaitReply("OK", Router, "ACL", "SETUSER", "app", "on", "nopass", "(~{a}* +@all)", "(~{b}* +@all)");
+        Assert.Equal("OK 0 0", Send(client, "AUTH app any | GET {a}k | GET {b}k"));
+        Assert.Equal(("NOPERM", "NOPERM"), (Send(client, Read), Send(client, Read)));
+    }
+
     private SimulatedRespClient StartWithReader()
     {
         StartWithPatientRouter(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2 });

@@ -94,7 +94,8 @@ internal sealed class CrossShardCommands(CrossShardTransactions transactions)
             changedAt = Math.Max(changedAt, transactions.ChangeTimes.LastChangeOf(context.Database, context.Args[i]));
         }
 
-        context.Reply.Integer(now - changedAt);
+        // One selector must allow all keys of a command, which only a check of the whole command shows.
+        context.Reply.Integer(context.Session.Account is { Selectors.Count: > 0 } ? 0 : now - changedAt);
     }
 
     private void ReplyWithLastId(CommandContext context, AwaitRequest stream)

@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Execution;
@@ -21,10 +19,8 @@ internal sealed class RouterWatchCommands(IReplicationControl replication, Watch
     /// <summary>Bounds the time of a search, whatever the size of the backlog.</summary>
     private const int SearchedBytesMax = 4 * 1024 * 1024;
 
-    private string PositionPrefix => string.Create(CultureInfo.InvariantCulture, $"{watchedKeys.UnreplicatedRuns}:");
-
     /// <summary>CLIENT ROUTED POSITION: replies with the end of the replication stream, for a later REWATCH.</summary>
-    public void Position(CommandContext context) => context.Reply.Bulk(PositionPrefix + replication.Position);
+    public void Position(CommandContext context) => context.Reply.Bulk(replication.Position);
 
     /// <summary>CLIENT ROUTED REWATCH position [database key]…: watches keys as if WATCH had run at that position.</summary>
     public void Rewatch(CommandContext context)
@@ -45,9 +41,9 @@ internal sealed class RouterWatchCommands(IReplicationControl replication, Watch
             keys.Add(context.Args[i + 1].ToArray());
         }
 
-        ReadOnlySpan<byte> position = context.Args[FirstArgument], prefix = Encoding.ASCII.GetBytes(PositionPrefix);
-        context.Session.Watched.IsDirty |= hasExpired || replication.IsReplica || !position.StartsWith(prefix)
-            || replication.CopyStreamSince(position[prefix.Length..], SearchedBytesMax) is not { } stream || MayChange(stream, keys);
+        context.Session.Watched.IsDirty |= hasExpired || replication.IsReplica
+            || replication.CopyStreamSince(context.Args[FirstArgument], SearchedBytesMax) is not { } stream
+            || watchedKeys.UnreplicatedAtOffset >= replication.Offset - stream.Length || MayChange(stream, keys);
         context.Reply.Ok();
     }
 

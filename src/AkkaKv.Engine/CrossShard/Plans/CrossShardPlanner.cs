@@ -40,12 +40,7 @@ internal sealed class CrossShardPlanner(CommandEngine engine, ClientSession sess
             Undeclared = undeclared,
             Bytes = transaction?.QueuedBytes ?? request.TotalLength,
         };
-        plan.Kind = commands.Exists(command => command.Row.Has(CommandFlags.DenyOom) || (command.IsScript && LockedKeyCheck.Writes(command.Row)))
-            ? LockKind.Grow
-            : commands.Exists(command => command.Row.Has(CommandFlags.Write) || (command.Row.Has(CommandFlags.MayReplicate) && !command.Row.IsPlainRead))
-                || ScriptRestarts.NeedsLastingLocks(undeclared)
-                ? LockKind.Write
-                : LockKind.Read;
+        plan.Kind = commands.Select(KindOf).Append(ScriptRestarts.NeedsLastingLocks(undeclared) ? LockKind.Write : LockKind.Read).Max();
         plan.Refusal = FindRefusal(plan, commands);
         AddKeys(plan, AddCommands(plan, commands), transaction);
         List<ShardCommand> probes = [.. plan.Commands.SelectMany(command => command.Probes)];
@@ -66,6 +61,18 @@ internal sealed class CrossShardPlanner(CommandEngine engine, ClientSession sess
         ClientCommand? refused = commands.Find(command => (command.Row.Has(CommandFlags.Admin) && command.Keys.Count == 0) || command.Row.ChangesCatalog
             || command.Row.Name == "migrate");
         return refused is null ? null : $"CROSSSLOT '{refused.Row.FullName}' cannot be part of a request with keys on several shards; {Remedy}";
+    }
+
+    private LockKind KindOf(ClientCommand command)
+    {
+        CommandFlags flags = command.IsScript ? engine.Scripts.FlagsOf(command.Row, command.Arguments.View) : command.Row.Flags;
+        bool mayWrite = (flags & (CommandFlags.Write | CommandFlags.MayReplicate)) != 0 && !command.Row.IsPlainRead;
+
+        // A script without flags of its own may do anything.
+        bool isUnknown = command.IsScript && flags == command.Row.Flags && LockedKeyCheck.Writes(command.Row);
+        return (flags & CommandFlags.DenyOom) != 0 || (isUnknown && undeclared is not { LacksMemory: true }) ? LockKind.Grow
+            : mayWrite || isUnknown ? LockKind.Write
+            : LockKind.Read;
     }
 
     /// <summary>The user's permissions may have changed since the command was queued.</summary>
@@ -172,7 +179,10 @@ internal sealed class CrossShardPlanner(CommandEngine engine, ClientSession sess
 
         // A script may write any of the keys, also one that only another command names.
         keys = keys.ConvertAll(key => key with { IsWritten = plan.Kind != LockKind.Read });
-        plan.Commands.Add(new ScriptPlan(engine, commands, keys, [.. DatabasesOf(commands), .. undeclared?.Databases ?? []]));
+        plan.Commands.Add(new ScriptPlan(engine, commands, keys, [.. DatabasesOf(commands), .. undeclared?.Databases ?? []])
+        {
+            LacksMemory = undeclared is { LacksMemory: true },
+        });
         plan.At(_self).LocksAll = true;
         return keys;
     }

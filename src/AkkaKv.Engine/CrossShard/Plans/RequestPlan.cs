@@ -37,7 +37,7 @@ internal sealed class RequestPlan
     public bool IsTransaction { get; init; }
 
     /// <summary>What the earlier runs of its scripts have missed; null if none was discarded.</summary>
-    public UndeclaredKeys? Undeclared { get; init; }
+    public UndeclaredKeys? Undeclared { get; set; }
 
     /// <summary>The size of the commands.</summary>
     public long Bytes { get; init; }

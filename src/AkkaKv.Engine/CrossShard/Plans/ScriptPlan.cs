@@ -10,6 +10,9 @@ namespace AkkaKv.Engine.CrossShard.Plans;
 internal sealed class ScriptPlan(CommandEngine engine, List<ClientCommand> commands, IEnumerable<CommandKey> keys, HashSet<int> databases)
     : CopyPlan(commands, keys, databases, engine.Cluster!.ShardName)
 {
+    /// <inheritdoc cref="UndeclaredKeys.LacksMemory"/>
+    public bool LacksMemory { get; init; }
+
     /// <summary>Runs the request. If it has had all its keys, calls <paramref name="accept"/> and commits it; otherwise returns what it has missed.</summary>
     public UndeclaredKeys? TryDecide(RoundDecision decision, Action accept)
     {
@@ -24,7 +27,7 @@ internal sealed class ScriptPlan(CommandEngine engine, List<ClientCommand> comma
         List<byte[]?> replies = [];
         WithCopies(decision, names =>
         {
-            engine.CrossShard.Restarts.Tentative = run = new TentativeRun(engine, names, Databases, decision.NowMs);
+            engine.CrossShard.Restarts.Tentative = run = new TentativeRun(engine, names, Databases, decision.NowMs) { LacksMemory = LacksMemory };
             try
             {
                 replies.AddRange(Commands.TakeWhile(_ => !run.MustStop).Select(command => Run(decision, run, command)));

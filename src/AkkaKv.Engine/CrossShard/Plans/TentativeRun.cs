@@ -22,6 +22,9 @@ internal sealed class TentativeRun(CommandEngine engine, KeyCopies copies, HashS
 
     public KeyCopies Copies => copies;
 
+    /// <inheritdoc cref="UndeclaredKeys.LacksMemory"/>
+    public bool LacksMemory { get; init; }
+
     /// <summary>The client's command that is running.</summary>
     public ClientCommand? Command { get; set; }
 
@@ -52,7 +55,7 @@ internal sealed class TentativeRun(CommandEngine engine, KeyCopies copies, HashS
         foreach ((int position, KeySpec spec) in _keys)
         {
             ReadOnlySpan<byte> key = request[position];
-            bool isOwn = engine.Owns(key), isNew = !copies.Has(key);
+            bool isOwn = IsServed(key), isNew = !copies.Has(key);
 
             // The call fails at a key that is locked here.
             if (isNew && isOwn && !(KeyCopies.MayChange(row, spec) && engine.CrossShard.Locks.StateOf(key, writes: true) == LockState.Free))
@@ -81,6 +84,11 @@ internal sealed class TentativeRun(CommandEngine engine, KeyCopies copies, HashS
 
         return row.Publishes ? PublishLater(row, request) : null;
     }
+
+    /// <summary>
+    /// The checks of a call see only the names of copies. So a key that may be leaving this shard counts as missed, and the next round waits for its lock.
+    /// </summary>
+    private bool IsServed(ReadOnlySpan<byte> key) => engine.Owns(key) && !engine.Cluster!.IsClosed(key) && !engine.Cluster.Holds(engine.Cluster.SlotOf(key));
 
     private byte[]? CopyOwn(byte[] key)
     {

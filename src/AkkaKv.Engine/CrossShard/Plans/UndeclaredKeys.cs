@@ -8,6 +8,9 @@ internal sealed class UndeclaredKeys
 
     public HashSet<int> Databases { get; } = [];
 
+    /// <summary>Whether a shard has refused a round for its <c>maxmemory</c>. As in Redis, a script then runs, unless its first write may take memory.</summary>
+    public bool LacksMemory { get; set; }
+
     /// <summary>How many runs were discarded.</summary>
     public int Runs { get; private set; } = 1;
 
@@ -17,5 +20,6 @@ internal sealed class UndeclaredKeys
         Keys.InsertRange(0, earlier.Keys);
         Databases.UnionWith(earlier.Databases);
         Runs += earlier.Runs;
+        LacksMemory |= earlier.LacksMemory;
     }
 }
