@@ -20,6 +20,9 @@ internal sealed class ShardRegistration(RoutedShard shard)
     private (ControlConnection? On, long AtMs) _refused;
     private long? _delaysSinceMs;
 
+    /// <summary>Whether the last report came from a master that takes no writes, and cannot tell whether a first registration is needed.</summary>
+    private bool _isUndecided;
+
     /// <summary>The registration's number; 0 until a master has given one.</summary>
     public long Id { get; private set; }
 
@@ -34,7 +37,7 @@ internal sealed class ShardRegistration(RoutedShard shard)
     /// that need the registration wait as for a missing master.
     /// </summary>
     public bool IsAwaited => !IsSettled
-        && ((_askedOn is not null && _askedOn == shard.Control) || (Id == 0 && _refused.On is not null && !shard.ServingState.TakesWrites));
+        && (_isUndecided || (_askedOn is not null && _askedOn == shard.Control) || (Id == 0 && _refused.On is not null && !shard.ServingState.TakesWrites));
 
     /// <summary>Whether the master on a connection has confirmed a registration. If so, no loss has been accepted since that was made.</summary>
     public bool IsConfirmed(long id, MasterConnection connection) =>
@@ -46,6 +49,13 @@ internal sealed class ShardRegistration(RoutedShard shard)
     public void OnReport(ControlConnection control, bool wantsRegister)
     {
         if (_askedOn == control)
+        {
+            return;
+        }
+
+        // A node that has lost its files may not know the feature level yet, and so wants no registration.
+        _isUndecided = !wantsRegister && Id == 0 && control.Link is not null && !shard.ServingState.TakesWrites && _settledOn != control;
+        if (_isUndecided)
         {
             return;
         }
