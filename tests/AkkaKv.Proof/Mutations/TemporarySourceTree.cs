@@ -24,7 +24,7 @@ internal sealed class TemporarySourceTree : IDisposable
         }
 
         foreach (var name in (string[])["src", "hocon", "docs", "tests/AkkaKv.Simulation", "tests/AkkaKv.Tests", "tests/AkkaKv.EndToEnd.Tests",
-            "tests/AkkaKv.Benchmarks"])
+            "tests/AkkaKv.Benchmarks", "tests/AkkaKv.Proof"])
         {
             Copy(new DirectoryInfo(Path.Combine(root.FullName, name)), Path.Combine(_directory.FullName, name));
         }
