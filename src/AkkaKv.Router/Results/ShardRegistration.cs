@@ -83,8 +83,10 @@ internal sealed class ShardRegistration(RoutedShard shard)
             return false;
         }
 
-        if (loop.NowMs - (_delaysSinceMs ??= loop.NowMs) >= loop.Limits.RetryTimeoutMs
-            && (control is not { IsAnswering: true } || _refused.AtMs >= request.Root.ArrivedAtNanoseconds / 1_000_000))
+        // Without any registration the outcome could never be found out, so then each request waits the whole time itself.
+        var arrivedAtMs = request.Root.ArrivedAtNanoseconds / 1_000_000;
+        if (loop.NowMs - Math.Max(_delaysSinceMs ??= loop.NowMs, Id == 0 ? arrivedAtMs : long.MinValue) >= loop.Limits.RetryTimeoutMs
+            && (control is not { IsAnswering: true } || _refused.AtMs >= arrivedAtMs))
         {
             return false;
         }
