@@ -226,6 +226,9 @@ public sealed class CrossShardTests(ITestOutputHelper output) : ExactlyOnceTestB
         StartWithStalledCommit(TwoShards with { AppendFsync = "always" });
         SimulatedHost[] victims = fault switch { "failover" => [MasterOf("shard2")], "restart" => NodesOf("shard2"), _ => [] };
         Kill(victims);
+
+        // A master that returns at once may be chosen again.
+        Await("a replica's promotion", () => fault != "failover" || MasterOf("shard2") != victims[0]);
         Restart(victims);
         World.Run(10_000);
         Assert.Equal("OK", Ask(Router, "SET", "{a}other", "1"));

@@ -78,7 +78,7 @@ public sealed class UnlockedReadTests(ITestOutputHelper output) : ExactlyOnceTes
     {
         StartWithPatientRouter(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2 });
         var client = Connect(Router);
-        Assert.Equal(("OK", "0 0"), (Send(client, "MSET {b}k 0 {a}k 0"), Send(client, "GET {b}k | GET {a}k")));
+        Assert.Equal(("OK OK", "0 0"), (Send(client, "SET {b}k 0 | SET {a}k 0"), Send(client, "GET {b}k | GET {a}k")));
 
         // Masters note the times of changes from the first such read on.
         Assert.Equal("0 0", Send(client, Read));

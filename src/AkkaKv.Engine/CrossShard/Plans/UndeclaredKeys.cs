@@ -8,7 +8,7 @@ internal sealed class UndeclaredKeys
 
     public HashSet<int> Databases { get; } = [];
 
-    /// <summary>Whether a shard has refused a round for its <c>maxmemory</c>. As in Redis, a script then runs, unless its first write may take memory.</summary>
+    /// <summary>Whether a shard was above <c>maxmemory</c>. As in Redis, a script then runs, unless its first write may take memory.</summary>
     public bool LacksMemory { get; set; }
 
     /// <summary>How many runs were discarded.</summary>
