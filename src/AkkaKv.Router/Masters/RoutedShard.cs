@@ -104,6 +104,7 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     /// </summary>
     public bool TakesRequests => !IsHandingOver && (!AwaitsSubscribers || !loop.Common.IsResubscribing);
 
+    /// <summary>Delays requests for a short time, until the subscribers have subscribed again.</summary>
     public void AwaitSubscribers() => _resubscribeUntilMs = loop.NowMs + ResubscribeMaxMs;
 
     public void Update(MasterAddress? master, bool isReportedDown, bool hasSlots, bool isInUse)
@@ -115,7 +116,8 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
         {
             var untilMs = loop.NowMs + (IsHandingOver ? loop.Limits.HandoverTimeoutMs : loop.Limits.DrainTimeoutMs);
             (Master, Control, _isUnreachable, RejectsProof, SilentSinceMs) = (master, null, false, false, null);
-            (_reconnectAtMs, _handoverUntilMs, _resubscribeUntilMs) = (loop.NowMs, long.MinValue, loop.NowMs + ResubscribeMaxMs);
+            (_reconnectAtMs, _handoverUntilMs) = (loop.NowMs, long.MinValue);
+            AwaitSubscribers();
             RetireAll(untilMs);
         }
 
@@ -221,7 +223,8 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
             return;
         }
 
-        (_isUnreachable, _resubscribeUntilMs) = (false, loop.NowMs + ResubscribeMaxMs);
+        _isUnreachable = false;
+        AwaitSubscribers();
         loop.WakeAll();
     }
 

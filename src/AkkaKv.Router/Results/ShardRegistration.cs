@@ -33,8 +33,8 @@ internal sealed class ShardRegistration(RoutedShard shard)
     public bool IsSettled => _settledOn is not null && _settledOn == shard.Control;
 
     /// <summary>
-    /// Whether the master has yet to answer the attempt to register, or the shard takes no writes and has refused the first one, on any connection. Requests
-    /// that need the registration wait as for a missing master.
+    /// Whether the master has yet to answer the attempt to register, or the shard takes no writes and has refused the first one or cannot tell whether one is
+    /// needed. Requests that need the registration wait as for a missing master.
     /// </summary>
     public bool IsAwaited => !IsSettled
         && (_isUndecided || (_askedOn is not null && _askedOn == shard.Control) || (Id == 0 && _refused.On is not null && !shard.ServingState.TakesWrites));
