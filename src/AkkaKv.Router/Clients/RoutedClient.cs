@@ -99,7 +99,7 @@ internal sealed class RoutedClient : RouterEndpoint
     private bool MayYetLogIn => IsUnauthenticated && (Routes.WasAdmitted ? Queue.Head is not null : IsLoginPending);
 
     /// <summary>Whether the router is still waiting to learn from a master if a new client must log in.</summary>
-    private bool IsLoginPending => !Routes.WasAdmitted && !Forwarder.HasWaitedTooLong(ConnectedAtMs);
+    private bool IsLoginPending => !Routes.WasAdmitted && !Forwarder.Timeouts.HasWaitedTooLong(ConnectedAtMs);
 
     public override void OnConnected(IRouterSocket socket)
     {

@@ -11,18 +11,8 @@ namespace AkkaKv.Router.Forwarding;
 /// Forwards one client's requests to the masters, in order, as soon as each can be sent. The router uses it for every request, whether the cluster has one
 /// shard or many.
 /// </summary>
-/// <remarks>
-/// Requests for different shards can overtake each other. A request that changes the client's state, blocks, or needs several shards runs alone instead:
-/// earlier requests are answered before it is sent, and it is answered before the next is sent.
-/// </remarks>
 internal sealed class ClientRequestForwarder
 {
-    /// <summary>
-    /// The minimum timeout in milliseconds for a request that waits for a connection to its master. It applies even if the router is configured not to wait at
-    /// all.
-    /// </summary>
-    private const long ConnectMinMs = 100;
-
     /// <summary>The pause before resending a request that was refused twice.</summary>
     private const long RetryPauseMs = 20;
 
@@ -72,11 +62,13 @@ internal sealed class ClientRequestForwarder
     /// </summary>
     public bool NeedsRecovery { get; set; }
 
+    public RequestTimeouts Timeouts => new(_client, _planner);
+
+    private RequestOrderRules Order => new(_client);
+
     private ClientShardRoutes Routes => _client.Routes;
 
     private RequestQueue Queue => _client.Queue;
-
-    public bool HasWaitedTooLong(long sinceMs) => _loop.NowMs - sinceMs >= Math.Max(_loop.Limits.ParkTimeoutMs, ConnectMinMs);
 
     public void ForgetCaching() => _planner.ForgetCaching();
 
@@ -185,7 +177,7 @@ internal sealed class ClientRequestForwarder
 
         if (!Routes.IsAdmitted)
         {
-            return Routes.InFlight == 0 && WaitOrGiveUp(request, Routes.Home);
+            return Routes.InFlight == 0 && Timeouts.WaitOrGiveUp(request, Routes.Home);
         }
 
         // A pipeline that is cut after MULTI has not named the transaction's shard yet, and a wrong guess would stall it for a round trip.
@@ -225,7 +217,7 @@ internal sealed class ClientRequestForwarder
         }
 
         request.Reach = request.Command.IsPlain ? ScriptReach.OwnShard : _loop.ScriptReaches.Of(request);
-        var runsAlone = request.Reach != ScriptReach.OwnShard || RunsAlone(request);
+        var runsAlone = request.Reach != ScriptReach.OwnShard || Order.RunsAlone(request);
         if (runsAlone && Routes.InFlight > 0)
         {
             return false;
@@ -238,7 +230,7 @@ internal sealed class ClientRequestForwarder
 
         _hasSentKeys &= Routes.InFlight > 0;
         var isSent = request.Transaction is null && FanOut.Applies(request) ? TrySendParts(request) : TrySendWhole(request);
-        if (isSent && request.State == RequestState.Sent && (runsAlone || IsBarrier(request) || MayRaceSlotMove(request)))
+        if (isSent && request.State == RequestState.Sent && (runsAlone || Order.IsBarrier(request) || Order.MayRaceSlotMove(request)))
         {
             _barrier = request;
         }
@@ -270,7 +262,7 @@ internal sealed class ClientRequestForwarder
 
     private bool AwaitsUnlistedClients(RoutedRequest request) =>
         _loop.Common.HasUnlistedClients && request.Command.Name is "client|list" or "client|kill"
-            && !HasWaitedTooLong(request.ArrivedAtNanoseconds / 1_000_000);
+            && !Timeouts.HasWaitedTooLong(request.ArrivedAtNanoseconds / 1_000_000);
 
     private bool TryAnswerStatus(RoutedRequest request)
     {
@@ -293,42 +285,6 @@ internal sealed class ClientRequestForwarder
         StatusInfoResponder.Answer(_client, request, isChecked: request.Details is { IsChecked: true });
         return true;
     }
-
-    private bool RunsAlone(RoutedRequest request)
-    {
-        var (action, to) = (request.Command.Action, request.Command.Rule.To);
-        if (request.Transaction is { } transaction)
-        {
-            return action == RouterAction.Discard || (!request.IsQueued && (transaction.StateChanges is not null || transaction.MaySpanShards(_loop.Shards)));
-        }
-
-        if (request.Blocks || request.Details is { MaySpanShards: true } || request.Command == RoutedCommand.SplitWatch)
-        {
-            return true;
-        }
-
-        if (to == RoutingTarget.Router)
-        {
-            return action != RouterAction.Caching;
-        }
-
-        return action is RouterAction.Replication or RouterAction.FlushScripts || (_loop.Shards.HasSlots && request.Command.Row is { ChangesCatalog: true })
-            || (to != RoutingTarget.SplitKeys && FanOut.Applies(request));
-    }
-
-    /// <summary>
-    /// Whether the client's later requests must wait for this request's reply. A multi-slot request needs this while slots are moving: it is refused as a whole
-    /// if one of its slots moves, and later requests for its other slots could then overtake it.
-    /// </summary>
-    private bool IsBarrier(RoutedRequest request) => request.Transaction is not null
-        ? request.TransactionOffset == 0 && !Transactions.MayPipeline
-        : request.Slot == RoutedRequest.SeveralSlots && _loop.Shards.AreSlotsMoving;
-
-    /// <summary>
-    /// Whether a request's hash slot has just moved to another shard, which may not know of the move yet. That shard could refuse this request and then execute
-    /// the client's next one, so this request could not be retried in order.
-    /// </summary>
-    private bool MayRaceSlotMove(RoutedRequest request) => !request.IsQueued && _loop.Shards.HasJustMoved(request.Transaction?.Slot ?? request.Slot);
 
     private bool TrySendWhole(RoutedRequest request)
     {
@@ -355,14 +311,14 @@ internal sealed class ClientRequestForwarder
 
         if (_sender.FindConnection(request, lane) is not { } connection)
         {
-            return WaitOrGiveUp(request, lane);
+            return Timeouts.WaitOrGiveUp(request, lane);
         }
 
         // A master ends the connection of a transaction that its quorum has not confirmed in time, and would hold a second attempt just as long.
         if (request.Details?.LostAtRunId is { } runId && runId == connection.RunId && Routes.InFlight == 0
             && _loop.NowMs - (request.ArrivedAtNanoseconds / 1_000_000) >= _loop.Limits.RetryTimeoutMs)
         {
-            GiveUp(request, RouterErrors.ReadUnanswered);
+            Timeouts.GiveUp(request, RouterErrors.ReadUnanswered);
             return true;
         }
 
@@ -389,7 +345,7 @@ internal sealed class ClientRequestForwarder
 
         if (request.Details!.Rounds?.AwaitedShard is { } awaited)
         {
-            return WaitOrGiveUp(request, Routes.Of(awaited));
+            return Timeouts.WaitOrGiveUp(request, Routes.Of(awaited));
         }
 
         var unsent = parts.FindAll(part => part.State == RequestState.Unsent);
@@ -401,7 +357,7 @@ internal sealed class ClientRequestForwarder
         var connections = unsent.ConvertAll(part => _sender.FindConnection(part, part.ShardRoute!));
         if (connections.Contains(null))
         {
-            return unsent.Where((_, i) => connections[i] is null).Select(part => part.ShardRoute).ToList().Exists(lane => WaitOrGiveUp(request, lane));
+            return unsent.Where((_, i) => connections[i] is null).Select(part => part.ShardRoute).ToList().Exists(lane => Timeouts.WaitOrGiveUp(request, lane));
         }
 
         if (!_client.IndexChangeEntry.TryTake(request))
@@ -474,7 +430,7 @@ internal sealed class ClientRequestForwarder
 
         if (Routes.Home!.Own is not { IsUsable: true } home)
         {
-            return WaitOrGiveUp(request, Routes.Home);
+            return Timeouts.WaitOrGiveUp(request, Routes.Home);
         }
 
         if (!home.IsTrusted)
@@ -494,88 +450,5 @@ internal sealed class ClientRequestForwarder
             _client.Schedule();
         });
         return false;
-    }
-
-    /// <summary>Handles a request for which no connection to a master is available. Returns true if the request has timed out and been answered.</summary>
-    private bool WaitOrGiveUp(RoutedRequest request, ClientShardRoute? lane)
-    {
-        var sinceMs = Math.Max(
-            request.ArrivedAtNanoseconds / 1_000_000, lane is null ? long.MinValue : lane.Shard.SilentSinceMs ?? (lane.WaitingSinceMs ??= _loop.NowMs));
-
-        // If this shard is down while another is up, count the request's timeout from when the shard went down. Otherwise a shard that stays down would keep
-        // delaying the client's requests to the other shards.
-        if (lane is { Shard.IsUp: false } && _loop.Shards.PickLive(0) is not null)
-        {
-            sinceMs = Math.Min(sinceMs, lane.Shard.DownSinceMs);
-        }
-
-        // Do not time the request out if the master has accepted the connection but not finished the handshake: that master is busy or paused, not down.
-        var isBusy = lane is { Shard.IsUp: true, Own.State: ConnectionState.Greeting or ConnectionState.Introducing, HasFailed: false };
-        if (lane?.Refusal is null && (isBusy || !HasWaitedTooLong(sinceMs)))
-        {
-            _loop.ReviewAtTick(_client);
-            return false;
-        }
-
-        // Wait for the in-flight requests before failing a request that the router handles itself, because failing it may also drop the client's later
-        // requests.
-        if (Routes.InFlight > 0 && request.Command.Rule.To == RoutingTarget.Router)
-        {
-            return false;
-        }
-
-        GiveUp(request, lane?.Refusal is { } refusal ? RouterErrors.ConnectionRefused(refusal) : RouterErrors.NoMaster);
-        return true;
-    }
-
-    private void GiveUp(RoutedRequest request, RouterError error)
-    {
-        Queue.Split(request);
-        if (!request.IsPlanned)
-        {
-            _planner.Plan(request);
-        }
-
-        if (request.State != RequestState.Unsent)
-        {
-            return;
-        }
-
-        if (request.Details?.Rounds is { IsRoundOver: true })
-        {
-            FanOut.MakeParts(request);
-        }
-
-        if (request.Details?.Parts is { Count: > 0 } parts)
-        {
-            parts.FindAll(part => part.State == RequestState.Unsent).ForEach(part => _client.Replies.Fail(part, error));
-            return;
-        }
-
-        // Reply OK to DISCARD even though no master is available. After an error reply, the client would assume that it had left the transaction, while its
-        // next commands were only being queued.
-        if (request is { Transaction: not null, Command.Action: RouterAction.Discard })
-        {
-            _client.Replies.Answer(request, "+OK\r\n"u8);
-            return;
-        }
-
-        // Reply to a blocking command as if it had timed out, because job queue clients treat an error from a blocking command as fatal.
-        if (request is { Blocks: true, Details.WaitsUntilMs: not null, Command.Rule.To: not RoutingTarget.WrittenShards })
-        {
-            _client.Replies.Answer(request, _client.Replies.NullArray);
-            return;
-        }
-
-        _client.Replies.Fail(request, error);
-
-        // Close the connection after a failed request that would have changed the client's state. Otherwise the client's later requests would run as the wrong
-        // user, in the wrong database or outside their transaction.
-        var isMulti = request is { Transaction: not null, TransactionOffset: 0 };
-        if (isMulti || (request.Transaction is null && (request.Command.Action is RouterAction.Login or RouterAction.Reset or RouterAction.Watch
-            || request.Command.Name is "select" or "client|tracking")))
-        {
-            _client.EndAt(request.Next);
-        }
     }
 }

@@ -63,7 +63,7 @@ internal sealed class ShardWatch(DedicatedConnection connection)
             registration.Delays(exec, lane);
             lane.Shard.AddWaiter(Client);
             Client.Loop.ReviewAtTick(Client);
-            return !Client.Forwarder.HasWaitedTooLong(_waitingSinceMs ??= Client.Loop.NowMs);
+            return !Client.Forwarder.Timeouts.HasWaitedTooLong(_waitingSinceMs ??= Client.Loop.NowMs);
         }
 
         if (own.Link is null || !registration.IsConfirmed(_registration, own))
