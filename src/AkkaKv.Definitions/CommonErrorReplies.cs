@@ -99,8 +99,8 @@ public static class CommonErrorReplies
         return Encoding.Latin1.GetString(name[..Math.Min(end < 0 ? name.Length : end, max)]);
     }
 
-    /// <summary>The whole reply to a router's read that was not executed because it would wait for the quorum. It is not counted as an error.</summary>
-    public static ReadOnlySpan<byte> DeclinedReadReply => "-WOULDWAIT\r\n"u8;
+    /// <summary>The whole reply to a request that is handed back because it would delay a router's shared connection. It is not counted as an error.</summary>
+    public static ReadOnlySpan<byte> DeclinedReply => "-WOULDWAIT\r\n"u8;
 
     /// <summary>Asks a router to send a request again while its client has no other in flight.</summary>
     public static ReadOnlySpan<byte> MustRunAlone =>

@@ -126,8 +126,12 @@ public sealed class CrossShardTransactions
         {
             case LockState.Free:
                 return null;
-            case LockState.Held or LockState.Stuck when session.Router is { DeclinesHeldReads: true }:
-                session.Output.Write(CommonErrorReplies.DeclinedReadReply);
+            case LockState.Held or LockState.Stuck when session.Router is { Declines: not DeclinedRequests.None }:
+                session.Output.Write(CommonErrorReplies.DeclinedReply);
+                return ExecutionResult.Continue;
+            case LockState.Held when session is { Link: not null, Router.Role: RouterConnectionRole.Shared } && Locks.HasSlow:
+                session.Router.Declines = DeclinedRequests.All;
+                session.Output.Write(CommonErrorReplies.DeclinedReply);
                 return ExecutionResult.Continue;
             case LockState.Held:
                 Statistics.LockWaits++;

@@ -32,6 +32,9 @@ internal sealed class KeyLocks(CommandEngine engine)
     /// <summary>Longer than a failover, so that requests are refused only in an outage.</summary>
     public const long StuckAfterMs = 2_000;
 
+    /// <summary>Longer than a round that meets no fault.</summary>
+    private const long SlowAfterMs = 100;
+
     private readonly Dictionary<byte[], Holder> _byKey = new(ByteKeyComparer.Instance);
     private readonly HashSet<HeldLocks> _held = [];
     private List<Action<long>> _waiters = [];
@@ -51,6 +54,9 @@ internal sealed class KeyLocks(CommandEngine engine)
         _held.Where(held => StateOf(held) == LockState.Stuck).OrderBy(held => held.SinceMs).SelectMany(held => KeysOf(held.Part)).Select(one => one.Key);
 
     public IReadOnlyCollection<HeldLocks> All => _held;
+
+    /// <summary>Whether a round has met a fault, so that a wait for a lock may be long. Nothing waits for a stuck one.</summary>
+    public bool HasSlow => _held.Any(held => MonotonicMs - held.SinceMs is >= SlowAfterMs and < StuckAfterMs);
 
     public bool HasWaiters => _waiters.Count > 0;
 

@@ -115,9 +115,10 @@ internal sealed class RequestDispatcher(CommandEngine engine, CommandRunner runn
             return taken;
         }
 
-        if (session.Router is { DeclinesHeldReads: true } && _engine.Unconfirmed?.WouldHold(row, request, session.DatabaseIndex) == true)
+        if (session.Router is { Declines: not DeclinedRequests.None and var declines }
+            && (declines == DeclinedRequests.All || _engine.Unconfirmed?.WouldHold(row, request, session.DatabaseIndex) == true))
         {
-            session.Output.Write(CommonErrorReplies.DeclinedReadReply);
+            session.Output.Write(CommonErrorReplies.DeclinedReply);
             return ExecutionResult.Continue;
         }
 

@@ -13,6 +13,18 @@ public enum RouterConnectionRole
     Home,
 }
 
+/// <summary>Which requests a master hands back to a router, so that they do not delay the other clients of a shared connection.</summary>
+internal enum DeclinedRequests
+{
+    None,
+
+    /// <summary>Reads that would wait for the quorum or for a lock.</summary>
+    HeldReads,
+
+    /// <summary>Every request, because a write was declined, and no later one of its client may overtake it. The router replaces the connection.</summary>
+    All,
+}
+
 /// <summary>A data node's state for a connection from a router that has authenticated with the cluster's secret.</summary>
 /// <param name="address">The address of the router's client.</param>
 /// <param name="localAddress">The router's address that the client connected to.</param>
@@ -27,8 +39,7 @@ public sealed class RouterConnectionState(string address, string localAddress)
     /// <summary>Whether the router shares this connection among clients or dedicates it to one.</summary>
     public RouterConnectionRole Role { get; internal set; }
 
-    /// <summary>Whether a read that would wait for the quorum is handed back, so that it does not delay other clients' reads on this connection.</summary>
-    internal bool DeclinesHeldReads { get; set; }
+    internal DeclinedRequests Declines { get; set; }
 
     /// <summary>Whether the router is replaying a command that another master has already accepted.</summary>
     internal bool IsReplaying { get; set; }

@@ -234,9 +234,9 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
     private void OnComplete(MasterConnection connection, RoutedRequest request)
     {
         var reply = request.IsStreaming ? default : request.Reply.Span;
-        if (connection is SharedConnection && RouterErrors.IsDeclined(reply))
+        if (connection is SharedConnection shared && RouterErrors.IsDeclined(reply))
         {
-            OnDeclined(request);
+            OnDeclined(shared, request);
             return;
         }
 
@@ -320,9 +320,14 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
         client.Forwarder.NeedsRecovery = true;
     }
 
-    private void OnDeclined(RoutedRequest request)
+    private void OnDeclined(SharedConnection connection, RoutedRequest request)
     {
-        request.WasDeclined = true;
+        (request.WasDeclined, request.NeedsOwnConnection) = (true, connection.CarriesWrites);
+        if (connection.CarriesWrites)
+        {
+            connection.Shard.Replace(connection);
+        }
+
         if (request == Queue.Head && request.Next is null)
         {
             Queue.ClearReply(request);
@@ -330,7 +335,8 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
             return;
         }
 
-        // The client's later reads have overtaken this one, and must be repeated too. On its own connection that cannot recur.
+        // The client's later requests must be repeated too: they were declined, or are reads that have overtaken this one. On its own connection that
+        // cannot recur.
         request.State = RequestState.Refused;
         client.Forwarder.NeedsRecovery = true;
         client.Limits.PreferOwnConnections();

@@ -57,8 +57,8 @@ internal sealed class RequestSender(RoutedClient client)
     private static bool NeedsRegistration(RoutedRequest request) => RecordedLink.Covers(request) || request.Command.Rule.To == RoutingTarget.WrittenShards;
 
     private bool MayShare(RoutedRequest request, ClientShardRoute lane) =>
-        request is { Command.IsPlain: true, Transaction: null, Bytes.Length: <= ClientLimits.SharedBytesMax } && client.Limits.MayShare
-            && client.State.Identity is not null && !lane.PrefersOwn && request.Details is not { MaySpanShards: true };
+        request is { Command.IsPlain: true, Transaction: null, NeedsOwnConnection: false, Bytes.Length: <= ClientLimits.SharedBytesMax }
+            && client.Limits.MayShare && client.State.Identity is not null && !lane.PrefersOwn && request.Details is not { MaySpanShards: true };
 
     private bool TrySendOnDedicated(RoutedRequest request, ClientShardRoute lane, DedicatedConnection own)
     {

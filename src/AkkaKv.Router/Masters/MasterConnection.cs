@@ -62,7 +62,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     public bool WasReady { get; private set; }
 
     /// <summary>The deadline for closing the connection after its node has stopped being the master; null while it is the master.</summary>
-    public long? RetiredUntilMs { get; private set; }
+    public long? RetiredUntilMs { get; set; }
 
     public bool IsUsable => State == ConnectionState.Ready && RetiredUntilMs is null;
 
@@ -126,7 +126,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     /// <summary>Stops accepting requests on this connection to a master, and closes it once the in-flight requests are answered.</summary>
     public void Retire(long untilMs)
     {
-        RetiredUntilMs ??= untilMs;
+        RetiredUntilMs = Math.Min(RetiredUntilMs ?? untilMs, untilMs);
         if (State != ConnectionState.Ready || IsIdle)
         {
             Close();

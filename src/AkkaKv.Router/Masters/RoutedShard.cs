@@ -175,6 +175,16 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
         return connection;
     }
 
+    /// <summary>Gives up a shared connection on which the master declines every request. It closes when all of those are answered.</summary>
+    public void Replace(SharedConnection connection)
+    {
+        if (connection.IsUsable)
+        {
+            _shared.Remove((connection.Identity, connection.CarriesWrites));
+            connection.RetiredUntilMs = long.MaxValue;
+        }
+    }
+
     /// <summary>Registers a client to be woken when one of the shared connections to the master becomes ready.</summary>
     public void AddWaiter(RoutedClient client) => _waiters.Add(client);
 

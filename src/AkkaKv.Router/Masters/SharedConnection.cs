@@ -17,7 +17,8 @@ internal sealed record ConnectionSharingKey(string User, bool HasPassword, bool 
 /// <summary>
 /// A router's connection to a master that carries the ordinary requests of many clients, so that the master can handle them in batches. Each client first logs
 /// in on its own dedicated connection. Reads and writes use separate shared connections, because a write that the master delays also delays all requests behind
-/// it. For the same reason, the master declines a read that would wait for its quorum, and the router sends it again with the writes.
+/// it. For the same reason, the master declines a read that would wait for its quorum, and the router sends it again with the writes. A write
+/// that waits long for a lock is declined too, and moves to its client's own connection.
 /// </summary>
 internal sealed class SharedConnection(RoutedShard shard, MasterAddress address, ConnectionSharingKey identity, bool carriesWrites)
     : MasterConnection(shard, address)
@@ -26,6 +27,8 @@ internal sealed class SharedConnection(RoutedShard shard, MasterAddress address,
     private const long RetryMs = 1_000;
 
     private const long UnusedMaxMs = 10_000;
+
+    public ConnectionSharingKey Identity => identity;
 
     public bool CarriesWrites => carriesWrites;
 

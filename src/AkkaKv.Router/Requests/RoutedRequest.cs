@@ -98,6 +98,9 @@ internal sealed class RoutedRequest(bool isForGroups = false)
     /// <summary>Whether a master has declined this read, because its reply would have delayed other clients' reads.</summary>
     public bool WasDeclined { get; set; }
 
+    /// <summary>Whether a master has declined this request on the shared connection for writes, where it or an earlier one has met a lock.</summary>
+    public bool NeedsOwnConnection { get; set; }
+
     /// <summary>Whether the request's reply is expected to wait for the master's quorum.</summary>
     public bool MayBeHeld => Command.MayWrite || WasDeclined;
 
@@ -134,7 +137,7 @@ internal sealed class RoutedRequest(bool isForGroups = false)
         Generation++;
         (Count, Reach) = (1, ScriptReach.OwnShard);
         (Next, ShardRoute, Transaction, Details, State) = (null, null, null, null, RequestState.Unsent);
-        IsPlanned = IsMuted = HasCaching = Blocks = IsStreaming = WasDeclined = HadNoEffect = false;
+        IsPlanned = IsMuted = HasCaching = Blocks = IsStreaming = WasDeclined = NeedsOwnConnection = HadNoEffect = false;
     }
 }
 

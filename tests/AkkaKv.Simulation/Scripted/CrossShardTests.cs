@@ -239,6 +239,34 @@ public sealed class CrossShardTests(ITestOutputHelper output) : ExactlyOnceTestB
         AssertCommitsOnce();
     }
 
+    [Theory]
+    [InlineData("INCR {a}n", "2", 0)]
+    [InlineData("INCR {a}n", "2", 500)]
+    [InlineData("SET {a}x 1 | INCR {a}n | SET {a}n 7 | INCR {a}x | GET {a}n", "OK 2 OK 2 7", 0)]
+    [InlineData("GET {a}n | INCR {a}x | INCR {a}n", "1 1 2", 500)]
+    public void A_request_that_waits_for_a_lock_delays_no_other_client_and_keeps_its_order(string pipeline, string expected, int afterMs)
+    {
+        StartWithPatientRouter(TwoShards);
+        var (waiter, other) = (Connect(Router), Connect(Router));
+        Assert.Equal(("1", "2"), (Send(waiter, "INCR {a}other"), Send(other, "INCR {a}other")));
+        StallCommit(Increments);
+        World.Run(afterMs);
+        string? waited = null;
+        waiter.Send(Parse(pipeline), PatienceMs, (replies, _) => waited = Show(replies));
+        for (var count = 3; count < 8; count++)
+        {
+            World.Run(10);
+            var sentMs = World.Queue.NowMs;
+            Assert.Equal($"{count}", Send(other, "INCR {a}other"));
+            Assert.InRange(World.Queue.NowMs - sentMs, 0, 200);
+        }
+
+        Assert.Null(waited);
+        Assert.Equal("OK QUEUED QUEUED 1 1", EndStall());
+        Await("the waiting request", () => waited is not null);
+        Assert.Equal(expected, waited);
+    }
+
     [Fact]
     public void The_successor_of_a_coordinator_finishes_its_round()
     {

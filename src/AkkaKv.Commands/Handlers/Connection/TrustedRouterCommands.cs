@@ -46,7 +46,7 @@ internal sealed class TrustedRouterCommands(
         }
         else if (count == 0 && context.IsWord(2, "NOWAIT"u8))
         {
-            link.DeclinesHeldReads = true;
+            link.Declines = DeclinedRequests.HeldReads;
             context.Reply.Ok();
         }
         else if (count == 1 && context.IsWord(2, "KILLED"u8) && DecimalNumber.TryParse(context.Args[FirstArgument], out long unlistedMs))
