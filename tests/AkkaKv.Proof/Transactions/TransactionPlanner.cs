@@ -40,6 +40,9 @@ internal sealed class TransactionPlanner(string prefix, Func<int, int> below)
         _ => [new ReadStep(command[1], [.. reply.Items.Select(item => item.Text)])],
     };
 
+    /// <summary>How the name of a key begins that is drawn after so many further new ones.</summary>
+    public string PrefixOfFutureKey(int ahead) => $"{prefix}:{_keys.Count + ahead}";
+
     /// <summary>An append to one key, or a read of one.</summary>
     public string[] DrawSingleKeyCommand() => DrawCommand(DrawPlace());
 
@@ -82,7 +85,7 @@ internal sealed class TransactionPlanner(string prefix, Func<int, int> below)
     {
         if (_live[place].AppendsLeft == 0)
         {
-            _keys.Add($"{prefix}:{_keys.Count}{(place % 2 == 0 ? "" : ListSuffix)}");
+            _keys.Add($"{PrefixOfFutureKey(0)}{(place % 2 == 0 ? "" : ListSuffix)}");
             _live[place] = (_keys[^1], 1 + below(AppendsPerKeyMax));
         }
 

@@ -192,7 +192,8 @@ internal sealed record ClusterOptions
         options = PinnedSeeds.WithoutZones.Contains(seed) ? options : DrawZones(options, random.Fork());
         options = PinnedSeeds.WithoutModules.Contains(seed) ? options : DrawModules(options, random.Fork());
         options = PinnedSeeds.WithoutSearch.Contains(seed) ? options : DrawSearch(options, random.Fork());
-        return PinnedSeeds.WithoutSharedTransactions.Contains(seed) ? options : DrawSharedTransactions(options, random.Fork());
+        options = PinnedSeeds.WithoutSharedTransactions.Contains(seed) ? options : DrawSharedTransactions(options, random.Fork());
+        return PinnedSeeds.WithoutPlacementRules.Contains(seed) ? options : DrawPlacementRules(options, random.Fork());
     }
 
     public override string ToString() =>
@@ -250,6 +251,11 @@ internal sealed record ClusterOptions
 
     private static ClusterOptions DrawSharedTransactions(ClusterOptions options, SimulationRandom random) =>
         options with { Workload = options.Workload with { HasSharedTransactions = options.HasQuorum && random.Chance(options.HasShards ? 0.5 : 0.15) } };
+
+    private static ClusterOptions DrawPlacementRules(ClusterOptions options, SimulationRandom random) =>
+        options is { HasShards: true, Workload.HasSharedTransactions: true } && random.Chance(0.5)
+            ? options with { Workload = options.Workload with { HasPlacementRules = true } }
+            : options;
 
     private static string[] DrawDataTuning(SimulationRandom random) =>
     [

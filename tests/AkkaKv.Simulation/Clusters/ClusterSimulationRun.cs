@@ -93,6 +93,7 @@ internal sealed class ClusterSimulationRun
         if (world.Options.Workload.HasSharedTransactions)
         {
             world.Counts["serializable transactions"] = world.Workload.CheckedTransactions;
+            world.Counts["placement rules"] = world.Workload.AddedRules;
         }
 
         world.Counts[ClusterSimulationResult.GaveUp + "key groups with too many possible states"] = world.Workload.UncheckedGroups;

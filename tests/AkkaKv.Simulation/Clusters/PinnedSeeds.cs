@@ -31,4 +31,7 @@ internal static class PinnedSeeds
 
     /// <summary>Regression seeds whose simulations never have the clients whose transactions share keys.</summary>
     public static IReadOnlyList<ulong> WithoutSharedTransactions { get; } = [.. WithoutSearch, 16001056, 16002019, 16003202, 41000021, 55000075, 437867523537];
+
+    /// <summary>Regression seeds whose simulations never change placement rules.</summary>
+    public static IReadOnlyList<ulong> WithoutPlacementRules { get; } = [.. WithoutSharedTransactions, 59001009, 60000002, 60000060, 60000074];
 }

@@ -44,6 +44,9 @@ internal sealed class Workload(
     /// <inheritdoc cref="TransactionWorkload.Committed"/>
     public long CheckedTransactions => _transactions?.Committed ?? 0;
 
+    /// <inheritdoc cref="PlacementRuleChanger.Added"/>
+    public int AddedRules => _transactions?.Rules?.Added ?? 0;
+
     public UnknownOutcomeChecker Outcomes => _context.Outcomes;
 
     /// <summary>The simulation time of the last acknowledged write.</summary>

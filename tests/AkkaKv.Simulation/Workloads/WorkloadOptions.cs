@@ -80,6 +80,9 @@ internal sealed record WorkloadOptions
     /// <summary>Whether the workload has extra clients whose transactions share keys, and must be strictly serializable. That needs a quorum.</summary>
     public bool HasSharedTransactions { get; init; }
 
+    /// <summary>Whether an operator adds and removes placement rules for the keys of those transactions.</summary>
+    public bool HasPlacementRules { get; init; }
+
     /// <summary>The approximate total rate of all clients while the cluster answers.</summary>
     public int RequestsPerSecond { get; init; } = 60;
 
@@ -115,6 +118,7 @@ internal sealed record WorkloadOptions
         .. ModuleKinds.Count > 0 ? (string[])["modules"] : [],
         .. HasSearch ? (string[])["search"] : [],
         .. HasSharedTransactions ? (string[])["serializability"] : [],
+        .. HasPlacementRules ? (string[])["placement-rules"] : [],
         HasNewerCommands ? "newer-commands" : "older-commands",
         RedisVersion.ToString(),
         .. DirectShare > 0 ? (string[])["direct-clients"] : [],
@@ -146,5 +150,5 @@ internal sealed record WorkloadOptions
         $"{string.Join(',', Kinds)} requests/s={RequestsPerSecond} direct={DirectShare} pipelines={PipelineShare} timeout={TimeoutMaxMs}ms "
             + $"database={Database}{(HasNewerCommands ? $" newer-commands {RedisVersion}" : "")}"
         + (ModuleKinds.Count > 0 ? $" modules={string.Join(',', ModuleKinds)}" : "") + (HasSearch ? " search" : "")
-        + (HasSharedTransactions ? " serializability" : "");
+        + (HasSharedTransactions ? " serializability" : "") + (HasPlacementRules ? " placement-rules" : "");
 }

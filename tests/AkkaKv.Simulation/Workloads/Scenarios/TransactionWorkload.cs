@@ -22,6 +22,9 @@ internal sealed class TransactionWorkload(WorkloadContext context, SimulationRan
     /// <summary>The number of acknowledged requests with several keys in the checked history.</summary>
     public long Committed { get; private set; }
 
+    /// <summary>Null unless the options ask for placement rules.</summary>
+    public PlacementRuleChanger? Rules { get; private set; }
+
     public IReadOnlyList<string> Keys => [.. _periods.SelectMany(period => period.Planner.Keys)];
 
     public IEnumerable<WorkloadRequest> FinalReads
@@ -49,6 +52,8 @@ internal sealed class TransactionWorkload(WorkloadContext context, SimulationRan
             var period = CurrentPeriod();
             Send(single, period, RequestOf(period.Planner.DrawSingleKeyCommand()), next);
         });
+        Rules = context.Options.HasPlacementRules ? new PlacementRuleChanger(context, random.Fork(), () => CurrentPeriod().Planner) : null;
+        Rules?.Start();
     }
 
     public void CheckFinal(RequestResult answer) =>
@@ -86,8 +91,8 @@ internal sealed class TransactionWorkload(WorkloadContext context, SimulationRan
     {
         if (_periods.Count == 0 || (context.MayHaveLostSince(_periods[^1].StartMs) && !context.MayHaveLostSince(context.Queue.NowMs)))
         {
-            // A brace that is never closed makes no hash tag, so the keys lie on any shards.
-            var prefix = context.NewTag().TrimEnd('}');
+            // A brace that is never closed makes no hash tag, so the keys lie on any shards. A placement rule can have none.
+            var prefix = context.Options.HasPlacementRules ? $"ruled{context.NextNumber()}" : context.NewTag().TrimEnd('}');
             _periods.Add(new Period(context.Queue.NowMs, new TransactionPlanner(prefix, count => (int)random.Between(0, count - 1)), []));
         }
 
