@@ -30,7 +30,7 @@ internal sealed class ScalingEvents(ScalingTopology topology, SoakEventLog timel
         {
             await WaitAsync(4, 12, stop);
             LookForDead();
-            int choice = random.Next(10);
+            int choice = random.Next(12);
             if (choice < 5)
             {
                 await (Running.Length > Few + 1 ? ShrinkAsync() : GrowAsync());
@@ -43,9 +43,13 @@ internal sealed class ScalingEvents(ScalingTopology topology, SoakEventLog timel
             {
                 await KillAsync("sentinels killed", [random.GetItems([.. topology.Sentinels], 1)[0]], stop);
             }
-            else
+            else if (choice == 9)
             {
                 await KillAsync("all sentinels killed at once", topology.Sentinels, stop);
+            }
+            else
+            {
+                await KillAsync("routers killed", [topology.Router], stop);
             }
         }
     }
