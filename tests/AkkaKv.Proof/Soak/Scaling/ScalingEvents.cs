@@ -1,4 +1,7 @@
+using System.Net.Sockets;
+using AkkaKv.Actors.Remoting;
 using AkkaKv.Proof.Checkers;
+using AkkaKv.Proof.Soak.Stress;
 using AkkaKv.Proof.Soak.Topology;
 
 namespace AkkaKv.Proof.Soak.Scaling;
@@ -71,6 +74,7 @@ internal sealed class ScalingEvents(ScalingTopology topology, SoakEventLog timel
     private async Task ShrinkAsync()
     {
         NodeProcess[] fewer = Running;
+        await Task.WhenAll(fewer.Select(AwaitStartAsync));
         random.Shuffle(fewer);
         fewer = fewer[Few..];
         Note("times shrunk", $"SIGTERM {Names(fewer)}");
@@ -82,6 +86,29 @@ internal sealed class ScalingEvents(ScalingTopology topology, SoakEventLog timel
             _violations.Add(new ConsistencyViolation("leaves when asked to", node.Name,
                 code is null ? $"not within {LeaveMax.TotalSeconds:0} s at {RunClock.Show(from)}" : $"with exit code {code} at {RunClock.Show(from)}"));
             await node.KillAsync();
+        }
+    }
+
+    /// <summary>On a busy machine a start takes long. To stop the other nodes meanwhile would shut the cluster down, which the sentinels allow.</summary>
+    private async Task AwaitStartAsync(NodeProcess node)
+    {
+        using var deadline = new CancellationTokenSource(LeaveMax);
+        while (!deadline.IsCancellationRequested && !await AnswersAsync(node, deadline.Token))
+        {
+            await WaitAsync(0.2, 0.2, deadline.Token);
+        }
+    }
+
+    private static async Task<bool> AnswersAsync(NodeProcess node, CancellationToken deadline)
+    {
+        try
+        {
+            using RespClient client = await RespClient.ConnectAsync(SoakHosts.AddressOf(node.Port), null, deadline);
+            return !(await client.CallAsync(deadline, "PING")).Text.StartsWith("LOADING", StringComparison.Ordinal);
+        }
+        catch (Exception error) when (error is IOException or SocketException or OperationCanceledException)
+        {
+            return false;
         }
     }
 
