@@ -33,6 +33,9 @@ internal static class RouterErrors
     public static RouterError WaitAfterMasterChange { get; } =
         new(RouterErrorKind.UnknownOutcome, "UNKNOWNOUTCOME The connection to the master has changed; its replicas may not have what was written before");
 
+    /// <summary>How a master's refusal begins if a transaction across shards is the reason.</summary>
+    public static ReadOnlySpan<byte> OfTransaction => "-TRYAGAIN A transaction across shards "u8;
+
     public static RouterError Overtaken { get; } =
         new(RouterErrorKind.Overtaken, "TRYAGAIN The master was unavailable and a later command may have taken effect; this command was not executed");
 
@@ -137,7 +140,7 @@ internal static class RouterErrors
     public static bool IsFromNonMaster(ReadOnlySpan<byte> error) =>
         error.StartsWith("-READONLY You can't write "u8) || error.StartsWith("-READONLY This master "u8) || error.StartsWith("-READONLY Can not run script "u8)
         || error.StartsWith("-UNBLOCKED force unblock"u8) || (error.StartsWith("-EXECABORT "u8) && error.IndexOf("READONLY "u8) > 0)
-        || error.StartsWith("-TRYAGAIN This node has not heard "u8) || error.StartsWith("-TRYAGAIN A transaction across shards "u8)
+        || error.StartsWith("-TRYAGAIN This node has not heard "u8) || error.StartsWith(OfTransaction)
         || error.StartsWith("-TRYAGAIN A placement rule "u8);
 
     /// <summary>Whether an error is transient, so that the same request may succeed in a moment.</summary>

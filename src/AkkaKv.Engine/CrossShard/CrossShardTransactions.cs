@@ -35,6 +35,7 @@ public sealed class CrossShardTransactions
         Admission = new LockAdmission(engine, dispatcher.Preconditions, Runner);
         Participant = new RoundParticipant(engine, this);
         Coordinator = new RoundCoordinator(engine, this);
+        Silent = new SilentShards(this);
         Pops = new PopWaiters(engine, this);
         Fence = new BackupFence(engine, this);
         ChangeTimes = new KeyChangeTimes(engine);
@@ -75,6 +76,8 @@ public sealed class CrossShardTransactions
     internal RoundParticipant Participant { get; }
 
     internal RoundCoordinator Coordinator { get; }
+
+    internal SilentShards Silent { get; }
 
     internal PopWaiters Pops { get; }
 
@@ -171,7 +174,7 @@ public sealed class CrossShardTransactions
 
         // Waiters must notice when a lock has become stuck.
         Locks.IsWakeDue |= Locks.HasWaiters;
-        if (Participant.HasReadLocks || Records.Parts.Count > 0 || Records.Decided.Count > 0)
+        if (Participant.HasReadLocks || Coordinator.IsLocking || Records.Parts.Count > 0 || Records.Decided.Count > 0)
         {
             Participant.EndReadLocks(endsAll: false);
             Coordinator.Cron();

@@ -33,7 +33,7 @@ internal sealed class KeyLocks(CommandEngine engine)
     public const long StuckAfterMs = 2_000;
 
     /// <summary>Longer than a round that meets no fault.</summary>
-    private const long SlowAfterMs = 100;
+    public const long SlowAfterMs = 100;
 
     private readonly Dictionary<byte[], Holder> _byKey = new(ByteKeyComparer.Instance);
     private readonly HashSet<HeldLocks> _held = [];
@@ -68,7 +68,9 @@ internal sealed class KeyLocks(CommandEngine engine)
     /// <summary>Whether a key may be read, or written. The locks of <paramref name="ownRound"/> do not count.</summary>
     public LockState StateOf(ReadOnlySpan<byte> key, bool writes, long? ownRound = null)
     {
-        LockState state = _locksOfAll > 0 && _held.Any(held => held.Part.LocksAll && StateOf(held) == LockState.Held) ? LockState.Held : LockState.Free;
+        // A script must meet no other round. Plain commands simply precede it; writes wait briefly, because they could change which keys it needs.
+        long reservedMs = ownRound is not null ? StuckAfterMs : writes ? SlowAfterMs : 0;
+        LockState state = _locksOfAll > 0 && IsReserved(reservedMs) ? LockState.Held : LockState.Free;
         _byKey.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(key, out Holder? holder);
         for (; holder is not null; holder = holder.Next)
         {
@@ -182,6 +184,8 @@ internal sealed class KeyLocks(CommandEngine engine)
 
     public static IEnumerable<(ByteString Key, bool Writes)> KeysOf(PartState part) =>
         part.Written.Select(key => (key, true)).Concat(part.Read.Select(key => (key, false)));
+
+    private bool IsReserved(long forMs) => _held.Any(held => held.Part.LocksAll && MonotonicMs - held.SinceMs < forMs);
 
     private sealed record Holder(HeldLocks Locks, bool Writes, Holder? Next)
     {

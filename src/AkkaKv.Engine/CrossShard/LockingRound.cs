@@ -29,6 +29,9 @@ internal sealed class LockingRound
 
     /// <summary>The other shards at which the round holds locks.</summary>
     private readonly List<string> _granted = [];
+
+    /// <summary>When each shard was asked that has neither answered nor been reported as slow.</summary>
+    private readonly Dictionary<string, long> _askedAtMs = [];
     private readonly bool _isExtension;
     private HeldLocks? _local;
     private int _awaited;
@@ -64,9 +67,15 @@ internal sealed class LockingRound
     /// <summary>After <see cref="Decide"/>: the request that needs further locks; null if there is none.</summary>
     public BlockedOnShards? Repeated { get; private set; }
 
+    private bool NeedsSilentShard => _wanted.Keys.Any(shard => !_granted.Contains(shard) && _parts.Silent.Has(shard));
+
     public void Advance()
     {
-        if (_steps.TryDequeue(out string[]? shards))
+        if (_steps.Count > 0 && NeedsSilentShard)
+        {
+            Fail(NoAnswer);
+        }
+        else if (_steps.TryDequeue(out string[]? shards))
         {
             _awaited = shards.Length;
             Array.ForEach(shards, shard => Ask(shard, isLast: shards.Length == 1 && _steps.Count == 0));
@@ -83,6 +92,18 @@ internal sealed class LockingRound
         else
         {
             Fail(LockAdmission.Unavailable);
+        }
+    }
+
+    public void Cron()
+    {
+        foreach ((string shard, long askedAtMs) in _askedAtMs)
+        {
+            if (_parts.MonotonicMs - askedAtMs >= KeyLocks.SlowAfterMs)
+            {
+                _askedAtMs.Remove(shard);
+                _parts.Silent.Suspect(shard);
+            }
         }
     }
 
@@ -141,6 +162,7 @@ internal sealed class LockingRound
 
         // The last shard of a round that only reads keeps no lock: all others are held at the moment at which it reads.
         _wanted[shard].IsLast = isLast;
+        _askedAtMs[shard] = _parts.MonotonicMs;
         _parts.Call(shard, "LOCK", _wanted[shard], reply => OnAnswer(shard, reply));
     }
 
@@ -152,7 +174,7 @@ internal sealed class LockingRound
         }
 
         LockRequest request = _wanted[_self];
-        if (_parts.Admission.FindRefusal(request, nowMs) is { } refusal)
+        if ((NeedsSilentShard ? NoAnswer : _parts.Admission.FindRefusal(request, nowMs)) is { } refusal)
         {
             Fail(refusal);
             return;
@@ -179,6 +201,7 @@ internal sealed class LockingRound
 
     private void OnAnswer(string shard, RespValue? reply)
     {
+        _askedAtMs.Remove(shard);
         bool isGranted = reply is { IsError: false, IsNull: false };
         if (isGranted && !(_kind == LockKind.Read && _wanted[shard].IsLast) && !_granted.Contains(shard))
         {

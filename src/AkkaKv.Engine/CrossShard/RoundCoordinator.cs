@@ -31,6 +31,8 @@ internal sealed class RoundCoordinator(CommandEngine engine, CrossShardTransacti
     /// <summary>Whether a round has executed its part here, and has yet to tell the other shards.</summary>
     public bool HasUnannounced => HasOrphans || _committing.Values.Any(round => !round.IsConfirmed);
 
+    public bool IsLocking => _locking.Count > 0;
+
     public bool IsActive(long round) => _locking.ContainsKey(round) || parts.Records.Decided.ContainsKey(round);
 
     public void Submit(BlockedOnShards wait)
@@ -71,7 +73,11 @@ internal sealed class RoundCoordinator(CommandEngine engine, CrossShardTransacti
         }
     }
 
-    public void Cron() => Array.ForEach([.. _committing.Values], round => round.Cron());
+    public void Cron()
+    {
+        Array.ForEach([.. _locking.Values], round => round.Cron());
+        Array.ForEach([.. _committing.Values], round => round.Cron());
+    }
 
     /// <summary>Gives up all rounds, because this node is no longer the master. Its successor finishes those that a majority knows.</summary>
     public void Abandon()

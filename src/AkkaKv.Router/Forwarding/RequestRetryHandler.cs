@@ -198,7 +198,11 @@ internal sealed class RequestRetryHandler(RoutedClient client)
             request.Slot = slot % KeySlot.Count;
         }
 
-        if (isOvertaken)
+        if (isOvertaken && request.Reply.Span.StartsWith(RouterErrors.OfTransaction))
+        {
+            Replies.Finish(request, origin: null);
+        }
+        else if (isOvertaken)
         {
             Replies.Fail(request, isMoved ? RouterErrors.SlotMoved : RouterErrors.Overtaken);
         }

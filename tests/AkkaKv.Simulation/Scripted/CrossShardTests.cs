@@ -234,6 +234,10 @@ public sealed class CrossShardTests(ITestOutputHelper output) : ExactlyOnceTestB
         Assert.Equal("OK", Ask(Router, "SET", "{a}other", "1"));
         Assert.StartsWith("TRYAGAIN", Ask(MasterOf("shard2"), "GET", "{a}n"));
         Assert.StartsWith("TRYAGAIN", Ask(MasterOf("shard2"), "FLUSHALL"));
+        RespValue?[]? overtaken = null;
+        Connect(Router).Send(Parse("INCR {a}n | INCR {a}other"), PatienceMs, (replies, _) => overtaken = replies);
+        Await("the pipeline's replies", () => overtaken is not null);
+        Assert.Contains("has locked a key", overtaken![0]!.Text);
         Assert.Equal("1", Info(MasterOf("shard2"), "replication", "cross_shard_stuck_keys"));
         Assert.Equal("{a}n", Info(MasterOf("shard2"), "replication", "cross_shard_stuck_names"));
         AssertCommitsOnce();
@@ -265,6 +269,36 @@ public sealed class CrossShardTests(ITestOutputHelper output) : ExactlyOnceTestB
         Assert.Equal("OK QUEUED QUEUED 1 1", EndStall());
         Await("the waiting request", () => waited is not null);
         Assert.Equal(expected, waited);
+    }
+
+    [Theory]
+    [InlineData("EVAL redis.call('INCR',KEYS[1]);redis.call('INCR',KEYS[2]);return(0) 2 {b}# {a}#")]
+    [InlineData("MULTI | INCR {b}# | INCR {a}# | EXEC")]
+    public void Requests_for_a_frozen_shard_do_not_keep_stalling_a_healthy_one(string request)
+    {
+        StartWithPatientRouter(TwoShards);
+        var (bystander, answered) = (Connect(Router), 0);
+        var clients = Enumerable.Range(0, 8).Select(_ => Connect(Router)).ToArray();
+        Assert.All(clients.Append(bystander), client => Assert.Equal("OK", Send(client, "MSET {b}x 1 {a}x 1")));
+        Pause(NodesOf("shard2"));
+        for (var second = 0; second < clients.Length; second++)
+        {
+            clients[second].Send(Parse(request.Replace("#", $"{second}", StringComparison.Ordinal)), PatienceMs, (_, _) => answered++);
+            World.Run(10);
+            var sentMs = World.Queue.NowMs;
+            Assert.Equal($"1 {second + 1}", Send(bystander, "GET {b}x | INCR {b}free"));
+            if (second >= 3)
+            {
+                Assert.Equal("1", Send(bystander, "EVAL return(1) 1 {b}x"));
+            }
+
+            Assert.InRange(World.Queue.NowMs - sentMs, 0, 250);
+            World.Run(1_000);
+        }
+
+        Resume(NodesOf("shard2"));
+        Await("all replies", () => answered == clients.Length);
+        Assert.Equal("1 1 1 1", Send(bystander, "MGET {b}0 {a}0 {b}7 {a}7"));
     }
 
     [Fact]

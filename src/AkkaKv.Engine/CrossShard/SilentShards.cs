@@ -1,0 +1,47 @@
+using AkkaKv.Protocol.Records;
+
+namespace AkkaKv.Engine.CrossShard;
+
+/// <summary>
+/// The shards that may hang. No round takes locks while it needs one of them, because each such round would delay the healthy shards until its call times out.
+/// </summary>
+/// <remarks>A round may also wait for a lock or a large value. So a probe clears a shard, and running rounds are left alone.</remarks>
+internal sealed class SilentShards(CrossShardTransactions parts)
+{
+    private readonly HashSet<string> _suspected = [];
+    private readonly HashSet<string> _probed = [];
+
+    /// <summary>Notes that a shard keeps a round waiting.</summary>
+    public void Suspect(string shard)
+    {
+        _suspected.Add(shard);
+        Probe(shard);
+    }
+
+    public bool Has(string shard)
+    {
+        bool isSuspected = _suspected.Contains(shard);
+        if (isSuspected)
+        {
+            Probe(shard);
+        }
+
+        return isSuspected;
+    }
+
+    /// <summary>Asks about no rounds. The reply waits for the shard's majority, as that to a request for locks does.</summary>
+    private void Probe(string shard)
+    {
+        if (_probed.Add(shard))
+        {
+            parts.Call(shard, "ENDED", new RoundList { Shard = shard }, reply =>
+            {
+                _probed.Remove(shard);
+                if (reply is not null)
+                {
+                    _suspected.Remove(shard);
+                }
+            });
+        }
+    }
+}
