@@ -143,6 +143,12 @@ public sealed class TlsContext
     internal SslClientAuthenticationOptions ClientOptions(string host)
     {
         var state = _state;
+        var policy = TrustOnly(state.Credentials.Authorities);
+        if (state.Settings.TrustsSystemAuthorities)
+        {
+            policy.TrustMode = X509ChainTrustMode.System;
+        }
+
         return new SslClientAuthenticationOptions
         {
             TargetHost = host,
@@ -150,7 +156,7 @@ public sealed class TlsContext
             CipherSuitesPolicy = state.Suites,
             ClientCertificateContext = state.Credentials.Client,
             CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
-            CertificateChainPolicy = TrustOnly(state.Credentials.Authorities),
+            CertificateChainPolicy = policy,
             RemoteCertificateValidationCallback = state.Settings.VerifyNames ? VerifyAll : VerifyChain,
 
             // Disable TLS session resumption if the client certificate needs intermediate certificates. An AkkaKv server verifies the client again on

@@ -46,6 +46,11 @@ public sealed record TlsSettings
     /// <summary>A directory of files like <see cref="CaFile"/>; empty: none.</summary>
     public string CaDir { get; init; } = "";
 
+    /// <summary>
+    /// Whether a server's certificate is checked against the system's authorities instead of the configured ones. Only the command-line tools set this.
+    /// </summary>
+    public bool TrustsSystemAuthorities { get; init; }
+
     /// <summary>Whether clients have to show a certificate.</summary>
     public TlsClientAuth AuthClients { get; init; } = TlsClientAuth.Yes;
 

@@ -3,7 +3,6 @@ using AkkaKv.Backup;
 using AkkaKv.Backup.Servers;
 using AkkaKv.Network;
 using AkkaKv.Platform;
-using AkkaKv.Protocol;
 using AkkaKv.Server.CommandLine;
 
 namespace AkkaKv.Server.Backups;
@@ -11,7 +10,6 @@ namespace AkkaKv.Server.Backups;
 /// <summary>The option <c>--from</c> or <c>--to</c>, with the login and TLS options for that server.</summary>
 internal sealed class SourceOrTargetServerOptions
 {
-    private const string PasswordVariable = "REDISCLI_AUTH";
     private const int PasswordLengthMax = 16 * 1024;
 
     private readonly Option<string?> _address;
@@ -24,9 +22,9 @@ internal sealed class SourceOrTargetServerOptions
 
     public SourceOrTargetServerOptions(Command command, string name)
     {
-        _address = Add("", "host:port", "Any node, router or sentinel of the cluster.");
+        _address = Add("", "address", $"Any node, router or sentinel of the cluster: {ServerAddress.Forms}.");
         _user = Add("-user", "name", "The user to log in as.");
-        _password = Add("-password", "text", $"The password, which shows in the list of processes. The default is ${PasswordVariable}.");
+        _password = Add("-password", "text", $"The password, which shows in the list of processes. The default is ${ServerAddress.PasswordVariable}.");
         _passwordFile = Add("-password-file", "file", "A file with the password.");
         _masterName = Add("-master", "name", "The master's name, at a sentinel that watches several.");
         _sentinelPasswordFile = Add("-sentinel-password-file", "file", "A file with the sentinels' password, if they have their own.");
@@ -44,13 +42,17 @@ internal sealed class SourceOrTargetServerOptions
 
     public ServerConnectionOptions Read(ParseResult parsed)
     {
-        // The error does not echo the address, because a URL may hold a password.
-        if (parsed.GetValue(_address) is not { } text || text.AsSpan().ContainsAny('@', '/') || !HostPort.TryParse(text, out var address))
+        if (parsed.GetValue(_address) is not { } text || !ServerAddress.TryParse(text, out var address))
         {
-            throw new BackupException(BackupFailureKind.Usage, $"{_address.Name} needs HOST:PORT, such as 127.0.0.1:6379");
+            throw new BackupException(BackupFailureKind.Usage, $"{_address.Name} needs {ServerAddress.Forms}");
         }
 
-        if (_tls.Load(parsed, out var tls) is { } problem)
+        if (address.Database > 0)
+        {
+            throw new BackupException(BackupFailureKind.Usage, $"{_address.Name} stands for all databases of a server. Leave /{address.Database} out");
+        }
+
+        if (_tls.Load(parsed, address, out var tls) is { } problem)
         {
             throw new BackupException(BackupFailureKind.Usage, problem);
         }
@@ -64,9 +66,9 @@ internal sealed class SourceOrTargetServerOptions
         var sentinelPassword = ReadSecret(parsed, _sentinelPasswordFile);
         return new ServerConnectionOptions
         {
-            Address = address,
-            User = parsed.GetValue(_user) ?? "",
-            Password = parsed.GetValue(_password) ?? fromFile ?? Environment.GetEnvironmentVariable(PasswordVariable) ?? "",
+            Address = address.Endpoint,
+            User = parsed.GetValue(_user) ?? address.User ?? "",
+            Password = address.ChoosePassword(parsed.GetValue(_password) ?? fromFile),
             Tls = tls,
             MasterName = parsed.GetValue(_masterName) ?? "",
             SentinelPassword = sentinelPassword ?? "",

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using AkkaKv.Network.Tls;
-using AkkaKv.Protocol;
 using AkkaKv.Server.Administration;
 using AkkaKv.Slots;
 
@@ -12,13 +11,9 @@ namespace AkkaKv.Server.CommandLine;
 /// </summary>
 internal sealed class ClusterCommand
 {
-    /// <summary>
-    /// The environment variable that holds the password, the same as for redis-cli. A password on the command line would be visible in the process list.
-    /// </summary>
-    private const string PasswordVariable = "REDISCLI_AUTH";
-
     private readonly Command _command = new(
-        "cluster", $"Drain nodes, move slots, and control balancing and key placement in a sharded cluster. A password is read from {PasswordVariable}.");
+        "cluster",
+        $"Drain nodes, move slots, and control balancing and key placement in a sharded cluster. A password is read from {ServerAddress.PasswordVariable}.");
     private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Say what would happen, and change nothing.", Recursive = true };
     private readonly Option<string?> _user = new("--user") { Description = "The user to log in as.", Recursive = true };
     private readonly TlsOptions _tls;
@@ -29,8 +24,8 @@ internal sealed class ClusterCommand
         _command.Add(_user);
         _tls = new TlsOptions(_command);
 
-        Argument<HostPort> node = Address("NODE", "host:port of a data node.");
-        Argument<HostPort> sentinel = Address("SENTINEL", "host:port of any sentinel.");
+        Argument<ServerAddress> node = Address("NODE", "A data node");
+        Argument<ServerAddress> sentinel = Address("SENTINEL", "Any sentinel");
         var whole = new Option<bool>("--shard") { Description = "Empty the node's whole shard, even if it could run without the node." };
         var slots = new Argument<SlotRange[]>("SLOTS")
         {
@@ -40,9 +35,9 @@ internal sealed class ClusterCommand
         };
         var shards = new Argument<string[]>("SHARD") { Description = "Names of shards.", Arity = ArgumentArity.OneOrMore };
         Add(new("drain", "Hand a data node's role or slots to other nodes, so that it can be stopped.") { node, whole },
-            (session, parsed) => new NodeDrain(session).RunAsync(parsed.GetValue(node), parsed.GetValue(whole)));
+            (session, parsed) => new NodeDrain(session).RunAsync(parsed.GetValue(node)!.Endpoint, parsed.GetValue(whole)));
         Add(new("move", "Move slots to the shard of a data node, from wherever they are.") { node, slots },
-            (session, parsed) => new ManualSlotMove(session).RunAsync(parsed.GetValue(node), parsed.GetValue(slots)!));
+            (session, parsed) => new ManualSlotMove(session).RunAsync(parsed.GetValue(node)!.Endpoint, parsed.GetValue(slots)!));
         Add(new("plan", "Show the running and the planned slot moves.") { sentinel }, (session, parsed) => Balance(session, parsed).ShowPlanAsync());
         Add(new("pause", "Pause automatic slot balancing.") { sentinel }, (session, parsed) => Balance(session, parsed).SwitchAsync(isOn: false));
         Add(new("resume", "Resume automatic slot balancing.") { sentinel }, (session, parsed) => Balance(session, parsed).SwitchAsync(isOn: true));
@@ -60,9 +55,9 @@ internal sealed class ClusterCommand
         Add(new("remove", "Remove a rule. No key may match it any more.") { node, prefix },
             (session, parsed) => Rules(session, parsed).ChangeAsync(parsed.GetValue(prefix)!, adds: false), placement);
 
-        PlacementRuleControl Rules(AdminSession session, ParseResult parsed) => new(session, parsed.GetValue(node));
+        PlacementRuleControl Rules(AdminSession session, ParseResult parsed) => new(session, parsed.GetValue(node)!.Endpoint);
 
-        SlotBalanceControl Balance(AdminSession session, ParseResult parsed) => new(session, parsed.GetValue(sentinel));
+        SlotBalanceControl Balance(AdminSession session, ParseResult parsed) => new(session, parsed.GetValue(sentinel)!.Endpoint);
     }
 
     /// <summary>Creates the <c>akkakv cluster</c> command.</summary>
@@ -73,14 +68,13 @@ internal sealed class ClusterCommand
         (parent ?? _command).Add(command);
         command.SetAction(async (parsed, _) =>
         {
-            if (!_tls.TryLoad(parsed, out TlsContext? tls))
+            ServerAddress address = parsed.GetValue(command.Arguments.OfType<Argument<ServerAddress>>().Single())!;
+            if (!_tls.TryLoad(parsed, address, out TlsContext? tls))
             {
                 return ExitCodes.WrongConfiguration;
             }
 
-            string password = Environment.GetEnvironmentVariable(PasswordVariable) ?? "";
-            string[] login = parsed.GetValue(_user) is { } user ? ["AUTH", user, password] : password.Length > 0 ? ["AUTH", password] : [];
-            using var session = new AdminSession(tls, login, parsed.GetValue(_dryRun), Console.Out);
+            using var session = new AdminSession(tls, address.CreateLogin(parsed.GetValue(_user)), parsed.GetValue(_dryRun), Console.Out);
             try
             {
                 await run(session, parsed).ConfigureAwait(false);
@@ -94,15 +88,15 @@ internal sealed class ClusterCommand
         });
     }
 
-    private static Argument<HostPort> Address(string name, string description) => new(name)
+    private static Argument<ServerAddress> Address(string name, string description) => new(name)
     {
-        Description = description,
+        Description = $"{description}: {ServerAddress.Forms}.",
         Arity = ArgumentArity.ExactlyOne,
         CustomParser = result =>
         {
-            if (!HostPort.TryParse(result.Tokens[0].Value, out HostPort address))
+            if (!ServerAddress.TryParse(result.Tokens[0].Value, out ServerAddress? address))
             {
-                result.AddError($"{name}: expected host:port, found '{result.Tokens[0].Value}'");
+                result.AddError($"{name}: expected {ServerAddress.Forms}");
             }
 
             return address;

@@ -7,7 +7,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Server.CommandLine;
 
-/// <summary><c>akkakv ping HOST:PORT</c>: exit code 0 if a node, sentinel or router answers there. For health checks in images without redis-cli.</summary>
+/// <summary><c>akkakv ping ADDRESS</c>: exit code 0 if a node, sentinel or router answers there. For health checks in images without redis-cli.</summary>
 internal static class PingCommand
 {
     private static readonly TimeSpan PingTimeout = TimeSpan.FromSeconds(2);
@@ -15,35 +15,39 @@ internal static class PingCommand
     /// <summary>Creates the <c>akkakv ping</c> command.</summary>
     public static Command Create()
     {
-        var address = new Argument<string>("HOST:PORT") { Description = "A RESP port." };
+        var address = new Argument<string>("ADDRESS") { Description = $"{ServerAddress.Forms}.", DefaultValueFactory = _ => $"{ServerAddress.Default}" };
         var command = new Command("ping", "Send PING to a RESP port; succeeds if it is answered. For health checks.");
         command.Add(address);
         var files = new TlsOptions(command);
         command.SetAction(async (parsed, cancel) =>
         {
-            string text = parsed.GetValue(address)!;
-            if (!HostPort.TryParse(text, out HostPort target))
+            if (!ServerAddress.TryParse(parsed.GetValue(address)!, out ServerAddress? target))
             {
-                Console.Error.WriteLine($"expected host:port, found '{text}'");
+                Console.Error.WriteLine($"ADDRESS: expected {ServerAddress.Forms}");
                 return ExitCodes.WrongConfiguration;
             }
-            return files.TryLoad(parsed, out TlsContext? tls) ? await PingAsync(target, tls, cancel).ConfigureAwait(false) : ExitCodes.WrongConfiguration;
+            return files.TryLoad(parsed, target, out TlsContext? tls)
+                ? await PingAsync(target, tls, cancel).ConfigureAwait(false)
+                : ExitCodes.WrongConfiguration;
         });
         return command;
     }
 
-    private static async Task<int> PingAsync(HostPort target, TlsContext? tls, CancellationToken cancel)
+    private static async Task<int> PingAsync(ServerAddress target, TlsContext? tls, CancellationToken cancel)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         try
         {
             // Start the PING deadline only after connecting, because the host name lookup and the connection attempt have their own timeouts.
-            using RespClient client = await RespClient.ConnectAsync(target, tls, cancel).ConfigureAwait(false);
+            using RespClient client = await RespClient.ConnectAsync(target.Endpoint, tls, cancel).ConfigureAwait(false);
             deadline.CancelAfter(PingTimeout);
             RespValue reply = await client.CallAsync(deadline.Token, "PING").ConfigureAwait(false);
-            Console.WriteLine(reply);
-            // A NOAUTH error counts as success: it shows that the server is alive, so a health check needs no password.
-            return !reply.IsError || reply.Text.StartsWith("NOAUTH", StringComparison.Ordinal) ? ExitCodes.Ok : ExitCodes.Failed;
+            bool needsLogin = reply.IsError && reply.Text.StartsWith("NOAUTH", StringComparison.Ordinal);
+            string[] login = needsLogin ? target.CreateLogin() : [];
+            Console.WriteLine(login.Length == 0 ? reply : await TryLoggedInAsync(client, login, deadline.Token).ConfigureAwait(false) ?? reply);
+
+            // A NOAUTH error counts as success: it shows that the server is alive, so a health check needs no password, and survives a stale one.
+            return !reply.IsError || needsLogin ? ExitCodes.Ok : ExitCodes.Failed;
         }
         catch (ConnectException e)
         {
@@ -54,6 +58,20 @@ internal static class PingCommand
         {
             Console.Error.WriteLine($"{target}: {(e is OperationCanceledException ? $"no answer within {PingTimeout.TotalSeconds:0} s" : e.Message)}");
             return ExitCodes.Failed;
+        }
+    }
+
+    /// <summary>Returns the refusal of the login, or the reply to a PING after it; null if there is no answer.</summary>
+    private static async Task<RespValue?> TryLoggedInAsync(RespClient client, string[] login, CancellationToken cancel)
+    {
+        try
+        {
+            RespValue reply = await client.CallAsync(cancel, login).ConfigureAwait(false);
+            return reply.IsError ? reply : await client.CallAsync(cancel, "PING").ConfigureAwait(false);
+        }
+        catch (Exception e) when (TcpConnector.IsFailure(e))
+        {
+            return null;
         }
     }
 }

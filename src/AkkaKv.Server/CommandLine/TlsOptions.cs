@@ -26,10 +26,17 @@ internal sealed class TlsOptions
         }
     }
 
+    /// <summary>Loads the files of a tool's connections. Returns null, for no TLS, unless the address asks for TLS or the files name authorities.</summary>
+    /// <exception cref="TlsConfigurationException">A file is unusable.</exception>
+    public static TlsContext? CreateContext(TlsSettings files, bool isTls) => files.HasAuthorities ? new TlsContext(files)
+        // Anybody can get a certificate from a public authority, so only the name in it identifies the server.
+        : isTls ? new TlsContext(files with { TrustsSystemAuthorities = true, VerifyNames = true, AuthClients = TlsClientAuth.No })
+        : null;
+
     /// <summary>Loads the certificate files; the context is null without TLS. Returns false if a file is unusable, after printing why.</summary>
-    public bool TryLoad(ParseResult parsed, out TlsContext? tls)
+    public bool TryLoad(ParseResult parsed, ServerAddress address, out TlsContext? tls)
     {
-        if (Load(parsed, out tls) is not { } problem)
+        if (Load(parsed, address, out tls) is not { } problem)
         {
             return true;
         }
@@ -39,7 +46,7 @@ internal sealed class TlsOptions
     }
 
     /// <summary>Like <see cref="TryLoad"/>, but returns the problem, or null, instead of printing it.</summary>
-    public string? Load(ParseResult parsed, out TlsContext? tls)
+    public string? Load(ParseResult parsed, ServerAddress address, out TlsContext? tls)
     {
         var files = new TlsSettings
         {
@@ -49,7 +56,7 @@ internal sealed class TlsOptions
         };
         try
         {
-            tls = files.HasAuthorities ? new TlsContext(files) : null;
+            tls = CreateContext(files, address.IsTls);
             return null;
         }
         catch (TlsConfigurationException failure)

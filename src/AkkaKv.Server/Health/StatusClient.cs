@@ -18,19 +18,11 @@ internal sealed class StatusClient(TlsContext? tls, string[] login)
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>Fetches the status document.</summary>
+    /// <summary>Fetches the status document from <paramref name="url"/>, or, if that is null, from a RESP or HTTP port.</summary>
     /// <exception cref="AdminException">The status cannot be fetched.</exception>
-    public async Task<string> FetchAsync(string address)
+    public async Task<string> FetchAsync(HostPort port, Uri? url)
     {
-        var url = Uri.TryCreate(address, UriKind.Absolute, out var parsed) && parsed is { Scheme: "http" or "https", UserInfo: "" } ? parsed : null;
-        HostPort port = default;
-
-        // The error does not echo the address, because a URL may hold a password.
-        if (url is null && (address.AsSpan().ContainsAny('@', '/') || !HostPort.TryParse(address, out port)))
-        {
-            throw new AdminException("ADDRESS: expected host:port, such as 127.0.0.1:7000, or an HTTP URL without a login");
-        }
-
+        var address = url?.OriginalString ?? port.ToString();
         using var deadline = new CancellationTokenSource(RequestTimeout);
         try
         {

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using AkkaKv.Node.Health;
+using AkkaKv.Protocol;
 using AkkaKv.Server.Administration;
 using AkkaKv.Server.Backups;
 using AkkaKv.Server.CommandLine;
@@ -21,7 +22,11 @@ internal sealed class StatusCommand
     private const int DefaultWidth = 120;
     private const int WidthMin = 60;
 
-    private readonly Argument<string> _address = new("ADDRESS") { Description = "host:port of any router, data node, sentinel or HTTP port, or an HTTP URL." };
+    private readonly Argument<string> _address = new("ADDRESS")
+    {
+        Description = $"Any router, data node, sentinel or HTTP port: {ServerAddress.Forms}, or an HTTP URL.",
+        DefaultValueFactory = _ => $"{ServerAddress.Default}",
+    };
     private readonly Option<bool> _json = new("--json") { Description = "Print the document of GET /status." };
     private readonly Option<bool> _all = new("--all") { Description = "List every shard, node and command." };
     private readonly Option<string?> _user = new("--user") { Description = "The user to log in as.", HelpName = "name" };
@@ -64,7 +69,12 @@ internal sealed class StatusCommand
 
     private async Task<int> RunAsync(ParseResult parsed)
     {
-        if (_tls.Load(parsed, out var tls) is { } problem)
+        var text = parsed.GetValue(_address)!;
+        var url = Uri.TryCreate(text, UriKind.Absolute, out var uri) && uri is { Scheme: "http" or "https", UserInfo: "" } ? uri : null;
+        var address = url is not null ? new ServerAddress(new HostPort(url.IdnHost, url.Port))
+            : ServerAddress.TryParse(text, out var given) ? given
+            : throw new AdminException($"ADDRESS: expected {ServerAddress.Forms}, or an HTTP URL without a login");
+        if (_tls.Load(parsed, address, out var tls) is { } problem)
         {
             throw new AdminException(problem);
         }
@@ -74,9 +84,8 @@ internal sealed class StatusCommand
             throw new AdminException("TLS needs --ca-file");
         }
 
-        var password = SourceOrTargetServerOptions.ReadSecret(parsed, _passwordFile) ?? Environment.GetEnvironmentVariable("REDISCLI_AUTH") ?? "";
-        string[] login = parsed.GetValue(_user) is { } user ? ["AUTH", user, password] : password.Length > 0 ? ["AUTH", password] : [];
-        var json = await new StatusClient(tls, login).FetchAsync(parsed.GetValue(_address)!).ConfigureAwait(false);
+        var login = address.CreateLogin(parsed.GetValue(_user), SourceOrTargetServerOptions.ReadSecret(parsed, _passwordFile));
+        var json = await new StatusClient(tls, login).FetchAsync(address.Endpoint, url).ConfigureAwait(false);
         var status = StatusJson.TryRead(json) ?? throw new AdminException("The answer is not the status of an AkkaKv process. Check the address");
         var width = Console.IsOutputRedirected || Console.WindowWidth < WidthMin ? DefaultWidth : Console.WindowWidth;
         Console.WriteLine(parsed.GetValue(_json) ? json : new ClusterStatusFormatter(status, parsed.GetValue(_all), width).Write());

@@ -67,7 +67,8 @@ public sealed class BackupCommandTests : IDisposable
     }
 
     [Theory]
-    [InlineData("backup create ARCHIVE", "--from needs HOST:PORT")]
+    [InlineData("backup create ARCHIVE", "--from needs HOST, HOST:PORT")]
+    [InlineData("backup create ARCHIVE --from redis://127.0.0.1:1/3", "all databases")]
     [InlineData("backup list ARCHIVE --unknown", "--unknown")]
     [InlineData("backup list ARCHIVE", "no directory")]
     [InlineData("restore ARCHIVE --dryrun", "no option --dryrun")]

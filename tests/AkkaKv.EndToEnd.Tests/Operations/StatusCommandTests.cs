@@ -56,8 +56,8 @@ public sealed class StatusCommandTests
     }
 
     [Theory]
-    [InlineData("--json")]
-    [InlineData("redis://me:sesame@127.0.0.1:1")]
+    [InlineData("--jsno")]
+    [InlineData("redis://me:sesame@127.0.0.1:port")]
     public async Task Bad_usage_is_not_taken_for_a_degraded_cluster(string argument)
     {
         var (exitCode, output) = await RunAsync(argument);
