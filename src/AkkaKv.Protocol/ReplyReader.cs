@@ -131,7 +131,7 @@ public sealed class ReplyReader
                     ? RespValue.OfInteger(RespKind.Boolean, text[0] == 't' ? 1 : 0)
                     : null;
             case (byte)',':
-                return TryParseDouble(text, out double number) ? RespValue.OfDouble(number) : null;
+                return TryParseDouble(text, out double number) ? RespValue.OfDouble(number, text) : null;
             case (byte)'$' or (byte)'_':
                 return RespValue.Null;
             case (byte)'*':

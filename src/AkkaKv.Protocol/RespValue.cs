@@ -52,10 +52,12 @@ public sealed class RespValue
     /// <summary>The null reply.</summary>
     public static readonly RespValue Null = new(RespKind.Null);
 
+    private readonly byte[] _bytes;
+
     private RespValue(RespKind kind, byte[]? bytes = null, long integer = 0, double number = 0, RespValue[]? items = null)
     {
         Kind = kind;
-        Bytes = bytes ?? [];
+        _bytes = bytes ?? [];
         Integer = integer;
         Double = number;
         Items = items ?? [];
@@ -65,7 +67,10 @@ public sealed class RespValue
     public RespKind Kind { get; }
 
     /// <summary>The bytes of a string, error, big number or verbatim text; empty for all others.</summary>
-    public byte[] Bytes { get; }
+    public byte[] Bytes => Kind == RespKind.Double ? [] : _bytes;
+
+    /// <summary>A double reply as the server wrote it; empty for all others. Servers differ in the digits that they write for the same number.</summary>
+    public ReadOnlySpan<byte> DoubleDigits => Kind == RespKind.Double ? _bytes : [];
 
     /// <summary>The value of an integer reply; 1 or 0 for a boolean reply.</summary>
     public long Integer { get; }
@@ -116,7 +121,7 @@ public sealed class RespValue
 
     internal static RespValue OfInteger(RespKind kind, long value) => new(kind, integer: value);
 
-    internal static RespValue OfDouble(double value) => new(RespKind.Double, number: value);
+    internal static RespValue OfDouble(double value, ReadOnlySpan<byte> digits) => new(RespKind.Double, digits.ToArray(), number: value);
 
     internal static RespValue OfItems(RespKind kind, RespValue[] items) => new(kind, items: items);
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using AkkaKv.Platform;
 using AkkaKv.Server;
+using AkkaKv.Server.Cli;
 using AkkaKv.Server.CommandLine;
 using AkkaKv.Server.Health;
 
@@ -11,6 +12,11 @@ if (RedisProgramCommand.ArgumentsOf(args) is { } ofRedis)
 {
     SocketTuning.CompleteInline();
     return await RedisProgramCommand.RunAsync(ofRedis);
+}
+
+if (args is [CliCommand.Name, .. var ofCli])
+{
+    return await CliCommand.RunAsync(ofCli);
 }
 
 Command[] jobs = CommandTree.CreateJobs();

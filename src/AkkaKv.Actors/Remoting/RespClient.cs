@@ -16,6 +16,9 @@ public sealed class RespClient : RespClientConnection, IDisposable
     /// <summary>Ends with true when bytes have arrived, and with false when the connection has closed.</summary>
     private TaskCompletionSource<bool>? _receiving;
 
+    /// <summary>Ends when the output has been sent, or the connection has closed.</summary>
+    private TaskCompletionSource? _draining;
+
     private RespClient(SystemSocket socket)
         : base(socket, new TrafficCounters())
     {
@@ -44,6 +47,15 @@ public sealed class RespClient : RespClientConnection, IDisposable
         cancel.ThrowIfCancellationRequested();
         SendCommands(arguments);
         return ReceiveAsync(cancel);
+    }
+
+    /// <summary>Sends bytes, and waits until the system has taken them or the connection has closed. Replies may be received meanwhile.</summary>
+    public Task SendAsync(OutputBuffer output)
+    {
+        var draining = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Interlocked.Exchange(ref _draining, draining);
+        Send(output);
+        return IsClosed || UnsentBytes == 0 ? Task.CompletedTask : draining.Task;
     }
 
     /// <summary>Returns the server's next reply or push message.</summary>
@@ -84,5 +96,12 @@ public sealed class RespClient : RespClientConnection, IDisposable
     }
 
     /// <inheritdoc/>
-    protected override void OnClosed() => Volatile.Read(ref _receiving)?.TrySetResult(false);
+    protected override void OnDrained() => Volatile.Read(ref _draining)?.TrySetResult();
+
+    /// <inheritdoc/>
+    protected override void OnClosed()
+    {
+        Volatile.Read(ref _receiving)?.TrySetResult(false);
+        OnDrained();
+    }
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using AkkaKv.Server.Backups;
+using AkkaKv.Server.Cli;
 using AkkaKv.Server.Health;
 
 namespace AkkaKv.Server.CommandLine;
@@ -20,6 +21,7 @@ internal static class CommandTree
         root.Add(ConfigurationCheckCommand.Create());
         root.Add(ClusterCommand.Create());
         root.Add(StatusCommand.Create());
+        root.Add(CliCommand.Create());
         root.Add(PingCommand.Create());
         root.Add(ImportCommand.Create());
         root.Add(ConvertCommand.Create());

@@ -1,10 +1,12 @@
 using System.Collections;
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using System.Text;
 using System.Text.RegularExpressions;
 using AkkaKv.Configuration;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Platform;
+using AkkaKv.Server.Cli;
 using AkkaKv.Server.CommandLine;
 using AkkaKv.Server.RedisConf;
 
@@ -15,7 +17,7 @@ namespace AkkaKv.EndToEnd.Tests.Manual;
 public sealed class ManualCommandLineTests
 {
     /// <summary>The arguments after <c>akkakv</c>, up to a comment, a redirection or the end of a quoted shell command.</summary>
-    private static readonly Regex Invocation = new(@"(?:^ *|\$ |-- |\) )akkakv +(?![{=])((?:'[^'\n]*'|[^#>|&;'\n])*)", RegexOptions.Multiline);
+    private static readonly Regex Invocation = new(@"(?:^ *|\$ |-- |\) )akkakv +(?![{=])((?:'[^'\n]*'|[^#<>|&;'\n])*)", RegexOptions.Multiline);
 
     [Fact]
     public void Every_command_line_parses()
@@ -34,6 +36,7 @@ public sealed class ManualCommandLineTests
 
     [Theory]
     [InlineData("stats")]
+    [InlineData("cli --rwa")]
     [InlineData("node --sett x")]
     [InlineData("node --set akkakv.gateway.prot=1")]
     [InlineData("local --shards many")]
@@ -55,6 +58,12 @@ public sealed class ManualCommandLineTests
             var options = new RedisCommandLine([.. arguments.SkipWhile(argument => !argument.StartsWith('-'))]);
             bool isSentinel = arguments[0].EndsWith("sentinel", StringComparison.Ordinal);
             return RedisConfTranslator.Translate(options.Read([]), isSentinel, isForThisProcess: false).Errors.Select(error => error.Message);
+        }
+
+        if (arguments is [CliCommand.Name, .. var ofCli])
+        {
+            Exception? refusal = Record.Exception(() => CliOptions.Parse([.. ofCli.Select(Encoding.UTF8.GetBytes)]));
+            return refusal is null ? [] : [refusal.Message];
         }
 
         ParseResult parsed = CommandTree.Create(CommandTree.CreateJobs()).Parse(arguments);
