@@ -213,10 +213,12 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
         { Subject = $"{count}" }
         : null;
 
+    /// <remarks>The status needs no login, and key names are data. So it gives only the command that lists them.</remarks>
     private HealthFinding? FindStuckKeys() => node.IsMaster && Info.Integer("cross_shard_stuck_keys") is > 0 and var count
         ? new("stuck_keys", ProblemSeverity.Degraded, "Keys are locked by transactions that wait for another shard",
-            "Requests for them get TRYAGAIN. Bring the other shard back, or restore the network between the masters.")
-        { Subject = $"{Plural.Of(count, "key")}: {Info["cross_shard_stuck_names"]}" }
+            "Requests for them get TRYAGAIN. Bring the other shard back, or restore the network between the masters. "
+                + "The command lists the keys as cross_shard_stuck_names.")
+        { Subject = Plural.Of(count, "key"), Commands = [Cli("info", "replication")] }
         : null;
 
     private string? Cli(params string[] words) => HealthFinding.RedisCli(node.Address, words);

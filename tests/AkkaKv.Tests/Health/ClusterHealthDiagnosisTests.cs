@@ -173,6 +173,14 @@ public sealed class ClusterHealthDiagnosisTests
             problem => Assert.Contains("repair the disk", problem.Advice));
 
     [Fact]
+    public void The_status_names_no_stuck_key_but_gives_the_command_that_does()
+    {
+        var status = new ObservedClusterBuilder().Info(0, "cross_shard_stuck_keys:1|cross_shard_stuck_names:session:4711").Diagnose();
+        Assert.DoesNotContain("4711", StatusJson.Write(status));
+        Assert.Equal("redis-cli -h n0 -p 6379 info replication", Assert.Single(status.Problems).Command);
+    }
+
+    [Fact]
     public void The_command_for_full_memory_lowers_no_limit() =>
         Assert.Equal("redis-cli -h n0 -p 6379 config set maxmemory 1mb",
             new ObservedClusterBuilder().Info(0, "maxmemory:1000").Info(1, "maxmemory:50000000").Diagnose().Problems[0].Command);
