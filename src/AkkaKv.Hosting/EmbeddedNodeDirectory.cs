@@ -47,10 +47,11 @@ internal sealed class EmbeddedNodeDirectory : IDisposable
                 throw new AkkaKvException(string.Join(Environment.NewLine, loaded.Problems));
             }
 
-            if (settings.Http.Port != 0)
+            if (settings.Http.Port != 0 || settings.Http.TlsPort != 0)
             {
                 throw new AkkaKvException(
-                    "akkakv.http.port: expected 0: only the akkakv executable has an HTTP port. Use the health check and the meter instead");
+                    $"akkakv.http.{(settings.Http.Port != 0 ? "port" : "tls-port")}: expected 0: only the akkakv executable has an HTTP port. "
+                    + "Use the health check and the meter instead");
             }
 
             if (settings.Cluster.ConfigFile.Length > 0)

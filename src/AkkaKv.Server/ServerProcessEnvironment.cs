@@ -1,6 +1,5 @@
 using System.Runtime;
 using AkkaKv.Actors.Composition;
-using AkkaKv.Actors.Operations;
 using AkkaKv.Configuration;
 using AkkaKv.Node.Operations;
 using AkkaKv.Platform;
@@ -37,7 +36,7 @@ internal sealed class ServerProcessEnvironment(Func<LoadedConfiguration?> load, 
         new AkkaActorSystemFactory(configuration.Akka, loggers);
 
     /// <inheritdoc/>
-    public IDisposable? OpenOperationsPort(NodeSettings settings, RunningNode node) => OperationsPort.Open(settings, new NodeStatusQueries(node));
+    public IDisposable? OpenOperationsPort(NodeSettings settings, RunningNode node) => OperationsPort.Open(settings, node);
 
     /// <inheritdoc/>
     public void OnServing()

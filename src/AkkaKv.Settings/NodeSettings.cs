@@ -360,6 +360,7 @@ public sealed record NodeSettings
         Take(settings.Has(RoleSet.Gateway), "akkakv.router.tls-port", settings.Router.TlsPort);
         Take(settings.Cluster.Enabled, "akkakv.cluster.port", settings.Cluster.Port);
         Take(true, "akkakv.http.port", settings.Http.Port);
+        Take(true, "akkakv.http.tls-port", settings.Http.TlsPort);
     }
 
     /// <summary>The path of a setting that opens a TLS port; null: there is none.</summary>
@@ -367,6 +368,7 @@ public sealed record NodeSettings
         (Has(RoleSet.Data) && Gateway.TlsPort != 0, "akkakv.gateway.tls-port"),
         (Has(RoleSet.Sentinel) && Sentinel.TlsPort != 0, "akkakv.sentinel.tls-port"),
         (Has(RoleSet.Gateway) && Router.TlsPort != 0, "akkakv.router.tls-port"),
+        (Http.TlsPort != 0, "akkakv.http.tls-port"),
         (Cluster is { Enabled: true, Tls: true }, "akkakv.cluster.tls"));
 
     /// <summary>The path of a setting that turns on TLS for outgoing links; null: there is none.</summary>

@@ -43,6 +43,9 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
         private set => Volatile.Write(ref field, value);
     }
 
+    /// <summary>The node's certificates; null before the start.</summary>
+    public TlsContext? Tls { get; private set; }
+
     /// <summary>Reloads the certificates, once the actors have started.</summary>
     public CertificateReloader? Certificates { get; private set; }
 
@@ -80,7 +83,7 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
     /// <inheritdoc/>
     public void Start(Action listening, Action<Exception> failed)
     {
-        var tls = LoadTls();
+        var tls = Tls = LoadTls();
         _system = context.Systems.CreateLocal(_settings);
         _system.RunOn(context.Machine, context.Control);
         context.Status.Register(_system);

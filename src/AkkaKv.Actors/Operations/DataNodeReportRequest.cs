@@ -1,5 +1,7 @@
 using AkkaKv.Commands;
 using AkkaKv.DataNode;
+using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Statistics;
 using AkkaKv.Node.Operations;
 
 namespace AkkaKv.Actors.Operations;
@@ -16,7 +18,13 @@ internal sealed class DataNodeReportRequest : IKeyspaceWorkItem
     public void Execute(KeyspaceWorkContext turn)
     {
         var newest = turn.Engine.SlowLog.Entries.FirstOrDefault();
-        _report.TrySetResult(new DataNodeReport(
-            turn.Engine.Describe(turn.NowMs), turn.Engine.SlowLog.Count, newest?.Id ?? -1, newest?.Amount ?? 0));
+        var latencies = new long[LatencyHistogram.PowersMax];
+        foreach (var row in CommandTable.Default.RowsAndSubcommands)
+        {
+            turn.Engine.Statistics.HistogramOf(row)?.AddByPowerOfTwo(latencies);
+        }
+
+        var report = new DataNodeReport(turn.Engine.Describe(turn.NowMs), turn.Engine.SlowLog.Count, newest?.Id ?? -1, newest?.Amount ?? 0);
+        _report.TrySetResult(report with { Latencies = latencies });
     }
 }

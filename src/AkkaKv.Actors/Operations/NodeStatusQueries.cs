@@ -1,5 +1,6 @@
 using Akka.Actor;
 using AkkaKv.Actors.Composition;
+using AkkaKv.Network.Tls;
 using AkkaKv.Node.Health;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Node.Operations;
@@ -10,6 +11,9 @@ namespace AkkaKv.Actors.Operations;
 public sealed class NodeStatusQueries(RunningNode node)
 {
     private static readonly TimeSpan ViewTimeout = TimeSpan.FromSeconds(5);
+
+    /// <summary>The node's current certificates; null before its start.</summary>
+    public TlsContext? Tls => node.Actors.Tls;
 
     /// <summary>A report of the node's current state.</summary>
     public async Task<NodeReport> InspectAsync()

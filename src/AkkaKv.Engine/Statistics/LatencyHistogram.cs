@@ -9,9 +9,11 @@ namespace AkkaKv.Engine.Statistics;
 /// </summary>
 public sealed class LatencyHistogram
 {
+    /// <summary>Every recorded time is below 2^(PowersMax - 1) ns.</summary>
+    public const int PowersMax = 31;
+
     private const int ClassBits = 4;
     private const int Classes = 1 << ClassBits;
-    private const int PowersMax = 31;
     private const long LongestNanoseconds = 1_000_000_000;
 
     // Redis's first reported bucket is 1024 ns. Bucket bounds match its HDR histograms with two significant digits.
@@ -65,6 +67,18 @@ public sealed class LatencyHistogram
             {
                 told = seen;
                 yield return (((1L << power) + (1L << (power - RedisClassBits)) - 1) / 1000, seen);
+            }
+        }
+    }
+
+    /// <summary>Adds each count to the element of <paramref name="sums"/> whose index is the smallest power of two, in nanoseconds, above its times.</summary>
+    public void AddByPowerOfTwo(Span<long> sums)
+    {
+        for (int i = 0; i < _counts.Length; i++)
+        {
+            if (_counts[i] > 0)
+            {
+                sums[BitOperations.Log2((ulong)UpperBound(i)) + 1] += _counts[i];
             }
         }
     }

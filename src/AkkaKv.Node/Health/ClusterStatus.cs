@@ -62,6 +62,10 @@ public sealed record ClusterStatus(
     /// <summary>How many reachable data nodes lack that version.</summary>
     public int CatalogLaggingNodes { get; init; }
 
+    /// <summary>The latest slot moves that the running data nodes have completed. They are for the page's history, and not part of the document.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<CompletedMove> CompletedMoves { get; init; } = [];
+
     /// <summary>
     /// Returns a copy of the status for a client whose login cannot be checked: the health and its reasons, without addresses, names or figures.
     /// </summary>
@@ -110,6 +114,9 @@ public sealed record SentinelStatus(string Name, string Address, string Zone, Pr
 
 /// <summary>A running slot move between two shards.</summary>
 public sealed record MoveStatus(string From, string To, int[][] Slots);
+
+/// <summary>A slot move that has succeeded, with the time of its end by its source's clock, and the number of its slots.</summary>
+public sealed record CompletedMove(long TimeMs, string From, string To, int Slots);
 
 /// <summary>An entry in the cluster status for a failover. A shard's failed attempts share one entry, which shows the latest attempt and their count.</summary>
 public sealed record FailoverStatus(

@@ -38,6 +38,7 @@ internal static class ClusterStatusBuilder
             FeatureLevelObstacle = level?.FeatureLevelObstacle,
             CatalogVersion = cluster.Views.Where(view => view.CatalogVersion > 0).Max(view => (long?)view.CatalogVersion),
             CatalogLaggingNodes = cluster.CatalogLaggards.Count(),
+            CompletedMoves = [.. cluster.Shards.SelectMany(shard => shard.Nodes.SelectMany(node => node.CompletedMoves(shard.Name)))],
         };
     }
 

@@ -28,7 +28,7 @@ internal sealed class ObservedNode
         + "aof_last_bgrewrite_status instantaneous_ops_per_sec instantaneous_eventloop_duration_usec acl_access_denied_auth master_link_status "
         + "master_sync_in_progress master_repl_offset "
         + "min_slaves_good_slaves min_replicas_to_write masterauth_mismatch write_lease errorstat_MISCONF cluster_stray_keys certificate_expires_soon "
-        + "credential_reload_failed cross_shard_stuck_keys cross_shard_stuck_names").Split(' ').ToFrozenSet(StringComparer.Ordinal);
+        + "credential_reload_failed cross_shard_stuck_keys cluster_recent_moves").Split(' ').ToFrozenSet(StringComparer.Ordinal);
 
     private static readonly string[] FieldPrefixes = ["slave", "quorum_", "tls_", "db"];
 
@@ -85,6 +85,13 @@ internal sealed class ObservedNode
         : Outlook.State != "ok" || IsLoading || Quorum is { IsWhole: false } || Info["master_link_status"] == "down" || (!IsMaster && Info["role"] == "master")
             ? ProcessState.Syncing
         : ProcessState.Ok;
+
+    /// <summary>The latest slot moves that the node has completed as their source.</summary>
+    public IEnumerable<CompletedMove> CompletedMoves(string shard) =>
+        from move in Info["cluster_recent_moves"].Split(' ')
+        let parts = ParsedInfoReply.Parts(move)
+        where parts.ContainsKey("to")
+        select new CompletedMove(NumberIn(parts, "ended_ms"), shard, parts["to"], (int)NumberIn(parts, "slots"));
 
     /// <summary>Reduces an INFO reply to the lines that the cluster health checks use.</summary>
     public static string Excerpt(string info) => string.Join("\r\n", info.Split("\r\n").Where(line =>

@@ -37,7 +37,11 @@ public sealed record NodeReport
 /// <param name="SlowLogLength">The number of slow log entries.</param>
 /// <param name="LastSlowId">The id of the newest slow log entry; -1 if there is none.</param>
 /// <param name="LastSlowMicroseconds">How long the command of the newest slow log entry took, in microseconds.</param>
-public sealed record DataNodeReport(string Info, int SlowLogLength, long LastSlowId, long LastSlowMicroseconds);
+public sealed record DataNodeReport(string Info, int SlowLogLength, long LastSlowId, long LastSlowMicroseconds)
+{
+    /// <summary>The run times of all commands: element <c>i</c> counts those below 2^i ns that no earlier element counts.</summary>
+    public IReadOnlyList<long> Latencies { get; init; } = [];
+}
 
 /// <summary>The report of a sentinel.</summary>
 /// <param name="Info">The text of the sentinel's INFO.</param>

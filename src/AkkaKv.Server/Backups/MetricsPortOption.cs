@@ -42,8 +42,8 @@ internal sealed class MetricsPortOption
         var startedAtMs = run.Loop.Machine.Clock.UnixMs();
         try
         {
-            return new HttpPort(address.Host, address.Port,
-                path => run.Loop.RunAsync(() => Task.FromResult(path == "/metrics" ? Describe(run, startedAtMs) : HttpResponse.Text(404, "See /metrics"))));
+            return new HttpPort(address.Host, address.Port, call => run.Loop.RunAsync(() => Task.FromResult(
+                call.RefuseUnlessRead() ?? (call.Request.Path == "/metrics" ? Describe(run, startedAtMs) : HttpResponse.Text(404, "See /metrics")))));
         }
         catch (Exception e) when (e is SocketException or PortOpenFailedException or FormatException)
         {

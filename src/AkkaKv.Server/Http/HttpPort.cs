@@ -1,21 +1,23 @@
+using System.Net;
 using System.Net.Sockets;
 using AkkaKv.Network;
+using AkkaKv.Network.Tls;
 
 namespace AkkaKv.Server.Http;
 
 /// <summary>
-/// A minimal HTTP/1.1 server that answers GET and HEAD for operators and their tools. ASP.NET Core's server is not used because it would add 15 MB to every
-/// process.
+/// A minimal HTTP/1.1 server for operators and their tools. ASP.NET Core's server is not used because it would add 15 MB to every process.
 /// </summary>
 internal sealed class HttpPort : IDisposable
 {
     /// <summary>The maximum number of concurrent connections; operators and scrapers are few.</summary>
     private const int ConnectionsMax = 64;
 
-    /// <summary>How long a client may take to send a request and read the response.</summary>
+    /// <summary>How long a client may take to send a head or a body, or to read a response.</summary>
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
 
-    private readonly Func<string, Task<HttpResponse>> _answer;
+    private readonly Func<HttpCall, Task<HttpResponse>> _answer;
+    private readonly Func<TlsContext?>? _certificates;
     private readonly CancellationTokenSource _stop = new();
     private readonly IReadOnlyList<TcpAcceptor> _acceptors;
     private int _connections;
@@ -23,11 +25,13 @@ internal sealed class HttpPort : IDisposable
     /// <summary>Opens the HTTP port.</summary>
     /// <param name="host">The address to listen on, in the syntax of the configuration.</param>
     /// <param name="port">The TCP port to listen on.</param>
-    /// <param name="answer">Answers the request for a path.</param>
+    /// <param name="answer">Answers a request.</param>
+    /// <param name="certificates">Makes the port use HTTPS. While it returns null, connections are closed.</param>
     /// <exception cref="SocketException">The address is in use, or does not belong to this machine.</exception>
-    public HttpPort(string host, int port, Func<string, Task<HttpResponse>> answer)
+    public HttpPort(string host, int port, Func<HttpCall, Task<HttpResponse>> answer, Func<TlsContext?>? certificates = null)
     {
         _answer = answer;
+        _certificates = certificates;
         _acceptors = TcpAcceptors.Open(host, port, ConnectionsMax, socket => _ = ServeAsync(socket));
         foreach (TcpAcceptor acceptor in _acceptors)
         {
@@ -56,12 +60,12 @@ internal sealed class HttpPort : IDisposable
                 await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
                 if (Interlocked.Increment(ref _connections) <= ConnectionsMax)
                 {
-                    await ServeRequestsAsync(socket).ConfigureAwait(false);
+                    await ServeConnectionAsync(socket).ConfigureAwait(false);
                 }
             }
-            catch (Exception e) when (e is SocketException or OperationCanceledException)
+            catch (Exception e) when (TcpConnector.IsFailure(e))
             {
-                // Ignore the error: the HTTP client has disconnected or is too slow, or the node is shutting down.
+                // Ignore the error: the HTTP client has disconnected, is too slow or failed its handshake, or the node is shutting down.
             }
             finally
             {
@@ -70,44 +74,58 @@ internal sealed class HttpPort : IDisposable
         }
     }
 
-    private async Task ServeRequestsAsync(Socket socket)
+    private async Task ServeConnectionAsync(Socket socket)
     {
-        byte[] buffer = new byte[HttpRequest.LengthMax];
-        int filled = 0;
+        using var plain = new NetworkStream(socket);
+        var peer = ((IPEndPoint)socket.RemoteEndPoint!).Address;
+        if (_certificates is null)
+        {
+            await ServeRequestsAsync(plain, peer).ConfigureAwait(false);
+        }
+        else if (_certificates() is { } certificates)
+        {
+            using Stream encrypted = await TlsStreams.AcceptAsync(plain, certificates, _stop.Token).ConfigureAwait(false);
+            await ServeRequestsAsync(encrypted, peer).ConfigureAwait(false);
+        }
+    }
+
+    private async Task ServeRequestsAsync(Stream stream, IPAddress peer)
+    {
+        var reader = new HttpReader(stream);
         while (true)
         {
-            using var deadline = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
-            deadline.CancelAfter(RequestTimeout);
-            HttpReadStatus status;
-            HttpRequest request;
-            int length;
-            while ((status = HttpRequest.TryRead(buffer.AsSpan(0, filled), out request, out length)) == HttpReadStatus.Incomplete)
-            {
-                int received = await socket.ReceiveAsync(buffer.AsMemory(filled), deadline.Token).ConfigureAwait(false);
-                if (received == 0)
-                {
-                    return;
-                }
-
-                filled += received;
-            }
-            await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-            HttpResponse response = status == HttpReadStatus.Refused ? HttpResponse.Text(400, "not a valid HTTP request")
-                : request.Method is not ("GET" or "HEAD") ? HttpResponse.Text(405, "only GET and HEAD")
-                : await _answer(request.Path).ConfigureAwait(false);
-            ReadOnlyMemory<byte> bytes = response.ToBytes(withBody: request.Method != "HEAD", request.KeepsAlive);
-            while (bytes.Length > 0)
-            {
-                bytes = bytes[await socket.SendAsync(bytes, deadline.Token).ConfigureAwait(false)..];
-            }
-
-            if (!request.KeepsAlive)
+            using CancellationTokenSource receiving = StartDeadline();
+            (HttpReadStatus status, HttpRequest request) = await reader.ReadHeadAsync(receiving.Token).ConfigureAwait(false);
+            if (status == HttpReadStatus.Incomplete)
             {
                 return;
             }
 
-            buffer.AsSpan(length, filled - length).CopyTo(buffer);
-            filled -= length;
+            await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            var call = new HttpCall(request, peer, IsEncrypted: _certificates is not null, ReadBodyAsync);
+            HttpResponse response = status == HttpReadStatus.Refused ? HttpCall.Invalid : await _answer(call).ConfigureAwait(false);
+            bool keepsAlive = request.KeepsAlive && !reader.HasUnreadBody;
+            using CancellationTokenSource sending = StartDeadline();
+            await stream.WriteAsync(response.ToBytes(withBody: request.Method != "HEAD", keepsAlive), sending.Token).ConfigureAwait(false);
+            if (!keepsAlive)
+            {
+                // Closing with unread input would reset the connection, and the client might never see why it was refused.
+                await reader.SkipBodyAsync(sending.Token).ConfigureAwait(false);
+                return;
+            }
         }
+
+        async Task<byte[]> ReadBodyAsync()
+        {
+            using CancellationTokenSource deadline = StartDeadline();
+            return await reader.ReadBodyAsync(deadline.Token).ConfigureAwait(false);
+        }
+    }
+
+    private CancellationTokenSource StartDeadline()
+    {
+        var deadline = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
+        deadline.CancelAfter(RequestTimeout);
+        return deadline;
     }
 }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Globalization;
 using System.Text;
 
 namespace AkkaKv.Server.Http;
@@ -12,25 +13,37 @@ internal enum HttpReadStatus
     /// <summary>The request is not complete yet.</summary>
     Incomplete,
 
-    /// <summary>The request is malformed, or has a body, which is not supported.</summary>
+    /// <summary>The request is malformed, or has a body without a stated length.</summary>
     Refused,
 }
 
-/// <summary>The parts of an HTTP/1.x request that a read-only server needs.</summary>
+/// <summary>The parts of an HTTP/1.x request's head that the server needs.</summary>
 /// <param name="Method">The HTTP method, such as GET or HEAD.</param>
 /// <param name="Path">The path without its query.</param>
 /// <param name="KeepsAlive">The client may send another request on the same connection.</param>
 internal readonly record struct HttpRequest(string Method, string Path, bool KeepsAlive)
 {
-    /// <summary>The maximum length of an HTTP request, in bytes.</summary>
+    /// <summary>The maximum length of an HTTP request's head, in bytes.</summary>
     public const int LengthMax = 8 * 1024;
 
     private static readonly SearchValues<byte> TokenEnds = SearchValues.Create(" \t\r\n"u8);
 
-    /// <summary>Parses the request at the start of the received bytes.</summary>
+    /// <summary>The length of the body that follows the head, in bytes.</summary>
+    public long BodyLength { get; init; }
+
+    /// <summary>The <c>Host</c> header; null if there is none.</summary>
+    public string? Host { get; init; }
+
+    /// <summary>The <c>Origin</c> header; null if there is none.</summary>
+    public string? Origin { get; init; }
+
+    /// <summary>The <c>Authorization</c> header; null if there is none.</summary>
+    public string? Authorization { get; init; }
+
+    /// <summary>Parses the head of the request at the start of the received bytes.</summary>
     /// <param name="received">The received bytes.</param>
     /// <param name="request">The parsed HTTP request.</param>
-    /// <param name="length">The length of the parsed request in bytes.</param>
+    /// <param name="length">The length of the parsed head in bytes.</param>
     public static HttpReadStatus TryRead(ReadOnlySpan<byte> received, out HttpRequest request, out int length)
     {
         request = default;
@@ -55,6 +68,7 @@ internal readonly record struct HttpRequest(string Method, string Path, bool Kee
         }
 
         bool keepsAlive = isNewest;
+        string? host = null, origin = null, authorization = null, contentLength = null;
         for (head = head[(lineEnd + 2)..]; head.Length > 0; head = head[(lineEnd + 2)..])
         {
             lineEnd = head.IndexOf("\r\n"u8);
@@ -69,14 +83,33 @@ internal readonly record struct HttpRequest(string Method, string Path, bool Kee
             {
                 keepsAlive = isNewest ? !Ascii.EqualsIgnoreCase(value, "close"u8) : Ascii.EqualsIgnoreCase(value, "keep-alive"u8);
             }
-            else if (Ascii.EqualsIgnoreCase(head[..colon], "transfer-encoding"u8)
-                || (Ascii.EqualsIgnoreCase(head[..colon], "content-length"u8) && !value.SequenceEqual("0"u8)))
+            else if (Ascii.EqualsIgnoreCase(head[..colon], "transfer-encoding"u8))
             {
                 return HttpReadStatus.Refused;
             }
+
+            Collect(head[..colon], "host"u8, value, ref host);
+            Collect(head[..colon], "origin"u8, value, ref origin);
+            Collect(head[..colon], "authorization"u8, value, ref authorization);
+            Collect(head[..colon], "content-length"u8, value, ref contentLength);
         }
-        request = new HttpRequest(method, path, keepsAlive);
+
+        if (!long.TryParse(contentLength ?? "0", NumberStyles.None, CultureInfo.InvariantCulture, out long bodyLength))
+        {
+            return HttpReadStatus.Refused;
+        }
+
+        request = new HttpRequest(method, path, keepsAlive) { BodyLength = bodyLength, Host = host, Origin = origin, Authorization = authorization };
         return HttpReadStatus.Ok;
+    }
+
+    /// <summary>Joins the values of a repeated header with commas, as HTTP does. No check accepts such a list.</summary>
+    private static void Collect(ReadOnlySpan<byte> name, ReadOnlySpan<byte> wanted, ReadOnlySpan<byte> value, ref string? values)
+    {
+        if (Ascii.EqualsIgnoreCase(name, wanted))
+        {
+            values = (values is null ? "" : values + ", ") + Encoding.Latin1.GetString(value);
+        }
     }
 
     private static bool TryReadLine(ReadOnlySpan<byte> line, out string method, out string path, out bool isNewest)

@@ -14,6 +14,9 @@ internal sealed record HttpResponse(int Status, string ContentType, byte[] Body)
     /// <summary>Creates a plain-text response of one line.</summary>
     public static HttpResponse Text(int status, string text) => new(status, PlainText, Encoding.UTF8.GetBytes(text + "\n"));
 
+    /// <summary>Creates a successful response with a JSON document.</summary>
+    public static HttpResponse Json(byte[] document) => new(200, "application/json", document);
+
     /// <summary>Encodes the response. Its headers forbid caching, loading from other origins, and framing.</summary>
     /// <param name="withBody">Whether the body is sent after the headers. It is left out for a HEAD request.</param>
     /// <param name="keepsAlive">Whether the connection stays open.</param>
@@ -44,8 +47,13 @@ internal sealed record HttpResponse(int Status, string ContentType, byte[] Body)
     {
         200 => "OK",
         400 => "Bad Request",
+        401 => "Unauthorized",
+        403 => "Forbidden",
         404 => "Not Found",
         405 => "Method Not Allowed",
+        410 => "Gone",
+        413 => "Content Too Large",
+        502 => "Bad Gateway",
         503 => "Service Unavailable",
         _ => "Internal Server Error",
     };

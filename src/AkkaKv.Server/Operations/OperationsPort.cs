@@ -1,7 +1,9 @@
 using System.Net.Sockets;
 using System.Text;
+using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Operations;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Network.Tls;
 using AkkaKv.Node.Health;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Node.Operations;
@@ -13,27 +15,56 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Server.Operations;
 
-/// <summary>A node's HTTP port for operators: health checks, metrics, and the status page with its data.</summary>
-internal static class OperationsPort
+/// <summary>A node's HTTP and HTTPS ports for operators: health checks, metrics, and the page with its data.</summary>
+internal sealed class OperationsPort : IDisposable
 {
-    /// <summary>Opens a node's HTTP port, possibly before the node has started. Returns null if no HTTP port is configured.</summary>
-    /// <exception cref="NodeStartException">The HTTP port cannot be opened.</exception>
-    public static HttpPort? Open(NodeSettings settings, NodeStatusQueries node)
+    private readonly List<HttpPort> _ports = [];
+    private readonly PageRoutes _page;
+
+    private OperationsPort(PageRoutes page) => _page = page;
+
+    /// <summary>Opens a node's HTTP ports, possibly before the node has started. Returns null if none is configured.</summary>
+    /// <exception cref="NodeStartException">A port cannot be opened.</exception>
+    public static OperationsPort? Open(NodeSettings settings, RunningNode node)
     {
         HttpSettings http = settings.Http;
-        if (http.Port == 0)
+        if (http is { Port: 0, TlsPort: 0 })
         {
             return null;
         }
 
-        try
+        var queries = new NodeStatusQueries(node);
+        var opened = new OperationsPort(new PageRoutes(settings, queries, () => ClientPort.Of(settings, node.EndPoint)));
+        Listen("port", http.Port, null);
+        Listen("tls-port", http.TlsPort, () => queries.Tls);
+        return opened;
+
+        void Listen(string setting, int port, Func<TlsContext?>? certificates)
         {
-            return new HttpPort(http.Host, http.Port, path => AnswerAsync(path, settings, node));
+            try
+            {
+                if (port != 0)
+                {
+                    opened._ports.Add(new HttpPort(http.Host, port, Answer, certificates));
+                }
+            }
+            catch (SocketException e)
+            {
+                opened.Dispose();
+                throw new NodeStartException($"akkakv.http.{setting}: cannot listen on {new HostPort(http.Host, port)}: {e.Message}", e);
+            }
         }
-        catch (SocketException e)
-        {
-            throw new NodeStartException($"akkakv.http.port: cannot listen on {new HostPort(http.Host, http.Port)}: {e.Message}", e);
-        }
+
+        Task<HttpResponse> Answer(HttpCall call) => PageRoutes.Has(call.Request.Path) ? opened._page.AnswerAsync(call)
+            : call.RefuseUnlessRead() is { } refusal ? Task.FromResult(refusal)
+            : AnswerAsync(call.Request.Path, settings, queries);
+    }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        _ports.ForEach(port => port.Dispose());
+        _page.Dispose();
     }
 
     private static async Task<HttpResponse> AnswerAsync(string path, NodeSettings settings, NodeStatusQueries node)
@@ -41,11 +72,10 @@ internal static class OperationsPort
         switch (path)
         {
             case "/status":
-                return new HttpResponse(200, "application/json", Encoding.UTF8.GetBytes(StatusJson.Write(await node.DiagnoseAsync().ConfigureAwait(false))));
+                return HttpResponse.Json(Encoding.UTF8.GetBytes(StatusJson.Write(await node.DiagnoseAsync().ConfigureAwait(false))));
             case "/topology":
                 Task<IReadOnlyList<string>> sentinels = node.AskSentinelsAsync();
-                return new HttpResponse(
-                    200, "application/json",
+                return HttpResponse.Json(
                     TopologyDocument.Write(settings, await node.InspectAsync().ConfigureAwait(false), await sentinels.ConfigureAwait(false)));
             case "/metrics":
                 NodeReport report = await node.InspectAsync().ConfigureAwait(false);

@@ -3,11 +3,12 @@
 const svgTags = new Set(['svg', 'path']);
 const isPresent = value => value !== null && value !== undefined && value !== false;
 
-/** An element. Attributes and children that are null, undefined or false are left out. */
+/** An element. Attributes and children that are null, undefined or false are left out. A function is an event listener, which `patch` does not update. */
 export function make(tag, attributes, ...children) {
   const element = svgTags.has(tag) ? document.createElementNS('http://www.w3.org/2000/svg', tag) : document.createElement(tag);
   for (const [name, value] of Object.entries(attributes)) {
-    if (isPresent(value)) setAttribute(element, name, value);
+    if (typeof value === 'function') element.addEventListener(name.slice('on'.length), value);
+    else if (isPresent(value)) setAttribute(element, name, value);
   }
   element.append(...children.flat(Infinity).filter(isPresent));
   return element;
@@ -29,7 +30,7 @@ export function patch(shown, wanted) {
     if (shown.getAttribute(name) !== value) setAttribute(shown, name, value);
   }
   // After a click, an input no longer follows its attribute.
-  if (shown instanceof HTMLInputElement) shown.checked = wanted.checked;
+  if (shown instanceof HTMLInputElement) Object.assign(shown, { checked: wanted.checked, value: wanted.value });
   patchChildren(shown, childrenByKey(shown), childrenByKey(wanted));
 }
 

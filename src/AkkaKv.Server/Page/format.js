@@ -25,5 +25,8 @@ export const duration = orDash(seconds => {
   return seconds < 172_800 ? `${Math.round(seconds / 3600)} h` : `${Math.round(seconds / 86_400)} days`;
 });
 
+/** A reply of PTTL. */
+export const timeToLive = ms => (ms === -1 ? 'none' : duration(ms >= 0 ? (ms ?? NaN) / 1000 : NaN));
+
 /** The first few items, and how many more there are. */
 export const some = (items, limit) => items.slice(0, limit).join(', ') + (items.length > limit ? ` and ${items.length - limit} more` : '');

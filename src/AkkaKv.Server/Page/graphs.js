@@ -1,4 +1,4 @@
-// Small graphs of the cluster's totals. The server keeps no history, so they begin when the page is opened.
+// Small graphs of the cluster's totals. They have a sample for each second since the page was opened.
 import { make } from './dom.js';
 import { duration } from './format.js';
 import { measures, memory, quiet } from './widgets.js';

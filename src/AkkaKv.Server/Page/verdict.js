@@ -11,8 +11,14 @@ export const isVerdict = health => health in titles;
 const featureLevel = ({ feature_level: level, feature_level_obstacle: obstacle }) =>
   level ? `, feature level ${level}${obstacle ? ` (${obstacle})` : ''}` : '';
 
-export const masthead = status => make('header', { id: 'masthead' },
-  make('b', {}, 'AkkaKv'), quiet(status?.version),
+function clientAddress({ scheme, host, port }, view) {
+  const url = `${scheme}://${host.includes(':') ? `[${host}]` : host || location.hostname}:${port}`;
+  return make('span', { id: 'clients-address' }, quiet('Clients connect to'), make('code', {}, url),
+    make('button', { 'data-copy': url, 'aria-live': 'polite' }, view.copied === url ? 'Copied' : 'Copy'));
+}
+
+export const masthead = (status, view) => make('header', { id: 'masthead' },
+  make('b', {}, 'AkkaKv'), quiet(status?.version), view.facts?.clients && clientAddress(view.facts.clients, view),
   make('p', { class: 'quiet' }, status && `Seen by ${status.node}${featureLevel(status)}`),
   make('nav', {}, make('a', { href: 'status' }, 'JSON'), make('a', { href: 'metrics' }, 'Metrics')));
 

@@ -107,7 +107,7 @@ test('a command is copied, also where the browser offers no clipboard', async ()
   for (const command of ['akkakv status "a  b"', 'akkakv status c\nakkakv status d']) {
     status.problems[0].command = command;
     await show(status);
-    await page.getByRole('button', { name: 'Copy' }).press('Enter');
+    await page.locator('main').getByRole('button', { name: 'Copy' }).press('Enter');
     await page.getByText('Copied').waitFor();
     assert.equal(await clipboard.evaluate(board => board.readText()), command);
     await page.evaluate(() => Object.defineProperty(navigator, 'clipboard', { value: undefined }));
@@ -147,6 +147,37 @@ test('nothing is green when a paused tab comes back, and the graphs have a gap',
   assert.ok(!await hasGreen());
   await show(healthy(1));
   assert.equal((await page.locator('.line').first().getAttribute('d')).match(/M/g).length, 2);
+});
+
+test('without the setting, the tabs for data say how to turn them on', async () => {
+  await open(healthy(1));
+  await page.getByRole('link', { name: 'Keys', exact: true }).click();
+  await page.getByText('akkakv.http.data = on').waitFor();
+  assert.equal(await count('[type=password]'), 0);
+  await page.getByRole('link', { name: 'Overview' }).click();
+});
+
+test('the hour has gaps where samples are missing, and marks at the times of failovers and moves', async () => {
+  const status = down();
+  const failover = status.failovers.find(one => one.outcome === 'switched');
+  const samples = Array.from({ length: 360 }, (_, index) => {
+    const load = 2 + Math.sin(index / 40) + Math.sin(index) / 9;
+    const latencies = { p50_us: 90 * load, p99_us: index === 270 ? 3e5 : 400 * load, p999_us: index === 270 ? 6e5 : 2000 * load };
+    return { time_ms: status.time_ms - 10_000 * (359 - index), requests_per_second: 2e4 * load, memory_bytes: 1e9 + 4e6 * index, ...latencies };
+  }).filter((_, index) => index < 100 || index > 110);
+  const moves = [{ time_ms: status.time_ms - 1_800_000, from: 'shard1', to: 'shard3', slots: 34 }];
+  const facts = { clients: { scheme: 'redis', host: '', port: 6379 }, data_obstacle: null, has_history: true };
+  await page.route('**/about', route => route.fulfill({ json: facts }));
+  await page.route('**/history', route => route.fulfill({ json: { interval_ms: 10_000, is_router_latency: true, samples, moves } }));
+  await open({ ...status, failovers: [{ ...failover, ago_ms: 900_000 }] }, `${pageUrl}?hour`);
+  await page.getByRole('heading', { name: 'Last hour' }).waitFor();
+  assert.equal(await text('#clients-address code'), 'redis://127.0.0.1:6379');
+  assert.equal(await page.locator('.plot .failover').first().evaluate(mark => mark.style.left), '75%');
+  assert.equal(await page.locator('.plot .move').first().evaluate(mark => mark.style.left), '50%');
+  assert.equal((await page.locator('.series').first().getAttribute('d')).match(/M/g).length, 2);
+  await screenshot(page, 'hour');
+  await page.getByRole('slider').press('Home');
+  assert.match(await page.getByRole('group', { name: 'Memory' }).innerText(), /954 MB/);
 });
 
 test('the page works below the path of a proxy, and before there is a shard', async () => {

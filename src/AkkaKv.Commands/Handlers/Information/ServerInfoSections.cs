@@ -17,6 +17,8 @@ internal sealed class ServerInfoSections(
     IServerControl server, SessionRegistry sessions, ForeignSlotKeys foreignKeys, TrackingTable trackingTable, BlockedSessions blockedSessions,
     WatchedKeys watchedKeys, CommandPauseState pause, Func<IClusterStatusSource?> getStatus, NonResettableCounterReader counterReader)
 {
+    private const int RecentMovesMax = 8;
+
     public void WriteServer(CommandContext context, InfoText text)
     {
         ServerProcessInfo facts = server.Facts;
@@ -198,6 +200,13 @@ internal sealed class ServerInfoSections(
         {
             text.Field("cluster_foreign_keys", foreignKeys.CountAll());
             text.Field("cluster_stray_keys", foreignKeys.CountStray());
+            string moves = string.Join(' ', server.GetSlotMoves().Where(report => report.State == "success").Take(RecentMovesMax).Select(report =>
+                string.Create(
+                    CultureInfo.InvariantCulture, $"ended_ms={report.ChangedAtMs},to={report.Move.To},slots={report.Move.Slots.Sum(range => range.Count)}")));
+            if (moves.Length > 0)
+            {
+                text.Field("cluster_recent_moves", moves);
+            }
         }
     }
 

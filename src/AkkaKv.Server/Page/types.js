@@ -1,0 +1,143 @@
+// What the key browser knows about each type of value: one entry for each name that TYPE returns.
+//   length      the command that counts a value's entries, and their noun
+//   columns     the cells of a row; its first one identifies it
+//   read        one step of a Scan, given the text of the `filter` field and the number of rows that the user has changed since the last step
+//   add         the fields for a new entry, and its command. It also creates a key
+//   edit        changes a row's second cell, and returns it if the server spells it differently
+//   remove      deletes a row
+import { pairs } from './resp.js';
+
+const changedMeanwhile = 'It has changed since it was read, so nothing was written. Reload it.';
+const value = { name: 'Value', hasLines: true };
+
+export function check(isTrue, message = changedMeanwhile) {
+  if (!isTrue) throw new Error(message);
+}
+
+const scanWith = (command, toRows) => async (database, key, pattern, cursor, count) => {
+  const [next, found] = await database.call(command, key, cursor, 'COUNT', count, ...pattern ? ['MATCH', pattern] : []);
+  return [next, toRows(found)];
+};
+
+const scanSortedSet = scanWith('ZSCAN', pairs);
+
+/** A type whose entries are read by position. */
+const readByIndex = range => async (database, key, first, cursor, count) => {
+  check(/^\d*$/.test(first), 'Expected the index to start at, such as 500000.');
+  const start = Number(cursor) || Number(first);
+  const rows = await range(database, key, start, start + count - 1);
+  return [rows.length < count ? '0' : `${start + count}`, rows];
+};
+
+const readRanks = readByIndex(async (database, key, start, end) => pairs(await database.call('ZRANGE', key, start, end, 'WITHSCORES')));
+
+/** A type that only describes itself. */
+const summary = (name, command) => ({
+  name,
+  columns: ['Property', 'Value'],
+  noun: 'figure',
+  read: async (database, key) => ['0', pairs(await database.call(command, key)).map(pair => pair.map(String))],
+});
+
+export const types = {
+  string: { name: 'string', length: ['STRLEN', 'byte'], add: { fields: [value], command: (key, text) => ['SET', key, text, 'NX'] } },
+  'ReJSON-RL': { name: 'JSON', add: { fields: [{ ...value, name: 'Document' }], command: (key, text) => ['JSON.SET', key, '$', text, 'NX'] } },
+  hash: {
+    name: 'hash',
+    length: ['HLEN', 'field'],
+    columns: ['Field', 'Value'],
+    filter: 'Pattern of fields',
+    read: scanWith('HSCAN', pairs),
+    add: { fields: [{ name: 'Field' }, value], command: (key, name, text) => ['HSETNX', key, name, text] },
+    async edit(database, key, [name, old], text) {
+      check(await database.call('HGET', key, name) === old);
+      check(await database.call('HSETEX', key, 'FXX', 'KEEPTTL', 'FIELDS', 1, name, text) === 1);
+    },
+    remove: (database, key, [name]) => database.call('HDEL', key, name),
+  },
+  list: {
+    name: 'list',
+    length: ['LLEN', 'item'],
+    columns: ['Index', 'Value'],
+    filter: 'Start at index',
+    read: readByIndex(async (database, key, start, end) => (await database.call('LRANGE', key, start, end)).map((item, at) => [`${start + at}`, item])),
+    add: { fields: [value], command: (key, text) => ['RPUSH', key, text] },
+    // Other clients shift a list's indexes, so these need a transaction.
+    edit: async (database, key, [index, old], text) => check(await database.writeIf(key, ['LINDEX', key, index], old, [['LSET', key, index, text]])),
+    async remove(database, key, [index, old]) {
+      const marker = `deleted ${crypto.getRandomValues(new Uint32Array(4))}`;
+      // A transaction does not roll back, but one that has a command that the user may not run is discarded whole.
+      check(await database.writeIf(key, ['LINDEX', key, index], old, [['LSET', key, index, marker], ['LREM', key, 1, marker]]));
+    },
+    shiftsOnRemove: true,
+  },
+  set: {
+    name: 'set',
+    length: ['SCARD', 'member'],
+    columns: ['Member'],
+    filter: 'Pattern of members',
+    read: scanWith('SSCAN', members => members.map(member => [member])),
+    add: { fields: [{ name: 'Member' }], command: (key, member) => ['SADD', key, member] },
+    remove: (database, key, [member]) => database.call('SREM', key, member),
+  },
+  zset: {
+    name: 'sorted set',
+    length: ['ZCARD', 'member'],
+    columns: ['Member', 'Score>'],
+    filter: 'Pattern of members',
+    // Each change of the user may have lowered the later ranks by one. Members that are read twice are shown once.
+    read: (database, key, pattern, cursor, count, changes) => (pattern
+      ? scanSortedSet(database, key, pattern, cursor, count)
+      : readRanks(database, key, '', Math.max(0, cursor - changes), count)),
+    add: { fields: [{ name: 'Member' }, { name: 'Score', value: '0' }], command: (key, member, score) => ['ZADD', key, 'NX', score, member] },
+    async edit(database, key, [member, old], score) {
+      check(await database.call('ZSCORE', key, member) === old);
+      await database.call('ZADD', key, 'XX', score, member);
+      return database.call('ZSCORE', key, member);
+    },
+    remove: (database, key, [member]) => database.call('ZREM', key, member),
+  },
+  stream: {
+    name: 'stream',
+    length: ['XLEN', 'item'],
+    columns: ['ID', 'Fields'],
+    filter: 'Start at ID',
+    async read(database, key, first, cursor, count) {
+      const entries = await database.call('XRANGE', key, cursor === '0' ? first || '-' : cursor, '+', 'COUNT', count);
+      return [entries.length < count ? '0' : `(${entries.at(-1)[0]}`, entries];
+    },
+    add: { fields: [{ name: 'Field' }, value], command: (key, name, text) => ['XADD', key, '*', name, text] },
+    remove: (database, key, [id]) => database.call('XDEL', key, id),
+  },
+  vectorset: {
+    name: 'vector set',
+    length: ['VCARD', 'element'],
+    columns: ['Element', 'Attributes'],
+    filter: 'Start at element',
+    async read(database, key, first, cursor, count) {
+      const names = await database.call('VRANGE', key, cursor === '0' ? `[${first}`.replace(/^\[$/, '-') : cursor, '+', count);
+      const attributes = await database.pipeline(names.map(name => ['VGETATTR', key, name]));
+      const rows = names.map((name, index) => [name, typeof attributes[index] === 'string' ? attributes[index] : '']);
+      return [names.length < count ? '0' : `(${names.at(-1)}`, rows];
+    },
+    edit: async (database, key, [name], text) => check(await database.call('VSETATTR', key, name, text) === 1),
+    remove: (database, key, [name]) => database.call('VREM', key, name),
+  },
+  'MBbloom--': summary('Bloom filter', 'BF.INFO'),
+  MBbloomCF: summary('cuckoo filter', 'CF.INFO'),
+  'CMSk-TYPE': summary('count-min sketch', 'CMS.INFO'),
+  'TopK-TYPE': summary('top-k', 'TOPK.INFO'),
+  'TDIS-TYPE': summary('t-digest', 'TDIGEST.INFO'),
+};
+
+export const typeName = type => types[type]?.name ?? type;
+
+/** The type, TTL and size of each key. What the user may not read is null. */
+export async function describeKeys(database, keys) {
+  const replies = await database.pipeline(keys.flatMap(key => [['TYPE', key], ['PTTL', key], ['MEMORY', 'USAGE', key]]));
+  return keys.map((key, index) => {
+    const own = replies.slice(3 * index, 3 * index + 3);
+    const [type, ttlMs, size] = own.map(reply => (reply instanceof Error ? null : reply));
+    return { key, type, ttlMs, size, refusal: type === null ? own[0] : null };
+  });
+}
