@@ -41,7 +41,7 @@ internal sealed record ReportSection(string Name, string Mode, string Full, stri
         new("router", "router --akkakv PATH", "--rounds 3 --seconds 1"),
         new("slots", "slots --akkakv PATH --rounds 1", "--keys 100000", "--keys 5000"),
         new("shards", "shards --akkakv PATH --rounds 1", "--keys 300000", "--keys 20000"),
-        new("transactions", "transactions --akkakv PATH", "--seconds 5", "--shards 2 --quick --seconds 1", MinutesMax: 8),
+        new("transactions", "transactions --akkakv PATH", "--seconds 15", "--shards 2 --quick --seconds 1", MinutesMax: 16),
         new("cache", "cache --akkakv PATH --policies allkeys-lru", "--seconds 12 --megabytes 20", "--seconds 2 --megabytes 20 --rate 1000"),
     ];
 

@@ -16,6 +16,7 @@ internal sealed class CrossShardCostBenchmark(ShardingBenchmarkOptions options)
     private const string Transaction = "MULTI;INCR {b}n#;INCR {a}n#;EXEC", LocalTransaction = "MULTI;INCR {b}n#;INCR {f}n#;EXEC";
     private const string Write = "MSET {b}# xxx {a}# xxx", LocalWrite = "MSET {b}# xxx {f}# xxx";
     private const string Read = "MGET {b}# {a}#";
+    private const string SingleKeys = "SET key:# xxx;GET key:#";
 
     /// <summary>The warm-up of a load, which the runtime needs to compile its code, is as long as all its turns.</summary>
     private TimeSpan Turn => options.RoundTime / options.Rounds;
@@ -39,6 +40,13 @@ internal sealed class CrossShardCostBenchmark(ShardingBenchmarkOptions options)
             Compare("`MSET` of two keys", "split", new(atomic, Write), new(split, Write));
             Compare("`MGET` of two keys", "split", new(atomic, Read), new(split, Read));
             Compare("the same, -P 16", "split", new(atomic, Read, Pipeline: 16), new(split, Read, Pipeline: 16));
+        }
+
+        if (options.Before.Length > 0)
+        {
+            using var before = new LocalClusterProcesses(options.Before, otherPort, "--shards", $"{options.Shards}");
+            Polling.UntilAccepted(before.RouterPort, "MSET {b}ready 1 {a}ready 1");
+            Compare("`SET` and `GET`, -P 8", "an earlier build", new(atomic, SingleKeys, Pipeline: 8), new(before, SingleKeys, Pipeline: 8));
         }
 
         var manyShards = ManyShardsFactor * options.Shards;

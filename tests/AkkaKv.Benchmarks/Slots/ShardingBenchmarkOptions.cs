@@ -7,7 +7,8 @@ internal sealed record ShardingBenchmarkOptions(string AkkaKvProgram, int Shards
 {
     public const string Usage =
         """
-        shards, fleet, transactions [--akkakv PATH] [--shards N] [--nodes N] [--rounds N] [--seconds N] [--keys N] [--base-port PORT] [--quick]
+        shards, fleet, transactions [--akkakv PATH] [--shards N] [--nodes N] [--rounds N] [--seconds N] [--keys N] [--base-port PORT] [--before PATH]
+          [--quick]
           --akkakv PATH      the akkakv program; by default the one that src/AkkaKv.Server was built to
           --shards N         shards (3)
           --nodes N          data nodes of each (1); with more than one, fleet kills masters
@@ -15,8 +16,12 @@ internal sealed record ShardingBenchmarkOptions(string AkkaKvProgram, int Shards
           --seconds N        fleet: how long a round lasts; transactions: all rounds of a load (10)
           --keys N           shards: keys of each shard; requests scale with it, and with fewer only the router is measured (1000000)
           --base-port PORT   first port of the topologies (7400)
+          --before PATH      transactions: also compares requests with one key with this earlier program
           --quick            one round
         """;
+
+    /// <summary>An earlier build; empty if there is none.</summary>
+    public string Before { get; init; } = "";
 
     /// <exception cref="FormatException">An argument is unknown or lacks its value; the message says which.</exception>
     public static ShardingBenchmarkOptions Parse(ReadOnlySpan<string> given)
@@ -27,7 +32,10 @@ internal sealed record ShardingBenchmarkOptions(string AkkaKvProgram, int Shards
             arguments.Number("--nodes", 1, max: 10),
             arguments.Number("--rounds", arguments.Flag("--quick") ? 1 : 7, max: 100), arguments.Number("--base-port", 7400, max: 50_000),
             TimeSpan.FromSeconds(arguments.Number("--seconds", 10, max: 600)),
-            arguments.Number("--keys", ShardingOverheadBenchmark.KeysPerShard, max: 10_000_000));
+            arguments.Number("--keys", ShardingOverheadBenchmark.KeysPerShard, max: 10_000_000))
+        {
+            Before = arguments.Text("--before", ""),
+        };
         arguments.End();
         return options.Shards > 1 ? options : throw arguments.Wrong("--shards must be 2 at least.");
     }
