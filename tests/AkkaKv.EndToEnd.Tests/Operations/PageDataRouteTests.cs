@@ -35,7 +35,8 @@ public sealed class PageDataRouteTests : IDisposable
     [Fact]
     public async Task Commands_need_a_session_from_the_pages_own_site_and_run_once()
     {
-        using DataNode node = await DataNode.StartAsync($"akkakv.http.port={_port}", DataOn, WithPassword, "akkakv.http.names=[kv.example]");
+        using DataNode node = await DataNode.StartAsync($"akkakv.http.port={_port}", DataOn, "akkakv.http.names=[kv.example]");
+        Assert.Equal("OK", (await node.CallAsync("CONFIG", "SET", "requirepass", "secret")).Text);
         Assert.Equal(HttpStatusCode.Unauthorized, (await PostAsync("connect")).Status);
         Assert.Equal(HttpStatusCode.Unauthorized, (await PostAsync("login", "default\nwrong")).Status);
         Assert.Equal(HttpStatusCode.BadRequest, (await PostAsync("login", "default")).Status);
