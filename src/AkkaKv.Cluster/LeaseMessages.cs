@@ -79,4 +79,7 @@ public sealed record LeaseGrant(string MasterName, string RunId, int Term, long 
     /// version it may have lost slots, and must not serve.
     /// </summary>
     public long SlotMap { get; init; }
+
+    /// <summary>The generation of the voters to which the sentinel belongs; 0 without a roster. Only grants of one generation make a majority.</summary>
+    public long Generation { get; init; }
 }

@@ -5,6 +5,7 @@ using Akka.Configuration;
 using AkkaKv.Configuration.State;
 using AkkaKv.Hocon;
 using AkkaKv.Platform;
+using AkkaKv.Sentinel.Machines;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Configuration;
@@ -193,7 +194,7 @@ internal static partial class ConfigurationLoader
                     + $"akkakv.shards = [\"*\"] is for new nodes. Start it without that and copy its keys, or move the files away");
             }
 
-            return settings.WithShard(assigned);
+            return (settings.Cluster.HasRoster ? MachineDirectory.Complete(disk, settings) : settings).WithShard(assigned);
         }
         catch (Exception e) when (e is FormatException or IOException or UnauthorizedAccessException)
         {

@@ -27,6 +27,9 @@ public static class FeatureLevels
     /// <summary>Masters coordinate routers' requests whose keys are on several shards.</summary>
     public const int CrossShardTransactions = 2;
 
+    /// <summary>The machines of <c>akkakv start</c> exchange the messages of <c>roster.proto</c>.</summary>
+    public const int Roster = 2;
+
     /// <summary>The highest level that this program supports.</summary>
     public const int Supported = ServingWithoutLease;
 }

@@ -48,6 +48,15 @@ public sealed record ClusterSettings
     /// </summary>
     public required string ConfigFile { get; init; }
 
+    /// <summary>Whether the machines and voters are listed in an agreed roster instead of the configuration, as with <c>akkakv start</c>.</summary>
+    public bool HasRoster { get; init; }
+
+    /// <summary>With a roster: whether this machine has founded the cluster, and no other has been admitted yet.</summary>
+    public bool IsFounder { get; init; }
+
+    /// <summary>With a roster: how many voters would begin a membership before this one does, if none answers at a start.</summary>
+    public int SeedRank { get; init; }
+
     /// <summary>How often a data node checks whether it must notify the sentinels that it is too busy for PING.</summary>
     public required TimeSpan PulseInterval { get; init; }
 
@@ -68,6 +77,7 @@ public sealed record ClusterSettings
             Secret = reader.Secrets.Read($"{At}.secret", reader.Text($"{At}.previous-secret"), SecretLengthMin),
             Tls = reader.Switch($"{At}.tls"),
             ConfigFile = reader.Text($"{At}.config-file"),
+            HasRoster = reader.Switch($"{At}.roster"),
             PulseInterval = reader.Duration($"{At}.pulse-interval", TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(10)),
         };
         // The cluster's name is part of every actor address, where Akka allows only letters, digits and dashes.

@@ -310,7 +310,7 @@ public sealed record NodeSettings
                     $"expected at most {Math.Max(1, voters.Count)}, the number of akkakv.sentinel.voters, found {master.Quorum}");
             }
         }
-        if (settings.Has(RoleSet.Gateway) && settings.Router.Sentinels.Count == 0)
+        if (settings.Has(RoleSet.Gateway) && settings.Router.Sentinels.Count == 0 && !settings.Cluster.HasRoster)
         {
             reader.Report("akkakv.router.sentinels", "expected at least one host:port, because this process has the role router");
         }
@@ -320,10 +320,26 @@ public sealed record NodeSettings
             reader.Report("akkakv.gateway.port", "expected a port, because akkakv.cluster.port is set: the other nodes cannot connect to a Unix socket");
         }
 
+        CheckRoster(settings, reader);
         settings.Replication.Quorum.Check(settings, reader);
         CheckPorts(settings, reader);
         TlsSettingsReader.Check(reader, settings.Tls, settings.TlsPort, settings.TlsLink);
         CheckAnnouncedAddresses(settings, reader);
+    }
+
+    private static void CheckRoster(NodeSettings settings, SettingsReader reader)
+    {
+        var fits = settings is
+        {
+            Roles: RoleSet.Data | RoleSet.Sentinel | RoleSet.Gateway, AutoShards: not null, Sentinel: { Voters: [], Masters: [] },
+            Replication.Quorum: { IsWholeShard: true, NodesMin: 1 },
+        };
+        if (settings.Cluster.HasRoster && (!fits || settings.Gateway.ReachableHost != settings.Cluster.ReachableHost))
+        {
+            reader.Report(
+                "akkakv.cluster.roster",
+                "needs all three roles at one address, shards = [\"*\"], a quorum of [\"*\"] with min-nodes = 1, and no sentinel.voters or masters");
+        }
     }
 
     /// <summary>Other nodes cannot connect to a wildcard address, so a cluster member that listens on one must announce a specific address.</summary>

@@ -95,7 +95,7 @@ public sealed class ShardAssignmentFile(IDisk disk, string directory)
         // the cluster id, that file stays.
         List<string> names = [persistence.Get(Setting.DbFileName), persistence.Get(Setting.AppendDirName), persistence.Get(Setting.AppendFileName),
             "quorum.json", "catalog"];
-        if (!disk.FileExists(Path.Combine(directory, "sentinel.json")))
+        if (!disk.FileExists(Path.Combine(directory, "sentinel.json")) && !disk.FileExists(Path.Combine(directory, "roster")))
         {
             names.Add("cluster.json");
         }

@@ -55,6 +55,11 @@ internal static class ActorSystemConfiguration
         {
             text.AppendLine("akka.cluster.seed-node-timeout = 500ms");
         }
+        else if (cluster.SeedRank > 0)
+        {
+            // Every voter of a roster is its own first seed. They take turns, so that a start of all machines makes one membership.
+            text.AppendLine(CultureInfo.InvariantCulture, $"akka.cluster.seed-node-timeout = {2 + (3 * cluster.SeedRank)}s");
+        }
 
         // Nodes that are not sentinels gossip more slowly, because a sharded cluster may have hundreds. Akka.Cluster gossips faster by itself while a change
         // spreads.
@@ -94,7 +99,8 @@ internal static class ActorSystemConfiguration
             LogThreshold.Nothing => "OFF",
             var other => other.ToString().ToUpperInvariant(),
         };
-        return ConfigurationFactory.ParseString($"akka.loglevel = {level}").WithFallback(Defaults);
+        var sharesThreads = settings.Cluster.HasRoster ? "on" : "off";
+        return ConfigurationFactory.ParseString($"akka.loglevel = {level}\n{KeyspaceDispatcher}.spares-sender = {sharesThreads}").WithFallback(Defaults);
     }
 
     private static string Quote(string text) => $"\"{text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";

@@ -156,7 +156,10 @@ internal sealed class ClusterActors : IClusterActorSystem
             return;
         }
 
-        _sentinel = system.ActorOf(SentinelActor.Props(_context.Machine, Settings, _tls, new TrafficCounters(), _context.Control.Stop), "sentinel");
+        var props = Settings.Cluster.HasRoster
+            ? MachineActor.Props(_context.Machine, Settings, _tls, _context.Control)
+            : SentinelActor.Props(_context.Machine, Settings, _tls, new TrafficCounters(), _context.Control.Stop);
+        _sentinel = system.ActorOf(props, "sentinel");
         Requests.OpenPort(_sentinel, "akkakv.sentinel", Finish, failed);
 
         void Finish(IPEndPoint? sentinelEndPoint)

@@ -28,11 +28,15 @@ public sealed class InlineDispatcher : MessageDispatcher
     /// </summary>
     private readonly bool _neverWaits;
 
+    /// <summary>Whether no other thread is lent to these actors, because it also serves a router and a sentinel that a slow command must not stall.</summary>
+    private readonly bool _sparesSender;
+
     public InlineDispatcher(MessageDispatcherConfigurator configurator) : base(configurator)
     {
         // Run one message at a time, so that the dispatcher can check after each whether it has used the sender's thread for too long.
         Throughput = 1;
         _neverWaits = configurator.Config.GetBoolean("never-waits");
+        _sparesSender = configurator.Config.GetBoolean("spares-sender");
     }
 
     /// <summary>
@@ -45,7 +49,11 @@ public sealed class InlineDispatcher : MessageDispatcher
     /// <inheritdoc/>
     protected override void ExecuteTask(IRunnable run)
     {
-        if (!_neverWaits && InlineActorPolicy.IsForbidden)
+        if (_sparesSender && !_trampoline.Value!.IsRunning)
+        {
+            ThreadPool.UnsafeQueueUserWorkItem(static work => work.Queues.Value!.Run(work.Run), (Queues: _trampoline, Run: run), preferLocal: false);
+        }
+        else if (!_neverWaits && InlineActorPolicy.IsForbidden)
         {
             ThreadPool.UnsafeQueueUserWorkItem(run, preferLocal: false);
         }
@@ -65,6 +73,8 @@ public sealed class InlineDispatcher : MessageDispatcher
     {
         private readonly Queue<IRunnable> _waiting = new();
         private bool _running;
+
+        public bool IsRunning => _running;
 
         public void Run(IRunnable run)
         {

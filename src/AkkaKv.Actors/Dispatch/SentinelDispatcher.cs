@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.Dispatch;
 using Akka.Dispatch.SysMsg;
 using AkkaKv.Actors.Remoting;
+using AkkaKv.Cluster.Machines;
 using AkkaKv.Sentinel.Messages;
 
 namespace AkkaKv.Actors.Dispatch;
@@ -26,7 +27,7 @@ internal sealed class SentinelDispatcher : MessageDispatcher
     /// <inheritdoc/>
     public override void Dispatch(ActorCell cell, Envelope envelope)
     {
-        if (envelope.Message is not (BroadcastToSentinels or SendToPeerSentinel) && !HeartbeatLinks.Carries(envelope.Message))
+        if (envelope.Message is not (BroadcastToSentinels or SendToPeerSentinel or MachineHello) && !HeartbeatLinks.Carries(envelope.Message))
         {
             lock (_gate)
             {

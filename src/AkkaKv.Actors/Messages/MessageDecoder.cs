@@ -1,6 +1,7 @@
 using AkkaKv.Cluster;
 using AkkaKv.Cluster.Catalog;
 using AkkaKv.Cluster.Consensus;
+using AkkaKv.Cluster.Machines;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel.Fencing;
 using AkkaKv.Sentinel.Messages;
@@ -50,6 +51,7 @@ internal static class MessageDecoder
         { HasUpcomingHandover: true } => new UpcomingHandoverAnnouncement(envelope.UpcomingHandover),
         { Published: { } m } => new MessagePublished(m.Channel.ToByteArray(), m.Payload.ToByteArray(), m.ShardName, m.AtReplica),
         { Catalog: { } m } => new CatalogMessage(m),
+        { Machine: { } m } => new MachineMessage(m),
         { LeaseRequest: { Master: { } of } m } => new LeaseRequest(of.MasterName, of.RunId, of.Term, m.AskedAt, Decode(m.Address), m.IsDirect)
         {
             Epoch = m.Epoch,
@@ -62,6 +64,7 @@ internal static class MessageDecoder
             Epoch = m.Epoch,
             IsEstablished = m.IsEstablished,
             SlotMap = m.SlotMap,
+            Generation = m.Generation,
         },
         { LeaseReturned: { } of } => new LeaseReturned(of.MasterName, of.RunId, of.Term),
         { HandoverRequest: { Master: { } of } m } => new HandoverRequest(of.MasterName, of.RunId, of.Term) { LacksData = m.LacksData },

@@ -1,6 +1,7 @@
 using AkkaKv.Cluster;
 using AkkaKv.Cluster.Catalog;
 using AkkaKv.Cluster.Consensus;
+using AkkaKv.Cluster.Machines;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel.Messages;
 using AkkaKv.Slots;
@@ -28,6 +29,7 @@ internal static class MessageEncoder
             Published = new() { Channel = Wrap(m.Channel), Payload = Wrap(m.Payload), ShardName = m.ShardName, AtReplica = m.AtReplica },
         },
         CatalogMessage m => new() { Catalog = m.Body },
+        MachineMessage m => new() { Machine = m.Body },
         LeaseRequest m => new() { LeaseRequest = Encode(m) },
         LeaseGrant m => new() { LeaseGrant = Encode(m) },
         LeaseReturned m => new() { LeaseReturned = Term(m) },
@@ -145,6 +147,7 @@ internal static class MessageEncoder
         Epoch = m.Epoch,
         IsEstablished = m.IsEstablished,
         SlotMap = m.SlotMap,
+        Generation = m.Generation,
     };
 
     private static Wire.SentinelHello Encode(SentinelHello m) => new()

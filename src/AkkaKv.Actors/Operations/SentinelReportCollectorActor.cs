@@ -71,7 +71,7 @@ internal sealed class SentinelReportCollectorActor : LightweightReceiveActor, IW
 
         // Only a complete status report shortens the wait for the remaining sentinels. A sentinel of an earlier release answers at once, but with an incomplete
         // report.
-        if (view.Self.Id.Length > 0)
+        if (view is { Self.Id.Length: > 0, IsStandingBy: false })
         {
             Timers.StartSingleTimer(nameof(NextAnswerTimeout), SentinelQueryTimedOut.Instance, NextAnswerTimeout);
         }
@@ -85,7 +85,7 @@ internal sealed class SentinelReportCollectorActor : LightweightReceiveActor, IW
 
     private void Finish()
     {
-        _asker.Tell(new CollectedSentinelReports(_views));
+        _asker.Tell(new CollectedSentinelReports(_views.FindAll(view => !view.IsStandingBy)));
         Context.Stop(Self);
     }
 

@@ -7,6 +7,7 @@ using AkkaKv.Actors.Operations;
 using AkkaKv.Cluster;
 using AkkaKv.Cluster.Catalog;
 using AkkaKv.Cluster.Consensus;
+using AkkaKv.Cluster.Machines;
 using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Network;
@@ -16,6 +17,7 @@ using AkkaKv.Node.LifeCycle;
 using AkkaKv.Platform;
 using AkkaKv.Sentinel.Catalog;
 using AkkaKv.Sentinel.Host;
+using AkkaKv.Sentinel.Machines;
 using AkkaKv.Sentinel.Messages;
 using AkkaKv.Settings;
 using AkkaKv.Slots;
@@ -25,7 +27,7 @@ namespace AkkaKv.Actors.SentinelNode;
 /// <summary>
 /// <c>/user/sentinel</c>: builds a sentinel from its parts, and delivers to them the messages of other nodes, of its monitors and of its clients.
 /// </summary>
-public sealed class SentinelActor : LightweightReceiveActor, IWithTimers
+internal sealed class SentinelActor : LightweightReceiveActor, IWithTimers
 {
     /// <summary>Redis's exit code for a crash asked for by SENTINEL SIMULATE-FAILURE.</summary>
     private const int SimulatedCrashExitCode = 99;
@@ -46,19 +48,25 @@ public sealed class SentinelActor : LightweightReceiveActor, IWithTimers
     private readonly SentinelPort _port;
     private readonly SentinelViewBuilder _description;
     private readonly SentinelPasswordFiles _passwordFiles;
+    private readonly VoterSeat? _seat;
+    private readonly SentinelRoster? _roster;
+
+    /// <summary>The actor that other nodes know as this sentinel: this one, or its <see cref="MachineActor"/>.</summary>
+    private readonly IActorRef _face;
     private NodesOfOtherClusters _foreign = NodesOfOtherClusters.None;
 
     /// <summary>Creates a sentinel that opens its port and starts monitoring when it receives <see cref="OpenPortsRequest"/>.</summary>
     /// <exception cref="FormatException">The sentinel's state file is damaged.</exception>
-    public SentinelActor(NodeSettings settings, TlsContext tls, TrafficCounters traffic, Action shutdown)
+    public SentinelActor(NodeSettings settings, TlsContext tls, TrafficCounters traffic, Action shutdown, VoterSeat? seat)
     {
         var machine = Context.GetMachine();
         var turns = new ActorWorkScheduler(Self, Timers);
         var ownNode = Context.ActorSelection("/user/node").AsMailbox(Self);
-        _settings = settings;
+        (_settings, _seat, _face) = (settings, seat, seat is null ? Self : Context.Parent);
+        var links = new ActorClusterLinks(Context, _face);
         _journal = SentinelStateJournal.Open(settings, machine, _log);
         _profile = new SentinelIdentityAndSettings(settings, _journal.State);
-        _peers = new SentinelPeers(_profile.MyId, new ActorClusterLinks(Context, Self));
+        _peers = new SentinelPeers(_profile.MyId, links);
         _masters = new WatchedMasters(
             _profile, _peers, _journal, new MonitorActors(Context, settings.Sentinel.TlsLinks ? tls : null, traffic, SlotMapVersion), machine);
         _writer = new SentinelJournalWriteScheduler(_journal, turns, problem => _masters.TellAll(new StateNotPersisted(problem)));
@@ -70,10 +78,11 @@ public sealed class SentinelActor : LightweightReceiveActor, IWithTimers
         }
 
         _catalog = settings.Cluster.Enabled ? new SentinelCatalog(settings, _profile, _peers, _shards, turns, machine, _log) : null;
+        _roster = seat is null ? null : TakeSeat(seat, links, turns, machine);
         _level = new SentinelFeatureLevel(settings, _profile, _masters, _shards, _journal, _writer, _catalog, ownNode, machine.Clock);
         _events = new SentinelEvents(machine.Clock, _log);
         var scripts = new SentinelScriptRunner(Self, turns, OnEvent, machine.Clock);
-        var directory = new SentinelGlobalState(_profile, _masters, _journal, scripts, _shards, _level, machine);
+        var directory = new SentinelGlobalState(_profile, _masters, _journal, scripts, _shards, _level, machine) { Roster = _roster };
         var statistics = new SentinelStatistics(_profile, directory, scripts, _events, traffic, machine);
         var users = new LocalCommandAccessControl(SentinelPortCommandTable.Value, settings.Sentinel.Password.Current, settings.Sentinel.UserLines,
             machine.Random)
@@ -81,7 +90,7 @@ public sealed class SentinelActor : LightweightReceiveActor, IWithTimers
         _passwordFiles = new SentinelPasswordFiles(_profile, _masters, _journal, turns, _log);
         _passwordFiles.Start(settings, users);
         _clients = new SentinelClients(_masters, directory, statistics, shutdown, users, machine.Clock) { Status = StatusCollector.Of(Context) };
-        _description = new SentinelViewBuilder(settings, _profile, _shards, _level, _catalog, _journal);
+        _description = new SentinelViewBuilder(settings, _profile, _shards, _level, _catalog, _journal) { Roster = _roster };
         _port = new SentinelPort(settings.Sentinel, _clients, Self.AsMailbox(), tls, traffic, machine.Network);
         var reports = new NodeReportRouter(_masters, _peers, _shards, ownNode);
 
@@ -94,7 +103,7 @@ public sealed class SentinelActor : LightweightReceiveActor, IWithTimers
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
-    private IMailbox ReplyTo => _membership.At(Sender).AsMailbox(Self);
+    private IMailbox ReplyTo => _membership.At(Sender).AsMailbox(_face);
 
     /// <summary>The Akka props that create a <see cref="SentinelActor"/>.</summary>
     /// <param name="machine">The clock, disk and network on which the sentinel runs.</param>
@@ -114,7 +123,9 @@ public sealed class SentinelActor : LightweightReceiveActor, IWithTimers
         {
             throw new NodeStartException($"akkakv.data-dir: the sentinel's state cannot be read or written: {problem.Message}", problem);
         }
-        return Akka.Actor.Props.Create(() => new SentinelActor(settings, tls, traffic, shutdown)).WithDispatcher(ActorSystemConfiguration.SentinelDispatcher);
+
+        return Akka.Actor.Props.Create(() => new SentinelActor(settings, tls, traffic, shutdown, null))
+            .WithDispatcher(ActorSystemConfiguration.SentinelDispatcher);
     }
 
     /// <summary>
@@ -148,9 +159,24 @@ public sealed class SentinelActor : LightweightReceiveActor, IWithTimers
         (message is NodeMessage or PeerMessage or LeaseMessage or ConsensusMessage<SlotMap> && _foreign.Has(Sender.GetNode()))
         || base.AroundReceive(receive, message);
 
+    private SentinelRoster TakeSeat(VoterSeat seat, ActorClusterLinks links, ActorWorkScheduler turns, MachineServices machine)
+    {
+        foreach (var (address, id) in seat.Voters)
+        {
+            _peers.RecordMailbox(id, links.At(address, ActorNames.Sentinel));
+        }
+
+        _catalog?.Generation = seat.Generation;
+        _catalog?.RosterChosen += chosen => _face.Tell(chosen);
+        var roster = new SentinelRoster(seat, _catalog, _shards, links, turns, machine);
+        Receive<MachineHello>(roster.OnHello);
+        Receive<Roster>(roster.Learn);
+        return roster;
+    }
+
     private void ReceiveFromNodes(NodeReportRouter reports, SentinelLeases leases)
     {
-        Receive<LeaseMessage>(message => leases.OnMessage(message, ReplyTo));
+        Receive<LeaseMessage>(message => leases.OnMessage(message, _seat?.ForGrants(ReplyTo) ?? ReplyTo));
         Receive<PeerMessage>(OnPeerMessage);
         Receive<NodeAnnouncement>(announcement =>
         {

@@ -22,6 +22,7 @@ public static class CatalogEncoding
     {
         var encoded = new EncodedCatalog { ClusterId = catalog.ClusterId, Version = catalog.Version, BaseId = known?.Id ?? 0 };
         encoded.FeatureLevel = catalog.FeatureLevel;
+        encoded.Roster = Equals(catalog.Roster, known?.Roster) ? null : catalog.Roster;
         encoded.ChangeIds.Add(catalog.ChangeIds);
         foreach (var (key, entry) in catalog.ChangesSince(known))
         {
@@ -57,6 +58,7 @@ public static class CatalogEncoding
             : new ClusterCatalog(encoded.ClusterId, encoded.Version, [.. encoded.ChangeIds], before, Decode(encoded.Removals, encoded.Entries))
             {
                 FeatureLevel = encoded.FeatureLevel,
+                Roster = encoded.Roster ?? before?.Roster,
             };
     }
 

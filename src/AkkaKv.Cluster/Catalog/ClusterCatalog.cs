@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
+using AkkaKv.Cluster.Machines;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Cluster.Catalog;
@@ -108,6 +109,9 @@ public sealed class ClusterCatalog
     /// <summary>The cluster's feature level, which no later version lowers.</summary>
     public int FeatureLevel { get; internal init; } = FeatureLevels.Catalog;
 
+    /// <summary>The cluster's machines and voters; null if they are declared, or the founder is still alone.</summary>
+    public Roster? Roster { get; internal init; }
+
     /// <summary>The random ids of the latest changes, newest first. They tell a master the outcome of its change.</summary>
     public ImmutableArray<ulong> ChangeIds { get; }
 
@@ -131,6 +135,7 @@ public sealed class ClusterCatalog
         return new ClusterCatalog(ClusterId, Version + 1, [change.Id, .. ChangeIds.Take(ChangeIdsMax - 1)], this, [.. forgotten, .. written])
         {
             FeatureLevel = Math.Max(FeatureLevel, change.FeatureLevel),
+            Roster = change.Roster ?? Roster,
         };
     }
 

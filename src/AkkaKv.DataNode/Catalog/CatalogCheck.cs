@@ -23,8 +23,10 @@ internal sealed class CatalogCheck(ulong id)
     /// <summary>Records a reply. Of a sentinel's replies to repeated questions, the lowest version is enough.</summary>
     public void Record(CatalogCheckReply reply)
     {
-        if (reply.CheckId == id)
+        if (reply.CheckId == id && !_replies.Exists(known => known.Generation > reply.Generation))
         {
+            // Only the voters of one generation make a majority.
+            _replies.RemoveAll(known => known.Generation < reply.Generation);
             _replies.RemoveAll(known => known.SentinelId == reply.SentinelId && known.NewestVersion > reply.NewestVersion);
             _replies.AddRange(_replies.Exists(known => known.SentinelId == reply.SentinelId) ? [] : [reply]);
         }

@@ -35,6 +35,7 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
     private readonly Dictionary<string, (long Until, int Needed, bool IsEstablished, long SlotMap, long AskedAt)> _grants = new(StringComparer.Ordinal);
     private long _askAt = now;
     private long? _confirmedFrom;
+    private long _generation;
 
     /// <summary>Whether no proxy or NAT is between the sentinels and the master; see <see cref="LeaseRequest.IsDirect"/>.</summary>
     public bool IsDirect { get; set; }
@@ -112,9 +113,15 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
     /// <summary>Records a sentinel's answer to a lease request.</summary>
     public void OnGrant(LeaseGrant grant, long now)
     {
-        if (grant.RunId != runId || grant.Term != term)
+        if (grant.RunId != runId || grant.Term != term || grant.Generation < _generation)
         {
             return;
+        }
+
+        if (grant.Generation > _generation)
+        {
+            _generation = grant.Generation;
+            _grants.Clear();
         }
 
         if (grant.LengthMs == 0)

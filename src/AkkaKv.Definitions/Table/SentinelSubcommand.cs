@@ -75,6 +75,8 @@ public sealed record SentinelSubcommand(
             "IS-MASTER-DOWN-BY-ADDR <ip> <port> <current-epoch> <runid>",
             "Check if the master specified by ip:port is down from current Sentinel's",
             "point of view."),
+        new("machines", 2, SentinelSubcommandHandlerKind.Sentinel, "AkkaKv", "MACHINES",
+            "Show the machines of a cluster that akkakv start has made."),
         new("master", 3, SentinelSubcommandHandlerKind.Master, "2.8.4", "MASTER <master-name>",
             "Show the state and info of the specified master."),
         new("masters", 2, SentinelSubcommandHandlerKind.EveryMaster, "2.8.4", "MASTERS",
@@ -90,6 +92,11 @@ public sealed record SentinelSubcommand(
             "are planned. CONFIG SET balance no stops the moves, but they are still shown."),
         new("remove", 3, SentinelSubcommandHandlerKind.Sentinel, "2.8.4", "REMOVE <master-name>",
             "Remove master from Sentinel's monitor list."),
+        new("remove-machine", 3, SentinelSubcommandHandlerKind.Sentinel, "AkkaKv", "REMOVE-MACHINE <host> [DRYRUN]",
+            "Ask the voters to remove a machine, unless acknowledged writes could be lost.")
+        {
+            LastWord = "DRYRUN",
+        },
         new("replicas", 3, SentinelSubcommandHandlerKind.Master, "5.0.0", "REPLICAS <master-name>",
             "Show a list of replicas for this master and their state."),
         new("reset", 3, SentinelSubcommandHandlerKind.Sentinel, "2.8.4", "RESET <pattern>",

@@ -15,12 +15,13 @@ internal static class ClusterStatusBuilder
         var (check, zones) = (new ClusterHealthCheck(facts, cluster), new ZoneHealthCheck(cluster));
         List<HealthFinding> findings = [.. check.Run(), .. cluster.Shards.SelectMany(shard => Check(shard, cluster)), .. zones.Run()];
         findings.AddRange(check.CheckOwn(isDown: HealthOf(findings) == HealthLevel.Down));
+        findings = RosterHealthCheck.Adapt(findings, cluster);
 
         var (problems, byShard) = (HealthFinding.Group(findings), findings.ToLookup(finding => finding.Shard));
         ShardStatus[] shards = [.. cluster.Shards.Select(shard => shard.Describe(HealthOf(byShard[shard.Name]), zones))];
         var level = cluster.Views.Where(view => view.FeatureLevel > 0).MaxBy(view => (view.FeatureLevel, view.FeatureLevelObstacle is not null));
         return new ClusterStatus(
-            HealthOf(findings), Summarize(problems, shards, zones.Zones.Length), facts.Name, Product.Version, facts.NowUnixMs, problems,
+            HealthOf(findings), Summarize(problems, shards, zones.Zones.Length, cluster), facts.Name, Product.Version, facts.NowUnixMs, problems,
             cluster.Newest is null && facts.ExpectsSentinels
                 ? SizeAndLoadFigures.Unknown
                 : Sum([.. shards.Where((shard, index) => shard.Keys is not null || cluster.Shards[index].IsInUse)]),
@@ -58,12 +59,13 @@ internal static class ClusterStatusBuilder
     private static HealthLevel HealthOf(IEnumerable<HealthFinding> findings) =>
         (HealthLevel)findings.Select(finding => finding.Severity).DefaultIfEmpty().Max();
 
-    private static string Summarize(HealthProblem[] problems, ShardStatus[] shards, int zones)
+    private static string Summarize(HealthProblem[] problems, ShardStatus[] shards, int zones, ObservedCluster cluster)
     {
         var serving = shards.Length switch { 1 => "The master serves", 2 => "Both shards serve", var count => $"All {count} shards serve" };
         if (problems is not [{ Severity: not ProblemSeverity.Warning } worst, ..])
         {
-            return $"{serving}, and would survive the loss of any one {(zones > 1 ? "process or zone" : "process")}.";
+            var part = cluster.Newest is { Machines: > 0 } ? "machine" : "process";
+            return $"{serving}, and would survive the loss of any one {part}{(zones > 1 ? " or zone" : "")}.{RosterHealthCheck.DescribeSpares(cluster)}";
         }
 
         var down = shards.Count(shard => shard.Health == HealthLevel.Down);

@@ -40,12 +40,12 @@ internal sealed class PersistedClusterState
             _bootstrapReport = BootstrapReportOf(settings);
         }
 
-        if (settings.Has(RoleSet.Sentinel))
+        if (settings.Has(RoleSet.Sentinel) && settings.Cluster is { HasRoster: false } or { IsFounder: true })
         {
-            var cluster = settings.Cluster.Name;
+            var (cluster, voters) = (settings.Cluster.Name, settings.Cluster.IsFounder ? [settings.Name] : settings.Sentinel.Voters);
             _idSelector = new ClusterIdSelector(
                 SentinelIds.Of(cluster, settings.Name),
-                [.. settings.Sentinel.Voters.Where(name => !SentinelIds.Is(name)).Select(name => SentinelIds.Of(cluster, name))]);
+                [.. voters.Where(name => !SentinelIds.Is(name)).Select(name => SentinelIds.Of(cluster, name))]);
         }
     }
 
@@ -198,7 +198,7 @@ internal sealed class PersistedClusterState
     {
         var (name, quorum) = (settings.HasShards ? settings.Replication.MasterName : "", settings.Replication.Quorum);
         var size = settings.Membership?.Cluster.Shards.FirstOrDefault(shard => shard.Name == name)?.Nodes.Count
-            ?? settings.AutoShards?.NodesPerShard
+            ?? (settings.Cluster.IsFounder ? 1 : settings.AutoShards?.NodesPerShard)
             ?? (quorum.IsOn ? quorum.Nodes.Count : settings.Shards.FirstOrDefault(shard => shard.Name == name)?.Nodes.Count ?? 1);
         return new NodeBootstrapReport(name, size, quorum.IsOn, MapVersion: 0);
     }

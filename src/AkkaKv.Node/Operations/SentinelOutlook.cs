@@ -19,7 +19,7 @@ public sealed record SentinelOutlook(MasterOutlook[] Masters, EventOutlook[] Eve
     /// <summary>
     /// The version of the types in which a sentinel sends its view of the cluster. Increment it whenever a name, a field or the namespace in this file changes.
     /// </summary>
-    public const int Version = 5;
+    public const int Version = 6;
 
     private static readonly ProcessOutlook Nobody = new("", "", "", "");
 
@@ -72,6 +72,12 @@ public sealed record SentinelOutlook(MasterOutlook[] Masters, EventOutlook[] Eve
 
     /// <summary>The data nodes that the sentinel reaches, and that have lacked that version for some seconds.</summary>
     public ProcessOutlook[] CatalogLaggards { get; init => field = value ?? []; } = [];
+
+    /// <summary>The number of machines in the roster; 0 if the cluster has none.</summary>
+    public int Machines { get; init; }
+
+    /// <summary>Whether the sentinel belongs to a machine that does not vote, and so knows nothing about the shards.</summary>
+    public bool IsStandingBy { get; init; }
 
     /// <summary>An example of a sentinel's cluster view that uses all the nested types, for warming up the serialiser.</summary>
     internal static SentinelOutlook Example => new(

@@ -35,6 +35,12 @@ public interface IShardAssignerHost
     /// <summary>Forgets a node that has disappeared; nothing more is sent to it.</summary>
     void Forget(ShardNode node);
 
+    /// <summary>With a roster: stops watching the replica of a removed machine.</summary>
+    void ForgetReplica(string shardName, ShardNode replica) => throw new NotSupportedException();
+
+    /// <summary>With a roster: begins a planned failover of a shard whose master is leaving.</summary>
+    void HandOver(string shardName) => throw new NotSupportedException();
+
     /// <summary>Logs a message for the operator.</summary>
     void Log(string text);
 }

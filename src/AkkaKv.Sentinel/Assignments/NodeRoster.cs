@@ -26,6 +26,12 @@ internal sealed class NodeRoster(int nodesPerShard)
     /// <summary>The members of each shard's quorum. A shard is missing if it has no quorum, or no node has reported its members.</summary>
     public IReadOnlyDictionary<string, IReadOnlyList<string>> QuorumMembers => _quorumMembers;
 
+    /// <summary>The data nodes of the machines that stay in the cluster, as <c>host:port</c>; null if the cluster takes every node.</summary>
+    public IReadOnlySet<string>? Wanted { get; set; }
+
+    /// <summary>Whether a node's machine is leaving, has left or is not admitted yet.</summary>
+    public bool IsUnwanted(ShardNode node) => Wanted?.Contains(node.ToString()) == false;
+
     /// <inheritdoc cref="ShardAssigner.RecordReport(ShardNode, string, long)"/>
     public void RecordAnnouncement(ShardNode node, string shardName, long now)
     {
@@ -36,7 +42,7 @@ internal sealed class NodeRoster(int nodesPerShard)
             _nodes[node] = _nodes[node] with { ShardChangedAt = now };
         }
 
-        if (!IsLeaving(node, now))
+        if (!AsksToStop(node, now))
         {
             _leaving.Remove(node);
         }
@@ -95,7 +101,7 @@ internal sealed class NodeRoster(int nodesPerShard)
     /// <summary>Records that a data node asks for permission to stop. The node repeats the request; the result is the time at which it first asked.</summary>
     public long RecordLeaving(ShardNode node, long now)
     {
-        var since = IsLeaving(node, now) ? _leaving[node].Since : now;
+        var since = AsksToStop(node, now) ? _leaving[node].Since : now;
         _leaving[node] = (since, now);
         return since;
     }
@@ -129,8 +135,10 @@ internal sealed class NodeRoster(int nodesPerShard)
         _quorumMembers.ContainsKey(shardName) || _nodes.Values.Any(node => node.ShardName == shardName && node.HeardAt - node.Since >= FirstMembersReportMs
             && node.IsAlive(now));
 
-    /// <summary>Whether a node asks for permission to stop.</summary>
-    public bool IsLeaving(ShardNode node, long now) =>
+    /// <summary>Whether a node asks for permission to stop, or the cluster does not want it.</summary>
+    public bool IsLeaving(ShardNode node, long now) => AsksToStop(node, now) || IsUnwanted(node);
+
+    private bool AsksToStop(ShardNode node, long now) =>
         _leaving.TryGetValue(node with { IsDown = false }, out var leaving) && now - leaving.AskedAt < ShardAssignmentTimeouts.SilenceMaxMs;
 
     /// <summary>Whether a node has asked for permission to stop, and has not come back since.</summary>

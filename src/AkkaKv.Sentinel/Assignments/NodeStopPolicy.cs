@@ -18,6 +18,20 @@ internal sealed class NodeStopPolicy(NodeRoster roster, ZoneRepairCoordinator re
     public bool IsBeingReplaced(string shardName, long now) =>
         _replacementRequestedAt.TryGetValue(shardName, out var at) && now - at < ShardAssignmentTimeouts.SilenceMaxMs;
 
+    /// <summary>Has spares replace a shard's missing and leaving nodes at once, for the next few seconds.</summary>
+    public void RequestReplacement(string shardName, long now) => _replacementRequestedAt[shardName] = now;
+
+    /// <summary>Has a shard give its slots away, for the next few seconds.</summary>
+    public void Empty(string shardName, long now)
+    {
+        if (!IsEmptied(shardName, now))
+        {
+            effects.Log($"Too few machines are left for all shards: the slots of {shardName} go to the others");
+        }
+
+        _emptied[shardName] = now;
+    }
+
     /// <summary>Answers a data node's request to stop; see <see cref="ShardAssigner.MayLeave"/>.</summary>
     public NodeStopDecision? Decide(ShardNode node, string shardName, long waitedMs, ClusterView view, bool isNewCluster, long now)
     {

@@ -1,4 +1,5 @@
 using AkkaKv.Cluster;
+using AkkaKv.Protocol;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Sentinel.Assignments;
@@ -23,6 +24,7 @@ public sealed class ShardAssigner
     private readonly UnneededNodeReleaser _release;
     private readonly SpareNodeAssigner _spares;
     private readonly ZoneRepairCoordinator _repair;
+    private readonly MachineDepartures _departures;
     private bool _isNew;
     private long _checkAt;
     private long? _readySince;
@@ -40,6 +42,7 @@ public sealed class ShardAssigner
         _repair = new ZoneRepairCoordinator(_roster, _times, effects);
         _leaving = new NodeStopPolicy(_roster, _repair, _times, effects);
         _release = new UnneededNodeReleaser(_roster, _repair, _times, effects);
+        _departures = new MachineDepartures(_roster, _leaving, _times, effects);
         _spares = new SpareNodeAssigner(_roster, _leaving, _release, _repair, _times, effects);
     }
 
@@ -49,6 +52,18 @@ public sealed class ShardAssigner
         get => _repair.IsOn;
         set => _repair.IsOn = value;
     }
+
+    /// <summary>Names the data nodes of the roster's staying machines. All others get no shard, and are replaced in theirs.</summary>
+    public void WantOnly(IEnumerable<HostPort> nodes) => _roster.Wanted = nodes.Select(node => node.ToString()).ToHashSet(StringComparer.Ordinal);
+
+    /// <inheritdoc cref="ShardAssignmentTimeouts.IsWarm"/>
+    public bool IsWarm(long now) => _times.IsWarm(now);
+
+    /// <inheritdoc cref="MachineDepartures.MayDependOn"/>
+    public bool MayDependOn(HostPort node, ClusterView view, long now) => _departures.MayDependOn(node.ToString(), view, now);
+
+    /// <inheritdoc cref="MachineDepartures.FindObstacle"/>
+    public string? FindObstacleToRemoving(HostPort node, bool isUp, ClusterView view, long now) => _departures.FindObstacle(node.ToString(), isUp, view, now);
 
     /// <summary>Whether a shard is being drained of its slots because its nodes are stopping.</summary>
     public bool IsEmptied(string shardName, long now) => _leaving.IsEmptied(shardName, now);
@@ -119,7 +134,7 @@ public sealed class ShardAssigner
         var isRelieved = _leaving.IsBeingReplaced(shard.Name, now);
         foreach (var member in members)
         {
-            if (isRelieved && shard.Nodes.Any(one => one.ToString() == member && _roster.IsLeaving(one, now)))
+            if (_roster.Wanted?.Contains(member) == false || (isRelieved && shard.Nodes.Any(one => one.ToString() == member && _roster.IsLeaving(one, now))))
             {
                 gone.Add(member);
             }
@@ -135,7 +150,8 @@ public sealed class ShardAssigner
 
         // Choose new quorum members only among nodes that are not shutting down. Otherwise a stopping node that was just removed from the quorum could replace
         // the next stopping node.
-        if (NodePlacement.NextMembers(members, [.. _roster.Staying(shard, now).Select(one => one.ToString())], gone, _roster.NodesPerShard) is { } next)
+        var chosen = NodePlacement.NextMembers(members, [.. _roster.Staying(shard, now).Select(one => one.ToString())], gone, _roster.NodesPerShard);
+        if (_departures.Adapt(members, chosen, shard, now) is { } next)
         {
             _effects.SetMembers(master, shard.Name, next);
         }
@@ -192,6 +208,7 @@ public sealed class ShardAssigner
         }
 
         _repair.Tick(view, now);
+        _departures.Tick(view, now);
         _release.Tick(view, now);
         _spares.Tick(view, now);
     }

@@ -13,6 +13,9 @@ internal sealed class SpareNodeAssigner(
     private readonly Dictionary<string, long> _incompleteSince = new(StringComparer.Ordinal);
     private readonly HashSet<string> _names = new(StringComparer.Ordinal);
 
+    /// <summary>With a roster: the shard for which each assigned node is restarting. A vacancy is filled at once there, and must be filled only once.</summary>
+    private readonly Dictionary<ShardNode, string> _arriving = [];
+
     /// <summary>Marks a shard name as used, so that no new shard gets it.</summary>
     public void Reserve(string shardName) => _names.Add(shardName);
 
@@ -37,6 +40,10 @@ internal sealed class SpareNodeAssigner(
         {
             effects.Assign(newcomer, placement.ShardName, placement.Nodes);
             roster.NoteAssigned(newcomer, now);
+            if (roster.Wanted is not null)
+            {
+                _arriving[newcomer] = placement.ShardName;
+            }
         }
     }
 
@@ -55,11 +62,17 @@ internal sealed class SpareNodeAssigner(
     /// <summary>Returns the shards that have lacked a node long enough to be given a spare, each with its remaining replicas.</summary>
     private List<Shard> FindIncomplete(ClusterView view, long now)
     {
+        foreach (var node in _arriving.Keys.Where(node => HasArrived(node, view, now)).ToList())
+        {
+            _arriving.Remove(node);
+        }
+
         var incomplete = new List<Shard>();
         foreach (var shard in view.Shards)
         {
             var isRelieved = leaving.IsBeingReplaced(shard.Name, now);
             var alive = shard.Replicas.Where(node => !node.IsDown && !(isRelieved && roster.IsLeaving(node, now))).ToList();
+            alive.AddRange(_arriving.Where(node => node.Value == shard.Name).Select(node => node.Key));
             if (isRelieved && alive.Count + (roster.IsLeaving(shard.Master, now) ? 0 : 1) < roster.NodesPerShard)
             {
                 incomplete.Add(shard with { Replicas = alive });
@@ -76,6 +89,10 @@ internal sealed class SpareNodeAssigner(
 
         return incomplete;
     }
+
+    /// <summary>Whether an assigned node is seen in its shard, or has had its time for that.</summary>
+    private bool HasArrived(ShardNode node, ClusterView view, long now) => view.Find(_arriving[node])?.Nodes.Contains(node) != false
+        || !roster.Nodes.TryGetValue(node, out var heard) || (heard.ShardName.Length == 0 ? !heard.IsRestarting(now) : now - heard.Since >= OtherZonesMs);
 
     /// <summary>
     /// Plans to return a quorum member that restarted with an empty disk to its former shard. The usual delay is skipped if the shard lacks a majority: without

@@ -1,6 +1,7 @@
 using AkkaKv.Cluster;
 using AkkaKv.Cluster.Catalog;
 using AkkaKv.Cluster.Consensus;
+using AkkaKv.Cluster.Machines;
 using AkkaKv.Network;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
@@ -45,6 +46,9 @@ internal sealed class SentinelCatalog
 
     /// <summary>The last announcement of a chosen catalog that this sentinel has made or taken, for sentinels that lack it.</summary>
     private ValueChosen<ClusterCatalog>? _announced;
+
+    /// <summary>Until when this sentinel goes on proposing a roster.</summary>
+    private long _rosterUntil = long.MinValue;
     private long _explainAt;
     private long _writingSince;
     private volatile bool _isFileBusy;
@@ -63,11 +67,17 @@ internal sealed class SentinelCatalog
                 .Select(name => SentinelIds.Of(settings.Cluster.Name, name)));
         _followers = new CatalogFollowers(
             () => shards is null ? [""] : shards.Slots.View.Map is { } map ? map.Shards.Where((_, index) => map.HasSlots(index)) : null, Now);
-        _todo = new(Write, Send, chosen => _followers.Publish(Chosen = chosen, Now));
+        _todo = new(Write, Send, Learn);
         _file = new CatalogFile(machine.Disk, settings.StateDirectory, CatalogFile.SentinelName);
         var (catalog, record) = _file.Read(log);
         _state = new ConsensusState<ClusterCatalog>(CatalogEncoding.Decode(record.Promised), CatalogEncoding.Decode(record.AcceptedIn), catalog);
     }
+
+    /// <summary>Raised when a chosen catalog has another roster.</summary>
+    public event Action<Roster>? RosterChosen;
+
+    /// <summary>The generation of the voters; 0 without a roster.</summary>
+    public long Generation { get; set; }
 
     /// <summary>The newest catalog that a majority has on its disks, as far as this sentinel knows.</summary>
     public ClusterCatalog? Chosen { get; private set; }
@@ -118,6 +128,19 @@ internal sealed class SentinelCatalog
         }
     }
 
+    /// <summary>Proposes the roster that follows the one in <see cref="Chosen"/>, unless another change is under way.</summary>
+    public void Propose(Roster next)
+    {
+        if (_consensus is { MayPropose: true, IsProposing: false, Chosen: { } catalog } consensus && catalog == Chosen)
+        {
+            Invariant.Check(next.Version == (catalog.Roster?.Version ?? 1) + 1, "Each roster follows the agreed one.");
+            Invariant.Check((catalog.Roster?.Generation ?? 1) == Generation, "Only the present voters change the roster.");
+            _rosterUntil = Now + ChangeLifetimeMs;
+            consensus.Propose(catalog.After(new CatalogChange { Id = _machine.Random.NextUInt64() | 1, Roster = next }));
+            Step(null);
+        }
+    }
+
     /// <summary>Waits for a running write, because the sentinel reads the file when it restarts.</summary>
     public void Close() => _machine.Workers.WaitUntil(() => !_isFileBusy, Timeout.InfiniteTimeSpan);
 
@@ -139,6 +162,7 @@ internal sealed class SentinelCatalog
                 Majority = _voters.Majority,
                 NewestVersion = Math.Max(AcceptedVersion, _followers.NewestVersion),
                 LastProposer = _state.AcceptedIn.Proposer,
+                Generation = Generation,
             };
             sender.Post(new CatalogMessage(new CatalogEnvelope { CheckReply = reply }));
         }
@@ -261,9 +285,19 @@ internal sealed class SentinelCatalog
         {
             consensus.Propose(catalog.After(new CatalogChange { Id = _machine.Random.NextUInt64() | 1, FeatureLevel = AgreedLevel }));
         }
-        else if (_changes.Count == 0)
+        else if (_changes.Count == 0 && Now >= _rosterUntil)
         {
             _consensus!.Withdraw();
+        }
+    }
+
+    private void Learn(ClusterCatalog chosen)
+    {
+        var before = Chosen?.Roster?.Version;
+        _followers.Publish(Chosen = chosen, Now);
+        if (chosen.Roster is { } roster && roster.Version != before)
+        {
+            RosterChosen?.Invoke(roster);
         }
     }
 

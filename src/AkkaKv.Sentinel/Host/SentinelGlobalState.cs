@@ -1,5 +1,7 @@
 using System.Net;
 using AkkaKv.Network;
+using AkkaKv.Protocol;
+using AkkaKv.Sentinel.Machines;
 using AkkaKv.Sentinel.Messages;
 using AkkaKv.Sentinel.Requests;
 using AkkaKv.Sentinel.Scripts;
@@ -36,6 +38,23 @@ internal sealed class SentinelGlobalState(
 
     /// <inheritdoc/>
     public IReadOnlyList<ScriptJob> Scripts => scripts.Jobs;
+
+    /// <summary>The sentinel's work on the roster; null if the cluster has none.</summary>
+    public SentinelRoster? Roster { get; init; }
+
+    /// <inheritdoc/>
+    public bool TryListMachines(ReplyWriter reply)
+    {
+        Roster?.List(reply);
+        return Roster is not null;
+    }
+
+    /// <inheritdoc/>
+    public bool TryRemoveMachine(string host, bool isDryRun, ReplyWriter reply)
+    {
+        Roster?.Remove(host, isDryRun, reply);
+        return Roster is not null;
+    }
 
     /// <inheritdoc/>
     public void Watch(MasterSettings settings) => masters.Watch(settings);

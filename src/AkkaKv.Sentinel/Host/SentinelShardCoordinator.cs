@@ -41,6 +41,9 @@ internal sealed class SentinelShardCoordinator
     /// <summary>The sentinel's component that maintains the slot map and its view of the shards.</summary>
     public SentinelSlotMapCoordinator Slots { get; }
 
+    /// <summary>The assignment of nodes to shards; null if the shards are declared.</summary>
+    public ShardAssignerHost? Assignments => _assignments;
+
     /// <summary>The data nodes that have no shard.</summary>
     public IReadOnlyList<NodeWithZone> Spares => _assignments?.GetSpares(Now) ?? [];
 

@@ -2,6 +2,7 @@ using AkkaKv.Cluster;
 using AkkaKv.Node.Operations;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel.Catalog;
+using AkkaKv.Sentinel.Machines;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Sentinel.Host;
@@ -14,6 +15,9 @@ internal sealed class SentinelViewBuilder(
     SentinelStateJournal journal)
 {
     private readonly Dictionary<string, NodeAnnouncement> _voters = new(StringComparer.Ordinal);
+
+    /// <summary>The sentinel's work on the roster; null if the cluster has none.</summary>
+    public SentinelRoster? Roster { get; init; }
 
     /// <summary>Remembers each voting sentinel's announcement, so that its zone can still be shown when it is down.</summary>
     public void OnAnnouncement(NodeAnnouncement node)
@@ -29,6 +33,8 @@ internal sealed class SentinelViewBuilder(
         Self = new ProcessOutlook(profile.MyId, settings.Name, profile.Identity.Address.ToString(), settings.Zone),
         Voters = profile.Voters is null ? [] : [.. settings.Sentinel.Voters.Select(DescribeVoter)],
         Spares = [.. (shards?.Spares ?? []).Select(spare => new ProcessOutlook("", "", spare.Node.Address.ToString(), spare.Zone))],
+        Machines = Roster?.Current?.Machines.Count ?? 0,
+        IsStandingBy = Roster is not null && shards is null,
         HasShards = settings.HasShards,
         NodesPerShard = settings.AutoShards?.NodesPerShard ?? 0,
         IsBalancePaused = profile.Options.Balance == false,

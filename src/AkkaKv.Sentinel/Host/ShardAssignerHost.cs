@@ -2,6 +2,7 @@ using AkkaKv.Cluster;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel.Assignments;
+using AkkaKv.Sentinel.Messages;
 using AkkaKv.Settings;
 using AkkaKv.Slots;
 
@@ -23,7 +24,8 @@ internal sealed class ShardAssignerHost(
 
     IEnumerable<string> IShardAssignerHost.RememberedNames => masters.RememberedNames;
 
-    private ShardAssigner Assigner => field ??= new ShardAssigner(
+    /// <summary>The core that this class hosts.</summary>
+    public ShardAssigner Assigner => field ??= new ShardAssigner(
         this, wanted.NodesPerShard, (long)settings.Sentinel.ReplaceAfter.TotalMilliseconds,
         Math.Max(0, settings.Sentinel.Voters.ToList().IndexOf(settings.Name)));
 
@@ -70,7 +72,8 @@ internal sealed class ShardAssignerHost(
             Assigner.RecordConfiguredMembers(node, quorum.Members);
         }
 
-        if (status.IsMaster)
+        // A restarted founder names only itself as a member until it has its history.
+        if (status.IsMaster && !(settings.Cluster.HasRoster && quorum.Epoch == 0 && slots.StoredMap is not null))
         {
             Assigner.RecordReport(node, quorum.Members, view, now);
         }
@@ -117,6 +120,11 @@ internal sealed class ShardAssignerHost(
         _nodes.Remove(node);
         masters.Forget(node.Address);
     }
+
+    void IShardAssignerHost.ForgetReplica(string shardName, ShardNode replica) =>
+        masters.Find(shardName)?.Post(new ReplicaRemoved(replica.Address, IsElsewhere: false));
+
+    void IShardAssignerHost.HandOver(string shardName) => masters.Find(shardName)?.Post(new FailoverRequested(IsCoordinated: true));
 
     void IShardAssignerHost.Log(string text) => log.Info("{0}", text);
 

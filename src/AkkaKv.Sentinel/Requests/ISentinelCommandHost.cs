@@ -1,3 +1,4 @@
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel.Messages;
 using AkkaKv.Sentinel.Scripts;
 using AkkaKv.Sentinel.State;
@@ -38,6 +39,12 @@ public interface ISentinelCommandHost
 
     /// <inheritdoc cref="FeatureLevelAgreement.Forget"/>
     bool ForgetProcess(string address) => false;
+
+    /// <summary>Answers SENTINEL MACHINES. Returns false if the cluster has no roster.</summary>
+    bool TryListMachines(ReplyWriter reply) => false;
+
+    /// <summary>Answers SENTINEL REMOVE-MACHINE. Returns false if the cluster has no roster.</summary>
+    bool TryRemoveMachine(string host, bool isDryRun, ReplyWriter reply) => false;
 
     /// <summary>Resets the monitor of a master.</summary>
     void Reset(string masterName);

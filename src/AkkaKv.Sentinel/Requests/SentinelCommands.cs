@@ -108,6 +108,13 @@ public static class SentinelCommands
             case "flushconfig":
                 AnswerWhenSaved(directory, reply);
                 break;
+            case "machines" or "remove-machine":
+                if (!(row.Name == "machines" ? directory.TryListMachines(reply) : directory.TryRemoveMachine(request[2], request.Count > 3, reply)))
+                {
+                    reply.Error("ERR This cluster was not made by akkakv start");
+                }
+
+                break;
             case "simulate-failure":
                 SimulateFailure(directory, request, reply);
                 break;

@@ -46,7 +46,12 @@ internal sealed class MemberAdmissionChecker(ClusterSimulation world)
             return;
         }
 
-        // The grants of a sentinel in the master's own process do not cross the network.
+        // The grants of a sentinel in the master's own process do not cross the network, and a founder needs no others.
+        if (world.Options.HasRoster && _grantEndsMs.Count == 0)
+        {
+            return;
+        }
+
         var grants = world.SentinelHosts.Count(
             sentinel => sentinel.Address == end.Host || _grantEndsMs.GetValueOrDefault((runId, sentinel.Address)) + MarginMs > openedMs.Value);
         if (2 * grants <= world.Options.Sentinels)

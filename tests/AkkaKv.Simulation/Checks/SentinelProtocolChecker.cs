@@ -13,10 +13,10 @@ namespace AkkaKv.Simulation.Checks;
 internal sealed class SentinelProtocolChecker
 {
     private readonly ClusterSimulation _world;
-    private readonly Dictionary<(SimulatedHost Voter, int Disk, string Master, long Epoch), string> _votes = [];
+    private readonly Dictionary<(SimulatedHost Voter, int Disk, string Id, string Master, long Epoch), string> _votes = [];
     private readonly Dictionary<(string Master, long Epoch), string> _leaders = [];
     private readonly Dictionary<(string Master, long Epoch), string> _configurations = [];
-    private readonly Dictionary<(SimulatedHost Sender, int Disk, string Master), SentinelHello> _hellos = [];
+    private readonly Dictionary<(SimulatedHost Sender, int Disk, string Id, string Master), SentinelHello> _hellos = [];
     private readonly Dictionary<long, SlotMap> _maps = [];
 
     private SentinelProtocolChecker(ClusterSimulation world) => _world = world;
@@ -67,14 +67,14 @@ internal sealed class SentinelProtocolChecker
         var voter = HostOf(sender);
         if (epoch > 0)
         {
-            ExpectOne(_votes, (voter, voter.Disks, message.MasterName, epoch), candidate, "votes");
+            ExpectOne(_votes, (voter, voter.Disks, message.SenderId, message.MasterName, epoch), candidate, "votes");
         }
     }
 
     /// <summary>Checks that a sentinel's epochs never decrease. They would after a crash if the sentinel sent an epoch before saving it to disk.</summary>
     private void CheckEpochs(SimulatedHost sender, SentinelHello hello)
     {
-        var key = (sender, sender.Disks, hello.MasterName);
+        var key = (sender, sender.Disks, hello.SenderId, hello.MasterName);
         if (_hellos.TryGetValue(key, out var last)
             && (hello.CurrentEpoch < last.CurrentEpoch || hello.ConfigEpoch < last.ConfigEpoch || hello.LeaderEpoch < last.LeaderEpoch))
         {

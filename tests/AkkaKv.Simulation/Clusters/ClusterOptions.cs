@@ -24,6 +24,9 @@ internal sealed record ClusterOptions
 
     public DataNodeLayout Layout { get; init; }
 
+    /// <summary>Whether the cluster is one of <c>akkakv start</c>. Each host then has all roles, and only the first one runs at the start.</summary>
+    public bool HasRoster { get; init; }
+
     public int Shards { get; init; } = 1;
 
     public int NodesPerShard { get; init; } = 3;
@@ -116,6 +119,7 @@ internal sealed record ClusterOptions
     public IEnumerable<string> Features =>
     [
         Layout.ToString(),
+        .. HasRoster ? (string[])["roster"] : [],
         .. HasShards ? (string[])["shards", $"{Shards}-shards"] : [],
         $"{NodesPerShard}-nodes",
         $"{Sentinels}-sentinels",
@@ -193,7 +197,8 @@ internal sealed record ClusterOptions
         options = PinnedSeeds.WithoutModules.Contains(seed) ? options : DrawModules(options, random.Fork());
         options = PinnedSeeds.WithoutSearch.Contains(seed) ? options : DrawSearch(options, random.Fork());
         options = PinnedSeeds.WithoutSharedTransactions.Contains(seed) ? options : DrawSharedTransactions(options, random.Fork());
-        return PinnedSeeds.WithoutPlacementRules.Contains(seed) ? options : DrawPlacementRules(options, random.Fork());
+        options = PinnedSeeds.WithoutPlacementRules.Contains(seed) ? options : DrawPlacementRules(options, random.Fork());
+        return seed >= RosterWorld.FirstSeed ? RosterWorld.Adapt(options) : options;
     }
 
     public override string ToString() =>

@@ -20,6 +20,7 @@ internal sealed class ClusterSimulation : IDisposable
 
     private readonly ClusterSimulation _first;
     private readonly List<ClusterSimulation> _sites;
+    private readonly List<(string Host, int Port)> _routers = [];
     private InvariantViolation? _violation;
 
     public ClusterSimulation(ClusterOptions options, SimulationRandom random, TraceLevel trace)
@@ -43,9 +44,10 @@ internal sealed class ClusterSimulation : IDisposable
         Monitoring = new NodeInfoPoller(this);
         Moves = new SlotMoveMonitor(this);
         MoveChecker = new MoveChecker(this);
+        UpdateRouters();
         var target = new WorkloadClusterDescription
         {
-            Routers = [.. Hosts.Where(host => host.HasRouter).Select(host => (host.Address, SimulatedClusterTopology.RouterPort))],
+            Routers = _routers,
             DataNodes = () => [.. DataHosts.Select(host => (host.Address, SimulatedClusterTopology.DataPort))],
             HasShards = options.HasShards,
             UnixStartMs = MachineClocksAndSpeed.Origin.ToUnixTimeMilliseconds(),
@@ -132,12 +134,24 @@ internal sealed class ClusterSimulation : IDisposable
     /// <summary>Starts the cluster's processes, in random order.</summary>
     public void Start()
     {
+        if (Options.HasRoster)
+        {
+            MachineOperator.Found(Hosts[0]);
+        }
+
         foreach (var host in Hosts)
         {
             Queue.AfterMs(Random.Between(0, 300), host.Start);
         }
 
         Monitoring.Start();
+    }
+
+    /// <summary>Gives the clients the addresses of the routers that are meant to run.</summary>
+    public void UpdateRouters()
+    {
+        _routers.Clear();
+        _routers.AddRange(Hosts.Where(host => host is { HasRouter: true, IsWanted: true }).Select(host => (host.Address, SimulatedClusterTopology.RouterPort)));
     }
 
     public void Run(long durationMs)

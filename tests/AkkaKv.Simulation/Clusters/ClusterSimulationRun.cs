@@ -32,18 +32,23 @@ internal sealed class ClusterSimulationRun
     private ClusterSimulationRun(ulong seed, ClusterSimulation world, IReadOnlyList<string>? faults)
     {
         _world = world;
+        faults ??= world.Options.HasRoster ? RosterWorld.DrawFaults(world.Random.Fork()) : null;
         _faults = new FaultSchedule(world, world.Random.Fork(), faults);
         _convergence = new ConvergenceChecker(world);
         _recovery = new RecoveryCheck(world, _faults.Budget);
         _calmScene = new FaultContext(world, world.Random.Fork(), _faults.Budget, durationMaxMs: 1_000);
         _lasting = PermanentFaultCheck.Draw(world.Options, _calmScene.Random);
         _harmless = NeedlessFailoverCheck.Draw(world.Options, _calmScene.Random);
-        _tool = BackupToolRun.Draw(seed, world, _faults.Budget);
+        _tool = world.Options.HasRoster ? null : BackupToolRun.Draw(seed, world, _faults.Budget);
         _catalog = CatalogChecker.Draw(seed, world, hasBackupTool: _tool is not null);
         SentinelProtocolChecker.Watch(world);
         OverlappingLeaseChecker.Watch(world);
-        NodeShutdownChecker.Watch(world);
-        SentinelFileChecker.Watch(world);
+        if (!world.Options.HasRoster)
+        {
+            NodeShutdownChecker.Watch(world);
+            SentinelFileChecker.Watch(world);
+        }
+
         QuorumMemberStateChecker.Watch(world, _faults.Budget);
         SingleWriterChecker.Watch(world);
         MemberAdmissionChecker.Watch(world);
@@ -122,6 +127,14 @@ internal sealed class ClusterSimulationRun
         _world.Start();
         Expect(_convergence.Await(StartMaxMs), "start");
         _world.Workload.Start();
+        if (_world.Options.HasRoster)
+        {
+            _catalog?.Start();
+            RosterWorld.Play(_world, _faults, _catalog);
+            VerifyData();
+            return;
+        }
+
         BackupAndRestoreProcedure.WatchStaleRecords(_world);
         HandoverChecker.Watch(_world);
         MovedKeyMetadataChecker.Start(_world);
@@ -158,17 +171,7 @@ internal sealed class ClusterSimulationRun
             _recovery.Await();
         }
 
-        _catalog?.Check();
-        _catalog?.Stop();
-        _tool?.PauseClients();
-        var isVerified = false;
-        _world.Workload.Verify(() => isVerified = true);
-        if (!_world.RunUntil(() => isVerified, VerificationMaxMs))
-        {
-            throw new InvariantViolation("convergence", "the keys cannot be read through the router");
-        }
-
-        _convergence.CompareReplicas();
+        VerifyData();
         if (PlannedFailoverCheck.Fits(_world.Options) && (!_world.Options.HasQuorum || _world.Random.Chance(PlannedFailoverChance)))
         {
             new PlannedFailoverCheck(_world, _convergence).Check();
@@ -185,6 +188,21 @@ internal sealed class ClusterSimulationRun
 
         _recovery.Await();
         _tool.Finish();
+    }
+
+    private void VerifyData()
+    {
+        _catalog?.Check();
+        _catalog?.Stop();
+        _tool?.PauseClients();
+        var isVerified = false;
+        _world.Workload.Verify(() => isVerified = true);
+        if (!_world.RunUntil(() => isVerified, VerificationMaxMs))
+        {
+            throw new InvariantViolation("convergence", "the keys cannot be read through the router");
+        }
+
+        _convergence.CompareReplicas();
     }
 
     private void PlayRound(bool restores)

@@ -21,6 +21,8 @@ internal sealed class SimulatedClusterTopology
     public const string SingleMasterName = "mymaster";
     public const string Password = "simulated-password";
 
+    private const int RosterHosts = 7;
+
     private readonly ClusterOptions _options;
     private readonly List<SimulatedNodeSpec> _hosts = [];
     private IReadOnlyList<SimulatedNodeSpec> _formerQuorumNodes = [];
@@ -33,7 +35,12 @@ internal sealed class SimulatedClusterTopology
         var prefix = site == 0 ? "" : $"c{site + 1}-";
         var dataNodes = options.Shards * options.NodesPerShard;
         var spares = options.Layout == DataNodeLayout.OneMaster ? (options.HasQuorum ? 1 : 0) : options.NodesPerShard;
-        for (var index = 0; index < dataNodes + spares; index++)
+        for (var index = 0; options.HasRoster && index < RosterHosts; index++)
+        {
+            _hosts.Add(new SimulatedNodeSpec($"m{index + 1}", $"10.{site}.1.{index + 1}", RoleSet.Data | RoleSet.Sentinel | RoleSet.Gateway, 0, index > 0));
+        }
+
+        for (var index = _hosts.Count; index < dataNodes + spares; index++)
         {
             var roles = options.SentinelsShareHosts && index < Math.Min(options.Sentinels, dataNodes) ? RoleSet.Data | RoleSet.Sentinel : RoleSet.Data;
             _hosts.Add(new SimulatedNodeSpec($"{prefix}d{index + 1}", $"10.{site}.1.{index + 1}", roles,
@@ -44,7 +51,7 @@ internal sealed class SimulatedClusterTopology
             _hosts.Add(new SimulatedNodeSpec($"{prefix}s{index + 1}", $"10.{site}.2.{index + 1}", RoleSet.Sentinel));
         }
 
-        for (var index = 0; index < options.Routers; index++)
+        for (var index = 0; index < options.Routers && !options.HasRoster; index++)
         {
             _hosts.Add(new SimulatedNodeSpec($"{prefix}r{index + 1}", $"10.{site}.3.{index + 1}", RoleSet.Gateway));
         }
@@ -81,7 +88,13 @@ internal sealed class SimulatedClusterTopology
     /// <summary>The arguments of <c>--set</c> with which a host's process starts.</summary>
     public IReadOnlyList<string> SettingsOf(SimulatedHost host) =>
         [.. Common(host.Plan).Concat(host.Zone.Length > 0 ? [$"zone={host.Zone}"] : []).Concat(_options.CommonSettings).Concat(OfRoles(host.Plan))
-            .Concat(host.Tuning).Select(setting => "akkakv." + setting)];
+            .Concat(_options.HasRoster ? OfMachine(host) : []).Concat(host.Tuning).Select(setting => "akkakv." + setting)];
+
+    private static string[] OfMachine(SimulatedHost host) =>
+    [
+        "cluster.roster=on", $"cluster.seeds={host.Seed ?? host.Address}:{ClusterPort}", "sentinel.voters=[]", "replication.quorum.min-nodes=1",
+        "leave-timeout=0s",
+    ];
 
     private static string List(IEnumerable<string> items) => $"[{string.Join(", ", items.Select(item => $"\"{item}\""))}]";
 

@@ -51,6 +51,12 @@ internal sealed class SimulatedHost
     /// <summary>Further settings for this host's next process, as <c>path=value</c> below <c>akkakv</c>.</summary>
     public IReadOnlyList<string> Tuning { get; set; } = [];
 
+    /// <summary>With a roster: the host through which this one joins.</summary>
+    public string? Seed { get; set; }
+
+    /// <summary>Whether the operator has removed the host's machine, so that its process may stop by itself.</summary>
+    public bool MayLeave { get; set; }
+
     /// <summary>The directory in which the host's process keeps its files.</summary>
     public string Directory => $"/data/{Name}";
 

@@ -171,7 +171,7 @@ internal sealed class SimulatedNodeProcess : INodeProcessEnvironment
 
         // Fail the simulation if a process stops without being told to. The service manager's restart would hide that bug, and a node without persistence would
         // come back empty.
-        if (exit is NodeExitKind.Stopped or NodeExitKind.DataLost && !WasSignalled)
+        if (exit is NodeExitKind.Stopped or NodeExitKind.DataLost && !WasSignalled && !_host.MayLeave)
         {
             _world.Fail("exit", $"{_host.Name} has stopped, though nobody told it to");
         }

@@ -30,6 +30,19 @@ public class WriteLeaseTests
     }
 
     [Fact]
+    public void Only_the_grants_of_one_generation_of_voters_make_a_majority()
+    {
+        foreach (var (sentinel, generation) in new[] { ("s1", 1), ("s2", 2), ("s3", 1) })
+        {
+            _lease.OnGrant(new LeaseGrant("mymaster", "run", 1, 0, sentinel, 1_000, 2) { Generation = generation }, 1);
+        }
+
+        Assert.True(_lease.HeldUntil < 1);
+        _lease.OnGrant(new LeaseGrant("mymaster", "run", 1, 0, "s4", 1_000, 2) { Generation = 2 }, 1);
+        Assert.Equal(900, _lease.HeldUntil);
+    }
+
+    [Fact]
     public void A_grant_counts_from_when_it_was_asked_for()
     {
         Grant("s1", askedAt: 0, now: 890);

@@ -12,6 +12,9 @@ public sealed class ClusterHealthDiagnosisTests
     private static readonly Dictionary<string, (string Verdict, Func<ObservedClusterBuilder, ObservedClusterBuilder> Damage)> Cases = new()
     {
         ["nothing is wrong"] = ("Healthy", c => c),
+        ["three machines run"] = ("Healthy", c => c.Views(view => view with { Machines = 3 })),
+        ["a fourth machine is dead"] = ("Healthy spare_down", c => c.Views(view => view with { Machines = 4 })),
+        ["there are two machines"] = ("Degraded too_few_machines", c => c.Views(view => view with { Machines = 2 })),
         ["a replica is dead"] = ("Degraded node_down no_failover", c => c.Kill(1)),
         ["a replica is dead for less than down-after"] = ("Degraded node_down no_failover", c => c.Node(1, node => node with { IsConnected = false })),
         ["a member has never run"] = ("Degraded node_down no_failover", c => c.Shard(shard => shard with { Nodes = shard.Nodes[..2] })),

@@ -9,6 +9,7 @@ using AkkaKv.Actors.Upgrade;
 using AkkaKv.Cluster;
 using AkkaKv.Cluster.Catalog;
 using AkkaKv.Cluster.Consensus;
+using AkkaKv.Cluster.Machines;
 using AkkaKv.Cluster.Upgrade;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel.Messages;
@@ -85,7 +86,9 @@ public sealed class MessageSerializerTests
         var (serialization, state) = (node.Sys.Serialization, new RejoinState());
         PreviousMessageLayouts.Follow((ExtendedActorSystem)node.Sys, state);
         Assert.NotEqual(MessageSerializer.Id, serialization.FindSerializerForType(typeof(LeaseGrant)).Identifier);
-        foreach (var message in Examples)
+
+        // The voters have generations only above that level.
+        foreach (var message in Examples.Select(message => message is LeaseGrant grant ? grant with { Generation = 0 } : message))
         {
             var serializer = serialization.FindSerializerFor(message);
             var read = serialization.Deserialize(serializer.ToBinary(message), serializer.Identifier, Serialization.ManifestFor(serializer, message));
@@ -97,7 +100,7 @@ public sealed class MessageSerializerTests
     }
 
     private static string Describe(object message) => message.GetType().Name + Convert.ToHexString(MessageSerializer.Write(message))
-        + (message is CatalogMessage ? "" : JsonSerializer.Serialize(message));
+        + (message is CatalogMessage or MachineMessage ? "" : JsonSerializer.Serialize(message));
 
     private static object Example(Type type, Random random)
     {
@@ -110,7 +113,7 @@ public sealed class MessageSerializerTests
             ImmutableArray.Create(Text()), new[] { random.Next(), -1 }, new AddressSet([Node().Address]), new[] { Node() }, new[] { new SlotRange(3, 9) },
             new[] { new Shard(Text(), random.Next(), Node(), [Node() with { IsDown = true }]) { Hostnames = [Text(), ""] } },
             SlotMap.Even(["x", "y"]).With([new SlotRange(5, 7)], "z").Begin(new SlotMove("m", "x", "y", [new SlotRange(10, 20)])),
-            new CatalogReport { Version = random.Next() }, new CatalogEnvelope { Acknowledged = 7 },
+            new CatalogReport { Version = random.Next() }, new CatalogEnvelope { Acknowledged = 7 }, new MachineEnvelope { Refusal = Text() },
         ];
         if (simple.FirstOrDefault(type.IsInstanceOfType) is { } value)
         {

@@ -107,6 +107,8 @@ public class SentinelCommandTests
             // The SENTINEL subcommands that only AkkaKv has, and SENTINEL PLAN.
             ["forget"] = 4,
             ["forget-process"] = 3,
+            ["machines"] = 2,
+            ["remove-machine"] = 3,
             ["accept-data-loss"] = 3,
             ["timeline"] = 3,
             ["get-master-addr-by-name"] = 3,

@@ -1,0 +1,156 @@
+using Akka.Actor;
+using AkkaKv.Actors.Cluster;
+using AkkaKv.Actors.Composition;
+using AkkaKv.Actors.Dispatch;
+using AkkaKv.Actors.Operations;
+using AkkaKv.Cluster;
+using AkkaKv.Cluster.Machines;
+using AkkaKv.Network;
+using AkkaKv.Network.Tls;
+using AkkaKv.Node.Identity;
+using AkkaKv.Node.LifeCycle;
+using AkkaKv.Platform;
+using AkkaKv.Sentinel.Machines;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Actors.SentinelNode;
+
+/// <summary>
+/// <c>/user/sentinel</c> in a cluster with a roster: runs the <see cref="MachineCore"/>, and passes all other messages to the <see cref="SentinelActor"/> of
+/// the present generation, which is its child.
+/// </summary>
+internal sealed class MachineActor : LightweightReceiveActor, IWithTimers, IMachineHost
+{
+    private readonly ILog _log = Context.GetActorLog().AsLog();
+    private readonly IMembership _membership = Context.GetMembership();
+    private readonly TrafficCounters _traffic = new();
+    private readonly TlsContext _tls;
+    private readonly INodeControl _node;
+    private readonly ActorClusterLinks _links;
+    private readonly MachineCore _core;
+    private IActorRef _sentinel = ActorRefs.Nobody;
+    private IActorRef _portAsker = ActorRefs.Nobody;
+    private bool _isStopExpected;
+    private bool _isPortWanted;
+    private bool _isLeaving;
+
+    public MachineActor(NodeSettings settings, TlsContext tls, INodeControl node)
+    {
+        var turns = new ActorWorkScheduler(Self, Timers);
+        (_tls, _node, _links) = (tls, node, new ActorClusterLinks(Context, Self));
+        _core = new MachineCore(settings, this, _links, turns, Context.GetMachine(), _log);
+        Receive<ActorWorkScheduler.ScheduledActorWork>(turns.Run);
+        Receive<MachineMessage>(message => _core.OnMessage(message.Body, _membership.At(Sender).AsMailbox(Self)));
+        Receive<Roster>(_core.OnRoster);
+        Receive<ClusterRecordUpdate>(_core.OnCluster);
+        Receive<Terminated>(_ => OnSentinelEnded());
+        Receive<OpenPortsRequest>(request =>
+        {
+            // This actor answers, because the sentinel may be replaced before it does.
+            (_isPortWanted, _portAsker) = (true, Sender);
+            _sentinel.Tell(request, Self);
+        });
+        Receive<PortsOpened>(opened =>
+        {
+            _portAsker.Tell(opened, Self);
+            _portAsker = ActorRefs.Nobody;
+        });
+        Receive<Status.Failure>(failure => _node.Abort(PortBindErrors.NameSetting(failure.Cause, "akkakv.sentinel")));
+        Receive<DescribeSentinel>(question => _sentinel.Forward(question));
+        Receive<object>(PassOn);
+    }
+
+    /// <inheritdoc/>
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    /// <summary>The Akka props that create a <see cref="MachineActor"/>.</summary>
+    /// <exception cref="NodeStartException">The machine's files cannot be read or written.</exception>
+    public static Props Props(MachineServices machine, NodeSettings settings, TlsContext tls, INodeControl node)
+    {
+        try
+        {
+            MachineDirectory.Open(machine.Disk, settings, machine.Random);
+        }
+        catch (Exception problem) when (problem is FormatException or IOException or UnauthorizedAccessException)
+        {
+            throw new NodeStartException($"akkakv.data-dir: the machine's state cannot be read or written: {problem.Message}", problem);
+        }
+
+        return Akka.Actor.Props.Create(() => new MachineActor(settings, tls, node)).WithDispatcher(ActorSystemConfiguration.MonitorDispatcher);
+    }
+
+    void IMachineHost.StartSentinel(VoterSeat seat)
+    {
+        var (tls, traffic, stop) = (_tls, _traffic, (Action)_node.Stop);
+        var props = Akka.Actor.Props.Create(() => new SentinelActor(seat.Settings, tls, traffic, stop, seat));
+        _sentinel = Context.Watch(Context.ActorOf(props.WithDispatcher(ActorSystemConfiguration.SentinelDispatcher), $"generation-{seat.Generation}"));
+        if (_isPortWanted)
+        {
+            _sentinel.Tell(OpenPortsRequest.Instance, Self);
+        }
+    }
+
+    void IMachineHost.StopSentinel()
+    {
+        _isStopExpected = true;
+        Context.Stop(_sentinel);
+    }
+
+    void IMachineHost.TellSentinel(object message) => _sentinel.Tell(message, Self);
+
+    void IMachineHost.Leave()
+    {
+        if (!_isLeaving)
+        {
+            _isLeaving = true;
+            _log.Info("This machine was removed from the cluster, and stops. Its directory is not needed any more");
+            _node.Stop();
+        }
+    }
+
+    void IMachineHost.Refuse(string reason) => _node.Abort(new NodeStartException(reason));
+
+    /// <inheritdoc/>
+    protected override void PreStart() => _core.Start();
+
+    /// <inheritdoc/>
+    protected override void PostRestart(Exception reason)
+    {
+        _isPortWanted = true;
+        base.PostRestart(reason);
+    }
+
+    /// <inheritdoc/>
+    protected override void PostStop() => _core.Close();
+
+    private void OnSentinelEnded()
+    {
+        _sentinel = ActorRefs.Nobody;
+        if (_isStopExpected)
+        {
+            _isStopExpected = false;
+            _core.OnSentinelStopped();
+        }
+        else
+        {
+            _node.Abort(new NodeStartException("The sentinel could not be started. The log says why."));
+        }
+    }
+
+    private void PassOn(object message)
+    {
+        var isLocal = Sender.Path.Address.HasLocalScope;
+        if (_core.Seat is { Generation: > 0 } seat)
+        {
+            if (seat.Admit(message, isLocal ? _links.Self : Sender.GetNode()) is { } admitted)
+            {
+                _sentinel.Forward(admitted);
+            }
+        }
+        else if (message is SlotChangeRequest { Attempt: >= 0 } request && _core.ChooseVoter(request.Attempt) is { } voter)
+        {
+            // A master sends each attempt to one sentinel. The mark keeps two machines with different rosters from passing it back and forth.
+            _links.At(voter, ActorNames.Sentinel).Post(request with { Attempt = -1 });
+        }
+    }
+}

@@ -1,0 +1,110 @@
+using AkkaKv.Slots;
+
+namespace AkkaKv.Sentinel.Assignments;
+
+/// <summary>
+/// The shards' side of a cluster with a roster. A shard grows from its founder, and is completed at once. A removed machine is replaced by a spare; if there
+/// are too few machines for that, one shard first gives its slots away.
+/// </summary>
+internal sealed class MachineDepartures(NodeRoster roster, NodeStopPolicy leaving, ShardAssignmentTimeouts times, IShardAssignerHost effects)
+{
+    /// <summary>The time for one attempt to hand a master's role over.</summary>
+    private const long HandoverMs = 5_000;
+
+    private readonly Dictionary<string, long> _handoverAt = new(StringComparer.Ordinal);
+
+    /// <summary>Does the work that is due.</summary>
+    public void Tick(ClusterView view, long now)
+    {
+        if (roster.Wanted is not { } wanted || !times.IsWarm(now))
+        {
+            return;
+        }
+
+        var shards = view.Shards.Where(shard => view.HasOrAwaitsSlots(shard.Name) && roster.QuorumMembers.ContainsKey(shard.Name)).ToList();
+        shards.ForEach(shard => Complete(shard, now));
+
+        // A shard without slots is about to get some, or to release its nodes.
+        if (shards.Count > 1 && wanted.Count < shards.Count * roster.NodesPerShard && shards.Exists(HasRunningLeaver)
+            && shards.Count == view.Shards.Count(shard => effects.IsWatched(shard.Name)))
+        {
+            leaving.Empty(shards.OrderBy(shard => (roster.QuorumMembers[shard.Name].Count, !HasRunningLeaver(shard))).First().Name, now);
+        }
+    }
+
+    /// <summary>Adapts the next members of a quorum; null if they stay as they are.</summary>
+    /// <param name="members">The present members.</param>
+    /// <param name="next">The members that <see cref="NodePlacement.NextMembers"/> has chosen.</param>
+    /// <param name="shard">The shard.</param>
+    /// <param name="now">The current time.</param>
+    public IReadOnlyList<string>? Adapt(IReadOnlyList<string> members, IReadOnlyList<string>? next, Shard shard, long now)
+    {
+        if (roster.Wanted is not { } wanted)
+        {
+            return next;
+        }
+
+        // A quorum of two stops with either member, so the founder stays alone until its shard is complete.
+        if (members.Count == 1)
+        {
+            List<string> all = [.. members.Union(roster.Staying(shard, now).Select(node => node.ToString())).Take(roster.NodesPerShard)];
+            return all.Count == roster.NodesPerShard && all.Count > 1 ? all : null;
+        }
+
+        var dead = members.FirstOrDefault(member => !wanted.Contains(member) && !shard.Nodes.Any(node => !node.IsDown && node.ToString() == member));
+        return next is null && dead is not null && members.Count > 2 ? [.. members.Where(member => member != dead)] : next;
+    }
+
+    /// <summary>Whether a shard with slots depends on a data node, or may do so.</summary>
+    public bool MayDependOn(string node, ClusterView view, long now) => !times.IsWarm(now) || view.Map is not { } map || map.Shards.Any(name =>
+        view.HasOrAwaitsSlots(name) && (roster.QuorumMembers.GetValueOrDefault(name)?.Contains(node) != false || view.Find(name)?.Master.ToString() == node));
+
+    /// <summary>Why acknowledged writes could be lost without a data node; null if none could.</summary>
+    public string? FindObstacle(string node, bool isUp, ClusterView view, long now)
+    {
+        foreach (var name in view.Map!.Shards.Where(view.HasOrAwaitsSlots))
+        {
+            if (view.Find(name) is not { } shard || !roster.QuorumMembers.TryGetValue(name, out var members))
+            {
+                return $"No machine of {name} answers, so {node} may have its only copy. Start them with their directories";
+            }
+
+            var complete = shard.Nodes.Where(one => !one.IsDown && (isUp || one.ToString() != node) && !roster.MayLackWrites(one, shard, now));
+            if (members.Contains(node) && !roster.IsMajority(shard, complete))
+            {
+                return $"Acknowledged writes of {name} could be lost, because too few of {string.Join(", ", members)} run and have them all. "
+                    + "Start the missing machines with their directories";
+            }
+        }
+
+        return null;
+    }
+
+    private bool HasRunningLeaver(Shard shard) =>
+        shard.Nodes.Any(node => !node.IsDown && roster.IsUnwanted(node) && roster.QuorumMembers[shard.Name].Contains(node.ToString()));
+
+    private void Complete(Shard shard, long now)
+    {
+        var members = roster.QuorumMembers[shard.Name];
+        if (members.Count < roster.NodesPerShard || !members.All(roster.Wanted!.Contains)
+            || roster.PresentIn("", now).Exists(spare => members.Contains(spare.ToString())))
+        {
+            leaving.RequestReplacement(shard.Name, now);
+        }
+
+        foreach (var replica in shard.Replicas.Where(node => node.IsDown && roster.IsUnwanted(node) && !members.Contains(node.ToString())))
+        {
+            effects.ForgetReplica(shard.Name, replica);
+        }
+
+        if (!roster.IsUnwanted(shard.Master) || shard.Master.IsDown || members.Contains(shard.Master.ToString()))
+        {
+            _handoverAt.Remove(shard.Name);
+        }
+        else if (!_handoverAt.TryAdd(shard.Name, now + times.StaggerMs) && now >= _handoverAt[shard.Name])
+        {
+            _handoverAt[shard.Name] = now + HandoverMs;
+            effects.HandOver(shard.Name);
+        }
+    }
+}

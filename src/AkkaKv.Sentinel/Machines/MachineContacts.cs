@@ -1,0 +1,49 @@
+using AkkaKv.Cluster.Machines;
+
+namespace AkkaKv.Sentinel.Machines;
+
+/// <summary>When a voter has heard from each machine. Time is monotonic milliseconds.</summary>
+/// <param name="lostAfterMs">How long a machine must be silent before it loses its vote.</param>
+/// <param name="startedAt">When this voter started.</param>
+internal sealed class MachineContacts(long lostAfterMs, long startedAt)
+{
+    /// <summary>A running machine says hello every second.</summary>
+    public const long SilenceMaxMs = 3_000;
+
+    /// <summary>How long a machine must have been heard before it gets a vote. A new one first restarts for its shard.</summary>
+    private const long SteadyMs = 2_000;
+
+    private readonly Dictionary<string, (MachineHello Hello, long Since, long At)> _heard = new(StringComparer.Ordinal);
+
+    /// <summary>Records a hello.</summary>
+    public void Record(MachineHello hello, long now)
+    {
+        var id = hello.Machine.Id;
+        var isUnbroken = IsUp(id, now) && _heard[id].Hello is { RosterVersion: > 0 } last && last.UptimeMs <= hello.UptimeMs;
+        _heard[id] = (hello, isUnbroken ? _heard[id].Since : now, now);
+    }
+
+    /// <summary>Forgets the silent machines that a roster lacks.</summary>
+    public void KeepOnly(Roster roster, long now)
+    {
+        foreach (var id in _heard.Keys.Where(id => !IsUp(id, now) && roster.Find(id) is null).ToList())
+        {
+            _heard.Remove(id);
+        }
+    }
+
+    /// <summary>Whether every running machine has had time to be heard.</summary>
+    public bool AreKnown(long now) => now - startedAt >= SilenceMaxMs;
+
+    /// <summary>Whether a machine runs.</summary>
+    public bool IsUp(string id, long now) => _heard.TryGetValue(id, out var heard) && now - heard.At < SilenceMaxMs;
+
+    /// <summary>Whether a machine has been running for a while.</summary>
+    public bool IsSteady(string id, long now) => IsUp(id, now) && _heard[id].At - _heard[id].Since >= SteadyMs;
+
+    /// <summary>Whether a machine has been silent for so long that another should vote in its place.</summary>
+    public bool IsLost(string id, long now) => !IsUp(id, now) && now - (_heard.TryGetValue(id, out var heard) ? heard.At : startedAt) >= lostAfterMs;
+
+    /// <summary>The zone that a machine has last named.</summary>
+    public string ZoneOf(Machine machine) => _heard.TryGetValue(machine.Id, out var heard) ? heard.Hello.Machine.Zone : machine.Zone;
+}

@@ -1,0 +1,235 @@
+using AkkaKv.Cluster;
+using AkkaKv.Cluster.Machines;
+using AkkaKv.Network;
+using AkkaKv.Node.Identity;
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+using AkkaKv.Settings;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Sentinel.Machines;
+
+/// <summary>What a <see cref="MachineCore"/> needs from its actor.</summary>
+internal interface IMachineHost
+{
+    /// <summary>Starts the sentinel. None is running.</summary>
+    void StartSentinel(VoterSeat seat);
+
+    /// <summary>Stops the sentinel, and calls <see cref="MachineCore.OnSentinelStopped"/> when it has ended with all its writes.</summary>
+    void StopSentinel();
+
+    /// <summary>Passes a message to the running sentinel.</summary>
+    void TellSentinel(object message);
+
+    /// <summary>Stops the node, which is not part of the cluster any more.</summary>
+    void Leave();
+
+    /// <summary>Ends the node, which the cluster does not admit.</summary>
+    void Refuse(string reason);
+}
+
+/// <summary>
+/// A machine's part in a cluster with a roster: it asks to be admitted, exchanges rosters and handovers with the others, and runs the sentinel that its
+/// <see cref="VoterSuccession"/> allows.
+/// </summary>
+internal sealed class MachineCore
+{
+    private static readonly TimeSpan HelloInterval = TimeSpan.FromSeconds(1);
+
+    private readonly NodeSettings _settings;
+    private readonly IMachineHost _host;
+    private readonly IClusterLinks _links;
+    private readonly IClock _clock;
+    private readonly ILog _log;
+    private readonly VoterSuccession _succession;
+    private readonly Machine _self;
+    private readonly long _startedAt;
+    private ClusterRecordUpdate? _cluster;
+    private VoterHandover? _offered;
+    private bool _isStopping;
+
+    public MachineCore(NodeSettings settings, IMachineHost host, IClusterLinks links, IActorWorkScheduler turns, MachineServices machine, ILog log)
+    {
+        (_settings, _host, _links, _clock, _log, _startedAt) = (settings, host, links, machine.Clock, log, machine.Clock.MonotonicMs);
+        var record = new RosterFile(machine.Disk, settings.StateDirectory).Read() ?? throw new FormatException($"The file {RosterFile.Name} has vanished");
+        _self = MachineDirectory.Describe(settings, record.Id);
+        _succession = new VoterSuccession(settings, record, turns, machine, log);
+        _succession.Advanced += Advance;
+        turns.StartPeriodicTimer(nameof(MachineCore), HelloInterval, HelloInterval, () =>
+        {
+            SayHello();
+            Advance();
+        });
+    }
+
+    /// <summary>The seat of the sentinel that runs or is being stopped; null if there is none.</summary>
+    public VoterSeat? Seat { get; private set; }
+
+    /// <summary>The cluster address of a voter, for requests that any voter can handle; null if none is known.</summary>
+    public HostPort? ChooseVoter(int attempt) => _succession.Roster?.Voters.Where(voter => voter.Id != _self.Id).ToList() is { Count: > 0 } others
+        ? others[attempt % others.Count].ClusterAddress()
+        : null;
+
+    /// <summary>Starts the sentinel, and any step that a restart has interrupted.</summary>
+    public void Start() => Advance();
+
+    /// <inheritdoc cref="VoterSuccession.Close"/>
+    public void Close() => _succession.Close();
+
+    /// <summary>Takes the cluster's id and feature level, which every later sentinel gets too.</summary>
+    public void OnCluster(ClusterRecordUpdate cluster)
+    {
+        var isNews = (_cluster?.ClusterId, _cluster?.FeatureLevel) != (cluster.ClusterId, cluster.FeatureLevel);
+        _cluster = cluster;
+        TellVoter(cluster);
+        if (isNews)
+        {
+            SayHello();
+        }
+    }
+
+    /// <summary>Handles another machine's message.</summary>
+    public void OnMessage(MachineEnvelope message, IMailbox sender)
+    {
+        if (!ClusterIds.IsId(message.ClusterId) || message.ClusterId != _cluster?.ClusterId)
+        {
+            return;
+        }
+
+        if (message.Roster is { } roster)
+        {
+            OnRoster(roster);
+        }
+
+        if (message.Hello is { Machine: not null } hello)
+        {
+            OnHello(hello, sender);
+        }
+        else if (message.Handover is { } handover)
+        {
+            _succession.Take(handover);
+            Advance();
+        }
+        else if (message.HasRefusal && _succession.Roster is null)
+        {
+            _host.Refuse(message.Refusal);
+        }
+    }
+
+    /// <summary>Takes a roster that the voters have agreed on.</summary>
+    public void OnRoster(Roster roster)
+    {
+        var before = _succession.Roster;
+        if (!_succession.Learn(roster))
+        {
+            return;
+        }
+
+        _log.Info(
+            "The cluster has the machines {0}; {1} {2}", string.Join(", ", roster.Machines.Select(one => one.IsLeaving ? $"{one.Name} (leaving)" : one.Name)),
+            string.Join(", ", roster.Voters.Select(voter => voter.Name)), roster.Voters.Count == 1 ? "votes" : "vote");
+        if (Seat?.Generation > 0)
+        {
+            // A machine that this roster removes must hear of it too.
+            Send(roster.Machines.Concat(before!.Machines), new MachineEnvelope { Roster = roster });
+        }
+
+        _host.TellSentinel(roster);
+        Advance();
+    }
+
+    /// <summary>Goes on after the sentinel has ended.</summary>
+    public void OnSentinelStopped()
+    {
+        (Seat, _isStopping, _succession.IsVoting) = (null, false, false);
+        Advance();
+    }
+
+    private void OnHello(MachineHello hello, IMailbox sender)
+    {
+        TellVoter(hello);
+        if (_succession.Roster is not { } roster)
+        {
+            return;
+        }
+
+        var offer = hello.AwaitsHandover ? _succession.Offer : null;
+        if (offer is not null || hello.RosterVersion < roster.Version)
+        {
+            sender.Post(new MachineMessage(new MachineEnvelope { ClusterId = _cluster!.ClusterId, Roster = roster, Handover = offer }));
+        }
+    }
+
+    private void Advance()
+    {
+        var roster = _succession.Roster;
+        if (_succession.Stored.Roster is { } stored && stored.Find(_self.Id) is null)
+        {
+            _host.Leave();
+            return;
+        }
+
+        var generation = _succession.MayVote ? roster!.Generation : 0;
+        if (Seat is null)
+        {
+            _succession.IsVoting = generation > 0;
+            _host.StartSentinel(Seat = new VoterSeat(_settings, roster, _succession.MayVote));
+            if (_cluster is not null)
+            {
+                TellVoter(_cluster);
+            }
+        }
+        else if (Seat.Generation != generation && !_isStopping)
+        {
+            _isStopping = true;
+            _host.StopSentinel();
+        }
+
+        _succession.Advance();
+        if (_succession.Offer is { IsMerged: false } share && !ReferenceEquals(share, _offered))
+        {
+            Send(roster!.Voters, new MachineEnvelope { Roster = roster, Handover = _offered = share });
+        }
+    }
+
+    private void SayHello()
+    {
+        var roster = _succession.Roster;
+        var hello = new MachineHello
+        {
+            Machine = _self,
+            RosterVersion = roster?.Version ?? 0,
+            UptimeMs = _clock.MonotonicMs - _startedAt,
+            AwaitsHandover = _succession.AwaitsHandover,
+        };
+        TellVoter(hello);
+
+        // The cluster's membership finds machines that an old roster lacks.
+        var others = (roster?.Machines.Select(Rosters.ClusterAddress) ?? _links.Seeds).Union(_links.OthersWith(RoleNames.Sentinel));
+        Send(others, new MachineEnvelope { Hello = hello });
+    }
+
+    private void TellVoter(object message)
+    {
+        if (Seat?.Generation > 0)
+        {
+            _host.TellSentinel(message);
+        }
+    }
+
+    private void Send(IEnumerable<Machine> machines, MachineEnvelope message) => Send(machines.Select(Rosters.ClusterAddress).Distinct(), message);
+
+    private void Send(IEnumerable<HostPort> addresses, MachineEnvelope message)
+    {
+        if (_cluster is not { FeatureLevel: >= FeatureLevels.Roster } cluster)
+        {
+            return;
+        }
+
+        message.ClusterId = cluster.ClusterId;
+        foreach (var address in addresses.Where(address => address != _self.ClusterAddress()))
+        {
+            _links.At(address, ActorNames.Sentinel).Post(new MachineMessage(message));
+        }
+    }
+}

@@ -1,0 +1,124 @@
+using System.Collections;
+using AkkaKv.Cluster.Machines;
+using AkkaKv.Configuration;
+using AkkaKv.Sentinel.Machines;
+using AkkaKv.Simulation.Checks;
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Machines;
+
+namespace AkkaKv.Simulation.Operators;
+
+/// <summary>Does what an operator does with <c>akkakv start</c> and <c>akkakv cluster remove</c>.</summary>
+internal sealed class MachineOperator(ClusterSimulation world)
+{
+    private const long RepeatMs = 700;
+
+    private readonly HashSet<SimulatedHost> _removing = [];
+    private readonly ConvergenceChecker _convergence = new(world);
+
+    /// <summary>The machines that are to be in the cluster.</summary>
+    public List<SimulatedHost> Machines => [.. world.Hosts.Where(host => host.IsWanted && !_removing.Contains(host))];
+
+    /// <summary>The roster on a machine's disk; null if it has none.</summary>
+    public static Roster? RosterOf(SimulatedHost host) =>
+        host.Disk.Snapshot().Files.FirstOrDefault(file => file.Path == $"{host.Directory}/{RosterFile.Name}") is { } found
+            ? RosterFile.Decode(found.Bytes)?.Roster
+            : null;
+
+    /// <summary>Prepares the directory of a new cluster's first machine.</summary>
+    public static void Found(SimulatedHost host)
+    {
+        var disk = host.Disk.Mount();
+        var settings = ConfigurationLoader.Load(disk, [], host.World.Topology.SettingsOf(host), new Hashtable()).Settings!;
+        MachineDirectory.Found(disk, settings, new SeededRandomSource(host.World.Random.Fork()));
+        host.Disk.Unmount();
+    }
+
+    /// <summary>Starts a stopped machine with an empty directory, and has it join through a random one.</summary>
+    public void Join(SimulatedHost host)
+    {
+        var member = world.Random.Pick([.. Machines.Where(other => other != host && RosterOf(other) is not null)]);
+        world.Trace.Note("operator", $"joins {host.Name} through {member.Name}");
+        world.Count("join");
+        host.Wipe();
+        (host.Seed, host.IsWanted, host.MayLeave) = (member.Address, true, false);
+        world.UpdateRouters();
+        host.Start();
+    }
+
+    /// <summary>Asks the machines in turn to remove one, until its removal has begun. A refused request is repeated too.</summary>
+    public void Remove(SimulatedHost host)
+    {
+        world.Trace.Note("operator", $"removes {host.Name}");
+        world.Count(host.IsWanted ? "remove" : "remove-dead");
+        _removing.Add(host);
+        host.MayLeave = true;
+        Repeat();
+
+        void Repeat()
+        {
+            if (Machines.TrueForAll(other => RosterOf(other)?.Machines.All(machine => machine.Name != host.Name) != false)
+                && Machines.Exists(other => RosterOf(other) is not null))
+            {
+                host.IsWanted = false;
+                _removing.Remove(host);
+                world.UpdateRouters();
+                return;
+            }
+
+            var asked = world.Random.Pick([.. Machines]);
+            world.Cli.Ask(
+                asked, SimulatedClusterTopology.SentinelPort, ["SENTINEL", "REMOVE-MACHINE", host.Address], _ => world.Queue.AfterMs(RepeatMs, Repeat));
+        }
+    }
+
+    /// <summary>Ends a machine for good.</summary>
+    public void Destroy(SimulatedHost host)
+    {
+        host.IsWanted = false;
+        world.UpdateRouters();
+        host.CutPower();
+    }
+
+    /// <summary>Runs until the rosters, the voters and the quorums are what the machines allow. Returns what is missing at the timeout, or null.</summary>
+    public string? Await(long timeoutMs)
+    {
+        world.RunUntil(() => FindMissing() is null, timeoutMs);
+        return FindMissing() ?? _convergence.Await(timeoutMs) ?? (world.RunUntil(() => FindMissing() is null, timeoutMs) ? null : FindMissing());
+    }
+
+    private string? FindMissing()
+    {
+        if (_removing.Count > 0)
+        {
+            return $"{string.Join(' ', _removing)} is not removed";
+        }
+
+        var machines = Machines;
+        foreach (var host in machines)
+        {
+            if (world.Monitoring.InfoOf(host) is not { } info)
+            {
+                return $"{host} does not answer";
+            }
+
+            if (machines.Count % 3 == 0 && (info.Quorum?.Members is not { Count: 3 } members || !members.Contains(host.Plan.DataAddress)
+                || !members.All(member => machines.Exists(other => other.Plan.DataAddress == member))))
+            {
+                return $"{host} is in no complete quorum: {info.Quorum}";
+            }
+        }
+
+        var expected = machines.Select(host => host.Name).Order();
+        foreach (var host in machines)
+        {
+            if (RosterOf(host) is not { } roster || !roster.Machines.Select(machine => machine.Name).Order().SequenceEqual(expected)
+                || !roster.Voters.All(voter => roster.Find(voter.Id) is not null) || (machines.Count >= 3 && roster.Voters.Count < 3))
+            {
+                return $"{host} has the roster {RosterOf(host)}";
+            }
+        }
+
+        return null;
+    }
+}
