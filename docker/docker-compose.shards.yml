@@ -1,6 +1,7 @@
 # Two shards, each a master with two replicas, under the same sentinels and behind the same router:
 #   docker compose -f docker/docker-compose.yml -f docker/docker-compose.shards.yml up --build
 # Redis Cluster clients connect to the data nodes, from inside the network; other clients connect to the router.
+# docker-compose.yml lists the settings to change for real use; add them to x-shards too.
 
 x-shards: &shards
   AKKAKV_SHARDS: 172.30.70.11:6379 172.30.70.12:6379 172.30.70.13:6379,172.30.70.14:6379 172.30.70.15:6379 172.30.70.16:6379

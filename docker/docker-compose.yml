@@ -7,7 +7,15 @@
 # The shared settings are in hocon/compose.conf; each container's environment sets its role. IP addresses are fixed, because the sentinels report the nodes'
 # addresses to clients, and all sentinels must report the same ones.
 
-# For anything but a trial, export CLUSTER_SECRET before you start the containers.
+# For anything but a trial, use docker-compose.cluster.yml, or change all of these in x-secret:
+#   CLUSTER_SECRET                                 export it before you start the containers
+#   AKKAKV_GATEWAY_PASSWORD                        there is no password; give the same value to the next two
+#   AKKAKV_REPLICATION_MASTER_PASSWORD, AKKAKV_SENTINEL_MASTER_DEFAULTS_PASSWORD
+#   AKKAKV_SENTINEL_PASSWORD                       without it, any client in the network can order a failover
+#   AKKAKV_KEYSPACE_MAX_MEMORY                     there is no limit; 70% suits a container with a mem_limit
+#   AKKAKV_PERSISTENCE_APPENDFSYNC                 always, if two nodes can lose power together
+#   AKKAKV_REDIS_VERSION, AKKAKV_GATEWAY_ACL_CATEGORIES      8.8 and redis, for the replies and ACL categories of Redis 8
+# Traffic is not encrypted; see TLS in docs/configuration.md. The HTTP port needs no login.
 x-secret: &secret
   CLUSTER_SECRET: ${CLUSTER_SECRET:-only-for-trying-out}
 

@@ -22,7 +22,7 @@ if (args is [CliCommand.Name, .. var ofCli])
 Command[] jobs = CommandTree.CreateJobs();
 var root = CommandTree.Create(jobs);
 var parsed = root.Parse(args);
-if (parsed.CommandResult.Command.Name == "node")
+if (parsed.CommandResult.Command.Name is "node" or "start")
 {
     SocketTuning.CompleteInline();
 }

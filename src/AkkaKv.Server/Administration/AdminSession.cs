@@ -71,6 +71,15 @@ internal sealed class AdminSession(TlsContext? tls, string[] login, bool isDryRu
         }
     }
 
+    /// <summary>Closes the connection to a node, so that the next request makes a new one.</summary>
+    public void Disconnect(HostPort address)
+    {
+        if (_clients.Remove(address, out RespClient? client))
+        {
+            client.Dispose();
+        }
+    }
+
     /// <summary>Polls and prints progress until the work is done. Returns false if it has stalled.</summary>
     /// <param name="look">Returns the current progress as text, or null once the work is done.</param>
     public async Task<bool> FollowAsync(Func<Task<string?>> look)

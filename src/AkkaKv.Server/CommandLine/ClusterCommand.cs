@@ -46,6 +46,18 @@ internal sealed class ClusterCommand
         Add(new("unpin", "Include shards in balancing again.") { sentinel, shards },
             (session, parsed) => Balance(session, parsed).PinAsync(parsed.GetValue(shards)!, isPinned: false));
 
+        var machine = new Argument<string>("HOST") { Description = "The advertised address of the machine to remove." };
+        var at = new Option<ServerAddress>("--at")
+        {
+            Description = "The address of any running machine. Its sentinel is asked.",
+            HelpName = "host",
+            Required = true,
+            CustomParser = result => ParseAddress("--at", result),
+        };
+        var yes = new Option<bool>("--yes") { Description = "Remove the machine. Without it, only say what would happen." };
+        Add(new("remove", "Drain a running machine of akkakv start, or forget a dead one.") { machine, at, yes },
+            (session, parsed) => new MachineRemoval(session, parsed.GetValue(at)!.Endpoint.Host, parsed.GetValue(machine)!).RunAsync(parsed.GetValue(yes)));
+
         var prefix = new Argument<string>("PREFIX") { Description = "The beginning of keys, as in bull:." };
         var placement = new Command("placement", "Keep all keys with a prefix on one shard, as if the prefix were their hash tag.");
         _command.Add(placement);
@@ -68,7 +80,9 @@ internal sealed class ClusterCommand
         (parent ?? _command).Add(command);
         command.SetAction(async (parsed, _) =>
         {
-            ServerAddress address = parsed.GetValue(command.Arguments.OfType<Argument<ServerAddress>>().Single())!;
+            ServerAddress address = command.Options.OfType<Option<ServerAddress>>().SingleOrDefault() is { } option
+                ? parsed.GetValue(option)!
+                : parsed.GetValue(command.Arguments.OfType<Argument<ServerAddress>>().Single())!;
             if (!_tls.TryLoad(parsed, address, out TlsContext? tls))
             {
                 return ExitCodes.WrongConfiguration;
@@ -92,16 +106,18 @@ internal sealed class ClusterCommand
     {
         Description = $"{description}: {ServerAddress.Forms}.",
         Arity = ArgumentArity.ExactlyOne,
-        CustomParser = result =>
-        {
-            if (!ServerAddress.TryParse(result.Tokens[0].Value, out ServerAddress? address))
-            {
-                result.AddError($"{name}: expected {ServerAddress.Forms}");
-            }
-
-            return address;
-        },
+        CustomParser = result => ParseAddress(name, result),
     };
+
+    private static ServerAddress? ParseAddress(string name, ArgumentResult result)
+    {
+        if (!ServerAddress.TryParse(result.Tokens[0].Value, out ServerAddress? address))
+        {
+            result.AddError($"{name}: expected {ServerAddress.Forms}");
+        }
+
+        return address;
+    }
 
     private static SlotRange[] ParseSlots(ArgumentResult result)
     {

@@ -2,6 +2,7 @@ using System.CommandLine;
 using AkkaKv.Server.Backups;
 using AkkaKv.Server.Cli;
 using AkkaKv.Server.Health;
+using AkkaKv.Server.Start;
 
 namespace AkkaKv.Server.CommandLine;
 
@@ -17,6 +18,7 @@ internal static class CommandTree
         var root = new RootCommand(
             "AkkaKv, a Redis-compatible, highly available key-value cluster. Without a command it starts a whole topology on this machine.");
         root.Add(LocalClusterCommand.Create(root));
+        root.Add(StartCommand.Create());
         root.Add(NodeCommand.Create());
         root.Add(ConfigurationCheckCommand.Create());
         root.Add(ClusterCommand.Create());

@@ -13,7 +13,10 @@ internal sealed class ConfigurationOptions
         Arity = ArgumentArity.ZeroOrMore,
     };
 
-    private readonly Option<string[]> _sets = new("--set")
+    private readonly Option<string[]> _sets = CreateSetOption();
+
+    /// <summary>Creates the option --set.</summary>
+    public static Option<string[]> CreateSetOption() => new("--set")
     {
         Description = "One setting, which overrides files and environment. May be given more than once.",
         HelpName = "path=value",

@@ -1,0 +1,108 @@
+using System.Diagnostics;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Server.Administration;
+
+/// <summary>Removes a machine from a cluster of <c>akkakv start</c>. The voters do the work, so it goes on if this command is interrupted.</summary>
+/// <param name="session">The command's connections and output.</param>
+/// <param name="member">The address of any running machine.</param>
+/// <param name="host">The address or name of the machine to remove.</param>
+internal sealed class MachineRemoval(AdminSession session, string member, string host)
+{
+    private const int SentinelPort = 26379;
+
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>How long the voters may be unable to decide. They restart whenever one of them is replaced.</summary>
+    private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(30);
+
+    private readonly HostPort _member = new(member, SentinelPort);
+    private IReadOnlyList<RespValue> _machines = [];
+    private int _attempt;
+
+    private RespValue? Leaver => _machines.FirstOrDefault(machine => machine.Field("host") == host || machine.Field("name") == host);
+
+    /// <summary>Removes a machine, and returns once the cluster has forgotten it.</summary>
+    /// <exception cref="AdminException">The machine cannot be removed.</exception>
+    public async Task RunAsync(bool isConfirmed)
+    {
+        _machines = (await session.CallAsync(_member, "SENTINEL", "MACHINES").ConfigureAwait(false)).Items;
+        if (Leaver is null)
+        {
+            throw new AdminException($"The cluster has no machine {host}. It has {string.Join(", ", _machines.Select(machine => machine.Field("host")))}.");
+        }
+
+        session.Say((await AskVoterAsync("SENTINEL", "REMOVE-MACHINE", host, "DRYRUN").ConfigureAwait(false)).Text);
+        if (!session.MayChange())
+        {
+            return;
+        }
+
+        if (!isConfirmed)
+        {
+            throw new AdminException("Nothing was changed. To remove the machine, add --yes.");
+        }
+
+        var shown = new HashSet<string>(StringComparer.Ordinal);
+        while (Leaver is { } machine)
+        {
+            string[] request = machine.Field("leaving") == "yes" ? ["SENTINEL", "PLAN"] : ["SENTINEL", "REMOVE-MACHINE", host];
+            RespValue reply = await AskVoterAsync(request).ConfigureAwait(false);
+            foreach (string line in reply.Items.Select(item => item.Text).Where(IsAboutSlots).Where(shown.Add))
+            {
+                session.Say("  " + line);
+            }
+
+            await Task.Delay(PollInterval).ConfigureAwait(false);
+            _machines = (await AskVoterAsync("SENTINEL", "MACHINES").ConfigureAwait(false)).Items;
+        }
+
+        session.Say($"{host} is removed. The cluster has {Plural.Of(_machines.Count, "machine")}.");
+    }
+
+    private static bool IsAboutSlots(string line) => line.Contains("on their way", StringComparison.Ordinal);
+
+    /// <summary>Asks the voters in turn until one answers. Only an error that begins with ERR is final.</summary>
+    private async Task<RespValue> AskVoterAsync(params string[] request)
+    {
+        for (var waited = Stopwatch.StartNew(); ; _attempt++)
+        {
+            List<RespValue> voters = [.. _machines.Where(machine => machine.Field("voter") == "yes").OrderBy(machine => machine == Leaver)];
+            HostPort voter = voters.Count > 0 && HostPort.TryParse(voters[_attempt % voters.Count].Field("sentinel"), out var address) ? address : _member;
+            try
+            {
+                return await session.CallAsync(voter, request).ConfigureAwait(false);
+            }
+            catch (AdminException failure)
+            {
+                if (failure.Message.Split(": ERR ", 2) is [_, var refusal])
+                {
+                    throw new AdminException(refusal + ".");
+                }
+
+                if (waited.Elapsed >= SilenceMax)
+                {
+                    throw new AdminException("No majority of the voters answers. Start the missing machines with their directories, and try again.");
+                }
+
+                session.Disconnect(voter);
+            }
+
+            await Task.Delay(PollInterval).ConfigureAwait(false);
+            _machines = await TryListAsync().ConfigureAwait(false) ?? _machines;
+        }
+    }
+
+    private async Task<IReadOnlyList<RespValue>?> TryListAsync()
+    {
+        try
+        {
+            return (await session.CallAsync(_member, "SENTINEL", "MACHINES").ConfigureAwait(false)).Items;
+        }
+        catch (AdminException)
+        {
+            session.Disconnect(_member);
+            return null;
+        }
+    }
+}

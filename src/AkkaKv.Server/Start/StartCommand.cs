@@ -1,0 +1,178 @@
+using System.CommandLine;
+using System.Net;
+using System.Security.Cryptography;
+using AkkaKv.Configuration;
+using AkkaKv.Network.Tls;
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+using AkkaKv.Sentinel.Machines;
+using AkkaKv.Server.Administration;
+using AkkaKv.Server.CommandLine;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Server.Start;
+
+/// <summary>
+/// <c>akkakv start</c>: one machine of a cluster. The first start founds or joins the cluster and writes a configuration; every start then runs a node with it.
+/// </summary>
+internal sealed class StartCommand
+{
+    /// <summary>The command's name.</summary>
+    public const string Name = "start";
+
+    private const string Loopback = "127.0.0.1";
+    private const int PasswordDigits = 32;
+
+    private readonly Option<string> _dataDir = new("--data-dir")
+    {
+        Description = "The directory for this machine's configuration, secrets and data.",
+        HelpName = "dir",
+        Required = true,
+    };
+
+    private readonly Option<string?> _advertise = Text("--advertise", "host", $"The address at which others reach this machine. The default is {Loopback}.");
+    private readonly Option<string?> _join = Text("--join", "host", "Any machine of the cluster to join. Without it, a first start founds a cluster.");
+    private readonly Option<string?> _tokenFile = Text("--token-file", "file", "With --join: a copy of the file join-token of any machine.");
+    private readonly Option<string?> _zone = Text("--zone", "name", "This machine's data center, rack or other failure domain.");
+    private readonly Option<string[]> _sets = ConfigurationOptions.CreateSetOption();
+
+    /// <summary>Creates the <c>akkakv start</c> command.</summary>
+    public static Command Create()
+    {
+        var start = new StartCommand();
+        var command = new Command(Name, "Run one machine of a cluster. Later starts need only --data-dir.")
+        {
+            start._dataDir, start._advertise, start._join, start._tokenFile, start._zone, start._sets,
+        };
+        command.SetAction(async (parsed, _) =>
+        {
+            try
+            {
+                return await start.RunAsync(parsed).ConfigureAwait(false);
+            }
+            catch (Exception e) when (e is AdminException or IOException or UnauthorizedAccessException or FormatException)
+            {
+                await Console.Error.WriteLineAsync(e.Message).ConfigureAwait(false);
+                return e is AdminException ? ExitCodes.WrongConfiguration : ExitCodes.Failed;
+            }
+        });
+        return command;
+    }
+
+    private static Option<string?> Text(string name, string value, string description) => new(name) { Description = description, HelpName = value };
+
+    private async Task<int> RunAsync(ParseResult parsed)
+    {
+        if (parsed.GetValue(_dataDir) is not { Length: > 0 } path)
+        {
+            throw new AdminException("--data-dir: expected a directory.");
+        }
+
+        using var directory = new StartDirectory(path);
+        bool isFirst = !directory.IsSetUp;
+        if (isFirst)
+        {
+            await SetUpAsync(parsed, directory).ConfigureAwait(false);
+        }
+
+        NodeSettings settings = Require(Load(parsed, directory));
+        if (!isFirst)
+        {
+            CheckSameMachine(parsed, directory, settings);
+            StartChecks.CheckPorts(settings);
+        }
+
+        using var ended = new CancellationTokenSource();
+        var greeting = new StartGreeting(directory, settings);
+        Task greeted = Task.Run(() => greeting.RunAsync(ended.Token));
+        int exitCode = await NodeCommand.ServeAsync(
+            () => Load(parsed, directory) is var loaded && ConfigurationOptions.Report(loaded, Console.Error) ? null : loaded,
+            endWithInput: false).ConfigureAwait(false);
+        await ended.CancelAsync().ConfigureAwait(false);
+        await greeted.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        // A machine that was refused can then try again with other options.
+        if (isFirst && exitCode == ExitCodes.Failed && greeting.ReadRoster() is null && Load(parsed, directory).Settings is { IsSpare: true })
+        {
+            directory.Undo(parsed.GetValue(_tokenFile));
+        }
+
+        return exitCode;
+    }
+
+    private async Task SetUpAsync(ParseResult parsed, StartDirectory directory)
+    {
+        var (advertise, join, tokenFile) = (parsed.GetValue(_advertise) ?? Loopback, parsed.GetValue(_join), parsed.GetValue(_tokenFile));
+        if ((join is null) != (tokenFile is null))
+        {
+            throw new AdminException("To join a cluster, give both --join and --token-file.");
+        }
+
+        IPAddress own = StartChecks.Resolve("--advertise", advertise);
+        if (join is not null && StartChecks.Resolve("--join", join) is var other
+            && (other.Equals(own) || IPAddress.IsLoopback(own) != IPAddress.IsLoopback(other)))
+        {
+            throw new AdminException(other.Equals(own)
+                ? $"--join names this machine itself, {advertise}. Give each machine its own address with --advertise."
+                : $"{join} and {advertise} cannot reach each other, because only one is a loopback address. Check --advertise.");
+        }
+
+        JoinToken token = tokenFile is null ? JoinToken.Create() : StartDirectory.ReadToken(tokenFile);
+        directory.Prepare(tokenFile);
+        try
+        {
+            directory.WriteDraft(advertise, parsed.GetValue(_zone) ?? "", join ?? advertise, token, RandomNumberGenerator.GetHexString(PasswordDigits, true));
+            NodeSettings settings = Require(Load(parsed, directory));
+            StartChecks.CheckPorts(settings);
+            if (join is null)
+            {
+                MachineDirectory.Found(SystemDisk.Instance, settings, Network.MachineServices.Real.Random);
+                StartDirectory.Write(directory.FoundingMark, "The cluster has yet to get its first placement rules.");
+            }
+            else
+            {
+                var member = new HostPort(join, settings.Gateway.ReachablePort);
+                StartDirectory.Write(directory.Password, await StartChecks.FetchPasswordAsync(member, new TlsContext(settings.Tls)).ConfigureAwait(false));
+            }
+        }
+        catch
+        {
+            directory.Undo(tokenFile);
+            throw;
+        }
+
+        directory.Commit();
+    }
+
+    /// <summary>A repeated first command only starts the machine again, so its options must agree with the directory.</summary>
+    private void CheckSameMachine(ParseResult parsed, StartDirectory directory, NodeSettings settings)
+    {
+        if (parsed.GetValue(_tokenFile) is { } file && File.Exists(file)
+            && StartDirectory.ReadToken(file).Text != StartDirectory.ReadToken(directory.Token).Text)
+        {
+            throw new AdminException($"{directory.FullPath} belongs to another cluster than the token. To join, give an empty directory.");
+        }
+
+        if (parsed.GetValue(_join) is not null && parsed.GetValue(_tokenFile) is null)
+        {
+            throw new AdminException($"{directory.FullPath} belongs to a cluster already. Start it without --join, or give an empty directory.");
+        }
+
+        if (parsed.GetValue(_advertise) is { } advertise && advertise != settings.Cluster.ReachableHost)
+        {
+            throw new AdminException(
+                $"{directory.FullPath} belongs to the machine {settings.Cluster.ReachableHost}. For another address, join with an empty directory.");
+        }
+    }
+
+    private static NodeSettings Require(LoadedConfiguration loaded) => loaded.Settings ?? throw new AdminException(string.Join('\n', loaded.Problems));
+
+    /// <summary>The options override the variables too. The container image sets <c>AKKAKV_DATA_DIR</c>.</summary>
+    private LoadedConfiguration Load(ParseResult parsed, StartDirectory directory)
+    {
+        string[] zone = parsed.GetValue(_zone) is { } name ? [$"akkakv.zone={name}"] : [];
+        string[] sets = [.. zone, .. parsed.GetValue(_sets) ?? [], $"akkakv.data-dir={directory.NodeDirectory}"];
+        return ConfigurationLoader.Load(
+            SystemDisk.Instance, [directory.IsSetUp ? directory.Configuration : directory.Draft], sets, Environment.GetEnvironmentVariables());
+    }
+}

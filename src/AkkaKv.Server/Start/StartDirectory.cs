@@ -1,0 +1,193 @@
+using System.Text;
+using AkkaKv.Hocon;
+using AkkaKv.Platform;
+using AkkaKv.Server.Administration;
+
+namespace AkkaKv.Server.Start;
+
+/// <summary>The directory of <c>akkakv start</c>: its configuration, its secrets, and the node's own directory.</summary>
+internal sealed class StartDirectory(string path) : IDisposable
+{
+    /// <summary>The port of a machine's data node, which only other machines and the administration commands use.</summary>
+    public const int DataPort = 6380;
+
+    private const int ClusterPort = 16379;
+    private const int SecretFileBytesMax = 4096;
+    private const string NodeFolder = "node";
+
+    private static readonly string[] SetupFiles = ["password", "join-token", "cluster-secret", "ca.crt", "node.crt", "node.key", "founding", "draft.conf"];
+
+    private bool _wasCreated;
+
+    /// <summary>Held during the set-up, so that a second command does not take the first one's files for leftovers.</summary>
+    private FileStream? _lock;
+
+    /// <summary>The directory's absolute path.</summary>
+    public string FullPath { get; } = Path.GetFullPath(path);
+
+    /// <summary>The configuration. It is written last, so a directory that has it is complete.</summary>
+    public string Configuration => In("akkakv.conf");
+
+    /// <summary>The configuration while the directory is being set up.</summary>
+    public string Draft => In("draft.conf");
+
+    /// <summary>The file with the password of applications and operators.</summary>
+    public string Password => In("password");
+
+    /// <summary>The file with the <see cref="JoinToken"/>.</summary>
+    public string Token => In("join-token");
+
+    /// <summary>The value of <c>akkakv.data-dir</c>.</summary>
+    public string NodeDirectory => In(NodeFolder);
+
+    /// <summary>Exists until the founder has given the cluster its first placement rules.</summary>
+    public string FoundingMark => In("founding");
+
+    /// <summary>Whether an earlier start has set the directory up.</summary>
+    public bool IsSetUp => File.Exists(Configuration);
+
+    /// <summary>Reads a token.</summary>
+    /// <exception cref="AdminException">The file is missing or has no token.</exception>
+    public static JoinToken ReadToken(string file)
+    {
+        if (!File.Exists(file))
+        {
+            throw new AdminException($"{file} does not exist. Copy the file join-token from the directory of any machine of the cluster.");
+        }
+
+        using var stream = File.OpenRead(file);
+        var bytes = new byte[SecretFileBytesMax];
+        return JoinToken.Parse(Encoding.UTF8.GetString(bytes, 0, stream.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false)))
+            ?? throw new AdminException($"{file} is not a join token. Copy the file join-token from the directory of any machine of the cluster.");
+    }
+
+    /// <summary>Makes sure that the directory has nothing but the leftovers of an interrupted set-up, and removes those.</summary>
+    /// <param name="tokenFile">The token that the user has named, which may be inside the directory.</param>
+    /// <exception cref="AdminException">The directory has other files.</exception>
+    public void Prepare(string? tokenFile)
+    {
+        _wasCreated = !Directory.Exists(FullPath);
+        DurableFiles.CreateDirectory(SystemDisk.Instance, FullPath);
+        _lock = new FileStream(In("set-up.lock"), FileMode.OpenOrCreate, FileAccess.Write, FileShare.None, bufferSize: 0, FileOptions.DeleteOnClose);
+        string? given = tokenFile is null ? null : Path.GetFullPath(tokenFile);
+        if (!IsSetUp && File.Exists(Draft))
+        {
+            Clear(given);
+        }
+
+        if (Directory.EnumerateFileSystemEntries(FullPath).Except([given, _lock.Name, In("lost+found")]).FirstOrDefault() is { } other)
+        {
+            throw new AdminException($"{FullPath} is not empty: it has {Path.GetFileName(other)}, and no akkakv.conf of an earlier start.");
+        }
+    }
+
+    /// <summary>Writes the draft of the configuration, and the secrets.</summary>
+    /// <param name="advertise">This machine's address.</param>
+    /// <param name="zone">This machine's zone; empty for none.</param>
+    /// <param name="seed">The host through which this machine joins; its own if it founds the cluster.</param>
+    /// <param name="token">The cluster's token.</param>
+    /// <param name="password">The cluster's password.</param>
+    public void WriteDraft(string advertise, string zone, string seed, JoinToken token, string password)
+    {
+        var (authority, certificate, key) = token.IssueCertificate();
+        Write(Draft, Describe(advertise, zone, seed));
+        Write(Token, token.Text);
+        Write(Password, password);
+        Write(In("cluster-secret"), token.ClusterSecret);
+        Write(In("ca.crt"), authority);
+        Write(In("node.crt"), certificate);
+        Write(In("node.key"), key);
+    }
+
+    /// <summary>Durably writes a line into a file that only its owner may read.</summary>
+    public static void Write(string file, string text) => DurableFiles.Write(SystemDisk.Instance, file, Encoding.UTF8.GetBytes(text + "\n"));
+
+    /// <summary>Makes the draft the configuration. From then on the directory belongs to its cluster.</summary>
+    public void Commit()
+    {
+        DurableFiles.Replace(SystemDisk.Instance, Draft, Configuration);
+        Dispose();
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => _lock?.Dispose();
+
+    /// <summary>Removes what a set-up has written. The node has never been part of a cluster, so it has no data.</summary>
+    /// <param name="tokenFile">The token that the user has named, which stays.</param>
+    public void Undo(string? tokenFile)
+    {
+        if (IsSetUp)
+        {
+            File.Move(Configuration, Draft);
+        }
+
+        Clear(tokenFile is null ? null : Path.GetFullPath(tokenFile));
+        Dispose();
+        if (_wasCreated && !Directory.EnumerateFileSystemEntries(FullPath).Any())
+        {
+            Directory.Delete(FullPath);
+        }
+    }
+
+    private void Clear(string? kept)
+    {
+        if (Directory.Exists(In(NodeFolder)))
+        {
+            Directory.Delete(In(NodeFolder), recursive: true);
+        }
+
+        // The draft goes last, because it shows whose the other files are.
+        foreach (string file in SetupFiles.SelectMany(name => new[] { In(name + ".new"), In(name) }).Where(file => file != kept))
+        {
+            File.Delete(file);
+        }
+    }
+
+    private string In(string name) => Path.Combine(FullPath, name);
+
+    private string Describe(string advertise, string zone, string seed) => $$"""
+        # Written by the first `akkakv start`, and read by every later one. You may edit it, except for the name, the address and the ports of
+        # the data node, the sentinel and the cluster. Those ports are the same on all machines. `akkakv check` with this file shows all settings.
+        define {
+          address = {{HoconText.Quote(advertise)}}
+          password = {{HoconText.Quote(Password)}}
+        }
+        akkakv {
+          name = {{HoconText.Quote(advertise.Replace(':', '_'))}}
+          zone = {{HoconText.Quote(zone)}}
+          data-dir = {{HoconText.Quote(NodeDirectory)}}
+          roles = [data, sentinel, router]
+
+          # For applications.
+          router { host = ${define.address}, port = 6379, tls-links = on }
+          redis-version = "8.8"
+          gateway.acl-categories = "redis"
+          keyspace.max-memory = "60%"
+          persistence { appendonly = on, appendfsync = everysec }
+
+          # For the status page and the metrics, set a port.
+          http { host = ${define.address}, port = 0 }
+
+          shards = ["*"]
+          leave-timeout = 0s
+          gateway { host = ${define.address}, announce-host = ${define.address}, port = 0, tls-port = {{DataPort}}, password-file = ${define.password} }
+          replication { tls = on, master-password-file = ${define.password}, quorum { nodes = ["*"], min-nodes = 1 } }
+          sentinel { host = ${define.address}, port = 26379, tls-links = on, password-file = ${define.password} }
+          sentinel.master-defaults.password-file = ${define.password}
+          cluster {
+            roster = on
+            host = ${define.address}
+            port = {{ClusterPort}}
+            seeds = [{{HoconText.Quote(new Protocol.HostPort(seed, ClusterPort).ToString())}}]
+            secret-file = {{HoconText.Quote(In("cluster-secret"))}}
+            tls = on
+          }
+          tls {
+            ca-file = {{HoconText.Quote(In("ca.crt"))}}
+            cert-file = {{HoconText.Quote(In("node.crt"))}}
+            key-file = {{HoconText.Quote(In("node.key"))}}
+            auth-clients-user = CN
+          }
+        }
+        """;
+}

@@ -1,0 +1,91 @@
+using AkkaKv.Cluster.Machines;
+using AkkaKv.Network.Tls;
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+using AkkaKv.Server.Administration;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Server.Start;
+
+/// <summary>Runs beside a node until it is part of its cluster, gives a new cluster its placement rules, and tells the user what to do next.</summary>
+internal sealed class StartGreeting(StartDirectory directory, NodeSettings settings)
+{
+    /// <summary>The prefixes of BullMQ and RQ, whose scripts and transactions are quicker on one shard.</summary>
+    private static readonly string[] Rules = ["bull:", "rq:"];
+
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan ExplainAfter = TimeSpan.FromSeconds(20);
+
+    private string Host => settings.Cluster.ReachableHost;
+
+    /// <summary>The stored roster; null until the machine is admitted.</summary>
+    public Roster? ReadRoster() => new RosterFile(SystemDisk.Instance, settings.StateDirectory).Read()?.Roster;
+
+    /// <summary>Ends when the greeting is printed, or the token is cancelled.</summary>
+    public async Task RunAsync(CancellationToken cancel)
+    {
+        var (waited, roster) = (TimeSpan.Zero, ReadRoster());
+        for (; roster is null || (File.Exists(directory.FoundingMark) && !await TryAddRulesAsync().ConfigureAwait(false)); roster ??= ReadRoster())
+        {
+            await Task.Delay(PollInterval, cancel).ConfigureAwait(false);
+            if ((waited += PollInterval) == ExplainAfter && roster is null)
+            {
+                Console.WriteLine("This machine is not admitted yet. A majority of the voters must run, "
+                    + $"and all machines must reach each other's port {settings.Cluster.Port}.");
+            }
+        }
+
+        Console.WriteLine($"""
+            AkkaKv takes clients at {new HostPort(settings.Router.ReachableHost, settings.Router.Port)}. The password is in {directory.Password}.
+            {Describe(roster.Machines.Count)}
+            To add a machine, copy {directory.Token} to it, and run there:
+              akkakv start --data-dir DIR --advertise ITS_ADDRESS --join {Host} --token-file join-token
+            """);
+    }
+
+    private static string Describe(int machines) => machines switch
+    {
+        1 => "This is the cluster's only machine, so there is no redundancy yet. Three survive the loss of any one.",
+        2 => "The cluster has two machines, so there is no redundancy yet. Three survive the loss of any one.",
+        _ => $"The cluster has {machines} machines. akkakv status shows whether it would survive the loss of any one.",
+    };
+
+    /// <summary>Returns false if the node does not take changes yet. A rule that the cluster refuses is not tried again.</summary>
+    private async Task<bool> TryAddRulesAsync()
+    {
+        var node = new HostPort(settings.Gateway.ReachableHost, settings.Gateway.ReachablePort);
+        using var session = new AdminSession(new TlsContext(settings.Tls), ["AUTH", settings.Gateway.Password.Current], isDryRun: false, TextWriter.Null);
+        try
+        {
+            foreach (string prefix in Rules)
+            {
+                RespValue state = await session.CallAsync(node, "CLUSTER", "PLACEMENT", "LIST").ConfigureAwait(false);
+                if (state.Field("changing").Length > 0)
+                {
+                    return false;
+                }
+
+                if (Slots.KeyPlacement.Parse(state.Field("rules")).Prefixes.Contains(prefix))
+                {
+                    continue;
+                }
+
+                if (state.Field("refusal") is { Length: > 0 } refusal)
+                {
+                    Console.WriteLine($"The placement rule '{prefix}' was not added: {refusal}.");
+                    break;
+                }
+
+                await session.CallAsync(node, "CLUSTER", "PLACEMENT", "ADD", prefix).ConfigureAwait(false);
+                return false;
+            }
+        }
+        catch (AdminException)
+        {
+            return false;
+        }
+
+        File.Delete(directory.FoundingMark);
+        return true;
+    }
+}

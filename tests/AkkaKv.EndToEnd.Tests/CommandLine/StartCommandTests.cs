@@ -1,0 +1,111 @@
+using System.Net;
+using System.Net.Sockets;
+using AkkaKv.Actors.Remoting;
+using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.Protocol;
+using AkkaKv.Server.Start;
+
+namespace AkkaKv.EndToEnd.Tests.CommandLine;
+
+/// <summary>Tests <c>akkakv start</c> with its default ports, on loopback addresses that no other test uses.</summary>
+public sealed class StartCommandTests : IDisposable
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+
+    private readonly TestDirectory _directory = new();
+    private readonly List<TestProcess> _processes = [];
+    private readonly string _network = $"127.78.{Environment.ProcessId % 250}";
+
+    private string Password => File.ReadAllText(In(1, "password")).Trim();
+
+    public void Dispose()
+    {
+        _processes.ForEach(process => process.Dispose());
+        _directory.Dispose();
+    }
+
+    [LinuxFact]
+    public async Task Three_machines_form_a_cluster_that_outlives_its_founder()
+    {
+        TestProcess founder = Start(1);
+        await founder.LineAsync("no redundancy yet", Patience);
+        Assert.StartsWith("NOAUTH", (await CallAsync(1, password: null, "GET", "greeting")).Text, StringComparison.Ordinal);
+        Assert.Equal("OK", (await CallAsync(1, Password, "SET", "greeting", "hello")).Text);
+        Assert.Contains("One machine gives no redundancy", await RunAsync(1, "status", $"{Host(1)}:6379"), StringComparison.Ordinal);
+
+        string stranger = _directory.Write("stranger", JoinToken.Create().Text);
+        Assert.StartsWith("The token is not that of the cluster", await RunAsync(2, Arguments(2, "--join", Host(1), "--token-file", stranger)));
+        Assert.False(Directory.Exists(In(2, "")));
+        Assert.Contains("belongs to another cluster", await RunAsync(2, Arguments(1, "--join", Host(2), "--token-file", stranger)), StringComparison.Ordinal);
+
+        await Start(2, "--join", Host(1), "--token-file", In(1, "join-token")).LineAsync("The cluster has two machines", Patience);
+        Start(3, "--join", Host(2), "--token-file", In(2, "join-token"));
+        await Eventually.TrueAsync("a healthy cluster", async () => await Run("status", $"{Host(3)}:6379").EndAsync(Patience) == 0, Patience);
+        Assert.DoesNotContain(Password, founder.Output, StringComparison.Ordinal);
+        Assert.Contains("Join another machine first", await RunAsync(1, "cluster", "remove", Host(1), "--at", Host(2), "--yes"), StringComparison.Ordinal);
+
+        founder.Kill();
+        await Eventually.TrueAsync(
+            "the removal", async () => await Run("cluster", "remove", Host(1), "--at", Host(2), "--yes").EndAsync(Patience) == 0, Patience);
+        await Eventually.TrueAsync("the key", async () => (await CallAsync(3, Password, "GET", "greeting")).Text == "hello", Patience);
+    }
+
+    [LinuxFact]
+    public async Task A_mistake_gets_one_sentence_and_leaves_no_directory()
+    {
+        using var occupant = new TcpListener(IPAddress.Parse(Host(9)), 6379);
+        occupant.Start();
+        Assert.Equal($"Port 6379 of {Host(9)} is in use by another process.", await RunAsync(2, Arguments(9)));
+        Assert.Equal("To join a cluster, give both --join and --token-file.", await RunAsync(2, Arguments(9, "--join", Host(8))));
+        Assert.Contains("is not a join token", await RunAsync(2, Arguments(9, "--join", Host(8), "--token-file", _directory.Write("notes", "hello"))));
+        Assert.False(Directory.Exists(In(9, "")));
+        Assert.Contains("is not empty", await RunAsync(2, "start", "--data-dir", _directory.FullName, "--advertise", Host(9)), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_token_is_read_back_and_no_text_that_is_cut_or_has_a_foreign_character_is()
+    {
+        var random = new Random(1);
+        string token = JoinToken.Create().Text;
+        Assert.Equal(token, JoinToken.Parse($" {token}\r\n")!.Text);
+        for (int index = 0; index < token.Length; index++)
+        {
+            Assert.Null(JoinToken.Parse(token[..index]));
+            Assert.Null(JoinToken.Parse(token[..index] + (char)random.Next('w', 0x3000) + token[(index + 1)..]));
+        }
+    }
+
+    private string Host(int number) => $"{_network}.{number}";
+
+    private string In(int number, string name) => Path.Combine(_directory.FullName, $"machine-{number}", name);
+
+    private string[] Arguments(int number, params string[] more) => ["start", "--data-dir", In(number, ""), "--advertise", Host(number), .. more];
+
+    private TestProcess Start(int number, params string[] more) => Run(Arguments(number, more));
+
+    private TestProcess Run(params string[] arguments)
+    {
+        var environment = new Dictionary<string, string> { ["REDISCLI_AUTH"] = File.Exists(In(1, "password")) ? Password : "" };
+        _processes.Add(TestProcess.AkkaKv(environment, arguments));
+        return _processes[^1];
+    }
+
+    private async Task<string> RunAsync(int exitCode, params string[] arguments)
+    {
+        TestProcess process = Run(arguments);
+        Assert.True(await process.EndAsync(Patience) == exitCode, process.Output);
+        return process.Output.Trim();
+    }
+
+    private async Task<RespValue> CallAsync(int number, string? password, params string[] request)
+    {
+        using var deadline = new CancellationTokenSource(Patience);
+        using RespClient client = await RespClient.ConnectAsync(new HostPort(Host(number), 6379), tls: null, deadline.Token);
+        if (password is not null)
+        {
+            await client.CallAsync(deadline.Token, "AUTH", password);
+        }
+
+        return await client.CallAsync(deadline.Token, request);
+    }
+}
