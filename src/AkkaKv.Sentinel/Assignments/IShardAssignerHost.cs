@@ -36,10 +36,10 @@ public interface IShardAssignerHost
     void Forget(ShardNode node);
 
     /// <summary>With a roster: stops watching the replica of a removed machine.</summary>
-    void ForgetReplica(string shardName, ShardNode replica) => throw new NotSupportedException();
+    void ForgetReplica(string shardName, ShardNode replica);
 
     /// <summary>With a roster: begins a planned failover of a shard whose master is leaving.</summary>
-    void HandOver(string shardName) => throw new NotSupportedException();
+    void HandOver(string shardName);
 
     /// <summary>Logs a message for the operator.</summary>
     void Log(string text);

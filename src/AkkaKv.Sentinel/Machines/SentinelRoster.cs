@@ -14,6 +14,9 @@ internal sealed class SentinelRoster
     /// <summary>How much longer each voter waits than the one before it, so that they do not compete with the same proposal.</summary>
     private const long StaggerMs = 1_500;
 
+    /// <summary>A machine that has just started, or is busy, can miss a probe.</summary>
+    private const int FailedProbesMax = 5;
+
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(5);
 
     private readonly VoterSeat _seat;
@@ -25,6 +28,7 @@ internal sealed class SentinelRoster
     private readonly MachineContacts _contacts;
     private readonly long _delayMs;
     private readonly HashSet<string> _probed = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, int> _failedProbes = new(StringComparer.Ordinal);
     private long? _dueSince;
 
     /// <param name="seat">The sentinel's seat.</param>
@@ -173,9 +177,14 @@ internal sealed class SentinelRoster
             _turns.Post(() =>
             {
                 _probed.Remove(newcomer.Id);
+                _failedProbes.Remove(newcomer.Id, out var failures);
                 if (result.IsConnected)
                 {
                     reached();
+                }
+                else if (failures + 1 < FailedProbesMax)
+                {
+                    _failedProbes[newcomer.Id] = failures + 1;
                 }
                 else
                 {

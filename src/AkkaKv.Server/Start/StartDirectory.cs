@@ -165,8 +165,8 @@ internal sealed class StartDirectory(string path) : IDisposable
           keyspace.max-memory = "60%"
           persistence { appendonly = on, appendfsync = everysec }
 
-          # For the status page and the metrics, set a port.
-          http { host = ${define.address}, port = 0 }
+          # For the metrics and the page, whose key browser needs a login, set a port.
+          http { host = ${define.address}, port = 0, data = on }
 
           shards = ["*"]
           leave-timeout = 0s

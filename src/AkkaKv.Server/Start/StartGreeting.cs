@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using AkkaKv.Cluster.Machines;
 using AkkaKv.Network.Tls;
 using AkkaKv.Platform;
@@ -35,12 +36,32 @@ internal sealed class StartGreeting(StartDirectory directory, NodeSettings setti
             }
         }
 
+        var router = new HostPort(settings.Router.ReachableHost, settings.Router.Port);
+        while (router.Port != 0 && !await IsOpenAsync(router, cancel).ConfigureAwait(false))
+        {
+            await Task.Delay(PollInterval, cancel).ConfigureAwait(false);
+        }
+
         Console.WriteLine($"""
-            AkkaKv takes clients at {new HostPort(settings.Router.ReachableHost, settings.Router.Port)}. The password is in {directory.Password}.
+            AkkaKv takes clients at {router}. The password is in {directory.Password}.
             {Describe(roster.Machines.Count)}
             To add a machine, copy {directory.Token} to it, and run there:
               akkakv start --data-dir DIR --advertise ITS_ADDRESS --join {Host} --token-file join-token
             """);
+    }
+
+    private static async Task<bool> IsOpenAsync(HostPort address, CancellationToken cancel)
+    {
+        try
+        {
+            using var probe = new TcpClient();
+            await probe.ConnectAsync(address.Host, address.Port, cancel).ConfigureAwait(false);
+            return true;
+        }
+        catch (SocketException)
+        {
+            return false;
+        }
     }
 
     private static string Describe(int machines) => machines switch

@@ -44,6 +44,10 @@ public sealed class ShardAssignerBootstrapTests : IShardAssignerHost
 
     void IShardAssignerHost.End(string shardName) => Assert.Fail("No shard ends.");
 
+    void IShardAssignerHost.ForgetReplica(string shardName, ShardNode replica) => Assert.Fail("There is no roster.");
+
+    void IShardAssignerHost.HandOver(string shardName) => Assert.Fail("There is no roster.");
+
     void IShardAssignerHost.Forget(ShardNode node) => Assert.Fail("No node is gone.");
 
     void IShardAssignerHost.Log(string text) => Assert.NotEmpty(text);

@@ -252,6 +252,10 @@ public sealed class ShardAssignerLeaveTests : IShardAssignerHost
 
     void IShardAssignerHost.End(string shardName) => Assert.Fail("Both shards have nodes.");
 
+    void IShardAssignerHost.ForgetReplica(string shardName, ShardNode replica) => Assert.Fail("There is no roster.");
+
+    void IShardAssignerHost.HandOver(string shardName) => Assert.Fail("There is no roster.");
+
     void IShardAssignerHost.Forget(ShardNode node) => Assert.Fail("No node is gone.");
 
     void IShardAssignerHost.Log(string text)

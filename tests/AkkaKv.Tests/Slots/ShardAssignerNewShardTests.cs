@@ -99,6 +99,10 @@ public sealed class ShardAssignerNewShardTests : IShardAssignerHost
 
     void IShardAssignerHost.End(string shardName) => _ended.Add(shardName);
 
+    void IShardAssignerHost.ForgetReplica(string shardName, ShardNode replica) => Assert.Fail("There is no roster.");
+
+    void IShardAssignerHost.HandOver(string shardName) => Assert.Fail("There is no roster.");
+
     void IShardAssignerHost.Forget(ShardNode node) => Assert.Fail("No node falls silent.");
 
     void IShardAssignerHost.Log(string text) => Assert.Contains("shard", text);

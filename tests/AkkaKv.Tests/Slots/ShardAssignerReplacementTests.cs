@@ -171,6 +171,10 @@ public sealed class ShardAssignerReplacementTests : IShardAssignerHost
 
     void IShardAssignerHost.End(string shardName) => Assert.Fail("The shard has slots.");
 
+    void IShardAssignerHost.ForgetReplica(string shardName, ShardNode replica) => Assert.Fail("There is no roster.");
+
+    void IShardAssignerHost.HandOver(string shardName) => Assert.Fail("There is no roster.");
+
     void IShardAssignerHost.Forget(ShardNode node) => Assert.Fail("No node is gone.");
 
     void IShardAssignerHost.Log(string text) => Assert.Matches("(is|are) assigned to", text);

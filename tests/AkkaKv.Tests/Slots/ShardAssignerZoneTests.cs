@@ -123,6 +123,10 @@ public sealed class ShardAssignerZoneTests : IShardAssignerHost
 
     void IShardAssignerHost.End(string shardName) => Assert.Fail("Both shards have slots.");
 
+    void IShardAssignerHost.ForgetReplica(string shardName, ShardNode replica) => Assert.Fail("There is no roster.");
+
+    void IShardAssignerHost.HandOver(string shardName) => Assert.Fail("There is no roster.");
+
     void IShardAssignerHost.Forget(ShardNode node) => Assert.Fail("No node is silent.");
 
     void IShardAssignerHost.Log(string text) => Assert.Contains("zones", text);
