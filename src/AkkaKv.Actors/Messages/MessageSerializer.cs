@@ -1,6 +1,7 @@
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Serialization;
+using AkkaKv.Protocol.Records;
 using Google.Protobuf;
 using Wire = AkkaKv.Cluster.Wire;
 
@@ -31,7 +32,7 @@ public sealed class MessageSerializer(ExtendedActorSystem system) : SerializerWi
     {
         try
         {
-            return MessageDecoder.Decode(Wire.Envelope.Parser.ParseFrom(bytes));
+            return MessageDecoder.Decode(Wire.Envelope.Parser.ParseInput(bytes));
         }
         catch (Exception e) when (e is IOException or InvalidDataException or FormatException)
         {

@@ -44,9 +44,9 @@ public static class StreamRecords
     {
         try
         {
-            return StreamRecord.Parser.ParseFrom(payload) is { KindCase: not StreamRecord.KindOneofCase.None } record ? record : null;
+            return StreamRecord.Parser.ParseInput(payload) is { KindCase: not StreamRecord.KindOneofCase.None } record ? record : null;
         }
-        catch (InvalidProtocolBufferException)
+        catch (InvalidDataException)
         {
             return null;
         }

@@ -72,6 +72,18 @@ public sealed class MessageSerializerTests
     }
 
     [Fact]
+    public void A_nested_length_that_overflows_is_refused_in_every_field()
+    {
+        for (var field = 1; field < 64; field++)
+        {
+            var tag = (field << 3) | 2;
+            byte[] bytes = [(byte)(tag | 0x80), (byte)(tag >> 7), 0xFF, 0xFF, 0xFF, 0xFF, 0x07];
+            Assert.Throws<SerializationException>(() => MessageSerializer.Read(bytes));
+            Assert.Null(AkkaKv.Protocol.Records.StreamRecords.Parse(bytes));
+        }
+    }
+
+    [Fact]
     public void A_map_whose_shards_share_a_slot_is_refused()
     {
         var envelope = Wire.Envelope.Parser.ParseFrom(MessageSerializer.Write(new SlotMapResponse(SlotMap.Even(["x", "y"]))));

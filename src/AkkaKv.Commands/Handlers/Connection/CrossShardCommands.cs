@@ -5,7 +5,6 @@ using AkkaKv.Engine.CrossShard;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
-using Google.Protobuf;
 
 namespace AkkaKv.Commands.Handlers.Connection;
 
@@ -65,7 +64,7 @@ internal sealed class CrossShardCommands(CrossShardTransactions transactions)
         {
             return TryAnswerCoordinator(context, context.Args[FirstArgument]);
         }
-        catch (InvalidProtocolBufferException)
+        catch (InvalidDataException)
         {
             context.Reply.Error(CommonErrorReplies.Syntax);
             return true;
@@ -112,31 +111,31 @@ internal sealed class CrossShardCommands(CrossShardTransactions transactions)
 
     private bool TryAnswerCoordinator(CommandContext context, ReadOnlySpan<byte> payload)
     {
-        if (context.IsWord(2, "LOCK"u8) && LockRequest.Parser.ParseFrom(payload) is { Part: not null } locks)
+        if (context.IsWord(2, "LOCK"u8) && LockRequest.Parser.ParseInput(payload) is { Part: not null } locks)
         {
             transactions.Participant.Lock(context, locks);
         }
-        else if (context.IsWord(2, "COMMIT"u8) && CommitRequest.Parser.ParseFrom(payload) is { Part: not null } commit)
+        else if (context.IsWord(2, "COMMIT"u8) && CommitRequest.Parser.ParseInput(payload) is { Part: not null } commit)
         {
             transactions.Participant.Commit(context, commit);
         }
         else if (context.IsWord(2, "UNLOCK"u8))
         {
-            transactions.Participant.Unlock(context, RoundList.Parser.ParseFrom(payload));
+            transactions.Participant.Unlock(context, RoundList.Parser.ParseInput(payload));
         }
         else if (context.IsWord(2, "ENDED"u8))
         {
-            transactions.Participant.ListEnded(context, RoundList.Parser.ParseFrom(payload));
+            transactions.Participant.ListEnded(context, RoundList.Parser.ParseInput(payload));
         }
         else if (context.IsWord(2, "AWAIT"u8))
         {
-            AwaitRequest key = AwaitRequest.Parser.ParseFrom(payload);
+            AwaitRequest key = AwaitRequest.Parser.ParseInput(payload);
             DataType type = key.IsSortedSet ? DataType.ZSet : DataType.List;
             transactions.Pops.Answer(context, key, key.Stream is { } stream ? new StreamReadReport(stream) : new AwaitedKeyReport(type));
         }
         else if (context.IsWord(2, "LASTOF"u8))
         {
-            ReplyWithLastId(context, AwaitRequest.Parser.ParseFrom(payload));
+            ReplyWithLastId(context, AwaitRequest.Parser.ParseInput(payload));
         }
         else
         {
