@@ -16,7 +16,8 @@ internal sealed class CrossShardCostBenchmark(ShardingBenchmarkOptions options)
     private const string Transaction = "MULTI;INCR {b}n#;INCR {a}n#;EXEC", LocalTransaction = "MULTI;INCR {b}n#;INCR {f}n#;EXEC";
     private const string Write = "MSET {b}# xxx {a}# xxx", LocalWrite = "MSET {b}# xxx {f}# xxx";
     private const string Read = "MGET {b}# {a}#";
-    private const string SingleKeys = "SET key:# xxx;GET key:#";
+    private const string Filling = "SET {b}# xxx;SET {a}# xxx";
+    private const string SingleKeys = "SET {b}# xxx;GET {a}#";
 
     /// <summary>The warm-up of a load, which the runtime needs to compile its code, is as long as all its turns.</summary>
     private TimeSpan Turn => options.RoundTime / options.Rounds;
@@ -46,6 +47,7 @@ internal sealed class CrossShardCostBenchmark(ShardingBenchmarkOptions options)
         {
             using var before = new LocalClusterProcesses(options.Before, otherPort, "--shards", $"{options.Shards}");
             Polling.UntilAccepted(before.RouterPort, "MSET {b}ready 1 {a}ready 1");
+            LoadGenerator.Fill(before.RouterPort, Filling, Keys);
             Compare("`SET` and `GET`, -P 8", "an earlier build", new(atomic, SingleKeys, Pipeline: 8), new(before, SingleKeys, Pipeline: 8));
         }
 
@@ -62,7 +64,7 @@ internal sealed class CrossShardCostBenchmark(ShardingBenchmarkOptions options)
     {
         var cluster = new LocalClusterProcesses(options.AkkaKvProgram, port, ["--shards", $"{shards}", .. settings]);
         Polling.UntilAccepted(cluster.RouterPort, "MSETNX {b}ready 1 {a}ready 1");
-        LoadGenerator.Fill(cluster.RouterPort, "SET {b}# xxx;SET {a}# xxx", Keys);
+        LoadGenerator.Fill(cluster.RouterPort, Filling, Keys);
         return cluster;
     }
 
