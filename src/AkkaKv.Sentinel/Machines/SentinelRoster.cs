@@ -80,6 +80,11 @@ internal sealed class SentinelRoster
         }
 
         _contacts.KeepOnly(roster, Now);
+        foreach (var id in _failedProbes.Keys.Where(id => !_contacts.IsUp(id, Now)).ToList())
+        {
+            _failedProbes.Remove(id);
+        }
+
         if (hello.RosterVersion == 0 && roster.Find(hello.Machine.Id) is null)
         {
             Examine(hello.Machine, roster);
