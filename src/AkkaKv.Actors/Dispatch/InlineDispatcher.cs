@@ -28,15 +28,15 @@ public sealed class InlineDispatcher : MessageDispatcher
     /// </summary>
     private readonly bool _neverWaits;
 
-    /// <summary>Whether no other thread is lent to these actors, because it also serves a router and a sentinel that a slow command must not stall.</summary>
-    private readonly bool _sparesSender;
+    /// <summary>Set if the senders' threads also serve a router and a sentinel, which a slow command must not stall.</summary>
+    private readonly DedicatedThreads? _dedicated;
 
     public InlineDispatcher(MessageDispatcherConfigurator configurator) : base(configurator)
     {
         // Run one message at a time, so that the dispatcher can check after each whether it has used the sender's thread for too long.
         Throughput = 1;
         _neverWaits = configurator.Config.GetBoolean("never-waits");
-        _sparesSender = configurator.Config.GetBoolean("spares-sender");
+        _dedicated = configurator.Config.GetBoolean("spares-sender") ? new DedicatedThreads() : null;
     }
 
     /// <summary>
@@ -49,9 +49,9 @@ public sealed class InlineDispatcher : MessageDispatcher
     /// <inheritdoc/>
     protected override void ExecuteTask(IRunnable run)
     {
-        if (_sparesSender && !_trampoline.Value!.IsRunning)
+        if (_dedicated is not null)
         {
-            ThreadPool.UnsafeQueueUserWorkItem(static work => work.Queues.Value!.Run(work.Run), (Queues: _trampoline, Run: run), preferLocal: false);
+            _dedicated.Post(run);
         }
         else if (!_neverWaits && InlineActorPolicy.IsForbidden)
         {
@@ -66,15 +66,13 @@ public sealed class InlineDispatcher : MessageDispatcher
     /// <inheritdoc/>
     protected override void Shutdown()
     {
-        // The dispatcher owns no threads, so there is nothing to shut down.
+        // Dedicated threads end by themselves.
     }
 
     internal sealed class ThreadMailboxQueue
     {
         private readonly Queue<IRunnable> _waiting = new();
         private bool _running;
-
-        public bool IsRunning => _running;
 
         public void Run(IRunnable run)
         {
