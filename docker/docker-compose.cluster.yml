@@ -4,7 +4,7 @@
 #   redis-cli -p 7001 set greeting hello       # or port 7002 or 7003
 #
 # The others read the token from the first machine's volume, at their first start only. If that volume is lost, give machine-1 the options --join and --token-file
-# too; without them it would found another cluster.
+# too.
 
 x-machine: &machine
   image: ${AKKAKV_IMAGE:-akkakv:latest}

@@ -1,5 +1,7 @@
 using System.Diagnostics;
+using AkkaKv.Network;
 using AkkaKv.Protocol;
+using AkkaKv.Server.Start;
 
 namespace AkkaKv.Server.Administration;
 
@@ -9,14 +11,15 @@ namespace AkkaKv.Server.Administration;
 /// <param name="host">The address or name of the machine to remove.</param>
 internal sealed class MachineRemoval(AdminSession session, string member, string host)
 {
-    private const int SentinelPort = 26379;
-
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     /// <summary>How long the voters may be unable to decide. They restart whenever one of them is replaced.</summary>
     private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(30);
 
-    private readonly HostPort _member = new(member, SentinelPort);
+    /// <summary>After so much silence the voters know that a machine does not run.</summary>
+    private static readonly TimeSpan DeadAfter = TimeSpan.FromMilliseconds(3_500);
+
+    private readonly HostPort _member = new(member, StartDirectory.SentinelPort);
     private IReadOnlyList<RespValue> _machines = [];
     private int _attempt;
 
@@ -27,11 +30,12 @@ internal sealed class MachineRemoval(AdminSession session, string member, string
     public async Task RunAsync(bool isConfirmed)
     {
         _machines = (await session.CallAsync(_member, "SENTINEL", "MACHINES").ConfigureAwait(false)).Items;
-        if (Leaver is null)
+        if (Leaver is not { } leaver)
         {
             throw new AdminException($"The cluster has no machine {host}. It has {string.Join(", ", _machines.Select(machine => machine.Field("host")))}.");
         }
 
+        await WaitIfDeadAsync(leaver.Field("host")).ConfigureAwait(false);
         session.Say((await AskVoterAsync("SENTINEL", "REMOVE-MACHINE", host, "DRYRUN").ConfigureAwait(false)).Text);
         if (!session.MayChange())
         {
@@ -61,6 +65,20 @@ internal sealed class MachineRemoval(AdminSession session, string member, string
     }
 
     private static bool IsAboutSlots(string line) => line.Contains("on their way", StringComparison.Ordinal);
+
+    /// <summary>The voters would take a machine that has just died for a running one, which is removed by other rules.</summary>
+    private static async Task WaitIfDeadAsync(string machine)
+    {
+        using var deadline = new CancellationTokenSource(DeadAfter);
+        try
+        {
+            (await TcpConnector.ConnectAsync(machine, StartDirectory.SentinelPort, deadline.Token).ConfigureAwait(false)).Dispose();
+        }
+        catch (Exception e) when (TcpConnector.IsFailure(e))
+        {
+            await Task.Delay(Timeout.Infinite, deadline.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
 
     /// <summary>Asks the voters in turn until one answers. Only an error that begins with ERR is final.</summary>
     private async Task<RespValue> AskVoterAsync(params string[] request)

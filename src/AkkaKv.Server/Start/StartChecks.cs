@@ -17,6 +17,9 @@ internal static class StartChecks
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>Longer than a sentinel waits between two attempts to reach a data node.</summary>
+    private static readonly TimeSpan SearchInterval = TimeSpan.FromMilliseconds(1_200);
+
     /// <summary>Checks that an option's value is one host that other machines can connect to.</summary>
     public static IPAddress Resolve(string option, string host)
     {
@@ -64,6 +67,28 @@ internal static class StartChecks
                     _ => $"Port {port} of {host} cannot be opened: {e.Message}.",
                 });
             }
+        }
+    }
+
+    /// <summary>
+    /// Checks that no cluster is looking for a data node at this address. A service repeats its first command after the loss of its disk, which must not found
+    /// a second cluster. No token exists yet, so whoever connects is not about to join.
+    /// </summary>
+    public static async Task CheckNotMissedAsync(IPAddress own)
+    {
+        using var listener = new Socket(own.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        using var deadline = new CancellationTokenSource(SearchInterval);
+        try
+        {
+            listener.Bind(new IPEndPoint(own, StartDirectory.DataPort));
+            listener.Listen();
+            using Socket caller = await listener.AcceptAsync(deadline.Token).ConfigureAwait(false);
+            throw new AdminException($"The cluster of {((IPEndPoint)caller.RemoteEndPoint!).Address} still has a machine at {own}, so no new one is founded. "
+                + "Give --join and --token-file to return to it, or first remove this machine there.");
+        }
+        catch (Exception e) when (e is SocketException or OperationCanceledException)
+        {
+            // Nobody has connected, or the port cannot be opened, which CheckPorts explains.
         }
     }
 

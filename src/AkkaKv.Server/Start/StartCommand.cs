@@ -121,6 +121,11 @@ internal sealed class StartCommand
         directory.Prepare(tokenFile);
         try
         {
+            if (join is null)
+            {
+                await StartChecks.CheckNotMissedAsync(own).ConfigureAwait(false);
+            }
+
             directory.WriteDraft(advertise, parsed.GetValue(_zone) ?? "", join ?? advertise, token, RandomNumberGenerator.GetHexString(PasswordDigits, true));
             NodeSettings settings = Require(Load(parsed, directory));
             StartChecks.CheckPorts(settings);

@@ -11,6 +11,9 @@ internal sealed class StartDirectory(string path) : IDisposable
     /// <summary>The port of a machine's data node, which only other machines and the administration commands use.</summary>
     public const int DataPort = 6380;
 
+    /// <summary>The port of a machine's sentinel.</summary>
+    public const int SentinelPort = 26379;
+
     private const int ClusterPort = 16379;
     private const int SecretFileBytesMax = 4096;
     private const string NodeFolder = "node";
@@ -172,7 +175,7 @@ internal sealed class StartDirectory(string path) : IDisposable
           leave-timeout = 0s
           gateway { host = ${define.address}, announce-host = ${define.address}, port = 0, tls-port = {{DataPort}}, password-file = ${define.password} }
           replication { tls = on, master-password-file = ${define.password}, quorum { nodes = ["*"], min-nodes = 1 } }
-          sentinel { host = ${define.address}, port = 26379, tls-links = on, password-file = ${define.password} }
+          sentinel { host = ${define.address}, port = {{SentinelPort}}, tls-links = on, password-file = ${define.password} }
           sentinel.master-defaults.password-file = ${define.password}
           cluster {
             roster = on

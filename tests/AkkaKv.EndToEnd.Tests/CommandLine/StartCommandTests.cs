@@ -44,9 +44,19 @@ public sealed class StartCommandTests : IDisposable
         Assert.DoesNotContain(Password, founder.Output, StringComparison.Ordinal);
         Assert.Contains("Join another machine first", await RunAsync(1, "cluster", "remove", Host(1), "--at", Host(2), "--yes"), StringComparison.Ordinal);
 
+        // The founder's data node hangs for longer than the test waits. Its sentinel and its router go on.
+        using RespClient sleeper = await RespClient.ConnectAsync(new HostPort(Host(1), 6379), tls: null, CancellationToken.None);
+        await sleeper.CallAsync(CancellationToken.None, "AUTH", Password);
+        string master = await MasterByAsync(1);
+        _ = sleeper.CallAsync(CancellationToken.None, "DEBUG", "SLEEP", "3600");
+        await Eventually.TrueAsync("the founder's sentinel names another master", async () => await MasterByAsync(1) != master, Patience);
+        await Eventually.TrueAsync("the founder's router", async () => (await CallAsync(1, Password, "GET", "greeting")).Text == "hello", Patience);
+
         founder.Kill();
-        await Eventually.TrueAsync(
-            "the removal", async () => await Run("cluster", "remove", Host(1), "--at", Host(2), "--yes").EndAsync(Patience) == 0, Patience);
+        string[] onEmptyDisk = ["start", "--data-dir", In(4, ""), "--advertise", Host(1)];
+        Assert.Contains($"still has a machine at {Host(1)}", await RunAsync(2, onEmptyDisk), StringComparison.Ordinal);
+        Assert.False(Directory.Exists(In(4, "")));
+        Assert.Contains("does not answer, and is forgotten", await RunAsync(0, "cluster", "remove", Host(1), "--at", Host(2), "--yes"), StringComparison.Ordinal);
         await Eventually.TrueAsync("the key", async () => (await CallAsync(3, Password, "GET", "greeting")).Text == "hello", Patience);
     }
 
@@ -97,10 +107,15 @@ public sealed class StartCommandTests : IDisposable
         return process.Output.Trim();
     }
 
-    private async Task<RespValue> CallAsync(int number, string? password, params string[] request)
+    private async Task<string> MasterByAsync(int number) =>
+        (await CallAsync(new HostPort(Host(number), StartDirectory.SentinelPort), Password, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", "shard1"))[0].Text;
+
+    private Task<RespValue> CallAsync(int number, string? password, params string[] request) => CallAsync(new HostPort(Host(number), 6379), password, request);
+
+    private static async Task<RespValue> CallAsync(HostPort address, string? password, params string[] request)
     {
         using var deadline = new CancellationTokenSource(Patience);
-        using RespClient client = await RespClient.ConnectAsync(new HostPort(Host(number), 6379), tls: null, deadline.Token);
+        using RespClient client = await RespClient.ConnectAsync(address, tls: null, deadline.Token);
         if (password is not null)
         {
             await client.CallAsync(deadline.Token, "AUTH", password);
