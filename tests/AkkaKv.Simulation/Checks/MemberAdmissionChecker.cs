@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using AkkaKv.Cluster;
+using AkkaKv.Cluster.Machines;
 using AkkaKv.Simulation.Actors;
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Links;
@@ -15,8 +16,12 @@ internal sealed class MemberAdmissionChecker(ClusterSimulation world)
     /// <summary>A busy process may be ahead of the simulation's time.</summary>
     private const long MarginMs = 1_000;
 
+    /// <summary>Longer than any lease that a sentinel has granted before its successors were chosen.</summary>
+    private const long SuccessionMs = 5_000;
+
     private readonly Dictionary<string, string> _runIds = [];
-    private readonly Dictionary<(string RunId, string Sentinel), long> _grantEndsMs = [];
+    private readonly Dictionary<(string RunId, string Sentinel, long Generation), long> _grantEndsMs = [];
+    private readonly Dictionary<long, (string[] Voters, long SinceMs)> _generations = [];
     private readonly ConditionalWeakTable<SimulatedTcpEndpoint, StrongBox<long>> _openedMs = [];
 
     public static void Watch(ClusterSimulation world)
@@ -35,7 +40,11 @@ internal sealed class MemberAdmissionChecker(ClusterSimulation world)
         }
         else if (message is LeaseGrant { LengthMs: > 0 } grant)
         {
-            _grantEndsMs[(grant.RunId, sender.Host)] = world.Queue.NowMs + grant.LengthMs;
+            _grantEndsMs[(grant.RunId, sender.Host, grant.Generation)] = world.Queue.NowMs + grant.LengthMs;
+        }
+        else if (message is MachineMessage { Body.Roster: { } roster })
+        {
+            _generations.TryAdd(roster.Generation, ([.. roster.Voters.Select(voter => voter.Host)], world.Queue.NowMs));
         }
     }
 
@@ -46,17 +55,19 @@ internal sealed class MemberAdmissionChecker(ClusterSimulation world)
             return;
         }
 
-        // The grants of a sentinel in the master's own process do not cross the network, and a founder needs no others.
-        if (world.Options.HasRoster && _grantEndsMs.Count == 0)
-        {
-            return;
-        }
-
-        var grants = world.SentinelHosts.Count(
-            sentinel => sentinel.Address == end.Host || _grantEndsMs.GetValueOrDefault((runId, sentinel.Address)) + MarginMs > openedMs.Value);
-        if (2 * grants <= world.Options.Sentinels)
+        var hasLease = world.Options.HasRoster
+            ? _generations.Any(generation => HasMajority(generation.Key, generation.Value.Voters, generation.Value.Voters.Length))
+            : HasMajority(0, world.SentinelHosts.Select(sentinel => sentinel.Address), world.Options.Sentinels);
+        if (!hasLease)
         {
             world.Fail("links", $"{end.Host} admits the member {end.Peer.Host}, which has connected after the end of its lease");
         }
+
+        bool HasMajority(long generation, IEnumerable<string> voters, int count) => 2 * voters.Count(voter => HasGranted(voter, generation)) > count;
+
+        // The grants of a sentinel in the master's own process do not cross the network, so they are assumed until its generation is replaced.
+        bool HasGranted(string voter, long generation) => voter == end.Host
+            ? !_generations.TryGetValue(generation + 1, out var next) || next.SinceMs + SuccessionMs > openedMs.Value
+            : _grantEndsMs.GetValueOrDefault((runId, voter, generation)) + MarginMs > openedMs.Value;
     }
 }

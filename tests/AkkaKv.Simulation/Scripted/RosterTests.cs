@@ -186,6 +186,7 @@ public sealed class RosterTests(ITestOutputHelper output) : ScriptedTestBase(out
     [Trait("Suite", "Seeds")]
     [InlineData(1)]
     [InlineData(2)]
+    [InlineData(44)]
     public void Machines_change_under_random_faults(ulong number)
     {
         var outcome = ClusterSimulationRun.Run(RosterWorld.FirstSeed + number, TraceLevel.None);
