@@ -8,6 +8,8 @@ internal sealed class ClusterHealthCheck(HealthCheckInput facts, ObservedCluster
 {
     private const string StartSentinels = "Start the sentinels (akkakv node FILE). If they run, check the network to their cluster port, and cluster.secret.";
 
+    private bool RouterWrites => facts.Own.Router is { IsReady: true, Survey.TakeWrites: true };
+
     public IEnumerable<HealthFinding> Run() => cluster.Newest is { } view
         ? [.. FindMissingSlots(view), .. FindMissingVotes(), .. CheckSentinels(), .. CheckCatalog()]
         : [DescribeNoSentinel() with { Shard = cluster.Shards.Count > 0 ? cluster.Shards[0].Name : null }];
@@ -63,8 +65,7 @@ internal sealed class ClusterHealthCheck(HealthCheckInput facts, ObservedCluster
                 "If sentinels watch the master, ask one of them. If not, add replicas and three sentinels.");
         }
 
-        var serves = facts.Own.Router is { IsReady: true, Survey.TakeWrites: true }
-            || cluster.Shards.Any(shard => shard.Master.Info["write_lease"] == "held" || shard.Master.ServesWithoutLease);
+        var serves = RouterWrites || cluster.Shards.Any(shard => shard.Master.Info["write_lease"] == "held" || shard.Master.ServesWithoutLease);
         return serves
             ? new("no_sentinel", ProblemSeverity.Degraded, "No sentinel answers, so the state of the cluster is unknown",
                 $"{StartSentinels} Restart no data node until then.")
@@ -81,6 +82,11 @@ internal sealed class ClusterHealthCheck(HealthCheckInput facts, ObservedCluster
             {
                 Subject = $"{view.Spares.Length} of {view.NodesPerShard} data nodes running",
             };
+        }
+        else if (view is { HasShards: true, MapVersion: 0 } && RouterWrites)
+        {
+            yield return new("no_slot_map", ProblemSeverity.Degraded, "The sentinels have just started, and have yet to confirm the slot map",
+                "This ends by itself once a majority of them runs.");
         }
         else if (view is { HasShards: true, MapVersion: 0 })
         {

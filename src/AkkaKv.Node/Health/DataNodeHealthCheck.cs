@@ -6,6 +6,9 @@ namespace AkkaKv.Node.Health;
 /// <summary>Runs the health checks on one data node, such as those for replication, disk and memory.</summary>
 internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard, ObservedCluster cluster)
 {
+    public const string Down = "A data node is down";
+    public const string OutsiderDown = "A replica outside the quorum is down";
+
     /// <summary>The share of maxmemory that counts as full. Client buffers fluctuate, so a node that refuses writes can appear just below its limit.</summary>
     private const double Full = 0.99;
 
@@ -46,7 +49,7 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
 
         if (!node.IsMaster && !shard.IsMember(node))
         {
-            return new("node_down", ProblemSeverity.Warning, "A replica outside the quorum is down",
+            return new("node_down", ProblemSeverity.Warning, OutsiderDown,
                 "Unless it is just moving to another shard, start it or have the sentinels forget it.")
             {
                 Commands = [HealthFinding.RedisCli(cluster.SentinelAddress, "sentinel", "forget", shard.Name, node.Address)],
@@ -62,7 +65,7 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
         var replacement = cluster.Newest is { NodesPerShard: > 0 } ? " Or start a new node, which replaces it while the shard has a majority. "
             + "If you have scaled down, akkakv cluster drain NODE --shard frees the remaining nodes of a shard." : "";
         return new(
-            "node_down", ProblemSeverity.Degraded, "A data node is down",
+            "node_down", ProblemSeverity.Degraded, Down,
             $"Start it again with its files (akkakv node FILE), or check the network.{replacement}")
         {
             Commands = [HealthFinding.Kubectl(node.Address, "describe pod")],

@@ -37,10 +37,8 @@ internal static class RosterHealthCheck
             });
         }
 
-        return findings.ConvertAll(finding => finding with
-        {
-            Advice = finding.Advice.Replace("akkakv node FILE", "akkakv start --data-dir DIR", StringComparison.Ordinal),
-        });
+        string[] dataNodes = [.. cluster.Shards.SelectMany(shard => shard.Nodes).Select(node => HealthFinding.RedisCli(node.Address)).OfType<string>()];
+        return findings.ConvertAll(finding => WithCertificate(Reword(finding), dataNodes));
     }
 
     /// <summary>A sentence about what the spare machines give; empty if there are none.</summary>
@@ -48,4 +46,31 @@ internal static class RosterHealthCheck
         && spares < view.NodesPerShard
         ? $" {(spares == 1 ? "One machine is a spare" : $"{spares} machines are spares")}; {view.NodesPerShard - spares} more would add a shard."
         : "";
+
+    private static HealthFinding Reword(HealthFinding finding) => finding switch
+    {
+        { Kind: "node_down", Headline: DataNodeHealthCheck.Down or DataNodeHealthCheck.OutsiderDown } or { Kind: "sentinel_down" } => finding with
+        {
+            Advice = "Start its machine again (akkakv start --data-dir DIR), or check the network. "
+                + "If the machine is gone for good, run akkakv cluster remove, and join another.",
+            Commands = [],
+        },
+        { Kind: "single_zone" or "sentinel_zone_risk" } => finding with
+        {
+            Advice = "Run equally many machines in three zones, and name these with --zone. The voters then spread by themselves.",
+        },
+        _ => finding with { Advice = finding.Advice.Replace("akkakv node FILE", "akkakv start --data-dir DIR", StringComparison.Ordinal) },
+    };
+
+    /// <summary>A machine's data node admits only the cluster's certificates.</summary>
+    private static HealthFinding WithCertificate(HealthFinding finding, string[] dataNodes)
+    {
+        string?[] commands = [.. finding.Commands.Select(command => command is not null
+            && Array.Find(dataNodes, start => command.StartsWith(start, StringComparison.Ordinal)) is { } start
+            ? command.Insert(start.Length, "--tls --cacert ca.crt --cert node.crt --key node.key ")
+            : command)];
+        return commands.SequenceEqual(finding.Commands)
+            ? finding
+            : finding with { Commands = commands, Advice = $"{finding.Advice} Run it in a machine's directory." };
+    }
 }

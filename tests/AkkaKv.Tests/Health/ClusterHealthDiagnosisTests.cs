@@ -72,6 +72,8 @@ public sealed class ClusterHealthDiagnosisTests
         ["slots have no shard"] = ("Down slots_unassigned", c => c.Shard(shard => shard with { Slots = "0-99" })),
         ["there is no shard yet"] = ("Down no_shard", c => c.Views(view => view with { Masters = [], MapVersion = 0, NodesPerShard = 3 })),
         ["there is no slot map yet"] = ("Down no_slot_map", c => c.Views(view => view with { MapVersion = 0 })),
+        ["new voters have yet to confirm the slot map"] = ("Degraded no_slot_map", c => c.Views(view => view with { MapVersion = 0 })
+            .AskedAt(new() { Router = Router with { IsReady = true, Survey = new MasterHealthSummary { TakeWrites = true } } })),
         ["a drained shard is stopped"] =
             ("Degraded node_down empty_shard", c => c.Views(view => view with
             {
@@ -131,6 +133,17 @@ public sealed class ClusterHealthDiagnosisTests
             .Info(1, $"slave_repl_offset:{ownOffset}");
 
         Assert.Equal(lag, cluster.Diagnose().Shards[0].Nodes[1].LagBytes);
+    }
+
+    [Fact]
+    public void The_advice_for_machines_names_commands_that_work_there()
+    {
+        var problems = new ObservedClusterBuilder().Info(0, "maxmemory:1000").Kill(1).Views(view => view with { Machines = 3 }).Diagnose().Problems;
+
+        Assert.Contains("akkakv cluster remove", problems.Single(problem => problem.Kind == "node_down").Advice, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "redis-cli -h n0 -p 6379 --tls --cacert ca.crt --cert node.crt --key node.key config set maxmemory",
+            problems.Single(problem => problem.Kind == "memory_full").Command, StringComparison.Ordinal);
     }
 
     [Fact]
