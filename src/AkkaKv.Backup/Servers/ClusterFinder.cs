@@ -261,6 +261,15 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
                 $"{access.Address} is the router of an earlier release, which does not name its masters. Give the address of a data node or a sentinel");
         }
 
+        // The router has just reached a master, so waiting would not help.
+        if (_last is null && access.Tls is null && views is [{ IsRouter: true, Peers: [var peer, ..] }] && failures.Count > 0
+            && failures.TrueForAll(failure => failure.Message.Contains("needs TLS", StringComparison.Ordinal)))
+        {
+            return new BackupException(BackupFailureKind.Usage,
+                $"The data nodes behind {access.Address} take only TLS. Give the address of one, such as {peer}, and the options for the "
+                    + "certificate files. In a directory of akkakv start these are ca.crt, node.crt and node.key");
+        }
+
         var reasons = views.Where(node => !IsOurs(node)).Select(node => $"{node.Address} is not known to belong to this cluster")
             .Concat(failures.Select(failure => failure.Message))
             .DefaultIfEmpty("no node serves as a master at present");

@@ -3,6 +3,8 @@ using AkkaKv.Actors.Remoting;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Protocol;
+using AkkaKv.Server.CommandLine;
+using AkkaKv.Server.Start;
 
 namespace AkkaKv.Server.Administration;
 
@@ -58,7 +60,7 @@ internal sealed class AdminSession(TlsContext? tls, string[] login, bool isDryRu
                 }
             }
             RespValue reply = await client.CallAsync(deadline.Token, request).ConfigureAwait(false);
-            return reply.IsError ? throw new AdminException($"{address}: {reply.Text}") : reply;
+            return reply.IsError ? throw new AdminException($"{address}: {reply.Text}{Advise(address, reply.Text)}") : reply;
         }
         catch (Exception e) when (TcpConnector.IsFailure(e))
         {
@@ -113,4 +115,11 @@ internal sealed class AdminSession(TlsContext? tls, string[] login, bool isDryRu
             client.Dispose();
         }
     }
+
+    private static string Advise(HostPort address, string error) =>
+        error.StartsWith("NOAUTH", StringComparison.Ordinal) ? $" Put the password into the variable {ServerAddress.PasswordVariable}."
+        : error.EndsWith("cluster support disabled", StringComparison.Ordinal)
+            ? $". Give the address of a data node of a cluster with shards. On a machine of akkakv start that is "
+                + $"{address with { Port = StartDirectory.DataPort }}, with --ca-file ca.crt --cert-file node.crt --key-file node.key from its directory."
+        : "";
 }

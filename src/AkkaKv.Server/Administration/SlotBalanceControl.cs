@@ -1,5 +1,6 @@
 using System.Globalization;
 using AkkaKv.Protocol;
+using AkkaKv.Server.Start;
 
 namespace AkkaKv.Server.Administration;
 
@@ -54,7 +55,7 @@ internal sealed class SlotBalanceControl(AdminSession session, HostPort sentinel
     {
         if ((await session.CallAsync(sentinel, "ROLE").ConfigureAwait(false)).Items is not [{ Text: "sentinel" }, ..])
         {
-            throw new AdminException($"{sentinel} is not a sentinel. Give the address of one.");
+            throw new AdminException($"{sentinel} is not a sentinel. Give the address of one, such as {sentinel with { Port = StartDirectory.SentinelPort }}.");
         }
 
         RespValue options = await session.CallAsync(sentinel, "SENTINEL", "CONFIG", "GET", "balance*").ConfigureAwait(false);

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Net;
 using System.Security.Cryptography;
+using AkkaKv.Cluster.Machines;
 using AkkaKv.Configuration;
 using AkkaKv.Network.Tls;
 using AkkaKv.Platform;
@@ -74,16 +75,20 @@ internal sealed class StartCommand
         {
             await SetUpAsync(parsed, directory).ConfigureAwait(false);
         }
+        else
+        {
+            directory.FollowMove();
+        }
 
         NodeSettings settings = Require(Load(parsed, directory));
+        var greeting = new StartGreeting(directory, settings);
         if (!isFirst)
         {
-            CheckSameMachine(parsed, directory, settings);
+            CheckSameMachine(parsed, directory, settings, greeting.ReadRoster());
             StartChecks.CheckPorts(settings);
         }
 
         using var ended = new CancellationTokenSource();
-        var greeting = new StartGreeting(directory, settings);
         Task greeted = Task.Run(() => greeting.RunAsync(ended.Token));
         int exitCode = await NodeCommand.ServeAsync(
             () => Load(parsed, directory) is var loaded && ConfigurationOptions.Report(loaded, Console.Error) ? null : loaded,
@@ -150,7 +155,7 @@ internal sealed class StartCommand
     }
 
     /// <summary>A repeated first command only starts the machine again, so its options must agree with the directory.</summary>
-    private void CheckSameMachine(ParseResult parsed, StartDirectory directory, NodeSettings settings)
+    private void CheckSameMachine(ParseResult parsed, StartDirectory directory, NodeSettings settings, Roster? roster)
     {
         if (parsed.GetValue(_tokenFile) is { } file && File.Exists(file)
             && StartDirectory.ReadToken(file).Text != StartDirectory.ReadToken(directory.Token).Text)
@@ -161,6 +166,12 @@ internal sealed class StartCommand
         if (parsed.GetValue(_join) is not null && parsed.GetValue(_tokenFile) is null)
         {
             throw new AdminException($"{directory.FullPath} belongs to a cluster already. Start it without --join, or give an empty directory.");
+        }
+
+        if (parsed.GetValue(_join) is { } join && roster?.Machines is [var only] && only.Host == settings.Cluster.ReachableHost && only.Host != join)
+        {
+            throw new AdminException(
+                $"{directory.FullPath} has founded a cluster of its own. To join {join}, give an empty directory and that machine's token.");
         }
 
         if (parsed.GetValue(_advertise) is { } advertise && advertise != settings.Cluster.ReachableHost)

@@ -17,6 +17,7 @@ internal sealed class StartDirectory(string path) : IDisposable
     private const int ClusterPort = 16379;
     private const int SecretFileBytesMax = 4096;
     private const string NodeFolder = "node";
+    private const string DirectoryKey = "  directory = ";
 
     private static readonly string[] SetupFiles = ["password", "join-token", "cluster-secret", "ca.crt", "node.crt", "node.key", "founding", "draft.conf"];
 
@@ -48,6 +49,8 @@ internal sealed class StartDirectory(string path) : IDisposable
 
     /// <summary>Whether an earlier start has set the directory up.</summary>
     public bool IsSetUp => File.Exists(Configuration);
+
+    private string DirectoryLine => DirectoryKey + HoconText.Quote(FullPath);
 
     /// <summary>Reads a token.</summary>
     /// <exception cref="AdminException">The file is missing or has no token.</exception>
@@ -112,6 +115,17 @@ internal sealed class StartDirectory(string path) : IDisposable
         Dispose();
     }
 
+    /// <summary>Makes the configuration name the files of this directory, if it was written in another place.</summary>
+    public void FollowMove()
+    {
+        string[] lines = File.ReadAllLines(Configuration);
+        if (Array.FindIndex(lines, line => line.StartsWith(DirectoryKey, StringComparison.Ordinal)) is >= 0 and var index && lines[index] != DirectoryLine)
+        {
+            lines[index] = DirectoryLine;
+            Write(Configuration, string.Join('\n', lines));
+        }
+    }
+
     /// <inheritdoc/>
     public void Dispose() => _lock?.Dispose();
 
@@ -153,12 +167,14 @@ internal sealed class StartDirectory(string path) : IDisposable
         # the data node, the sentinel and the cluster. Those ports are the same on all machines. `akkakv check` with this file shows all settings.
         define {
           address = {{HoconText.Quote(advertise)}}
-          password = {{HoconText.Quote(Password)}}
+          # akkakv start corrects the next line when the directory has been moved.
+        {{DirectoryLine}}
+          password = ${define.directory}/password
         }
         akkakv {
           name = {{HoconText.Quote(advertise.Replace(':', '_'))}}
           zone = {{HoconText.Quote(zone)}}
-          data-dir = {{HoconText.Quote(NodeDirectory)}}
+          data-dir = ${define.directory}/{{NodeFolder}}
           roles = [data, sentinel, router]
 
           # For applications.
@@ -182,13 +198,13 @@ internal sealed class StartDirectory(string path) : IDisposable
             host = ${define.address}
             port = {{ClusterPort}}
             seeds = [{{HoconText.Quote(new Protocol.HostPort(seed, ClusterPort).ToString())}}]
-            secret-file = {{HoconText.Quote(In("cluster-secret"))}}
+            secret-file = ${define.directory}/cluster-secret
             tls = on
           }
           tls {
-            ca-file = {{HoconText.Quote(In("ca.crt"))}}
-            cert-file = {{HoconText.Quote(In("node.crt"))}}
-            key-file = {{HoconText.Quote(In("node.key"))}}
+            ca-file = ${define.directory}/ca.crt
+            cert-file = ${define.directory}/node.crt
+            key-file = ${define.directory}/node.key
             auth-clients-user = CN
           }
         }

@@ -37,6 +37,9 @@ public sealed class StartCommandTests : IDisposable
         Assert.StartsWith("The token is not that of the cluster", await RunAsync(2, Arguments(2, "--join", Host(1), "--token-file", stranger)));
         Assert.False(Directory.Exists(In(2, "")));
         Assert.Contains("belongs to another cluster", await RunAsync(2, Arguments(1, "--join", Host(2), "--token-file", stranger)), StringComparison.Ordinal);
+        Assert.Contains("a cluster of its own", await RunAsync(2, Arguments(1, "--join", Host(2), "--token-file", In(1, "join-token"))));
+        Assert.Contains($"{Host(1)}:6380, with --ca-file", await RunAsync(1, "cluster", "placement", "list", Host(1)), StringComparison.Ordinal);
+        Assert.Contains("take only TLS", await RunAsync(2, "backup", "create", In(5, ""), "--from", Host(1)), StringComparison.Ordinal);
 
         await Start(2, "--join", Host(1), "--token-file", In(1, "join-token")).LineAsync("The cluster has two machines", Patience);
         Start(3, "--join", Host(2), "--token-file", In(2, "join-token"));
@@ -56,8 +59,23 @@ public sealed class StartCommandTests : IDisposable
         string[] onEmptyDisk = ["start", "--data-dir", In(4, ""), "--advertise", Host(1)];
         Assert.Contains($"still has a machine at {Host(1)}", await RunAsync(2, onEmptyDisk), StringComparison.Ordinal);
         Assert.False(Directory.Exists(In(4, "")));
-        Assert.Contains("does not answer, and is forgotten", await RunAsync(0, "cluster", "remove", Host(1), "--at", Host(2), "--yes"), StringComparison.Ordinal);
+        Assert.Contains("does not answer, and is forgotten", await RunAsync(0, "cluster", "remove", Host(1), "--at", Host(2), "--yes"));
         await Eventually.TrueAsync("the key", async () => (await CallAsync(3, Password, "GET", "greeting")).Text == "hello", Patience);
+    }
+
+    [LinuxFact]
+    public async Task A_directory_can_be_moved()
+    {
+        TestProcess first = Start(7);
+        await first.LineAsync("takes clients", Patience);
+        string password = File.ReadAllText(In(7, "password")).Trim();
+        Assert.Equal("OK", (await CallAsync(7, password, "SET", "greeting", "hello")).Text);
+        first.Kill();
+        await first.EndAsync(Patience);
+
+        Directory.Move(In(7, ""), In(8, ""));
+        await Run("start", "--data-dir", In(8, "")).LineAsync("takes clients", Patience);
+        await Eventually.TrueAsync("the key", async () => (await CallAsync(7, password, "GET", "greeting")).Text == "hello", Patience);
     }
 
     [LinuxFact]
