@@ -41,6 +41,9 @@ internal sealed class MachineContacts(long lostAfterMs, long startedAt)
     /// <summary>Whether a machine has been running for a while.</summary>
     public bool IsSteady(string id, long now) => IsUp(id, now) && _heard[id].At - _heard[id].Since >= SteadyMs;
 
+    /// <summary>Whether a machine has been running for as long as it would take to lose a vote.</summary>
+    public bool IsSettled(string id, long now) => IsSteady(id, now) && _heard[id].At - _heard[id].Since >= lostAfterMs;
+
     /// <summary>Whether a machine has been silent for so long that another should vote in its place.</summary>
     public bool IsLost(string id, long now) => !IsUp(id, now) && now - (_heard.TryGetValue(id, out var heard) ? heard.At : startedAt) >= lostAfterMs;
 

@@ -71,6 +71,12 @@ internal static class RosterPlanner
             return staying.FindAll(machine => roster.HasVoter(machine.Id));
         }
 
+        // A change restarts the sentinels. Unless a voter must be replaced, that waits until the cluster has recovered from a start or from a zone's return.
+        if (roster.Voters.Count >= RedundantMin && fit.Count(machine => roster.HasVoter(machine.Id)) == roster.Voters.Count)
+        {
+            fit.RemoveAll(machine => !roster.HasVoter(machine.Id) && !contacts.IsSettled(machine.Id, now));
+        }
+
         var chosen = new List<Machine>();
         while (chosen.Count < (fit.Count >= VotersMax ? VotersMax : RedundantMin))
         {

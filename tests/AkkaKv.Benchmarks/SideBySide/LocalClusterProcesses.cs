@@ -56,6 +56,10 @@ internal sealed class LocalClusterProcesses : IDisposable
     public TimeSpan ProcessorTime(string role) =>
         TimeSpan.FromSeconds(Average(role, process => ChildProcesses.ProcessorTime(process).TotalSeconds) * _children.Count(child => child.Role == role));
 
+    /// <summary>The part of <see cref="ProcessorTime"/> in which hot code was compiled.</summary>
+    public TimeSpan CompilerTime(string role) =>
+        TimeSpan.FromTicks(_children.Where(child => child.Role == role).Sum(child => ChildProcesses.CompilerTime(child.Id).Ticks));
+
     /// <summary>The port of the node that starts as a shard's master; shards count from 0.</summary>
     public int MasterPort(int shard) => RouterPort + 1 + (shard * ShardOffset);
 

@@ -19,8 +19,22 @@ internal sealed class CrossShardCostBenchmark(ShardingBenchmarkOptions options)
     private const string Filling = "SET {b}# xxx;SET {a}# xxx";
     private const string SingleKeys = "SET {b}# xxx;GET {a}#";
 
+    /// <summary>
+    /// Code that runs once in each round needs minutes of load to reach the program's threshold for its final compilation. With this one (in hexadecimal) it
+    /// needs seconds.
+    /// </summary>
+    private static readonly List<(string, string)> EarlyCompilation = [("DOTNET_TC_CallCountThreshold", "200")];
+
+    private static readonly string[] Roles = ["router", "master", "replica"];
+
+    /// <summary>At the usual rate, the heartbeats of forty processes fill two processors.</summary>
+    private static readonly string[] SlowHeartbeats =
+        ["--set", "akkakv.cluster.pulse-interval=500ms", "--set", "akkakv.sentinel.master-defaults.down-after=10s"];
+
     /// <summary>The warm-up of a load, which the runtime needs to compile its code, is as long as all its turns.</summary>
     private TimeSpan Turn => options.RoundTime / options.Rounds;
+
+    private int OtherPort => options.BasePort + ((options.Shards + 1) * LocalClusterProcesses.ShardOffset);
 
     public int Execute()
     {
@@ -30,42 +44,55 @@ internal sealed class CrossShardCostBenchmark(ShardingBenchmarkOptions options)
         }
 
         Console.WriteLine($"{Clients} clients, {options.Shards} shards of three nodes. Processor time of the router and all data nodes for a request, "
-            + $"less their time at rest. Medians of {options.Rounds} turns; in brackets {MedianWithConfidenceInterval.Bounds(options.Rounds)}.");
+            + $"less their time at rest and for compiling. Medians of {options.Rounds} turns; "
+            + $"in brackets {MedianWithConfidenceInterval.Bounds(options.Rounds)}.");
         MarkdownTable.Header("", "control", "µs", "control, µs", "ratio", "thousand/s", "control, thousand/s");
-        using var atomic = Start(options.Shards, options.BasePort);
-        var otherPort = options.BasePort + ((options.Shards + 1) * LocalClusterProcesses.ShardOffset);
-        Compare("`MULTI`, two `INCR`, `EXEC`", "on one shard", new(atomic, Transaction), new(atomic, LocalTransaction));
-        Compare("`MSET` of two keys", "on one shard", new(atomic, Write), new(atomic, LocalWrite));
-        using (var split = Start(options.Shards, otherPort, "--set", "akkakv.router.split-multi-key=on"))
-        {
-            Compare("`MSET` of two keys", "split", new(atomic, Write), new(split, Write));
-            Compare("`MGET` of two keys", "split", new(atomic, Read), new(split, Read));
-            Compare("the same, -P 16", "split", new(atomic, Read, Pipeline: 16), new(split, Read, Pipeline: 16));
-        }
-
-        if (options.Before.Length > 0)
-        {
-            using var before = new LocalClusterProcesses(options.Before, otherPort, "--shards", $"{options.Shards}");
-            Polling.UntilAccepted(before.RouterPort, "MSET {b}ready 1 {a}ready 1");
-            LoadGenerator.Fill(before.RouterPort, Filling, Keys);
-            Compare("`SET` and `GET`, -P 8", "an earlier build", new(atomic, SingleKeys, Pipeline: 8), new(before, SingleKeys, Pipeline: 8));
-        }
-
+        CompareWithControls();
         var manyShards = ManyShardsFactor * options.Shards;
-        using var many = Start(manyShards, otherPort);
-        Compare($"the transaction among {manyShards} shards", $"among {options.Shards}", new(many, Transaction), new(atomic, Transaction));
+        using var few = Start(options.AkkaKvProgram, options.Shards, options.BasePort, SlowHeartbeats);
+        using var many = Start(options.AkkaKvProgram, manyShards, OtherPort, SlowHeartbeats);
+        Array.ForEach([few, many], cluster => Polling.UntilAccepted(cluster.RouterPort, "MSETNX {b}ready 1 {a}ready 1"));
+        Compare($"the transaction among {manyShards} shards", $"among {options.Shards}", new(many, Transaction), new(few, Transaction));
         return 0;
     }
 
     private static TimeSpan ProcessorTime(LocalClusterProcesses cluster) =>
-        cluster.ProcessorTime("router") + cluster.ProcessorTime("master") + cluster.ProcessorTime("replica");
+        TimeSpan.FromTicks(Roles.Sum(role => (cluster.ProcessorTime(role) - cluster.CompilerTime(role)).Ticks));
 
-    private LocalClusterProcesses Start(int shards, int port, params string[] settings)
+    private static LocalClusterProcesses Start(string program, int shards, int port, params string[] settings)
     {
-        var cluster = new LocalClusterProcesses(options.AkkaKvProgram, port, ["--shards", $"{shards}", .. settings]);
-        Polling.UntilAccepted(cluster.RouterPort, "MSETNX {b}ready 1 {a}ready 1");
-        LoadGenerator.Fill(cluster.RouterPort, Filling, Keys);
-        return cluster;
+        var cluster = new LocalClusterProcesses(program, port, EarlyCompilation, ["--shards", $"{shards}", .. settings]);
+        try
+        {
+            Polling.UntilAccepted(cluster.RouterPort, "MSET {b}ready 1 {a}ready 1");
+            LoadGenerator.Fill(cluster.RouterPort, Filling, Keys);
+            return cluster;
+        }
+        catch
+        {
+            cluster.Dispose();
+            throw;
+        }
+    }
+
+    private void CompareWithControls()
+    {
+        using var atomic = Start(options.AkkaKvProgram, options.Shards, options.BasePort);
+
+        // First, because the runtime optimises code for the load that it has seen first.
+        if (options.Before.Length > 0)
+        {
+            using var before = Start(options.Before, options.Shards, OtherPort);
+            Compare("`SET` and `GET`, -P 8", "an earlier build", new(atomic, SingleKeys, Pipeline: 8), new(before, SingleKeys, Pipeline: 8));
+        }
+
+        Polling.UntilAccepted(atomic.RouterPort, "MSETNX {b}ready 1 {a}ready 1");
+        Compare("`MULTI`, two `INCR`, `EXEC`", "on one shard", new(atomic, Transaction), new(atomic, LocalTransaction));
+        Compare("`MSET` of two keys", "on one shard", new(atomic, Write), new(atomic, LocalWrite));
+        using var split = Start(options.AkkaKvProgram, options.Shards, OtherPort, "--set", "akkakv.router.split-multi-key=on");
+        Compare("`MSET` of two keys", "split", new(atomic, Write), new(split, Write));
+        Compare("`MGET` of two keys", "split", new(atomic, Read), new(split, Read));
+        Compare("the same, -P 16", "split", new(atomic, Read, Pipeline: 16), new(split, Read, Pipeline: 16));
     }
 
     private void Compare(string name, string controlName, RoutedLoad measured, RoutedLoad control)
@@ -87,7 +114,7 @@ internal sealed class CrossShardCostBenchmark(ShardingBenchmarkOptions options)
     {
         Thread.Sleep(Turn);
         var (before, began) = (ProcessorTime(cluster), Stopwatch.GetTimestamp());
-        Thread.Sleep(Turn);
+        Thread.Sleep(options.RoundTime / 5);
         return (ProcessorTime(cluster) - before) / Stopwatch.GetElapsedTime(began);
     }
 

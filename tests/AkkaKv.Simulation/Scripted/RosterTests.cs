@@ -23,7 +23,7 @@ public sealed class RosterTests(ITestOutputHelper output) : ScriptedTestBase(out
         Write(Node(3), "three");
         Join(4, 5, 6);
         Await("slots at the second shard", () => World.Monitoring.Masters.Count(master => Ask(master, "DBSIZE") != "0") == 2);
-        Assert.Equal(5, MachineOperator.RosterOf(Node(6))!.Voters.Count);
+        Await("five voters", () => MachineOperator.RosterOf(Node(6))!.Voters.Count == 5);
         Write(Node(6), "six");
         foreach (var founder in (int[])[1, 2, 3])
         {

@@ -6,8 +6,6 @@ namespace AkkaKv.Tests.Sentinel;
 /// <summary>Tests the choice of voters. A machine's name is its zone and a number.</summary>
 public sealed class RosterPlannerTests
 {
-    private const long Now = 5_000;
-
     [Theory]
     [InlineData("a1 b1", "a1", "a1")]
     [InlineData("a1 b1 c1", "a1", "a1 b1 c1")]
@@ -34,16 +32,25 @@ public sealed class RosterPlannerTests
         Assert.Null(Plan(next)!.Find("a1"));
     }
 
+    [Fact]
+    public void Machines_that_have_just_started_replace_a_voter_but_add_none()
+    {
+        var roster = Of("a1 b1 c1 d1 e1", "a1 b1 c1");
+        Assert.Null(Plan(roster, now: 5_000));
+        Assert.False(Plan(RosterPlanner.Dismiss(roster, roster.Machines[0]), now: 5_000)!.HasVoter("a1"));
+        Assert.Equal(5, Plan(roster)!.Voters.Count);
+    }
+
     private static Roster Of(string machines, string voters)
     {
         List<Machine> all = [.. machines.Split(' ').Select(name => new Machine { Id = name, Name = name, Host = name, Zone = name[..1] })];
         return new Roster { Version = 1, Generation = 1, Machines = { all }, Voters = { all.Where(machine => voters.Split(' ').Contains(machine.Name)) } };
     }
 
-    private static Roster? Plan(Roster roster, bool hasData = false)
+    private static Roster? Plan(Roster roster, bool hasData = false, long now = 35_000)
     {
         var contacts = new MachineContacts(lostAfterMs: 30_000, startedAt: 0);
-        for (var at = 0L; at <= Now; at += 1_000)
+        for (var at = 0L; at <= now; at += 1_000)
         {
             foreach (var machine in roster.Machines)
             {
@@ -51,6 +58,6 @@ public sealed class RosterPlannerTests
             }
         }
 
-        return RosterPlanner.Next(roster, contacts, _ => hasData, Now);
+        return RosterPlanner.Next(roster, contacts, _ => hasData, now);
     }
 }
