@@ -1,3 +1,6 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.Intrinsics;
+
 namespace AkkaKv.Commands.Handlers.HyperLogLogs;
 
 /// <summary>
@@ -10,6 +13,11 @@ internal static class DenseRegisters
 
     private const int BitsEach = 6;
     private const int Mask = (1 << BitsEach) - 1;
+
+    // A vector holds 16 registers, which take 12 bytes when packed. The last group is handled singly, because a vector would reach past the value's end.
+    private const int GroupLength = 16;
+    private const int GroupBytes = GroupLength * BitsEach / 8;
+    private const int LastGroup = HyperLogLogFormat.RegisterCount - GroupLength;
 
     /// <summary>Reads one register of a dense HyperLogLog.</summary>
     public static byte Get(ReadOnlySpan<byte> registers, int register)
@@ -47,20 +55,44 @@ internal static class DenseRegisters
     }
 
     /// <summary>Merges the registers into <paramref name="maxima"/> (one byte per register), keeping the greater value of each.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static void MergeInto(ReadOnlySpan<byte> registers, Span<byte> maxima)
     {
-        for (int i = 0; i < HyperLogLogFormat.RegisterCount; i++)
+        // Each 32-bit lane gets the three bytes of four registers, which are then shifted apart.
+        for (int i = 0, at = 0; i < LastGroup; i += GroupLength, at += GroupBytes)
+        {
+            Vector128<uint> packed = Vector128.Shuffle(
+                Vector128.Create(registers.Slice(at, GroupLength)), Vector128.Create((byte)0, 1, 2, 2, 3, 4, 5, 5, 6, 7, 8, 8, 9, 10, 11, 11)).AsUInt32();
+            Vector128<uint> apart = Field(packed, 0) | Field(packed << 2, 8) | Field(packed << 4, 16) | Field(packed << 6, 24);
+            Span<byte> group = maxima.Slice(i, GroupLength);
+            Vector128.Max(Vector128.Create<byte>(group), apart.AsByte()).CopyTo(group);
+        }
+
+        for (int i = LastGroup; i < HyperLogLogFormat.RegisterCount; i++)
         {
             maxima[i] = Math.Max(maxima[i], Get(registers, i));
         }
     }
 
-    /// <summary>Builds a histogram of a dense HyperLogLog's register values.</summary>
-    public static void CountValues(ReadOnlySpan<byte> registers, Span<int> histogram)
+    /// <summary>Overwrites all registers with <paramref name="values"/>, which has one byte per register.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public static void SetAll(Span<byte> registers, ReadOnlySpan<byte> values)
     {
-        for (int i = 0; i < HyperLogLogFormat.RegisterCount; i++)
+        // The last four bytes of each vector are overwritten by the next group.
+        for (int i = 0, at = 0; i < LastGroup; i += GroupLength, at += GroupBytes)
         {
-            histogram[Get(registers, i)]++;
+            Vector128<uint> apart = Vector128.Create(values.Slice(i, GroupLength)).AsUInt32();
+            Vector128<uint> packed = Field(apart, 0) | Field(apart >> 2, 6) | Field(apart >> 4, 12) | Field(apart >> 6, 18);
+            Vector128.Shuffle(packed.AsByte(), Vector128.Create((byte)0, 1, 2, 4, 5, 6, 8, 9, 10, 12, 13, 14, 0, 0, 0, 0))
+                .CopyTo(registers.Slice(at, GroupLength));
+        }
+
+        for (int i = LastGroup; i < HyperLogLogFormat.RegisterCount; i++)
+        {
+            Set(registers, i, values[i]);
         }
     }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector128<uint> Field(Vector128<uint> lanes, int lowestBit) => lanes & Vector128.Create((uint)Mask << lowestBit);
 }

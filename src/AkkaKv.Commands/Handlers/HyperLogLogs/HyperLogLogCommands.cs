@@ -103,14 +103,7 @@ internal static class HyperLogLogCommands
             editor.TryMakeDense();
         }
 
-        for (int i = 0; i < maxima.Length; i++)
-        {
-            if (maxima[i] != 0)
-            {
-                editor.Raise(i, maxima[i]);
-            }
-        }
-
+        editor.RaiseAll(maxima);
         editor.MarkStale();
         editor.Complete();
         context.SignalModified(destination);

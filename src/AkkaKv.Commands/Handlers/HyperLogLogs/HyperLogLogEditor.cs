@@ -82,6 +82,24 @@ internal ref struct HyperLogLogEditor
         return TryMakeDense() ? Raise(register, value) : RegisterUpdateResult.Damaged;
     }
 
+    /// <summary>Raises every register to its byte in <paramref name="maxima"/>, which must not be lower than the register.</summary>
+    public void RaiseAll(scoped ReadOnlySpan<byte> maxima)
+    {
+        for (int i = 0; !HyperLogLogFormat.IsDense(_buffer); i++)
+        {
+            int zeros = maxima[i..].IndexOfAnyExcept((byte)0);
+            if (zeros < 0)
+            {
+                return;
+            }
+
+            i += zeros;
+            Raise(i, maxima[i]);
+        }
+
+        DenseRegisters.SetAll(_buffer[HyperLogLogFormat.HeaderSize..], maxima);
+    }
+
     /// <summary>Converts a sparse HyperLogLog to the dense encoding and keeps its cached estimate. Returns false if the value is corrupt.</summary>
     public bool TryMakeDense()
     {

@@ -35,21 +35,18 @@ internal static class HyperLogLogValue
     /// <summary>Estimates a HyperLogLog's cardinality from its registers. Returns false if the value is corrupt.</summary>
     public static bool TryEstimate(ReadOnlySpan<byte> value, out long estimate)
     {
-        Span<int> histogram = stackalloc int[CardinalityEstimate.ValueCount];
-        histogram.Clear();
         ReadOnlySpan<byte> registers = value[HyperLogLogFormat.HeaderSize..];
-        estimate = 0;
         if (HyperLogLogFormat.IsDense(value))
         {
-            DenseRegisters.CountValues(registers, histogram);
-        }
-        else if (!SparseRegisters.TryCountValues(registers, histogram))
-        {
-            return false;
+            estimate = EstimateOfDense(registers);
+            return true;
         }
 
-        estimate = CardinalityEstimate.Of(histogram);
-        return true;
+        Span<int> histogram = stackalloc int[CardinalityEstimate.ValueCount];
+        histogram.Clear();
+        bool isIntact = SparseRegisters.TryCountValues(registers, histogram);
+        estimate = isIntact ? CardinalityEstimate.Of(histogram) : 0;
+        return isIntact;
     }
 
     /// <summary>Estimates the cardinality from HyperLogLog registers that are stored as one byte each.</summary>
@@ -57,12 +54,23 @@ internal static class HyperLogLogValue
     {
         Span<int> histogram = stackalloc int[CardinalityEstimate.ValueCount];
         histogram.Clear();
-        foreach (byte register in maxima)
+
+        // Registers have few different values, so a vectorised count of each value is faster than one pass that increments a counter for every register.
+        for (int value = 0, left = maxima.Length; left > 0; value++)
         {
-            histogram[register]++;
+            histogram[value] = maxima.Count((byte)value);
+            left -= histogram[value];
         }
 
         return CardinalityEstimate.Of(histogram);
+    }
+
+    private static long EstimateOfDense(ReadOnlySpan<byte> registers)
+    {
+        Span<byte> values = stackalloc byte[HyperLogLogFormat.RegisterCount];
+        values.Clear();
+        DenseRegisters.MergeInto(registers, values);
+        return EstimateOf(values);
     }
 
     private static bool IsValidOrMissing(CommandContext context, KeyValueEntry entry)

@@ -161,6 +161,23 @@ public sealed class HyperLogLogTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData(10, 20, "sparse")]
+    [InlineData(1_200, 1_200, "dense")]
+    [InlineData(5_000, 10, "dense")]
+    [InlineData(10, 5_000, "dense")]
+    public void A_merge_gives_the_registers_of_all_elements(int inTarget, int inSource, string encoding)
+    {
+        string[] elements = [.. Enumerable.Range(0, inTarget + inSource).Select(i => $"e{i}")];
+        _node.Do(["PFADD", "target", .. elements[..inTarget]]);
+        _node.Do(["PFADD", "source", .. elements[inTarget..]]);
+        _node.Do(["PFADD", "all", .. elements]);
+        Assert.Equal(_node.Line("PFCOUNT all"), _node.Line("PFCOUNT target source"));
+        _node.Line("PFMERGE target source");
+        Assert.Equal(encoding, _node.Line("PFDEBUG ENCODING target"));
+        Assert.Equal(_node.Line("PFDEBUG GETREG all"), _node.Line("PFDEBUG GETREG target"));
+    }
+
     [Fact]
     public void The_self_test_passes() => Assert.Equal("OK", _node.Line("PFSELFTEST"));
 
