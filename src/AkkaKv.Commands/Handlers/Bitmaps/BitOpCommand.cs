@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 using AkkaKv.Commands.Handlers.Strings;
 using AkkaKv.Definitions;
@@ -12,7 +13,7 @@ namespace AkkaKv.Commands.Handlers.Bitmaps;
 internal static class BitOpCommand
 {
     private const int FirstSource = 3;
-    private const int BlockLength = 16 * 1024;
+    private const int BlockLength = 8 * 1024;
 
     /// <summary>Runs BITOP.</summary>
     public static void Run(CommandContext context)
@@ -49,17 +50,15 @@ internal static class BitOpCommand
         }
 
         ReadOnlySpan<byte> destination = context.Args[2];
-        if (length > 0)
+        if (length >= LargeValueReceiveBuffer.LengthMin)
         {
-            byte[] result = new byte[length];
-            Combine(context, operation, result);
-            KeyValueEntry entry = context.OverwriteString(destination, result, Database.NoExpiry);
-            entry.Form = StringEncodingHint.Raw;
-            context.NotifyKeyspaceEvent(KeyspaceEvents.String, "set"u8, destination);
-            if (IsNewerThanRedis70(operation))
-            {
-                context.PropagateInstead("SET"u8, destination, result);
-            }
+            StoreLarge(context, operation, length);
+        }
+        else if (length > 0)
+        {
+            byte[] result = ArrayPool<byte>.Shared.Rent(length);
+            Store(context, operation, result.AsSpan(0, length));
+            ArrayPool<byte>.Shared.Return(result);
         }
         else if (context.Database.Remove(destination))
         {
@@ -81,6 +80,37 @@ internal static class BitOpCommand
 
     private static bool ComparesWithFirst(BitwiseOperation operation) => operation is BitwiseOperation.Diff or BitwiseOperation.Diff1 or BitwiseOperation.AndOr;
 
+    /// <summary>Computes the result in memory that the store then adopts, so that it is written only once.</summary>
+    private static void StoreLarge(CommandContext context, BitwiseOperation operation, int length)
+    {
+        LargeValueReceiveBuffer? received = context.Store.AdoptableBuffer;
+        LargeValueReceiveBuffer result = context.Store.CreateLargeValue(length);
+        context.Store.AdoptableBuffer = result;
+        try
+        {
+            Store(context, operation, result.GetSpan()[..length]);
+        }
+        finally
+        {
+            context.Store.AdoptableBuffer = received;
+            result.Release();
+        }
+    }
+
+    private static void Store(CommandContext context, BitwiseOperation operation, Span<byte> result)
+    {
+        ReadOnlySpan<byte> destination = context.Args[2];
+        Combine(context, operation, result);
+        KeyValueEntry entry = context.OverwriteString(destination, result, Database.NoExpiry);
+        entry.Form = StringEncodingHint.Raw;
+        context.NotifyKeyspaceEvent(KeyspaceEvents.String, "set"u8, destination);
+        if (IsNewerThanRedis70(operation))
+        {
+            context.PropagateInstead("SET"u8, destination, result);
+        }
+    }
+
+    /// <summary>Writes every byte of <paramref name="result"/>, whose content is undefined before.</summary>
     private static void Combine(CommandContext context, BitwiseOperation operation, Span<byte> result)
     {
         if (operation == BitwiseOperation.One)
@@ -89,29 +119,32 @@ internal static class BitOpCommand
             return;
         }
 
-        if (ComparesWithFirst(operation))
-        {
-            FoldOthers(context, BitwiseOperation.Or, result);
-            BitwiseKernel.CombineWithFirst(operation, result, Source(context, FirstSource));
-            return;
-        }
-
-        Source(context, FirstSource).CopyTo(result);
         if (operation == BitwiseOperation.Not)
         {
-            BitwiseKernel.Invert(result);
+            BitwiseKernel.Invert(result, Source(context, FirstSource));
             return;
         }
 
-        FoldOthers(context, operation, result);
+        ReadOnlySpan<byte> combined = operation is BitwiseOperation.Diff1 or BitwiseOperation.AndOr
+            ? BitwiseKernel.Fold(
+                operation == BitwiseOperation.Diff1 ? BitwiseOperation.Diff : BitwiseOperation.And,
+                result, FoldFrom(context, FirstSource + 1, BitwiseOperation.Or, result), Source(context, FirstSource))
+            : FoldFrom(context, FirstSource, operation, result);
+
+        // This copies only a single source. Anything else is in place already.
+        combined.CopyTo(result);
+        result[combined.Length..].Clear();
     }
 
-    private static void FoldOthers(CommandContext context, BitwiseOperation operation, Span<byte> result)
+    private static ReadOnlySpan<byte> FoldFrom(CommandContext context, int first, BitwiseOperation operation, Span<byte> result)
     {
-        for (int i = FirstSource + 1; i < context.Args.Count; i++)
+        ReadOnlySpan<byte> combined = Source(context, first);
+        for (int i = first + 1; i < context.Args.Count; i++)
         {
-            BitwiseKernel.Fold(operation, result, Source(context, i));
+            combined = BitwiseKernel.Fold(operation, result, combined, Source(context, i));
         }
+
+        return combined;
     }
 
     /// <summary>Computes BITOP ONE in fixed-size chunks, so that it needs no scratch buffer as large as the result.</summary>
@@ -121,6 +154,7 @@ internal static class BitOpCommand
         for (int start = 0; start < result.Length; start += BlockLength)
         {
             seen.Clear();
+            result.Slice(start, Math.Min(BlockLength, result.Length - start)).Clear();
             for (int i = FirstSource; i < context.Args.Count; i++)
             {
                 ReadOnlySpan<byte> source = Source(context, i);

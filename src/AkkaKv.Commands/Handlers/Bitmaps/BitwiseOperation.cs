@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 
 namespace AkkaKv.Commands.Handlers.Bitmaps;
@@ -31,61 +32,46 @@ public enum BitwiseOperation
     One,
 }
 
-/// <summary>
-/// Computes BITOP's bitwise operations. The result starts as the first source, and each further source is combined into it. A source shorter than the result is
-/// treated as padded with zero bytes.
-/// </summary>
+/// <summary>Computes BITOP's bitwise operations. A source shorter than the result is treated as padded with zero bytes.</summary>
+/// <remarks>Code with <see cref="Vector{T}"/> is not precompiled, so without aggressive optimisation the first thousands of calls would be slow.</remarks>
 public static class BitwiseKernel
 {
     /// <summary>
-    /// Combines <paramref name="source"/> into <paramref name="result"/> with a bitwise AND, OR or XOR. The source must not be longer than the result.
+    /// Writes the AND, OR, XOR or DIFF of two sources to <paramref name="result"/>, and returns the written part. The zeros that follow it are not written.
+    /// <paramref name="left"/> may be the start of the result itself.
     /// </summary>
-    public static void Fold(BitwiseOperation operation, Span<byte> result, ReadOnlySpan<byte> source)
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public static Span<byte> Fold(BitwiseOperation operation, Span<byte> result, ReadOnlySpan<byte> left, ReadOnlySpan<byte> right)
     {
-        Span<byte> common = result[..source.Length];
-        switch (operation)
+        int common = Math.Min(left.Length, right.Length);
+        Span<Vector<byte>> vectors = MemoryMarshal.Cast<byte, Vector<byte>>(result[..common]);
+        ReadOnlySpan<Vector<byte>> leftVectors = MemoryMarshal.Cast<byte, Vector<byte>>(left);
+        ReadOnlySpan<Vector<byte>> rightVectors = MemoryMarshal.Cast<byte, Vector<byte>>(right);
+        for (int i = 0; i < vectors.Length; i++)
         {
-            case BitwiseOperation.And:
-                And(common, source);
-                result[source.Length..].Clear();
-                break;
-            case BitwiseOperation.Or:
-                Or(common, source);
-                break;
-            case BitwiseOperation.Xor:
-                Xor(common, source);
-                break;
-            default:
-                throw new ArgumentOutOfRangeException(nameof(operation), operation, "Only AND, OR and XOR fold one source at a time.");
-        }
-    }
-
-    /// <summary>
-    /// Finishes BITOP DIFF, DIFF1 or ANDOR by combining the first source into the result. On entry, <paramref name="result"/> must hold the OR of all sources
-    /// except <paramref name="first"/>.
-    /// </summary>
-    public static void CombineWithFirst(BitwiseOperation operation, Span<byte> result, ReadOnlySpan<byte> first)
-    {
-        if (operation == BitwiseOperation.Diff1)
-        {
-            // Clear the result bits that are set in the first source: OR sets them all, and XOR then flips them to 0.
-            Fold(BitwiseOperation.Or, result, first);
-            Fold(BitwiseOperation.Xor, result, first);
-            return;
+            vectors[i] = Apply(operation, leftVectors[i], rightVectors[i]);
         }
 
-        if (operation == BitwiseOperation.Diff)
+        for (int i = vectors.Length * Vector<byte>.Count; i < common; i++)
         {
-            Invert(result);
+            result[i] = Apply(operation, new Vector<byte>(left[i]), new Vector<byte>(right[i]))[0];
         }
 
-        Fold(BitwiseOperation.And, result, first);
+        ReadOnlySpan<byte> rest = operation switch
+        {
+            BitwiseOperation.And => default,
+            BitwiseOperation.Diff => left[common..],
+            _ => left.Length > common ? left[common..] : right[common..],
+        };
+        rest.CopyTo(result[common..]);
+        return result[..(common + rest.Length)];
     }
 
     /// <summary>
     /// Adds one source to a BITOP ONE computation. <paramref name="once"/> holds the bits that are set in exactly one source so far, and
     /// <paramref name="seen"/> the bits that are set in any source so far.
     /// </summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static void FoldOne(Span<byte> once, Span<byte> seen, ReadOnlySpan<byte> source)
     {
         Span<Vector<byte>> onceVectors = MemoryMarshal.Cast<byte, Vector<byte>>(once);
@@ -104,63 +90,27 @@ public static class BitwiseKernel
         }
     }
 
-    /// <summary>Inverts every bit.</summary>
-    public static void Invert(Span<byte> result)
+    /// <summary>Writes the inverse of <paramref name="source"/> to a result of the same length.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public static void Invert(Span<byte> result, ReadOnlySpan<byte> source)
     {
-        Span<Vector<byte>> vectors = MemoryMarshal.Cast<byte, Vector<byte>>(result);
-        foreach (ref Vector<byte> vector in vectors)
+        Span<Vector<byte>> resultVectors = MemoryMarshal.Cast<byte, Vector<byte>>(result);
+        ReadOnlySpan<Vector<byte>> vectors = MemoryMarshal.Cast<byte, Vector<byte>>(source);
+        for (int i = 0; i < vectors.Length; i++)
         {
-            vector = ~vector;
+            resultVectors[i] = ~vectors[i];
         }
 
-        foreach (ref byte single in result[(vectors.Length * Vector<byte>.Count)..])
+        for (int i = vectors.Length * Vector<byte>.Count; i < source.Length; i++)
         {
-            single = (byte)~single;
+            result[i] = (byte)~source[i];
         }
     }
 
-    private static void And(Span<byte> result, ReadOnlySpan<byte> source)
-    {
-        Span<Vector<byte>> left = MemoryMarshal.Cast<byte, Vector<byte>>(result);
-        ReadOnlySpan<Vector<byte>> right = MemoryMarshal.Cast<byte, Vector<byte>>(source);
-        for (int i = 0; i < left.Length; i++)
-        {
-            left[i] &= right[i];
-        }
-
-        for (int i = left.Length * Vector<byte>.Count; i < result.Length; i++)
-        {
-            result[i] &= source[i];
-        }
-    }
-
-    private static void Or(Span<byte> result, ReadOnlySpan<byte> source)
-    {
-        Span<Vector<byte>> left = MemoryMarshal.Cast<byte, Vector<byte>>(result);
-        ReadOnlySpan<Vector<byte>> right = MemoryMarshal.Cast<byte, Vector<byte>>(source);
-        for (int i = 0; i < left.Length; i++)
-        {
-            left[i] |= right[i];
-        }
-
-        for (int i = left.Length * Vector<byte>.Count; i < result.Length; i++)
-        {
-            result[i] |= source[i];
-        }
-    }
-
-    private static void Xor(Span<byte> result, ReadOnlySpan<byte> source)
-    {
-        Span<Vector<byte>> left = MemoryMarshal.Cast<byte, Vector<byte>>(result);
-        ReadOnlySpan<Vector<byte>> right = MemoryMarshal.Cast<byte, Vector<byte>>(source);
-        for (int i = 0; i < left.Length; i++)
-        {
-            left[i] ^= right[i];
-        }
-
-        for (int i = left.Length * Vector<byte>.Count; i < result.Length; i++)
-        {
-            result[i] ^= source[i];
-        }
-    }
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector<byte> Apply(BitwiseOperation operation, Vector<byte> left, Vector<byte> right) =>
+        operation == BitwiseOperation.And ? left & right
+        : operation == BitwiseOperation.Or ? left | right
+        : operation == BitwiseOperation.Xor ? left ^ right
+        : left & ~right;
 }
