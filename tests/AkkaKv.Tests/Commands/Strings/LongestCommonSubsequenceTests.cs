@@ -49,6 +49,50 @@ public class LongestCommonSubsequenceTests
         }
     }
 
+    [Fact]
+    public void The_matches_are_those_of_a_plain_table_of_lengths()
+    {
+        Random random = new(42);
+        int[] lengths = [1, 2, 63, 64, 65, 127, 128, 129, 301];
+        for (int round = 0; round < 400; round++)
+        {
+            int letters = random.Next(1, round % 2 == 0 ? 5 : 257);
+            byte[] Draw() => [.. Enumerable.Range(0, lengths[random.Next(lengths.Length)]).Select(_ => (byte)random.Next(letters))];
+            (byte[] a, byte[] b) = (Draw(), Draw());
+            List<(int, int)> expected = PlainMatches(a, b);
+            LongestCommonSubsequence lcs = new(a, b);
+            Assert.Equal(expected.Count, lcs.Length);
+            Assert.Equal(expected, lcs.Runs(a, b, 0).SelectMany(run => Enumerable.Range(0, run.Length).Select(i => (run.FirstEnd - i, run.SecondEnd - i))));
+        }
+    }
+
+    private static List<(int, int)> PlainMatches(byte[] a, byte[] b)
+    {
+        int[,] table = new int[a.Length + 1, b.Length + 1];
+        for (int i = 1; i <= a.Length; i++)
+        {
+            for (int j = 1; j <= b.Length; j++)
+            {
+                table[i, j] = a[i - 1] == b[j - 1] ? table[i - 1, j - 1] + 1 : Math.Max(table[i - 1, j], table[i, j - 1]);
+            }
+        }
+
+        List<(int, int)> matches = [];
+        for (int i = a.Length, j = b.Length; i > 0 && j > 0;)
+        {
+            if (a[i - 1] == b[j - 1])
+            {
+                matches.Add((--i, --j));
+            }
+            else
+            {
+                (i, j) = table[i - 1, j] > table[i, j - 1] ? (i - 1, j) : (i, j - 1);
+            }
+        }
+
+        return matches;
+    }
+
     private static byte[] RandomText(Random random)
     {
         byte[] text = new byte[random.Next(30)];
