@@ -18,6 +18,12 @@ internal static class SetAlgebra
                 continue;
             }
 
+            if (result.View.Count == 0)
+            {
+                Copy(sets.Set(i), result);
+                continue;
+            }
+
             foreach (CollectionElement member in sets.Set(i))
             {
                 result.Editor.Add(member);
@@ -88,18 +94,14 @@ internal static class SetAlgebra
 
             if (!isElsewhere)
             {
-                result.Editor.Add(member);
+                result.Editor.AddNew(member);
             }
         }
     }
 
     private static void SubtractByRemoval(in SetOperands sets, SetBuilder result)
     {
-        foreach (CollectionElement member in sets.Set(0))
-        {
-            result.Editor.Add(member);
-        }
-
+        Copy(sets.Set(0), result);
         for (int i = 1; i < sets.Count && result.View.Count > 0; i++)
         {
             if (sets.IsMissing(i))
@@ -111,6 +113,14 @@ internal static class SetAlgebra
             {
                 result.Editor.Remove(member);
             }
+        }
+    }
+
+    private static void Copy(SetView set, SetBuilder empty)
+    {
+        foreach (CollectionElement member in set)
+        {
+            empty.Editor.AddNew(member);
         }
     }
 }

@@ -171,7 +171,7 @@ internal static class SetAlgebraCommands
         {
             if (SetAlgebra.IsCommon(sets, member))
             {
-                result.Editor.Add(member);
+                result.Editor.AddNew(member);
             }
         }
     }

@@ -1,5 +1,8 @@
 using System.Buffers.Binary;
 using System.Diagnostics;
+using System.Numerics;
+using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics;
 
 namespace AkkaKv.Keyspace.Values.Packed;
 
@@ -57,21 +60,13 @@ internal static class Intset
             return ~count;
         }
 
-        int low = 0, high = count - 1;
-        while (low < high)
+        var integers = set[EmptySize..Size(width, count)];
+        return width switch
         {
-            var middle = (int)((uint)(low + high) >> 1);
-            if (Read(set, width, middle) < value)
-            {
-                low = middle + 1;
-            }
-            else
-            {
-                high = middle;
-            }
-        }
-
-        return Read(set, width, low) == value ? low : ~low;
+            sizeof(short) => Search(MemoryMarshal.Cast<byte, short>(integers), (short)value),
+            sizeof(int) => Search(MemoryMarshal.Cast<byte, int>(integers), (int)value),
+            _ => Search(MemoryMarshal.Cast<byte, long>(integers), value),
+        };
     }
 
     /// <summary>Whether the integer is in the set.</summary>
@@ -161,6 +156,27 @@ internal static class Intset
         {
             Write(buffer, width, i + shift, Read(buffer, oldWidth, i));
         }
+    }
+
+    /// <summary>Implements <see cref="Find"/> for a value that is not above the last integer: halves the range until one vector can compare the rest.</summary>
+    private static int Search<T>(ReadOnlySpan<T> integers, T value)
+        where T : unmanaged, IBinaryInteger<T>
+    {
+        var window = integers.Length < Vector128<T>.Count ? 1 : Vector128<T>.Count;
+        var low = 0;
+        for (var length = integers.Length; length > window; length -= length >> 1)
+        {
+            // Arithmetic instead of a branch, which the processor would mispredict half of the time.
+            low += (length >> 1) & -(integers[low + (length >> 1) - 1] < value ? 1 : 0);
+        }
+
+        if (window > 1)
+        {
+            low = Math.Min(low, integers.Length - window);
+            low += BitOperations.PopCount(Vector128.LessThan(Vector128.Create(integers[low..]), Vector128.Create(value)).ExtractMostSignificantBits());
+        }
+
+        return integers[low] == value ? low : ~low;
     }
 
     private static long Read(ReadOnlySpan<byte> set, int width, int index)

@@ -128,7 +128,10 @@ internal static class ListpackEntry
             int first = entry;
             if (first is >= SixBitText and < ThirteenBitInteger)
             {
-                return (first & 0x3F) == text.Length && Text(ref Unsafe.Add(ref Unsafe.AsRef(in entry), 1), text.Length).Text.SequenceEqual(text);
+                // Names in one collection tend to share their start, so the last byte rules out most of them without a call.
+                return (first & 0x3F) == text.Length
+                    && (text.IsEmpty || Unsafe.Add(ref Unsafe.AsRef(in entry), text.Length) == text[^1])
+                    && Text(ref Unsafe.Add(ref Unsafe.AsRef(in entry), 1), text.Length).Text.SequenceEqual(text);
             }
 
             return first >= TwelveBitText && first <= LongText && Read(in entry).Equals(text);

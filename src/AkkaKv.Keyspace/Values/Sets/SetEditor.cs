@@ -77,6 +77,20 @@ public readonly unsafe ref struct SetEditor
         return Add(member.AsBytes(scratch));
     }
 
+    /// <summary>Adds a member of another set that is known not to be in this one, which saves searching a listpack.</summary>
+    public void AddNew(CollectionElement member)
+    {
+        if (_location.Layout != ValueLayout.Packed)
+        {
+            Add(member);
+            return;
+        }
+
+        Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
+        var bytes = member.AsBytes(scratch);
+        AppendPacked(bytes, CollectionElement.Canonical(bytes));
+    }
+
     /// <summary>Removes a member; the argument may point into this set. False if it is not a member.</summary>
     public bool Remove(ReadOnlySpan<byte> member)
     {
@@ -211,11 +225,11 @@ public readonly unsafe ref struct SetEditor
     private bool AddPacked(ReadOnlySpan<byte> member)
     {
         var element = CollectionElement.Canonical(member);
-        if (SetView.Find(_location.Bytes, element) >= 0)
-        {
-            return false;
-        }
+        return SetView.Find(_location.Bytes, element) < 0 && AppendPacked(member, element);
+    }
 
+    private bool AppendPacked(ReadOnlySpan<byte> member, CollectionElement element)
+    {
         _location.BeginChange();
         if (member.Length <= MaxPackedLength && Listpack.Count(_location.Bytes) < MaxPackedCount && Packed.HasRoomFor(ListpackEntry.Size(element)))
         {

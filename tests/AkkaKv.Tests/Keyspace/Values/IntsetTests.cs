@@ -71,6 +71,25 @@ public sealed class IntsetTests
         }
     }
 
+    [Theory]
+    [InlineData(3)]
+    [InlineData(100_000)]
+    [InlineData(10_000_000_000)]
+    public void Every_member_and_every_gap_is_found_at_every_length(long step)
+    {
+        var set = new byte[Intset.Size(sizeof(long), 70)];
+        Intset.Initialize(set);
+        for (var count = 1; count <= 70; count++)
+        {
+            Intset.Insert(set, count - 1, (count - 21) * step);
+            for (var i = 0; i < count; i++)
+            {
+                var member = (i - 20) * step;
+                Assert.Equal((~i, i, ~(i + 1)), (Intset.Find(set, member - 1), Intset.Find(set, member), Intset.Find(set, member + 1)));
+            }
+        }
+    }
+
     [Fact]
     public void Each_integer_is_drawn_about_equally_often()
     {
