@@ -54,8 +54,12 @@ public static class DoubleReader
     /// <summary>Parses the longest prefix that is a number. Returns its length, or 0 if there is none.</summary>
     private static int Read(ReadOnlySpan<byte> text, out double value, out bool outOfRange)
     {
-        value = 0;
         outOfRange = false;
+        if (PlainDecimalReader.TryParse(text, out value))
+        {
+            return text.Length;
+        }
+
         int at = 0;
         while (at < text.Length && IsBlank(text[at]))
         {

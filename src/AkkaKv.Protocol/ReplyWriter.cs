@@ -295,7 +295,7 @@ public sealed class ReplyWriter(OutputBuffer output)
         {
             Utf8Formatter.TryFormat((long)value, destination, out length);
         }
-        else
+        else if ((length = FixedPointFormatter.FormatSignificant(value, destination)) == 0)
         {
             value.TryFormat(destination, out length, "g17", CultureInfo.InvariantCulture);
         }

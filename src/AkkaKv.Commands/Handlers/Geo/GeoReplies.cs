@@ -13,6 +13,7 @@ internal static class GeoReplies
     private const int TextMax = 400;
     private const int DistanceScale = 10_000;
     private const byte DistanceDecimals = 4;
+    private const int CoordinateDecimals = 17;
 
     /// <summary>
     /// Writes a distance with four decimals, as a bulk string even in RESP3. As in Redis, the distance times 10,000 is rounded half to even, and NaN (for some
@@ -50,11 +51,13 @@ internal static class GeoReplies
         }
 
         Span<byte> text = stackalloc byte[TextMax];
-        degrees.TryFormat(text, out int length, "F17", CultureInfo.InvariantCulture);
-        ReadOnlySpan<byte> number = ((ReadOnlySpan<byte>)text[..length]).TrimEnd((byte)'0').TrimEnd((byte)'.');
-        if (number.SequenceEqual("-0"u8))
+        int length = FixedPointFormatter.Format(degrees, CoordinateDecimals, text);
+        ReadOnlySpan<byte> number = text[..length];
+        if (length == 0)
         {
-            number = number[1..];
+            degrees.TryFormat(text, out length, "F17", CultureInfo.InvariantCulture);
+            number = ((ReadOnlySpan<byte>)text[..length]).TrimEnd((byte)'0').TrimEnd((byte)'.');
+            number = number.SequenceEqual("-0"u8) ? number[1..] : number;
         }
 
         if (reply.RespVersion == 2)

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
@@ -26,15 +27,7 @@ internal static class ListpackScoreEncoding
             return new CollectionElement((long)score);
         }
 
-        if (double.IsInfinity(score))
-        {
-            var name = score > 0 ? "inf"u8 : "-inf"u8;
-            name.CopyTo(scratch);
-            return new CollectionElement(scratch[..name.Length]);
-        }
-
-        score.TryFormat(scratch, out var length, "g17", CultureInfo.InvariantCulture);
-        return new CollectionElement(scratch[..length]);
+        return new CollectionElement(scratch[..ReplyWriter.FormatDouble(score, scratch)]);
     }
 
     /// <summary>Decodes a sorted set score from a listpack element. As in Redis, invalid text reads as 0, although no sorted set contains any.</summary>
@@ -46,7 +39,7 @@ internal static class ListpackScoreEncoding
         }
 
         var text = element.Text;
-        if (double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var score))
+        if (PlainDecimalReader.TryParse(text, out var score) || double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out score))
         {
             return score;
         }

@@ -58,16 +58,29 @@ internal static class PackedSortedSet
     /// <summary>The listpack offset at which a new member must be inserted to keep the sorted set in order.</summary>
     private static int InsertionOffset(ReadOnlySpan<byte> pack, ReadOnlySpan<byte> member, double score)
     {
-        Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
-        for (var at = Listpack.First(pack); at >= 0; at = Next(pack, at))
+        // Members often arrive in ascending order, as when a result is stored or the scores are times.
+        var end = Listpack.TotalBytes(pack) - 1;
+        var last = Previous(pack, end);
+        if (last < 0 || !SortsAfter(pack, last, member, score))
         {
-            var other = ScoreAt(pack, at);
-            if (other > score || (other == score && MemberAt(pack, at).AsBytes(scratch).SequenceCompareTo(member) > 0))
-            {
-                return at;
-            }
+            return end;
         }
 
-        return Listpack.TotalBytes(pack) - 1;
+        var at = Listpack.First(pack);
+        while (!SortsAfter(pack, at, member, score))
+        {
+            at = Next(pack, at);
+        }
+
+        return at;
     }
+
+    private static bool SortsAfter(ReadOnlySpan<byte> pack, int at, ReadOnlySpan<byte> member, double score)
+    {
+        var other = ScoreAt(pack, at);
+        return other > score || (other == score && Compare(MemberAt(pack, at), member) > 0);
+    }
+
+    private static int Compare(CollectionElement element, ReadOnlySpan<byte> member) =>
+        element.AsBytes(stackalloc byte[CollectionElement.ScratchSize]).SequenceCompareTo(member);
 }
