@@ -1,11 +1,12 @@
 using System.Numerics;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Text;
 
 /// <summary>
 /// The 80-bit floating point number that Redis calculates INCRBYFLOAT with (C's long double on x86: 64 bits of mantissa, 15 of
 /// exponent). A double would answer 3.0 + 1.1 differently, and the result is stored and replicated as text, so it must be the same.
-/// Exact arithmetic on big integers, rounded once to the nearest, ties to even, as the processor does.
+/// Exact arithmetic on integers, rounded once to the nearest, ties to even, as the processor does. Ordinary numbers fit in 128 bits, and allocate nothing.
 /// </summary>
 public readonly struct ExtendedFloat
 {
@@ -58,21 +59,22 @@ public readonly struct ExtendedFloat
     /// Rounds magnitude * 2^exponent to the nearest 80-bit floating point number. <paramref name="more"/> is the sticky bit: true if non-zero low bits were
     /// already dropped from the magnitude.
     /// </summary>
-    internal static ExtendedFloat Round(bool negative, BigInteger magnitude, int exponent, bool more)
+    internal static ExtendedFloat Round<T>(bool negative, T magnitude, int exponent, bool more)
+        where T : IBinaryInteger<T>
     {
-        if (magnitude.IsZero)
+        if (T.IsZero(magnitude))
         {
             return new ExtendedFloat(negative, 0, 0);
         }
 
-        int surplus = Math.Max((int)magnitude.GetBitLength() - MantissaBits, MinExponent - exponent);
+        int surplus = Math.Max(BitLength(magnitude) - MantissaBits, MinExponent - exponent);
         if (surplus > 0)
         {
             magnitude = RoundedShift(magnitude, surplus, more);
             exponent += surplus;
         }
 
-        int bits = (int)magnitude.GetBitLength();
+        int bits = BitLength(magnitude);
         if (bits > MantissaBits)
         {
             magnitude >>= 1;
@@ -87,7 +89,7 @@ public readonly struct ExtendedFloat
             exponent -= room;
         }
 
-        return exponent > MaxExponent ? Infinity(negative) : new ExtendedFloat(negative, (ulong)magnitude, exponent);
+        return exponent > MaxExponent ? Infinity(negative) : new ExtendedFloat(negative, ulong.CreateTruncating(magnitude), exponent);
     }
 
     /// <summary>
@@ -108,8 +110,7 @@ public readonly struct ExtendedFloat
         }
 
         int exponent = Math.Min(left._exponent, right._exponent);
-        BigInteger sum = left.Scaled(exponent) + right.Scaled(exponent);
-        return Round(sum.Sign < 0, BigInteger.Abs(sum), exponent, false);
+        return Math.Abs(left._exponent - right._exponent) < MantissaBits ? Add<UInt128>(left, right, exponent) : Add<BigInteger>(left, right, exponent);
     }
 
     /// <summary>Negates an 80-bit floating point number.</summary>
@@ -130,8 +131,9 @@ public readonly struct ExtendedFloat
     /// <summary>
     /// Writes the number as Redis shows it to people: up to 17 digits after the point, no exponent, no zeros at the end, never "-0".
     /// </summary>
+    /// <param name="scratch">Holds the text of an ordinary number; <see cref="FixedPointFormatter.MaxLength"/> bytes.</param>
     /// <exception cref="InvalidOperationException">The 80-bit floating point number to be formatted is infinite.</exception>
-    public byte[] ToHumanText()
+    public ReadOnlySpan<byte> ToHumanText(Span<byte> scratch)
     {
         if (IsInfinite)
         {
@@ -139,6 +141,12 @@ public readonly struct ExtendedFloat
         }
 
         const int Decimals = 17;
+        int length = FixedPointFormatter.Format(_negative, _mantissa, IsZero ? -1 : _exponent, Decimals, scratch);
+        if (length > 0)
+        {
+            return scratch[..length];
+        }
+
         BigInteger scaled = _mantissa * BigInteger.Pow(10, Decimals);
         scaled = _exponent >= 0 ? scaled << _exponent : RoundedShift(scaled, -_exponent, false);
         string digits = scaled.ToString().PadLeft(Decimals + 1, '0');
@@ -153,7 +161,7 @@ public readonly struct ExtendedFloat
     /// </summary>
     public bool TryGetCeilingTimes1000(out long value)
     {
-        ExtendedFloat product = Round(_negative, new BigInteger(_mantissa) * 1000, _exponent, false);
+        ExtendedFloat product = Round(_negative, (UInt128)_mantissa * 1000, _exponent, false);
         value = 0;
         if (IsInfinite || product.IsInfinite || (product._mantissa != 0 && product._exponent >= 0))
         {
@@ -167,19 +175,27 @@ public readonly struct ExtendedFloat
         return _negative || value >= 0;
     }
 
-    private BigInteger Scaled(int exponent)
+    private static ExtendedFloat Add<T>(ExtendedFloat left, ExtendedFloat right, int exponent)
+        where T : IBinaryInteger<T>
     {
-        BigInteger value = new BigInteger(_mantissa) << (_exponent - exponent);
-        return _negative ? -value : value;
+        T a = T.CreateTruncating(left._mantissa) << (left._exponent - exponent);
+        T b = T.CreateTruncating(right._mantissa) << (right._exponent - exponent);
+        return left._negative == right._negative ? Round(left._negative, a + b, exponent, false)
+            : a > b ? Round(left._negative, a - b, exponent, false)
+            : Round(right._negative && a != b, b - a, exponent, false);
     }
 
+    private static int BitLength<T>(T magnitude)
+        where T : IBinaryInteger<T> => T.IsZero(magnitude) ? 0 : int.CreateTruncating(T.Log2(magnitude)) + 1;
+
     /// <summary>Rounds magnitude / 2^shift to the nearest integer. Ties go to even, unless the sticky bit is set.</summary>
-    private static BigInteger RoundedShift(BigInteger magnitude, int shift, bool more)
+    private static T RoundedShift<T>(T magnitude, int shift, bool more)
+        where T : IBinaryInteger<T>
     {
-        BigInteger kept = magnitude >> shift;
-        BigInteger cut = magnitude - (kept << shift);
-        int comparedToHalf = cut.CompareTo(BigInteger.One << (shift - 1));
-        bool up = comparedToHalf > 0 || (comparedToHalf == 0 && (more || !kept.IsEven));
-        return up ? kept + 1 : kept;
+        T kept = magnitude >> shift;
+        T cut = magnitude - (kept << shift);
+        int comparedToHalf = cut.CompareTo(T.One << (shift - 1));
+        bool up = comparedToHalf > 0 || (comparedToHalf == 0 && (more || T.IsOddInteger(kept)));
+        return up ? kept + T.One : kept;
     }
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Numerics;
 using System.Text;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Text;
 
@@ -11,6 +12,10 @@ namespace AkkaKv.Commands.Text;
 /// </summary>
 public static class ExtendedFloatReader
 {
+    // So many digits fit in 128 bits, and dividing by so many decimals leaves more bits than rounding needs.
+    private const int PlainLengthMax = 38;
+    private const int PlainDecimalsMax = 18;
+
     /// <summary>Reads the whole <paramref name="text"/>; false when Redis would say "value is not a valid float".</summary>
     public static bool TryParse(ReadOnlySpan<byte> text, out ExtendedFloat value)
     {
@@ -22,6 +27,11 @@ public static class ExtendedFloatReader
 
         bool negative = text[0] == '-';
         ReadOnlySpan<byte> number = text[0] is (byte)'-' or (byte)'+' ? text[1..] : text;
+        if (TryReadPlain(negative, number, out value))
+        {
+            return true;
+        }
+
         if (Ascii.EqualsIgnoreCase(number, "inf"u8) || Ascii.EqualsIgnoreCase(number, "infinity"u8))
         {
             value = ExtendedFloat.Infinity(negative);
@@ -49,6 +59,37 @@ public static class ExtendedFloatReader
         return hexadecimal
             ? TryScaleBinary(negative, digits, exponent - 4L * fractionDigits, out value)
             : TryScaleDecimal(negative, digits, exponent - (long)fractionDigits, out value);
+    }
+
+    /// <summary>Reads a short decimal number without an exponent, as the commands store it, without big integers.</summary>
+    private static bool TryReadPlain(bool negative, ReadOnlySpan<byte> text, out ExtendedFloat value)
+    {
+        value = default;
+        int point = text.IndexOf((byte)'.');
+        int decimals = point < 0 ? 0 : text.Length - point - 1;
+        if (text.Length is 0 or > PlainLengthMax || point == 0 || decimals > PlainDecimalsMax)
+        {
+            return false;
+        }
+
+        UInt128 digits = 0;
+        for (int i = 0; i < text.Length; i++)
+        {
+            uint digit = (uint)(text[i] - '0');
+            if (digit <= 9)
+            {
+                digits = (digits * 10) + digit;
+            }
+            else if (i != point)
+            {
+                return false;
+            }
+        }
+
+        int shift = (int)UInt128.LeadingZeroCount(digits);
+        (UInt128 quotient, UInt128 remainder) = UInt128.DivRem(digits << shift, FixedPointFormatter.PowersOfTen[decimals]);
+        value = ExtendedFloat.Round(negative, quotient, -shift, remainder != 0);
+        return true;
     }
 
     private static bool TryReadDigits(

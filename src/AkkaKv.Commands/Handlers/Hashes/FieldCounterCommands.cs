@@ -84,7 +84,7 @@ internal static class FieldCounterCommands
             return;
         }
 
-        byte[] text = value.ToHumanText();
+        ReadOnlySpan<byte> text = value.ToHumanText(stackalloc byte[FixedPointFormatter.MaxLength]);
         Store(context, key, entry, text, "hincrbyfloat"u8);
         context.Reply.Bulk(text);
         DeterministicPropagation.SetField(context, key, field, text, expireAtMs);

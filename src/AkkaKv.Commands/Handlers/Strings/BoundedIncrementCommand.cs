@@ -97,7 +97,7 @@ internal static class BoundedIncrementCommand
             return;
         }
 
-        byte[] text = result.ToHumanText();
+        ReadOnlySpan<byte> text = result.ToHumanText(stackalloc byte[FixedPointFormatter.MaxLength]);
         if (applies)
         {
             Store(context, request, entry, text, expireAtMs);
@@ -105,7 +105,7 @@ internal static class BoundedIncrementCommand
 
         context.Reply.Array(2);
         ReplyFloat(context.Reply, text);
-        ReplyFloat(context.Reply, applied.ToHumanText());
+        ReplyFloat(context.Reply, applied.ToHumanText(stackalloc byte[FixedPointFormatter.MaxLength]));
     }
 
     private static bool TryReadBound(CommandContext context, int argument, string name, ref long bound)

@@ -66,7 +66,7 @@ internal static class CounterCommands
             return;
         }
 
-        byte[] text = value.ToHumanText();
+        ReadOnlySpan<byte> text = value.ToHumanText(stackalloc byte[FixedPointFormatter.MaxLength]);
         KeyValueEntry result = context.UpdateString(key, entry, text);
         result.Form = StringEncodingHint.Text;
         context.NotifyKeyspaceEvent(KeyspaceEvents.String, "incrbyfloat"u8, key);

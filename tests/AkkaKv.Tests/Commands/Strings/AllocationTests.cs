@@ -22,6 +22,8 @@ public sealed class AllocationTests
     [InlineData("SETBIT b 7 1")]
     [InlineData("GETBIT b 7")]
     [InlineData("BITCOUNT k")]
+    [InlineData("BITOP XOR b k n")]
+    [InlineData("INCRBYFLOAT n 0.1", "HINCRBYFLOAT small a -1.25")]
     [InlineData("PFADD h a b c")]
     [InlineData("PFCOUNT h")]
     [InlineData("EXPIRE k 100")]

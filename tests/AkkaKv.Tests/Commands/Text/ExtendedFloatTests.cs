@@ -1,5 +1,7 @@
+using System.Numerics;
 using System.Text;
 using AkkaKv.Commands.Text;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Tests.Commands.Text;
 
@@ -25,7 +27,7 @@ public class ExtendedFloatTests
     {
         Assert.True(ExtendedFloatReader.TryParse(Encoding.Latin1.GetBytes(left), out ExtendedFloat a));
         Assert.True(ExtendedFloatReader.TryParse(Encoding.Latin1.GetBytes(right), out ExtendedFloat b));
-        Assert.Equal(sum, Encoding.ASCII.GetString((a + b).ToHumanText()));
+        Assert.Equal(sum, Encoding.ASCII.GetString((a + b).ToHumanText(new byte[FixedPointFormatter.MaxLength])));
     }
 
     [Theory]
@@ -82,7 +84,7 @@ public class ExtendedFloatTests
     public void Every_64_bit_integer_is_exact(string text)
     {
         Assert.True(ExtendedFloatReader.TryParse(Encoding.ASCII.GetBytes(text), out ExtendedFloat value));
-        Assert.Equal(text, Encoding.ASCII.GetString(value.ToHumanText()));
+        Assert.Equal(text, Encoding.ASCII.GetString(value.ToHumanText(new byte[FixedPointFormatter.MaxLength])));
     }
 
     [Theory]
@@ -112,5 +114,32 @@ public class ExtendedFloatTests
     {
         Assert.True(ExtendedFloatReader.TryParse(Encoding.Latin1.GetBytes(seconds), out ExtendedFloat value));
         Assert.False(value.TryGetCeilingTimes1000(out _));
+    }
+
+    [Fact]
+    public void A_plain_number_is_read_like_the_same_number_with_an_exponent()
+    {
+        Random random = new(5);
+        for (int round = 0; round < 20_000; round++)
+        {
+            string text = $"{(round % 2 == 0 ? "-" : "")}{random.GetString("0123456789", random.Next(1, 23))}.{random.GetString("0059", random.Next(21))}";
+            Assert.True(ExtendedFloatReader.TryParse(Encoding.ASCII.GetBytes(text), out ExtendedFloat plain));
+            Assert.True(ExtendedFloatReader.TryParse(Encoding.ASCII.GetBytes(text + "e0"), out ExtendedFloat general));
+            Assert.Equal(general, plain);
+        }
+    }
+
+    [Fact]
+    public void A_sum_is_the_exact_sum_rounded_once()
+    {
+        Random random = new(6);
+        BigInteger Draw() => (random.Next(2) * 2 - 1) * (BigInteger)(random.Next(4) == 0 ? ulong.MaxValue : (ulong)random.NextInt64() | 1) << random.Next(70);
+        static ExtendedFloat Of(BigInteger exact) => ExtendedFloat.Round(exact.Sign < 0, BigInteger.Abs(exact), -80, more: false);
+        for (int round = 0; round < 20_000; round++)
+        {
+            BigInteger left = Draw();
+            BigInteger right = round % 100 == 0 ? -left : Draw();
+            Assert.Equal(Of(left + right), Of(left) + Of(right));
+        }
     }
 }
