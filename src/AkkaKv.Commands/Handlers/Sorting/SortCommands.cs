@@ -47,7 +47,10 @@ internal static class SortCommands
                 return;
             }
 
-            Array.Sort(items, new SortOrder(request));
+            // The window's two neighbours are kept for the check for ties.
+            int first = Math.Max(window.First - 1, 0);
+            items = new SortOrder(request, items).Take(first, Math.Min(window.First + window.Count + 1, items.Length));
+            window.First -= first;
         }
 
         ReadOnlySpan<SortItem> wanted = items.AsSpan(window.First, window.Count);

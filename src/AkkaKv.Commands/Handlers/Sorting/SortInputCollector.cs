@@ -108,7 +108,7 @@ internal ref struct SortInputCollector
     private void Add(CollectionElement element)
     {
         Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
-        _items[_count] = new SortItem(_buffer.Add(element.AsBytes(scratch)), _count, 0, default);
+        _items[_count] = new SortItem(_buffer.Add(element.AsBytes(scratch)), 0, default);
         _count++;
     }
 }

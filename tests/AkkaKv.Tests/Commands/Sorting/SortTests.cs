@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Text;
 using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands.Sorting;
@@ -99,5 +101,33 @@ public sealed class SortTests : IDisposable
         _node.Line("MSET w_1 b w_2 a w_3 c");
         _node.Line("HSET h_2 f two");
         _node.Line("ZADD z 1 y 2 x");
+    }
+
+    [Fact]
+    public void Random_lists_come_out_in_the_order_of_a_plain_stable_sort()
+    {
+        Random random = new(7);
+        string[] numbers = ["0", "-0", "0.0", "1", "1.0", "-1", "-2.5", "1e300", "-1e-300", "17"];
+        for (int round = 0; round < 600; round++)
+        {
+            (bool isAlphabetic, bool isDescending) = (round % 2 == 0, random.Next(2) == 0);
+            string prefix = new('p', random.Next(12));
+            string Draw() => isAlphabetic ? prefix + random.GetString("aaaaaaaab\0\u00ff", random.Next(13)) : numbers[random.Next(numbers.Length)];
+            string[] elements = [.. Enumerable.Range(0, random.Next(1, 70)).Select(_ => Draw())];
+            _node.Line("DEL random");
+            _node.Do(["RPUSH", "random", .. elements]);
+
+            int Compare(string left, string right) => isAlphabetic ? string.CompareOrdinal(left.Split('\0')[0], right.Split('\0')[0])
+                : Number(left) == Number(right) ? string.CompareOrdinal(left, right)
+                : Number(left).CompareTo(Number(right));
+            var order = Comparer<string>.Create(Compare);
+            (int offset, int count) = (random.Next(elements.Length + 2), random.Next(elements.Length + 2));
+            string request = $"SORT random LIMIT {offset} {count} {(isDescending ? "DESC" : "ASC")}{(isAlphabetic ? " ALPHA" : "")}";
+            Assert.Equal(
+                (isDescending ? elements.OrderDescending(order) : elements.Order(order)).Skip(offset).Take(count).ToArray(),
+                _node.Do(request.Split(' ')).Items.Select(item => Encoding.Latin1.GetString(item.Bytes)).ToArray(), StringComparer.Ordinal);
+        }
+
+        static double Number(string text) => double.Parse(text, CultureInfo.InvariantCulture);
     }
 }
