@@ -14,6 +14,9 @@ internal sealed class AwaitedKey(int databaseIndex, byte[] key)
 
     /// <summary>Whether the key is in the queue of keys whose blocked clients can now be served.</summary>
     public bool IsReady { get; set; }
+
+    /// <summary>How many of the sessions must also be woken when the key is lost. Without them, a missing key concerns no session.</summary>
+    public int LossWaiters { get; set; }
 }
 
 /// <summary>
@@ -45,6 +48,9 @@ internal sealed class BlockingKeyWaitQueues
     /// <summary>The number of keys that sessions are blocked on.</summary>
     public int Count => _count;
 
+    /// <summary>The number of keys whose loss would wake a session.</summary>
+    public int CountAwaitedForLoss { get; private set; }
+
     /// <summary>Blocks the session on one more key. A duplicate key is ignored.</summary>
     public void Add(ClientSession session, BlockedOnKeys blocked, ReadOnlySpan<byte> key)
     {
@@ -60,6 +66,10 @@ internal sealed class BlockingKeyWaitQueues
         {
             blocked.Keys.Add(awaited);
             blocked.Queued.Add(awaited.Queue.AddLast(session));
+            if (blocked.Wait.WakesOnKeyLoss && awaited.LossWaiters++ == 0)
+            {
+                CountAwaitedForLoss++;
+            }
         }
     }
 
@@ -70,6 +80,11 @@ internal sealed class BlockingKeyWaitQueues
         {
             AwaitedKey awaited = blocked.Keys[i];
             awaited.Queue.Remove(blocked.Queued[i]);
+            if (blocked.Wait.WakesOnKeyLoss && --awaited.LossWaiters == 0)
+            {
+                CountAwaitedForLoss--;
+            }
+
             if (awaited.Queue.Count == 0)
             {
                 _byDatabase[awaited.DatabaseIndex].Remove(awaited.Key);
@@ -122,10 +137,14 @@ internal sealed class BlockingKeyWaitQueues
 
     private static bool ShouldWakeWaiter(AwaitedKey awaited, KeyValueEntry entry)
     {
+        if (awaited.LossWaiters > 0 || !entry.Exists)
+        {
+            return awaited.LossWaiters > 0;
+        }
+
         foreach (ClientSession session in awaited.Queue)
         {
-            BlockingCommandHandler wait = ((BlockedOnKeys)session.Blocked!).Wait;
-            if (wait.WakesOnKeyLoss || (entry.Exists && entry.Type == wait.Type))
+            if (((BlockedOnKeys)session.Blocked!).Wait.Type == entry.Type)
             {
                 return true;
             }

@@ -226,6 +226,12 @@ internal sealed class CommandRunner
         _engine.Tracking.EndReply();
         for (LinkedListNode<ClientSession>? node = awaited.Queue.First, next; node is not null; node = next)
         {
+            if (awaited.LossWaiters == 0 && !_context.Database.Find(awaited.Key).Exists)
+            {
+                // The last element is taken, so the other workers of a queue need no visit.
+                break;
+            }
+
             next = node.Next;
             ClientSession session = node.Value;
             if (session.Host.HasHungUp)

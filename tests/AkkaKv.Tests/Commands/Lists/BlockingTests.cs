@@ -11,6 +11,19 @@ public sealed class BlockingTests : IDisposable
     public void Dispose() => _node.Dispose();
 
     [Fact]
+    public void A_group_reader_behind_other_waiters_learns_that_its_key_is_lost()
+    {
+        _node.Line("XGROUP CREATE k g $ MKSTREAM");
+        TestClient plain = Waiting("XREAD BLOCK 0 STREAMS k $");
+        TestClient group = Waiting("XREADGROUP GROUP g c BLOCK 0 STREAMS k >");
+        Assert.Contains("total_blocking_keys_on_nokey:1", _node.Do("INFO", "clients").Text);
+        _node.Line("DEL k");
+        Assert.Empty(Heard(plain));
+        Assert.Single(Heard(group));
+        Assert.Contains("total_blocking_keys_on_nokey:0", _node.Do("INFO", "clients").Text);
+    }
+
+    [Fact]
     public void Waiting_clients_are_served_in_order_with_one_element_each()
     {
         TestClient first = Waiting("BLPOP l 0");
