@@ -29,20 +29,45 @@ internal sealed class WatchedKey(ClientSession session, int database, byte[] key
 
     /// <summary>Whether the key had already expired at WATCH, so that its removal is not a change.</summary>
     public bool WasExpired { get; set; } = wasExpired;
+
+    /// <summary>The position in <see cref="KeyWatchers.Unchanged"/>; -1 once the key has changed.</summary>
+    public int Position { get; set; }
+}
+
+/// <summary>The sessions that watch one key. A session that knows of a change is only counted, so that further changes need not visit it.</summary>
+internal sealed class KeyWatchers
+{
+    public int Count { get; set; }
+
+    /// <summary>The watchers for which the key has not changed yet, in any order.</summary>
+    public List<WatchedKey> Unchanged { get; } = new(capacity: 1);
+
+    /// <summary>Takes a watcher out of <see cref="Unchanged"/>, if it is there. The last one takes its place.</summary>
+    public void Retire(WatchedKey watched)
+    {
+        if (watched.Position >= 0)
+        {
+            WatchedKey last = Unchanged[^1];
+            Unchanged[watched.Position] = last;
+            last.Position = watched.Position;
+            Unchanged.RemoveAt(Unchanged.Count - 1);
+            watched.Position = -1;
+        }
+    }
 }
 
 /// <summary>Which sessions watch which keys. With no watched key, reporting a change costs one comparison.</summary>
 public sealed class WatchedKeys
 {
-    private readonly Dictionary<byte[], List<WatchedKey>>[] _byDatabase;
+    private readonly Dictionary<byte[], KeyWatchers>[] _byDatabase;
     private int _count;
 
     internal WatchedKeys(int databaseCount)
     {
-        _byDatabase = new Dictionary<byte[], List<WatchedKey>>[databaseCount];
+        _byDatabase = new Dictionary<byte[], KeyWatchers>[databaseCount];
         for (int i = 0; i < databaseCount; i++)
         {
-            _byDatabase[i] = new Dictionary<byte[], List<WatchedKey>>(ByteKeyComparer.Instance);
+            _byDatabase[i] = new Dictionary<byte[], KeyWatchers>(ByteKeyComparer.Instance);
         }
     }
 
@@ -54,7 +79,7 @@ public sealed class WatchedKeys
 
     /// <summary>Whether a router's client watches such a key, at a shard that hides failovers, and could still run its transaction.</summary>
     internal bool AnyOfRouters(Func<byte[], bool> matches) => _byDatabase.Any(keys => keys.Any(
-        watchers => matches(watchers.Key) && watchers.Value.Exists(watched => watched.Session is { Link: not null, Watched.IsDirty: false })));
+        watchers => matches(watchers.Key) && watchers.Value.Unchanged.Exists(watched => watched.Session is { Link: not null, Watched.IsDirty: false })));
 
     internal void Watch(ClientSession session, Database database, ReadOnlySpan<byte> key, long nowMs)
     {
@@ -70,13 +95,15 @@ public sealed class WatchedKeys
         var added = new WatchedKey(session, database.Index, key.ToArray(), entry.Exists && entry.IsExpired(nowMs));
         session.Watched.Keys.Add(added);
         session.Watched.Bytes += SessionMemoryEstimator.OfWatchedKey(key.Length);
-        Dictionary<byte[], List<WatchedKey>> keys = _byDatabase[database.Index];
-        if (!keys.TryGetValue(added.Key, out List<WatchedKey>? watchers))
+        Dictionary<byte[], KeyWatchers> keys = _byDatabase[database.Index];
+        if (!keys.TryGetValue(added.Key, out KeyWatchers? watchers))
         {
-            keys.Add(added.Key, watchers = []);
+            keys.Add(added.Key, watchers = new KeyWatchers());
         }
 
-        watchers.Add(added);
+        added.Position = watchers.Unchanged.Count;
+        watchers.Unchanged.Add(added);
+        watchers.Count++;
         _count++;
     }
 
@@ -85,10 +112,10 @@ public sealed class WatchedKeys
     {
         foreach (WatchedKey watched in session.Watched.Keys)
         {
-            Dictionary<byte[], List<WatchedKey>> keys = _byDatabase[watched.Database];
-            List<WatchedKey> watchers = keys[watched.Key];
-            watchers.Remove(watched);
-            if (watchers.Count == 0)
+            Dictionary<byte[], KeyWatchers> keys = _byDatabase[watched.Database];
+            KeyWatchers watchers = keys[watched.Key];
+            watchers.Retire(watched);
+            if (--watchers.Count == 0)
             {
                 keys.Remove(watched.Key);
             }
@@ -105,13 +132,14 @@ public sealed class WatchedKeys
     internal void Touch(Database database, ReadOnlySpan<byte> key)
     {
         if (_count == 0
-            || !_byDatabase[database.Index].GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(key, out List<WatchedKey>? watchers))
+            || !_byDatabase[database.Index].GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(key, out KeyWatchers? watchers))
         {
             return;
         }
 
-        foreach (WatchedKey watched in watchers)
+        for (int i = watchers.Unchanged.Count - 1; i >= 0; i--)
         {
+            WatchedKey watched = watchers.Unchanged[i];
             if (watched.WasExpired)
             {
                 // For WATCH, deleting a key that had already expired does not count as a change, but creating it again does.
@@ -123,6 +151,7 @@ public sealed class WatchedKeys
             }
 
             watched.Session.Watched.IsDirty = true;
+            watchers.Retire(watched);
         }
     }
 
@@ -137,9 +166,9 @@ public sealed class WatchedKeys
             return;
         }
 
-        foreach (List<WatchedKey> watchers in _byDatabase[database.Index].Values)
+        foreach (KeyWatchers watchers in _byDatabase[database.Index].Values)
         {
-            foreach (WatchedKey watched in watchers)
+            foreach (WatchedKey watched in watchers.Unchanged)
             {
                 bool existed = database.Find(watched.Key).Exists;
                 KeyValueEntry other = replacement?.Find(watched.Key) ?? default;

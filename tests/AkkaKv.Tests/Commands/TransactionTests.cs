@@ -17,6 +17,35 @@ public sealed class TransactionTests : IDisposable
     }
 
     [Fact]
+    public void Of_many_watchers_exactly_those_fail_whose_key_changed_after_their_WATCH()
+    {
+        Random random = new(8);
+        TestClient[] clients = [.. Enumerable.Range(0, 9).Select(_ => _node.Connect())];
+        var watches = new Dictionary<TestClient, (string Key, bool HasChanged)>();
+        for (int round = 0; round < 2_000; round++)
+        {
+            (TestClient client, string key) = (clients[random.Next(clients.Length)], $"k{random.Next(2)}");
+            if (random.Next(6) == 0)
+            {
+                _node.Line($"INCR {key}");
+                watches = watches.ToDictionary(one => one.Key, one => (one.Value.Key, one.Value.HasChanged || one.Value.Key == key));
+            }
+            else if (watches.Remove(client, out (string Key, bool HasChanged) watch))
+            {
+                client.Line("MULTI");
+                Assert.Equal(watch.HasChanged, client.Do("EXEC").IsNull);
+            }
+            else
+            {
+                client.Line($"WATCH {key}");
+                watches[client] = (key, false);
+            }
+
+            Assert.Equal(watches.Values.DistinctBy(one => one.Key).Count(), _node.Engine.WatchedKeys.KeyCount);
+        }
+    }
+
+    [Fact]
     public void Queued_commands_run_together_at_EXEC()
     {
         Assert.Equal("OK", _node.Line("MULTI"));
