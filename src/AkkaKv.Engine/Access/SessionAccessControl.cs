@@ -59,13 +59,8 @@ internal readonly struct SessionAccessControl(CommandEngine engine)
     public void CloseSessionsOf(AclUser user, ClientSession? current)
     {
         engine.Routers.UserRemoved(user.Name);
-        foreach (ClientSession session in engine.Sessions.All)
+        foreach (ClientSession session in engine.Sessions.FindAll(session => session.Account == user))
         {
-            if (session.Account != user)
-            {
-                continue;
-            }
-
             LogOut(session);
             session.IsAuthenticated = false;
             if (session == current)
@@ -88,9 +83,9 @@ internal readonly struct SessionAccessControl(CommandEngine engine)
             return;
         }
 
-        foreach (ClientSession session in engine.Sessions.All)
+        foreach (ClientSession session in engine.Sessions.FindAll(session => session.Account == user))
         {
-            if (session.Account == user && session.Subscriptions is { Count: > 0 } subscriptions && !MayKeepSubscriptions(user, subscriptions))
+            if (session.Subscriptions is { Count: > 0 } subscriptions && !MayKeepSubscriptions(user, subscriptions))
             {
                 engine.Closing.AbortWithoutReconnect(session, "its user may not listen to one of its channels any more");
             }

@@ -18,11 +18,24 @@ public sealed class SessionRegistry
     /// <summary>The id that the newest connection was given.</summary>
     internal long LastId => _lastId;
 
-    /// <summary>The number of ordinary client connections.</summary>
-    public int ClientCount => _sessions.Values.Count(session => session.Kind == SessionKind.Normal);
-
     /// <summary>A copy of the list of open connections, by ascending id, which may be iterated while connections are closed.</summary>
     public IReadOnlyList<ClientSession> All => [.. _sessions.Values.OrderBy(session => session.Id)];
+
+    /// <summary>Like <see cref="All"/>, but copies and sorts only the connections that match.</summary>
+    public IReadOnlyList<ClientSession> FindAll(Func<ClientSession, bool> matches)
+    {
+        List<ClientSession> found = [];
+        foreach (ClientSession session in _sessions.Values)
+        {
+            if (matches(session))
+            {
+                found.Add(session);
+            }
+        }
+
+        found.Sort((left, right) => left.Id.CompareTo(right.Id));
+        return found;
+    }
 
     /// <summary>Finds an open connection by client id; null if there is none.</summary>
     public ClientSession? Find(long id) => _sessions.GetValueOrDefault(id);

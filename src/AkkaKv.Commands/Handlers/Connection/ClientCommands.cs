@@ -43,7 +43,7 @@ internal sealed class ClientCommands(SessionRegistry sessions, AccessControl acc
         }
         else if (ClientFilter.Read(context, access, skipsOwn: false) is { } filter)
         {
-            listed = sessions.All.Where(filter.Matches);
+            listed = filter.FindAll(sessions);
         }
         else
         {

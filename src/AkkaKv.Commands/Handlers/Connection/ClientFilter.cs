@@ -28,6 +28,7 @@ internal sealed class ClientFilter
     private readonly long _nowMs;
     private int _index = FirstArgument;
     private bool _skipsCaller;
+    private HashSet<long>? _ids;
 
     private ClientFilter(CommandContext context, AccessControl access, bool skipsOwn)
     {
@@ -60,7 +61,22 @@ internal sealed class ClientFilter
         return filter;
     }
 
-    public bool Matches(ClientSession session) => (!_skipsCaller || session.Id != _callerId) && _tests.Values.All(test => test(session));
+    public bool Matches(ClientSession session)
+    {
+        foreach (Func<ClientSession, bool> test in _tests.Values)
+        {
+            if (!test(session))
+            {
+                return false;
+            }
+        }
+
+        return !_skipsCaller || session.Id != _callerId;
+    }
+
+    /// <summary>The matching connections, by ascending id. With an ID filter, no other connection is visited.</summary>
+    public IReadOnlyList<ClientSession> FindAll(SessionRegistry sessions) =>
+        _ids is null ? sessions.FindAll(Matches) : [.. _ids.Order().Select(sessions.Find).OfType<ClientSession>().Where(Matches)];
 
     private static string? FindName(ReadOnlySpan<byte> word)
     {
@@ -130,6 +146,7 @@ internal sealed class ClientFilter
             ids.Add(id);
         }
 
+        _ids = name == "ID" ? ids : _ids;
         return isValid ? Add(name, session => ids.Contains(session.Id)) : "ERR client-id should be greater than 0";
     }
 

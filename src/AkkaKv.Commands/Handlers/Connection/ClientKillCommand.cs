@@ -16,7 +16,7 @@ internal sealed class ClientKillCommand(
         if (args.Count == 3)
         {
             string address = Encoding.UTF8.GetString(args[2]);
-            if (Close(context, wantsBlocked: false, session => session.ShownAddress == address) == 0)
+            if (Close(context, filter: null, session => session.ShownAddress == address) == 0)
             {
                 context.Reply.Error("ERR No such client"u8);
             }
@@ -39,11 +39,11 @@ internal sealed class ClientKillCommand(
         // already know this node's role, because closing them would lose their requests in flight.
         context.Reply.Integer(Close(
             context,
-            filter.WantsBlocked,
+            filter,
             session => filter.Matches(session) && !(isFromSentinel && (session.DetectsRoleChanges || demotedClients.KnowsRole(session)))));
     }
 
-    private int Close(CommandContext context, bool wantsBlocked, Func<ClientSession, bool> chosen)
+    private int Close(CommandContext context, ClientFilter? filter, Func<ClientSession, bool> chosen)
     {
         if (!context.Session.IsSentinel)
         {
@@ -51,12 +51,12 @@ internal sealed class ClientKillCommand(
         }
 
         int closed = 0;
-        foreach (ClientSession session in sessions.All)
+        foreach (ClientSession session in filter?.FindAll(sessions) ?? sessions.FindAll(chosen))
         {
             // CLIENT KILL normally matches a router's client only on the shard that shows it in CLIENT LIST. A filter for blocked clients must match on other
             // shards too, because only the shard where the client is blocked knows that it is.
             bool counts = RouterReconnectHistory.IsListedFor(context.Session, session)
-                || (wantsBlocked && session.Router is { Role: RouterConnectionRole.Extra });
+                || (filter is { WantsBlocked: true } && session.Router is { Role: RouterConnectionRole.Extra });
             if (session.IsClosing || !counts || !chosen(session))
             {
                 continue;

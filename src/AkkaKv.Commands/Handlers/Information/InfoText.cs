@@ -20,7 +20,7 @@ internal sealed class InfoText
 
     public void Field(string name, string value) => _text.Append(name).Append(':').Append(value).Append("\r\n");
 
-    public void Field(string name, long value) => Field(name, value.ToString(CultureInfo.InvariantCulture));
+    public void Field(string name, long value) => _text.Append(CultureInfo.InvariantCulture, $"{name}:{value}\r\n");
 
     public void Flag(string name, bool value) => Field(name, value ? "1" : "0");
 

@@ -63,23 +63,19 @@ internal sealed class ServerInfoSections(
         long maxOutput = 0;
         int subscribed = 0;
         int watching = 0;
-        HashSet<AwaitedKey> awaitedForLoss = [];
-        foreach (ClientSession session in sessions.All)
+        int connected = 0;
+        foreach (ClientSession session in sessions.InAnyOrder)
         {
-            maxInput = Math.Max(maxInput, session.Host.Buffers.Received);
-            maxOutput = Math.Max(maxOutput, session.Host.Buffers.Unsent + session.Output.Length);
+            ConnectionBufferSizes buffers = session.Host.Buffers;
+            maxInput = Math.Max(maxInput, buffers.Received);
+            maxOutput = Math.Max(maxOutput, buffers.Unsent + session.Output.Length);
             subscribed += session.IsSubscribed ? 1 : 0;
             watching += session.Watched.Count > 0 ? 1 : 0;
-            if (session.Blocked is BlockedOnKeys { Wait.WakesOnKeyLoss: true } blocked)
-            {
-                awaitedForLoss.UnionWith(blocked.Keys);
-            }
+            connected += session.Kind == SessionKind.Normal && RouterReconnectHistory.IsListedFor(context.Session, session) ? 1 : 0;
         }
 
         text.Section("Clients");
-        text.Field("connected_clients", context.Session.Router is null
-            ? sessions.ClientCount
-            : sessions.All.Count(session => session.Kind == SessionKind.Normal && RouterReconnectHistory.IsListedFor(context.Session, session)));
+        text.Field("connected_clients", connected);
         text.Field("cluster_connections", 0);
         text.Field("maxclients", context.Settings.MaxClients);
         text.Field("client_recent_max_input_buffer", maxInput);
@@ -91,7 +87,7 @@ internal sealed class ServerInfoSections(
         text.Field("clients_in_timeout_table", blockedSessions.TimedCount);
         text.Field("total_watched_keys", watchedKeys.KeyCount);
         text.Field("total_blocking_keys", context.AwaitedKeys.Count);
-        text.Field("total_blocking_keys_on_nokey", awaitedForLoss.Count);
+        text.Field("total_blocking_keys_on_nokey", context.AwaitedKeys.CountAwaitedForLoss);
         WritePause(pause, context.NowMs, text);
     }
 
