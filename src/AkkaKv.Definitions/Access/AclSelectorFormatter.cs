@@ -34,19 +34,19 @@ internal static class AclSelectorFormatter
     {
         if (form != AclRuleFormat.Given && !selector.CommandRules.NamesNonCoreCommands)
         {
-            string computed = Compute(selector, out bool namesLater);
-            if (form == AclRuleFormat.Computed || !namesLater)
+            ComputedCommandRules computed = selector.Commands.Computed ??= Compute(selector);
+            if (form == AclRuleFormat.Computed || !computed.NamesLater)
             {
-                return computed;
+                return computed.Text;
             }
         }
 
         return string.Join(' ', selector.CommandRules.All.Prepend(selector.Commands.IncludesFuture ? "+@all" : "-@all"));
     }
 
-    private static string Compute(AclSelector selector, out bool namesLater)
+    private static ComputedCommandRules Compute(AclSelector selector)
     {
-        namesLater = false;
+        bool namesLater = false;
         AllowedCommands wanted = selector.Commands;
         bool additive = !wanted.IncludesFuture;
         char sign = additive ? '+' : '-';
@@ -56,7 +56,8 @@ internal static class AclSelectorFormatter
         AllowedCommands left = wanted.Clone();
         HashSet<AclCategories> used = [];
         bool hasExceptions = selector.Table.RowsAndSubcommands.Any(row => wanted.Contains(row) == additive);
-        while (hasExceptions && TryFindBest(selector.Table, left, additive, used, out (AclCategories Category, string Name) best))
+        CommandRow[] known = hasExceptions ? [.. selector.Table.RowsAndSubcommands.Where(row => !IsNewerThanRedis70(row))] : [];
+        while (hasExceptions && TryFindBest(known, left, additive, used, out (AclCategories Category, string Name) best))
         {
             used.Add(best.Category);
             rules.Append(' ').Append(sign).Append('@').Append(best.Name);
@@ -83,7 +84,7 @@ internal static class AclSelectorFormatter
             }
         }
 
-        return rules.ToString();
+        return new ComputedCommandRules(rules.ToString(), namesLater);
     }
 
     /// <summary>
@@ -99,7 +100,7 @@ internal static class AclSelectorFormatter
     /// one that covers the most of the needed commands.
     /// </summary>
     private static bool TryFindBest(
-        CommandTable table, AllowedCommands left, bool additive, HashSet<AclCategories> used, out (AclCategories Category, string Name) best)
+        CommandRow[] known, AllowedCommands left, bool additive, HashSet<AclCategories> used, out (AclCategories Category, string Name) best)
     {
         best = default;
         int fewest = int.MaxValue;
@@ -113,9 +114,9 @@ internal static class AclSelectorFormatter
 
             int same = 0;
             int different = 0;
-            foreach (CommandRow row in table.RowsAndSubcommands)
+            foreach (CommandRow row in known)
             {
-                if ((row.AllCategories & category) != 0 && !IsNewerThanRedis70(row))
+                if ((row.AllCategories & category) != 0)
                 {
                     _ = left.Contains(row) == additive ? same++ : different++;
                 }

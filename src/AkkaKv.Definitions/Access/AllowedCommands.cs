@@ -20,6 +20,7 @@ internal sealed class AllowedCommands
     {
         _table = other._table;
         _bits = new BitArray(other._bits);
+        Computed = other.Computed;
         IsAll = other.IsAll;
         IncludesFuture = other.IncludesFuture;
         foreach ((int id, List<string> arguments) in other._firstArguments)
@@ -34,6 +35,9 @@ internal sealed class AllowedCommands
     /// <summary>Whether the ACL rules began with +@all, so that commands added in later versions are allowed too.</summary>
     public bool IncludesFuture { get; private set; }
 
+    /// <summary>The rules that were computed for these commands, kept until they change, because finding them takes many passes over the table.</summary>
+    public ComputedCommandRules? Computed { get; set; }
+
     public AllowedCommands Clone() => new(this);
 
     public bool Contains(CommandRow row) => _bits[row.Id];
@@ -43,6 +47,7 @@ internal sealed class AllowedCommands
 
     public void SetAll(bool allowed)
     {
+        Computed = null;
         _bits.SetAll(allowed);
         _firstArguments.Clear();
         IsAll = IncludesFuture = allowed;
@@ -74,6 +79,7 @@ internal sealed class AllowedCommands
     /// <summary>Allows a command only when it is called with the given first argument.</summary>
     public void AddFirstArgument(CommandRow row, string argument)
     {
+        Computed = null;
         if (!_firstArguments.TryGetValue(row.Id, out List<string>? arguments))
         {
             _firstArguments.Add(row.Id, arguments = []);
@@ -87,7 +93,11 @@ internal sealed class AllowedCommands
 
     private void SetBit(CommandRow row, bool allowed)
     {
+        Computed = null;
         _bits[row.Id] = allowed;
         IsAll &= allowed;
     }
 }
+
+/// <summary>ACL rules that allow exactly a set of commands, and whether they name a command that Redis 7.0 lacks.</summary>
+internal sealed record ComputedCommandRules(string Text, bool NamesLater);

@@ -128,7 +128,7 @@ public sealed class CommandTable
     public IReadOnlyList<CommandRow> Rows { get; }
 
     /// <summary>The rows of all commands and their subcommands.</summary>
-    public IEnumerable<CommandRow> RowsAndSubcommands => Rows.SelectMany(row => row.Subcommands.Prepend(row));
+    public IReadOnlyList<CommandRow> RowsAndSubcommands => field ??= Rows.SelectMany(row => row.Subcommands.Prepend(row)).ToArray();
 
     /// <summary>One more than the highest <see cref="CommandRow.Id"/>.</summary>
     public int IdCount { get; }
