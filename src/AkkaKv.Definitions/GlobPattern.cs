@@ -18,8 +18,19 @@ public static class GlobPattern
             return pattern.IsEmpty;
         }
 
+        // Most patterns start with plain bytes, and most texts differ from them there.
         int inPattern = 0;
-        int inText = 0;
+        while (!ignoreCase && inPattern < pattern.Length && inPattern < text.Length && (char)pattern[inPattern] is not ('*' or '?' or '[' or '\\'))
+        {
+            if (pattern[inPattern] != text[inPattern])
+            {
+                return false;
+            }
+
+            inPattern++;
+        }
+
+        int inText = inPattern;
         int afterStar = -1;
         int starText = 0;
         while (inText < text.Length)

@@ -40,6 +40,14 @@ public sealed class ConfigCommandTests : IDisposable
         "(error) ERR CONFIG SET failed (possibly related to argument 'client-output-buffer-limit') - Wrong number of arguments in buffer limit configuration.")]
     public void CONFIG_errors_are_those_of_Redis(string request, string expected) => Assert.Equal(expected, _node.Line(request));
 
+    [Theory]
+    [InlineData("MaxMemory")]
+    [InlineData("slave-read-only")]
+    [InlineData("max\\memory")]
+    [InlineData("nothing")]
+    public void CONFIG_GET_of_one_name_finds_what_a_search_of_all_parameters_finds(string name) =>
+        Assert.Equal(_node.Ask("CONFIG", "GET", name, "nothing"), _node.Ask("CONFIG", "GET", name));
+
     [Fact]
     public void CONFIG_SET_sets_all_or_nothing()
     {

@@ -19,7 +19,7 @@ internal sealed class ConfigCommands(
     public static void Get(CommandContext context)
     {
         var shown = new List<(string Name, string Value)>();
-        foreach (ConfigParameter parameter in ConfigTable.All)
+        foreach (ConfigParameter parameter in Candidates(context.Args))
         {
             AddIfMatches(context, parameter.Name, parameter, shown);
             if (parameter.Alias is not null)
@@ -101,9 +101,16 @@ internal sealed class ConfigCommands(
     /// <summary>Converts text to UTF-8 bytes, because error replies are written with one byte per character.</summary>
     private static string AsBytes(string text) => Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(text));
 
+    /// <summary>The parameters that CONFIG GET may match. A single plain name is looked up.</summary>
+    private static IReadOnlyList<ConfigParameter> Candidates(in RequestArguments args) =>
+        args.Count > 3 || args[2].ContainsAny("[*?\\"u8) ? ConfigTable.All
+        : ConfigTable.Find(Encoding.Latin1.GetString(args[2])) is { } named ? [named]
+        : [];
+
     private static void AddIfMatches(CommandContext context, string name, ConfigParameter parameter, List<(string Name, string Value)> shown)
     {
-        byte[] bytes = Encoding.ASCII.GetBytes(name);
+        Span<byte> bytes = stackalloc byte[name.Length];
+        Encoding.ASCII.GetBytes(name, bytes);
         for (int i = 2; i < context.Args.Count; i++)
         {
             bool isPattern = context.Args[i].IndexOfAny("[*?"u8) >= 0;
