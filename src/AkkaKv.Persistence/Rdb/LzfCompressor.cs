@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Persistence.Rdb;
 
@@ -20,6 +21,10 @@ internal sealed class LzfCompressor
     private readonly int[] _seen = new int[1 << TableBits];
     private int _base = 1;
 
+    /// <summary>This thread's compressor. Creating the table takes longer than compressing a small value, and earlier calls never affect a result.</summary>
+    [field: ThreadStatic]
+    public static LzfCompressor ForCurrentThread => field ??= new LzfCompressor();
+
     /// <summary>
     /// Compresses <paramref name="source"/> and returns the length, or 0 if that does not fit <paramref name="destination"/>, which is then undefined.
     /// </summary>
@@ -39,39 +44,56 @@ internal sealed class LzfCompressor
     private int CompressFrom(ReadOnlySpan<byte> source, Span<byte> destination)
     {
         var (at, written, literals) = (0, 0, 0);
-        while (at + ShortestCopy < source.Length)
+        while (FindMatch(source, ref at) is var from and >= 0)
         {
-            ref var seen = ref _seen[Hash(source[at..])];
-            var from = seen - _base;
-            seen = _base + at;
-            if (from < 0 || at - from > LongestDistance || !source.Slice(from, ShortestCopy).SequenceEqual(source.Slice(at, ShortestCopy)))
-            {
-                at++;
-                continue;
-            }
-
             var length = CopyLength(source, from, at);
             if (!TryPutLiterals(source[literals..at], destination, ref written) || !TryPutCopy(at - from, length, destination, ref written))
             {
                 return 0;
             }
 
-            for (var end = at + length; ++at < end;)
-            {
-                if (at + ShortestCopy < source.Length)
-                {
-                    _seen[Hash(source[at..])] = _base + at;
-                }
-            }
-
-            literals = at;
+            Remember(source, at + 1, Math.Min(at + length, source.Length - ShortestCopy));
+            literals = at += length;
         }
 
         return TryPutLiterals(source[literals..], destination, ref written) ? written : 0;
     }
 
-    private static int Hash(ReadOnlySpan<byte> bytes) =>
-        (int)(((BinaryPrimitives.ReadUInt32LittleEndian(bytes) & 0xFFFFFF) * 2654435761u) >> (32 - TableBits));
+    /// <summary>Advances to the next three bytes that occurred within reach, and returns where they did; -1 at the end of the source.</summary>
+    private int FindMatch(ReadOnlySpan<byte> source, ref int position)
+    {
+        var (table, start) = (_seen, _base);
+        for (var at = position; at < source.Length - ShortestCopy; at++)
+        {
+            var bytes = ThreeBytesAt(source, at);
+            ref var seen = ref table[Hash(bytes)];
+            var distance = start + at - seen;
+            seen = start + at;
+
+            // In data that do not compress, a branch on the distance is unpredictable. This mask has all bits set if the distance is too long.
+            var tooFar = ((at - distance) | (LongestDistance - distance)) >> 31;
+            if (((ThreeBytesAt(source, at - (distance & ~tooFar)) ^ bytes) | (uint)tooFar) == 0)
+            {
+                position = at;
+                return at - distance;
+            }
+        }
+
+        return -1;
+    }
+
+    private void Remember(ReadOnlySpan<byte> source, int at, int end)
+    {
+        for (var (table, start) = (_seen, _base); at < end; at++)
+        {
+            table[Hash(ThreeBytesAt(source, at))] = start + at;
+        }
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static uint ThreeBytesAt(ReadOnlySpan<byte> source, int at) => BinaryPrimitives.ReadUInt32LittleEndian(source.Slice(at, sizeof(uint))) & 0xFFFFFF;
+
+    private static int Hash(uint bytes) => (int)((bytes * 2654435761u) >> (32 - TableBits));
 
     private static int CopyLength(ReadOnlySpan<byte> source, int from, int at)
     {

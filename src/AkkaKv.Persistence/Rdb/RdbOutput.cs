@@ -23,7 +23,6 @@ internal sealed class RdbOutput(IBufferWriter<byte> output, bool checksum, bool 
     private const int LargestKept = 1 << 20;
 
     private readonly byte[] _gathered = new byte[GatheredMax];
-    private readonly LzfCompressor? _compressor = compress ? new LzfCompressor() : null;
     private byte[] _compressed = [];
     private int _count;
     private ulong _crc;
@@ -31,7 +30,7 @@ internal sealed class RdbOutput(IBufferWriter<byte> output, bool checksum, bool 
     /// <summary>Bytes written so far, including those still buffered.</summary>
     public long Written { get; private set; }
 
-    public bool Compresses => _compressor is not null;
+    public bool Compresses => compress;
 
     /// <summary>Resets the buffer, the checksum and the byte count.</summary>
     public void Restart() => (_count, _crc, Written) = (0, 0, 0);
@@ -145,7 +144,7 @@ internal sealed class RdbOutput(IBufferWriter<byte> output, bool checksum, bool 
             _compressed = new byte[room];
         }
 
-        return _compressed.AsSpan(0, _compressor!.Compress(slice, _compressed));
+        return _compressed.AsSpan(0, LzfCompressor.ForCurrentThread.Compress(slice, _compressed));
     }
 
     private void WriteToOutput(ReadOnlySpan<byte> bytes)
@@ -200,7 +199,7 @@ internal sealed class RdbOutput(IBufferWriter<byte> output, bool checksum, bool 
 
     private bool TryCompressed(ReadOnlySpan<byte> value)
     {
-        if (_compressor is null || value.Length < CompressFrom)
+        if (!compress || value.Length < CompressFrom)
         {
             return false;
         }
@@ -211,7 +210,7 @@ internal sealed class RdbOutput(IBufferWriter<byte> output, bool checksum, bool 
             _compressed = new byte[room];
         }
 
-        var length = _compressor.Compress(value, _compressed.AsSpan(0, room));
+        var length = LzfCompressor.ForCurrentThread.Compress(value, _compressed.AsSpan(0, room));
         if (length > 0)
         {
             Byte(RdbStringEncoding.Marker | RdbStringEncoding.Lzf);

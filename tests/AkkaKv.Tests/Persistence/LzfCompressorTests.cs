@@ -25,7 +25,31 @@ public sealed class LzfCompressorTests
             var output = new byte[source.Length];
             Assert.True(Lzf.TryDecompress(compressed.AsSpan(0, length), output));
             Assert.Equal(source, output);
+            if (round % 10 == 0)
+            {
+                // A thread's compressor is shared, so earlier inputs must not show in the result.
+                var fresh = new byte[compressed.Length];
+                Assert.Equal(length, new LzfCompressor().Compress(source, fresh));
+                Assert.Equal(compressed, fresh);
+            }
         }
+    }
+
+    [Theory]
+    [InlineData(8191, true)]
+    [InlineData(8192, true)]
+    [InlineData(8193, false)]
+    public void A_repetition_is_found_up_to_the_longest_distance(int distance, bool isFound)
+    {
+        var source = new byte[distance + 200];
+        new Random(5).NextBytes(source.AsSpan(0, 200));
+        source.AsSpan(0, 200).CopyTo(source.AsSpan(distance));
+        var compressed = new byte[source.Length];
+        var length = new LzfCompressor().Compress(source, compressed);
+        var output = new byte[source.Length];
+        Assert.True(Lzf.TryDecompress(compressed.AsSpan(0, length), output));
+        Assert.Equal(source, output);
+        Assert.Equal(isFound, length < 400);
     }
 
     [Fact]
