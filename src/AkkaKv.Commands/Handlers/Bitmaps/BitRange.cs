@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 
 namespace AkkaKv.Commands.Handlers.Bitmaps;
@@ -28,31 +29,36 @@ public static class BitRange
             + BitOperations.PopCount((uint)(value[lastByte] & tailMask & 0xFF));
     }
 
-    /// <summary>Counts the set bits in <paramref name="value"/>, using four independent counters for instruction-level parallelism.</summary>
+    /// <summary>
+    /// Counts the set bits in <paramref name="value"/>. Vectors are added bit by bit with carries (the method of Harley and Seal), so that only one in eight
+    /// needs its bits counted.
+    /// </summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static long CountAll(ReadOnlySpan<byte> value)
     {
-        ReadOnlySpan<ulong> words = MemoryMarshal.Cast<byte, ulong>(value);
-        long a = 0, b = 0, c = 0, d = 0;
-        int i = 0;
-        for (; i <= words.Length - 4; i += 4)
+        Vector<ulong> ones = default, twos = default, fours = default;
+        long count = 0;
+        for (; value.Length >= 8 * Vector<byte>.Count; value = value[(8 * Vector<byte>.Count)..])
         {
-            a += BitOperations.PopCount(words[i]);
-            b += BitOperations.PopCount(words[i + 1]);
-            c += BitOperations.PopCount(words[i + 2]);
-            d += BitOperations.PopCount(words[i + 3]);
+            ReadOnlySpan<Vector<ulong>> group = MemoryMarshal.Cast<byte, Vector<ulong>>(value)[..8];
+            Vector<ulong> low = Add(ref twos, Add(ref ones, group[0], group[1]), Add(ref ones, group[2], group[3]));
+            Vector<ulong> high = Add(ref twos, Add(ref ones, group[4], group[5]), Add(ref ones, group[6], group[7]));
+            count += 8 * CountBits(Add(ref fours, low, high));
         }
 
-        for (; i < words.Length; i++)
+        count += (4 * CountBits(fours)) + (2 * CountBits(twos)) + CountBits(ones);
+        ReadOnlySpan<ulong> words = MemoryMarshal.Cast<byte, ulong>(value);
+        foreach (ulong word in words)
         {
-            a += BitOperations.PopCount(words[i]);
+            count += BitOperations.PopCount(word);
         }
 
         for (int tail = words.Length * sizeof(ulong); tail < value.Length; tail++)
         {
-            a += BitOperations.PopCount((uint)value[tail]);
+            count += BitOperations.PopCount((uint)value[tail]);
         }
 
-        return a + b + c + d;
+        return count;
     }
 
     /// <summary>
@@ -92,4 +98,26 @@ public static class BitRange
     }
 
     private static int LeadingZeros(int oneByte) => BitOperations.LeadingZeroCount((uint)oneByte) - 24;
+
+    /// <summary>Adds two vectors to a sum, each bit position by itself, and returns the carries.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector<ulong> Add(ref Vector<ulong> sum, Vector<ulong> left, Vector<ulong> right)
+    {
+        Vector<ulong> differing = left ^ right;
+        Vector<ulong> carries = Vector.ConditionalSelect(differing, sum, left);
+        sum ^= differing;
+        return carries;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static int CountBits(Vector<ulong> vector)
+    {
+        int count = 0;
+        for (int i = 0; i < Vector<ulong>.Count; i++)
+        {
+            count += BitOperations.PopCount(vector[i]);
+        }
+
+        return count;
+    }
 }

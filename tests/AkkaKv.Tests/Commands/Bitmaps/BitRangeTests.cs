@@ -72,4 +72,17 @@ public class BitRangeTests
     }
 
     private static bool Bit(byte[] value, long bit) => (value[bit >> 3] >> (7 - (int)(bit & 7)) & 1) == 1;
+
+    [Fact]
+    public void Long_values_are_counted_like_their_single_bytes()
+    {
+        Random random = new(22);
+        for (int length = 0; length < 1_100; length++)
+        {
+            byte[] value = new byte[length];
+            random.NextBytes(value);
+            value.AsSpan(0, random.Next(length + 1)).Fill((byte)(length % 2 * byte.MaxValue));
+            Assert.Equal(value.Sum(bits => (long)byte.PopCount(bits)), BitRange.CountAll(value));
+        }
+    }
 }
