@@ -153,18 +153,20 @@ internal static class BitOpCommand
         Span<byte> seen = stackalloc byte[BlockLength];
         for (int start = 0; start < result.Length; start += BlockLength)
         {
-            seen.Clear();
-            result.Slice(start, Math.Min(BlockLength, result.Length - start)).Clear();
-            for (int i = FirstSource; i < context.Args.Count; i++)
+            Span<byte> once = result.Slice(start, Math.Min(BlockLength, result.Length - start));
+            ReadOnlySpan<byte> first = BlockOf(Source(context, FirstSource), start);
+            first.CopyTo(once);
+            once[first.Length..].Clear();
+            once.CopyTo(seen);
+            for (int i = FirstSource + 1; i < context.Args.Count; i++)
             {
-                ReadOnlySpan<byte> source = Source(context, i);
-                if (source.Length > start)
-                {
-                    BitwiseKernel.FoldOne(result[start..], seen, source.Slice(start, Math.Min(BlockLength, source.Length - start)));
-                }
+                BitwiseKernel.FoldOne(once, seen, BlockOf(Source(context, i), start));
             }
         }
     }
+
+    private static ReadOnlySpan<byte> BlockOf(ReadOnlySpan<byte> source, int start) =>
+        source.Length > start ? source.Slice(start, Math.Min(BlockLength, source.Length - start)) : default;
 
     private static ReadOnlySpan<byte> Source(CommandContext context, int argument)
     {

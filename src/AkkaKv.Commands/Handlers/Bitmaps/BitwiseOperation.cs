@@ -79,8 +79,9 @@ public static class BitwiseKernel
         ReadOnlySpan<Vector<byte>> vectors = MemoryMarshal.Cast<byte, Vector<byte>>(source);
         for (int i = 0; i < vectors.Length; i++)
         {
-            onceVectors[i] = (onceVectors[i] & ~vectors[i]) | (vectors[i] & ~seenVectors[i]);
-            seenVectors[i] |= vectors[i];
+            (Vector<byte> added, Vector<byte> before) = (vectors[i], seenVectors[i]);
+            onceVectors[i] = Vector.ConditionalSelect(added, ~before, onceVectors[i]);
+            seenVectors[i] = before | added;
         }
 
         for (int i = vectors.Length * Vector<byte>.Count; i < source.Length; i++)
