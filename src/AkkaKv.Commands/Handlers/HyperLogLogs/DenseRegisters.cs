@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
 
 namespace AkkaKv.Commands.Handlers.HyperLogLogs;
@@ -58,14 +59,17 @@ internal static class DenseRegisters
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static void MergeInto(ReadOnlySpan<byte> registers, Span<byte> maxima)
     {
+        // The lengths are checked once, here. Checks in the loop would double its instructions.
+        ref byte source = ref MemoryMarshal.GetReference(registers[..Size]);
+        ref byte target = ref MemoryMarshal.GetReference(maxima[..HyperLogLogFormat.RegisterCount]);
+
         // Each 32-bit lane gets the three bytes of four registers, which are then shifted apart.
-        for (int i = 0, at = 0; i < LastGroup; i += GroupLength, at += GroupBytes)
+        for (nuint i = 0, at = 0; i < LastGroup; i += GroupLength, at += GroupBytes)
         {
             Vector128<uint> packed = Vector128.Shuffle(
-                Vector128.Create(registers.Slice(at, GroupLength)), Vector128.Create((byte)0, 1, 2, 2, 3, 4, 5, 5, 6, 7, 8, 8, 9, 10, 11, 11)).AsUInt32();
+                Vector128.LoadUnsafe(ref source, at), Vector128.Create((byte)0, 1, 2, 2, 3, 4, 5, 5, 6, 7, 8, 8, 9, 10, 11, 11)).AsUInt32();
             Vector128<uint> apart = Field(packed, 0) | Field(packed << 2, 8) | Field(packed << 4, 16) | Field(packed << 6, 24);
-            Span<byte> group = maxima.Slice(i, GroupLength);
-            Vector128.Max(Vector128.Create<byte>(group), apart.AsByte()).CopyTo(group);
+            Vector128.Max(Vector128.LoadUnsafe(ref target, i), apart.AsByte()).StoreUnsafe(ref target, i);
         }
 
         for (int i = LastGroup; i < HyperLogLogFormat.RegisterCount; i++)
@@ -78,13 +82,15 @@ internal static class DenseRegisters
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static void SetAll(Span<byte> registers, ReadOnlySpan<byte> values)
     {
+        ref byte source = ref MemoryMarshal.GetReference(values[..HyperLogLogFormat.RegisterCount]);
+        ref byte target = ref MemoryMarshal.GetReference(registers[..Size]);
+
         // The last four bytes of each vector are overwritten by the next group.
-        for (int i = 0, at = 0; i < LastGroup; i += GroupLength, at += GroupBytes)
+        for (nuint i = 0, at = 0; i < LastGroup; i += GroupLength, at += GroupBytes)
         {
-            Vector128<uint> apart = Vector128.Create(values.Slice(i, GroupLength)).AsUInt32();
+            Vector128<uint> apart = Vector128.LoadUnsafe(ref source, i).AsUInt32();
             Vector128<uint> packed = Field(apart, 0) | Field(apart >> 2, 6) | Field(apart >> 4, 12) | Field(apart >> 6, 18);
-            Vector128.Shuffle(packed.AsByte(), Vector128.Create((byte)0, 1, 2, 4, 5, 6, 8, 9, 10, 12, 13, 14, 0, 0, 0, 0))
-                .CopyTo(registers.Slice(at, GroupLength));
+            Vector128.Shuffle(packed.AsByte(), Vector128.Create((byte)0, 1, 2, 4, 5, 6, 8, 9, 10, 12, 13, 14, 0, 0, 0, 0)).StoreUnsafe(ref target, at);
         }
 
         for (int i = LastGroup; i < HyperLogLogFormat.RegisterCount; i++)
