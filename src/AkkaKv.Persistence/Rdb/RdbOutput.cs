@@ -13,6 +13,8 @@ namespace AkkaKv.Persistence.Rdb;
 /// <param name="compress">Whether long strings are compressed where that makes them shorter.</param>
 internal sealed class RdbOutput(IBufferWriter<byte> output, bool checksum, bool compress)
 {
+    // The buffer starts small, because DUMP creates an output for each value.
+    private const int GatheredFirst = 256;
     private const int GatheredMax = 16 * 1024;
     private const int LongestLength = 9;
     private const int LongestIntegerText = 11;
@@ -22,7 +24,7 @@ internal sealed class RdbOutput(IBufferWriter<byte> output, bool checksum, bool 
     private const int CompressionGainMin = 4;
     private const int LargestKept = 1 << 20;
 
-    private readonly byte[] _gathered = new byte[GatheredMax];
+    private byte[] _gathered = new byte[GatheredFirst];
     private byte[] _compressed = [];
     private int _count;
     private ulong _crc;
@@ -65,6 +67,11 @@ internal sealed class RdbOutput(IBufferWriter<byte> output, bool checksum, bool 
                 WriteToOutput(bytes);
                 return;
             }
+        }
+
+        if (bytes.Length > _gathered.Length - _count)
+        {
+            Array.Resize(ref _gathered, GatheredMax);
         }
 
         bytes.CopyTo(_gathered.AsSpan(_count));
