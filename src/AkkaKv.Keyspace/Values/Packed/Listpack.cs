@@ -152,7 +152,7 @@ internal static class Listpack
                 return at;
             }
 
-            at = Next(pack, at);
+            at = AtOrNone(pack, at + ListpackEntry.SizeOfNameAt(in EntryAt(pack, at)));
             for (var i = 0; i < skip && at >= 0; i++)
             {
                 at = Next(pack, at);

@@ -76,6 +76,10 @@ internal static class ListpackEntry
         return size != 0 ? size : LongSizeAt(in entry);
     }
 
+    /// <summary>Like <see cref="SizeAt"/>, for an entry that is probably short text. A search then need not wait for the table at each step.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static int SizeOfNameAt(ref readonly byte entry) => entry is >= SixBitText and < ThirteenBitInteger ? entry - SixBitText + 2 : SizeAt(in entry);
+
     /// <summary>The size in bytes of the listpack entry that ends just before the given byte.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int SizeBefore(ref readonly byte end)
