@@ -11,6 +11,7 @@ internal sealed class CrossShardCostBenchmark(ShardingBenchmarkOptions options)
     private const int Clients = 50;
     private const int Keys = 10_000;
     private const int ManyShardsFactor = 4;
+    private const int ClusterPairs = 3;
 
     // Up to twelve shards, the tags b and f are on one shard, and a is on another.
     private const string Transaction = "MULTI;INCR {b}n#;INCR {a}n#;EXEC", LocalTransaction = "MULTI;INCR {b}n#;INCR {f}n#;EXEC";
@@ -21,15 +22,11 @@ internal sealed class CrossShardCostBenchmark(ShardingBenchmarkOptions options)
 
     /// <summary>
     /// Code that runs once in each round needs minutes of load to reach the program's threshold for its final compilation. With this one (in hexadecimal) it
-    /// needs seconds.
+    /// needs seconds. A crowded local cluster would turn that compilation off.
     /// </summary>
-    private static readonly List<(string, string)> EarlyCompilation = [("DOTNET_TC_CallCountThreshold", "200")];
+    private static readonly List<(string, string)> EarlyCompilation = [("DOTNET_TC_CallCountThreshold", "200"), ("DOTNET_TieredCompilation", "1")];
 
     private static readonly string[] Roles = ["router", "master", "replica"];
-
-    /// <summary>At the usual rate, the heartbeats of forty processes fill two processors.</summary>
-    private static readonly string[] SlowHeartbeats =
-        ["--set", "akkakv.cluster.pulse-interval=500ms", "--set", "akkakv.sentinel.master-defaults.down-after=10s"];
 
     /// <summary>The warm-up of a load, which the runtime needs to compile its code, is as long as all its turns.</summary>
     private TimeSpan Turn => options.RoundTime / options.Rounds;
@@ -47,13 +44,32 @@ internal sealed class CrossShardCostBenchmark(ShardingBenchmarkOptions options)
             + $"less their time at rest and for compiling. Medians of {options.Rounds} turns; "
             + $"in brackets {MedianWithConfidenceInterval.Bounds(options.Rounds)}.");
         MarkdownTable.Header("", "control", "µs", "control, µs", "ratio", "thousand/s", "control, thousand/s");
-        CompareWithControls();
-        var manyShards = ManyShardsFactor * options.Shards;
-        using var few = Start(options.AkkaKvProgram, options.Shards, options.BasePort, SlowHeartbeats);
-        using var many = Start(options.AkkaKvProgram, manyShards, OtherPort, SlowHeartbeats);
-        Array.ForEach([few, many], cluster => Polling.UntilAccepted(cluster.RouterPort, "MSETNX {b}ready 1 {a}ready 1"));
-        Compare($"the transaction among {manyShards} shards", $"among {options.Shards}", new(many, Transaction), new(few, Transaction));
+        if (options.Rows.Contains("single") && options.Before.Length > 0)
+        {
+            // Two processes of one build differ too, because the runtime compiles each by its own profile.
+            Report("`SET` and `GET`, -P 8", "an earlier build", [.. Enumerable.Range(0, ClusterPairs).SelectMany(_ => TakeTurnsWithEarlierBuild())]);
+        }
+
+        if (options.Rows.Contains("controls"))
+        {
+            CompareWithControls();
+        }
+
+        if (options.Rows.Contains("many"))
+        {
+            CompareWithManyShards();
+        }
+
         return 0;
+    }
+
+    private static void Report(string name, string controlName, List<(TurnResult Ours, TurnResult Control)> turns)
+    {
+        MarkdownTable.Row(name, controlName, Median(turns.Select(turn => turn.Ours.Microseconds)), Median(turns.Select(turn => turn.Control.Microseconds)),
+            $"{MedianWithConfidenceInterval.Of(turns.Select(turn => turn.Ours.Microseconds / turn.Control.Microseconds))}",
+            Median(turns.Select(turn => turn.Ours.Rate / 1000)), Median(turns.Select(turn => turn.Control.Rate / 1000)));
+
+        static string Median(IEnumerable<double> values) => MarkdownTable.Number(MedianWithConfidenceInterval.Of(values).Median);
     }
 
     private static TimeSpan ProcessorTime(LocalClusterProcesses cluster) =>
@@ -75,17 +91,25 @@ internal sealed class CrossShardCostBenchmark(ShardingBenchmarkOptions options)
         }
     }
 
+    private List<(TurnResult Ours, TurnResult Control)> TakeTurnsWithEarlierBuild()
+    {
+        using var ours = Start(options.AkkaKvProgram, options.Shards, options.BasePort);
+        using var before = Start(options.Before, options.Shards, OtherPort);
+        return TakeTurns(new(ours, SingleKeys, Pipeline: 8), new(before, SingleKeys, Pipeline: 8));
+    }
+
+    private void CompareWithManyShards()
+    {
+        var manyShards = ManyShardsFactor * options.Shards;
+        using var many = Start(options.AkkaKvProgram, manyShards, OtherPort);
+        using var few = Start(options.AkkaKvProgram, options.Shards, options.BasePort);
+        Array.ForEach([few, many], cluster => Polling.UntilAccepted(cluster.RouterPort, "MSETNX {b}ready 1 {a}ready 1"));
+        Compare($"the transaction among {manyShards} shards", $"among {options.Shards}", new(many, Transaction), new(few, Transaction));
+    }
+
     private void CompareWithControls()
     {
         using var atomic = Start(options.AkkaKvProgram, options.Shards, options.BasePort);
-
-        // First, because the runtime optimises code for the load that it has seen first.
-        if (options.Before.Length > 0)
-        {
-            using var before = Start(options.Before, options.Shards, OtherPort);
-            Compare("`SET` and `GET`, -P 8", "an earlier build", new(atomic, SingleKeys, Pipeline: 8), new(before, SingleKeys, Pipeline: 8));
-        }
-
         Polling.UntilAccepted(atomic.RouterPort, "MSETNX {b}ready 1 {a}ready 1");
         Compare("`MULTI`, two `INCR`, `EXEC`", "on one shard", new(atomic, Transaction), new(atomic, LocalTransaction));
         Compare("`MSET` of two keys", "on one shard", new(atomic, Write), new(atomic, LocalWrite));
@@ -95,18 +119,15 @@ internal sealed class CrossShardCostBenchmark(ShardingBenchmarkOptions options)
         Compare("the same, -P 16", "split", new(atomic, Read, Pipeline: 16), new(split, Read, Pipeline: 16));
     }
 
-    private void Compare(string name, string controlName, RoutedLoad measured, RoutedLoad control)
+    private void Compare(string name, string controlName, RoutedLoad measured, RoutedLoad control) => Report(name, controlName, TakeTurns(measured, control));
+
+    private List<(TurnResult Ours, TurnResult Control)> TakeTurns(RoutedLoad measured, RoutedLoad control)
     {
         using LoadGenerator ours = new(measured.Cluster.RouterPort, Clients), theirs = new(control.Cluster.RouterPort, Clients);
         ours.Run(measured.Batch, options.RoundTime);
         theirs.Run(control.Batch, options.RoundTime);
         var (rest, controlRest) = (LoadAtRest(measured.Cluster), LoadAtRest(control.Cluster));
-        var turns = Enumerable.Range(0, options.Rounds).Select(_ => (Ours: Take(ours, measured, rest), Control: Take(theirs, control, controlRest))).ToList();
-        MarkdownTable.Row(name, controlName, Median(turns.Select(turn => turn.Ours.Microseconds)), Median(turns.Select(turn => turn.Control.Microseconds)),
-            $"{MedianWithConfidenceInterval.Of(turns.Select(turn => turn.Ours.Microseconds / turn.Control.Microseconds))}",
-            Median(turns.Select(turn => turn.Ours.Rate / 1000)), Median(turns.Select(turn => turn.Control.Rate / 1000)));
-
-        static string Median(IEnumerable<double> values) => MarkdownTable.Number(MedianWithConfidenceInterval.Of(values).Median);
+        return [.. Enumerable.Range(0, options.Rounds).Select(_ => (Take(ours, measured, rest), Take(theirs, control, controlRest)))];
     }
 
     /// <summary>The processors that a cluster keeps busy without clients.</summary>
@@ -118,13 +139,15 @@ internal sealed class CrossShardCostBenchmark(ShardingBenchmarkOptions options)
         return (ProcessorTime(cluster) - before) / Stopwatch.GetElapsedTime(began);
     }
 
-    private (double Rate, double Microseconds) Take(LoadGenerator generator, RoutedLoad load, double atRest)
+    private TurnResult Take(LoadGenerator generator, RoutedLoad load, double atRest)
     {
         var (before, began) = (ProcessorTime(load.Cluster), Stopwatch.GetTimestamp());
         var result = generator.Run(load.Batch, Turn);
         var used = ProcessorTime(load.Cluster) - before - (Stopwatch.GetElapsedTime(began) * atRest);
-        return (result.Rate, used.TotalMicroseconds / result.Requests);
+        return new(result.Rate, used.TotalMicroseconds / result.Requests);
     }
+
+    private sealed record TurnResult(double Rate, double Microseconds);
 
     private sealed record RoutedLoad(LocalClusterProcesses Cluster, string Request, int Pipeline = 1)
     {

@@ -8,7 +8,7 @@ internal sealed record ShardingBenchmarkOptions(string AkkaKvProgram, int Shards
     public const string Usage =
         """
         shards, fleet, transactions [--akkakv PATH] [--shards N] [--nodes N] [--rounds N] [--seconds N] [--keys N] [--base-port PORT] [--before PATH]
-          [--quick]
+          [--rows A,B] [--quick]
           --akkakv PATH      the akkakv program; by default the one that src/AkkaKv.Server was built to
           --shards N         shards (3)
           --nodes N          data nodes of each (1); with more than one, fleet kills masters
@@ -17,11 +17,15 @@ internal sealed record ShardingBenchmarkOptions(string AkkaKvProgram, int Shards
           --keys N           shards: keys of each shard; requests scale with it, and with fewer only the router is measured (1000000)
           --base-port PORT   first port of the topologies (7400)
           --before PATH      transactions: also compares requests with one key with this earlier program
+          --rows A,B         transactions: some of single, controls and many (all)
           --quick            one round
         """;
 
     /// <summary>An earlier build; empty if there is none.</summary>
     public string Before { get; init; } = "";
+
+    /// <summary>The groups of rows to measure.</summary>
+    public string[] Rows { get; init; } = [];
 
     /// <exception cref="FormatException">An argument is unknown or lacks its value; the message says which.</exception>
     public static ShardingBenchmarkOptions Parse(ReadOnlySpan<string> given)
@@ -35,6 +39,7 @@ internal sealed record ShardingBenchmarkOptions(string AkkaKvProgram, int Shards
             arguments.Number("--keys", ShardingOverheadBenchmark.KeysPerShard, max: 10_000_000))
         {
             Before = arguments.Text("--before", ""),
+            Rows = arguments.Text("--rows", "single,controls,many").Split(','),
         };
         arguments.End();
         return options.Shards > 1 ? options : throw arguments.Wrong("--shards must be 2 at least.");
