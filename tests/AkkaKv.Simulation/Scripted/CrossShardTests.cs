@@ -248,6 +248,7 @@ public sealed class CrossShardTests(ITestOutputHelper output) : ExactlyOnceTestB
     [InlineData("INCR {a}n", "2", 500)]
     [InlineData("SET {a}x 1 | INCR {a}n | SET {a}n 7 | INCR {a}x | GET {a}n", "OK 2 OK 2 7", 0)]
     [InlineData("GET {a}n | INCR {a}x | INCR {a}n", "1 1 2", 500)]
+    [InlineData("MSET {a}n 5 {a}x 5 | INCR {a}x", "OK 6", 500)]
     public void A_request_that_waits_for_a_lock_delays_no_other_client_and_keeps_its_order(string pipeline, string expected, int afterMs)
     {
         StartWithPatientRouter(TwoShards);
