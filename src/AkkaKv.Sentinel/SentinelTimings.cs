@@ -42,6 +42,12 @@ public sealed record SentinelTimings
     /// <summary>How long a connection attempt may take.</summary>
     public long ConnectTimeoutMs { get; init; } = 1_000;
 
+    /// <summary>
+    /// How much longer a new connection may take with TLS, until it is open and again until its first reply. Handshakes that are given up early and repeated
+    /// keep a busy machine too busy to finish any.
+    /// </summary>
+    public long HandshakeMs { get; init; }
+
     /// <summary>Longest pause between two connection attempts.</summary>
     public long ReconnectPauseMaxMs { get; init; } = 1_000;
 

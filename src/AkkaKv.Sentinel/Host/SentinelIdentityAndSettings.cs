@@ -2,6 +2,7 @@ using AkkaKv.Cluster;
 using AkkaKv.Cluster.Consensus;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Network;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel.Requests;
 using AkkaKv.Sentinel.State;
@@ -24,7 +25,12 @@ internal sealed class SentinelIdentityAndSettings
         MasterDefaults = SentinelConfiguration.Master(Settings.MasterDefaults);
         Logins = new OutboundPasswordSelector(settings);
         Options = SentinelConfiguration.Options(Settings, state, settings.HasShards, Logins.PeerOption);
-        Timings = new SentinelTimings { DefaultDownAfterMs = MasterDefaults.DownAfterMs, DefaultFailoverTimeoutMs = MasterDefaults.FailoverTimeoutMs };
+        Timings = new SentinelTimings
+        {
+            DefaultDownAfterMs = MasterDefaults.DownAfterMs,
+            DefaultFailoverTimeoutMs = MasterDefaults.FailoverTimeoutMs,
+            HandshakeMs = Settings.TlsLinks ? (long)TcpConnector.HandshakeTimeout.TotalMilliseconds : 0,
+        };
         ClusterId = settings.Cluster.Enabled ? ClusterIds.Pending : "";
     }
 

@@ -321,7 +321,7 @@ internal sealed class InstanceLink
 
     private long PingPeriodMs => _monitor.PingPeriodMs;
 
-    private long ConnectTimeoutMs => Math.Clamp(_monitor.DownTimeout.LimitMs / 2, 50, _monitor.Timings.ConnectTimeoutMs);
+    private long ConnectTimeoutMs => Math.Clamp(_monitor.DownTimeout.LimitMs / 2, 50, _monitor.Timings.ConnectTimeoutMs) + _monitor.Timings.HandshakeMs;
 
     private long ReconnectPauseMaxMs => Math.Clamp(_monitor.Settings.DownAfterMs / 4, 50, _monitor.Timings.ReconnectPauseMaxMs);
 
@@ -333,7 +333,7 @@ internal sealed class InstanceLink
         : Math.Min(_infoWantedAt, (InfoRequestedAt ?? _stateSince) + (_unmatchedSince is null ? infoPeriodMs : Math.Min(infoPeriodMs, PingPeriodMs)));
 
     private long HalfOpenAt => PingPendingSince is not null && SilentSince is { } since
-        ? Math.Max(since, _stateSince) + Math.Max(1, _monitor.DownTimeout.LimitMs / 2) + 1
+        ? Math.Max(since, _stateSince + _monitor.Timings.HandshakeMs) + Math.Max(1, _monitor.DownTimeout.LimitMs / 2) + 1
         : long.MaxValue;
 
     /// <summary>

@@ -26,7 +26,9 @@ internal sealed class ReconnectingLink(MasterMonitorState monitor, HostPort addr
     public long HeardAt { get; private set; }
 
     /// <summary>The time at which <see cref="Maintain"/> must next be called, to reconnect or to time out a connection attempt.</summary>
-    public long NextDeadline => Number == 0 ? _connectAt : _isConnecting ? _since + monitor.Timings.ConnectTimeoutMs : long.MaxValue;
+    public long NextDeadline => Number == 0 ? _connectAt : _isConnecting ? _since + ConnectTimeoutMs : long.MaxValue;
+
+    private long ConnectTimeoutMs => monitor.Timings.ConnectTimeoutMs + monitor.Timings.HandshakeMs;
 
     public void Maintain()
     {
@@ -37,7 +39,7 @@ internal sealed class ReconnectingLink(MasterMonitorState monitor, HostPort addr
             _since = monitor.Now;
             monitor.Outbox.Add(new OpenLink(Number, Address));
         }
-        else if (_isConnecting && monitor.Now - _since >= monitor.Timings.ConnectTimeoutMs)
+        else if (_isConnecting && monitor.Now - _since >= ConnectTimeoutMs)
         {
             Close();
         }

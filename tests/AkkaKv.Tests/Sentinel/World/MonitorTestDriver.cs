@@ -15,12 +15,12 @@ internal sealed class MonitorTestDriver
 
     public MonitorTestDriver(
         int quorum = 1, DeclaredVoters? voters = null, PersistedMasterState? restored = null, long downAfterMs = 1000, bool areFound = false,
-        IProcessLivenessBeacons? beacons = null)
+        IProcessLivenessBeacons? beacons = null, long handshakeMs = 0)
     {
         Monitor = new MasterMonitor(
             new SentinelIdentity("s1", new HostPort("127.0.0.1", 26001)),
             new MasterSettings { Name = "mymaster", Address = Master, Quorum = quorum, DownAfterMs = downAfterMs },
-            new SentinelTimings(),
+            new SentinelTimings { HandshakeMs = handshakeMs },
             areFound ? null : voters ?? DeclaredVoters.Of("s1"),
             restored,
             0,
