@@ -14,6 +14,13 @@ x-machine: &machine
   # A joining machine exits while the token does not exist yet.
   restart: unless-stopped
   stop_grace_period: 1m
+  healthcheck:
+    # A machine listens only on its own address.
+    test: ["CMD-SHELL", "/app/akkakv ping $$(hostname -i)"]
+    interval: 10s
+    timeout: 8s
+    retries: 6
+    start_period: 20s
   # The data may take 60 % of this.
   mem_limit: ${MACHINE_MEMORY:-1g}
 
