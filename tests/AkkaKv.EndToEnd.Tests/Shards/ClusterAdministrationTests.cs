@@ -60,7 +60,7 @@ public sealed class ClusterAdministrationTests
         await SaysAsync(1, "NOAUTH", "drain", At(node.Port));
         using TestProcess command = TestProcess.AkkaKv(new Dictionary<string, string> { ["REDISCLI_AUTH"] = "open sesame" }, "cluster", "drain", At(node.Port));
         Assert.Equal(1, await command.EndAsync());
-        Assert.Equal($"{At(node.Port)}: ERR This instance has cluster support disabled", command.Output);
+        Assert.StartsWith($"{At(node.Port)}: ERR This instance has cluster support disabled. Give the address", command.Output, StringComparison.Ordinal);
     }
 
     [Theory]
