@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Text;
-using System.Numerics;
 
 namespace AkkaKv.Protocol;
 
@@ -16,10 +15,13 @@ public static class FixedPointFormatter
     private const int FractionBits = 52;
     private const int ExponentBias = 1075;
 
-    private static readonly ulong[] Powers = [.. Enumerable.Range(0, 20).Select(power => (ulong)BigInteger.Pow(10, power))];
-
     /// <summary>The powers of ten that fit in 64 bits.</summary>
-    public static ReadOnlySpan<ulong> PowersOfTen => Powers;
+    public static ReadOnlySpan<ulong> PowersOfTen =>
+    [
+        1, 10, 100, 1_000, 10_000, 100_000, 1_000_000, 10_000_000, 100_000_000, 1_000_000_000, 10_000_000_000,
+        100_000_000_000, 1_000_000_000_000, 10_000_000_000_000, 100_000_000_000_000, 1_000_000_000_000_000,
+        10_000_000_000_000_000, 100_000_000_000_000_000, 1_000_000_000_000_000_000, 10_000_000_000_000_000_000,
+    ];
 
     /// <summary>Writes a double with 17 significant digits, like C's <c>%.17g</c>, in at most 23 bytes.</summary>
     public static int FormatSignificant(double value, Span<byte> destination)
@@ -31,7 +33,7 @@ public static class FixedPointFormatter
         }
 
         int decimals = size < 0.01 ? 19 : size < 0.1 ? 18 : 17;
-        for (int digits = 0; (ulong)(long)size >= Powers[digits]; digits++)
+        for (int digits = 0; (ulong)(long)size >= PowersOfTen[digits]; digits++)
         {
             decimals--;
         }
@@ -57,7 +59,7 @@ public static class FixedPointFormatter
 
         int shift = -exponent;
         ulong whole = shift < 64 ? mantissa >> shift : 0;
-        ulong high = Math.BigMul(mantissa - (whole << shift), Powers[decimals], out ulong low);
+        ulong high = Math.BigMul(mantissa - (whole << shift), PowersOfTen[decimals], out ulong low);
         UInt128 scaled = new(high, low);
         UInt128 dropped = scaled << (128 - shift);
         UInt128 half = new(1UL << 63, 0);
@@ -67,7 +69,7 @@ public static class FixedPointFormatter
         }
 
         ulong fraction = (ulong)(scaled >> shift) + (dropped > half ? 1UL : 0);
-        if (fraction == Powers[decimals])
+        if (fraction == PowersOfTen[decimals])
         {
             (whole, fraction) = (whole + 1, 0);
         }
