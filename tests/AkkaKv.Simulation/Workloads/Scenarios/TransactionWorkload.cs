@@ -153,7 +153,9 @@ internal sealed class TransactionWorkload(WorkloadContext context, SimulationRan
 
     private void Record(Period period, RequestResult answer, long invoked, IEnumerable<TransactionStep> watchedReads)
     {
-        var isExecuted = answer.Outcome == RequestOutcome.Executed;
+        // An accepted loss can take a shard's part of a committed transaction, and the reply says so.
+        var isExecuted = answer.Outcome == RequestOutcome.Executed && !(context.MayHaveLostSince(period.StartMs)
+            && answer.Result.Items.Any(item => item.IsError && item.Text.StartsWith("UNKNOWNOUTCOME A shard no longer knows", StringComparison.Ordinal)));
         if (isExecuted && answer.Request.Name == "EXEC" && !IsWhole(answer.Result, answer.Request.Commands.Length - 2))
         {
             throw new InvariantViolation("transactions", $"{answer}: each command must have a result");
