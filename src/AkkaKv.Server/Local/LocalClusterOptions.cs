@@ -21,9 +21,7 @@ internal sealed record LocalClusterOptions(
     /// The factor by which heartbeats and timeouts are slowed when many shards share each processor, so that time is left for clients. A frozen node is
     /// detected that much later; a dead process is still detected at once.
     /// </summary>
-    public int Slowdown => Shards <= FullPaceShardsMax && Shards * (Replicas + 1) <= FullPaceNodesMax * Processors
-        ? 1
-        : Math.Clamp(Shards * (Replicas + 1) / (NodesPerProcessor * Processors), 1, 10);
+    public int Slowdown => Shards <= FullPaceShardsMax ? 1 : Math.Clamp(Shards * (Replicas + 1) / (NodesPerProcessor * Processors), 1, 10);
 
     /// <summary>How many processes start at the same time: all sentinels, because they need each other, plus as many as the processors can handle.</summary>
     public int StartingMax => Sentinels + (Slowdown > 1 ? Processors : NodesPerProcessor * Processors);
@@ -31,11 +29,8 @@ internal sealed record LocalClusterOptions(
     /// <summary>How many data nodes one processor can run at the full heartbeat rate without noticeable load.</summary>
     private const int NodesPerProcessor = 4;
 
-    /// <summary>Up to this many shards, heartbeats and timeouts are slowed down only beyond <see cref="FullPaceNodesMax"/>.</summary>
+    /// <summary>In a local cluster with at most this many shards, heartbeats and timeouts are never slowed down, however few processors there are.</summary>
     private const int FullPaceShardsMax = 16;
-
-    /// <summary>The heartbeats of more data nodes than this fill a processor.</summary>
-    private const int FullPaceNodesMax = 16;
 
     /// <summary>The maximum number of shards on one machine.</summary>
     public const int ShardsMax = 128;

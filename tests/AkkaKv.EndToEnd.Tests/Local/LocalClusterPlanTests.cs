@@ -35,9 +35,7 @@ public sealed class LocalClusterPlanTests : IDisposable
     }
 
     [Theory]
-    [InlineData(10, 2, 500)]
-    [InlineData(12, 2, 2_000)]
-    [InlineData(16, 4, 500)]
+    [InlineData(16, 2, 500)]
     [InlineData(100, 64, 500)]
     [InlineData(100, 2, 5_000)]
     public void Failure_detection_is_slower_only_with_many_shards_on_few_processors(int shards, int processors, int downAfterMs)
