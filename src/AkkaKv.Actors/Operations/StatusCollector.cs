@@ -72,7 +72,7 @@ internal sealed class StatusCollector(RunningNode node, IClock clock) : ICluster
         var own = await queries.InspectAsync().ConfigureAwait(false);
         var status = ClusterStatusBuilder.Of(new HealthCheckInput(settings.Name, clock.UnixMs(), own, views)
         {
-            ExpectsSentinels = settings.Cluster.Enabled && (settings.Replication.Fencing || !settings.Has(RoleSet.Data)),
+            ExpectsSentinels = settings.Cluster.Enabled && (settings.Replication.Fencing || settings.Cluster.HasRoster || !settings.Has(RoleSet.Data)),
             AwaitsCluster = settings.AwaitedCluster is not null,
             ShardName = settings.IsSpare || settings.AwaitedCluster is not null ? null : settings.Replication.MasterName is { Length: > 0 } name
                 ? name

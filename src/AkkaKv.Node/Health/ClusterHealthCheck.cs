@@ -14,6 +14,17 @@ internal sealed class ClusterHealthCheck(HealthCheckInput facts, ObservedCluster
         ? [.. FindMissingSlots(view), .. FindMissingVotes(), .. CheckSentinels(), .. CheckCatalog()]
         : [DescribeNoSentinel() with { Shard = cluster.Shards.Count > 0 ? cluster.Shards[0].Name : null }];
 
+    /// <summary>
+    /// The only finding about a shard whose master takes writes, while the sentinels have had no answer from it and have not waited for long. They restart
+    /// whenever the voters change. Null for any other shard.
+    /// </summary>
+    public HealthFinding? FindUnseen(ObservedShard shard) => RouterWrites && shard.Master is { CountsAsDown: false, Outlook: { Info: "", RefusesLogin: false } }
+        ? new("sentinel_starting", ProblemSeverity.Degraded, "The sentinels have just started, and have yet to reach the master", "This ends by itself.")
+        {
+            Shard = shard.Name,
+        }
+        : null;
+
     /// <summary>Runs the health checks on the local process, which is answering the status request.</summary>
     /// <param name="isDown">Whether a cluster outage has already been found. If so, a router's failure to reach the masters is not reported separately.</param>
     public IEnumerable<HealthFinding> CheckOwn(bool isDown)

@@ -2,8 +2,10 @@ using System.Diagnostics;
 using AkkaKv.Actors.Remoting;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
+using AkkaKv.Node.Health;
 using AkkaKv.Protocol;
 using AkkaKv.Server.CommandLine;
+using AkkaKv.Server.Health;
 using AkkaKv.Server.Start;
 
 namespace AkkaKv.Server.Administration;
@@ -70,6 +72,19 @@ internal sealed class AdminSession(TlsContext? tls, string[] login, bool isDryRu
                 OperationCanceledException => $"{address}: no answer within {AnswerMax.TotalSeconds:0} s",
                 _ => $"{address}: {e.Message}",
             });
+        }
+    }
+
+    /// <summary>Asks a process for the cluster's status; null if it gives none.</summary>
+    public async Task<ClusterStatus?> TryGetStatusAsync(HostPort address)
+    {
+        try
+        {
+            return StatusJson.TryRead(await new StatusClient(tls, login).FetchAsync(address, url: null).ConfigureAwait(false));
+        }
+        catch (AdminException)
+        {
+            return null;
         }
     }
 

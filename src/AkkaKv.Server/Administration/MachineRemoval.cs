@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using AkkaKv.Network;
+using AkkaKv.Node.Health;
 using AkkaKv.Protocol;
 using AkkaKv.Server.Start;
 
@@ -25,7 +26,7 @@ internal sealed class MachineRemoval(AdminSession session, string member, string
 
     private RespValue? Leaver => _machines.FirstOrDefault(machine => machine.Field("host") == host || machine.Field("name") == host);
 
-    /// <summary>Removes a machine, and returns once the cluster has forgotten it.</summary>
+    /// <summary>Removes a machine, and returns once the cluster has forgotten it and has settled.</summary>
     /// <exception cref="AdminException">The machine cannot be removed.</exception>
     public async Task RunAsync(bool isConfirmed)
     {
@@ -61,8 +62,22 @@ internal sealed class MachineRemoval(AdminSession session, string member, string
             _machines = (await AskVoterAsync("SENTINEL", "MACHINES").ConfigureAwait(false)).Items;
         }
 
-        session.Say($"{host} is removed. The cluster has {Plural.Of(_machines.Count, "machine")}.");
+        ClusterStatus? status = null;
+        await session.FollowAsync(async () =>
+        {
+            status = await session.TryGetStatusAsync(ChooseVoter()).ConfigureAwait(false);
+            _attempt += status is null ? 1 : 0;
+            return status is not null && HasSettled(status, leaver.Field("host")) ? null : "the other machines are settling";
+        }).ConfigureAwait(false);
+        session.Say($"{host} is removed. The cluster has {Plural.Of(_machines.Count, "machine")}. {status?.Summary}".TrimEnd());
     }
+
+    /// <summary>Whether the changes that follow a removal have ended, so that the status shows what the remaining machines give.</summary>
+    private static bool HasSettled(ClusterStatus status, string removed) => status.Moves.Length == 0
+        && status.Shards.All(shard => shard.Slots.Length > 0)
+        && !status.Problems.Any(problem => problem.Kind is "no_sentinel" or "no_slot_map" or "no_lease" or "sentinel_starting" or "node_syncing")
+        && !status.Shards.SelectMany(shard => shard.Nodes).Select(node => node.Address).Concat(status.Spares.Select(spare => spare.Address))
+            .Any(address => HostPort.TryParse(address, out var node) && node.Host == removed);
 
     private static bool IsAboutSlots(string line) => line.Contains("on their way", StringComparison.Ordinal);
 
@@ -85,8 +100,7 @@ internal sealed class MachineRemoval(AdminSession session, string member, string
     {
         for (var waited = Stopwatch.StartNew(); ; _attempt++)
         {
-            List<RespValue> voters = [.. _machines.Where(machine => machine.Field("voter") == "yes").OrderBy(machine => machine == Leaver)];
-            HostPort voter = voters.Count > 0 && HostPort.TryParse(voters[_attempt % voters.Count].Field("sentinel"), out var address) ? address : _member;
+            HostPort voter = ChooseVoter();
             try
             {
                 return await session.CallAsync(voter, request).ConfigureAwait(false);
@@ -109,6 +123,12 @@ internal sealed class MachineRemoval(AdminSession session, string member, string
             await Task.Delay(PollInterval).ConfigureAwait(false);
             _machines = await TryListAsync().ConfigureAwait(false) ?? _machines;
         }
+    }
+
+    private HostPort ChooseVoter()
+    {
+        List<RespValue> voters = [.. _machines.Where(machine => machine.Field("voter") == "yes").OrderBy(machine => machine == Leaver)];
+        return voters.Count > 0 && HostPort.TryParse(voters[_attempt % voters.Count].Field("sentinel"), out var address) ? address : _member;
     }
 
     private async Task<IReadOnlyList<RespValue>?> TryListAsync()

@@ -59,7 +59,9 @@ public sealed class StartCommandTests : IDisposable
         string[] onEmptyDisk = ["start", "--data-dir", In(4, ""), "--advertise", Host(1)];
         Assert.Contains($"still has a machine at {Host(1)}", await RunAsync(2, onEmptyDisk), StringComparison.Ordinal);
         Assert.False(Directory.Exists(In(4, "")));
-        Assert.Contains("does not answer, and is forgotten", await RunAsync(0, "cluster", "remove", Host(1), "--at", Host(2), "--yes"));
+        string removal = await RunAsync(0, "cluster", "remove", Host(1), "--at", Host(2), "--yes");
+        Assert.Contains("does not answer, and is forgotten", removal, StringComparison.Ordinal);
+        Assert.Contains("two machines give no redundancy", removal, StringComparison.OrdinalIgnoreCase);
         await Eventually.TrueAsync("the key", async () => (await CallAsync(3, Password, "GET", "greeting")).Text == "hello", Patience);
     }
 
