@@ -43,12 +43,18 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     private readonly ConnectedSocket _socket;
     private readonly TrafficCounters _traffic;
     private readonly SocketIo _io;
+    private readonly EpollInbox? _inbox;
     private readonly Lock _sendLock = new();
     private readonly OutputBuffer _queued = new();
     private readonly OutputBuffer _sending = new();
     private bool _sendInProgress;
     private bool _closeWhenSent;
     private int _closed;
+
+    /// <summary>One while the connection is open, and one for each send that its socket thread has yet to make. The socket is closed at 0.</summary>
+    private int _socketUses = 1;
+    private Action? _postedSend;
+    private Action? _postedReceive;
     private int _receivesInARow;
     private ConnectionBufferUsage _held;
     private int _initialBufferSize = ReceiveBuffers.Size;
@@ -68,6 +74,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         RemoteEndPoint = socket.RemoteEndPoint;
         LocalEndPoint = socket.LocalEndPoint;
         _io = socket.CreateIo(this);
+        _inbox = _io.Inbox;
     }
 
     /// <summary>Whether the connection uses a Unix socket, which has no addresses.</summary>
@@ -178,6 +185,19 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// <summary>Like <see cref="ContinueReceiving"/>, but resumes receiving on a worker thread. Use it when the caller holds a lock.</summary>
     protected void ContinueReceivingLater() => _socket.Workers.Run(this);
 
+    /// <summary>Like <see cref="ContinueReceiving"/>, but leaves it to the socket's own thread if that is one of several, and need not be woken.</summary>
+    protected void ContinueReceivingOnSocketThread()
+    {
+        if (_inbox is { IsAsleep: false })
+        {
+            _inbox.Post(_postedReceive ??= ReceiveLoop);
+        }
+        else
+        {
+            ReceiveLoop();
+        }
+    }
+
     void IThreadPoolWorkItem.Execute() => ReceiveLoop();
 
     void ISocketIoOwner.OnReadable()
@@ -282,10 +302,21 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// <inheritdoc cref="ConnectedSocket.DiscardOutputOnClose"/>
     public void DiscardOutputOnClose() => _socket.DiscardOutputOnClose();
 
-    /// <summary>Closes the connection at once and drops queued output. Safe from any thread, any number of times.</summary>
+    /// <summary>
+    /// Closes the connection and drops the output that the socket has not taken. Output of <see cref="SendOnSocketThread"/> is offered to the socket first.
+    /// Safe from any thread, any number of times.
+    /// </summary>
     public void Close()
     {
-        if (Interlocked.Exchange(ref _closed, 1) != 0)
+        if (Interlocked.Exchange(ref _closed, 1) == 0)
+        {
+            ReleaseSocket();
+        }
+    }
+
+    private void ReleaseSocket()
+    {
+        if (Interlocked.Decrement(ref _socketUses) > 0)
         {
             return;
         }
@@ -551,6 +582,34 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
             }
         }
         while (FinishSend(sent));
+    }
+
+    /// <summary>
+    /// Like <see cref="SendLoop"/>, but leaves the encryption and the system call to the socket's own thread if that is one of several. Output of other
+    /// connections may then overtake it.
+    /// </summary>
+    protected void SendOnSocketThread()
+    {
+        if (_inbox is null)
+        {
+            SendLoop();
+            return;
+        }
+
+        for (var uses = Volatile.Read(ref _socketUses); uses > 0; uses = Volatile.Read(ref _socketUses))
+        {
+            if (Interlocked.CompareExchange(ref _socketUses, uses + 1, uses) == uses)
+            {
+                _inbox.Post(_postedSend ??= SendPosted);
+                return;
+            }
+        }
+    }
+
+    private void SendPosted()
+    {
+        SendLoop();
+        ReleaseSocket();
     }
 
     /// <summary>Handles the completion of a socket send. Returns true if output remains, which the caller must send next.</summary>

@@ -1,6 +1,7 @@
 using System.Runtime;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Configuration;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Node.Operations;
 using AkkaKv.Platform;
 using AkkaKv.Server.CommandLine;
@@ -22,7 +23,12 @@ internal sealed class ServerProcessEnvironment(Func<LoadedConfiguration?> load, 
     public Task<int> ExitCode => _exitCode.Task;
 
     /// <inheritdoc/>
-    public LoadedConfiguration? LoadConfiguration() => load();
+    public LoadedConfiguration? LoadConfiguration()
+    {
+        LoadedConfiguration? loaded = load();
+        SocketTuning.UseThreads(loaded?.Settings?.Get(Setting.IoThreads) ?? 1);
+        return loaded;
+    }
 
     /// <inheritdoc/>
     public ILoggerFactory OpenLog(NodeSettings settings)

@@ -12,12 +12,22 @@ internal static class SocketTuning
     private const int ProcessorsPerThread = 2;
 
     private const int ThreadCountMax = 8;
+    private const string ThreadCountVariable = "DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT";
 
     /// <summary>Sets the number of socket threads.</summary>
     public static void LimitThreads()
     {
         int threads = Math.Clamp(Environment.ProcessorCount / ProcessorsPerThread, 1, ThreadCountMax);
-        SetDefault("DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT", threads.ToString(CultureInfo.InvariantCulture));
+        SetDefault(ThreadCountVariable, threads.ToString(CultureInfo.InvariantCulture));
+    }
+
+    /// <summary>Applies <c>io-threads</c>. Redis's default of 1 leaves the choice to <see cref="LimitThreads"/>.</summary>
+    public static void UseThreads(int ioThreads)
+    {
+        if (ioThreads > 1)
+        {
+            Environment.SetEnvironmentVariable(ThreadCountVariable, ioThreads.ToString(CultureInfo.InvariantCulture));
+        }
     }
 
     /// <summary>

@@ -182,7 +182,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     {
         if (!TryChangeHandoff(Volatile.Read(ref _handoffState) & ~StateMask, Posted, DoneDuringPost))
         {
-            ContinueReceiving();
+            ContinueReceivingOnSocketThread();
         }
     }
 

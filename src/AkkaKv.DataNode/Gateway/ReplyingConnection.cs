@@ -158,6 +158,30 @@ internal abstract class ReplyingConnection(ConnectedSocket socket, ClientConnect
         _reads.Clear();
         if (!IsClosed)
         {
+            SendEnqueued();
+        }
+    }
+
+    private void SendReplies(OutputBuffer output)
+    {
+        if (Enqueue(output))
+        {
+            SendEnqueued();
+        }
+    }
+
+    /// <summary>
+    /// A send takes longer than most commands, so the socket threads share that work. A router gets its output at once, because it relies on the order across
+    /// its connections. Its batches need few sends.
+    /// </summary>
+    private void SendEnqueued()
+    {
+        if (Session.Router is null)
+        {
+            SendOnSocketThread();
+        }
+        else
+        {
             SendLoop();
         }
     }
@@ -327,7 +351,7 @@ internal abstract class ReplyingConnection(ConnectedSocket socket, ClientConnect
         var limit = session.Kind == SessionKind.Normal ? Turn!.Limits.Of(session) : default;
         if (limit == default)
         {
-            Send(output);
+            SendReplies(output);
             return;
         }
 
@@ -341,7 +365,7 @@ internal abstract class ReplyingConnection(ConnectedSocket socket, ClientConnect
             return;
         }
 
-        Send(output);
+        SendReplies(output);
         if (OutputBufferLimitEnforcer.IsBeyondSoftLimit(limit, unsent))
         {
             Turn!.Lagging.Add(this);

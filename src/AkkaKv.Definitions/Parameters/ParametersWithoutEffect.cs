@@ -76,7 +76,6 @@ internal static class ParametersWithoutEffect
         Row("daemonize", YesNo, false, Fixed),
         Row("disable-thp", YesNo, true, Fixed),
         Row("enable-module-command", Word("no", "yes", "local"), "no", Fixed),
-        Row("io-threads", Integer(1, 128), 1, Fixed),
         Row("io-threads-do-reads", YesNo, false, Fixed),
         Row("pidfile", AnyText, "", Fixed),
         Row("server_cpulist", AnyText, "", Fixed, alias: "server-cpulist"),

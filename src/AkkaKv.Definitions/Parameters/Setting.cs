@@ -33,6 +33,7 @@ public static class Setting
         Row("tcp-keepalive", Seconds(0), s => TimeSpan.FromSeconds(s.TcpKeepaliveSeconds), (s, v) => s.TcpKeepaliveSeconds = (int)v.TotalSeconds,
             "akkakv.gateway.tcp-keepalive");
     public static readonly Setting<int> TcpBacklog = Row("tcp-backlog", Integer(0), 511, "akkakv.gateway.backlog", Fixed);
+    public static readonly Setting<int> IoThreads = Row("io-threads", Integer(1, 128), 1, "akkakv.gateway.io-threads", Fixed);
     public static readonly Setting<long> MaxClients =
         Row("maxclients", Number(1, uint.MaxValue), s => s.MaxClients, (s, v) => s.MaxClients = int.CreateSaturating(v), "akkakv.gateway.max-clients");
     public static readonly Setting<bool> ProtectedMode = Row(

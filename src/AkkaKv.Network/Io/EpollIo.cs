@@ -63,6 +63,8 @@ internal sealed unsafe class EpollIo : SocketIo
 
     public override bool HasPeerEnded => _ending;
 
+    public override EpollInbox? Inbox => _loop.Inbox;
+
     public override bool Start()
     {
         if (!TryHold(out var descriptor))

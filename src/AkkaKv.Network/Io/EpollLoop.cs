@@ -33,7 +33,7 @@ public sealed unsafe class EpollLoop
     /// <summary>When the loop's thread last woke up; 0 while it waits for events.</summary>
     private long _awakeSince;
 
-    private EpollLoop()
+    private EpollLoop(bool isAlone)
     {
         _epoll = LinuxCalls.CreateEpoll(LinuxCalls.CloseOnExec);
         if (_epoll < 0)
@@ -41,8 +41,17 @@ public sealed unsafe class EpollLoop
             throw new IOException($"epoll_create1 failed (errno {Marshal.GetLastSystemError()}).");
         }
 
+        Inbox = isAlone ? null : new EpollInbox();
+        if (Inbox is not null && !Add(Inbox.Descriptor, owner: null))
+        {
+            throw new IOException($"epoll_ctl failed (errno {Marshal.GetLastSystemError()}).");
+        }
+
         Start(new EpollEventBatch(this));
     }
+
+    /// <summary>Takes work for this loop's thread; null if it is the only loop, when there is no other thread to share the work with.</summary>
+    internal EpollInbox? Inbox { get; }
 
     /// <summary>The number of epoll loops: that of .NET's socket threads if it is configured, as in the executable; otherwise half the processors.</summary>
     internal static int Count =>
@@ -120,7 +129,7 @@ public sealed unsafe class EpollLoop
     }
 
     /// <summary>Begins to watch a socket for input. False if the system refuses.</summary>
-    internal bool Add(int descriptor, EpollIo owner)
+    internal bool Add(int descriptor, EpollIo? owner)
     {
         lock (_gate)
         {
@@ -152,7 +161,7 @@ public sealed unsafe class EpollLoop
         }
     }
 
-    private static EpollLoop[] StartAll() => [.. Enumerable.Range(0, Count).Select(_ => new EpollLoop())];
+    private static EpollLoop[] StartAll() => [.. Enumerable.Range(0, Count).Select(_ => new EpollLoop(isAlone: Count == 1))];
 
     private bool Control(int operation, int descriptor, uint events)
     {
@@ -229,7 +238,10 @@ public sealed unsafe class EpollLoop
                 var current = _events + (_next++ * LinuxCalls.EventSize);
                 var descriptor = (int)Unsafe.ReadUnaligned<ulong>(current + LinuxCalls.EventDataAt);
                 Volatile.Read(ref Loop._owners)[descriptor]?.OnEvents(Unsafe.ReadUnaligned<uint>(current));
+                RunPosted();
             }
+
+            RunPosted();
 
             // An action that a deferred one queues waits until after the next poll, so that it serves new events too. After a lone event that poll would most
             // likely find nothing, and only delay a replica's confirmation.
@@ -245,6 +257,16 @@ public sealed unsafe class EpollLoop
             for (var left = AtEnd.Count; left > 0 && !IsHandedOff; left--)
             {
                 AtEnd.Dequeue()();
+                RunPosted();
+            }
+        }
+
+        /// <summary>Work that keeps arriving must not keep the loop from its sockets, so the rest waits for the next call.</summary>
+        private void RunPosted()
+        {
+            for (var left = EventsMax; Loop.Inbox is { } inbox && left > 0 && !IsHandedOff && inbox.TryTake(out var work); left--)
+            {
+                work();
             }
         }
 
@@ -252,7 +274,8 @@ public sealed unsafe class EpollLoop
         {
             _next = 0;
             Volatile.Write(ref Loop._awakeSince, 0);
-            _count = LinuxCalls.WaitEpoll(Loop._epoll, _events, EventsMax, AtEnd.Count == 0 ? -1 : 0);
+            _count = LinuxCalls.WaitEpoll(Loop._epoll, _events, EventsMax, AtEnd.Count == 0 && Loop.Inbox?.TrySleep() != false ? -1 : 0);
+            Loop.Inbox?.MarkAwake();
             Volatile.Write(ref Loop._awakeSince, Environment.TickCount64);
             if (_count >= 0)
             {

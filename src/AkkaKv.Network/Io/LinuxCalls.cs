@@ -41,6 +41,12 @@ internal static unsafe partial class LinuxCalls
     [LibraryImport("libc", EntryPoint = "epoll_wait")]
     public static partial int WaitEpoll(int epoll, byte* events, int eventsMax, int timeoutMs);
 
+    [LibraryImport("libc", EntryPoint = "eventfd")]
+    public static partial int CreateEvent(uint count, int flags);
+
+    [LibraryImport("libc", EntryPoint = "eventfd_write")]
+    public static partial int WriteEvent(int descriptor, ulong increment);
+
     [LibraryImport("libc", EntryPoint = "recv")]
     public static partial nint Receive(int socket, byte* buffer, nuint length, int flags);
 

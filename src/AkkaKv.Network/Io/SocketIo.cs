@@ -54,6 +54,9 @@ internal abstract class SocketIo
     /// <summary>The user names in a client's verified certificate (tls-auth-clients-user). Known once input has arrived.</summary>
     public virtual IReadOnlyList<string> CertifiedNames => [];
 
+    /// <summary>Takes work for the thread that serves this socket; null unless that is one of several.</summary>
+    public virtual EpollInbox? Inbox => null;
+
     /// <summary>Called once, before anything is received. True if the caller should begin receiving, false if the owner will be notified of input.</summary>
     public abstract bool Start();
 

@@ -44,6 +44,9 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
     /// <inheritdoc cref="SocketIo.HasPeerEnded"/>
     public bool HasPeerEnded => _io.HasPeerEnded;
 
+    /// <inheritdoc cref="SocketIo.Inbox"/>
+    public EpollInbox? Inbox => _io.Inbox;
+
     /// <inheritdoc cref="SocketIo.WatchPeer"/>
     public void WatchPeer() => _io.WatchPeer();
 

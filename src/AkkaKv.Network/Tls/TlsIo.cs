@@ -58,6 +58,9 @@ internal sealed class TlsIo : SocketIo
     public override IReadOnlyList<string> CertifiedNames => _session.CertifiedNames;
 
     /// <inheritdoc/>
+    public override EpollInbox? Inbox => _session.Encrypted.Inbox;
+
+    /// <inheritdoc/>
     public override void WatchPeer() => _session.Encrypted.WatchPeer();
 
     /// <inheritdoc/>
