@@ -38,7 +38,7 @@ internal sealed class UnfitMasterDetector(MasterMonitorState monitor)
     private long _blockedEpoch;
     private long? _missedGrantAt;
 
-    /// <summary>When the sentinels last could not grant a lease; null if the master has reported one since.</summary>
+    /// <summary>When the sentinels last could not grant a lease; null if the master has got one since.</summary>
     private long? _unableToGrantAt = monitor.StartedAt;
     private bool _hasTried;
     private int _attempts;
@@ -63,8 +63,9 @@ internal sealed class UnfitMasterDetector(MasterMonitorState monitor)
             (_attempts, _hasTried) = (0, false);
         }
 
+        // A lease ends before down-after. One that the master reports earlier may be from before the sentinels' restart, and proves nothing.
         _unableToGrantAt = monitor.InTilt || !HasMostSentinels ? monitor.Now
-            : !master.HasLostLease && master.RefreshedAt > _unableToGrantAt ? null
+            : !master.HasLostLease && master.RefreshedAt > _unableToGrantAt + monitor.Settings.DownAfterMs ? null
             : _unableToGrantAt;
         var answers = master is { ReportedRole: InstanceRole.Master, Link.IsUp: true };
         var obstacle = answers ? UnfitReasonAfterGrace(master) : null;

@@ -100,6 +100,23 @@ public class UnfitMasterDetectorTests
     }
 
     [Fact]
+    public void A_lease_from_before_the_sentinels_restart_does_not_shorten_the_masters_time_to_get_a_new_one()
+    {
+        foreach (var sentinel in _world.Sentinels)
+        {
+            sentinel.Crash();
+            sentinel.Start();
+        }
+
+        Run(1_000);
+        Node(7001).HasLostLease = true;
+        Run(15_000, tells: node => node.Port != 7001);
+        Assert.Equal(7001, Master);
+        Run(20_000, tells: node => node.Port != 7001);
+        Assert.NotEqual(7001, Master);
+    }
+
+    [Fact]
     public void After_an_accepted_loss_the_most_up_to_date_node_is_promoted_as_the_dry_run_predicted()
     {
         LoseTwoDisks();
