@@ -15,15 +15,17 @@ internal sealed class ClusterHealthCheck(HealthCheckInput facts, ObservedCluster
         : [DescribeNoSentinel() with { Shard = cluster.Shards.Count > 0 ? cluster.Shards[0].Name : null }];
 
     /// <summary>
-    /// The only finding about a shard whose master takes writes, while the sentinels have had no answer from it and have not waited for long. They restart
-    /// whenever the voters change. Null for any other shard.
+    /// Replaces an outage that the sentinels report if every master has just told this router that it takes writes. The sentinels' view is then the older one,
+    /// as it is for a moment after their start or a failover.
     /// </summary>
-    public HealthFinding? FindUnseen(ObservedShard shard) => RouterWrites && shard.Master is { CountsAsDown: false, Outlook: { Info: "", RefusesLogin: false } }
-        ? new("sentinel_starting", ProblemSeverity.Degraded, "The sentinels have just started, and have yet to reach the master", "This ends by itself.")
+    public HealthFinding Reconcile(HealthFinding finding) => RouterWrites && facts.Own.Router is { Survey.IsPending: false }
+        && finding is { Severity: ProblemSeverity.Down, Kind: "master_down" or "loading" or "no_lease" or "no_majority" or "no_shard" }
+        ? new("sentinels_behind", ProblemSeverity.Degraded, "The sentinels have yet to see that the masters take writes",
+            "This ends by itself. If it lasts, check the network from the sentinels to the data nodes.")
         {
-            Shard = shard.Name,
+            Shard = finding.Shard,
         }
-        : null;
+        : finding;
 
     /// <summary>Runs the health checks on the local process, which is answering the status request.</summary>
     /// <param name="isDown">Whether a cluster outage has already been found. If so, a router's failure to reach the masters is not reported separately.</param>
@@ -132,7 +134,7 @@ internal sealed class ClusterHealthCheck(HealthCheckInput facts, ObservedCluster
             var advice = running < voters.Count ? "Bring the missing sentinels back." : "Run at least three sentinels, with a quorum below their number.";
             HealthFinding? finding = spare switch
             {
-                < 0 => new("no_sentinel_majority", shard.Master.IsFenced ? ProblemSeverity.Down : ProblemSeverity.Degraded,
+                < 0 => new("no_sentinel_majority", shard.Master.IsFenced && !RouterWrites ? ProblemSeverity.Down : ProblemSeverity.Degraded,
                     "Too few sentinels run", advice),
                 0 => new("no_spare_sentinel", ProblemSeverity.Degraded, "The loss of one more sentinel would leave too few", advice),
                 _ => null,

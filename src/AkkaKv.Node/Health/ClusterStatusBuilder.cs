@@ -13,8 +13,8 @@ internal static class ClusterStatusBuilder
     {
         var cluster = new ObservedCluster(facts);
         var (check, zones) = (new ClusterHealthCheck(facts, cluster), new ZoneHealthCheck(cluster));
-        var ofShards = cluster.Shards.SelectMany(shard => check.FindUnseen(shard) is { } unseen ? [unseen] : Check(shard, cluster));
-        List<HealthFinding> findings = [.. check.Run(), .. ofShards, .. zones.Run()];
+        List<HealthFinding> findings = [.. check.Run(), .. cluster.Shards.SelectMany(shard => Check(shard, cluster)), .. zones.Run()];
+        findings = findings.ConvertAll(check.Reconcile);
         findings.AddRange(check.CheckOwn(isDown: HealthOf(findings) == HealthLevel.Down));
         findings = RosterHealthCheck.Adapt(findings, cluster);
 

@@ -75,7 +75,7 @@ internal sealed class MachineRemoval(AdminSession session, string member, string
     /// <summary>Whether the changes that follow a removal have ended, so that the status shows what the remaining machines give.</summary>
     private static bool HasSettled(ClusterStatus status, string removed) => status.Moves.Length == 0
         && status.Shards.All(shard => shard.Slots.Length > 0)
-        && !status.Problems.Any(problem => problem.Kind is "no_sentinel" or "no_slot_map" or "no_lease" or "sentinel_starting" or "node_syncing")
+        && !status.Problems.Any(problem => problem.Kind is "no_sentinel" or "no_slot_map" or "no_lease" or "sentinels_behind" or "node_syncing")
         && !status.Shards.SelectMany(shard => shard.Nodes).Select(node => node.Address).Concat(status.Spares.Select(spare => spare.Address))
             .Any(address => HostPort.TryParse(address, out var node) && node.Host == removed);
 

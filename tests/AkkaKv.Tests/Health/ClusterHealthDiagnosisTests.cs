@@ -74,8 +74,10 @@ public sealed class ClusterHealthDiagnosisTests
         ["there is no slot map yet"] = ("Down no_slot_map", c => c.Views(view => view with { MapVersion = 0 })),
         ["new voters have yet to confirm the slot map"] = ("Degraded no_slot_map", c => c.Views(view => view with { MapVersion = 0 })
             .AskedAt(new() { Router = Router with { IsReady = true, Survey = new MasterHealthSummary { TakeWrites = true } } })),
-        ["new voters have yet to reach the master"] = ("Degraded sentinel_starting", c => c.Node(0, node => node with { Info = "", IsConnected = false })
+        ["the master has its lease back, which only the router knows"] = ("Degraded sentinels_behind", c => c.Info(0, "write_lease:lost")
             .AskedAt(new() { Router = Router with { IsReady = true, Survey = new MasterHealthSummary { TakeWrites = true } } })),
+        ["the master is frozen, and the router has only its old report"] = ("Down master_down node_down", c => c.Kill(0)
+            .AskedAt(new() { Router = Router with { IsReady = true, Survey = new MasterHealthSummary { TakeWrites = true, IsPending = true } } })),
         ["a drained shard is stopped"] =
             ("Degraded node_down empty_shard", c => c.Views(view => view with
             {
