@@ -458,7 +458,7 @@ internal abstract class ReplyingConnection(ConnectedSocket socket, ClientConnect
         }
         else
         {
-            Close();
+            CloseWhenSent();
         }
     }
 }

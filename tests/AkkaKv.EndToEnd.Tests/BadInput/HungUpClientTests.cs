@@ -79,6 +79,18 @@ public sealed class HungUpClientTests(HungUpClientTests.TlsNodeFixture nodes) : 
     }
 
     [Fact]
+    public async Task A_client_that_half_closes_gets_a_reply_that_exceeds_the_socket_buffers()
+    {
+        const int Length = 16 * 1024 * 1024;
+        await nodes.CallAsync("SET", "hung-up:long", new string('x', Length));
+        using RespConnection client = await nodes.ConnectAsync(withTls: false);
+        await client.SendAsync("GETDEL", "hung-up:long");
+        client.CloseSending();
+        Assert.Equal(Length, (await client.ReceiveAsync()).Text.Length);
+        await Assert.ThrowsAsync<EndOfStreamException>(client.ReceiveAsync);
+    }
+
+    [Fact]
     public async Task CLIENT_KILL_does_not_wait_until_everything_is_read()
     {
         await nodes.CallAsync("SET", "hung-up:large", new string('x', 32 * 1024 * 1024));
