@@ -15,6 +15,7 @@ using AkkaKv.Benchmarks.Router;
 using AkkaKv.Benchmarks.Searches;
 using AkkaKv.Benchmarks.SideBySide;
 using AkkaKv.Benchmarks.Slots;
+using AkkaKv.Benchmarks.Sweep;
 using AkkaKv.Benchmarks.Vectors;
 using BenchmarkDotNet.Running;
 
@@ -26,6 +27,8 @@ const string usage =
     attach [KEYS]      the largest gap between answers of a master while a replica attaches to its million keys
     floor PORT         a server that only answers OK, until it is killed; the redis mode starts it
     {SideBySideBenchmarkOptions.Usage}
+    {CommandSweepBenchmark.Usage}
+    {OverlappingSendsBenchmark.Usage}
     {LatencyBenchmarkOptions.Usage}
     {MemoryBenchmarkOptions.Usage}
     {DocumentBenchmarkOptions.Usage}
@@ -58,6 +61,8 @@ try
         ["attach"] => ReplicaAttachLatencyBenchmark.Execute(1_000_000),
         ["attach", var keys] => ReplicaAttachLatencyBenchmark.Execute(int.Parse(keys)),
         ["redis", .. var rest] => ThroughputComparisonBenchmark.Execute(SideBySideBenchmarkOptions.Parse(rest)),
+        ["commands", .. var rest] => CommandSweepBenchmark.Execute(rest),
+        ["sends", .. var rest] => OverlappingSendsBenchmark.Execute(rest),
         ["floor", var port] => NoOpServer.Execute(int.Parse(port)),
         ["latency", .. var rest] => LatencyComparisonBenchmark.Execute(LatencyBenchmarkOptions.Parse(rest)),
         ["memory", .. var rest] => MemoryUsageBenchmark.Execute(MemoryBenchmarkOptions.Parse(rest)),
