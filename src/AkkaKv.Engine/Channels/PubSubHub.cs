@@ -278,6 +278,7 @@ public sealed class PubSubHub
         byte[] key = name.ToArray();
         own.Add(key);
         session.Subscriptions!.Bytes += SessionMemoryEstimator.OfSubscription(key.Length);
+        session.Census?.Update(session);
         if (!table.TryGetValue(key, out HashSet<ClientSession>? listeners))
         {
             table.Add(key, listeners = []);
@@ -296,6 +297,7 @@ public sealed class PubSubHub
         }
 
         session.Subscriptions!.Bytes -= SessionMemoryEstimator.OfSubscription(name.Length);
+        session.Census?.Update(session);
         Dictionary<byte[], HashSet<ClientSession>>.AlternateLookup<ReadOnlySpan<byte>> lookup =
             table.GetAlternateLookup<ReadOnlySpan<byte>>();
         HashSet<ClientSession> listeners = lookup[name];

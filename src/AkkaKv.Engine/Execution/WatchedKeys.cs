@@ -95,6 +95,7 @@ public sealed class WatchedKeys
         var added = new WatchedKey(session, database.Index, key.ToArray(), entry.Exists && entry.IsExpired(nowMs));
         session.Watched.Keys.Add(added);
         session.Watched.Bytes += SessionMemoryEstimator.OfWatchedKey(key.Length);
+        session.Census?.Update(session);
         Dictionary<byte[], KeyWatchers> keys = _byDatabase[database.Index];
         if (!keys.TryGetValue(added.Key, out KeyWatchers? watchers))
         {
@@ -126,6 +127,7 @@ public sealed class WatchedKeys
         session.Watched.Keys.Clear();
         session.Watched.Bytes = 0;
         session.Watched.IsDirty = false;
+        session.Census?.Update(session);
     }
 
     /// <summary>When a key is changed or removed, marks the sessions that WATCH it as dirty, so that their EXEC fails.</summary>

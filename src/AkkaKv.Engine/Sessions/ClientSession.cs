@@ -74,7 +74,15 @@ public sealed class ClientSession
     /// <summary>
     /// The state that is kept for a connection from a router; null unless the client has proved that it is a router that knows the cluster's secret.
     /// </summary>
-    public RouterConnectionState? Router { get; internal set; }
+    public RouterConnectionState? Router
+    {
+        get;
+        internal set
+        {
+            field = value;
+            Census?.Update(this);
+        }
+    }
 
     /// <summary>The numbers and replies of a trusted router's requests; null unless the shard has a quorum.</summary>
     public RouterLink? Link { get; internal set; }
@@ -147,6 +155,8 @@ public sealed class ClientSession
             {
                 Commands = CommandTable.Default;
             }
+
+            Census?.Update(this);
         }
     }
 
@@ -270,6 +280,12 @@ public sealed class ClientSession
     /// session has.
     /// </summary>
     internal long CountedStateBytes { get; set; }
+
+    /// <summary>The census that counts this session; null unless it is an open connection.</summary>
+    internal SessionCensus? Census { get; set; }
+
+    /// <summary>The classes in which the census counts this session.</summary>
+    internal SessionClasses CountedAs { get; set; }
 
     /// <summary>The replication offset after this session's last command, which WAIT waits for.</summary>
     public long WriteOffset { get; internal set; }

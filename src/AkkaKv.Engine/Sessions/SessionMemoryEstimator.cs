@@ -9,10 +9,10 @@ namespace AkkaKv.Engine.Sessions;
 internal static class SessionMemoryEstimator
 {
     /// <summary>
-    /// The fixed cost of a session: the object, its reply writer, its empty output buffer and its registry entry. A test measures 344 bytes with .NET 10 on
+    /// The fixed cost of a session: the object, its reply writer, its empty output buffer and its registry entry. A test measures 520 bytes with .NET 10 on
     /// x64.
     /// </summary>
-    public const long SessionBytes = 512;
+    public const long SessionBytes = 576;
 
     private const long WatchedKeyBytes = 192;
     private const long SubscriptionBytes = 224;

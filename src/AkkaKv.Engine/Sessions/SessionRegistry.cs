@@ -15,6 +15,9 @@ public sealed class SessionRegistry
     /// <summary>The memory of all sessions, excluding connection buffers.</summary>
     internal long Bytes => (_sessions.Count * SessionMemoryEstimator.SessionBytes) + _stateBytes;
 
+    /// <summary>The numbers of connections by class.</summary>
+    internal SessionCensus Census { get; } = new();
+
     /// <summary>The id that the newest connection was given.</summary>
     internal long LastId => _lastId;
 
@@ -44,6 +47,7 @@ public sealed class SessionRegistry
     {
         var session = new ClientSession(++_lastId, host, address, localAddress, nowMs);
         _sessions.Add(session.Id, session);
+        Census.Add(session);
         return session;
     }
 
@@ -71,6 +75,7 @@ public sealed class SessionRegistry
     {
         _stateBytes -= session.CountedStateBytes;
         session.CountedStateBytes = 0;
+        Census.Remove(session);
         return _sessions.Remove(session.Id);
     }
 

@@ -82,9 +82,12 @@ public sealed class MemoryReportTests : IDisposable
         _node.Line("SELECT 3");
         _node.Line("SET other value");
         Dictionary<string, RespValue> stats = Stats();
-        Assert.Equal(InfoField("used_memory"), stats["total.allocated"].Integer);
+
+        // The test's connection counts the request that it is serving.
+        int longerRequest = "$4$10INFOeverything".Length - "$6$5MEMORYSTATS".Length;
+        Assert.Equal(InfoField("used_memory") - longerRequest, stats["total.allocated"].Integer);
         Assert.Equal(InfoField("used_memory_dataset"), stats["dataset.bytes"].Integer);
-        Assert.Equal(InfoField("used_memory_overhead"), stats["overhead.total"].Integer);
+        Assert.Equal(InfoField("used_memory_overhead") - longerRequest, stats["overhead.total"].Integer);
         Assert.Equal(1001, stats["keys.count"].Integer);
         Assert.InRange(stats["keys.bytes-per-key"].Integer, 30, 150);
         RespValue[] first = [.. stats["db.0"].Items];

@@ -29,6 +29,27 @@ public sealed class Redis8InfoFieldTests
         Assert.Empty(expected.Except(node.Do("INFO").Text.Split("\r\n")));
     }
 
+    [Fact]
+    public void Clients_leave_the_counts_when_they_unsubscribe_end_a_transaction_or_become_a_replica()
+    {
+        using TestNode node = new();
+        TestClient watcher = node.Connect(), listener = node.Connect(), replica = node.Connect();
+        watcher.Line("WATCH a b");
+        listener.DoMany("SUBSCRIBE", "news", "sport");
+        listener.DoMany("UNSUBSCRIBE", "news");
+        AssertShown("connected_clients:4", "watching_clients:1", "pubsub_clients:1");
+        watcher.Line("MULTI");
+        watcher.Line("EXEC");
+        listener.DoMany("UNSUBSCRIBE");
+        replica.Session.Kind = Engine.Sessions.SessionKind.Replica;
+        AssertShown("connected_clients:3", "watching_clients:0", "pubsub_clients:0");
+        watcher.Line("WATCH a");
+        node.Engine.Disconnect(watcher.Session);
+        AssertShown("connected_clients:2", "watching_clients:0");
+
+        void AssertShown(params string[] lines) => Assert.Empty(lines.Except(node.Do("INFO", "clients").Text.Split("\r\n")));
+    }
+
     [Theory]
     [InlineData(RedisVersion.Redis70, "", 6)]
     [InlineData(RedisVersion.Redis88, ",subexpiry=0", 4)]

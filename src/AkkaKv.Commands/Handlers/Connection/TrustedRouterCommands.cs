@@ -42,6 +42,7 @@ internal sealed class TrustedRouterCommands(
         else if (count == 1 && context.IsWord(2, "HOME"u8))
         {
             link.Role = context.IsWord(FirstArgument, "YES"u8) ? RouterConnectionRole.Home : RouterConnectionRole.Extra;
+            sessions.Census.Update(context.Session);
             context.Reply.Ok();
         }
         else if (count == 0 && context.IsWord(2, "NOWAIT"u8))

@@ -59,36 +59,36 @@ internal sealed class ServerInfoSections(
 
     public void WriteClients(CommandContext context, InfoText text)
     {
-        long maxInput = 0;
-        long maxOutput = 0;
-        int subscribed = 0;
-        int watching = 0;
-        int connected = 0;
-        foreach (ClientSession session in sessions.InAnyOrder)
-        {
-            ConnectionBufferSizes buffers = session.Host.Buffers;
-            maxInput = Math.Max(maxInput, buffers.Received);
-            maxOutput = Math.Max(maxOutput, buffers.Unsent + session.Output.Length);
-            subscribed += session.IsSubscribed ? 1 : 0;
-            watching += session.Watched.Count > 0 ? 1 : 0;
-            connected += session.Kind == SessionKind.Normal && RouterReconnectHistory.IsListedFor(context.Session, session) ? 1 : 0;
-        }
-
+        SessionCensus census = sessions.Census;
+        (long maxInput, long maxOutput) = FindLargestBuffers(context.Session);
         text.Section("Clients");
-        text.Field("connected_clients", connected);
+        text.Field("connected_clients", context.Session.Router is null ? census.Normal : census.ListedForRouters);
         text.Field("cluster_connections", 0);
         text.Field("maxclients", context.Settings.MaxClients);
         text.Field("client_recent_max_input_buffer", maxInput);
         text.Field("client_recent_max_output_buffer", maxOutput);
         text.Field("blocked_clients", blockedSessions.Count);
         text.Field("tracking_clients", trackingTable.ClientCount);
-        text.Field("pubsub_clients", subscribed);
-        text.Field("watching_clients", watching);
+        text.Field("pubsub_clients", census.Subscribed);
+        text.Field("watching_clients", census.Watching);
         text.Field("clients_in_timeout_table", blockedSessions.TimedCount);
         text.Field("total_watched_keys", watchedKeys.KeyCount);
         text.Field("total_blocking_keys", context.AwaitedKeys.Count);
         text.Field("total_blocking_keys_on_nokey", context.AwaitedKeys.CountAwaitedForLoss);
         WritePause(pause, context.NowMs, text);
+    }
+
+    /// <summary>The other clients are visited only if some of them hold input or output.</summary>
+    private (long Input, long Output) FindLargestBuffers(ClientSession asker)
+    {
+        (long input, long output) = (0, 0);
+        foreach (ClientSession session in server.ConnectionMemory > 0 ? sessions.InAnyOrder : sessions.Census.Replicas.Append(asker))
+        {
+            ConnectionBufferSizes buffers = session.Host.Buffers;
+            (input, output) = (Math.Max(input, buffers.Received), Math.Max(output, buffers.Unsent + session.Output.Length));
+        }
+
+        return (input, output);
     }
 
     /// <summary>

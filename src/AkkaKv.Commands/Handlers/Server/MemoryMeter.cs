@@ -13,18 +13,12 @@ internal sealed class MemoryMeter(
     {
         ReplicationStatusInfo facts = replication.GetFacts();
         long backlog = MaxMemoryAccounting.BacklogOf(facts);
-        long normal = 0;
+        long normal = sessions.Bytes + server.ConnectionMemory + OfBuffersInUse(context.Session);
         long replicas = facts.BufferBytes - backlog;
-        foreach (ClientSession session in sessions.InAnyOrder)
+        foreach (ClientSession replica in sessions.Census.Replicas)
         {
-            if (session.Kind == SessionKind.Replica)
-            {
-                replicas += ClientMemoryUsage.Of(session);
-            }
-            else
-            {
-                normal += ClientMemoryUsage.Of(session);
-            }
+            replicas += ClientMemoryUsage.Of(replica);
+            normal -= SessionMemoryEstimator.SessionBytes + replica.CountedStateBytes;
         }
 
         long keys = 0;
@@ -59,4 +53,7 @@ internal sealed class MemoryMeter(
         context.Statistics.RecordMemory(figures.Used, server.UnixTimeMicroseconds / 1_000_000);
         return figures;
     }
+
+    /// <summary>The asking client's buffers, which no total counts because they are needed only while it is served.</summary>
+    private static long OfBuffersInUse(ClientSession asker) => asker.Host.Buffers.Received + asker.Host.Buffers.ReceiveFree + asker.Output.Capacity;
 }
