@@ -42,7 +42,6 @@ internal sealed class ShardQuorum : IWriteQuorumState
     /// Whether a node that becomes master keeps the shard's current quorum members, instead of adopting those named in its own configuration.
     /// </summary>
     private readonly bool _keepsMembers;
-    private readonly bool _hasRoster;
 
     private QuorumLeadership? _leadership;
     private QuorumLease? _lease;
@@ -57,7 +56,6 @@ internal sealed class ShardQuorum : IWriteQuorumState
     {
         (_settings, _history, _fence, _host, _machine, _log) = (settings.Replication.Quorum, history, fence, host, machine, log);
         _keepsMembers = settings.AutoShards is not null;
-        _hasRoster = settings.Cluster.HasRoster;
         _file = new QuorumFile(machine.Disk, settings.StateDirectory);
         _shardName = settings.Replication.MasterName;
         _logMessages = new QuorumStateLogMessages(_shardName, _file.FilePath);
@@ -249,12 +247,6 @@ internal sealed class ShardQuorum : IWriteQuorumState
     {
         _journal?.Loaded();
         _isLoaded = true;
-
-        // A founder's assignment names only itself. A master that followed that list after a restart would drop all other members.
-        if (_hasRoster && MemberState.IsQuorumEnabled)
-        {
-            _leadership?.SetConfiguredMembers(MemberState.Members);
-        }
     }
 
     /// <summary>Records the progress of the append-only file after each keyspace message.</summary>
