@@ -12,12 +12,28 @@ internal static class AclSelectorFormatter
     private static readonly Version FirstVersionAfter70 = new(7, 1);
 
     /// <summary>Formats all ACL rules of a selector.</summary>
-    public static string Of(AclSelector selector, AclRuleFormat form)
+    public static string Of(AclSelector selector, AclRuleFormat form) => new StringBuilder().AppendRules(selector, form).ToString();
+
+    /// <summary>Appends all ACL rules of a selector.</summary>
+    public static StringBuilder AppendRules(this StringBuilder rules, AclSelector selector, AclRuleFormat form)
     {
-        string keys = selector.AllKeys ? "~*" : Keys(selector);
-        string channels = selector.AllChannels ? "&*" : string.Join(' ', selector.Channels.Select(Channel).Prepend("resetchannels"));
-        string databases = selector.Databases is { } allowed ? AclDatabaseRules.Describe(allowed) + " " : "";
-        return (keys.Length == 0 ? "" : keys + " ") + channels + " " + databases + Commands(selector, form);
+        if (Keys(selector) is { Length: > 0 } keys)
+        {
+            rules.Append(keys).Append(' ');
+        }
+
+        rules.Append(selector.AllChannels ? "&* " : "resetchannels ");
+        if (selector is { AllChannels: false, Channels.Count: > 0 })
+        {
+            rules.Append(Channels(selector)).Append(' ');
+        }
+
+        if (selector.Databases is { } allowed)
+        {
+            rules.Append(AclDatabaseRules.Describe(allowed)).Append(' ');
+        }
+
+        return rules.Append(Commands(selector, form));
     }
 
     /// <summary>Formats a selector's key patterns as ACL rules.</summary>

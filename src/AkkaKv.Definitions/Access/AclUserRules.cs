@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace AkkaKv.Definitions.Access;
 
 /// <summary>Applies and formats the ACL rules of a user: user-wide rules and those of its root selector.</summary>
@@ -36,10 +38,24 @@ internal static class AclUserRules
     /// <summary>Formats a user as equivalent ACL rules, with passwords as hashes.</summary>
     public static string Describe(AclUser user, AclRuleFormat form = AclRuleFormat.Computed, bool asRedis8 = false)
     {
-        IEnumerable<string> selectors = user.Selectors.Select(selector => $"({AclSelectorFormatter.Of(selector, form)})");
-        return string.Join(
-            ' ', Flags(user, asRedis8).Concat(user.PasswordHashes.Select(hash => "#" + hash)).Append(AclSelectorFormatter.Of(user.Root, form))
-                .Concat(selectors));
+        var rules = new StringBuilder(capacity: 256);
+        foreach (string flag in Flags(user, asRedis8))
+        {
+            rules.Append(flag).Append(' ');
+        }
+
+        foreach (string hash in user.PasswordHashes)
+        {
+            rules.Append('#').Append(hash).Append(' ');
+        }
+
+        rules.AppendRules(user.Root, form);
+        foreach (AclSelector selector in user.Selectors)
+        {
+            rules.Append(" (").AppendRules(selector, form).Append(')');
+        }
+
+        return rules.ToString();
     }
 
     /// <summary>

@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Handlers.Information;
 /// <summary>The text of INFO while it is being written: sections of <c>name:value</c> lines.</summary>
 internal sealed class InfoText
 {
-    private readonly StringBuilder _text = new();
+    private readonly StringBuilder _text = new(capacity: 2_048);
 
     public void Section(string title)
     {
@@ -20,7 +20,12 @@ internal sealed class InfoText
 
     public void Field(string name, string value) => _text.Append(name).Append(':').Append(value).Append("\r\n");
 
-    public void Field(string name, long value) => _text.Append(CultureInfo.InvariantCulture, $"{name}:{value}\r\n");
+    public void Field(string name, long value)
+    {
+        Span<char> digits = stackalloc char[20];
+        value.TryFormat(digits, out int length, provider: CultureInfo.InvariantCulture);
+        _text.Append(name).Append(':').Append(digits[..length]).Append("\r\n");
+    }
 
     public void Flag(string name, bool value) => Field(name, value ? "1" : "0");
 
