@@ -1,6 +1,7 @@
 using AkkaKv.Commands.Catalog;
 using AkkaKv.Commands.Handlers;
 using AkkaKv.Commands.Handlers.Streams;
+using AkkaKv.Commands.Handlers.TimeSeries;
 using AkkaKv.Commands.Search;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Engine.Catalog;
@@ -23,6 +24,7 @@ public static class BuiltInCommands
         engine.Register(search);
         engine.KeyChanges.Register(search.Indexes.Updates);
         engine.Register(new BlockedClaimReaders(engine));
+        engine.Register(new TimeSeriesModule(engine));
         engine.Handlers.Bind([.. DataTypeHandlers.For(engine), .. ServerHandlers.For(engine), .. ModuleHandlers.All]);
         return engine;
     }

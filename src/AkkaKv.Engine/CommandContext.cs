@@ -132,6 +132,9 @@ public sealed class CommandContext
     internal T Module<T>()
         where T : EngineModule => _engine.Module<T>();
 
+    /// <inheritdoc cref="IReplicationControl.IsBelowFeatureLevel"/>
+    internal bool IsBelowFeatureLevel(int level) => _engine.Replication.IsBelowFeatureLevel(level);
+
     internal ulong NextRandom() => _engine.Random.Next();
 
     /// <inheritdoc cref="CommandEngine.Owns"/>

@@ -157,7 +157,7 @@ public sealed class Database
         if (slot.Exists)
         {
             entry.AccessClock = old.AccessClock;
-            Contents.ForgetExpiringFields(old);
+            Contents.RemoveFromIndexes(old);
             Replace(slot, entry);
             Contents.Reclaimer.Free(old);
         }
@@ -401,7 +401,7 @@ public sealed class Database
             return Contents.Expiry.ResumeSome(positions);
         }
 
-        Contents.NoteExpiringFields(Find(key).Block);
+        Contents.AddToIndexes(Find(key).Block);
         return true;
     }
 
@@ -478,7 +478,7 @@ public sealed class Database
         {
             var old = slot.Entry;
             Contents.Marks.BeforeChange(old);
-            Contents.ForgetExpiringFields(old);
+            Contents.RemoveFromIndexes(old);
             Replace(slot, entry);
             Contents.Reclaimer.Free(old);
         }
@@ -488,7 +488,7 @@ public sealed class Database
             RaiseKeyAdded(entry.Key);
         }
 
-        Contents.NoteExpiringFields(entry);
+        Contents.AddToIndexes(entry);
         Contents.SetExpiry(entry, expireAtMs);
         return slot;
     }

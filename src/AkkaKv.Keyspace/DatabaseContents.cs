@@ -7,6 +7,7 @@ using AkkaKv.Keyspace.Table;
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Hashes;
 using AkkaKv.Keyspace.Values.Streams;
+using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace;
 
@@ -17,6 +18,7 @@ namespace AkkaKv.Keyspace;
 internal sealed unsafe class DatabaseContents : IDisposable
 {
     private readonly HashTableHeader* _root;
+    private object[] _moduleIndexes = [];
     private int _owners = 1;
 
     public DatabaseContents(KeyHasher hasher, EncodingLimits limits, SharedHeapState heaps, bool guarded)
@@ -126,13 +128,29 @@ internal sealed unsafe class DatabaseContents : IDisposable
             Expiry.Remove(entry);
         }
 
-        ForgetExpiringFields(entry);
+        RemoveFromIndexes(entry);
         Groups?.Remove(entry.Key);
         Table.Remove(hash, slot);
     }
 
-    /// <summary>Adds a newly stored entry to its expiry index if it is a hash with expiring fields or a stream with idempotent ids.</summary>
-    public void NoteExpiringFields(KeyValueMemoryBlock entry)
+    /// <summary>The index of a module's type; null if it has never been needed.</summary>
+    public T? FindIndex<T>()
+        where T : class => (T?)Array.Find(_moduleIndexes, static index => index is T);
+
+    /// <summary>The index of a module's type, which is created on first use.</summary>
+    public T IndexOf<T>()
+        where T : class, new()
+    {
+        if (FindIndex<T>() is not { } index)
+        {
+            _moduleIndexes = [.. _moduleIndexes, index = new T()];
+        }
+
+        return index;
+    }
+
+    /// <summary>Adds a newly stored entry to the index of its kind: hashes with expiring fields, streams with idempotent ids, or a module's type.</summary>
+    public void AddToIndexes(KeyValueMemoryBlock entry)
     {
         if (entry.HasExpiringFields)
         {
@@ -142,12 +160,14 @@ internal sealed unsafe class DatabaseContents : IDisposable
         {
             ExpiringProducers.Set(entry.Key, IdempotentProducersHeader.NextExpiryMs(entry));
         }
+        else if (entry.Type > DataType.Stream)
+        {
+            (ValueTypeRegistry.Of(entry.Type) as IIndexedValueOperations)?.AddToIndex(this, entry);
+        }
     }
 
-    /// <summary>
-    /// Removes a key from the expiry indexes for hash fields and for the deduplication ids of idempotent XADD. Call this before the key is removed or renamed.
-    /// </summary>
-    public void ForgetExpiringFields(KeyValueMemoryBlock entry)
+    /// <summary>Undoes <see cref="AddToIndexes"/>. Call this before the key is removed or renamed.</summary>
+    public void RemoveFromIndexes(KeyValueMemoryBlock entry)
     {
         if (entry.HasExpiringFields)
         {
@@ -156,6 +176,10 @@ internal sealed unsafe class DatabaseContents : IDisposable
         else if (IdempotentProducersHeader.HasProducers(entry))
         {
             ExpiringProducers.Remove(entry.Key);
+        }
+        else if (entry.Type > DataType.Stream)
+        {
+            (ValueTypeRegistry.Of(entry.Type) as IIndexedValueOperations)?.RemoveFromIndex(this, entry);
         }
     }
 

@@ -55,10 +55,10 @@ public static class KeyMoveAndCopy
 
         contents.Groups?.Remove(source.Key);
         contents.Table.Remove(fromHash, contents.Table.Find(source.Key, fromHash));
-        contents.ForgetExpiringFields(source);
+        contents.RemoveFromIndexes(source);
         source.FreeHead(contents.Heap);
         contents.Insert(toHash, entry);
-        contents.NoteExpiringFields(entry);
+        contents.AddToIndexes(entry);
         if (entry.IsStructured)
         {
             contents.Heap.Walks.Moved(entry);
@@ -115,7 +115,7 @@ public static class KeyMoveAndCopy
         source.FreeHead(contents.Heap);
 
         target.Contents.Insert(targetHash, entry);
-        target.Contents.NoteExpiringFields(entry);
+        target.Contents.AddToIndexes(entry);
         target.Contents.SetExpiry(entry, expireAtMs);
         target.RaiseKeyAdded(key);
         return true;

@@ -5,6 +5,7 @@ using AkkaKv.Modules.CountMinSketches;
 using AkkaKv.Modules.CuckooFilters;
 using AkkaKv.Modules.Json;
 using AkkaKv.Modules.TDigests;
+using AkkaKv.Modules.TimeSeries;
 using AkkaKv.Modules.TopK;
 using AkkaKv.Modules.VectorSets;
 
@@ -34,6 +35,9 @@ public static class ModuleTypes
     /// <summary>A vector set: named vectors that are searched by similarity.</summary>
     public const DataType VectorSet = (DataType)12;
 
+    /// <summary>A time series: numbers in the order of their times.</summary>
+    public const DataType TimeSeries = (DataType)13;
+
     private static readonly ModuleTypeOperations[] All =
     [
         new JsonTypeOperations(),
@@ -43,6 +47,7 @@ public static class ModuleTypes
         new TopKTypeOperations(),
         new TDigestTypeOperations(),
         new VectorSetTypeOperations(),
+        new TimeSeriesTypeOperations(),
     ];
 
     /// <summary>Makes the types known to all stores of the process. Call it before you run commands or read an RDB; any thread may repeat it.</summary>

@@ -30,6 +30,9 @@ public static class FeatureLevels
     /// <summary>The machines of <c>akkakv start</c> exchange the messages of <c>roster.proto</c>.</summary>
     public const int Roster = 2;
 
+    /// <summary>Clients may create time series.</summary>
+    public const int TimeSeries = 2;
+
     /// <summary>The highest level that this program supports.</summary>
     public const int Supported = ServingWithoutLease;
 }

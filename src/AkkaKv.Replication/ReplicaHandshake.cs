@@ -37,6 +37,9 @@ public sealed class ReplicaHandshake
     /// <summary>The capability of an AkkaKv replica that keeps the definitions of search indexes.</summary>
     internal const string SearchIndexes = "search-indexes";
 
+    /// <summary>The capability by which an AkkaKv replica says that it has time series.</summary>
+    internal const string TimeSeries = "time-series";
+
     private const string EpochAnswer = "OK quorum-epoch ";
 
     private const string NotAnInteger = "ERR value is not an integer or out of range";
@@ -61,6 +64,9 @@ public sealed class ReplicaHandshake
 
     /// <summary>Whether the replica keeps the definitions of search indexes ("capa search-indexes", AkkaKv's own).</summary>
     public bool UnderstandsSearchIndexes { get; private set; }
+
+    /// <summary>Whether the replica has time series ("capa time-series", AkkaKv's own).</summary>
+    public bool UnderstandsTimeSeries { get; private set; }
 
     /// <summary>Whether the client reads the stream for a backup or a copy, and is neither counted nor waited for ("capa observer", AkkaKv's own).</summary>
     public bool IsObserver { get; private set; }
@@ -173,6 +179,7 @@ public sealed class ReplicaHandshake
             UnderstandsStreamState |= Ascii.EqualsIgnoreCase(value, StreamState);
             UnderstandsModuleTypes |= Ascii.EqualsIgnoreCase(value, ModuleTypes);
             UnderstandsSearchIndexes |= Ascii.EqualsIgnoreCase(value, SearchIndexes);
+            UnderstandsTimeSeries |= Ascii.EqualsIgnoreCase(value, TimeSeries);
             IsObserver |= Ascii.EqualsIgnoreCase(value, "observer"u8);
             OffersRdbChannel |= Ascii.EqualsIgnoreCase(value, "rdb-channel-repl"u8);
             RequiresLosslessFailover |= Ascii.EqualsIgnoreCase(value, "lossless-failover"u8);

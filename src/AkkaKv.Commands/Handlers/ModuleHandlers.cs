@@ -4,6 +4,7 @@ using AkkaKv.Commands.Handlers.CuckooFilters;
 using AkkaKv.Commands.Handlers.Json;
 using AkkaKv.Commands.Handlers.Search;
 using AkkaKv.Commands.Handlers.TDigests;
+using AkkaKv.Commands.Handlers.TimeSeries;
 using AkkaKv.Commands.Handlers.TopK;
 using AkkaKv.Commands.Handlers.VectorSets;
 using AkkaKv.Commands.Search.Shards;
@@ -98,6 +99,24 @@ internal static class ModuleHandlers
         ("tdigest.reset", TDigestWriteCommands.Reset),
         ("tdigest.revrank", TDigestReadCommands.ReverseRank),
         ("tdigest.trimmed_mean", TDigestReadCommands.TrimmedMean),
+
+        ("ts.add", SampleWriteCommands.Add),
+        ("ts.alter", SeriesDefinitionCommands.Alter),
+        ("ts.create", SeriesDefinitionCommands.Create),
+        ("ts.createrule", SeriesDefinitionCommands.CreateRule),
+        ("ts.decrby", SampleWriteCommands.DecrementBy),
+        ("ts.del", SampleWriteCommands.Delete),
+        ("ts.deleterule", SeriesDefinitionCommands.DeleteRule),
+        ("ts.get", SeriesReadCommands.Get),
+        ("ts.incrby", SampleWriteCommands.IncrementBy),
+        ("ts.info", SeriesReadCommands.Info),
+        ("ts.madd", SampleWriteCommands.AddMany),
+        ("ts.mget", LabelQueryCommands.Of(LabelQueryKind.Newest)),
+        ("ts.mrange", LabelQueryCommands.Of(LabelQueryKind.Range)),
+        ("ts.mrevrange", LabelQueryCommands.Of(LabelQueryKind.ReverseRange)),
+        ("ts.queryindex", LabelQueryCommands.Of(LabelQueryKind.Keys)),
+        ("ts.range", SeriesReadCommands.Range),
+        ("ts.revrange", SeriesReadCommands.ReverseRange),
 
         ("vadd", VectorSetAddCommand.Run),
         ("vcard", VectorSetInspectionCommands.Count),

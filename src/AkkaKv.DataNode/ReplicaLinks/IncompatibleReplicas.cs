@@ -89,7 +89,8 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
     {
         // Check an older AkkaKv replica for search index support even on a partial resync: if it loaded files written by this release, its offset matches but
         // it lacks the indexes. A Redis replica is exempt, because it may be the former master from which the indexes came.
-        var lacksIndexes = dialect.Core() == ReceiverFormatSupport.Current && context.Engine.Indexes.All.Count > 0;
+        var lacksIndexes = dialect.Core() == ReceiverFormatSupport.Current && !dialect.Supports(PostRedis70ValueFeature.SearchIndex)
+            && context.Engine.Indexes.All.Count > 0;
         if ((decision.IsContinue && !lacksIndexes) || dialect == ReceiverFormatSupport.Current)
         {
             return null;
@@ -121,7 +122,8 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
     /// </summary>
     private IncompatibleKey? FindIncompatibleKey(ReceiverFormatSupport dialect, IncompatibleKey? last)
     {
-        if (IncompatibleKey.OfIndexes(context.Engine.Indexes.GetDefinitionRequests()) is { } definition)
+        if (!dialect.Supports(PostRedis70ValueFeature.SearchIndex)
+            && IncompatibleKey.OfIndexes(context.Engine.Indexes.GetDefinitionRequests()) is { } definition)
         {
             return definition;
         }

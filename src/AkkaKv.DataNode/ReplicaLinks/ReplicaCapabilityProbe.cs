@@ -22,11 +22,12 @@ internal static class ReplicaCapabilityProbe
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
-    private static readonly BuiltInModule[] LoadedModules = [.. BuiltInModule.All.Except([BuiltInModule.VectorSets, BuiltInModule.Search])];
+    private static readonly BuiltInModule[] LoadedModules =
+        [.. BuiltInModule.All.Except([BuiltInModule.VectorSets, BuiltInModule.Search, BuiltInModule.TimeSeries])];
 
     private static readonly string[][] ProbeCommands =
     [
-        ["HPERSIST"], ["XNACK"], ["DELIFEQ"], ["WAIT", "0", "1"], [BuiltInModule.VectorSets.NewestCommand],
+        ["HPERSIST"], ["XNACK"], ["DELIFEQ"], ["WAIT", "0", "1"], [BuiltInModule.VectorSets.NewestCommand], [BuiltInModule.TimeSeries.NewestCommand],
         .. LoadedModules.Select(module => new[] { module.NewestCommand }),
     ];
 
@@ -34,7 +35,8 @@ internal static class ReplicaCapabilityProbe
     public static ReceiverFormatSupport? Of(ReplicaHandshake handshake) => handshake switch
     {
         { IsObserver: true } => ReceiverFormatSupport.Current,
-        { UnderstandsSearchIndexes: true } => ReceiverFormatSupport.Current,
+        { UnderstandsTimeSeries: true } => ReceiverFormatSupport.Current,
+        { UnderstandsSearchIndexes: true } => ReceiverFormatSupport.CurrentWithoutTimeSeries,
         { UnderstandsModuleTypes: true } => ReceiverFormatSupport.CurrentWithoutSearch,
         { UnderstandsStreamState: true } => ReceiverFormatSupport.CurrentWithoutModules,
         { HashSeedMark.Length: > 0 } => ReceiverFormatSupport.Redis74,
@@ -64,7 +66,7 @@ internal static class ReplicaCapabilityProbe
     public static BackLengthForms BackLengthsOf(ReplicaHandshake handshake, ReceiverFormatSupport dialect) => dialect switch
     {
         ReceiverFormatSupport.Valkey9 when handshake is { ValkeyMajorVersion: > 9 } or { ValkeyMinorVersion: > 0 } => BackLengthForms.Compact,
-        ReceiverFormatSupport.Redis88 or ReceiverFormatSupport.Redis88WithModules => BackLengthForms.Compact,
+        ReceiverFormatSupport.Redis88 or ReceiverFormatSupport.Redis88WithModules or ReceiverFormatSupport.Redis88WithTimeSeries => BackLengthForms.Compact,
         ReceiverFormatSupport.Redis74 or ReceiverFormatSupport.Redis74WithModules when handshake.OffersRdbChannel => BackLengthForms.None,
         _ => BackLengthForms.Wide,
     };
@@ -85,9 +87,11 @@ internal static class ReplicaCapabilityProbe
 
     /// <summary>The commands and data types that a Redis supports, judged by its replies to <see cref="Ask"/>; null if the replies are not usable.</summary>
     public static ReceiverFormatSupport? OfReplies(IReadOnlyList<byte[]> replies) =>
-        replies.Count == ProbeCommands.Length && replies is [var fields, var streams, var foreign, var wait, var vectors, ..]
+        replies.Count == ProbeCommands.Length && replies is [var fields, var streams, var foreign, var wait, var vectors, var series, ..]
             && MayBeRedisReplica(foreign, wait)
-            ? Of(Knows(fields), Knows(streams), KnowsModuleCommand(vectors), replies.TakeLast(LoadedModules.Length).All(reply => KnowsModuleCommand(reply)))
+            ? Of(
+                Knows(fields), Knows(streams), KnowsModuleCommand(vectors), replies.TakeLast(LoadedModules.Length).All(reply => KnowsModuleCommand(reply)),
+                KnowsModuleCommand(series))
             : null;
 
     /// <summary>
@@ -96,7 +100,7 @@ internal static class ReplicaCapabilityProbe
     /// </summary>
     private static bool MayBeRedisReplica(ReadOnlySpan<byte> foreign, ReadOnlySpan<byte> wait) => Knows(foreign) == false && wait.StartsWith("-"u8);
 
-    private static ReceiverFormatSupport? Of(bool? knowsFieldExpiry, bool? knowsStreamState, bool hasVectorSets, bool hasModules) =>
+    private static ReceiverFormatSupport? Of(bool? knowsFieldExpiry, bool? knowsStreamState, bool hasVectorSets, bool hasModules, bool hasTimeSeries) =>
         (knowsFieldExpiry, knowsStreamState) switch
         {
             (false, _) => hasModules ? ReceiverFormatSupport.Redis70WithModules : ReceiverFormatSupport.Redis70,
@@ -104,6 +108,7 @@ internal static class ReplicaCapabilityProbe
             // Redis 8 can be built without vector sets. Such a replica is treated as Redis 7.4.
             (true, not null) when !hasVectorSets => hasModules ? ReceiverFormatSupport.Redis74WithModules : ReceiverFormatSupport.Redis74,
             (true, false) => hasModules ? ReceiverFormatSupport.Redis80WithModules : ReceiverFormatSupport.Redis80,
+            (true, true) when hasModules && hasTimeSeries => ReceiverFormatSupport.Redis88WithTimeSeries,
             (true, true) => hasModules ? ReceiverFormatSupport.Redis88WithModules : ReceiverFormatSupport.Redis88,
             _ => null,
         };

@@ -243,7 +243,8 @@ internal sealed class ReplicaCommandCompatibilityScanner(ReceiverFormatSupport d
 
         if (CommandTable.Default.Find(Name)?.Module is { } module)
         {
-            return module == BuiltInModule.VectorSets ? PostRedis70ValueFeature.VectorSet : PostRedis70ValueFeature.ModuleType;
+            return module == BuiltInModule.TimeSeries ? PostRedis70ValueFeature.TimeSeries
+                : module == BuiltInModule.VectorSets ? PostRedis70ValueFeature.VectorSet : PostRedis70ValueFeature.ModuleType;
         }
 
         if (Is("HPEXPIREAT"u8) || Is("HPERSIST"u8))

@@ -57,7 +57,7 @@ internal sealed class ReplicaUnsupportedCommandDetector(ReceiverFormatSupport di
             "DELIFEQ" => _isValkey9,
 
             // VLOAD is AkkaKv's own command. A slot move uses it to transfer a large vector set, and the target shard propagates it to its replicas.
-            "VLOAD" => dialect is ReceiverFormatSupport.Current or ReceiverFormatSupport.CurrentWithoutSearch,
+            "VLOAD" => dialect is ReceiverFormatSupport.Current or ReceiverFormatSupport.CurrentWithoutSearch or ReceiverFormatSupport.CurrentWithoutTimeSeries,
             _ => true,
         };
         UnknownOption = isKnown ? null : "";

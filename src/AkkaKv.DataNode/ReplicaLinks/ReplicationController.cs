@@ -117,6 +117,9 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     public int FeatureLevel => Quorum.FeatureLevel;
 
     /// <inheritdoc/>
+    public bool IsBelowFeatureLevel(int level) => ClusterIds.IsId(ClusterId) && FeatureLevel < level;
+
+    /// <inheritdoc/>
     public long? QuorumGeneration => Quorum.IsOn ? Quorum.MemberState.Epoch / EpochGeneration.Length : null;
 
     /// <inheritdoc/>

@@ -12,7 +12,7 @@ internal static class UnimplementedCommands
     /// <summary>The ACL category of Redis 8's array commands. It is the only category of Redis 8 without modules that AkkaKv does not implement.</summary>
     public const string ArrayCategory = "array";
 
-    private static readonly FrozenSet<string> Categories = FrozenSet.Create(StringComparer.OrdinalIgnoreCase, ArrayCategory, "timeseries");
+    private static readonly FrozenSet<string> Categories = FrozenSet.Create(StringComparer.OrdinalIgnoreCase, ArrayCategory);
 
     private static readonly FrozenSet<string> Commands = FrozenSet.Create(
         StringComparer.OrdinalIgnoreCase,
@@ -26,7 +26,7 @@ internal static class UnimplementedCommands
     private static readonly FrozenSet<string> Modules = BuiltInModule.All.SelectMany(module => module.Rows)
         .Where(row => row.Name.Contains('.'))
         .Select(row => row.Name.Split('.')[0])
-        .Concat(["ts", "timeseries", "_ft", "search"])
+        .Concat(["timeseries", "_ft", "search"])
         .ToFrozenSet(StringComparer.OrdinalIgnoreCase);
 
     public static bool HasCategory(string name) => Categories.Contains(name);

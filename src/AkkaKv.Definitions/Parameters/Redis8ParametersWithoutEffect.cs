@@ -52,6 +52,11 @@ internal static class Redis8ParametersWithoutEffect
         Row("array-sparse-kmin", Integer(0, 256), 5),
         Row("vset-force-single-threaded-execution", YesNo, false),
 
+        // Parameters of the time series module: its queries across shards, and its automatic rules, of which only the absence is accepted.
+        Row("ts-compaction-policy", TimeSeriesSettingTypes.NoAutomaticRules, "", EmptyIsValue),
+        Row("ts-libmr-protocol", Word("INTERNAL", "GEARS"), "INTERNAL", Fixed),
+        Row("ts-num-threads", Integer(1, 16), 3, Fixed),
+
         // Parameters for the cluster bus and slot migration of Redis and Valkey.
         Row("cluster-announce-client-ipv4", AnyText, ""),
         Row("cluster-announce-client-ipv6", AnyText, ""),

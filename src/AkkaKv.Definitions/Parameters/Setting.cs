@@ -176,6 +176,14 @@ public static class Setting
     public static readonly Setting<int> CuckooExpansion = Row("cf-expansion-factor", Integer(0, BloomAndCuckooLimits.ExpansionMax), 1);
     public static readonly Setting<int> CuckooLayersMax = Row("cf-max-expansions", Integer(1, 65_536), 32);
 
+    // Settings for the defaults of new time series.
+    public static readonly Setting<long> SeriesRetention = Row("ts-retention-policy", Number(0), 0);
+    public static readonly Setting<string> SeriesDuplicatePolicy = Row("ts-duplicate-policy", Word("block", "first", "last", "min", "max", "sum"), "block");
+    public static readonly Setting<string> SeriesEncoding = Row("ts-encoding", Word("compressed", "uncompressed"), "compressed");
+    public static readonly Setting<int> SeriesChunkBytes = Row("ts-chunk-size-bytes", TimeSeriesSettingTypes.ChunkBytes, 4096);
+    public static readonly Setting<long> SeriesIgnoredTime = Row("ts-ignore-max-time-diff", Number(0), 0);
+    public static readonly Setting<double> SeriesIgnoredDifference = Row("ts-ignore-max-val-diff", TimeSeriesSettingTypes.Difference, 0);
+
     // Settings for Lua scripts.
     public static readonly Setting<long> BusyReplyThresholdMs =
         Row("busy-reply-threshold", Number(0), s => s.BusyReplyThresholdMs, (s, v) => s.BusyReplyThresholdMs = v, alias: "lua-time-limit");

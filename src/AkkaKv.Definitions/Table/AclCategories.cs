@@ -90,6 +90,9 @@ public enum AclCategories
 
     /// <summary>The ACL category of search commands.</summary>
     Search = 1 << 27,
+
+    /// <summary>The ACL category of time series commands.</summary>
+    TimeSeries = 1 << 28,
 }
 
 /// <summary>The names of the ACL categories, without the '@', in Redis's order.</summary>

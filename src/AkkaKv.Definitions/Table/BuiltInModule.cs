@@ -35,6 +35,21 @@ public sealed class BuiltInModule
         NewestCommand = "FT._CREATEIFNX",
     };
 
+    /// <summary>The time series module.</summary>
+    public static BuiltInModule TimeSeries { get; } = new(TimeSeriesCommandDefinitions.Rows)
+    {
+        Name = "timeseries",
+        FileNames = ["redistimeseries.so"],
+        Options = "handle-io-errors",
+        NewestCommand = "TS.DEL",
+        LoadArguments =
+        [
+            ("RETENTION_POLICY", "ts-retention-policy"), ("DUPLICATE_POLICY", "ts-duplicate-policy"), ("ENCODING", "ts-encoding"),
+            ("CHUNK_SIZE_BYTES", "ts-chunk-size-bytes"), ("IGNORE_MAX_TIME_DIFF", "ts-ignore-max-time-diff"),
+            ("IGNORE_MAX_VAL_DIFF", "ts-ignore-max-val-diff"), ("NUM_THREADS", "ts-num-threads"),
+        ],
+    };
+
     /// <summary>All built-in modules.</summary>
     public static IReadOnlyList<BuiltInModule> All { get; } =
     [
@@ -56,6 +71,7 @@ public sealed class BuiltInModule
         },
         VectorSets,
         Search,
+        TimeSeries,
     ];
 
     /// <summary>The module's name in MODULE LIST.</summary>

@@ -94,6 +94,9 @@ public interface IReplicationControl
     /// <summary>The feature level of the node's cluster, as far as it is stored.</summary>
     int FeatureLevel => FeatureLevels.Initial;
 
+    /// <summary>Whether the node belongs to a cluster that has not reached a feature level. A node without a cluster waits for no level.</summary>
+    bool IsBelowFeatureLevel(int level) => false;
+
     /// <summary>The generation of the quorum's epoch, which changes when a loss is accepted; null if the shard has no quorum.</summary>
     long? QuorumGeneration => null;
 

@@ -47,6 +47,12 @@ public enum ReceiverFormatSupport
 
     /// <summary>AkkaKv releases that have the module types, but no search indexes yet.</summary>
     CurrentWithoutSearch,
+
+    /// <summary>AkkaKv releases that have search indexes, but no time series yet.</summary>
+    CurrentWithoutTimeSeries,
+
+    /// <summary><see cref="Redis88WithModules"/> with the module timeseries too. Its older versions cannot read our format.</summary>
+    Redis88WithTimeSeries,
 }
 
 /// <summary>A feature, added after Redis 7.0, that a server needs in order to store a given value.</summary>
@@ -75,6 +81,9 @@ public enum PostRedis70ValueFeature
 
     /// <summary>A listpack entry that every server can store, but reads only in its own <see cref="Keyspace.Values.Packed.BackLengthForms"/>.</summary>
     BoundaryEntry,
+
+    /// <summary>A time series.</summary>
+    TimeSeries,
 }
 
 /// <summary>A key, function library or search index that some kinds of receiving server cannot store.</summary>
@@ -97,6 +106,7 @@ public sealed record IncompatibleKey(byte[] Key, PostRedis70ValueFeature Feature
         PostRedis70ValueFeature.ModuleType =>
             $"the key {Quote(Key)} has a type of the modules ReJSON or bf, which needs a Redis with both of them or this version of AkkaKv",
         PostRedis70ValueFeature.VectorSet => $"the key {Quote(Key)} is a vector set, which needs Redis 8 or this version of AkkaKv",
+        PostRedis70ValueFeature.TimeSeries => $"the key {Quote(Key)} is a time series, which needs Redis 8.8 with its modules or this version of AkkaKv",
         PostRedis70ValueFeature.SearchIndex =>
             $"the search index {Quote(Key)} needs this version of AkkaKv, because any other server would lose its definition",
         PostRedis70ValueFeature.BoundaryEntry =>
@@ -143,8 +153,10 @@ public static class ReceiverFormatCapabilities
     /// <summary>Whether the given kind of server can store a value that needs <paramref name="feature"/>.</summary>
     public static bool Supports(this ReceiverFormatSupport dialect, PostRedis70ValueFeature feature) => feature switch
     {
-        PostRedis70ValueFeature.SearchIndex => dialect == ReceiverFormatSupport.Current,
-        _ when dialect == ReceiverFormatSupport.CurrentWithoutSearch => true,
+        PostRedis70ValueFeature.SearchIndex => dialect is ReceiverFormatSupport.Current or ReceiverFormatSupport.CurrentWithoutTimeSeries,
+        PostRedis70ValueFeature.TimeSeries => dialect is ReceiverFormatSupport.Current or ReceiverFormatSupport.Redis88WithTimeSeries,
+        _ when dialect is ReceiverFormatSupport.CurrentWithoutSearch or ReceiverFormatSupport.CurrentWithoutTimeSeries => true,
+        _ when dialect == ReceiverFormatSupport.Redis88WithTimeSeries => ReceiverFormatSupport.Redis88WithModules.Supports(feature),
         PostRedis70ValueFeature.ModuleType =>
             dialect is ReceiverFormatSupport.Current or ReceiverFormatSupport.Redis88WithModules or ReceiverFormatSupport.Redis80WithModules
                 or ReceiverFormatSupport.Redis74WithModules or ReceiverFormatSupport.Redis70WithModules,
@@ -156,8 +168,9 @@ public static class ReceiverFormatCapabilities
     /// <summary>Maps a kind of server to the base kind that supports the same core data types. Modules, vector sets and search are ignored.</summary>
     public static ReceiverFormatSupport Core(this ReceiverFormatSupport dialect) => dialect switch
     {
-        ReceiverFormatSupport.CurrentWithoutModules or ReceiverFormatSupport.CurrentWithoutSearch => ReceiverFormatSupport.Current,
-        ReceiverFormatSupport.Redis88WithModules => ReceiverFormatSupport.Redis88,
+        ReceiverFormatSupport.CurrentWithoutModules or ReceiverFormatSupport.CurrentWithoutSearch or ReceiverFormatSupport.CurrentWithoutTimeSeries =>
+            ReceiverFormatSupport.Current,
+        ReceiverFormatSupport.Redis88WithModules or ReceiverFormatSupport.Redis88WithTimeSeries => ReceiverFormatSupport.Redis88,
         ReceiverFormatSupport.Redis80 or ReceiverFormatSupport.Redis80WithModules or ReceiverFormatSupport.Redis74WithModules => ReceiverFormatSupport.Redis74,
         ReceiverFormatSupport.Redis70WithModules => ReceiverFormatSupport.Redis70,
         _ => dialect,
@@ -181,8 +194,8 @@ public static class ReceiverFormatCapabilities
     /// </summary>
     public static PostRedis70ValueFeature FeatureOfPayload(ReadOnlySpan<byte> head) =>
         head is [RdbValueType.Module, _, .. { Length: sizeof(ulong) } id]
-            && ValueTypeRegistry.FindModule(RdbModuleTypeId.NameOf(BinaryPrimitives.ReadUInt64BigEndian(id))) is { IsBuiltIntoRedis8: true }
-            ? PostRedis70ValueFeature.VectorSet
+            && ValueTypeRegistry.FindModule(RdbModuleTypeId.NameOf(BinaryPrimitives.ReadUInt64BigEndian(id))) is { } module
+            ? FeatureOf(module)
             : FeatureOf(head[0]);
 
     /// <summary>Whether the given kind of server can load a DUMP payload, judging by the payload's first <see cref="PayloadHeadLength"/> bytes.</summary>
@@ -205,9 +218,14 @@ public static class ReceiverFormatCapabilities
 
     /// <summary>The feature beyond Redis 7.0, if any, that a value needs when it is saved with the given RDB type.</summary>
     internal static PostRedis70ValueFeature FeatureOf(DataType type, byte rdbType) =>
-        rdbType == RdbValueType.Module && ValueTypeRegistry.Of(type) is ModuleTypeOperations { IsBuiltIntoRedis8: true }
-            ? PostRedis70ValueFeature.VectorSet
-            : FeatureOf(rdbType);
+        rdbType == RdbValueType.Module && ValueTypeRegistry.Of(type) is ModuleTypeOperations module ? FeatureOf(module) : FeatureOf(rdbType);
+
+    private static PostRedis70ValueFeature FeatureOf(ModuleTypeOperations module) => module switch
+    {
+        { IsBuiltIntoRedis8: true } => PostRedis70ValueFeature.VectorSet,
+        { IsTimeSeries: true } => PostRedis70ValueFeature.TimeSeries,
+        _ => FeatureOf(RdbValueType.Module),
+    };
 
     private static bool CoreSupports(ReceiverFormatSupport dialect, PostRedis70ValueFeature feature) => feature switch
     {

@@ -22,7 +22,7 @@ internal static class ConvertCommand
         ["redis-7.0-modules"] = ReceiverFormatSupport.Redis70WithModules,
         ["redis-7.4-modules"] = ReceiverFormatSupport.Redis74WithModules,
         ["redis-8.0-modules"] = ReceiverFormatSupport.Redis80WithModules,
-        ["redis-8.8-modules"] = ReceiverFormatSupport.Redis88WithModules,
+        ["redis-8.8-modules"] = ReceiverFormatSupport.Redis88WithTimeSeries,
         ["valkey-9"] = ReceiverFormatSupport.Valkey9,
         ["valkey-9.0"] = ReceiverFormatSupport.Valkey9,
         ["valkey-9.1"] = ReceiverFormatSupport.Valkey9,

@@ -123,6 +123,18 @@ export const types = {
     edit: async (database, key, [name], text) => check(await database.call('VSETATTR', key, name, text) === 1),
     remove: (database, key, [name]) => database.call('VREM', key, name),
   },
+  'TSDB-TYPE': {
+    name: 'time series',
+    columns: ['Time (ms)', 'Value>'],
+    noun: 'sample',
+    filter: 'Start at time',
+    async read(database, key, first, cursor, count) {
+      const samples = await database.call('TS.RANGE', key, cursor === '0' ? first || '-' : cursor, '+', 'COUNT', count);
+      const rows = samples.map(sample => sample.map(String));
+      return [rows.length < count ? '0' : `${BigInt(rows.at(-1)[0]) + 1n}`, rows];
+    },
+    remove: (database, key, [time]) => database.call('TS.DEL', key, time, time),
+  },
   'MBbloom--': summary('Bloom filter', 'BF.INFO'),
   MBbloomCF: summary('cuckoo filter', 'CF.INFO'),
   'CMSk-TYPE': summary('count-min sketch', 'CMS.INFO'),

@@ -118,7 +118,7 @@ public abstract class HandshakeTests(ISingleEndpointFixture server)
         Assert.Equal(["redis", "7.0.15"], [reply[1].Text, reply[3].Text]);
         Assert.Equal(version, reply[5].Integer);
         Assert.Equal(["standalone", "master"], [reply[9].Text, reply[11].Text]);
-        Assert.Equal(["ReJSON", "bf", "vectorset", "search"], reply[13].Items.Select(module => module[1].Text));
+        Assert.Equal(["ReJSON", "bf", "vectorset", "search", "timeseries"], reply[13].Items.Select(module => module[1].Text));
     }
 
     /// <summary>Sends all requests at once, returns their replies, and asserts that the connection still answers.</summary>

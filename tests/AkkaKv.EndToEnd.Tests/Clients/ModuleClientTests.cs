@@ -7,12 +7,12 @@ using StackExchange.Redis;
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
 /// <summary>
-/// Tests that three client libraries can run every JSON, Bloom filter, cuckoo filter and sketch command, in RESP2 and RESP3. A library's test fails if it
-/// leaves out any of these commands.
+/// Tests that three client libraries can run every JSON, Bloom filter, cuckoo filter, sketch and time series command, in RESP2 and RESP3. A library's test
+/// fails if it leaves out any of these commands.
 /// </summary>
 public abstract class ModuleClientTests(ISingleEndpointFixture server)
 {
-    private static readonly string[] Families = ["json.", "bf.", "cf.", "cms.", "topk.", "tdigest."];
+    private static readonly string[] Families = ["json.", "bf.", "cf.", "cms.", "topk.", "tdigest.", "ts."];
 
     [Theory]
     [InlineData(RedisProtocol.Resp2)]

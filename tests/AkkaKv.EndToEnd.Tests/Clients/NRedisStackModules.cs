@@ -1,12 +1,14 @@
 using NRedisStack;
+using NRedisStack.DataTypes;
 using NRedisStack.Json.DataTypes;
+using NRedisStack.Literals.Enums;
 using NRedisStack.RedisStackCommands;
 using StackExchange.Redis;
 
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
 /// <summary>
-/// Exercises every JSON, filter and sketch command through the NRedisStack client. Commands for which it has no method are sent with <c>ExecuteAsync</c>.
+/// Exercises every JSON, filter, sketch and time series command through NRedisStack. Commands for which it has no method are sent with <c>ExecuteAsync</c>.
 /// </summary>
 internal sealed class NRedisStackModules(IDatabase database, RedisProtocol protocol)
 {
@@ -18,6 +20,7 @@ internal sealed class NRedisStackModules(IDatabase database, RedisProtocol proto
         await UseCountMinSketchesAsync(database.CMS());
         await UseTopKAsync(database.TOPK());
         await UseTDigestsAsync(database.TDIGEST());
+        await UseTimeSeriesAsync(database.TS());
     }
 
     private static void AssertItems<T>(IEnumerable<T> actual, params T[] expected) => Assert.Equal(expected, actual);
@@ -174,5 +177,28 @@ internal sealed class NRedisStackModules(IDatabase database, RedisProtocol proto
         AssertItems([info.Compression, info.Observations], 50, 10);
         Assert.True(await digests.ResetAsync(times));
         Assert.Equal(double.NaN, await digests.MinAsync(times));
+    }
+
+    private async Task UseTimeSeriesAsync(TimeSeriesCommands series)
+    {
+        (string heat, string hourly, string[] owner) = (Key("ts", "heat"), Key("ts", "hourly"), [$"owner=nrs-{protocol}"]);
+        Assert.True(await series.CreateAsync(heat, new TsCreateParamsBuilder().AddLabels([new TimeSeriesLabel("owner", $"nrs-{protocol}")]).build()));
+        Assert.True(await series.CreateAsync(hourly, new TsCreateParamsBuilder().build()));
+        Assert.True(await series.AlterAsync(heat, new TsAlterParamsBuilder().AddRetentionTime(5000).build()));
+        Assert.True(await series.CreateRuleAsync(heat, new TimeSeriesRule(hourly, 10, TsAggregation.Avg)));
+        Assert.Equal(1, (long)await series.AddAsync(heat, new TsAddParamsBuilder().AddTimestamp(1).AddValue(0.5).build()));
+        Assert.Equal(2, (await series.MAddAsync([(heat, 2, 1.5), (heat, 11, 3)])).Count);
+        Assert.Equal(12, (long)series.IncrBy(heat, new TsIncrByParamsBuilder().AddValue(2).AddTimestamp(12).build()));
+        Assert.Equal(13, (long)series.DecrBy(heat, new TsDecrByParamsBuilder().AddValue(1).AddTimestamp(13).build()));
+        Assert.Equal(4, (await series.GetAsync(hourly, latest: true))!.Val);
+        AssertItems((await series.RangeAsync(heat, 0, 2)).Select(sample => sample.Val), 0.5, 1.5);
+        AssertItems((await series.RevRangeAsync(heat, 0, 2)).Select(sample => sample.Val), 1.5, 0.5);
+        AssertItems((await series.MRangeAsync(0, 2, owner)).Single().values.Select(sample => sample.Val), 0.5, 1.5);
+        AssertItems((await series.MRevRangeAsync(0, 2, owner)).Single().values.Select(sample => sample.Val), 1.5, 0.5);
+        Assert.Equal(4, (await series.MGetAsync(owner)).Single().value.Val);
+        AssertItems(await series.QueryIndexAsync(owner), heat);
+        Assert.Equal(5, (await series.InfoAsync(heat)).TotalSamples);
+        Assert.Equal(2, await series.DelAsync(heat, 12, 13));
+        Assert.True(await series.DeleteRuleAsync(heat, hourly));
     }
 }

@@ -2,7 +2,6 @@ using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.EndToEnd.Tests.Shards;
 using NRedisStack;
 using NRedisStack.Core.DataTypes;
-using NRedisStack.RedisStackCommands;
 using StackExchange.Redis;
 
 namespace AkkaKv.EndToEnd.Tests.Clients;
@@ -60,8 +59,8 @@ public abstract class NRedisStackTests(ISingleEndpointFixture server)
     {
         using ConnectionMultiplexer connection = await ConnectAsync();
         IDatabase database = connection.GetDatabase();
-        RedisServerException series = await Assert.ThrowsAsync<RedisServerException>(() => database.TS().GetAsync("series"));
-        Assert.StartsWith("ERR unknown command 'TS.GET', with args beginning with: 'series'", series.Message);
+        RedisServerException graph = await Assert.ThrowsAsync<RedisServerException>(() => database.ExecuteAsync("GRAPH.DELETE", "graph"));
+        Assert.StartsWith("ERR unknown command 'GRAPH.DELETE', with args beginning with: 'graph'", graph.Message);
         Assert.True(await database.StringSetAsync("nrs:after", 1));
     }
 

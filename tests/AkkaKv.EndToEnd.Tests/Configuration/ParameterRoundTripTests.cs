@@ -18,7 +18,7 @@ public sealed class ParameterRoundTripTests : IDisposable
         "18446744073709551615",
         "1b", "100%", "5%", "1048576", "1gb", "8388607tb", "9007199254740993",
         "yes", "no", "always", "everysec", "optional", "debug", "verbose", "notice", "warning", "allchannels", "resetchannels", "unknown-endpoint",
-        "CN", "uri", "off", "bm25std.tanh",
+        "CN", "uri", "off", "bm25std.tanh", "sum", "uncompressed",
         "volatile-lru", "allkeys-lfu", "volatile-ttl", "allkeys-random", "allkeys-lrm", "noeviction", "nothing", "safe failover",
         "normal 9223372036854775807 9223372036854775807 2147483647 replica 1 1 1 pubsub 0 0 0",
         "9223372036854775807 9223372036854775807 1 0", "AKE", "0.0 100.0 99.999", "nosave now",

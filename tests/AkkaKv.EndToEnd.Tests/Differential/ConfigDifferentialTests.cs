@@ -34,7 +34,7 @@ public sealed class ConfigDifferentialTests
         // Add the module parameters that the installed Redis servers lack.
         listed.UnionWith([
             "bf-error-rate", "bf-expansion-factor", "bf-initial-size", "cf-bucket-size", "cf-expansion-factor", "cf-initial-size", "cf-max-expansions",
-            "cf-max-iterations", .. Names(node.Do("CONFIG", "GET", "search-*"))]);
+            "cf-max-iterations", .. Names(node.Do("CONFIG", "GET", "search-*", "ts-*"))]);
         HashSet<string> hidden = [];
         string[] ourHidden = [.. ConfigTable.All.Where(parameter => parameter.Is(SettingTraits.Hidden))
             .SelectMany(parameter => new[] { parameter.Name, parameter.Alias }).OfType<string>()];

@@ -15,7 +15,7 @@ public sealed class UnknownCommandsTests
         using var replica = await DataNode.StartAsync();
         using var master = new HostileMaster();
         var transcript = await RecordAsync();
-        var first = master.ServeOnceAsync(Transfer(transcript, "ARSET a 0 v", "TS.ADD t 1 1", "LPUSH end x", "SET after done"));
+        var first = master.ServeOnceAsync(Transfer(transcript, "ARSET a 0 v", "GRAPH.DELETE g", "LPUSH end x", "SET after done"));
         await replica.CallAsync("REPLICAOF", "127.0.0.1", $"{master.Port}");
         await first;
 

@@ -1,4 +1,4 @@
-// node-redis runs every command for JSON documents, filters and sketches, with RESP 2 or 3. Commands without a method are sent with sendCommand.
+// node-redis runs every command for JSON documents, filters, sketches and time series, with RESP 2 or 3. Commands without a method are sent with sendCommand.
 // Usage: node node-redis-modules.mjs PORT PREFIX RESP
 import assert from 'node:assert/strict';
 import { createClient, RESP_TYPES } from 'redis';
@@ -151,7 +151,32 @@ async function tDigests() {
   assert.equal(await tDigest.min(times), NaN);
 }
 
-for (const family of [documents, bloomFilters, cuckooFilters, countMinSketches, topK, tDigests])
+async function timeSeries() {
+  const { ts } = client;
+  const [heat, hourly] = keys('ts', 'heat', 'hourly');
+  const owner = `owner=${prefix}`;
+  const samples = (...pairs) => pairs.map(([timestamp, value]) => ({ timestamp, value }));
+  assert.equal(await ts.create(heat, { RETENTION: 5000, LABELS: { owner: prefix } }), 'OK');
+  assert.equal(await ts.create(hourly, { ENCODING: 'UNCOMPRESSED' }), 'OK');
+  assert.equal(await ts.alter(heat, { DUPLICATE_POLICY: 'LAST' }), 'OK');
+  assert.equal(await ts.createRule(heat, hourly, 'AVG', 10), 'OK');
+  assert.equal(await ts.add(heat, 1, 0.5), 1);
+  assert.deepEqual(await ts.mAdd([{ key: heat, timestamp: 2, value: 1.5 }, { key: heat, timestamp: 11, value: 3 }]), [2, 11]);
+  assert.equal(await ts.incrBy(heat, 2, { TIMESTAMP: 12 }), 12);
+  assert.equal(await ts.decrBy(heat, 1, { TIMESTAMP: 13 }), 13);
+  assert.deepEqual([await ts.get(hourly, { LATEST: true })], samples([10, 4]));
+  assert.deepEqual(await ts.range(heat, '-', '+', { AGGREGATION: { type: 'MIN', timeBucket: 10 } }), samples([0, 0.5], [10, 3]));
+  assert.deepEqual(await ts.revRange(heat, '-', '+', { COUNT: 1 }), samples([13, 4]));
+  assert.deepEqual((await ts.mRange(0, 2, owner))[heat], samples([1, 0.5], [2, 1.5]));
+  assert.deepEqual((await ts.mRevRange(0, 2, owner))[heat], samples([2, 1.5], [1, 0.5]));
+  assert.deepEqual([(await ts.mGet(owner))[heat].sample], samples([13, 4]));
+  assert.deepEqual(await ts.queryIndex(owner), [heat]);
+  assert.equal((await ts.info(heat)).totalSamples, 5);
+  assert.equal(await ts.del(heat, 12, 13), 2);
+  assert.equal(await ts.deleteRule(heat, hourly), 'OK');
+}
+
+for (const family of [documents, bloomFilters, cuckooFilters, countMinSketches, topK, tDigests, timeSeries])
   await family();
 await client.close();
 console.log('done');

@@ -1,4 +1,4 @@
-# redis-py runs every command for JSON documents, filters and sketches, with RESP 2 or 3. Commands without a method are sent with execute_command.
+# redis-py runs every command for JSON documents, filters, sketches and time series, with RESP 2 or 3. Commands without a method are sent with execute_command.
 # Usage: python redis_py_modules.py PORT PREFIX RESP
 import math
 import sys
@@ -188,6 +188,37 @@ def t_digests():
     check.assertTrue(math.isnan(tdigest.min(times)))
 
 
-for family in documents, bloom_filters, cuckoo_filters, count_min_sketches, top_k, t_digests:
+def time_series():
+    ts = client.ts()
+    heat, hourly = keys("ts", "heat", "hourly")
+    owner = [f"owner={prefix}"]
+
+    def samples(reply):
+        return [tuple(sample) for sample in reply]
+
+    def last_field(reply):
+        return (reply if is_resp3 else reply[0])[heat][-1]
+
+    equal(ts.create(heat, retention_msecs=5000, labels={"owner": prefix}), True)
+    equal(ts.create(hourly, uncompressed=True), True)
+    equal(ts.alter(heat, duplicate_policy="last"), True)
+    equal(ts.createrule(heat, hourly, "avg", 10), True)
+    equal(ts.add(heat, 1, 0.5), 1)
+    equal(ts.madd([(heat, 2, 1.5), (heat, 11, 3)]), [2, 11])
+    equal(ts.incrby(heat, 2, timestamp=12), 12)
+    equal(ts.decrby(heat, 1, timestamp=13), 13)
+    equal(tuple(ts.get(hourly, latest=True)), (10, 4))
+    equal(samples(ts.range(heat, "-", "+", aggregation_type="min", bucket_size_msec=10)), [(0, 0.5), (10, 3)])
+    equal(samples(ts.revrange(heat, "-", "+", count=1)), [(13, 4)])
+    equal(samples(last_field(ts.mrange(0, 2, owner, with_labels=True))), [(1, 0.5), (2, 1.5)])
+    equal(samples(last_field(ts.mrevrange(0, 2, owner))), [(2, 1.5), (1, 0.5)])
+    equal(last_field(ts.mget(owner)), [13, 4] if is_resp3 else 4)
+    equal(list(ts.queryindex(owner)), [heat])
+    assert_fields(ts.info(heat), ("total_samples", "totalSamples", 5), ("labels", "labels", {"owner": prefix}))
+    equal(ts.delete(heat, 12, 13), 2)
+    equal(ts.deleterule(heat, hourly), True)
+
+
+for family in documents, bloom_filters, cuckoo_filters, count_min_sketches, top_k, t_digests, time_series:
     family()
 print("done")

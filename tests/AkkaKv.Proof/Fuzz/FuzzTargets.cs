@@ -16,6 +16,7 @@ internal static class FuzzTargets
         (AggregateFuzzTarget.TargetName, () => new AggregateFuzzTarget()),
         (BloomAndCuckooFuzzTarget.TargetName, () => new BloomAndCuckooFuzzTarget()),
         (VectorSetFuzzTarget.TargetName, () => new VectorSetFuzzTarget()),
+        (TimeSeriesFuzzTarget.TargetName, () => new TimeSeriesFuzzTarget()),
         (ArchiveManifestFuzzTarget.TargetName, () => new ArchiveManifestFuzzTarget()),
         (ReplicationFuzzTarget.TargetName, () => new ReplicationFuzzTarget()),
         (HoconFuzzTarget.TargetName, () => new HoconFuzzTarget()),

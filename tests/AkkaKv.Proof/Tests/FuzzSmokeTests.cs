@@ -16,6 +16,7 @@ public sealed class FuzzSmokeTests
     [InlineData("filter", 3_000)]
     [InlineData("json", 3_000)]
     [InlineData("vectorset", 3_000)]
+    [InlineData("timeseries", 3_000)]
     [InlineData("aggregate", 2_000)]
     [InlineData("archive", 2_000)]
     [InlineData("replication", 10_000)]

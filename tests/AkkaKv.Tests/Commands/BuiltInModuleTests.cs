@@ -17,13 +17,15 @@ public sealed class BuiltInModuleTests : IDisposable
     {
         Assert.Equal(
             """[["name", "ReJSON", "ver", (integer) 80800, "path", "", "args", []], ["name", "bf", "ver", (integer) 80800, "path", "", "args", []], """
-                + """["name", "vectorset", "ver", (integer) 1, "path", "", "args", []], ["name", "search", "ver", (integer) 80800, "path", "", "args", []]]""",
+                + """["name", "vectorset", "ver", (integer) 1, "path", "", "args", []], ["name", "search", "ver", (integer) 80800, "path", "", "args", []], """
+                + """["name", "timeseries", "ver", (integer) 80800, "path", "", "args", []]]""",
             _node.Line("MODULE LIST"));
         Assert.Equal(
             "# Modules\r\nmodule:name=ReJSON,ver=80800,api=1,filters=0,usedby=[],using=[],options=[handle-io-errors]\r\n"
                 + "module:name=bf,ver=80800,api=1,filters=0,usedby=[],using=[],options=[]\r\n"
                 + "module:name=vectorset,ver=1,api=1,filters=0,usedby=[],using=[],options=[handle-io-errors|handle-repl-async-load]\r\n"
-                + "module:name=search,ver=80800,api=1,filters=0,usedby=[],using=[],options=[handle-io-errors]\r\n",
+                + "module:name=search,ver=80800,api=1,filters=0,usedby=[],using=[],options=[handle-io-errors]\r\n"
+                + "module:name=timeseries,ver=80800,api=1,filters=0,usedby=[],using=[],options=[handle-io-errors]\r\n",
             _node.Do("INFO", "modules").Text);
         Assert.Equal(RespKind.Map, _node.Do("HELLO", "3")[13][0].Kind);
     }
@@ -36,7 +38,8 @@ public sealed class BuiltInModuleTests : IDisposable
         Assert.Equal(["json"], Families("rejson"));
         Assert.Equal(["bf", "cf", "cms", "tdigest", "topk"], Families("bf"));
         Assert.Equal(["ft"], Families("search"));
-        Assert.Empty(Families("timeseries"));
+        Assert.Equal(["ts"], Families("timeseries"));
+        Assert.Empty(Families("graph"));
 
         IEnumerable<string> Families(string module) =>
             _node.Do("COMMAND", "LIST", "FILTERBY", "MODULE", module).Items.Select(name => name.Text.Split('.')[0]).Distinct();
@@ -54,6 +57,7 @@ public sealed class BuiltInModuleTests : IDisposable
     [InlineData("topk", "topk")]
     [InlineData("tdigest", "tdigest")]
     [InlineData("search", "ft")]
+    [InlineData("timeseries", "ts")]
     public void An_ACL_category_has_exactly_the_commands_of_its_family(string category, string family)
     {
         Assert.Contains($"\"{category}\"", _node.Line("ACL CAT"));
@@ -102,6 +106,7 @@ public sealed class BuiltInModuleTests : IDisposable
     [InlineData("CMS.INITBYDIM k 10 2", "CMS.QUERY k a", "CMS.INCRBY k a 1")]
     [InlineData("TOPK.RESERVE k 2", "TOPK.LIST k", "TOPK.ADD k a")]
     [InlineData("TDIGEST.CREATE k", "TDIGEST.MAX k", "TDIGEST.ADD k 1")]
+    [InlineData("TS.CREATE k", "TS.GET k", "TS.ADD k 1 1")]
     [InlineData("VADD k VALUES 2 1 0 a", "VSIM k ELE a", "VADD k VALUES 2 0 1 a")]
     [InlineData("VADD k VALUES 2 1 0 a", "VGETATTR k a", "VSETATTR k a {}")]
     [InlineData("VADD k VALUES 2 1 0 a", "VCARD k", "VREM k a")]

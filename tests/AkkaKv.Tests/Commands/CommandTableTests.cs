@@ -99,6 +99,7 @@ public sealed class CommandTableTests
         [
             "flushall", "flushdb", "swapdb", "randomkey", "keys", "scan", "dbsize", "restore-asking", "wait", "function|delete", "function|flush",
             "function|load", "function|restore", "lolwut", "memory|usage", "pfselftest", "cluster|flushslot", "trimslots",
+            "ts.mget", "ts.mrange", "ts.mrevrange", "ts.queryindex",
         ];
         foreach (CommandRow row in Table.RowsAndSubcommands.Where(row => row.Has(CommandFlags.Write | CommandFlags.ReadOnly)))
         {

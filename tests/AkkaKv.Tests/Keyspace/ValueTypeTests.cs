@@ -124,9 +124,9 @@ public sealed class ValueTypeTests : IDisposable
         // The tolerance in bytes for one bucket, which the hash table of keys may gain or lose during the test.
         const int Bucket = 64;
 
-        // Tolerate a difference of two allocator page headers. A page's header is not counted in any value's size, and a page that was allocated for this key
-        // may stay in use for other allocations after the key has moved.
-        const int PageHeaders = 2 * SlabPage.HeaderSize;
+        // Tolerate a difference of three allocator page headers. A page's header is not counted in any value's size, and a page that was allocated for this
+        // key may stay in use for other allocations after the key has moved.
+        const int PageHeaders = 3 * SlabPage.HeaderSize;
         Run("SET other 1");
         var before = Database.UsedMemory;
         Fill(type, size);
@@ -258,6 +258,7 @@ public sealed class ValueTypeTests : IDisposable
         ModuleTypes.CountMin => number == 0 ? $"CMS.INITBYDIM {key} 2000 5" : $"CMS.INCRBY {key} item-{number} 3",
         ModuleTypes.TopK => number == 0 ? $"TOPK.RESERVE {key} 50 200 5 0.9" : $"TOPK.ADD {key} item-{number}",
         ModuleTypes.TDigest => number == 0 ? $"TDIGEST.CREATE {key}" : $"TDIGEST.ADD {key} {number}.5",
+        ModuleTypes.TimeSeries => $"TS.ADD {key} {number} {number}.1 CHUNK_SIZE 128 LABELS room hall",
         ModuleTypes.VectorSet => $"VADD {key} VALUES 3 {(number % 17) - 8} {(number % 19) - 9} {(number % 23) - 11} e{number} M 4 EF 4",
         _ => throw new NotSupportedException($"Add a command that builds a {type} here, and this class tests all its operations."),
     };

@@ -25,7 +25,8 @@ public sealed class ReplicaFormatSupportTests
     [Theory]
     [InlineData("stream-state", ReceiverFormatSupport.CurrentWithoutModules)]
     [InlineData("stream-state module-types", ReceiverFormatSupport.CurrentWithoutSearch)]
-    [InlineData("stream-state module-types search-indexes", ReceiverFormatSupport.Current)]
+    [InlineData("stream-state module-types search-indexes", ReceiverFormatSupport.CurrentWithoutTimeSeries)]
+    [InlineData("stream-state module-types search-indexes time-series", ReceiverFormatSupport.Current)]
     [InlineData("stream-state observer", ReceiverFormatSupport.Current)]
     public void An_AkkaKv_replica_gets_module_types_only_if_it_announces_support_for_them(string abilities, ReceiverFormatSupport expected)
     {
@@ -44,8 +45,13 @@ public sealed class ReplicaFormatSupportTests
     [InlineData(Known, Known, Unknown, ReceiverFormatSupport.Redis88)]
     [InlineData(Known, Unknown, Known, ReceiverFormatSupport.Redis88)]
     public void A_Redis_gets_module_types_only_if_it_has_every_module(string streamState, string json, string bloom, ReceiverFormatSupport expected) =>
-        Assert.Equal(
-            expected, ReplicaCapabilityProbe.OfReplies([.. new[] { Known, streamState, Unknown, "-ERR", Known, json, bloom }.Select(Encoding.ASCII.GetBytes)]));
+        Assert.Equal(expected, Probed(Known, streamState, Unknown, "-ERR", Known, Unknown, json, bloom));
+
+    [Theory]
+    [InlineData(Known, ReceiverFormatSupport.Redis88WithTimeSeries)]
+    [InlineData(Unknown, ReceiverFormatSupport.Redis80WithModules)]
+    public void A_Redis_gets_time_series_only_from_version_8_8(string streamState, ReceiverFormatSupport expected) =>
+        Assert.Equal(expected, Probed(Known, streamState, Unknown, "-ERR", Known, Known, Known, Known));
 
     [Theory]
     [InlineData(Unknown, Known, Unknown, ReceiverFormatSupport.Redis80)]
@@ -53,9 +59,7 @@ public sealed class ReplicaFormatSupportTests
     [InlineData(Unknown, Unknown, Known, ReceiverFormatSupport.Redis74WithModules)]
     [InlineData(Known, Unknown, Unknown, ReceiverFormatSupport.Redis74)]
     public void A_Redis_gets_vector_sets_only_if_it_knows_their_commands(string streamState, string vectors, string modules, ReceiverFormatSupport expected) =>
-        Assert.Equal(
-            expected,
-            ReplicaCapabilityProbe.OfReplies([.. new[] { Known, streamState, Unknown, "-ERR", vectors, modules, modules }.Select(Encoding.ASCII.GetBytes)]));
+        Assert.Equal(expected, Probed(Known, streamState, Unknown, "-ERR", vectors, Unknown, modules, modules));
 
     [Theory]
     [InlineData("local s = server s.register_function('f', f)", true)]
@@ -67,4 +71,6 @@ public sealed class ReplicaFormatSupportTests
     [InlineData("server(", false)]
     public void A_library_needs_Valkey_only_if_it_uses_the_global_server(string code, bool needsValkey) =>
         Assert.Equal(needsValkey, IncompatibleKey.OfLibraries([Encoding.ASCII.GetBytes("#!lua name=server\n" + code)]) is not null);
+
+    private static ReceiverFormatSupport? Probed(params string[] replies) => ReplicaCapabilityProbe.OfReplies([.. replies.Select(Encoding.ASCII.GetBytes)]);
 }

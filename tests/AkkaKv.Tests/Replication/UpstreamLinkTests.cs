@@ -17,7 +17,7 @@ public sealed class UpstreamLinkTests
         Assert.Equal(["send PING"], Step(link, UpstreamLinkInput.ConnectedToMaster.Instance));
         Assert.Equal(
             ["send AUTH repl secret", "send REPLCONF listening-port 6380", "send REPLCONF ip-address 10.0.0.5", "send REPLCONF version 9.0.0",
-                "send REPLCONF capa eof capa psync2 capa stream-state capa module-types capa search-indexes"],
+                "send REPLCONF capa eof capa psync2 capa stream-state capa module-types capa search-indexes capa time-series"],
             Receive(link, "-NOAUTH Authentication required.\r\n"));
         Assert.Empty(Receive(link, "+OK\r\n+OK\r\n-ERR Unrecognized REPLCONF option: ip-address\r\n-ERR Unrecognized REPLCONF option: version\r\n"));
         Assert.Equal(

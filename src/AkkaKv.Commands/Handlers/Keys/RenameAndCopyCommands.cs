@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Commands.Handlers.TimeSeries;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
@@ -41,8 +42,14 @@ internal static class RenameAndCopyCommands
             return true;
         }
 
+        if (!RuleLinks.AllowRename(context, from, to))
+        {
+            return false;
+        }
+
         DataType? before = context.TypeAt(context.Database, to);
         context.Database.Rename(from, to);
+        RuleLinks.FollowRename(context, from, to);
         context.SignalModified(from);
         context.SignalModified(to);
         context.NotifyKeyspaceEvent(KeyspaceEvents.Generic, "rename_from"u8, from);

@@ -40,6 +40,7 @@ internal sealed class SplitPlan : CommandPlan
     public static bool Applies(ClientCommand command) => command.Row.Name switch
     {
         "mset" or "msetnx" => command.Words.Count % 2 == 1,
+        "ts.madd" => command.Words.Count % 3 == 1,
         "msetex" => EndOfPairs(command) <= command.Words.Count
             && SetAndGetExOptions.TryParseMultiSet(command.Arguments.View, EndOfPairs(command), mixesTimes: false, out _),
         _ => command.Row.Routing is { To: RoutingTarget.SplitKeys, HasJsonTriplets: false },

@@ -25,6 +25,9 @@ internal abstract class ModuleTypeOperations(string moduleName, int version) : V
     /// <summary>Whether every Redis 8 has this type, without loading a module.</summary>
     public virtual bool IsBuiltIntoRedis8 => false;
 
+    /// <summary>Whether this is the type of the module timeseries, which a server with the other modules may lack.</summary>
+    public virtual bool IsTimeSeries => false;
+
     /// <summary>Redis's COPY does not support module types by default: a module must implement it itself, and most do not.</summary>
     public override bool IsCopiedByRedis => false;
 

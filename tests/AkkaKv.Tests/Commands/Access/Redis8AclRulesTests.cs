@@ -68,7 +68,7 @@ public sealed class Redis8AclRulesTests : IDisposable
         TestClient client = LogIn("+@TIMESERIES +ts.get -@write +arset +ARGET -ft.config|set +@array alldbs");
         Assert.EndsWith("~* resetchannels -@all +@timeseries +ts.get -@write +arset +arget -ft.config|set +@array\n", _node.Engine.Definitions.GetUserLines());
         Assert.StartsWith("(error) NOPERM", client.Line("GET a"));
-        Assert.Equal("[]", _node.Line("ACL CAT timeseries"));
+        Assert.Equal("[]", _node.Line("ACL CAT array"));
         Assert.Contains("Unknown command", _node.Line("ACL SETUSER u +nosuch.get"));
     }
 

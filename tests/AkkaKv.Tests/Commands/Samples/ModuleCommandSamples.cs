@@ -5,6 +5,6 @@ internal static class ModuleCommandSamples
 {
     public static readonly CommandSample[] All =
         [.. JsonCommandSamples.All, .. BloomCommandSamples.All, .. CuckooCommandSamples.All, .. CountMinCommandSamples.All, .. TopKCommandSamples.All,
-            .. TDigestCommandSamples.All,
+            .. TDigestCommandSamples.All, .. TimeSeriesCommandSamples.All,
             .. VectorSetCommandSamples.All, .. SearchCommandSamples.All];
 }

@@ -1,0 +1,131 @@
+using AkkaKv.Definitions.Parameters;
+using AkkaKv.Keyspace;
+using AkkaKv.Modules.TimeSeries;
+
+namespace AkkaKv.Commands.Handlers.TimeSeries;
+
+/// <summary>Applies the rules of a series after its samples have changed. The command on the source must have been propagated already.</summary>
+/// <remarks>
+/// A replica runs the rules itself, as Redis does. Each write to a destination is propagated too, in a form that changes nothing there. Slot moves and
+/// restores select commands by their keys, and would otherwise miss the destination.
+/// </remarks>
+internal readonly ref struct RuleRunner(CommandContext context, SeriesEditor source)
+{
+    private SeriesView Source => source.View;
+
+    /// <summary>Adds the series' newest sample to each open bucket, after closing a bucket that the sample has left.</summary>
+    public void Append(Sample sample)
+    {
+        foreach (ref CompactionRule rule in source.Rules)
+        {
+            long start = rule.Grid.StartOf(sample.Time);
+            if (start != rule.OpenBucket)
+            {
+                if (rule.State.Count > 0)
+                {
+                    Close(rule, rule.OpenBucket, rule.State, double.IsNaN(sample.Value) ? null : sample);
+                }
+
+                (rule.OpenBucket, rule.State) = (start, new BucketState(rule.State.Newest));
+            }
+
+            rule.State.Add(rule.Aggregator, sample, start);
+        }
+    }
+
+    /// <summary>Corrects the buckets after the sample at one time was written, or all samples between two times were deleted.</summary>
+    public void Correct(long first, long last)
+    {
+        foreach (ref CompactionRule rule in source.Rules)
+        {
+            BucketGrid grid = rule.Grid;
+            long open = Source.IsEmpty ? CompactionRule.NoBucket : grid.StartOf(Source.Last.Time);
+            if (open < rule.OpenBucket)
+            {
+                // The open bucket has lost all its samples, so an earlier one is open again.
+                Remove(rule, Source.IsEmpty ? grid.StartOf(first) : open, rule.OpenBucket);
+                (rule.OpenBucket, rule.State) = (open, Source.IsEmpty ? default : Aggregate(rule, open));
+            }
+
+            Recompute(ref rule, first, open);
+            if (grid.LastOf(first) < last)
+            {
+                Remove(rule, grid.EndOf(first), grid.StartOf(last) - 1);
+                Recompute(ref rule, last, open);
+            }
+
+            if (rule.Aggregator == Aggregator.TimeWeightedAverage)
+            {
+                RecomputeNeighbours(ref rule, first, last, open);
+            }
+        }
+    }
+
+    /// <summary>A time-weighted average also depends on the nearest sample on each side of its bucket.</summary>
+    private void RecomputeNeighbours(ref CompactionRule rule, long first, long last, long open)
+    {
+        if (Source.NumberBefore(first) is { } before && before.Time < rule.Grid.StartOf(first))
+        {
+            Recompute(ref rule, before.Time, open);
+        }
+
+        if (Source.NumberAfter(last) is { } after && after.Time > rule.Grid.LastOf(last))
+        {
+            Recompute(ref rule, after.Time, open);
+        }
+    }
+
+    private void Recompute(ref CompactionRule rule, long time, long open)
+    {
+        long start = rule.Grid.StartOf(time);
+        BucketState state = Aggregate(rule, start);
+        if (start == open)
+        {
+            (rule.OpenBucket, rule.State) = (open, state);
+        }
+        else if (state.Count > 0)
+        {
+            Close(rule, start, state, rule.Aggregator == Aggregator.TimeWeightedAverage ? Source.NumberAfter(rule.Grid.LastOf(start)) : null);
+        }
+        else
+        {
+            Remove(rule, start, start);
+        }
+    }
+
+    private BucketState Aggregate(in CompactionRule rule, long start)
+    {
+        var state = new BucketState(rule.Aggregator == Aggregator.TimeWeightedAverage ? Source.NumberBefore(start) : null);
+        foreach (Sample sample in Source.Read(start, rule.Grid.LastOf(start)))
+        {
+            state.Add(rule.Aggregator, sample, start);
+        }
+
+        return state;
+    }
+
+    private void Close(in CompactionRule rule, long start, in BucketState state, Sample? successor)
+    {
+        ReadOnlySpan<byte> key = rule.Destination.Span;
+        if (RuleLinks.TryFindDestination(context, Source.Key, key, out KeyValueEntry entry) && start >= new SeriesView(entry).VisibleFrom)
+        {
+            var sample = new Sample(start, state.Result(rule.Aggregator, successor, rule.Grid.EndOf(start)));
+            new SeriesEditor(context.Database, entry).Put(sample, DuplicatePolicy.Last);
+            context.CountUse(entry);
+            context.SignalModified(key);
+            context.NotifyKeyspaceEvent(KeyspaceEvents.Module, "ts.add:dest"u8, key);
+            SeriesPropagation.Add(context, key, sample, DuplicatePolicy.Last);
+        }
+    }
+
+    private void Remove(in CompactionRule rule, long from, long to)
+    {
+        ReadOnlySpan<byte> key = rule.Destination.Span;
+        if (from <= to && RuleLinks.TryFindDestination(context, Source.Key, key, out KeyValueEntry entry)
+            && new SeriesEditor(context.Database, entry).Remove(from, to) > 0)
+        {
+            context.SignalModified(key);
+            SeriesPropagation.Delete(context, key, from, to);
+        }
+    }
+}

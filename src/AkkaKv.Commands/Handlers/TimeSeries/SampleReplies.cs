@@ -1,0 +1,148 @@
+using System.Buffers.Text;
+using System.Globalization;
+using AkkaKv.Modules.TimeSeries;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Handlers.TimeSeries;
+
+/// <summary>Writes samples and labels as RedisTimeSeries does.</summary>
+internal static class SampleReplies
+{
+    private const int TextLengthMax = 40;
+
+    /// <summary>.NET writes a number from here on with an exponent.</summary>
+    private const double PlainMax = 1e15;
+
+    /// <summary>Writes a value's shortest digits: a double in RESP3, and in RESP2 a simple string such as <c>2.5</c> or <c>1E-1</c>.</summary>
+    public static void SampleValue(this ReplyWriter reply, double value)
+    {
+        Span<byte> text = stackalloc byte[TextLengthMax];
+        if (reply.RespVersion == 2)
+        {
+            reply.SimpleString(double.IsNaN(value) ? "NaN"u8 : text[..Format(value, text)]);
+            return;
+        }
+
+        text[0] = (byte)',';
+        int end = 1 + ShortestDoubleFormatter.Format(double.IsNaN(value) ? Math.Abs(value) : value, text[1..]);
+        "\r\n"u8.CopyTo(text[end..]);
+        reply.Literal(text[..(end + 2)]);
+    }
+
+    /// <summary>Writes a sample, or an empty array if there is none.</summary>
+    public static void OneSample(this ReplyWriter reply, Sample? sample)
+    {
+        reply.Array(sample is null ? 0 : 2);
+        if (sample is var (time, value))
+        {
+            reply.Integer(time);
+            reply.SampleValue(value);
+        }
+    }
+
+    public static void Rows(this ReplyWriter reply, SampleRows rows)
+    {
+        reply.Array(rows.Count);
+        int width = rows.Values.Count / Math.Max(rows.Count, 1);
+        for (int row = 0; row < rows.Count; row++)
+        {
+            reply.Array(1 + width);
+            reply.Integer(rows.Times[row]);
+            for (int column = 0; column < width; column++)
+            {
+                reply.SampleValue(rows.Values[(row * width) + column]);
+            }
+        }
+    }
+
+    public static void Labels(this ReplyWriter reply, LabelSet labels)
+    {
+        reply.BeginNamedItems(labels.Count);
+        while (labels.MoveNext())
+        {
+            reply.NamedItem(labels.Name, fields: 1);
+            reply.Bulk(labels.Value);
+        }
+    }
+
+    /// <summary>Begins a map, which in RESP2 is an array with one array for each item.</summary>
+    public static void BeginNamedItems(this ReplyWriter reply, int count)
+    {
+        if (reply.RespVersion == 2)
+        {
+            reply.Array(count);
+        }
+        else
+        {
+            reply.Map(count);
+        }
+    }
+
+    /// <summary>Begins an item of <see cref="BeginNamedItems"/>. In RESP3, several fields form an array of their own.</summary>
+    public static void NamedItem(this ReplyWriter reply, ReadOnlySpan<byte> name, int fields)
+    {
+        if (reply.RespVersion == 2)
+        {
+            reply.Array(1 + fields);
+        }
+
+        reply.Bulk(name);
+        if (reply.RespVersion != 2 && fields > 1)
+        {
+            reply.Array(fields);
+        }
+    }
+
+    private static int Format(double value, Span<byte> text)
+    {
+        if (value == 0 || double.IsInfinity(value))
+        {
+            return ShortestDoubleFormatter.FormatDigits(value, text);
+        }
+
+        int length;
+        if (Math.Abs(value) < PlainMax && value == (long)value)
+        {
+            Utf8Formatter.TryFormat((long)value, text, out length);
+            return length;
+        }
+
+        value.TryFormat(text, out length, provider: CultureInfo.InvariantCulture);
+        int sign = value < 0 ? 1 : 0;
+        return Math.Abs(value) is >= 1 and < PlainMax ? length : sign + ToScientific(text[sign..], length - sign);
+    }
+
+    /// <summary>Rewrites a positive number, such as <c>0.015</c> or <c>1.5E-07</c>, with one digit before the point and the shortest exponent.</summary>
+    private static int ToScientific(Span<byte> text, int length)
+    {
+        int exponent = 0;
+        if (text[..length].IndexOf((byte)'E') is >= 0 and int mark)
+        {
+            exponent = int.Parse(text[(mark + 1)..length], CultureInfo.InvariantCulture);
+            length = mark;
+        }
+
+        Span<byte> digits = stackalloc byte[TextLengthMax];
+        (int count, int point) = (0, text[..length].IndexOf((byte)'.'));
+        exponent += (point < 0 ? length : point) - 1;
+        foreach (byte digit in text[..length])
+        {
+            if (digit == '0' && count == 0)
+            {
+                exponent--;
+            }
+            else if (digit != '.')
+            {
+                digits[count++] = digit;
+            }
+        }
+
+        digits = digits[..count].TrimEnd((byte)'0');
+        (text[0], text[1]) = (digits[0], (byte)'.');
+        digits[1..].CopyTo(text[2..]);
+        length = digits.Length == 1 ? 1 : digits.Length + 1;
+        text[length++] = (byte)'E';
+        Utf8Formatter.TryFormat(exponent, text[length..], out int written);
+        return length + written;
+    }
+}

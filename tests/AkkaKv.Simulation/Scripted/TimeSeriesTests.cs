@@ -1,0 +1,47 @@
+using AkkaKv.Simulation.Clusters;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Scripted;
+
+/// <summary>Time series in a cluster with a quorum. Keys with the tag <c>{b}</c> are on the first shard, and those with <c>{a}</c> on the last.</summary>
+public sealed class TimeSeriesTests(ITestOutputHelper output) : ExactlyOnceTestBase(output)
+{
+    private const string Rule = "TS.CREATE {a}s LABELS k v | TS.CREATE {a}d | TS.CREATERULE {a}s {a}d AGGREGATION sum 10";
+
+    [Fact]
+    public void Requests_across_shards_keep_a_rule_right_or_are_refused()
+    {
+        StartWithPatientRouter(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2 });
+        var client = Connect(Router);
+        Assert.Equal("OK OK OK OK", Send(client, $"{Rule} | TS.CREATE {{b}}s LABELS k v"));
+
+        Assert.Equal("1 2 ERR 3 ERR", Send(client, "TS.MADD {b}s 1 1 {a}s 2 2 {b}none 1 1 {a}s 3 4 | TS.MADD {b}s 5 5 {a}s 5"));
+        Assert.Equal("OK QUEUED QUEUED 10 10", Send(client, "MULTI | TS.ADD {b}s 10 1 | TS.ADD {a}s 10 8 | EXEC"));
+        Assert.Equal("CROSSSLOT CROSSSLOT", Send(client, "TS.CREATERULE {a}s {b}s AGGREGATION sum 10 | RENAME {a}d {b}d"));
+        Assert.Equal("CROSSSLOT", Send(client, "EVAL return(redis.call('TS.ADD',KEYS[2],20,1)) 2 {b}s {a}s"));
+        Assert.Equal("1", Send(client, "EVAL return(redis.call('EXPIRE',KEYS[2],9000)) 2 {b}s {a}s"));
+
+        Assert.Equal("20 0 6 10 8", Send(client, "TS.ADD {a}s 20 1 | TS.RANGE {a}d - +"));
+        Assert.Equal("OK {a}s {a}t", Send(client, "RENAME {b}s {a}t | TS.QUERYINDEX k=v"));
+    }
+
+    [Fact]
+    public void A_promoted_replica_continues_the_open_bucket()
+    {
+        StartWithPatientRouter(new());
+        var client = Connect(Router);
+        Assert.Equal("OK OK OK 1 10 11", Send(client, $"{Rule} | TS.MADD {{a}}s 1 1 {{a}}s 10 2 {{a}}s 11 4"));
+
+        Kill(Master);
+
+        Assert.Equal("20 0 1 10 6 {a}s", Send(client, "TS.ADD {a}s 20 8 | TS.RANGE {a}d - + | TS.QUERYINDEX k=v"));
+    }
+
+    [Fact]
+    public void No_series_is_created_while_the_feature_level_is_held()
+    {
+        Start(new() { SentinelTuning = ["sentinel.hold-feature-level=on"] });
+        AwaitClusterId();
+        Assert.Contains("need feature level 2", Ask(Master, "TS.ADD", "s", "1", "1"), StringComparison.Ordinal);
+    }
+}
