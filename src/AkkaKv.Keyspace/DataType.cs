@@ -23,4 +23,7 @@ public enum DataType : byte
 
     /// <summary>The stream type: an append-only log of entries with ids.</summary>
     Stream = 5,
+
+    /// <summary>The array type: strings at sparse indexes.</summary>
+    Array = 14,
 }

@@ -33,6 +33,9 @@ public static class FeatureLevels
     /// <summary>Clients may create time series.</summary>
     public const int TimeSeries = 2;
 
+    /// <summary>Clients may create arrays.</summary>
+    public const int Arrays = 2;
+
     /// <summary>The highest level that this program supports.</summary>
     public const int Supported = ServingWithoutLease;
 }

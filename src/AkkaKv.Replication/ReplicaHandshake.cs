@@ -37,7 +37,7 @@ public sealed class ReplicaHandshake
     /// <summary>The capability of an AkkaKv replica that keeps the definitions of search indexes.</summary>
     internal const string SearchIndexes = "search-indexes";
 
-    /// <summary>The capability by which an AkkaKv replica says that it has time series.</summary>
+    /// <summary>The capability by which an AkkaKv replica says that it has time series and arrays.</summary>
     internal const string TimeSeries = "time-series";
 
     private const string EpochAnswer = "OK quorum-epoch ";
@@ -65,7 +65,7 @@ public sealed class ReplicaHandshake
     /// <summary>Whether the replica keeps the definitions of search indexes ("capa search-indexes", AkkaKv's own).</summary>
     public bool UnderstandsSearchIndexes { get; private set; }
 
-    /// <summary>Whether the replica has time series ("capa time-series", AkkaKv's own).</summary>
+    /// <summary>Whether the replica has time series and arrays ("capa time-series", AkkaKv's own).</summary>
     public bool UnderstandsTimeSeries { get; private set; }
 
     /// <summary>Whether the client reads the stream for a backup or a copy, and is neither counted nor waited for ("capa observer", AkkaKv's own).</summary>

@@ -24,7 +24,8 @@ namespace AkkaKv.Backup.Copying;
 /// <param name="digests">Receives the digest of each key.</param>
 /// <param name="slots">The slots that the master owns. Keys in other slots belong to slot moves in progress.</param>
 /// <param name="expiredAtMs">Keys and fields that expire by this Unix time count as absent, because one side may have removed them.</param>
-internal sealed class SnapshotDigestSink(SlotDigests digests, SlotSet slots, long expiredAtMs) : IRdbSink, IModuleValueSink, IDisposable
+internal sealed class SnapshotDigestSink(SlotDigests digests, SlotSet slots, long expiredAtMs)
+    : IRdbSink, IModuleValueSink, IArrayValueSink, IDisposable
 {
     private const long DeletedFlag = 1;
     private const long SameFieldsFlag = 2;
@@ -189,6 +190,14 @@ internal sealed class SnapshotDigestSink(SlotDigests digests, SlotSet slots, lon
         Add(_key.With(digest));
         EndValue();
     }
+
+    public void BeginArray(ReadOnlySpan<byte> key, ulong next, in RdbKeyMetadata facts)
+    {
+        Begin("array"u8, key, facts);
+        Add(_key.With("next"u8).With((long)next));
+    }
+
+    public void OnArrayElement(ulong index, ReadOnlySpan<byte> value) => Add(_key.With((long)index).With(value));
 
     public void Dispose() => _scratch?.Dispose();
 

@@ -1,3 +1,4 @@
+using AkkaKv.Commands.Handlers.Arrays;
 using AkkaKv.Commands.Handlers.Bitmaps;
 using AkkaKv.Commands.Handlers.Geo;
 using AkkaKv.Commands.Handlers.Hashes;
@@ -210,6 +211,25 @@ internal static class DataTypeHandlers
             ("georadiusbymember_ro", GeoSearchCommands.RadiusByMemberReadOnly),
             ("geosearch", GeoSearchCommands.Search),
             ("geosearchstore", GeoSearchCommands.SearchStore),
+
+            ("arcount", ArrayReadCommands.Count),
+            ("ardel", ArrayWriteCommands.Delete),
+            ("ardelrange", ArrayWriteCommands.DeleteRanges),
+            ("arget", ArrayReadCommands.Get),
+            ("argetrange", ArrayReadCommands.GetRange),
+            ("argrep", new ArrayGrepCommand().Run),
+            ("arinfo", ArrayReadCommands.Info),
+            ("arinsert", ArrayWriteCommands.Insert),
+            ("arlastitems", ArrayReadCommands.LastItems),
+            ("arlen", ArrayReadCommands.Length),
+            ("armget", ArrayReadCommands.GetMany),
+            ("armset", ArrayWriteCommands.SetMany),
+            ("arnext", ArrayReadCommands.Next),
+            ("arop", ArrayAggregateCommand.Run),
+            ("arring", ArrayWriteCommands.Ring),
+            ("arscan", ArrayReadCommands.Scan),
+            ("arseek", ArrayWriteCommands.Seek),
+            ("arset", ArrayWriteCommands.Set),
 
             ("xack", ConsumerGroupCommands.Acknowledge),
             ("xackdel", GroupAwareDeleteCommands.AcknowledgeAndDelete),

@@ -39,6 +39,18 @@ public readonly struct ExtendedFloat
 
     internal bool IsNegative => _negative;
 
+    /// <summary>The magnitude is the mantissa times two to the power of the exponent.</summary>
+    internal (ulong Mantissa, int Exponent) Parts => (_mantissa, _exponent);
+
+    /// <summary>Drops the fraction. Returns false if the result does not fit in 64 bits.</summary>
+    internal bool TryTruncate(out long value)
+    {
+        Int128 magnitude = IsZero || _exponent <= -MantissaBits ? 0 : _exponent <= 0 ? _mantissa >> -_exponent : Int128.MaxValue;
+        Int128 whole = _negative ? -magnitude : magnitude;
+        value = (long)whole;
+        return !IsInfinite && whole == value;
+    }
+
     internal static ExtendedFloat Infinity(bool negative) => new(negative, 0, 0, isInfinite: true);
 
     /// <summary>

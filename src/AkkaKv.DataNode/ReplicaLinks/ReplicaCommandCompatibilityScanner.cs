@@ -241,7 +241,13 @@ internal sealed class ReplicaCommandCompatibilityScanner(ReceiverFormatSupport d
             return PostRedis70ValueFeature.SearchIndex;
         }
 
-        if (CommandTable.Default.Find(Name)?.Module is { } module)
+        var row = CommandTable.Default.Find(Name);
+        if (row?.Group == CommandGroup.Array)
+        {
+            return PostRedis70ValueFeature.Array;
+        }
+
+        if (row?.Module is { } module)
         {
             return module == BuiltInModule.TimeSeries ? PostRedis70ValueFeature.TimeSeries
                 : module == BuiltInModule.VectorSets ? PostRedis70ValueFeature.VectorSet : PostRedis70ValueFeature.ModuleType;

@@ -53,7 +53,6 @@ internal sealed class ReplicaUnsupportedCommandDetector(ReceiverFormatSupport di
         {
             "HSETEX" or "HGETEX" or "HGETDEL" or "MSETEX" => _isRedis8 || _isValkey9,
             "DELEX" or "INCREX" or "XDELEX" or "XACKDEL" => _isRedis8,
-            "ARSET" or "ARMSET" or "ARINSERT" or "ARRING" or "ARSEEK" or "ARDEL" or "ARDELRANGE" => _isRedis8,
             "DELIFEQ" => _isValkey9,
 
             // VLOAD is AkkaKv's own command. A slot move uses it to transfer a large vector set, and the target shard propagates it to its replicas.

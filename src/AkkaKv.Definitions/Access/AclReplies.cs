@@ -161,14 +161,15 @@ internal static class AclReplies
         {
             // List the ACL categories of modules only if the command table has module commands; a sentinel's table has none.
             bool hasModules = table.Rows.Any(row => row.Module is not null);
-            var categories = AclCategoryNames.All.Where(pair => hasModules || !AclCategoryNames.IsOfModule(pair.Category)).ToArray();
+            var categories = AclCategoryNames.All
+                .Where(pair => pair.Category != AclCategories.Array && (hasModules || !AclCategoryNames.IsOfModule(pair.Category))).ToArray();
             reply.Array(categories.Length + (access.RepliesAsRedis8 ? 1 : 0));
             foreach ((AclCategories listed, string name) in categories)
             {
                 reply.Bulk(name);
                 if (listed == AclCategories.String && access.RepliesAsRedis8)
                 {
-                    reply.Bulk(UnimplementedCommands.ArrayCategory);
+                    reply.Bulk("array"u8);
                 }
             }
 
@@ -177,7 +178,7 @@ internal static class AclReplies
 
         string asked = AclByteStringConverter.Of(request[2]);
         AclCategories category = AclCategoryNames.Find(asked);
-        if (category == AclCategories.None && !UnimplementedCommands.HasCategory(asked))
+        if (category == AclCategories.None)
         {
             reply.Error($"ERR Unknown category '{asked}'");
             return;

@@ -153,7 +153,7 @@ internal static class AclSelectorRuleParser
         bool isCategory = rule is [_, '@', ..];
         string name = rule[(isCategory ? 2 : 1)..];
         string? error = isCategory ? SetCategory(selector, name, rule[0] == '+') : rule[0] == '+' ? AddCommand(selector, name) : RemoveCommand(selector, name);
-        bool isAbsent = error == Unknown && (isCategory ? UnimplementedCommands.HasCategory(name) : UnimplementedCommands.Has(name));
+        bool isAbsent = error == Unknown && !isCategory && UnimplementedCommands.Has(name);
         if (error is not null && !isAbsent)
         {
             return error;
@@ -161,7 +161,7 @@ internal static class AclSelectorRuleParser
 
         bool isOfModule = isCategory
             ? AclCategoryNames.IsOfModule(AclCategoryNames.Find(name))
-            : FindRow(selector.Table, name.Split('|')[0])?.Module is not null;
+            : FindRow(selector.Table, name.Split('|')[0])?.Module is not null || UnimplementedCommands.IsOfArrays(name);
         selector.CommandRules.Add(rule, isAbsent || isOfModule);
         return null;
     }

@@ -49,7 +49,7 @@ public enum KeyspaceEvents
     /// <summary>Flag n: keyspace events for new keys; not included in flag A.</summary>
     NewKey = 1 << 13,
 
-    /// <summary>Flag a: keyspace events of arrays. The flag is accepted, but AkkaKv has no array type.</summary>
+    /// <summary>Flag a: keyspace events of arrays.</summary>
     Array = 1 << 14,
 
     /// <summary>Flag o: keyspace events for keys whose value is replaced as a whole; not included in flag A.</summary>

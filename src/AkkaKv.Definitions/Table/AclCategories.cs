@@ -93,6 +93,9 @@ public enum AclCategories
 
     /// <summary>The ACL category of time series commands.</summary>
     TimeSeries = 1 << 28,
+
+    /// <summary>The ACL category of array commands. Redis 7.0 lacks it, so it is treated like a module's.</summary>
+    Array = 1 << 29,
 }
 
 /// <summary>The names of the ACL categories, without the '@', in Redis's order.</summary>

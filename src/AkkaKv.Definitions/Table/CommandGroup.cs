@@ -54,6 +54,9 @@ public enum CommandGroup
     /// <summary>The group of bitmap commands.</summary>
     Bitmap,
 
+    /// <summary>The commands on arrays.</summary>
+    Array,
+
     /// <summary>The group of commands that Redis provides through modules.</summary>
     Module,
 }

@@ -83,6 +83,7 @@ public sealed class CommandTable
         (CommandGroup.Geo, GeoCommandDefinitions.Rows),
         (CommandGroup.Stream, StreamCommandDefinitions.Rows),
         (CommandGroup.Bitmap, BitmapCommandDefinitions.Rows),
+        (CommandGroup.Array, ArrayCommandDefinitions.Rows),
         (CommandGroup.Module, [.. BuiltInModule.All.SelectMany(module => module.Rows)]));
 
     /// <summary>Builds the command table of a port that serves some of the default commands and some of its own, as a sentinel's port does.</summary>

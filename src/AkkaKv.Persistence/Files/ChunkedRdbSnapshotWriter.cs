@@ -37,7 +37,8 @@ public sealed class ChunkedRdbSnapshotWriter(StoreSnapshot snapshot, RdbPreamble
     /// <summary>
     /// Whether the values written so far require RDB version <see cref="RdbWriter.NewestFormatVersion"/>. The RDB header is written before that is known.
     /// </summary>
-    public bool NeedsNewestVersion => _dump is not null && _dump.HasWritten(PostRedis70ValueFeature.StreamState);
+    public bool NeedsNewestVersion =>
+        _dump is not null && (_dump.HasWritten(PostRedis70ValueFeature.StreamState) || _dump.HasWritten(PostRedis70ValueFeature.Array));
 
     /// <summary>The total number of keys in the snapshot.</summary>
     public long KeysTotal { get; } = snapshot.KeysTotal;

@@ -97,7 +97,9 @@ public static class DumpPayload
 
     /// <summary>The RDB format version to write in a DUMP payload that holds the given value type.</summary>
     internal static byte VersionOf(byte type) =>
-        (byte)(ReceiverFormatCapabilities.FeatureOf(type) == PostRedis70ValueFeature.StreamState ? RdbWriter.NewestFormatVersion : RdbWriter.FormatVersion);
+        (byte)(ReceiverFormatCapabilities.FeatureOf(type) is PostRedis70ValueFeature.StreamState or PostRedis70ValueFeature.Array
+            ? RdbWriter.NewestFormatVersion
+            : RdbWriter.FormatVersion);
 
     /// <summary>Writes a DUMP payload's footer: format version and checksum.</summary>
     /// <param name="output">The RDB output to which the type and the value were written.</param>

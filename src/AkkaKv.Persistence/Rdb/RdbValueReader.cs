@@ -89,6 +89,11 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
                 return IsInside;
             case RdbValueType.Module:
                 return TryBeginModule(key, facts, ref cursor);
+            case RdbValueType.Array when sink is IArrayValueSink arrays:
+                var isRead = ArrayValueReader.TryBegin(arrays, key, facts, ref cursor, out _remaining);
+                IsInside = isRead && _remaining > 0;
+                EmptyCount += isRead && _remaining == 0 ? 1 : 0;
+                return isRead;
             default:
                 throw new RdbUnknownTypeException($"the key {IncompatibleKey.Quote(key)} of value type {type} ({RdbValueType.NameOf(type)}) cannot be loaded");
         }
@@ -257,6 +262,8 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
                 return TryExpiringField(ref cursor);
             case RdbValueType.ValkeyHash:
                 return TryValkeyField(ref cursor);
+            case RdbValueType.Array:
+                return ArrayValueReader.TryElement((IArrayValueSink)sink, _first, ref cursor);
             case RdbValueType.SortedSet:
                 if (!_first.TryRead(ref cursor, out var ranked) || !TryTextScore(ref cursor, out var score))
                 {

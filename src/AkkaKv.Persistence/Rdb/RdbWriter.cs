@@ -18,7 +18,7 @@ public sealed class RdbWriter(IBufferWriter<byte> output, bool checksum = true, 
     /// <summary>The format version in the header, "REDIS0010": what Redis 7.0 writes and everything since reads.</summary>
     public const int FormatVersion = 10;
 
-    /// <summary>Redis 8.8's format version, for files and payloads with <see cref="PostRedis70ValueFeature.StreamState"/>.</summary>
+    /// <summary>Redis 8.8's format version, for files and payloads with arrays or <see cref="PostRedis70ValueFeature.StreamState"/>.</summary>
     public const int NewestFormatVersion = 14;
 
     private readonly IBufferWriter<byte> _owner = output;

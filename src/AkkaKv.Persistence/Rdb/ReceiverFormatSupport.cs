@@ -48,7 +48,7 @@ public enum ReceiverFormatSupport
     /// <summary>AkkaKv releases that have the module types, but no search indexes yet.</summary>
     CurrentWithoutSearch,
 
-    /// <summary>AkkaKv releases that have search indexes, but no time series yet.</summary>
+    /// <summary>AkkaKv releases that have search indexes, but no time series and arrays yet.</summary>
     CurrentWithoutTimeSeries,
 
     /// <summary><see cref="Redis88WithModules"/> with the module timeseries too. Its older versions cannot read our format.</summary>
@@ -84,6 +84,9 @@ public enum PostRedis70ValueFeature
 
     /// <summary>A time series.</summary>
     TimeSeries,
+
+    /// <summary>An array.</summary>
+    Array,
 }
 
 /// <summary>A key, function library or search index that some kinds of receiving server cannot store.</summary>
@@ -107,6 +110,7 @@ public sealed record IncompatibleKey(byte[] Key, PostRedis70ValueFeature Feature
             $"the key {Quote(Key)} has a type of the modules ReJSON or bf, which needs a Redis with both of them or this version of AkkaKv",
         PostRedis70ValueFeature.VectorSet => $"the key {Quote(Key)} is a vector set, which needs Redis 8 or this version of AkkaKv",
         PostRedis70ValueFeature.TimeSeries => $"the key {Quote(Key)} is a time series, which needs Redis 8.8 with its modules or this version of AkkaKv",
+        PostRedis70ValueFeature.Array => $"the key {Quote(Key)} is an array, which needs Redis 8.8 or this version of AkkaKv",
         PostRedis70ValueFeature.SearchIndex =>
             $"the search index {Quote(Key)} needs this version of AkkaKv, because any other server would lose its definition",
         PostRedis70ValueFeature.BoundaryEntry =>
@@ -155,6 +159,7 @@ public static class ReceiverFormatCapabilities
     {
         PostRedis70ValueFeature.SearchIndex => dialect is ReceiverFormatSupport.Current or ReceiverFormatSupport.CurrentWithoutTimeSeries,
         PostRedis70ValueFeature.TimeSeries => dialect is ReceiverFormatSupport.Current or ReceiverFormatSupport.Redis88WithTimeSeries,
+        PostRedis70ValueFeature.Array => dialect == ReceiverFormatSupport.Current || dialect.Core() == ReceiverFormatSupport.Redis88,
         _ when dialect is ReceiverFormatSupport.CurrentWithoutSearch or ReceiverFormatSupport.CurrentWithoutTimeSeries => true,
         _ when dialect == ReceiverFormatSupport.Redis88WithTimeSeries => ReceiverFormatSupport.Redis88WithModules.Supports(feature),
         PostRedis70ValueFeature.ModuleType =>
@@ -184,6 +189,7 @@ public static class ReceiverFormatCapabilities
     {
         >= RdbValueType.HashMetadataOld and <= RdbValueType.HashListpackExpiry => PostRedis70ValueFeature.FieldExpiry,
         RdbValueType.StreamListpacks4 or RdbValueType.StreamListpacks5 => PostRedis70ValueFeature.StreamState,
+        RdbValueType.Array => PostRedis70ValueFeature.Array,
         RdbValueType.Module => PostRedis70ValueFeature.ModuleType,
         _ => PostRedis70ValueFeature.None,
     };

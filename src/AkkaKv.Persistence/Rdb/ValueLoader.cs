@@ -1,6 +1,7 @@
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values;
+using AkkaKv.Keyspace.Values.Arrays;
 using AkkaKv.Keyspace.Values.Hashes;
 using AkkaKv.Keyspace.Values.Lists;
 using AkkaKv.Keyspace.Values.Packed;
@@ -16,7 +17,7 @@ namespace AkkaKv.Persistence.Rdb;
 /// structure that is sized for the declared count. Duplicate keys and elements are refused.
 /// </summary>
 /// <param name="database">The database to load into at first.</param>
-public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
+public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink, IArrayValueSink
 {
     /// <summary>
     /// The maximum number of elements to preallocate for a collection, because the count declared in an RDB cannot be trusted. A larger collection grows as its
@@ -393,6 +394,24 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
         if (_key.Length > LargestReserve)
         {
             _key = [];
+        }
+    }
+
+    void IArrayValueSink.BeginArray(ReadOnlySpan<byte> key, ulong next, in RdbKeyMetadata facts)
+    {
+        Begin(DataType.Array, key, 0, facts);
+        if (!_isSkipped)
+        {
+            Create(ValueLayout.Structured, ArrayEditor.EmptyHeader);
+            new ArrayEditor(_location).Seek(next);
+        }
+    }
+
+    void IArrayValueSink.OnArrayElement(ulong index, ReadOnlySpan<byte> value)
+    {
+        if (!_isSkipped && !new ArrayEditor(_location).Set(index, value))
+        {
+            throw DuplicateError("position in an array");
         }
     }
 

@@ -109,6 +109,17 @@ export const types = {
     add: { fields: [{ name: 'Field' }, value], command: (key, name, text) => ['XADD', key, '*', name, text] },
     remove: (database, key, [id]) => database.call('XDEL', key, id),
   },
+  array: {
+    name: 'array',
+    length: ['ARCOUNT', 'element'],
+    columns: ['Index', 'Value'],
+    filter: 'Start at index',
+    async read(database, key, first, cursor, count) {
+      const elements = await database.call('ARSCAN', key, cursor === '0' ? first || '0' : cursor, '18446744073709551614', 'LIMIT', count);
+      const rows = elements.map(([index, text]) => [`${index}`, text]);
+      return [rows.length < count ? '0' : `${BigInt(rows.at(-1)[0]) + 1n}`, rows];
+    },
+  },
   vectorset: {
     name: 'vector set',
     length: ['VCARD', 'element'],
@@ -133,7 +144,10 @@ export const types = {
       const rows = samples.map(sample => sample.map(String));
       return [rows.length < count ? '0' : `${BigInt(rows.at(-1)[0]) + 1n}`, rows];
     },
-    remove: (database, key, [time]) => database.call('TS.DEL', key, time, time),
+    remove(database, key, [time]) {
+      check(Number.isSafeInteger(Number(time)), 'The page has rounded this time. Use the console.');
+      return database.call('TS.DEL', key, time, time);
+    },
   },
   'MBbloom--': summary('Bloom filter', 'BF.INFO'),
   MBbloomCF: summary('cuckoo filter', 'CF.INFO'),

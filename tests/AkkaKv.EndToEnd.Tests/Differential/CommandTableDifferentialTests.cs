@@ -110,12 +110,9 @@ public sealed class CommandTableDifferentialTests
     private static IEnumerable<string> Tokens(string arguments) =>
         arguments.Split([' ', ',', '"', '[', ']']).Where(word => word.Length > 0 && char.IsAsciiLetterUpper(word[0]));
 
-    /// <summary>
-    /// Indexes a COMMAND reply by the full names of its commands and subcommands. Commands in the <c>@array</c> category and module commands, which include
-    /// vector sets, are left out.
-    /// </summary>
+    /// <summary>Indexes a COMMAND reply by the full names of its commands and subcommands. Module commands, also of vector sets, are left out.</summary>
     private static Dictionary<string, RespValue> CoreCommands(RespValue commands) => commands.Items
-        .Where(command => command[2].Items.All(flag => flag.Text != "module") && command[6].Items.All(category => category.Text != "@array"))
+        .Where(command => command[2].Items.All(flag => flag.Text != "module"))
         .SelectMany(command => (RespValue[])[command, .. command[9].Items])
         .ToDictionary(command => command[0].Text);
 

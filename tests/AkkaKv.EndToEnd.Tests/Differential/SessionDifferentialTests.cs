@@ -70,7 +70,8 @@ public sealed class SessionDifferentialTests(ITestOutputHelper output)
 
         Assert.Equal("", string.Join(' ', CommandTable.Default.RowsAndSubcommands
             .Where(row => row.IsRunnable
-                && drawn.Contains(row) == (listed.Contains(row.FullName) || row.Parent?.Name == "cluster" || row.Module is not null))
+                && drawn.Contains(row) == (listed.Contains(row.FullName) || row.Parent?.Name == "cluster" || row.Module is not null
+                    || row.Group == CommandGroup.Array))
             .Select(row => row.FullName)));
     }
 

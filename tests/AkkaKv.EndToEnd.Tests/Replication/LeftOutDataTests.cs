@@ -61,6 +61,10 @@ public sealed class LeftOutDataTests
         await using var first = await InProcessNode.StartAsync();
         await using var second = await InProcessNode.StartAsync();
         await first.FollowAsync(port);
+
+        // The replica's own key makes the master's write fail there.
+        await first.CallAsync("CONFIG", "SET", "replica-read-only", "no");
+        await first.CallAsync("SET", "array", "text");
         await RespConnection.OnceAsync(port, "ARSET", "array", "0", "x");
         await Eventually.TrueAsync("the loss", async () => await first.InfoAsync("replication", "slave_data_may_differ") == "1");
         await second.FollowAsync(first.Port);

@@ -195,22 +195,46 @@ public sealed class ReplicaFormatCompatibilityTests
     }
 
     [RequiresProgram(ReferenceServer.Redis88Server)]
-    public async Task A_replica_that_receives_an_unsupported_type_keeps_its_data_until_REPLICAOF_is_repeated()
+    public async Task A_replica_of_Redis_has_its_arrays_and_Redis_can_follow_it()
     {
         using var master = new ReferenceRedisServer(ReferenceServer.Redis88);
+        using var last = new ReferenceRedisServer(ReferenceServer.Redis88);
         using var client = master.Connect();
-        Assert.False(client.Ask("ARSET", "unknown", "0", "x").IsError);
+        using var reader = last.Connect();
+        await using var ours = await InProcessNode.StartAsync();
+        client.Ask("ARRING", "ring", "3", "a", "2.0", "7", "a longer value");
+        await ours.FollowAsync(master.Port);
+        reader.Ask("REPLICAOF", "127.0.0.1", $"{ours.Port}");
+        await Eventually.TrueAsync("the snapshot", () => Task.FromResult(reader.Ask("EXISTS", "ring").Text == "1"));
+
+        client.Ask("ARRING", "ring", "5", "b");
+
+        var expected = client.Ask("ARSCAN", "ring", "0", "9").ToString();
+        await Eventually.TrueAsync("the write", () => Task.FromResult(reader.Ask("ARSCAN", "ring", "0", "9").ToString() == expected));
+        Assert.Equal(expected, (await RespConnection.OnceAsync(ours.Port, "ARSCAN", "ring", "0", "9")).ToString());
+    }
+
+    [Fact]
+    public async Task A_replica_that_receives_an_unsupported_type_keeps_its_data_until_REPLICAOF_is_repeated()
+    {
+        using var master = new HostileMaster();
         using var replica = await DataNode.StartAsync();
         await replica.CallAsync("SET", "own", "data");
-        await replica.CallAsync("REPLICAOF", "127.0.0.1", $"{master.Port}");
+        await SynchronizeAsync(type: 99);
         await replica.Process.LineAsync("The master's data cannot be loaded");
         Assert.Equal("data", (await replica.CallAsync("GET", "own")).Text);
 
-        client.Ask("DEL", "unknown");
-        Fill(client);
-        await replica.CallAsync("REPLICAOF", "127.0.0.1", $"{master.Port}");
-        await ServerDataSetReader.AssertReplicatedAsync(master.Port, replica.Port);
-        Assert.Equal("2", await RespConnection.InfoAsync(master.Port, "stats", "sync_full"));
+        await SynchronizeAsync(type: 0);
+        await Eventually.TrueAsync("the master's key", async () => (await replica.CallAsync("GET", "k")).Text == "v");
+
+        async Task SynchronizeAsync(byte type)
+        {
+            // A checksum of zero is not verified.
+            byte[] file = [.. "REDIS0014"u8, type, 1, (byte)'k', 1, (byte)'v', 255, .. new byte[8]];
+            var served = master.ServeOnceAsync([.. Encoding.ASCII.GetBytes($"+FULLRESYNC {new string('a', 40)} 0\r\n${file.Length}\r\n"), .. file]);
+            await replica.CallAsync("REPLICAOF", "127.0.0.1", $"{master.Port}");
+            await served;
+        }
     }
 
     [Fact]
@@ -231,10 +255,10 @@ public sealed class ReplicaFormatCompatibilityTests
     public async Task A_node_that_cannot_load_its_file_never_says_that_it_is_ready()
     {
         using var directory = new TestDirectory();
-        directory.Write("dump.rdb", "REDIS0014\u001c\u0001k\0");
+        directory.Write("dump.rdb", "REDIS0014\u0063\u0001k\0");
         using var node = TestProcess.AkkaKv("node", "--set", $"akkakv.gateway.port={FreePorts.One()}", "--set", $"akkakv.data-dir={directory.FullName}");
         Assert.Equal(1, await node.EndAsync());
-        Assert.Contains("(array) cannot be loaded", node.Output);
+        Assert.Contains("(unknown) cannot be loaded", node.Output);
         Assert.DoesNotContain("Ready to accept connections", node.Output);
     }
 

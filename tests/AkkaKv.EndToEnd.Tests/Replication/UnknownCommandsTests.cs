@@ -15,7 +15,7 @@ public sealed class UnknownCommandsTests
         using var replica = await DataNode.StartAsync();
         using var master = new HostileMaster();
         var transcript = await RecordAsync();
-        var first = master.ServeOnceAsync(Transfer(transcript, "ARSET a 0 v", "GRAPH.DELETE g", "LPUSH end x", "SET after done"));
+        var first = master.ServeOnceAsync(Transfer(transcript, "NOSUCH a 0 v", "GRAPH.DELETE g", "LPUSH end x", "SET after done"));
         await replica.CallAsync("REPLICAOF", "127.0.0.1", $"{master.Port}");
         await first;
 
@@ -23,7 +23,7 @@ public sealed class UnknownCommandsTests
         await Eventually.TrueAsync("the command behind them", async () => (await replica.CallAsync("GET", "after")).Text == "done");
         Assert.Equal("3", await RespConnection.InfoAsync(replica.Port, "stats", "unexpected_error_replies"));
         Assert.Equal("1", await RespConnection.InfoAsync(replica.Port, "replication", "slave_data_may_differ"));
-        await replica.Process.LineAsync("The master's command 'ARSET' is not known here", Eventually.DefaultDeadline);
+        await replica.Process.LineAsync("The master's command 'NOSUCH' is not known here", Eventually.DefaultDeadline);
 
         await master.ServeOnceAsync(Transfer(transcript, "SET after healed"));
         await Eventually.TrueAsync("everything anew", async () => (await replica.CallAsync("GET", "after")).Text == "healed");

@@ -17,6 +17,7 @@ internal static class FuzzTargets
         (BloomAndCuckooFuzzTarget.TargetName, () => new BloomAndCuckooFuzzTarget()),
         (VectorSetFuzzTarget.TargetName, () => new VectorSetFuzzTarget()),
         (TimeSeriesFuzzTarget.TargetName, () => new TimeSeriesFuzzTarget()),
+        (ArrayFuzzTarget.TargetName, () => new ArrayFuzzTarget()),
         (ArchiveManifestFuzzTarget.TargetName, () => new ArchiveManifestFuzzTarget()),
         (ReplicationFuzzTarget.TargetName, () => new ReplicationFuzzTarget()),
         (HoconFuzzTarget.TargetName, () => new HoconFuzzTarget()),

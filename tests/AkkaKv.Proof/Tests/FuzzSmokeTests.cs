@@ -17,6 +17,7 @@ public sealed class FuzzSmokeTests
     [InlineData("json", 3_000)]
     [InlineData("vectorset", 3_000)]
     [InlineData("timeseries", 3_000)]
+    [InlineData("array", 3_000)]
     [InlineData("aggregate", 2_000)]
     [InlineData("archive", 2_000)]
     [InlineData("replication", 10_000)]

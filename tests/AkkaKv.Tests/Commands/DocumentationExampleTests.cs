@@ -7,6 +7,7 @@ namespace AkkaKv.Tests.Commands;
 public sealed class DocumentationExampleTests
 {
     [Theory]
+    [InlineData("arrays.md")]
     [InlineData("json-and-filters.md")]
     [InlineData("search.md")]
     [InlineData("search-aggregation.md")]

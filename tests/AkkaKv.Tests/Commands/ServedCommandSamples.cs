@@ -69,5 +69,5 @@ internal sealed record CommandSample(string Row, string Request, ReplyShape Shap
 internal static class ServedCommandSamples
 {
     public static readonly CommandSample[] All = [.. BasicTypeCommandSamples.All, .. StreamCommandSamples.All, .. ModuleCommandSamples.All,
-        .. ServerCommandSamples.All, .. ClusterCommandSamples.All];
+        .. ArrayCommandSamples.All, .. ServerCommandSamples.All, .. ClusterCommandSamples.All];
 }

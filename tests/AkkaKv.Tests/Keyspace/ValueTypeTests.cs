@@ -108,7 +108,7 @@ public sealed class ValueTypeTests : IDisposable
 
         var (stream, commands) = (_node.Replication.TakeStream(), new RequestBatch());
         Assert.Equal(ParseStatus.Ok, new RequestParser().Parse(stream, 0, stream.Length, commands, out _));
-        Assert.Equal(type <= ModuleTypes.Json ? "COPY" : "RESTORE", Encoding.ASCII.GetString(commands[commands.Count - 1][0]));
+        Assert.Equal(type is <= ModuleTypes.Json or DataType.Array ? "COPY" : "RESTORE", Encoding.ASCII.GetString(commands[commands.Count - 1][0]));
         for (var index = 0; index < commands.Count; index++)
         {
             replica.Engine.Execute(replica.Client.Session, commands[index], replica.NowMs);
@@ -252,6 +252,7 @@ public sealed class ValueTypeTests : IDisposable
         DataType.Hash => $"HSET {key} field-{number} {number}",
         DataType.ZSet => $"ZADD {key} {number}.1 member-{number}",
         DataType.Stream => $"XADD {key} {number}-1 field {number}",
+        DataType.Array => $"ARSET {key} {number * 7} {number} element-{number}",
         ModuleTypes.Json => number == 0 ? $"JSON.SET {key} $ {{}}" : $"JSON.SET {key} $.field{number} [{number},1.5,true]",
         ModuleTypes.Bloom => $"BF.ADD {key} item-{number}",
         ModuleTypes.Cuckoo => $"CF.ADD {key} item-{number}",

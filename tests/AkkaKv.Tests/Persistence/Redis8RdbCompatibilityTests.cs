@@ -24,7 +24,6 @@ public sealed class Redis8RdbCompatibilityTests
     }
 
     [Theory]
-    [InlineData("REDIS0014", 28, "value type 28 (array) cannot be loaded; the file has Redis's format version 14")]
     [InlineData("REDIS0099", 99, "value type 99 (unknown) cannot be loaded; the file has Redis's format version 99")]
     [InlineData("VALKEY081", 23, "value type 23 cannot be loaded; the file has Valkey's format version 81")]
     [InlineData("VALKEY080", 243, "slots were being moved to the server that wrote the file")]

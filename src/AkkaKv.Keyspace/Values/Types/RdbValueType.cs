@@ -35,6 +35,8 @@ internal static class RdbValueType
     /// <summary>The RDB type that Redis 8.8 uses for a stream with negatively acknowledged (nacked) entries.</summary>
     public const byte StreamListpacks5 = 27;
 
+    public const byte Array = 28;
+
     /// <summary>
     /// A Valkey 9 hash with expiring fields. Valkey's files use type 22, which is <see cref="HashMetadataOld"/> in Redis's; this number is internal only.
     /// </summary>

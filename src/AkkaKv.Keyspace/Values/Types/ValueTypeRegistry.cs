@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using AkkaKv.Keyspace.Values.Arrays;
 using AkkaKv.Keyspace.Values.Hashes;
 using AkkaKv.Keyspace.Values.Lists;
 using AkkaKv.Keyspace.Values.Sets;
@@ -11,8 +12,8 @@ namespace AkkaKv.Keyspace.Values.Types;
 /// <summary>The table of value types: the operations of each <see cref="DataType"/>. It has Redis's core types; the types of modules register.</summary>
 public static class ValueTypeRegistry
 {
-    // An entry's header has room for 16 types.
-    private const int ModuleCountMax = 10;
+    // An entry's header has room for 16 types. The numbers between those of streams and arrays are for modules, and so is the last.
+    private const int ModulesBeforeArrays = DataType.Array - DataType.Stream - 1;
 
     // The operations of each value type, in the order of DataType.
     private static readonly ValueTypeOperations[] Table =
@@ -23,7 +24,9 @@ public static class ValueTypeRegistry
         new SortedSetTypeOperations(),
         new HashTypeOperations(),
         new StreamTypeOperations(),
-        .. new ValueTypeOperations[ModuleCountMax],
+        .. new ValueTypeOperations[ModulesBeforeArrays],
+        new ArrayTypeOperations(),
+        .. new ValueTypeOperations[1],
     ];
 
     // For each data type, its operations on large values, or null if it has none. They are cast in advance so that a command on a large value pays for no cast.

@@ -35,7 +35,7 @@ internal sealed class ServerScenarios(ArgumentPool pool, SessionComparisonOption
 
     private static readonly CommandRow[] RowsWithArguments =
         [.. CommandTable.Default.RowsAndSubcommands.Where(row => row.Module is null && Math.Abs(row.Arity) > (row.Parent is null ? 1 : 2)
-            && (row.Parent ?? row).Name is not ("checkpoint" or "cluster" or "clusterscan"))];
+            && row.Group != CommandGroup.Array && (row.Parent ?? row).Name is not ("checkpoint" or "cluster" or "clusterscan"))];
 
     public IEnumerable<SessionStep> OwnConnection()
     {

@@ -94,11 +94,11 @@ public sealed class ArchiveReadingTests(ITestOutputHelper output) : ArchiveTestB
         Store(new(), async source =>
         {
             source.Append(0, [.. "*2\r\n$4\r\nINCR\r\n"u8]);
-            source.Append(1, [.. "*1\r\n$5\r\nARSET\r\n"u8]);
+            source.Append(1, [.. "*1\r\n$5\r\nNOCMD\r\n"u8]);
             await source.RebaseAsync(0, [.. "REDIS0009"u8]);
         });
 
-        Assert.Collection(Verify().Problems, line => Assert.Contains("whole commands", line), line => Assert.Contains("ARSET", line),
+        Assert.Collection(Verify().Problems, line => Assert.Contains("whole commands", line), line => Assert.Contains("NOCMD", line),
             line => Assert.Contains("base.rdb", line));
     }
 

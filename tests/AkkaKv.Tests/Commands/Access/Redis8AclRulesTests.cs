@@ -63,12 +63,12 @@ public sealed class Redis8AclRulesTests : IDisposable
     }
 
     [Fact]
-    public void Rules_on_arrays_vector_sets_and_other_modules_are_kept_in_their_order_and_allow_nothing()
+    public void Rules_on_arrays_and_modules_are_kept_in_their_order_and_allow_no_other_commands()
     {
         TestClient client = LogIn("+@TIMESERIES +ts.get -@write +arset +ARGET -ft.config|set +@array alldbs");
         Assert.EndsWith("~* resetchannels -@all +@timeseries +ts.get -@write +arset +arget -ft.config|set +@array\n", _node.Engine.Definitions.GetUserLines());
         Assert.StartsWith("(error) NOPERM", client.Line("GET a"));
-        Assert.Equal("[]", _node.Line("ACL CAT array"));
+        Assert.Equal(18, _node.Do("ACL", "CAT", "array").Items.Count);
         Assert.Contains("Unknown command", _node.Line("ACL SETUSER u +nosuch.get"));
     }
 

@@ -15,7 +15,7 @@ internal sealed class StoreStressRun : IDisposable
     private const long HorizonMs = 2000;
 
     /// <summary>The data types whose expected contents the test can keep in an ordinary .NET collection: all except the module types.</summary>
-    private static readonly DataType[] Types = Enum.GetValues<DataType>();
+    private static readonly DataType[] Types = [.. Enum.GetValues<DataType>().Where(type => type <= DataType.Stream)];
 
     private readonly Random _random;
     private readonly RandomValueMutator _changes;

@@ -1,0 +1,175 @@
+using System.Buffers.Text;
+using System.Text;
+using AkkaKv.Commands.Handlers.Sketches;
+using AkkaKv.Commands.Text;
+using AkkaKv.Keyspace.Values.Arrays;
+using AkkaKv.Persistence.Rdb;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Handlers.Arrays;
+
+/// <summary>AROP key start end SUM | MIN | MAX | AND | OR | XOR | MATCH value | USED. Values that are no numbers count only for the last two.</summary>
+internal static class ArrayAggregateCommand
+{
+    private static readonly string[] Names = Enum.GetNames<Operation>();
+
+    private enum Operation
+    {
+        Sum,
+        Min,
+        Max,
+        And,
+        Or,
+        Xor,
+        Match,
+        Used,
+    }
+
+    public static void Run(CommandContext context)
+    {
+        if (!context.TryReadIndex(2, out ulong start) || !context.TryReadIndex(3, out ulong end) || !TryReadOperation(context, out Operation operation)
+            || !context.TryReadArray(out ArrayView array))
+        {
+            return;
+        }
+
+        ArrayEnumerator elements = array.Between(start, end);
+        if (operation >= Operation.Match)
+        {
+            long count = 0;
+            ReadOnlySpan<byte> wanted = context.Args[context.Args.Count - 1];
+            while (elements.MoveNext())
+            {
+                count += operation == Operation.Used || elements.Value.SequenceEqual(wanted) ? 1 : 0;
+            }
+
+            context.Reply.Integer(count);
+        }
+        else if (operation >= Operation.And)
+        {
+            CombineBits(context.Reply, elements, operation);
+        }
+        else if (!TryCombineIntegers(context.Reply, elements, operation))
+        {
+            CombineNumbers(context.Reply, elements, operation);
+        }
+    }
+
+    private static bool TryReadOperation(CommandContext context, out Operation operation)
+    {
+        int index = 0;
+        while (index < Names.Length && !Ascii.EqualsIgnoreCase(context.Args[4], Names[index]))
+        {
+            index++;
+        }
+
+        operation = (Operation)index;
+        return context.Require(index < Names.Length, "ERR unknown operation"u8) && (operation == Operation.Match
+            ? context.Require(context.Args.Count == 6, "ERR MATCH requires a value argument"u8)
+            : context.RequireArity(context.Args.Count == 5));
+    }
+
+    private static void CombineBits(ReplyWriter reply, ArrayEnumerator elements, Operation operation)
+    {
+        long? result = null;
+        while (elements.MoveNext())
+        {
+            if (DecimalNumber.TryParse(elements.Value, out long bits) || (TryParse(elements.Value, out ExtendedFloat number) && number.TryTruncate(out bits)))
+            {
+                result = result is null ? bits : operation == Operation.And ? result & bits : operation == Operation.Or ? result | bits : result ^ bits;
+            }
+        }
+
+        if (result is { } integer)
+        {
+            reply.Integer(integer);
+        }
+        else
+        {
+            reply.NullBulk();
+        }
+    }
+
+    /// <summary>The fast way for a range of integers whose result has at most 17 digits at every step. Returns false, without a reply, for any other.</summary>
+    private static bool TryCombineIntegers(ReplyWriter reply, ArrayEnumerator elements, Operation operation)
+    {
+        const long Limit = 100_000_000_000_000_000;
+        (long result, bool hasResult) = (0, false);
+        for (; elements.MoveNext(); hasResult = true)
+        {
+            if (!DecimalNumber.TryParse(elements.Value, out long number) || number is <= -Limit or >= Limit)
+            {
+                return false;
+            }
+
+            result = !hasResult ? number : operation == Operation.Sum ? result + number
+                : operation == Operation.Min ? Math.Min(result, number) : Math.Max(result, number);
+            if (Math.Abs(result) >= Limit)
+            {
+                return false;
+            }
+        }
+
+        if (hasResult)
+        {
+            reply.BulkInteger(result);
+        }
+
+        return hasResult;
+    }
+
+    private static void CombineNumbers(ReplyWriter reply, ArrayEnumerator elements, Operation operation)
+    {
+        ExtendedFloat? result = null;
+        while (elements.MoveNext())
+        {
+            if (!TryParse(elements.Value, out ExtendedFloat number))
+            {
+                continue;
+            }
+
+            if (operation == Operation.Sum && result is { IsInfinite: true } sum && number.IsInfinite && sum.IsNegative != number.IsNegative)
+            {
+                reply.Bulk("nan"u8);
+                return;
+            }
+
+            result = result is not { } before ? number : operation switch
+            {
+                Operation.Sum => before.IsInfinite ? before : number.IsInfinite ? number : before + number,
+                Operation.Min => IsLess(number, before) ? number : before,
+                _ => IsLess(before, number) ? number : before,
+            };
+        }
+
+        if (result is { } total)
+        {
+            reply.Bulk(ExtendedFloatDigits.Format(total));
+        }
+        else
+        {
+            reply.NullBulk();
+        }
+    }
+
+    private static bool IsLess(ExtendedFloat one, ExtendedFloat other) => one.IsInfinite || other.IsInfinite
+        ? (one.IsInfinite ? one.IsNegative ? -1 : 1 : 0) < (other.IsInfinite ? other.IsNegative ? -1 : 1 : 0)
+        : one.IsBelow(other);
+
+    /// <summary>Redis stores some texts as doubles, and then calculates with the double instead of the more exact value of the text.</summary>
+    private static bool TryParse(ReadOnlySpan<byte> text, out ExtendedFloat number)
+    {
+        const long TagBits = 3;
+        Span<byte> stored = stackalloc byte[ArrayFloatText.LengthMax];
+        if (text.Contains((byte)'.') && !text.ContainsAny((byte)'e', (byte)'E') && Utf8Parser.TryParse(text, out double value, out _)
+            && double.IsNormal(value) && (BitConverter.DoubleToInt64Bits(value) & TagBits) == 0
+            && text.SequenceEqual(stored[..ArrayFloatText.Format(value, stored)]))
+        {
+            int exponent = Math.ILogB(value) - 52;
+            number = ExtendedFloat.Round(value < 0, (UInt128)(ulong)Math.ScaleB(Math.Abs(value), -exponent), exponent, more: false);
+            return true;
+        }
+
+        return ExtendedFloatReader.TryParse(text, out number);
+    }
+}

@@ -1,0 +1,124 @@
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values.Arrays;
+using AkkaKv.Persistence;
+using AkkaKv.Persistence.Files;
+using AkkaKv.Persistence.Rdb;
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+using AkkaKv.Tests.Commands.Harness;
+using AkkaKv.Tests.Router.Harness;
+using static AkkaKv.Tests.Commands.Imports.SlotMoveFixture;
+
+namespace AkkaKv.Tests.Commands.Arrays;
+
+/// <summary>What the comparison with Redis 8.8 leaves out: the tree, large arrays, the greatest indexes, events and the feature level.</summary>
+public sealed class ArrayTests : IDisposable
+{
+    private readonly TestNode _node = new();
+
+    public void Dispose() => _node.Dispose();
+
+    [Theory]
+    [InlineData(1, 8)]
+    [InlineData(2, 14)]
+    [InlineData(3, 64)]
+    public void The_tree_has_the_elements_of_a_sorted_dictionary(int seed, int bits)
+    {
+        var (random, model, database) = (new Random(seed), new SortedDictionary<ulong, byte[]>(), _node.Store[0]);
+        var array = new ArrayEditor(database, "k"u8, default);
+        ulong Index() => Math.Min((((ulong)random.NextInt64() << 1) | (uint)random.Next(2)) >> random.Next(64 - bits, 64), ArrayView.IndexMax);
+        for (var step = 0; step < 2000; step++)
+        {
+            var (start, end) = (Index(), Index());
+            var (low, high) = (Math.Min(start, end), Math.Max(start, end));
+            var inside = model.Keys.Where(index => index >= low && index <= high).ToList();
+            List<ulong> visited = [];
+            for (var elements = array.View.Between(start, end); elements.MoveNext(); visited.Add(elements.Index))
+            {
+                Assert.True(elements.Value.SequenceEqual(model[elements.Index]));
+            }
+
+            Assert.Equal(start <= end ? inside : Enumerable.Reverse(inside), visited);
+            Assert.Equal((model.Count, model.Count == 0 ? 0 : model.Keys.Last() + 1), ((int)array.View.Count, array.View.Length));
+            if (step % 100 == 99)
+            {
+                Assert.Equal(inside.Count(model.Remove), array.Remove(low, high));
+                continue;
+            }
+
+            Assert.Equal(model.ContainsKey(start), array.View.TryGet(start, out _));
+            var value = random.GetItems<byte>([0, 1, 255], random.Next(12));
+            Assert.Equal(!model.ContainsKey(start), array.Set(start, value));
+            model[start] = value;
+        }
+    }
+
+    [Fact]
+    public void A_large_array_is_saved_and_moved_in_slices_while_it_changes()
+    {
+        var array = new ArrayEditor(_node.Store[0], "hello"u8, default);
+        for (var index = 0UL; index < 40_000; index++)
+        {
+            array.Set(index * index * index * 250_000, "a value in a block of its own"u8);
+        }
+
+        Array.ForEach(["ARSEEK hello 18446744073709551615", "PEXPIRE hello 100000"], line => _node.Line(line));
+        var digest = DataDigest.Of(_node.Store);
+        using var target = NodeOf("b", First, Begun);
+        var (connection, file) = (target.StartImport(), new OutputBuffer());
+        using var moved = _node.Store.TryBeginSnapshot(inParts: true)!;
+        using var saved = _node.Store.TryBeginSnapshot(inParts: true)!;
+        var commands = new SnapshotCommandDump(moved, _ => true, _node.NowMs, SystemClock.Instance, SystemBackgroundWorkRunner.Instance);
+        var writer = new StoreRdbWriter(saved, file, new RdbPreamble(RdbPreamble.CompatibleVersion, 1_700_000_000, 12345, Replication: null));
+        for (var round = 0; !writer.Continue(1000) || !commands.IsComplete; round++)
+        {
+            target.Send(connection, commands.IsComplete ? new OutputBuffer() : commands.WritePiece());
+            _node.Line($"ARSET hello {round} changed");
+        }
+
+        Assert.Equal("OK", connection.Line("CLUSTER IMPORTSLOTS END m1"));
+        target.Learn(Completed);
+        using var loaded = new KeyValueStore(16, hashSeed: 1);
+        var reader = new RdbReader(new RdbKeyspaceLoader(loaded));
+        reader.Feed(file.ToArray());
+        reader.Complete();
+        Assert.Equal((digest, digest), (DataDigest.Of(target.Store), DataDigest.Of(loaded)));
+        Assert.Equal(PostRedis70ValueFeature.Array, Assert.Single(writer.NewerKeys).Feature);
+    }
+
+    [Theory]
+    [InlineData("ARSET k 18446744073709551614 a|ARLEN k|ARSCAN k 18446744073709551614 0", "1|18446744073709551615|[[18446744073709551614 a]]")]
+    [InlineData("ARSET k 18446744073709551614 a b|ARSET k 18446744073709551615 a|EXISTS k", "-ERR|-ERR|0")]
+    [InlineData("ARSET k 0 a|ARSEEK k 18446744073709551614|ARINSERT k b c|ARINSERT k b|ARNEXT k|ARINSERT k c", "1|1|-ERR|18446744073709551614|nil|-ERR")]
+    [InlineData("ARMSET k 1 a 4095 b 4096 c|ARINFO k|ARINFO none",
+        "3|[count 3 len 4097 next-insert-index 0 slices 2 directory-size 0 super-dir-entries 0 slice-size 4096]|-ERR")]
+    [InlineData("ARSET k 0 a|ARGREP k - + RE (|ARGREP k - + RE (a{999}){999}|ARGREP k - + RE A NOCASE", "1|-ERR|-ERR|[0]")]
+    public void A_router_passes_on_the_replies_at_the_limits(string requests, string replies)
+    {
+        using var world = new RouterSimulation(shards: 3);
+        Assert.Equal(replies, world.Connect().Ask(requests));
+    }
+
+    [Fact]
+    public void Writes_publish_their_events_and_are_propagated_as_they_are()
+    {
+        string[] writes = ["ARSET k 0 a", "ARMSET k 1 b", "ARSEEK k 2", "ARINSERT k c", "ARRING k 9 d", "ARDEL k 0", "ARDELRANGE k 9 0"];
+        var listener = _node.Listen();
+        _node.Replication.DropPropagated();
+        Array.ForEach([.. writes, "ARDEL k 0", "ARSEEK k 0"], line => _node.Line(line));
+
+        Assert.Equal(writes, _node.Propagated);
+        Assert.Equal(
+            "new arset armset arseek arinsert arring ardel ardelrange del",
+            string.Join(' ', listener.Received().Select(message => message[2].Text.Split("__:")[1])));
+    }
+
+    [Fact]
+    public void A_cluster_below_the_feature_level_creates_no_array()
+    {
+        _node.Replication.IsInCluster = true;
+        Assert.All((string[])["ARSET k 0 a", "ARMSET k 0 a", "ARINSERT k a", "ARRING k 1 a"], line => Assert.Contains("feature level 2", _node.Line(line)));
+        _node.Replication.FeatureLevel = FeatureLevels.Arrays;
+        Assert.Equal("(integer) 1", _node.Line("ARSET k 0 a"));
+    }
+}
