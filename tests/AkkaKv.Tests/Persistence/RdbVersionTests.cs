@@ -57,7 +57,7 @@ public sealed class RdbVersionTests
     {
         using var store = new KeyValueStore(1, hashSeed: 1);
         var reader = new RdbReader(new RdbKeyspaceLoader(store));
-        var error = Assert.Throws<RdbFormatException>(() => reader.Feed(System.Text.Encoding.Latin1.GetBytes(header + "\u001c\u0001k\0")));
+        var error = Assert.Throws<RdbFormatException>(() => reader.Feed(System.Text.Encoding.Latin1.GetBytes(header + "\u0063\u0001k\0")));
         Assert.Equal(isUnsupported, error.IsUnsupported);
     }
 }
