@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 namespace AkkaKv.Scripting.Native;
 
 /// <summary>
-/// Loads the native Lua 5.4 library. The bundled one needs glibc; where it cannot be loaded, as on Alpine Linux, the system's library is used. Without either,
+/// Loads the native Lua 5.4 library. The bundled one needs glibc; without that, as on Alpine Linux, the system's library is used. Without either,
 /// scripts are refused with <see cref="Problem"/> and everything else works.
 /// </summary>
 public static class NativeLuaLoader
@@ -29,10 +29,18 @@ public static class NativeLuaLoader
     /// <summary>The handle of the native Lua library. Reading this property loads the library, so read it before any use of <see cref="LuaNative"/>.</summary>
     internal static nint Handle => Loaded.Value;
 
+    /// <summary>
+    /// The libraries to try, in order. musl loads the bundled one although it lacks these functions of glibc, and the process crashes when Lua first calls one.
+    /// </summary>
+    internal static string[] Candidates(bool isLinux, Func<string, bool> processHas) =>
+        !isLinux || (processHas("__longjmp_chk") && processHas("__snprintf_chk")) ? [Name, .. SystemLibraryNames] : SystemLibraryNames;
+
     private static nint Load()
     {
         var assembly = typeof(NativeLuaLoader).Assembly;
-        string[] names = Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } given ? [given] : [Name, .. SystemLibraryNames];
+        string[] names = Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } given
+            ? [given]
+            : Candidates(OperatingSystem.IsLinux(), symbol => NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), symbol, out _));
         nint library = names.Select(name => TryLoad(name, assembly)).FirstOrDefault(handle => handle != 0);
         NativeLibrary.SetDllImportResolver(assembly, (name, _, _) => name == Name ? library : 0);
         return library;
