@@ -4,25 +4,16 @@ using System.Text;
 namespace AkkaKv.Scripting.Compatibility;
 
 /// <summary>
-/// Translates Lua 5.1 into equivalent Lua 5.4. Redis scripts are written for 5.1, which has no integers. So every number becomes floating-point, and operands
-/// of <c>..</c> go through a function that formats numbers as 5.1 does. Invalid 5.1 is refused with 5.1's messages. Line numbers are preserved for error
-/// messages.
+/// Translates Lua 5.1 into equivalent Lua 5.4. Redis scripts are written for 5.1, which has no integers. So every number becomes floating-point, and
+/// <c>..</c> becomes a function that formats numbers as 5.1 does. Loops and functions count their passes, so that the server can interrupt them. Invalid 5.1 is
+/// refused with 5.1's messages. Line numbers are preserved for error messages.
 /// </summary>
 /// <remarks>This class handles statements and functions; <see cref="LuaExpressionTranslator"/> handles expressions.</remarks>
 internal sealed class Lua51To54Translator
 {
-    /// <summary>The name, in translated code, of the function that creates the table <c>arg</c>.</summary>
-    private const string ArgumentTable = "__arguments";
-
-    /// <summary>The name by which translated Lua code calls Lua's <c>select</c> function.</summary>
-    private const string Select = "__select";
-
-    /// <summary>The name by which translated Lua code calls the helper function that adapts a numeric for loop's step to Lua 5.4.</summary>
-    private const string Step = "__step";
-
     /// <summary>The names of Lua library functions that may run for a long time, because they loop over their input or compile code.</summary>
     private static readonly SearchValues<string> LongRunningFunctions = SearchValues.Create(
-        ["gsub", "sort", "foreach", "load", "coroutine"], StringComparison.Ordinal);
+        ["gsub", "sort", "insert", "remove", "foreach", "load", "coroutine"], StringComparison.Ordinal);
 
     private readonly List<(int Start, int End, LuaLocalVariable? Callee)> _returnedCalls = [];
     private readonly LuaSourceEdits _edits = new();
@@ -42,7 +33,7 @@ internal sealed class Lua51To54Translator
     }
 
     /// <summary>
-    /// Translates a Lua chunk. The result is a wrapper chunk: it takes the six helper functions of translated code as arguments, and returns the translated
+    /// Translates a Lua chunk. The result is a wrapper chunk: it takes the <see cref="LuaHelpers"/> as arguments, and returns the translated
     /// chunk as a function.
     /// </summary>
     /// <param name="source">The script's Lua 5.1 source.</param>
@@ -61,10 +52,7 @@ internal sealed class Lua51To54Translator
 
         translator.KeepFrames();
         mayTakeLong = translator._mayTakeLong || Encoding.Latin1.GetString(source.Span).AsSpan().ContainsAny(LongRunningFunctions);
-        return translator._edits.Apply(
-            source.Span,
-            $"local {LuaExpressionTranslator.OperandFunction},{ArgumentTable},{Select},{Step},{LuaExpressionTranslator.LengthFunction},"
-                + $"{LuaExpressionTranslator.CompareFunction}=... return function(...) ", "\nend");
+        return translator._edits.Apply(source.Span, LuaHelpers.Opening, "\nend");
     }
 
     /// <summary>Finds a chunk's references to global variables.</summary>
@@ -172,6 +160,7 @@ internal sealed class Lua51To54Translator
     {
         _mayTakeLong = true;
         _expressions.Scope.Loops++;
+        _edits.Insert(_tokens.LastEnd, LuaHelpers.CountPass);
     }
 
     private void If(int line)
@@ -208,7 +197,7 @@ internal sealed class Lua51To54Translator
                 // Wrap the for loop's step in a helper call, because Lua 5.4 refuses a step of 0, which Lua 5.1 allows.
                 int start = _tokens.Current.Start;
                 _expressions.Expression();
-                _edits.InsertOutside(start, Step + "(");
+                _edits.InsertOutside(start, LuaHelpers.Step + "(");
                 _edits.Insert(_tokens.LastEnd, ")");
             }
         }
@@ -291,6 +280,12 @@ internal sealed class Lua51To54Translator
 
     private void ExpressionStatement()
     {
+        // The translation of the previous statement may end with a parenthesis, which this one would turn into a call.
+        if (_tokens.Current.Is('('))
+        {
+            _edits.Replace(_tokens.Current.Start, _tokens.Current.End, ";(");
+        }
+
         LuaExpressionTranslator.ParsedLuaPrefixExpression primary = _expressions.PrimaryExpression();
         if (primary.IsCall)
         {
@@ -364,7 +359,7 @@ internal sealed class Lua51To54Translator
                 continue;
             }
 
-            _edits.InsertOutside(start, Select + "(1,");
+            _edits.InsertOutside(start, LuaHelpers.Select + "(1,");
             _edits.Insert(end, ")");
         }
     }
@@ -403,6 +398,7 @@ internal sealed class Lua51To54Translator
 
         names.ForEach(name => scope.Declare(name));
         _tokens.Require(')');
+        _edits.Insert(_tokens.LastEnd, LuaHelpers.CountPass);
         if (isVariadic)
         {
             scope.Declare("arg");
@@ -416,7 +412,7 @@ internal sealed class Lua51To54Translator
         _expressions.Scope = scope.Outer!;
         if (scope.UsesArgumentTable)
         {
-            _edits.Insert(scope.ArgumentTableAt, scope.UsesDots ? " local arg " : $" local arg={ArgumentTable}(...) ");
+            _edits.Insert(scope.ArgumentTableAt, scope.UsesDots ? " local arg " : $" local arg={LuaHelpers.ArgumentTable}(...) ");
         }
     }
 }

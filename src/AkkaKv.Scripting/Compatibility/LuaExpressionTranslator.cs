@@ -1,7 +1,7 @@
 namespace AkkaKv.Scripting.Compatibility;
 
 /// <summary>
-/// Translates Lua 5.1 expressions to Lua 5.4. It wraps the operands of <c>..</c> in a function that formats numbers as 5.1 does, and renames identifiers that
+/// Translates Lua 5.1 expressions to Lua 5.4. It replaces <c>..</c> by a function that formats numbers as 5.1 does, and renames identifiers that
 /// are special only in 5.4. The lexer makes numbers floating-point.
 /// </summary>
 /// <param name="tokens">The tokens of the Lua chunk to translate.</param>
@@ -9,22 +9,8 @@ namespace AkkaKv.Scripting.Compatibility;
 /// <param name="functionBody">Translates the parameters and body of a function, given the line of its <c>function</c> keyword.</param>
 internal sealed class LuaExpressionTranslator(TokenStream tokens, LuaSourceEdits edits, Action<int> functionBody)
 {
-    /// <summary>The name, in translated code, of the function that prepares an operand of <c>..</c>.</summary>
-    public const string OperandFunction = "__operand";
-
-    /// <summary>
-    /// The name of the helper function that replaces the <c>#</c> operator in translated Lua code, if the script may use metatables that Lua 5.4 treats
-    /// differently from 5.1.
-    /// </summary>
-    public const string LengthFunction = "__length";
-
-    /// <summary>
-    /// The name of the helper function that replaces comparison operators in translated Lua code, if the script may use metatables that Lua 5.4 treats
-    /// differently from 5.1.
-    /// </summary>
-    public const string CompareFunction = "__compare";
-
     private const int UnaryPriority = 8;
+    private const int ConcatenationPriority = 5;
     private const int ComparisonPriority = 3;
 
     /// <summary>Whether the Lua source may define the <c>__len</c> metamethod, which Lua 5.4 applies to tables and 5.1 does not.</summary>
@@ -50,10 +36,7 @@ internal sealed class LuaExpressionTranslator(TokenStream tokens, LuaSourceEdits
 
     public void Expression() => Subexpression(0);
 
-    /// <summary>
-    /// Parses an expression whose operators bind more tightly than <paramref name="limit"/>, by Lua 5.1's precedences. Each operand of <c>..</c> is wrapped in
-    /// a call that formats numbers as Lua 5.1 does.
-    /// </summary>
+    /// <summary>Parses an expression whose operators bind more tightly than <paramref name="limit"/>, by Lua 5.1's precedences.</summary>
     public ParsedExpressionInfo Subexpression(int limit)
     {
         tokens.EnterLevel();
@@ -67,7 +50,7 @@ internal sealed class LuaExpressionTranslator(TokenStream tokens, LuaSourceEdits
             if (sign.Is('#') && HasLengths)
             {
                 // Put the generated Lua call in parentheses so that it is not a tail call, which would hide the caller's line number from error messages.
-                edits.Replace(sign.Start, sign.End, $"({LengthFunction}(");
+                edits.Replace(sign.Start, sign.End, $"({LuaHelpers.Length}(");
                 edits.Insert(tokens.LastEnd, operand.Description is { } description ? $",\"{description}\"))" : "))");
             }
         }
@@ -78,24 +61,17 @@ internal sealed class LuaExpressionTranslator(TokenStream tokens, LuaSourceEdits
 
         while (Priorities(tokens.Current.Kind) is ( > 0, _) priorities && priorities.Left > limit)
         {
-            bool isConcatenation = tokens.Current.Kind == LuaTokenKind.Concatenation;
+            if (tokens.Current.Kind == LuaTokenKind.Concatenation)
+            {
+                Concatenation(start, left);
+                left = default;
+                continue;
+            }
+
             bool isModulus = tokens.Current.Is('%');
             LuaToken comparison = HasComparisons && priorities.Left == ComparisonPriority ? tokens.Current : default;
-            if (isConcatenation)
-            {
-                Wrap(start, tokens.LastEnd, left);
-            }
-
             tokens.Advance();
-            int rightStart = tokens.Current.Start;
-            ParsedExpressionInfo right = Subexpression(priorities.Right);
-
-            // Wrap the right operand of ".." in the call that formats numbers as Lua 5.1 does, unless it is itself a concatenation, whose operands are already
-            // wrapped.
-            if (isConcatenation && !right.IsConcatenation)
-            {
-                Wrap(rightStart, tokens.LastEnd, right);
-            }
+            Subexpression(priorities.Right);
 
             // Add 0.0 to the result of the % operator, because -2 % 2 is 0 in Lua 5.1 but -0 in Lua 5.4. The sign matters when a script builds a key name from
             // the result.
@@ -107,27 +83,39 @@ internal sealed class LuaExpressionTranslator(TokenStream tokens, LuaSourceEdits
 
             if (comparison.End > 0)
             {
-                edits.InsertOutside(start, $"({CompareFunction}(");
+                edits.InsertOutside(start, $"({LuaHelpers.Compare}(");
                 edits.Replace(comparison.Start, comparison.End, $",\"{tokens.TextOf(comparison)}\",");
                 edits.Insert(tokens.LastEnd, "))");
             }
 
-            left = new ParsedExpressionInfo { IsConcatenation = isConcatenation };
+            left = default;
         }
 
         tokens.LeaveLevel();
         return left;
     }
 
-    private void Wrap(int start, int end, ParsedExpressionInfo operand)
+    /// <summary>Turns a chain of <c>..</c> into one call, whose last argument has a line for each operand, with its name in error messages.</summary>
+    private void Concatenation(int start, ParsedExpressionInfo first)
     {
-        if (operand.IsString)
+        List<string?> descriptions = [first.Description];
+        while (tokens.Current.Kind == LuaTokenKind.Concatenation)
         {
-            return;
+            edits.Replace(tokens.Current.Start, tokens.Current.End, ",");
+            tokens.Advance();
+            descriptions.Add(Subexpression(ConcatenationPriority).Description);
+
+            // Lua nests a chain to the right, so each operand counts towards the limit of syntax levels.
+            tokens.EnterLevel();
         }
 
-        edits.InsertOutside(start, OperandFunction + "(");
-        edits.Insert(end, operand.Description is { } description ? $",\"{description}\")" : ")");
+        for (int i = 1; i < descriptions.Count; i++)
+        {
+            tokens.LeaveLevel();
+        }
+
+        edits.InsertOutside(start, $"({LuaHelpers.Join}(");
+        edits.Insert(tokens.LastEnd, $",\"{string.Join("\\n", descriptions)}\")or {LuaHelpers.JoinOthers}())");
     }
 
     private static (int Left, int Right) Priorities(LuaTokenKind kind) => kind switch
@@ -135,7 +123,7 @@ internal sealed class LuaExpressionTranslator(TokenStream tokens, LuaSourceEdits
         (LuaTokenKind)'+' or (LuaTokenKind)'-' => (6, 6),
         (LuaTokenKind)'*' or (LuaTokenKind)'/' or (LuaTokenKind)'%' => (7, 7),
         (LuaTokenKind)'^' => (10, 9),
-        LuaTokenKind.Concatenation => (5, 4),
+        LuaTokenKind.Concatenation => (ConcatenationPriority, ConcatenationPriority - 1),
         LuaTokenKind.Equal or LuaTokenKind.NotEqual or LuaTokenKind.LessOrEqual or LuaTokenKind.GreaterOrEqual or (LuaTokenKind)'<' or (LuaTokenKind)'>' =>
             (ComparisonPriority, ComparisonPriority),
         LuaTokenKind.And => (2, 2),
@@ -147,10 +135,7 @@ internal sealed class LuaExpressionTranslator(TokenStream tokens, LuaSourceEdits
     {
         switch (tokens.Current.Kind)
         {
-            case LuaTokenKind.String:
-                tokens.Advance();
-                return new ParsedExpressionInfo { IsString = true };
-            case LuaTokenKind.Number or LuaTokenKind.Nil or LuaTokenKind.True or LuaTokenKind.False:
+            case LuaTokenKind.String or LuaTokenKind.Number or LuaTokenKind.Nil or LuaTokenKind.True or LuaTokenKind.False:
                 tokens.Advance();
                 return default;
             case LuaTokenKind.Dots:
@@ -180,6 +165,7 @@ internal sealed class LuaExpressionTranslator(TokenStream tokens, LuaSourceEdits
     {
         ParsedLuaPrefixExpression primary;
         LuaLocalVariable? root = null;
+        LuaToken? global = null;
         switch (tokens.Current.Kind)
         {
             case (LuaTokenKind)'(':
@@ -195,6 +181,7 @@ internal sealed class LuaExpressionTranslator(TokenStream tokens, LuaSourceEdits
                 if (root is null)
                 {
                     Globals.Add(name);
+                    global = name;
                 }
 
                 break;
@@ -202,8 +189,13 @@ internal sealed class LuaExpressionTranslator(TokenStream tokens, LuaSourceEdits
                 throw tokens.Error("unexpected symbol");
         }
 
-        while (true)
+        for (int suffixes = 0; ; suffixes++)
         {
+            if (global is { } variable && suffixes < 2)
+            {
+                BypassProxies(variable, suffixes, primary);
+            }
+
             switch (tokens.Current.Kind)
             {
                 case (LuaTokenKind)'.':
@@ -230,6 +222,26 @@ internal sealed class LuaExpressionTranslator(TokenStream tokens, LuaSourceEdits
                 default:
                     return primary;
             }
+        }
+    }
+
+    /// <summary>
+    /// Makes <c>type(</c>, <c>string.sub(</c> and <c>KEYS[</c> read a plain table instead of going through the read-only proxies. Such an expression neither
+    /// assigns to that table nor yields it, so the sandbox holds.
+    /// </summary>
+    private void BypassProxies(LuaToken variable, int suffixes, ParsedLuaPrefixExpression primary)
+    {
+        string name = tokens.TextOf(variable);
+        string? prefix = (suffixes, tokens.Current.Kind) switch
+        {
+            (0, (LuaTokenKind)'(') when LuaHelpers.IsFunction(name) => LuaHelpers.Functions + ".",
+            (0, (LuaTokenKind)'[') when name is "KEYS" or "ARGV" => LuaHelpers.Globals + ".",
+            (1, (LuaTokenKind)'(') when !primary.IsCall && LuaHelpers.IsLibrary(name) => LuaHelpers.Prefix,
+            _ => null,
+        };
+        if (prefix is not null)
+        {
+            edits.Replace(variable.Start, variable.End, prefix + name);
         }
     }
 
@@ -323,12 +335,12 @@ internal sealed class LuaExpressionTranslator(TokenStream tokens, LuaSourceEdits
         tokens.RequireMatch((LuaTokenKind)'}', "}", "{", line);
     }
 
-    /// <summary>Reads a variable's name, and renames it if it is special in Lua 5.4.</summary>
+    /// <summary>Reads a variable's name, and renames it if it is special in Lua 5.4 or in translated code.</summary>
     public string Variable()
     {
         LuaToken token = tokens.Current;
         string name = tokens.Name();
-        if (name is "goto" or "_ENV")
+        if (LuaHelpers.IsReserved(name))
         {
             edits.Replace(token.Start, token.End, "__" + name);
         }
@@ -346,16 +358,8 @@ internal sealed class LuaExpressionTranslator(TokenStream tokens, LuaSourceEdits
     /// <summary>The properties of a parsed expression.</summary>
     public readonly record struct ParsedExpressionInfo
     {
-        /// <summary>Whether the expression is a single quoted string.</summary>
-        public bool IsString { get; init; }
-
         /// <summary>Whether the expression is a call.</summary>
         public bool IsCall { get; init; }
-
-        /// <summary>
-        /// Whether the expression is a concatenation (<c>..</c>) whose operands are already wrapped in the call that formats numbers as Lua 5.1 does.
-        /// </summary>
-        public bool IsConcatenation { get; init; }
 
         /// <summary>The local variable at the start of the Lua expression; null if there is none.</summary>
         public LuaLocalVariable? Root { get; init; }

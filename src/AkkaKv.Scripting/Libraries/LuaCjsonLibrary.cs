@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-using System.Runtime.InteropServices;
 using System.Text;
 using AkkaKv.Scripting.Native;
 using AkkaKv.Scripting.Runtime;
@@ -17,16 +15,16 @@ internal static unsafe class LuaCjsonLibrary
     public static void Push(nint state)
     {
         CreateTable(state, 0, 16);
-        LuaHostCallbacks.Add(state, "encode", &Encode);
-        LuaHostCallbacks.Add(state, "decode", &Decode);
-        LuaHostCallbacks.Add(state, "encode_sparse_array", &EncodeSparseArray);
-        LuaHostCallbacks.Add(state, "encode_max_depth", &EncodeMaxDepth);
-        LuaHostCallbacks.Add(state, "decode_max_depth", &DecodeMaxDepth);
-        LuaHostCallbacks.Add(state, "encode_number_precision", &EncodeNumberPrecision);
-        LuaHostCallbacks.Add(state, "encode_keep_buffer", &EncodeKeepBuffer);
-        LuaHostCallbacks.Add(state, "encode_invalid_numbers", &EncodeInvalidNumbers);
-        LuaHostCallbacks.Add(state, "decode_invalid_numbers", &DecodeInvalidNumbers);
-        LuaHostCallbacks.Add(state, "decode_array_with_array_mt", &MarkArrays);
+        HostFunction.Add(state, "encode", &Encode);
+        HostFunction.Add(state, "decode", &Decode);
+        HostFunction.Add(state, "encode_sparse_array", &EncodeSparseArray);
+        HostFunction.Add(state, "encode_max_depth", &EncodeMaxDepth);
+        HostFunction.Add(state, "decode_max_depth", &DecodeMaxDepth);
+        HostFunction.Add(state, "encode_number_precision", &EncodeNumberPrecision);
+        HostFunction.Add(state, "encode_keep_buffer", &EncodeKeepBuffer);
+        HostFunction.Add(state, "encode_invalid_numbers", &EncodeInvalidNumbers);
+        HostFunction.Add(state, "decode_invalid_numbers", &DecodeInvalidNumbers);
+        HostFunction.Add(state, "decode_array_with_array_mt", &MarkArrays);
         Constant(state, "_NAME", "cjson");
         Constant(state, "_VERSION", "2.1.0");
         PushBytes(state, "null"u8);
@@ -41,10 +39,7 @@ internal static unsafe class LuaCjsonLibrary
         RawSet(state, -3);
     }
 
-    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static int Encode(nint state) => LuaHostCallbacks.GuardLibrary(state, &EncodeBody);
-
-    private static int EncodeBody(LuaRuntime runtime, nint state)
+    private static int Encode(LuaRuntime runtime, nint state)
     {
         if (GetTop(state) != 1)
         {
@@ -57,10 +52,7 @@ internal static unsafe class LuaCjsonLibrary
         return 1;
     }
 
-    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static int Decode(nint state) => LuaHostCallbacks.GuardLibrary(state, &DecodeBody);
-
-    private static int DecodeBody(LuaRuntime runtime, nint state)
+    private static int Decode(LuaRuntime runtime, nint state)
     {
         if (GetTop(state) != 1)
         {
@@ -68,15 +60,12 @@ internal static unsafe class LuaCjsonLibrary
         }
 
         // The JSON text stays on the Lua stack while it is decoded, so Lua will not move or free it.
-        ReadOnlySpan<byte> text = Type(state, 1) == LuaType.String ? ToBytes(state, 1) : new LuaFunctionArguments(state, "decode").Bytes(1);
+        ReadOnlySpan<byte> text = new LuaFunctionArguments(state, "decode").Bytes(1);
         new JsonDecoder(state, runtime.Json, text, runtime.Scratch).Push();
         return 1;
     }
 
-    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static int EncodeSparseArray(nint state) => LuaHostCallbacks.GuardLibrary(state, &EncodeSparseArrayBody);
-
-    private static int EncodeSparseArrayBody(LuaRuntime runtime, nint state)
+    private static int EncodeSparseArray(LuaRuntime runtime, nint state)
     {
         LuaCjsonSettings settings = runtime.Json;
         CheckCount(state, 3);
@@ -89,40 +78,28 @@ internal static unsafe class LuaCjsonLibrary
         return 3;
     }
 
-    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static int EncodeMaxDepth(nint state) => LuaHostCallbacks.GuardLibrary(state, &EncodeMaxDepthBody);
-
-    private static int EncodeMaxDepthBody(LuaRuntime runtime, nint state)
+    private static int EncodeMaxDepth(LuaRuntime runtime, nint state)
     {
         CheckCount(state, 1);
         PushNumber(state, runtime.Json.EncodeDepthMax = Integer(state, 1, "encode_max_depth", 1, int.MaxValue, runtime.Json.EncodeDepthMax));
         return 1;
     }
 
-    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static int DecodeMaxDepth(nint state) => LuaHostCallbacks.GuardLibrary(state, &DecodeMaxDepthBody);
-
-    private static int DecodeMaxDepthBody(LuaRuntime runtime, nint state)
+    private static int DecodeMaxDepth(LuaRuntime runtime, nint state)
     {
         CheckCount(state, 1);
         PushNumber(state, runtime.Json.DecodeDepthMax = Integer(state, 1, "decode_max_depth", 1, int.MaxValue, runtime.Json.DecodeDepthMax));
         return 1;
     }
 
-    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static int EncodeNumberPrecision(nint state) => LuaHostCallbacks.GuardLibrary(state, &EncodeNumberPrecisionBody);
-
-    private static int EncodeNumberPrecisionBody(LuaRuntime runtime, nint state)
+    private static int EncodeNumberPrecision(LuaRuntime runtime, nint state)
     {
         CheckCount(state, 1);
         PushNumber(state, runtime.Json.Precision = Integer(state, 1, "encode_number_precision", 1, 14, runtime.Json.Precision));
         return 1;
     }
 
-    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static int EncodeKeepBuffer(nint state) => LuaHostCallbacks.GuardLibrary(state, &EncodeKeepBufferBody);
-
-    private static int EncodeKeepBufferBody(LuaRuntime runtime, nint state)
+    private static int EncodeKeepBuffer(LuaRuntime runtime, nint state)
     {
         CheckCount(state, 1);
         runtime.Json.KeepBuffer = Flag(state, 1, "encode_keep_buffer", runtime.Json.KeepBuffer);
@@ -130,10 +107,7 @@ internal static unsafe class LuaCjsonLibrary
         return 1;
     }
 
-    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static int EncodeInvalidNumbers(nint state) => LuaHostCallbacks.GuardLibrary(state, &EncodeInvalidNumbersBody);
-
-    private static int EncodeInvalidNumbersBody(LuaRuntime runtime, nint state)
+    private static int EncodeInvalidNumbers(LuaRuntime runtime, nint state)
     {
         CheckCount(state, 1);
         if (Type(state, 1) == LuaType.String && ToBytes(state, 1).SequenceEqual("null"u8))
@@ -159,10 +133,7 @@ internal static unsafe class LuaCjsonLibrary
         return 1;
     }
 
-    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static int DecodeInvalidNumbers(nint state) => LuaHostCallbacks.GuardLibrary(state, &DecodeInvalidNumbersBody);
-
-    private static int DecodeInvalidNumbersBody(LuaRuntime runtime, nint state)
+    private static int DecodeInvalidNumbers(LuaRuntime runtime, nint state)
     {
         CheckCount(state, 1);
         runtime.Json.DecodeInvalidNumbers = Flag(state, 1, "decode_invalid_numbers", runtime.Json.DecodeInvalidNumbers);
@@ -170,10 +141,7 @@ internal static unsafe class LuaCjsonLibrary
         return 1;
     }
 
-    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static int MarkArrays(nint state) => LuaHostCallbacks.GuardLibrary(state, &MarkArraysBody);
-
-    private static int MarkArraysBody(LuaRuntime runtime, nint state)
+    private static int MarkArrays(LuaRuntime runtime, nint state)
     {
         CheckCount(state, 1);
         runtime.Json.MarksArrays = Flag(state, 1, "decode_array_with_array_mt", runtime.Json.MarksArrays);

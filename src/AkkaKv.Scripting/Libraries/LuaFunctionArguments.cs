@@ -1,4 +1,4 @@
-using System.Text;
+using System.Runtime.CompilerServices;
 using AkkaKv.Scripting.Native;
 using AkkaKv.Scripting.Runtime;
 using static AkkaKv.Scripting.Native.LuaNative;
@@ -8,23 +8,52 @@ namespace AkkaKv.Scripting.Libraries;
 /// <summary>The arguments of a library function, checked as Lua's auxiliary library checks them.</summary>
 internal readonly struct LuaFunctionArguments(nint state, string function)
 {
-    /// <summary>Reads a string argument; a number is converted to a string as in Lua 5.1.</summary>
-    public byte[] Bytes(int index) => Type(state, index) switch
+    /// <summary>Reads a string argument, which stays valid while it is on the stack. A number is replaced by its text, as in Lua 5.1.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public ReadOnlySpan<byte> Bytes(int index)
     {
-        LuaType.String => ToBytes(state, index).ToArray(),
-        LuaType.Number => Encoding.Latin1.GetBytes(LuaHostCallbacks.TextOf(state, index)),
-        _ => throw WrongType(index, "string"),
-    };
+        if (Type(state, index) != LuaType.String)
+        {
+            ConvertToString(index);
+        }
 
+        return BytesOfString(state, index);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public double Number(int index) => TryToNumber(state, index, out double value) ? value : throw WrongType(index, "number");
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public long Integer(int index) => LuaToRespConverter.Truncate(Number(index));
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public long Integer(int index, long otherwise) => Type(state, index) is LuaType.None or LuaType.Nil ? otherwise : Integer(index);
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public void RequireTable(int index)
+    {
+        if (Type(state, index) != LuaType.Table)
+        {
+            throw WrongType(index, "table");
+        }
+    }
 
     public LuaErrorException ArgumentError(int index, string problem) => LuaErrorException.Argument(index, function, problem);
 
-    private LuaErrorException WrongType(int index, string expected) => ArgumentError(index, $"{expected} expected, got {LuaTypeNames.Of(state, index)}");
+    public LuaErrorException WrongType(int index, string expected) => ArgumentError(index, $"{expected} expected, got {LuaTypeNames.Of(state, index)}");
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private void ConvertToString(int index)
+    {
+        if (Type(state, index) != LuaType.Number)
+        {
+            throw WrongType(index, "string");
+        }
+
+        LuaNumberText.Push(state, ToNumber(state, index));
+        Copy(state, -1, index);
+        Pop(state, 1);
+    }
 }
 
 /// <summary>The names of Lua types in error messages.</summary>

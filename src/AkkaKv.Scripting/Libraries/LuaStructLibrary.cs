@@ -1,6 +1,4 @@
 using System.Buffers.Binary;
-using System.Runtime.CompilerServices;
-using System.Runtime.InteropServices;
 using AkkaKv.Scripting.Native;
 using AkkaKv.Scripting.Runtime;
 using static AkkaKv.Scripting.Native.LuaNative;
@@ -14,15 +12,12 @@ internal static unsafe class LuaStructLibrary
     public static void Push(nint state)
     {
         CreateTable(state, 0, 4);
-        LuaHostCallbacks.Add(state, "pack", &Pack);
-        LuaHostCallbacks.Add(state, "unpack", &Unpack);
-        LuaHostCallbacks.Add(state, "size", &Size);
+        HostFunction.Add(state, "pack", &Pack);
+        HostFunction.Add(state, "unpack", &Unpack);
+        HostFunction.Add(state, "size", &Size);
     }
 
-    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static int Pack(nint state) => LuaHostCallbacks.GuardLibrary(state, &PackBody);
-
-    private static int PackBody(LuaRuntime runtime, nint state)
+    private static int Pack(LuaRuntime runtime, nint state)
     {
         var arguments = new LuaFunctionArguments(state, "pack");
         var format = new StructFormatParser(arguments.Bytes(1), "pack");
@@ -48,14 +43,14 @@ internal static unsafe class LuaStructLibrary
                     WriteFloat(output, arguments.Number(next++), format.Size, format.IsLittleEndian);
                     break;
                 case 'c' or 's':
-                    byte[] text = arguments.Bytes(next++);
+                    ReadOnlySpan<byte> text = arguments.Bytes(next++);
                     int length = format.Size == 0 ? text.Length : format.Size;
                     if (text.Length < length)
                     {
                         throw arguments.ArgumentError(next, "string too short");
                     }
 
-                    output.Add(text.AsSpan(0, length));
+                    output.Add(text[..length]);
                     if (format.Letter == 's')
                     {
                         output.Add(0);
@@ -105,14 +100,11 @@ internal static unsafe class LuaStructLibrary
         output.Add(bytes);
     }
 
-    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static int Unpack(nint state) => LuaHostCallbacks.GuardLibrary(state, &UnpackBody);
-
-    private static int UnpackBody(LuaRuntime runtime, nint state)
+    private static int Unpack(LuaRuntime runtime, nint state)
     {
         var arguments = new LuaFunctionArguments(state, "unpack");
         var format = new StructFormatParser(arguments.Bytes(1), "unpack");
-        byte[] data = arguments.Bytes(2);
+        ReadOnlySpan<byte> data = arguments.Bytes(2);
         long position = arguments.Integer(3, 1) - 1;
         if (position < 0)
         {
@@ -130,7 +122,7 @@ internal static unsafe class LuaStructLibrary
                 throw new LuaErrorException("stack overflow (too many results)");
             }
 
-            ReadOnlySpan<byte> bytes = data.AsSpan((int)position, size);
+            ReadOnlySpan<byte> bytes = data.Slice((int)position, size);
             switch ((char)format.Letter)
             {
                 case 'b' or 'B' or 'h' or 'H' or 'l' or 'L' or 'T' or 'i' or 'I':
@@ -155,17 +147,17 @@ internal static unsafe class LuaStructLibrary
                         CheckRoom(arguments, data, position, size);
                     }
 
-                    PushBytes(state, data.AsSpan((int)position, size));
+                    PushBytes(state, data.Slice((int)position, size));
                     count++;
                     break;
                 case 's':
-                    size = data.AsSpan((int)position).IndexOf((byte)0);
+                    size = data[(int)position..].IndexOf((byte)0);
                     if (size < 0)
                     {
                         throw new LuaErrorException("unfinished string in data");
                     }
 
-                    PushBytes(state, data.AsSpan((int)position, size));
+                    PushBytes(state, data.Slice((int)position, size));
                     count++;
                     size++;
                     break;
@@ -178,7 +170,7 @@ internal static unsafe class LuaStructLibrary
         return count + 1;
     }
 
-    private static void CheckRoom(LuaFunctionArguments arguments, byte[] data, long position, int size)
+    private static void CheckRoom(LuaFunctionArguments arguments, ReadOnlySpan<byte> data, long position, int size)
     {
         if (size < 0 || size > data.Length || position > data.Length - size)
         {
@@ -211,10 +203,7 @@ internal static unsafe class LuaStructLibrary
         _ => BinaryPrimitives.ReadDoubleBigEndian(bytes),
     };
 
-    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static int Size(nint state) => LuaHostCallbacks.GuardLibrary(state, &SizeBody);
-
-    private static int SizeBody(LuaRuntime runtime, nint state)
+    private static int Size(LuaRuntime runtime, nint state)
     {
         var arguments = new LuaFunctionArguments(state, "size");
         var format = new StructFormatParser(arguments.Bytes(1), "size");
@@ -235,13 +224,14 @@ internal static unsafe class LuaStructLibrary
 }
 
 /// <summary>Iterates over a <c>struct</c> format string. Letters that only set an option are applied and skipped.</summary>
-internal struct StructFormatParser(byte[] format, string function)
+internal ref struct StructFormatParser(ReadOnlySpan<byte> format, string function)
 {
     /// <summary>The maximum size of a packed integer in bytes.</summary>
     public const int IntegerSizeMax = 32;
 
     private const int NativeAlignment = 8;
 
+    private readonly ReadOnlySpan<byte> _format = format;
     private int _position;
     private int _alignment = 1;
 
@@ -256,9 +246,9 @@ internal struct StructFormatParser(byte[] format, string function)
     /// <summary>Advances to the next letter of the format string that describes a data item. Returns false at the end of the format string.</summary>
     public bool Next()
     {
-        while (_position < format.Length && format[_position] != 0)
+        while (_position < _format.Length && _format[_position] != 0)
         {
-            Letter = format[_position++];
+            Letter = _format[_position++];
             switch ((char)Letter)
             {
                 case 'b' or 'B' or 'x':
@@ -322,15 +312,15 @@ internal struct StructFormatParser(byte[] format, string function)
 
     private int ReadCount(int otherwise)
     {
-        if (_position == format.Length || !char.IsAsciiDigit((char)format[_position]))
+        if (_position == _format.Length || !char.IsAsciiDigit((char)_format[_position]))
         {
             return otherwise;
         }
 
         long count = 0;
-        while (_position < format.Length && char.IsAsciiDigit((char)format[_position]))
+        while (_position < _format.Length && char.IsAsciiDigit((char)_format[_position]))
         {
-            count = count * 10 + format[_position++] - '0';
+            count = count * 10 + _format[_position++] - '0';
             if (count > int.MaxValue)
             {
                 throw new LuaErrorException("integral size overflow");

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using AkkaKv.Scripting.Libraries;
 
 namespace AkkaKv.Scripting.Native;
 
@@ -57,6 +58,17 @@ internal sealed unsafe class LuaAllocator : IDisposable
         set => _heap->IsLimited = value;
     }
 
+    /// <summary>Applies the limit for a library function, which runs with the limit off, before it makes Lua allocate.</summary>
+    /// <exception cref="LuaErrorException">The bytes do not fit, even after a garbage collection.</exception>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public void Require(nint state, long bytes)
+    {
+        if (bytes > LimitBytes - UsedBytes)
+        {
+            MakeRoom(state, bytes);
+        }
+    }
+
     public void Dispose()
     {
         if (_heap is not null)
@@ -65,6 +77,16 @@ internal sealed unsafe class LuaAllocator : IDisposable
             NativeMemory.Free(_heap->Arena);
             NativeMemory.Free(_heap);
             _heap = null;
+        }
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private void MakeRoom(nint state, long bytes)
+    {
+        LuaNative.Collect(state, LuaNative.CollectorFull, 0, 0, 0);
+        if (bytes > LimitBytes - UsedBytes)
+        {
+            throw LuaErrorException.OutOfMemory();
         }
     }
 

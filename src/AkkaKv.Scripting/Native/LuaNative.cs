@@ -9,13 +9,20 @@ namespace AkkaKv.Scripting.Native;
 /// </summary>
 /// <remarks>
 /// Lua raises errors by longjmp, which must never cross a managed frame. So managed code called by Lua uses only functions that cannot raise: raw access, no
-/// metamethods, no conversions, and no memory limit (<see cref="LuaAllocator"/>). It returns its errors, and the prelude raises them. Functions that neither
-/// allocate nor call back skip the GC transition.
+/// metamethods, no conversions, and no memory limit (<see cref="LuaAllocator"/>). Its errors are raised after it has returned. Functions that
+/// neither allocate nor call back skip the GC transition.
 /// </remarks>
 internal static unsafe partial class LuaNative
 {
     public const int RegistryIndex = -1_000_000 - 1000;
+    public const int FirstUpvalueIndex = RegistryIndex - 1;
     public const int RegistryGlobals = 2;
+
+    /// <summary>The number of free stack slots that Lua gives a C function.</summary>
+    public const int FreeSlotsOfFunction = 20;
+
+    public const int AllResults = -1;
+    public const int StatusMemoryError = 4;
 
     public const int HookCount = 8;
     public const int HookLine = 4;
@@ -56,6 +63,20 @@ internal static unsafe partial class LuaNative
     [LibraryImport(Library, EntryPoint = "lua_checkstack")]
     public static partial int CheckStack(nint state, int count);
 
+    /// <summary>Makes room for the results of a function that has pushed nothing yet.</summary>
+    public static bool HasRoomFor(nint state, int count) => count <= FreeSlotsOfFunction || GrowStack(state, count);
+
+    /// <summary>Not inlined, because the call into Lua would cost every caller a transition frame.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static bool GrowStack(nint state, int count) => CheckStack(state, count) != 0;
+
+    [LibraryImport(Library, EntryPoint = "lua_toclose")]
+    public static partial void CloseOnReturn(nint state, int index);
+
+    [LibraryImport(Library, EntryPoint = "lua_copy")]
+    [SuppressGCTransition]
+    public static partial void Copy(nint state, int from, int to);
+
     [LibraryImport(Library, EntryPoint = "lua_gettop")]
     [SuppressGCTransition]
     public static partial int GetTop(nint state);
@@ -89,6 +110,7 @@ internal static unsafe partial class LuaNative
     /// <summary>The value of a number, or of a string that reads as one; 0 for everything else.</summary>
     public static double ToNumber(nint state, int index) => ToNumber(state, index, null);
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static bool TryToNumber(nint state, int index, out double value)
     {
         int isNumber;
@@ -120,6 +142,7 @@ internal static unsafe partial class LuaNative
     /// <summary>
     /// Gets the bytes of a Lua value like <see cref="ToBytes"/>. Use it only if the value is known to be a string, so that Lua allocates nothing.
     /// </summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ReadOnlySpan<byte> BytesOfString(nint state, int index)
     {
         nuint length;
@@ -156,7 +179,7 @@ internal static unsafe partial class LuaNative
     public static partial void PushLightUserData(nint state, nint value);
 
     [LibraryImport(Library, EntryPoint = "lua_pushlstring")]
-    private static partial byte* PushString(nint state, byte* bytes, nuint length);
+    public static partial byte* PushString(nint state, byte* bytes, nuint length);
 
     public static void PushBytes(nint state, ReadOnlySpan<byte> bytes)
     {

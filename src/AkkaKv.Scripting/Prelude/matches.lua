@@ -1,16 +1,39 @@
 -- Patterns that match the empty string. Lua 5.1 accepts an empty match right after another match, 5.4 does not: ('ab'):gsub('a*', 'x') is "xxbx" in 5.1 and "xbx" in 5.4.
 local box = ...
-local error, pcall, select, type = error, pcall, select, type
+local error, next, pcall, select, type = error, next, pcall, select, type
 local find, gsub, sub = string.find, string.gsub, string.sub
 local concat, pack, tonumber, unpack = table.concat, table.pack, tonumber, table.unpack
+local count_pass = box.count_pass
 
--- Whether a pattern can match the empty string. Only a frontier (%f) can do so without matching an empty text. Invalid patterns are left for 5.4 to report.
+-- Short patterns that are known never to match the empty string. Finding that out takes longer than most searches.
+local never_empty, known_count = {}, 0
+box.never_empty = never_empty
+local function remember(pattern)
+    if known_count == 256 then
+        for known in next, never_empty do
+            never_empty[known] = nil
+        end
+        known_count = 0
+    end
+    never_empty[pattern], known_count = true, known_count + 1
+end
+
+-- Whether a pattern can match the empty string after another match. Only a frontier (%f) can do so without matching an empty text. Invalid patterns are left
+-- for 5.4 to report.
 function box.may_match_nothing(s, pattern)
-    if type(s) ~= "string" or type(pattern) ~= "string" or sub(pattern, 1, 1) == "^" then
+    if never_empty[pattern] or type(s) ~= "string" or type(pattern) ~= "string" then
         return false
     end
-    local valid, start = pcall(find, "", pattern)
-    return valid and (start ~= nil or find(pattern, "%f", 1, true) ~= nil)
+    if sub(pattern, 1, 1) ~= "^" then
+        local valid, start = pcall(find, "", pattern)
+        if valid and (start ~= nil or find(pattern, "%f", 1, true) ~= nil) then
+            return true
+        end
+    end
+    if #pattern <= 100 then
+        remember(pattern)
+    end
+    return false
 end
 
 -- The replacement for a match, given the results of find.
@@ -62,6 +85,7 @@ function box.gsub_with_nothing(s, pattern, replacement, limit)
             break
         end
         count = count + 1
+        count_pass()
         pieces[#pieces + 1] = sub(s, position, first - 1)
         pieces[#pieces + 1] = replace(found, sub(s, first, last), replacement)
         position = last + 1

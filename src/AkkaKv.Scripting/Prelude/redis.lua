@@ -1,22 +1,10 @@
 -- Adds the libraries of Redis, and makes everything that scripts can reach read-only.
 local box = ...
-local host, base, text, raising, protect = box.host, box.base, box.text, box.raising, box.protect
-local error, setmetatable, type, select = error, setmetatable, type, select
+local host, base, text, protect = box.host, box.base, box.host.text, box.protect
+local error, pairs, setmetatable, type, select = error, pairs, setmetatable, type, select
 local concat = table.concat
-local call, protected_call = host.call, host.pcall
 
-local redis = {}
-redis.call = function(...)
-    local reply, raised = call(...)
-    if raised then
-        error(raised, 0)
-    end
-    return reply
-end
-redis.pcall = function(...)
-    local reply, raised = protected_call(...)
-    return raised or reply
-end
+local redis = { call = host.call, pcall = host.pcall, acl_check_cmd = host.acl_check_cmd }
 
 local function fail(message)
     error({ err = "ERR " .. message }, 0)
@@ -86,26 +74,17 @@ end
 redis.replicate_commands = function() return true end
 redis.breakpoint = function() return false end
 redis.debug = function() end
-redis.acl_check_cmd = function(...)
-    local allowed, message = host.acl_check_cmd(...)
-    if message then
-        error(message, 0)
-    end
-    return allowed
-end
 redis.REPL_NONE, redis.REPL_AOF, redis.REPL_SLAVE, redis.REPL_REPLICA, redis.REPL_ALL = 0.0, 1.0, 2.0, 2.0, 3.0
 redis.LOG_DEBUG, redis.LOG_VERBOSE, redis.LOG_NOTICE, redis.LOG_WARNING = 0.0, 1.0, 2.0, 3.0
 redis.REDIS_VERSION, redis.REDIS_VERSION_NUM = box.version, box.version_number
 base.redis = redis
 base.os = { clock = host.clock }
 
-for _, name in ipairs({ "cjson", "cmsgpack", "struct" }) do
-    local library = {}
-    for key, value in pairs(host[name] or {}) do
-        library[key] = type(value) == "function" and raising(value) or value
-    end
-    base[name] = library
+base.math, base.bit, base.cjson, base.cmsgpack, base.struct = host.math, host.bit, host.cjson, host.cmsgpack, host.struct
+for _, name in ipairs({ "abs", "acos", "asin", "cos", "deg", "exp", "max", "min", "modf", "rad", "sin", "sqrt", "tan", "huge", "pi" }) do
+    base.math[name] = math[name]
 end
+base.math.mod = base.math.fmod
 base.cjson.new = function()
     local copy = {}
     for key, value in pairs(base.cjson) do
@@ -165,11 +144,34 @@ local at_load = setmetatable({
 }, { __index = missing })
 local globals_at_load = setmetatable({ redis = protect(at_load) }, { __index = missing })
 globals_at_load.server = globals_at_load.redis
+
+-- Translated code calls library functions through these plain copies, which saves two lookups in proxies. They are empty while a library loads, so that such
+-- calls then see the same environment as all other code.
+local originals = {}
+local function shortcut(original, lookup)
+    local copy = setmetatable({}, { __index = lookup })
+    originals[copy] = original
+    return copy
+end
+box.functions = shortcut(base, front)
+for _, name in ipairs({ "redis", "string", "table", "math", "bit", "cjson", "cmsgpack", "struct" }) do
+    box[name] = shortcut(base[name], function(_, key) return front[name][key] end)
+end
+
 local front_metatable = getmetatable(front)
+local function enter(environment)
+    front_metatable.__index = environment
+    for copy, original in pairs(originals) do
+        for key, value in pairs(original) do
+            copy[key] = environment == globals and type(value) == "function" and value or nil
+        end
+    end
+end
 function box.begin_load()
-    front_metatable.__index = globals_at_load
+    enter(globals_at_load)
 end
 function box.end_load()
-    front_metatable.__index = globals
+    enter(globals)
 end
+enter(globals)
 box.globals, box.front = globals, front

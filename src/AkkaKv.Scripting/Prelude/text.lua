@@ -1,54 +1,21 @@
--- The string library of Lua 5.1.
+-- The string library of Lua 5.1. It adds gmatch and gsub to the functions of LuaStringLibrary.
 local box = ...
-local text, whole = box.text, box.whole
+local host, whole = box.host, box.whole
+local text, is_plain_replacement = host.text, host.is_plain_replacement
 local may_match_nothing, gmatch_with_nothing, gsub_with_nothing = box.may_match_nothing, box.gmatch_with_nothing, box.gsub_with_nothing
-local error, getmetatable, next, select, tonumber, type = error, getmetatable, next, select, tonumber, type
-local math_type, mininteger = math.type, math.mininteger
-local string, unpack = string, table.unpack
-local byte, char, find, format, gmatch, gsub, match, rep, sub =
-    string.byte, string.char, string.find, string.format, string.gmatch, string.gsub, string.match, string.rep, string.sub
+local never_empty, count_pass = box.never_empty, box.count_pass
+local error, getmetatable, next, type, math_type = error, getmetatable, next, type, math.type
+local find, gmatch, gsub = string.find, string.gmatch, string.gsub
 
-local library = {}
+local library = host.string
 box.base.string = library
+box.native_find, box.native_match, box.native_format = find, string.match, string.format
 
 library.dump = string.dump
-library.len = function(s, ...) return string.len(text(s), ...) end
-library.lower = function(s, ...) return string.lower(text(s), ...) end
-library.upper = function(s, ...) return string.upper(text(s), ...) end
-library.reverse = function(s, ...) return string.reverse(text(s), ...) end
-library.rep = function(...)
-    local s, count = ...
-    if count == nil then
-        return rep(...)
-    end
-    return rep(text(s), whole(count))
-end
-library.sub = function(...)
-    local s, first, last = ...
-    if first == nil then
-        return sub(...)
-    end
-    return sub(text(s), whole(first), whole(last))
-end
-library.byte = function(s, first, last) return byte(text(s), whole(first), whole(last)) end
-
--- Clamps a start position past the end to the end. 5.4 would find nothing there, not even an empty match.
-local function beginning(s, init)
-    init = whole(init)
-    if math_type(init) and type(s) == "string" and init > #s + 1 then
-        return #s + 1
-    end
-    return init
-end
-library.find = function(s, pattern, init, plain)
-    s = text(s)
-    return find(s, text(pattern), beginning(s, init), plain)
-end
-library.match = function(s, pattern, init)
-    s = text(s)
-    return match(s, text(pattern), beginning(s, init))
-end
 library.gmatch = function(s, pattern)
+    if never_empty[pattern] and type(s) == "string" then
+        return gmatch(s, pattern)
+    end
     s, pattern = text(s), text(pattern)
     if may_match_nothing(s, pattern) then
         return gmatch_with_nothing(s, pattern)
@@ -56,18 +23,6 @@ library.gmatch = function(s, pattern)
     return gmatch(s, pattern)
 end
 library.gfind = library.gmatch
-library.char = function(...)
-    local count = select("#", ...)
-    local codes = { ... }
-    for i = 1, count do
-        local code = whole(codes[i])
-        if math_type(code) and (code < 0 or code > 255) then
-            error("bad argument #" .. i .. " to 'char' (invalid value)", 2)
-        end
-        codes[i] = code
-    end
-    return char(unpack(codes, 1, count))
-end
 
 -- In a replacement, "%" before a non-digit stands for that character. At the end of the text it stands for the terminating zero byte.
 local function plain_escape(c)
@@ -80,6 +35,9 @@ local function plain_escape(c)
     return c
 end
 library.gsub = function(s, pattern, replacement, count)
+    if count == nil and never_empty[pattern] and is_plain_replacement(s, replacement) then
+        return gsub(s, pattern, replacement)
+    end
     local kind = type(replacement)
     if kind == "string" then
         if find(replacement, "%", 1, true) then
@@ -87,10 +45,16 @@ library.gsub = function(s, pattern, replacement, count)
         end
     elseif kind == "function" then
         local f = replacement
-        replacement = function(...) return text((f(...))) end
+        replacement = function(...)
+            count_pass()
+            return text((f(...)))
+        end
     elseif kind == "table" then
         local t = replacement
-        replacement = function(key) return text(t[key]) end
+        replacement = function(key)
+            count_pass()
+            return text(t[key])
+        end
     elseif kind == "number" then
         replacement = text(replacement)
     else
@@ -101,90 +65,6 @@ library.gsub = function(s, pattern, replacement, count)
         return gsub_with_nothing(s, pattern, replacement, count)
     end
     return gsub(s, pattern, replacement, count)
-end
-
--- Arguments of %d and the like are cut to whole numbers; %s takes strings and numbers only.
-local function argument_error(number, expected, value)
-    return error("bad argument #" .. number .. " to 'format' (" .. expected .. " expected, got " .. (value == nil and "nil" or type(value)) .. ")", 3)
-end
-
--- A string as %q writes it.
-local escapes = { ['"'] = '\\"', ["\\"] = "\\\\", ["\n"] = "\\\n", ["\r"] = "\\r", ["\0"] = "\\000" }
-local function quoted(s)
-    return '"' .. gsub(s, '["\\\n\r\0]', escapes) .. '"'
-end
-
--- Cuts a string at a zero byte, as C's printf does. 5.1 formats strings with printf, unless they have 100 bytes or more and the format has no precision.
-local function printed(s, specification)
-    if (#s < 100 or find(specification, ".", 1, true)) and find(s, "\0", 1, true) then
-        return match(s, "^[^\0]*")
-    end
-    return s
-end
-
-local function to_number(value)
-    return type(value) == "number" and value or type(value) == "string" and tonumber(value) or nil
-end
-library.format = function(pattern, ...)
-    pattern = text(pattern)
-    if type(pattern) ~= "string" then
-        return format(pattern, ...)
-    end
-    local count = select("#", ...)
-    local arguments = { ... }
-    local number, position = 0, 1
-    while true do
-        local start, finish, conversion = find(pattern, "%%[-+ #0]*%d*%.?%d*(.?)", position)
-        if not start then
-            break
-        end
-        position = finish + 1
-        if conversion == "%" and finish == start + 1 then
-            -- A percent sign.
-        else
-            number = number + 1
-            local value = arguments[number]
-            if number > count then
-                error("bad argument #" .. (number + 1) .. " to 'format' (no value)", 2)
-            end
-            local specification = sub(pattern, start, finish)
-            if find(conversion, "^[cdiouxX]$") then
-                local n = to_number(value)
-                if not n then
-                    argument_error(number + 1, "number", value)
-                end
-                arguments[number] = whole(n + 0.0)
-                if conversion == "u" then
-                    specification = sub(specification, 1, -2) .. "d"
-                elseif conversion == "c" and arguments[number] == 0 then
-                    specification, arguments[number] = "%s", ""
-                end
-            elseif find(conversion, "^[eEfgG]$") then
-                local n = to_number(value)
-                if not n then
-                    argument_error(number + 1, "number", value)
-                end
-                arguments[number] = n + 0.0
-            elseif conversion == "s" or conversion == "q" then
-                value = text(value)
-                if type(value) ~= "string" then
-                    argument_error(number + 1, "string", value)
-                end
-                if conversion == "q" then
-                    specification, arguments[number] = "%s", quoted(value)
-                else
-                    arguments[number] = printed(value, specification)
-                end
-            else
-                error("invalid option '%" .. conversion .. "' to 'format'", 2)
-            end
-            if specification ~= sub(pattern, start, finish) then
-                pattern = sub(pattern, 1, start - 1) .. specification .. sub(pattern, finish + 1)
-                position = start + #specification
-            end
-        end
-    end
-    return format(pattern, unpack(arguments, 1, count))
 end
 
 -- Arithmetic on strings that can be converted to numbers.

@@ -1,6 +1,4 @@
 using System.Globalization;
-using System.Runtime.CompilerServices;
-using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
 using AkkaKv.Protocol;
@@ -10,43 +8,35 @@ using static AkkaKv.Scripting.Native.LuaNative;
 
 namespace AkkaKv.Scripting.Runtime;
 
-/// <summary>
-/// The managed functions that Lua calls. None raises a Lua error: an exception is saved and ends the script, and an error is returned for the sandbox's Lua
-/// wrapper to raise. Lua's memory limit is off while they run.
-/// </summary>
+/// <summary>The functions by which scripts reach the server. Most of them are called by redis.lua, which checks their arguments.</summary>
 internal static unsafe class LuaHostCallbacks
 {
-    /// <summary>The hook that Lua calls after a fixed number of instructions.</summary>
-    public static nint Hook => (nint)(delegate* unmanaged[Cdecl]<nint, nint, void>)&OnTick;
-
-    /// <summary>Pushes the table of all host functions onto the Lua stack.</summary>
+    /// <summary>Pushes the table of all host functions and libraries onto the Lua stack.</summary>
     public static void Push(nint state)
     {
-        CreateTable(state, 0, 16);
-        Add(state, "call", &Call);
-        Add(state, "pcall", &Call);
-        Add(state, "load", &Load);
-        Add(state, "log", &Log);
-        Add(state, "killed", &Killed);
-        Add(state, "sha1hex", &Sha1Hex);
-        Add(state, "error_text", &ErrorText);
-        Add(state, "setresp", &SetResp);
-        Add(state, "set_repl", &SetRepl);
-        Add(state, "acl_check_cmd", &AclCheckCmd);
-        Add(state, "register_function", &RegisterFunction);
-        Add(state, "clock", &Clock);
-        Add(state, "random", &Random);
-        Add(state, "seed_random", &SeedRandom);
-        Add(state, "hyperbolic", &Hyperbolic);
-        PushBytes(state, "cjson"u8);
-        LuaCjsonLibrary.Push(state);
-        RawSet(state, -3);
-        PushBytes(state, "cmsgpack"u8);
-        LuaMessagePackLibrary.Push(state);
-        RawSet(state, -3);
-        PushBytes(state, "struct"u8);
-        LuaStructLibrary.Push(state);
-        RawSet(state, -3);
+        CreateTable(state, 0, 32);
+        HostFunction.Add(state, "call", &Call);
+        HostFunction.Add(state, "pcall", &CallProtected);
+        HostFunction.Add(state, "load", &Load);
+        HostFunction.Add(state, "log", &Log);
+        HostFunction.Add(state, "tick", &Tick);
+        HostFunction.Add(state, "killed", &Killed);
+        HostFunction.Add(state, "sha1hex", &Sha1Hex);
+        HostFunction.Add(state, "error_text", &ErrorText);
+        HostFunction.Add(state, "setresp", &SetResp);
+        HostFunction.Add(state, "set_repl", &SetRepl);
+        HostFunction.Add(state, "acl_check_cmd", &AclCheckCmd);
+        HostFunction.Add(state, "register_function", &RegisterFunction);
+        HostFunction.Add(state, "clock", &Clock);
+        LuaStringLibrary.AddHelpers(state);
+        AddLibrary(state, "base"u8, LuaBaseLibrary.Push);
+        AddLibrary(state, "string"u8, LuaStringLibrary.Push);
+        AddLibrary(state, "table"u8, LuaTableLibrary.Push);
+        AddLibrary(state, "math"u8, LuaMathLibrary.Push);
+        AddLibrary(state, "bit"u8, LuaBitLibrary.Push);
+        AddLibrary(state, "cjson"u8, LuaCjsonLibrary.Push);
+        AddLibrary(state, "cmsgpack"u8, LuaMessagePackLibrary.Push);
+        AddLibrary(state, "struct"u8, LuaStructLibrary.Push);
     }
 
     /// <summary>Converts the Lua string or number at a stack index to text. A string is decoded as Latin-1, and a number is formatted as in Lua 5.1.</summary>
@@ -54,96 +44,35 @@ internal static unsafe class LuaHostCallbacks
         ? ToNumber(state, index).ToString("g14", CultureInfo.InvariantCulture)
         : Encoding.Latin1.GetString(ToBytes(state, index));
 
-    /// <summary>Adds a host function to the table on top of the Lua stack.</summary>
-    public static void Add(nint state, string name, delegate* unmanaged[Cdecl]<nint, int> function)
+    private static void AddLibrary(nint state, ReadOnlySpan<byte> name, Action<nint> push)
     {
-        PushBytes(state, Encoding.ASCII.GetBytes(name));
-        PushFunction(state, (nint)function, 0);
+        PushBytes(state, name);
+        push(state);
         RawSet(state, -3);
     }
 
-    /// <summary>Runs <paramref name="body"/> without the memory limit and catches its exceptions. Every host function must do so.</summary>
-    public static int Guard(nint state, delegate*<LuaRuntime, nint, int> body)
+    private static int Tick(LuaRuntime runtime, nint state)
     {
-        LuaRuntime runtime = LuaRuntime.Of(state);
-        bool wasLimited = runtime.Allocator.IsLimited;
-        runtime.Allocator.IsLimited = false;
-        try
+        if (runtime.Tick(state))
         {
-            return body(runtime, state);
-        }
-        catch (Exception e)
-        {
-            runtime.Fail(state, e);
             return 0;
         }
-        finally
-        {
-            runtime.Allocator.IsLimited = wasLimited;
-        }
+
+        // Lua calls no hook in the handler of an error that a hook has raised, so an endless handler is ended here.
+        PushBoolean(state, 0);
+        return HostFunction.Raise(state);
     }
 
-    /// <summary>
-    /// Runs a Lua library function with the same exception handling as <see cref="Guard"/>. On success Lua receives nil followed by the results; after a
-    /// <see cref="LuaErrorException"/> it receives the error message.
-    /// </summary>
-    public static int GuardLibrary(nint state, delegate*<LuaRuntime, nint, int> body)
+    private static int Call(LuaRuntime runtime, nint state) => TryCall(runtime, state) ? 1 : HostFunction.Raise(state);
+
+    private static int CallProtected(LuaRuntime runtime, nint state)
     {
-        LuaRuntime runtime = LuaRuntime.Of(state);
-        bool wasLimited = runtime.Allocator.IsLimited;
-        runtime.Allocator.IsLimited = false;
-        try
-        {
-            int count = body(runtime, state);
-            PushNil(state);
-            Rotate(state, -(count + 1), 1);
-            return count + 1;
-        }
-        catch (LuaErrorException e)
-        {
-            SetTop(state, 0);
-            PushBytes(state, Encoding.Latin1.GetBytes(e.Message));
-            return 1;
-        }
-        catch (Exception e)
-        {
-            runtime.Fail(state, e);
-            return 0;
-        }
-        finally
-        {
-            runtime.Allocator.IsLimited = wasLimited;
-        }
+        TryCall(runtime, state);
+        return 1;
     }
 
-    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static void OnTick(nint state, nint activation)
-    {
-        LuaRuntime runtime = LuaRuntime.Of(state);
-        bool wasLimited = runtime.Allocator.IsLimited;
-        runtime.Allocator.IsLimited = false;
-        try
-        {
-            if (runtime.Host.Tick() is { } reason)
-            {
-                runtime.Kill(state, reason);
-            }
-        }
-        catch (Exception e)
-        {
-            runtime.Fail(state, e);
-        }
-        finally
-        {
-            runtime.Allocator.IsLimited = wasLimited;
-        }
-    }
-
-    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static int Call(nint state) => Guard(state, &CallBody);
-
-    /// <summary>Runs a script's command call. Returns the reply to Lua, or nil and an error table if the command failed.</summary>
-    private static int CallBody(LuaRuntime runtime, nint state)
+    /// <summary>Runs a script's command. Pushes the reply, or returns false and pushes an error table.</summary>
+    private static bool TryCall(LuaRuntime runtime, nint state)
     {
         int count = GetTop(state);
         if (count == 0)
@@ -162,25 +91,19 @@ internal static unsafe class LuaHostCallbacks
             runtime.Kill(state, reason);
         }
 
-        bool isError = reply[0] == '-';
-        if (isError)
-        {
-            PushNil(state);
-        }
-
-        if (!new RespToLuaConverter(state, reply).TryPush())
-        {
-            return Refuse(state, "ERR reached lua stack limit"u8);
-        }
-
-        return isError ? 2 : 1;
+        return new RespToLuaConverter(state, reply).TryPush() ? reply[0] != '-' : Refuse(state, "ERR reached lua stack limit"u8);
     }
 
-    private static int Refuse(nint state, ReadOnlySpan<byte> text)
+    private static bool Refuse(nint state, ReadOnlySpan<byte> text)
     {
-        PushNil(state);
         RespToLuaConverter.PushError(state, text, isCounted: false);
-        return 2;
+        return false;
+    }
+
+    private static int RaiseRefusal(nint state, ReadOnlySpan<byte> text)
+    {
+        Refuse(state, text);
+        return HostFunction.Raise(state);
     }
 
     private static bool TryCollect(LuaRuntime runtime, nint state, int count)
@@ -220,11 +143,10 @@ internal static unsafe class LuaHostCallbacks
         return ReplyWriter.FormatDouble(value, destination);
     }
 
-    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static int Load(nint state) => Guard(state, &LoadBody);
-
-    private static int LoadBody(LuaRuntime runtime, nint state)
+    private static int Load(LuaRuntime runtime, nint state)
     {
+        // Each chunk counts its own passes, so a script that keeps loading new ones would never be checked.
+        runtime.Tick(state);
         byte[] source = ToBytes(state, 1).ToArray();
         string name = TextOf(state, 2);
         string? error = runtime.PushCompiled(state, source, Encoding.Latin1.GetBytes(name), out _);
@@ -238,19 +160,13 @@ internal static unsafe class LuaHostCallbacks
         return 2;
     }
 
-    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static int Log(nint state) => Guard(state, &LogBody);
-
-    private static int LogBody(LuaRuntime runtime, nint state)
+    private static int Log(LuaRuntime runtime, nint state)
     {
         runtime.Host.Log((int)ToInteger(state, 1), ToBytes(state, 2));
         return 0;
     }
 
-    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static int Killed(nint state) => Guard(state, &KilledBody);
-
-    private static int KilledBody(LuaRuntime runtime, nint state)
+    private static int Killed(LuaRuntime runtime, nint state)
     {
         if (runtime.KillReason is not { } reason)
         {
@@ -261,26 +177,22 @@ internal static unsafe class LuaHostCallbacks
         return 1;
     }
 
-    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static int Sha1Hex(nint state) => Guard(state, &Sha1HexBody);
-
-    private static int Sha1HexBody(LuaRuntime runtime, nint state)
+    private static int Sha1Hex(LuaRuntime runtime, nint state)
     {
         ReadOnlySpan<byte> text = Type(state, 1) == LuaType.String ? ToBytes(state, 1) : default;
         Span<byte> digest = stackalloc byte[SHA1.HashSizeInBytes];
         SHA1.HashData(text, digest);
-        PushBytes(state, Encoding.ASCII.GetBytes(Convert.ToHexStringLower(digest)));
+        Span<byte> digits = stackalloc byte[2 * SHA1.HashSizeInBytes];
+        Convert.TryToHexStringLower(digest, digits, out _);
+        PushBytes(state, digits);
         return 1;
     }
-
-    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static int ErrorText(nint state) => Guard(state, &ErrorTextBody);
 
     /// <summary>
     /// Formats a script's error text as "CODE message", like Redis's luaPushErrorBuff in script_lua.c. The code is everything before the first space, line
     /// breaks included, or ERR if there is no space. A leading '-' and line breaks around the message are dropped.
     /// </summary>
-    private static int ErrorTextBody(LuaRuntime runtime, nint state)
+    private static int ErrorText(LuaRuntime runtime, nint state)
     {
         string text = TextOf(state, 1);
         int zero = text.IndexOf('\0', StringComparison.Ordinal);
@@ -292,53 +204,41 @@ internal static unsafe class LuaHostCallbacks
         return 1;
     }
 
-    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static int SetResp(nint state) => Guard(state, &SetRespBody);
-
-    private static int SetRespBody(LuaRuntime runtime, nint state)
+    private static int SetResp(LuaRuntime runtime, nint state)
     {
         runtime.Host.SetRespVersion((int)ToInteger(state, 1));
         return 0;
     }
 
-    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static int SetRepl(nint state) => Guard(state, &SetReplBody);
-
-    private static int SetReplBody(LuaRuntime runtime, nint state)
+    private static int SetRepl(LuaRuntime runtime, nint state)
     {
         runtime.Host.SetReplication((int)ToInteger(state, 1));
         return 0;
     }
 
-    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static int AclCheckCmd(nint state) => Guard(state, &AclCheckCmdBody);
-
-    private static int AclCheckCmdBody(LuaRuntime runtime, nint state)
+    private static int AclCheckCmd(LuaRuntime runtime, nint state)
     {
         int count = GetTop(state);
         if (count == 0)
         {
-            return Refuse(state, "ERR Please specify at least one argument for this redis lib call"u8);
+            return RaiseRefusal(state, "ERR Please specify at least one argument for this redis lib call"u8);
         }
 
         if (!TryCollect(runtime, state, count))
         {
-            return Refuse(state, "ERR redis.acl_check_cmd() require a command arguments to be strings or integers"u8);
+            return RaiseRefusal(state, "ERR redis.acl_check_cmd() require a command arguments to be strings or integers"u8);
         }
 
         if (runtime.Host.MayRun(runtime.Request.Build()) is not { } may)
         {
-            return Refuse(state, "ERR Invalid command passed to redis.acl_check_cmd()"u8);
+            return RaiseRefusal(state, "ERR Invalid command passed to redis.acl_check_cmd()"u8);
         }
 
         PushBoolean(state, may ? 1 : 0);
         return 1;
     }
 
-    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static int RegisterFunction(nint state) => Guard(state, &RegisterFunctionBody);
-
-    private static int RegisterFunctionBody(LuaRuntime runtime, nint state)
+    private static int RegisterFunction(LuaRuntime runtime, nint state)
     {
         if (runtime.Registrations.Register(state) is not { } message)
         {
@@ -349,45 +249,9 @@ internal static unsafe class LuaHostCallbacks
         return 1;
     }
 
-    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static int Clock(nint state) => Guard(state, &ClockBody);
-
-    private static int ClockBody(LuaRuntime runtime, nint state)
+    private static int Clock(LuaRuntime runtime, nint state)
     {
         PushNumber(state, runtime.Host.ClockSeconds);
-        return 1;
-    }
-
-    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static int Random(nint state) => Guard(state, &RandomBody);
-
-    private static int RandomBody(LuaRuntime runtime, nint state)
-    {
-        PushInteger(state, runtime.Random.Next());
-        return 1;
-    }
-
-    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static int SeedRandom(nint state) => Guard(state, &SeedRandomBody);
-
-    private static int SeedRandomBody(LuaRuntime runtime, nint state)
-    {
-        runtime.Random.Seed(unchecked((uint)ToInteger(state, 1)));
-        return 0;
-    }
-
-    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static int Hyperbolic(nint state) => Guard(state, &HyperbolicBody);
-
-    private static int HyperbolicBody(LuaRuntime runtime, nint state)
-    {
-        double value = ToNumber(state, 2);
-        PushNumber(state, ToInteger(state, 1) switch
-        {
-            0 => Math.Sinh(value),
-            1 => Math.Cosh(value),
-            _ => Math.Tanh(value),
-        });
         return 1;
     }
 }

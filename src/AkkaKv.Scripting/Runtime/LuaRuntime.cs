@@ -12,26 +12,26 @@ namespace AkkaKv.Scripting.Runtime;
 /// <summary>One Lua state, set up as in Redis: it runs Lua 5.1 scripts in a sandbox with read-only globals. Only one thread may use it at a time.</summary>
 public sealed class LuaRuntime : IDisposable
 {
-    private const int StatusMemoryError = 4;
     private const long WorkingBytesKeptMax = 4 * 1024 * 1024;
 
-    /// <summary>The number of instructions between two checks on a running script, as in Redis.</summary>
-    private const int InstructionsPerTick = 100_000;
+    private static readonly string[] PreludeFiles = ["errors.lua", "operators.lua", "base.lua", "matches.lua", "text.lua", "tables.lua", "redis.lua"];
 
-    private static readonly string[] PreludeFiles = ["base.lua", "matches.lua", "text.lua", "tables.lua", "numbers.lua", "redis.lua"];
-
-    /// <summary>The helper functions, defined by the sandbox's setup script, that are passed to every translated chunk, in this order.</summary>
-    private static readonly string[] PartsOfChunk = ["operand", "arguments", "select", "step", "length", "compare"];
+    private static readonly (string Part, RegistrySlot Slot)[] PartsOfHostFunctions =
+    [
+        ("handover", RegistrySlot.Handover), ("real_of", RegistrySlot.ReadOnlyTables), ("native_find", RegistrySlot.NativeFind),
+        ("native_match", RegistrySlot.NativeMatch), ("native_format", RegistrySlot.NativeFormat),
+    ];
 
     private readonly LuaAllocator _allocator = new();
     private readonly IScriptHost _host;
     private readonly Dictionary<string, int> _parts = [];
     private long _liveBytes;
+    private bool _isWatched;
     private int _handler;
     private int _globals;
     private int _keys;
     private int _argv;
-    private GCHandle _self;
+    private GCHandle<LuaRuntime> _self;
     private nint _state;
 
     /// <summary>Creates a new sandboxed Lua state.</summary>
@@ -41,6 +41,7 @@ public sealed class LuaRuntime : IDisposable
     public unsafe LuaRuntime(IScriptHost host, string version, int versionNumber)
     {
         _host = host;
+        Text = new LuaStringBuilder(_allocator);
         if (NativeLuaLoader.Problem is { } problem)
         {
             throw new InvalidOperationException(problem);
@@ -52,8 +53,8 @@ public sealed class LuaRuntime : IDisposable
             throw new InvalidOperationException("Lua has no memory for a new state.");
         }
 
-        _self = GCHandle.Alloc(this);
-        ExtraSpace(_state) = GCHandle.ToIntPtr(_self);
+        _self = new GCHandle<LuaRuntime>(this);
+        ExtraSpace(_state) = GCHandle<LuaRuntime>.ToIntPtr(_self);
         RunPrelude(version, versionNumber);
     }
 
@@ -80,6 +81,8 @@ public sealed class LuaRuntime : IDisposable
 
     internal ByteBuilder Scratch { get; } = new();
 
+    internal LuaStringBuilder Text { get; }
+
     /// <summary>The reason for aborting the running script, or null.</summary>
     internal string? KillReason { get; private set; }
 
@@ -93,7 +96,8 @@ public sealed class LuaRuntime : IDisposable
         {
             Close(_state);
             _state = 0;
-            _self.Free();
+            _self.Dispose();
+            Text.Dispose();
             _allocator.Dispose();
         }
     }
@@ -124,6 +128,7 @@ public sealed class LuaRuntime : IDisposable
     {
         Request.Clear();
         Scratch.Clear();
+        Text.Trim();
         long peakBytes = _allocator.PeakBytes;
         if (peakBytes - _liveBytes < WorkingBytesKeptMax + (_liveBytes / 4))
         {
@@ -157,7 +162,7 @@ public sealed class LuaRuntime : IDisposable
     /// <param name="arguments">The request, with <paramref name="keyCount"/> keys from <paramref name="firstKey"/> on, followed by the other arguments.</param>
     /// <param name="firstKey">The first key's index.</param>
     /// <param name="keyCount">The number of keys passed to the script.</param>
-    /// <param name="isWatched">Whether to ask the server periodically if the script may keep running. This adds a check to every Lua instruction.</param>
+    /// <param name="isWatched">Whether to ask the server periodically if the script may keep running.</param>
     public ScriptResult RunScript(int reference, in RequestArguments arguments, int firstKey, int keyCount, bool isWatched)
     {
         Begin(reference);
@@ -230,7 +235,7 @@ public sealed class LuaRuntime : IDisposable
     public void CollectGarbage() => Collect(_state, CollectorFull, 0, 0, 0);
 
     /// <summary>Returns the runtime that owns the Lua state <paramref name="state"/>, which may be a coroutine's state.</summary>
-    internal static LuaRuntime Of(nint state) => (LuaRuntime)GCHandle.FromIntPtr(ExtraSpace(state)).Target!;
+    internal static LuaRuntime Of(nint state) => GCHandle<LuaRuntime>.FromIntPtr(ExtraSpace(state)).Target;
 
     /// <summary>Compiles a chunk and pushes the function, or returns why it cannot.</summary>
     internal unsafe string? PushCompiled(nint state, ReadOnlyMemory<byte> source, ReadOnlySpan<byte> chunkName, out bool mayTakeLong)
@@ -255,12 +260,13 @@ public sealed class LuaRuntime : IDisposable
 
         if (status == 0)
         {
-            foreach (string part in PartsOfChunk)
+            CheckStack(state, LuaHelpers.Parts.Length);
+            foreach (string part in LuaHelpers.Parts)
             {
                 RawGetIndex(state, RegistryIndex, _parts[part]);
             }
 
-            status = ProtectedCall(state, PartsOfChunk.Length, 1, 0);
+            status = ProtectedCall(state, LuaHelpers.Parts.Length, 1, 0);
         }
 
         if (status == 0)
@@ -271,6 +277,18 @@ public sealed class LuaRuntime : IDisposable
         string message = Encoding.Latin1.GetString(ToBytes(state, -1));
         Pop(state, 1);
         return message;
+    }
+
+    /// <summary>Asks the server whether the running script may go on. If not, kills it and returns false.</summary>
+    internal bool Tick(nint state)
+    {
+        if ((KillReason ?? (_isWatched ? _host.Tick() : null)) is not { } reason)
+        {
+            return true;
+        }
+
+        Kill(state, reason);
+        return false;
     }
 
     /// <summary>Makes the running script end with an error that it cannot catch.</summary>
@@ -311,13 +329,9 @@ public sealed class LuaRuntime : IDisposable
         }
     }
 
-    private unsafe ScriptResult Run(int argumentCount, bool isWatched)
+    private ScriptResult Run(int argumentCount, bool isWatched)
     {
-        if (isWatched)
-        {
-            SetHook(_state, LuaHostCallbacks.Hook, HookCount, InstructionsPerTick);
-        }
-
+        _isWatched = isWatched;
         _allocator.IsLimited = true;
         int status = ProtectedCall(_state, argumentCount, 1, 1);
         _allocator.IsLimited = false;
@@ -408,6 +422,7 @@ public sealed class LuaRuntime : IDisposable
         OpenLibrary(_state, "debug\0"u8, "luaopen_debug");
         OpenLibrary(_state, "coroutine\0"u8, "luaopen_coroutine");
 
+        LuaRegistry.StoreReplyFields(_state);
         CreateTable(_state, 0, 16);
         SetField("version", () => PushBytes(_state, Encoding.ASCII.GetBytes(version)));
         SetField("version_number", () => PushNumber(_state, versionNumber));
@@ -417,10 +432,16 @@ public sealed class LuaRuntime : IDisposable
             RunPreludeFile(file);
         }
 
-        foreach (string part in (string[])[.. PartsOfChunk, "handler", "globals", "begin_load", "end_load"])
+        foreach (string part in (string[])[.. LuaHelpers.Parts, "handler", "begin_load", "end_load"])
         {
             Field(part);
             _parts[part] = Reference(_state, RegistryIndex);
+        }
+
+        foreach ((string part, RegistrySlot slot) in PartsOfHostFunctions)
+        {
+            Field(part);
+            LuaRegistry.Store(_state, slot);
         }
 
         PushBytes(_state, "_LOADED"u8);

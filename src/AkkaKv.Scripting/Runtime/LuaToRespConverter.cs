@@ -21,17 +21,18 @@ internal readonly struct LuaToRespConverter(nint state, ReplyWriter reply, int s
 
     private void Write(int depth)
     {
-        if (depth == DepthMax || CheckStack(state, 6) == 0)
+        LuaType type = Type(state, -1);
+        if (depth == DepthMax || (type == LuaType.Table && CheckStack(state, 6) == 0))
         {
             reply.Error("ERR reached lua stack limit"u8);
             Pop(state, 1);
             return;
         }
 
-        switch (Type(state, -1))
+        switch (type)
         {
             case LuaType.String:
-                reply.Bulk(ToBytes(state, -1));
+                reply.Bulk(BytesOfString(state, -1));
                 break;
             case LuaType.Number:
                 reply.Integer(Truncate(ToNumber(state, -1)));
@@ -68,37 +69,37 @@ internal readonly struct LuaToRespConverter(nint state, ReplyWriter reply, int s
 
     private void WriteTable(int depth)
     {
-        if (PushField("err"u8, LuaType.String))
+        if (PushField(RegistrySlot.Err, LuaType.String))
         {
             reply.Error(CString.Of(ToBytes(state, -1)).TrimEnd("\r\n"u8));
             Pop(state, 1);
         }
-        else if (PushField("ok"u8, LuaType.String))
+        else if (PushField(RegistrySlot.Ok, LuaType.String))
         {
             WriteStatus(CString.Of(ToBytes(state, -1)));
             Pop(state, 1);
         }
-        else if (PushField("double"u8, LuaType.Number))
+        else if (PushField(RegistrySlot.Double, LuaType.Number))
         {
             reply.Double(ToNumber(state, -1));
             Pop(state, 1);
         }
-        else if (PushField("map"u8, LuaType.Table))
+        else if (PushField(RegistrySlot.Map, LuaType.Table))
         {
             WriteEntries(depth, withValues: true);
             Pop(state, 1);
         }
-        else if (PushField("set"u8, LuaType.Table))
+        else if (PushField(RegistrySlot.Set, LuaType.Table))
         {
             WriteEntries(depth, withValues: false);
             Pop(state, 1);
         }
-        else if (PushField("big_number"u8, LuaType.String))
+        else if (PushField(RegistrySlot.BigNumber, LuaType.String))
         {
             WriteBigNumber(ToBytes(state, -1));
             Pop(state, 1);
         }
-        else if (PushField("verbatim_string"u8, LuaType.Table))
+        else if (PushField(RegistrySlot.VerbatimString, LuaType.Table))
         {
             bool isWritten = TryWriteVerbatim();
             Pop(state, 1);
@@ -114,9 +115,9 @@ internal readonly struct LuaToRespConverter(nint state, ReplyWriter reply, int s
     }
 
     /// <summary>Pushes a field of the table on top of the Lua stack, if the field has the given type.</summary>
-    private bool PushField(ReadOnlySpan<byte> name, LuaType type)
+    private bool PushField(RegistrySlot name, LuaType type)
     {
-        PushBytes(state, name);
+        LuaRegistry.Push(state, name);
         if (RawGet(state, -2) == type)
         {
             return true;
@@ -187,7 +188,7 @@ internal readonly struct LuaToRespConverter(nint state, ReplyWriter reply, int s
 
     private bool TryWriteVerbatim()
     {
-        if (!PushField("format"u8, LuaType.String))
+        if (!PushField(RegistrySlot.Format, LuaType.String))
         {
             return false;
         }

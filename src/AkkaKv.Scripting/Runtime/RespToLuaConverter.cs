@@ -16,12 +16,13 @@ internal ref struct RespToLuaConverter(nint state, ReadOnlySpan<byte> reply)
     /// <summary>Pushes the RESP reply onto the Lua stack. Returns false, and pushes nothing, if the reply is nested too deeply to fit on the stack.</summary>
     public bool TryPush()
     {
-        if (CheckStack(state, 6) == 0)
+        // The caller has room for a reply without elements. One with elements makes room for itself and for such an element.
+        byte type = _rest[0];
+        if (type is (byte)'*' or (byte)'>' or (byte)'%' or (byte)'~' or (byte)'|' && CheckStack(state, 12) == 0)
         {
             return false;
         }
 
-        byte type = _rest[0];
         ReadOnlySpan<byte> line = TakeLine();
         switch (type)
         {
@@ -31,7 +32,7 @@ internal ref struct RespToLuaConverter(nint state, ReadOnlySpan<byte> reply)
             case (byte)'$':
                 return PushBulk(ReadInteger(line));
             case (byte)'+':
-                PushTable("ok"u8, line);
+                PushTable(RegistrySlot.Ok, line);
                 return true;
             case (byte)'-':
                 PushError(state, line, isCounted: true);
@@ -55,7 +56,7 @@ internal ref struct RespToLuaConverter(nint state, ReadOnlySpan<byte> reply)
                 RawSet(state, -3);
                 return true;
             case (byte)'(':
-                PushTable("big_number"u8, line);
+                PushTable(RegistrySlot.BigNumber, line);
                 return true;
             case (byte)'=':
                 PushVerbatim((int)ReadInteger(line));
@@ -107,10 +108,10 @@ internal ref struct RespToLuaConverter(nint state, ReadOnlySpan<byte> reply)
         return bytes;
     }
 
-    private void PushTable(ReadOnlySpan<byte> field, ReadOnlySpan<byte> text)
+    private void PushTable(RegistrySlot field, ReadOnlySpan<byte> text)
     {
         CreateTable(state, 0, 1);
-        PushBytes(state, field);
+        LuaRegistry.Push(state, field);
         PushBytes(state, text);
         SetReserved(state, -3);
     }

@@ -19,6 +19,7 @@ public sealed class ScriptDifferentialTests
         { "language.lua", 2 },
         { "language.lua", 3 },
         { "libraries.lua", 2 },
+        { "standard.lua", 2 },
     };
 
     [RequiresProgramTheory("redis-server")]
@@ -28,6 +29,7 @@ public sealed class ScriptDifferentialTests
     [RequiresProgramTheory(ReferenceServer.Redis88Server)]
     [InlineData("language.lua", 3)]
     [InlineData("libraries.lua", 2)]
+    [InlineData("standard.lua", 2)]
     [InlineData("redis8.lua", 2)]
     [InlineData("redis8.lua", 3)]
     public void Scripts_do_what_they_do_in_redis_8(string file, int respVersion) => CompareScripts(ReferenceServer.Redis88, file, respVersion);
@@ -191,6 +193,8 @@ public sealed class ScriptDifferentialTests
         "#!lua name=a\nredis.register_function('f', function() end) redis.register_function('f', function() end)",
         "#!lua name=a\nerror('x')",
         "#!lua name=a\nredis.call('get', 'x')",
+        "#!lua name=a\nstring.len('x')",
+        "#!lua name=a\ntonumber('1')",
         "#!lua name=a\nx = 1",
         "#!lua name=a\nreturn x",
         "#!lua name=a\nnonsense here",

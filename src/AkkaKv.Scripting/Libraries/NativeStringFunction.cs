@@ -1,0 +1,28 @@
+using System.Runtime.CompilerServices;
+using System.Text;
+using AkkaKv.Scripting.Native;
+using static AkkaKv.Scripting.Native.LuaNative;
+
+namespace AkkaKv.Scripting.Libraries;
+
+/// <summary>Calls a string function of Lua 5.4 from a host function. The call is protected, so the longjmp of an error ends in native code.</summary>
+internal static class NativeStringFunction
+{
+    /// <summary>Replaces the arguments on top of the stack by the function's results, and returns their number. The memory limit applies.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    public static int Call(nint state, LuaAllocator allocator, RegistrySlot function, int argumentCount)
+    {
+        int below = GetTop(state) - argumentCount;
+        LuaRegistry.Push(state, function);
+        Rotate(state, below + 1, 1);
+        allocator.IsLimited = true;
+        int status = ProtectedCall(state, argumentCount, AllResults, 0);
+        allocator.IsLimited = false;
+        return status switch
+        {
+            0 => GetTop(state) - below,
+            StatusMemoryError => throw LuaErrorException.OutOfMemory(),
+            _ => throw new LuaErrorException(Encoding.Latin1.GetString(ToBytes(state, -1))),
+        };
+    }
+}
