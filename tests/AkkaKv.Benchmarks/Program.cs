@@ -12,6 +12,7 @@ using AkkaKv.Benchmarks.Rates;
 using AkkaKv.Benchmarks.Replication;
 using AkkaKv.Benchmarks.Report;
 using AkkaKv.Benchmarks.Router;
+using AkkaKv.Benchmarks.Scripts;
 using AkkaKv.Benchmarks.Searches;
 using AkkaKv.Benchmarks.SideBySide;
 using AkkaKv.Benchmarks.Slots;
@@ -31,6 +32,7 @@ const string usage =
     {OverlappingSendsBenchmark.Usage}
     {LatencyBenchmarkOptions.Usage}
     {MemoryBenchmarkOptions.Usage}
+    {ScriptBenchmarkOptions.Usage}
     {DocumentBenchmarkOptions.Usage}
     {VectorBenchmarkOptions.Usage}
     {SearchBenchmarkOptions.Usage}
@@ -66,6 +68,7 @@ try
         ["floor", var port] => NoOpServer.Execute(int.Parse(port)),
         ["latency", .. var rest] => LatencyComparisonBenchmark.Execute(LatencyBenchmarkOptions.Parse(rest)),
         ["memory", .. var rest] => MemoryUsageBenchmark.Execute(MemoryBenchmarkOptions.Parse(rest)),
+        ["lua", .. var rest] => ScriptBenchmark.Execute(ScriptBenchmarkOptions.Parse(rest)),
         ["documents", .. var rest] => JsonAndBloomBenchmark.Execute(DocumentBenchmarkOptions.Parse(rest)),
         ["vectors", .. var rest] => VectorSearchBenchmark.Execute(VectorBenchmarkOptions.Parse(rest)),
         ["search", .. var rest] => SearchBenchmark.Execute(SearchBenchmarkOptions.Parse(rest)),
