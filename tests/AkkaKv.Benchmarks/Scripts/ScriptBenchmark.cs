@@ -8,6 +8,9 @@ namespace AkkaKv.Benchmarks.Scripts;
 /// </summary>
 internal static class ScriptBenchmark
 {
+    /// <summary>A node optimizes a method after twice 10,000 calls. Until then its compiler is idle, which would pass for the end of the warm-up.</summary>
+    private const int WarmUpOperationsMin = 25_000;
+
     public static int Execute(ScriptBenchmarkOptions options)
     {
         var servers = new List<(string Name, ServerProcess Process)>();
@@ -103,6 +106,11 @@ internal static class ScriptBenchmark
 
         if (!options.IsQuick && (server.IsOurs || server.Name == ComparedServerExecutables.Garnet))
         {
+            for (var done = 0; done < WarmUpOperationsMin; done += workload.Operations)
+            {
+                RunOnce(server, workload);
+            }
+
             server.WarmUp(() => RunOnce(server, workload));
         }
 
