@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using AkkaKv.Benchmarks.SideBySide;
@@ -16,6 +17,7 @@ internal sealed class ShapeRunner : IDisposable
     private readonly Socket _socket;
     private readonly List<Socket> _clients = [];
     private readonly Dictionary<string, List<double>> _microseconds = [];
+    private readonly Dictionary<string, TimeSpan> _lastElapsed = [];
     private readonly byte[] _buffer = new byte[1024 * 1024];
 
     public ShapeRunner(ServerProcess server, ShapeGroup group, int size)
@@ -58,7 +60,7 @@ internal sealed class ShapeRunner : IDisposable
     {
         var requests = _shapes.Encode(shape);
         var rounds = _microseconds[shape] = _microseconds.GetValueOrDefault(shape) ?? [];
-        var wanted = rounds.Count == 0 ? 1 : duration.TotalMicroseconds / rounds.Min();
+        var wanted = _lastElapsed.TryGetValue(shape, out var elapsed) ? duration / elapsed : 1;
         var repeats = (int)Math.Clamp(wanted, 1, Math.Min(RepeatsMax, PipelineBytesMax / requests.Length));
         var pipeline = new byte[requests.Length * repeats];
         for (var index = 0; index < repeats; index++)
@@ -67,7 +69,9 @@ internal sealed class ShapeRunner : IDisposable
         }
 
         var (compiled, before) = (_server.CompilerTime, _server.ProcessorTime);
+        var clock = Stopwatch.StartNew();
         var succeeds = Run(pipeline);
+        _lastElapsed[shape] = clock.Elapsed / repeats;
         var (used, compiling) = (_server.ProcessorTime - before, _server.CompilerTime - compiled);
         rounds.Add((compiling > TimeSpan.Zero && compiling < used ? used - compiling : used).TotalMicroseconds / repeats);
         foreach (var client in _clients)
