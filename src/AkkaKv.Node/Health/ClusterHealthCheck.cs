@@ -20,6 +20,7 @@ internal sealed class ClusterHealthCheck(HealthCheckInput facts, ObservedCluster
     /// </summary>
     public HealthFinding Reconcile(HealthFinding finding) => RouterWrites && facts.Own.Router is { Survey.IsPending: false }
         && finding is { Severity: ProblemSeverity.Down, Kind: "master_down" or "loading" or "no_lease" or "no_majority" or "no_shard" }
+        && !cluster.Shards.Any(shard => shard.Name == finding.Shard && shard.Master.IsCutOff)
         ? new("sentinels_behind", ProblemSeverity.Degraded, "The sentinels have yet to see that the masters take writes",
             "This ends by itself. If it lasts, check the network from the sentinels to the data nodes.")
         {

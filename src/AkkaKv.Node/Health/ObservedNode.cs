@@ -68,6 +68,9 @@ internal sealed class ObservedNode
 
     public bool IsLoading => Info["loading"] == "1";
 
+    /// <summary>Whether the node is a master that hears from no majority. Frozen replicas stay connected, so its other fields do not show that.</summary>
+    public bool IsCutOff => IsResponding && Quorum is { IsCutOff: true };
+
     /// <summary>Whether the node is a master whose members stand in for its lapsed lease.</summary>
     public bool ServesWithoutLease => Info["quorum_replaces_lease"] == "1";
 

@@ -55,7 +55,7 @@ internal sealed class ShardHealthCheck(ObservedShard shard, ObservedCluster clus
                     + "Also check whether the sentinels' disks are full or very slow.");
         }
 
-        if (shard.Present < shard.Majority || Master.Info["quorum_serving"] == "0")
+        if (shard.Present < shard.Majority || Master.Info["quorum_serving"] == "0" || Master.IsCutOff)
         {
             return new("no_majority", ProblemSeverity.Down, "The master is not confirmed by a majority of its data nodes",
                 DiskAdvice ?? "If this lasts, check the network between them, and replication.master-password.")

@@ -29,6 +29,8 @@ public sealed class ClusterHealthDiagnosisTests
         ["a replica differs"] = ("Degraded data_may_differ", c => c.Info(1, "slave_data_may_differ:1")),
         ["the master does not hear a replica"] = ("Degraded no_failover", c => c.Info(0, "quorum_nodes_present:2/3")),
         ["the master hears no replica"] = ("Down no_majority", c => c.Info(0, "quorum_nodes_present:1/3")),
+        ["both replicas are frozen, and the master has its lease"] = ("Down no_majority", c => c.Standing(0, "whole=1,cut_off=1")
+            .AskedAt(new() { Router = Router with { IsReady = true, Survey = new MasterHealthSummary { TakeWrites = true } } })),
         ["both replicas are dead"] = ("Down no_majority node_down", c => c.Kill(1).Kill(2)),
         ["the master is dead"] = ("Down master_down node_down", c => c.Kill(0)),
         ["elections fail"] = ("Down master_down node_down elections_failing", FailElections),
