@@ -89,10 +89,10 @@ internal sealed class ClusterScaleOutCoordinator(
 
         log.Info("{0} has joined with {1}:{2} as its master, and is watched from now on", name, status.Host, status.Port);
         var address = new HostPort(status.Host, status.Port);
-        Watch(name, address);
+        var wasDissolved = Watch(name, address);
 
         // A recreated shard continues from the lost shard's epoch. Otherwise all nodes would treat the lost master as the newer one.
-        if (view.Find(name) is { Epoch: > 0 } lost)
+        if (!wasDissolved && view.Find(name) is { Epoch: > 0 } lost)
         {
             masters.Find(name)?.Post(new NewerConfigurationReported(address, lost.Epoch + 1));
         }
@@ -174,10 +174,11 @@ internal sealed class ClusterScaleOutCoordinator(
         Watch(name, smallest);
     }
 
-    private void Watch(string name, HostPort master)
+    /// <inheritdoc cref="WatchedMasters.WatchShard"/>
+    private bool Watch(string name, HostPort master)
     {
         _joined.Add(name);
         _masterless.Remove(name);
-        masters.Watch(profile.MasterDefaults with { Name = name, Address = master });
+        return masters.WatchShard(profile.MasterDefaults with { Name = name, Address = master });
     }
 }

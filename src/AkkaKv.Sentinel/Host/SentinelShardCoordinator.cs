@@ -62,7 +62,7 @@ internal sealed class SentinelShardCoordinator
     /// <summary>Handles a data node's request to change the slot map.</summary>
     public void Handle(SlotChangeRequest asked)
     {
-        // A delayed move must not revive a shard whose epochs are forgotten, and whose nodes are being released.
+        // A delayed move must not revive a shard whose nodes are being released.
         if (asked.Change.Kind == SlotChangeKind.Begin && Slots.View.IsDissolved(asked.Change.Move.To))
         {
             return;

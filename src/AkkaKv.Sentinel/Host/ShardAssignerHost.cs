@@ -111,7 +111,7 @@ internal sealed class ShardAssignerHost(
 
     void IShardAssignerHost.End(string shardName)
     {
-        masters.Unwatch(shardName);
+        masters.Dissolve(shardName);
         slots.Forget(shardName);
     }
 

@@ -47,8 +47,8 @@ internal sealed class WatchedMasters(
     /// <summary>The latest announced address of one master; null if there is none.</summary>
     public AnnounceMaster? AnnouncementOf(string masterName) => _entries.GetValueOrDefault(masterName)?.Announcement;
 
-    /// <summary>Whether the sentinel's saved state records the given master as removed.</summary>
-    public bool IsRemoved(string masterName) => journal.State.Removed.Contains(masterName);
+    /// <summary>Whether the sentinel's saved state records that an operator has removed the given master.</summary>
+    public bool IsRemoved(string masterName) => journal.State.IsRemovedByOperator(masterName);
 
     /// <summary>Begins to watch a master that is declared in the configuration or is already in the sentinel's saved state.</summary>
     public void WatchDeclared(MasterSettings settings)
@@ -59,39 +59,21 @@ internal sealed class WatchedMasters(
     }
 
     /// <summary>Begins to watch a new master, and adds it to the sentinel's saved state.</summary>
-    public void Watch(MasterSettings settings)
+    public void Watch(MasterSettings settings) => Watch(settings, PersistedMasterState.New);
+
+    /// <summary>Begins to watch a shard, which continues from its former epochs if the sentinel had dissolved it. Returns whether it had.</summary>
+    public bool WatchShard(MasterSettings settings)
     {
-        var defaults = profile.MasterDefaults;
-        var complete = profile.Logins.ForMaster(settings.Name).ApplyTo(settings with
-        {
-            ParallelSyncs = defaults.ParallelSyncs,
-            MasterRebootDownAfterMs = defaults.MasterRebootDownAfterMs,
-            StuckAfterMs = defaults.StuckAfterMs,
-            NotificationScript = defaults.NotificationScript,
-            ClientReconfigScript = defaults.ClientReconfigScript,
-            CommandNames = defaults.CommandNames,
-            TrustHardEvidence = defaults.TrustHardEvidence,
-            AuthUser = defaults.AuthUser,
-            ConfiguredPasswordMark = defaults.ConfiguredPasswordMark,
-        });
-        var remembered = new PersistedMasterState(complete.Name, complete.Address, 0, 0, "", 0, [], [], complete);
-        journal.Change(journal.State.With(remembered));
-        WatchDeclared(complete);
+        var wasDissolved = journal.State.FindDissolved(settings.Name) is not null;
+        Watch(settings, journal.State.StateForJoiningShard);
+        return wasDissolved;
     }
 
     /// <summary>Stops watching a master, and removes it from the sentinel's saved state.</summary>
-    public void Unwatch(string masterName)
-    {
-        if (!_entries.Remove(masterName, out var entry))
-        {
-            return;
-        }
+    public void Unwatch(string masterName) => Unwatch(masterName, journal.State.Without);
 
-        _namesByNode = null;
-        entry.Monitor.Post(new MonitoringEnded(IsRemoved: true));
-        host.Stop(entry.Monitor);
-        journal.Change(journal.State.Without(masterName));
-    }
+    /// <summary>Stops watching a shard that has no slots, and keeps its epochs.</summary>
+    public void Dissolve(string shardName) => Unwatch(shardName, journal.State.WithDissolved);
 
     /// <summary>Sends a message to every monitor.</summary>
     public void TellAll(object message)
@@ -211,6 +193,38 @@ internal sealed class WatchedMasters(
         .SelectMany(entry => entry.Value.Summary.ReplicaAddresses.Addresses.Union([entry.Value.Summary.NodeAddress]),
             (entry, address) => (Address: address, Name: entry.Key))
         .ToLookup(pair => pair.Address, pair => pair.Name))[node];
+
+    private void Watch(MasterSettings settings, Func<MasterSettings, PersistedMasterState> initialState)
+    {
+        var defaults = profile.MasterDefaults;
+        var complete = profile.Logins.ForMaster(settings.Name).ApplyTo(settings with
+        {
+            ParallelSyncs = defaults.ParallelSyncs,
+            MasterRebootDownAfterMs = defaults.MasterRebootDownAfterMs,
+            StuckAfterMs = defaults.StuckAfterMs,
+            NotificationScript = defaults.NotificationScript,
+            ClientReconfigScript = defaults.ClientReconfigScript,
+            CommandNames = defaults.CommandNames,
+            TrustHardEvidence = defaults.TrustHardEvidence,
+            AuthUser = defaults.AuthUser,
+            ConfiguredPasswordMark = defaults.ConfiguredPasswordMark,
+        });
+        journal.Change(journal.State.With(initialState(complete)));
+        WatchDeclared(complete);
+    }
+
+    private void Unwatch(string masterName, Func<string, SentinelState> remainingState)
+    {
+        if (!_entries.Remove(masterName, out var entry))
+        {
+            return;
+        }
+
+        _namesByNode = null;
+        entry.Monitor.Post(new MonitoringEnded(IsRemoved: true));
+        host.Stop(entry.Monitor);
+        journal.Change(remainingState(masterName));
+    }
 
     private IMailbox Start(MasterSettings master)
     {

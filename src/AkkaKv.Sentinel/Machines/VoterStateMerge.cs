@@ -49,12 +49,15 @@ internal static class VoterStateMerge
     /// <param name="quorum">How many of the new voters must find a master down.</param>
     public static SentinelState Merge(IReadOnlyList<SentinelState> states, int quorum)
     {
-        List<PersistedMasterState> masters =
-            [.. states.SelectMany(state => state.Masters).GroupBy(master => master.Name).Select(same => Merge([.. same], quorum))];
+        // A voter that has dissolved a shard may be the only one in these shares that took part in the shard's last election.
+        HashSet<string> watched = [.. states.SelectMany(state => state.Masters).Select(master => master.Name)];
+        var masters = states.SelectMany(state => state.Masters).Concat(states.SelectMany(state => state.Dissolved))
+            .GroupBy(master => master.Name).Select(same => Merge([.. same], quorum)).ToLookup(master => watched.Contains(master.Name));
         List<ConsensusState<SlotMap>> maps = [.. states.Select(state => state.Slots ?? ConsensusState<SlotMap>.Empty)];
         var options = states.Select(state => state.Options).FirstOrDefault(changed => changed is not null);
-        return new SentinelState("", masters, [.. states.SelectMany(state => state.Removed).Except(masters.Select(master => master.Name))])
+        return new SentinelState("", [.. masters[true]], [.. states.SelectMany(state => state.Removed).Except(watched)])
         {
+            Dissolved = [.. masters[false]],
             Slots = maps.MaxBy(map => map.AcceptedIn)! with { Promised = maps.Max(map => map.Promised) },
             Options = options is null ? null : options with { AnnounceIp = "", AnnouncePort = 0 },
         };
@@ -68,6 +71,7 @@ internal static class VoterStateMerge
         var master = AddressAfterRestart(newest);
         var mayBeHeldElsewhere = states.Exists(state => state.Address != master || AddressAfterRestart(state) != master || state.HasPromisedElsewhere
             || state.MayHaveForgotten || state.LeaderEpoch > state.ConfigEpoch);
+        var settings = states.Prepend(newest).Select(state => state.RunTimeSettings).FirstOrDefault(found => found is not null);
         return newest with
         {
             // Sentinels that have never had an election do not wait for an unknown holder.
@@ -76,7 +80,7 @@ internal static class VoterStateMerge
             LeaderEpoch = newest.ConfigEpoch,
             Replicas = [.. states.SelectMany(state => state.Replicas.Append(state.Address)).Distinct().Where(address => address != newest.Address)],
             Sentinels = [],
-            RunTimeSettings = newest.RunTimeSettings is { } settings ? settings with { Quorum = quorum } : null,
+            RunTimeSettings = settings is null ? null : settings with { Quorum = quorum },
             MayHaveForgotten = false,
             HasPromisedElsewhere = mayBeHeldElsewhere,
             MasterEpoch = states.Select(state => state.MasterEpoch).OrderBy(epoch => epoch.Number).Aggregate(Merge),

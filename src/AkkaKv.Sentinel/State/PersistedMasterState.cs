@@ -46,4 +46,7 @@ public sealed record PersistedMasterState(
 
     /// <summary>Whether a node other than the current master still had an unexpired lease when the sentinel saved this state.</summary>
     public bool HasPromisedElsewhere { get; init; }
+
+    /// <summary>The state of a master that is added at run time and has had no election.</summary>
+    public static PersistedMasterState New(MasterSettings settings) => new(settings.Name, settings.Address, 0, 0, "", 0, [], [], settings);
 }

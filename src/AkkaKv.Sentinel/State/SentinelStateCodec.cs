@@ -23,13 +23,12 @@ public static class SentinelStateCodec
             json.WriteStartObject();
             json.WriteNumber("format", Format);
             json.WriteString("myid", state.MyId);
-            json.WriteStartArray("masters");
-            foreach (var master in state.Masters)
+            WriteMasters(json, "masters", state.Masters);
+            if (state.Dissolved.Count > 0)
             {
-                WriteMaster(json, master);
+                WriteMasters(json, "dissolved", state.Dissolved);
             }
 
-            json.WriteEndArray();
             json.WriteStartArray("removed");
             foreach (var name in state.Removed)
             {
@@ -87,6 +86,7 @@ public static class SentinelStateCodec
                 [.. root.GetProperty("masters").EnumerateArray().Select(ReadMaster)],
                 [.. root.GetProperty("removed").EnumerateArray().Select(name => name.GetString() ?? "")])
             {
+                Dissolved = root.TryGetProperty("dissolved", out var dissolved) ? [.. dissolved.EnumerateArray().Select(ReadMaster)] : [],
                 Options = root.TryGetProperty("options", out var options) ? ReadOptions(options) : null,
                 PeerPasswordMark = root.TryGetProperty("configured-peer-password", out var mark) ? mark.GetString() : null,
                 AwaitsRestore = root.TryGetProperty("awaits-restore", out var awaits) && awaits.GetBoolean(),
@@ -98,6 +98,17 @@ public static class SentinelStateCodec
         {
             throw new FormatException($"The sentinel state cannot be read: {problem.Message}", problem);
         }
+    }
+
+    private static void WriteMasters(Utf8JsonWriter json, string name, IReadOnlyList<PersistedMasterState> masters)
+    {
+        json.WriteStartArray(name);
+        foreach (var master in masters)
+        {
+            WriteMaster(json, master);
+        }
+
+        json.WriteEndArray();
     }
 
     private static void WriteMaster(Utf8JsonWriter json, PersistedMasterState master)

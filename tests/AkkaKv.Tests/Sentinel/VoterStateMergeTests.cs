@@ -3,6 +3,7 @@ using AkkaKv.Cluster.Consensus;
 using AkkaKv.Cluster.Machines;
 using AkkaKv.DataNode.Catalog;
 using AkkaKv.Protocol;
+using AkkaKv.Sentinel;
 using AkkaKv.Sentinel.Fencing;
 using AkkaKv.Sentinel.Machines;
 using AkkaKv.Sentinel.State;
@@ -85,6 +86,24 @@ public sealed class VoterStateMergeTests
     public void The_highest_master_epoch_is_kept_with_the_record_of_acknowledged_writes() => Assert.Equal(
         new MasterEpoch(6, "y:1", true),
         Merge(Master with { MasterEpoch = new(6, "y:1", false) }, Master with { MasterEpoch = new(5, "x:1", true) }).MasterEpoch);
+
+    [Fact]
+    public void The_epochs_of_a_shard_that_some_or_all_voters_have_dissolved_are_kept()
+    {
+        var settings = new MasterSettings { Name = Master.Name, Address = First };
+        var watching = SentinelState.New("a").With(Master with { RunTimeSettings = settings });
+        var dissolving = SentinelState.New("b").With(Master with { Address = Second, ConfigEpoch = 5, CurrentEpoch = 9 }).WithDissolved(Master.Name);
+
+        var mixed = VoterStateMerge.Merge([watching, dissolving], quorum: 2);
+        var watched = Assert.Single(mixed.Masters);
+        Assert.Equal((Second, 5, 9), (watched.Address, watched.ConfigEpoch, watched.CurrentEpoch));
+        Assert.NotNull(watched.RunTimeSettings);
+        Assert.Empty(mixed.Dissolved);
+
+        var agreed = VoterStateMerge.Merge([watching.WithDissolved(Master.Name), dissolving], quorum: 2);
+        Assert.Equal(9, Assert.Single(agreed.Dissolved).CurrentEpoch);
+        Assert.Empty(agreed.Masters);
+    }
 
     [Fact]
     public void Voters_of_two_generations_do_not_confirm_a_catalog_together()
