@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Net;
-using System.Numerics;
 using AkkaKv.Network.Io;
 using AkkaKv.Protocol;
 
@@ -16,12 +15,6 @@ namespace AkkaKv.Network;
 /// </remarks>
 public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
 {
-    /// <summary>
-    /// While a connection waits for the rest of an incomplete request, up to this many bytes of it are kept in a small array, so that the receive buffer can
-    /// return to the pool.
-    /// </summary>
-    private const int KeptInputMax = 4 * 1024;
-
     /// <summary>After this many consecutive receives that complete at once, the connection yields its thread to other sockets.</summary>
     private const int ReceivesBeforeYield = 16;
 
@@ -30,9 +23,6 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// executing a long pipeline takes more time than receiving it.
     /// </summary>
     private const int BytesPerReceive = 16 * 1024;
-
-    /// <summary>A connection that once needed a larger receive buffer starts with a larger one next time, up to this many bytes.</summary>
-    private const int InitialBufferSizeMax = 256 * 1024;
 
     /// <summary>
     /// The most bytes that one receive may read directly into memory supplied by the subclass. A connection yields its thread after a number of consecutive
@@ -57,7 +47,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     private Action? _postedReceive;
     private int _receivesInARow;
     private ConnectionBufferUsage _held;
-    private int _initialBufferSize = ReceiveBuffers.Size;
+    private ConnectionInput _input = new();
     private Memory<byte> _directBuffer;
     private MemoryHandle _directBufferPin;
     private int _directBytes;
@@ -122,13 +112,17 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     public bool IsRetransmitting => _socket.IsRetransmitting;
 
     /// <summary>The receive buffer; the unread input is in [<see cref="InputStart"/>, <see cref="InputEnd"/>).</summary>
-    protected byte[] Buffer { get; private set; } = [];
+    protected byte[] Buffer => _input.Bytes;
 
     /// <summary>The index in the receive buffer at which unread input begins. The subclass advances it as it reads.</summary>
-    protected int InputStart { get; set; }
+    protected int InputStart
+    {
+        get => _input.Start;
+        set => _input.Start = value;
+    }
 
     /// <summary>The index in the receive buffer at which the received bytes end.</summary>
-    protected int InputEnd { get; private set; }
+    protected int InputEnd => _input.End;
 
     /// <summary>
     /// Set by the subclass when it has left complete requests in the receive buffer, so that <see cref="OnInput"/> is called for them before more is received.
@@ -355,7 +349,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
             Buffer.AsSpan(from, _directBytes).CopyTo(memory.Span);
         }
 
-        InputEnd = from;
+        _input.End = from;
         _directBuffer = memory[_directBytes..];
     }
 
@@ -366,7 +360,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     protected void ReleaseDirectBuffer()
     {
         _directBytes = 0;
-        HoldInput(InputEnd - InputStart);
+        HoldInput(_input.Unread);
     }
 
     /// <summary>
@@ -377,19 +371,8 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// <summary>Returns the receive buffer to the pool. Call it when all input has been read and receiving will pause for a long time.</summary>
     protected void ReleaseInput()
     {
-        var unread = InputEnd - InputStart;
-        if (unread > KeptInputMax || Buffer.Length < ReceiveBuffers.Size)
-        {
-            HoldInput(Buffer.Length == 0 ? 0 : unread);
-            return;
-        }
-        var kept = unread == 0 ? [] : new byte[BitOperations.RoundUpToPowerOf2((uint)Math.Max(unread, 64))];
-        System.Buffer.BlockCopy(Buffer, InputStart, kept, 0, unread);
-        ReceiveBuffers.Return(Buffer);
-        Buffer = kept;
-        InputStart = 0;
-        InputEnd = unread;
-        HoldInput(unread);
+        _input.Release();
+        HoldInput(Buffer.Length == 0 ? 0 : _input.Unread);
     }
 
     /// <summary>Updates the connection's memory statistics with the number of input bytes that belong to incomplete or unexecuted requests.</summary>
@@ -451,7 +434,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         }
     }
 
-    private int ReceiveBuffered() => TryMakeRoom() ? _io.Receive(Buffer.AsMemory(InputEnd)) : SocketIo.Failed;
+    private int ReceiveBuffered() => _input.TryMakeRoom() ? _io.Receive(Buffer.AsMemory(InputEnd)) : SocketIo.Failed;
 
     private int ReceiveDirect()
     {
@@ -492,74 +475,18 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         {
             _directBuffer = _directBuffer[received..];
             _directBytes += received;
-            HoldInput(InputEnd - InputStart);
+            HoldInput(_input.Unread);
             return !_directBuffer.IsEmpty || OnReceivedDirect();
         }
 
-        InputEnd += received;
+        _input.Append(received);
         _receivesInARow += received / BytesPerReceive;
-        if (_initialBufferSize > ReceiveBuffers.Size && InputEnd < _initialBufferSize / 4)
+        if (_input.IsLarge)
         {
-            _initialBufferSize /= 2;
-        }
-
-        if (Buffer.Length > ReceiveBuffers.Size)
-        {
-            HoldInput(InputEnd - InputStart);
+            HoldInput(_input.Unread);
         }
 
         return OnInput();
-    }
-
-    /// <summary>Makes room in the receive buffer. Returns false if memory runs out, which must close only the connection that sent too much.</summary>
-    private bool TryMakeRoom()
-    {
-        try
-        {
-            MakeRoom();
-            return InputEnd < Buffer.Length;
-        }
-        catch (OutOfMemoryException)
-        {
-            return false;
-        }
-    }
-
-    /// <summary>Makes room in the receive buffer for at least one more byte, by moving unread input to the front or by doubling the buffer.</summary>
-    private void MakeRoom()
-    {
-        var unread = InputEnd - InputStart;
-        if (unread == 0 || Buffer.Length < ReceiveBuffers.Size)
-        {
-            if (Buffer.Length < ReceiveBuffers.Size)
-            {
-                var buffer = _initialBufferSize > ReceiveBuffers.Size ? LargeArrayPool.Take(_initialBufferSize) : ReceiveBuffers.Take();
-                System.Buffer.BlockCopy(Buffer, InputStart, buffer, 0, unread);
-                Buffer = buffer;
-            }
-            InputStart = 0;
-            InputEnd = unread;
-            return;
-        }
-        if (InputEnd < Buffer.Length)
-        {
-            return;
-        }
-
-        // The receive buffer doubles only when it is full: memory follows the bytes that arrived, never a length that was merely announced.
-        var target = unread <= Buffer.Length / 2
-            ? Buffer
-            : LargeArrayPool.Take((int)Math.Min(Buffer.Length * 2L, Array.MaxLength));
-        System.Buffer.BlockCopy(Buffer, InputStart, target, 0, unread);
-        if (target != Buffer)
-        {
-            _initialBufferSize = Math.Min(target.Length, InitialBufferSizeMax);
-            ReceiveBuffers.Return(Buffer);
-        }
-
-        Buffer = target;
-        InputStart = 0;
-        InputEnd = unread;
     }
 
     /// <summary>
