@@ -31,6 +31,12 @@ public abstract class ConnectedSocket : IDisposable
     /// </summary>
     public int? PreferredThread { get; set; }
 
+    /// <summary>
+    /// Whether the socket's input goes to the keyspace. Such sockets have threads of their own, on which commands may run without stalling a router or a
+    /// sentinel in the same process. Set it before a connection takes over the socket.
+    /// </summary>
+    public bool ServesKeyspace { get; set; }
+
     /// <summary>The system's descriptor or handle, for display only.</summary>
     internal abstract long Number { get; }
 

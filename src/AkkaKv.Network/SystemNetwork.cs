@@ -81,11 +81,12 @@ public sealed class SystemNetwork : INetwork
             {
                 { Timeout: { } timeout } =>
                     await TcpConnector.ConnectAsync(request.Host, request.Port, request.Tls, request.Source, timeout).ConfigureAwait(false),
-                { SharesAcceptedThreads: true, Tls: null, Source: null } when IPAddress.TryParse(request.Host, out var address) =>
-                    ConnectBlocking(new IPEndPoint(address, request.Port)),
-                { IsLongLived: true, Tls: null } => SystemSocket.Unwatched(
+                { SharesAcceptedThreads: true, Source: null } when IPAddress.TryParse(request.Host, out var address) =>
+                    await OnOwnThreadsAsync(ConnectBlocking(new IPEndPoint(address, request.Port)), request).ConfigureAwait(false),
+                { IsLongLived: true } => await OnOwnThreadsAsync(
                     await TcpConnector.ConnectAsync(request.Host, request.Port, CancellationToken.None, request.Source, isUnwatched: true)
-                        .ConfigureAwait(false)),
+                        .ConfigureAwait(false),
+                    request).ConfigureAwait(false),
                 _ => await TcpConnector.ConnectAsync(request.Host, request.Port, request.Tls, request.Source).ConfigureAwait(false),
             });
         }
@@ -95,7 +96,11 @@ public sealed class SystemNetwork : INetwork
         }
     }
 
-    private static SystemSocket ConnectBlocking(IPEndPoint endPoint)
+    private static Task<SystemSocket> OnOwnThreadsAsync(Socket socket, ConnectRequest request) => TcpConnector.SecureAsync(
+        socket, request.CertifiedHost ?? request.Host, request.Port, request.Tls, TcpConnector.HandshakeTimeout,
+        new LoopChoice(request.ServesKeyspace, request.PreferredThread));
+
+    private static Socket ConnectBlocking(IPEndPoint endPoint)
     {
         var socket = new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         using var deadline = new CancellationTokenSource(TcpConnector.Timeout);
@@ -107,7 +112,7 @@ public sealed class SystemNetwork : INetwork
             }
 
             // Check for a timeout even though the connect succeeded, because the timeout's callback may have closed the socket just afterwards.
-            return deadline.IsCancellationRequested ? throw new SocketException((int)SocketError.TimedOut) : SystemSocket.Unwatched(socket);
+            return deadline.IsCancellationRequested ? throw new SocketException((int)SocketError.TimedOut) : socket;
         }
         catch
         {

@@ -76,7 +76,8 @@ public sealed class SystemSocket : ConnectedSocket
     /// <summary>
     /// Wraps an outgoing socket that was connected by a blocking call. Such a socket can be served by the same I/O threads as accepted sockets.
     /// </summary>
-    internal static SystemSocket Unwatched(Socket socket) => new(socket, null, null, isWatched: false);
+    internal static SystemSocket Unwatched(Socket socket, TlsSession? tls, LoopChoice loop) =>
+        new(socket, tls, null, isWatched: false) { ServesKeyspace = loop.ServesKeyspace, PreferredThread = loop.Number };
 
     /// <inheritdoc/>
     public override void SetKeepalive(int seconds) => SocketOptions.SetKeepalive(_socket, seconds);
@@ -97,8 +98,9 @@ public sealed class SystemSocket : ConnectedSocket
     internal override SocketIo CreateIo(ISocketIoOwner owner)
     {
         SocketOptions.SetNoDelay(_socket);
-        var tls = _serverTls is null ? _clientTls : TlsSession.Accept(_socket, _serverTls);
-        return tls is null ? SocketIo.Over(_socket, owner, _isWatched, PreferredThread) : new TlsIo(tls, owner);
+        LoopChoice? loop = _isWatched ? null : new LoopChoice(ServesKeyspace, PreferredThread);
+        var tls = _serverTls is null ? _clientTls : TlsSession.Accept(_socket, _serverTls, loop);
+        return tls is null ? SocketIo.Over(_socket, owner, loop) : new TlsIo(tls, owner);
     }
 
     /// <inheritdoc/>

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using AkkaKv.Network.Io;
 using AkkaKv.Network.Tls;
 using AkkaKv.Platform;
 
@@ -100,17 +101,18 @@ public static class TcpConnector
         throw worst!;
     }
 
-    private static async Task<SystemSocket> SecureAsync(Socket socket, string host, int port, TlsContext? tls, TimeSpan timeout)
+    /// <summary>Takes over a connected socket, and does any TLS handshake. A loop may be named only if .NET does not poll it.</summary>
+    internal static async Task<SystemSocket> SecureAsync(Socket socket, string host, int port, TlsContext? tls, TimeSpan timeout, LoopChoice? loop = null)
     {
         if (tls is null)
         {
-            return SystemSocket.Outgoing(socket, null);
+            return Wrap(null);
         }
 
         using var deadline = new CancellationTokenSource(timeout);
         try
         {
-            return SystemSocket.Outgoing(socket, await TlsSession.ConnectAsync(socket, host, tls, deadline.Token).ConfigureAwait(false));
+            return Wrap(await TlsSession.ConnectAsync(socket, host, tls, deadline.Token, loop).ConfigureAwait(false));
         }
         catch (OperationCanceledException)
         {
@@ -123,6 +125,8 @@ public static class TcpConnector
             socket.Dispose();
             throw;
         }
+
+        SystemSocket Wrap(TlsSession? session) => loop is { } chosen ? SystemSocket.Unwatched(socket, session, chosen) : SystemSocket.Outgoing(socket, session);
     }
 
     /// <summary>

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Akka.Configuration;
 using Akka.Dispatch;
+using AkkaKv.Network.Io;
 using AkkaKv.Platform;
 
 namespace AkkaKv.Actors.Dispatch;
@@ -28,7 +29,7 @@ public sealed class InlineDispatcher : MessageDispatcher
     /// </summary>
     private readonly bool _neverWaits;
 
-    /// <summary>Set if the senders' threads also serve a router and a sentinel, which a slow command must not stall.</summary>
+    /// <summary>Set if the process also has a router and a sentinel, whose threads a slow command must not stall.</summary>
     private readonly DedicatedThreads? _dedicated;
 
     public InlineDispatcher(MessageDispatcherConfigurator configurator) : base(configurator)
@@ -49,7 +50,7 @@ public sealed class InlineDispatcher : MessageDispatcher
     /// <inheritdoc/>
     protected override void ExecuteTask(IRunnable run)
     {
-        if (_dedicated is not null)
+        if (_dedicated is not null && !EpollLoop.IsKeyspaceThread)
         {
             _dedicated.Post(run);
         }
@@ -59,7 +60,7 @@ public sealed class InlineDispatcher : MessageDispatcher
         }
         else
         {
-            _trampoline.Value!.Run(run);
+            _trampoline.Value!.Run(run, _dedicated);
         }
     }
 
@@ -74,7 +75,7 @@ public sealed class InlineDispatcher : MessageDispatcher
         private readonly Queue<IRunnable> _waiting = new();
         private bool _running;
 
-        public void Run(IRunnable run)
+        public void Run(IRunnable run, DedicatedThreads? dedicated = null)
         {
             if (_running)
             {
@@ -96,6 +97,10 @@ public sealed class InlineDispatcher : MessageDispatcher
                     if (Stopwatch.GetElapsedTime(since) < InlineRunTimeMax)
                     {
                         next.Run();
+                    }
+                    else if (dedicated is not null)
+                    {
+                        dedicated.Post(next);
                     }
                     else
                     {

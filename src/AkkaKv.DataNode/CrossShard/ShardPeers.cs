@@ -37,7 +37,7 @@ internal sealed class ShardPeers(DataNodeContext context, CommandEngine engine, 
         if (connection is null)
         {
             _connections.Add(connection = new PeerConnection(context, shard, master, engine.Settings.ClusterSecret.Value));
-            connection.Open(new ConnectRequest(master.Host, master.Port, replication.OutgoingTls) { IsLongLived = true });
+            connection.Open(new ConnectRequest(master.Host, master.Port, replication.OutgoingTls) { IsLongLived = true, ServesKeyspace = true });
         }
 
         connection.Call(verb, payload, context.MonotonicMs + CallMaxMs + (payload.Length / BytesPerMs), done);

@@ -79,6 +79,7 @@ internal sealed class ClientPorts(
             socket.Refuse("-ERR max number of clients reached\r\n"u8);
             return;
         }
+        socket.ServesKeyspace = true;
         socket.SetKeepalive(inForce.TcpKeepaliveSeconds);
         if (IsRefusedByProtectedMode(socket))
         {

@@ -382,6 +382,7 @@ internal sealed class UpstreamClient(
         {
             Source = IPAddress.TryParse(_link?.Settings.SourceAddress, out var address) ? address : null,
             IsLongLived = true,
+            ServesKeyspace = true,
         };
         _connects.Connect(request,
             result => _machine.Workers.Run(

@@ -50,9 +50,9 @@ internal sealed unsafe class EpollIo : SocketIo
     private bool _drained;
     private volatile bool _ending;
 
-    public EpollIo(Socket socket, ISocketIoOwner owner, int? thread = null)
+    public EpollIo(Socket socket, ISocketIoOwner owner, LoopChoice loop = default)
     {
-        _loop = EpollLoop.Choose(thread);
+        _loop = EpollLoop.Choose(loop);
         _handle = socket.SafeHandle;
         _owner = owner;
     }
@@ -64,6 +64,12 @@ internal sealed unsafe class EpollIo : SocketIo
     public override bool HasPeerEnded => _ending;
 
     public override EpollInbox? Inbox => _loop.Inbox;
+
+    public override void StartAsReceiver()
+    {
+        _state = Busy;
+        Start();
+    }
 
     public override bool Start()
     {

@@ -18,8 +18,11 @@ public sealed unsafe class EpollLoop
     private const int EventsMax = 512;
     private const uint ReadEvents = LinuxCalls.CanRead | LinuxCalls.PeerHasShutDown | LinuxCalls.EdgeTriggered;
 
-    private static readonly Lazy<EpollLoop[]> All = new(StartAll);
-    private static uint _last;
+    // Each set starts with its first socket, so only a process with several roles has both.
+    private static readonly Lazy<EpollLoop[]> KeyspaceLoops = new(() => StartAll(servesKeyspace: true));
+    private static readonly Lazy<EpollLoop[]> OtherLoops = new(() => StartAll(servesKeyspace: false));
+    private static uint _lastOfKeyspace;
+    private static uint _lastOfOthers;
 
     /// <summary>The epoll events that the current thread has fetched and is delivering; null on threads that run no loop.</summary>
     [ThreadStatic]
@@ -27,14 +30,16 @@ public sealed unsafe class EpollLoop
 
     private readonly Lock _gate = new();
     private readonly int _epoll;
+    private readonly bool _servesKeyspace;
     private BlockingCallWatchdog? _watchdog;
     private EpollIo?[] _owners = new EpollIo?[256];
 
     /// <summary>When the loop's thread last woke up; 0 while it waits for events.</summary>
     private long _awakeSince;
 
-    private EpollLoop(bool isAlone)
+    private EpollLoop(bool isAlone, bool servesKeyspace)
     {
+        _servesKeyspace = servesKeyspace;
         _epoll = LinuxCalls.CreateEpoll(LinuxCalls.CloseOnExec);
         if (_epoll < 0)
         {
@@ -53,7 +58,7 @@ public sealed unsafe class EpollLoop
     /// <summary>Takes work for this loop's thread; null if it is the only loop, when there is no other thread to share the work with.</summary>
     internal EpollInbox? Inbox { get; }
 
-    /// <summary>The number of epoll loops: that of .NET's socket threads if it is configured, as in the executable; otherwise half the processors.</summary>
+    /// <summary>The size of a set of loops: that of .NET's socket threads if it is configured, as in the executable; otherwise half the processors.</summary>
     internal static int Count =>
         int.TryParse(Environment.GetEnvironmentVariable("DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT"), NumberStyles.None, CultureInfo.InvariantCulture,
             out var given) && given > 0
@@ -61,27 +66,20 @@ public sealed unsafe class EpollLoop
             : Math.Max(1, Environment.ProcessorCount / 2);
 
     /// <summary>Chooses the loop for a new connection: the preferred one, or else round-robin.</summary>
-    internal static EpollLoop Choose(int? preferred) => All.Value[((uint?)preferred ?? Interlocked.Increment(ref _last)) % (uint)All.Value.Length];
+    internal static EpollLoop Choose(LoopChoice choice)
+    {
+        var loops = (choice.ServesKeyspace ? KeyspaceLoops : OtherLoops).Value;
+        var number = (uint?)choice.Number ?? Interlocked.Increment(ref choice.ServesKeyspace ? ref _lastOfKeyspace : ref _lastOfOthers);
+        return loops[number % (uint)loops.Length];
+    }
 
     /// <summary>
     /// The longest time, in milliseconds, that any epoll loop has currently been busy without polling its sockets. Safe to read from any thread.
     /// </summary>
-    public static long LongestRoundMs
-    {
-        get
-        {
-            var longest = 0L;
-            foreach (var loop in All.IsValueCreated ? All.Value : [])
-            {
-                if (Volatile.Read(ref loop._awakeSince) is var since and > 0)
-                {
-                    longest = Math.Max(longest, Environment.TickCount64 - since);
-                }
-            }
+    public static long LongestRoundMs => Math.Max(LongestRoundOf(KeyspaceLoops), LongestRoundOf(OtherLoops));
 
-            return longest;
-        }
-    }
+    /// <summary>Whether the calling thread runs a loop that has only sockets of the keyspace, so that a slow command stalls nothing else.</summary>
+    public static bool IsKeyspaceThread => _round is { IsHandedOff: false, Loop._servesKeyspace: true };
 
     /// <inheritdoc cref="INetwork.HasEventsLeft"/>
     internal static bool HasEventsLeft => _round is { IsHandedOff: false, HasUndelivered: true };
@@ -161,7 +159,21 @@ public sealed unsafe class EpollLoop
         }
     }
 
-    private static EpollLoop[] StartAll() => [.. Enumerable.Range(0, Count).Select(_ => new EpollLoop(isAlone: Count == 1))];
+    private static EpollLoop[] StartAll(bool servesKeyspace) => [.. Enumerable.Range(0, Count).Select(_ => new EpollLoop(isAlone: Count == 1, servesKeyspace))];
+
+    private static long LongestRoundOf(Lazy<EpollLoop[]> loops)
+    {
+        var longest = 0L;
+        foreach (var loop in loops.IsValueCreated ? loops.Value : [])
+        {
+            if (Volatile.Read(ref loop._awakeSince) is var since and > 0)
+            {
+                longest = Math.Max(longest, Environment.TickCount64 - since);
+            }
+        }
+
+        return longest;
+    }
 
     private bool Control(int operation, int descriptor, uint events)
     {

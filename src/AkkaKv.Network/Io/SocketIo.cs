@@ -29,12 +29,9 @@ internal abstract class SocketIo
     /// <summary>Creates the fastest implementation that this system has for a socket.</summary>
     /// <param name="socket">The connected socket to send and receive on.</param>
     /// <param name="owner">Receives the socket's events and results.</param>
-    /// <param name="isOutgoing">
-    /// Whether the socket is an outgoing connection. .NET already polls outgoing sockets, so polling them on our own threads too would only add cost.
-    /// </param>
-    /// <param name="thread">The socket thread that should serve the socket; see <see cref="ConnectedSocket.PreferredThread"/>.</param>
-    public static SocketIo Over(Socket socket, ISocketIoOwner owner, bool isOutgoing, int? thread = null) =>
-        LinuxCalls.AreSupported && !IsPortable && !isOutgoing ? new EpollIo(socket, owner, thread) : new AsyncEventArgsSocketIo(socket, owner);
+    /// <param name="loop">The socket thread that should serve the socket; null if .NET already polls it, when our own polling would only add cost.</param>
+    public static SocketIo Over(Socket socket, ISocketIoOwner owner, LoopChoice? loop) =>
+        LinuxCalls.AreSupported && !IsPortable && loop is { } chosen ? new EpollIo(socket, owner, chosen) : new AsyncEventArgsSocketIo(socket, owner);
 
     /// <summary>
     /// Whether all available input has been read from the socket, so that the connection must call <see cref="TryWait"/> before it receives again. Always false
@@ -59,6 +56,9 @@ internal abstract class SocketIo
 
     /// <summary>Called once, before anything is received. True if the caller should begin receiving, false if the owner will be notified of input.</summary>
     public abstract bool Start();
+
+    /// <summary>Replaces <see cref="Start"/> for a caller that begins to receive without being notified, as in the handshake of a TLS client.</summary>
+    public virtual void StartAsReceiver() => Start();
 
     /// <summary>
     /// Asks for the socket's owner to be notified when input arrives. Returns false if input has already arrived, in which case the caller must keep receiving

@@ -37,9 +37,8 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
 
     /// <summary>Takes over a connected socket.</summary>
     /// <param name="socket">The connected socket that the stream takes over.</param>
-    /// <param name="isOutgoing">Whether the socket is an outgoing connection.</param>
-    public SocketIoStream(Socket socket, bool isOutgoing) =>
-        _io = SocketIo.Over(socket, this, isOutgoing);
+    /// <param name="loop">See <see cref="SocketIo.Over"/>.</param>
+    public SocketIoStream(Socket socket, LoopChoice? loop) => _io = SocketIo.Over(socket, this, loop);
 
     /// <inheritdoc cref="SocketIo.HasPeerEnded"/>
     public bool HasPeerEnded => _io.HasPeerEnded;
@@ -92,8 +91,11 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
     public bool Start(ISocketIoOwner connection, Action? firstArrived)
     {
         (_connection, _firstArrived) = (connection, firstArrived);
-        return _io.Start();
+        return firstArrived is null || _io.Start();
     }
+
+    /// <summary>Starts I/O for the handshake of a client, which comes before <see cref="Start"/>.</summary>
+    public void StartAsClient() => _io.StartAsReceiver();
 
     /// <summary>Fails the pending read and write, because the socket is about to be closed.</summary>
     public void End()

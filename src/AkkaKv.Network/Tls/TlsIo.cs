@@ -167,7 +167,6 @@ internal sealed class TlsIo : SocketIo
     public override void Stop()
     {
         _handshakeTimer?.Dispose();
-        _session.Encrypted.End();
         _session.Dispose();
     }
 

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using AkkaKv.Network.Io;
 
 namespace AkkaKv.Network.Tls;
 
@@ -12,11 +13,11 @@ public sealed class TlsSession : IDisposable
 {
     private readonly TlsContext _context;
 
-    private TlsSession(Socket socket, TlsContext context, bool isOutgoing)
+    private TlsSession(Socket socket, TlsContext context, bool isOutgoing, LoopChoice? loop)
     {
         _context = context;
         IsEstablished = isOutgoing;
-        Encrypted = new SocketIoStream(socket, isOutgoing) { ContinuesInPool = true };
+        Encrypted = new SocketIoStream(socket, loop) { ContinuesInPool = true };
         Stream = new TlsStream(Encrypted);
     }
 
@@ -36,22 +37,24 @@ public sealed class TlsSession : IDisposable
     internal IReadOnlyList<string> CertifiedNames { get; private set; } = [];
 
     /// <summary>Creates the server side of a TLS session over an accepted socket.</summary>
-    public static TlsSession Accept(Socket socket, TlsContext context) => new(socket, context, isOutgoing: false);
+    internal static TlsSession Accept(Socket socket, TlsContext context, LoopChoice? loop) => new(socket, context, isOutgoing: false, loop);
 
     /// <summary>Creates the client side of a TLS session, and completes the handshake.</summary>
     /// <param name="socket">A connected socket; it is the caller's to dispose, also after an error.</param>
     /// <param name="host">The host name of the server being connected to.</param>
     /// <param name="context">Our certificate and the trusted authorities.</param>
     /// <param name="cancellation">Cancels the handshake and closes the socket.</param>
+    /// <param name="loop">See <see cref="SocketIo.Over"/>.</param>
     /// <exception cref="AuthenticationException">The server is not trusted, or there is no common protocol.</exception>
     /// <exception cref="IOException">The connection broke, or the server has refused our certificate.</exception>
     /// <exception cref="OperationCanceledException">The TLS handshake was cancelled.</exception>
-    public static async Task<TlsSession> ConnectAsync(Socket socket, string host, TlsContext context, CancellationToken cancellation)
+    internal static async Task<TlsSession> ConnectAsync(Socket socket, string host, TlsContext context, CancellationToken cancellation, LoopChoice? loop = null)
     {
-        var session = new TlsSession(socket, context, isOutgoing: true);
+        var session = new TlsSession(socket, context, isOutgoing: true, loop);
         try
         {
-            await using (cancellation.UnsafeRegister(static socket => ((Socket)socket!).Dispose(), socket).ConfigureAwait(false))
+            session.Encrypted.StartAsClient();
+            await using (cancellation.Register(Abort).ConfigureAwait(false))
             {
                 await session.Stream.AuthenticateAsClientAsync(context.ClientOptions(host), CancellationToken.None).ConfigureAwait(false);
             }
@@ -79,10 +82,21 @@ public sealed class TlsSession : IDisposable
 
             throw;
         }
+
+        // Closing a socket raises no epoll event, so a waiting read is ended separately.
+        void Abort()
+        {
+            session.Encrypted.End();
+            socket.Dispose();
+        }
     }
 
     /// <inheritdoc/>
-    public void Dispose() => Stream.Dispose();
+    public void Dispose()
+    {
+        Encrypted.End();
+        Stream.Dispose();
+    }
 
     /// <summary>Performs the server side of the TLS handshake.</summary>
     internal async Task AuthenticateAsServerAsync()

@@ -119,10 +119,14 @@ internal sealed class RouterLoopHost : IRouterHost
     void IRouterHost.Connect(MasterAddress master, RouterEndpoint endpoint, IRouterSocket? beside)
     {
         // Open the socket to the master with a blocking connect where possible, because only then can the I/O threads of the client sockets serve it too.
-        // Blocking is brief if we already have a connection to the same IP address. TLS rules this out, because it needs the host name to check the
-        // certificate.
-        var request = beside is RouterSocket open && _context.LinkTls is null
-            ? new ConnectRequest(open.RemoteEndPoint.Address.ToString(), master.Port) { SharesAcceptedThreads = true }
+        // Blocking is brief if we already have a connection to the same IP address.
+        var request = beside is RouterSocket open
+            ? new ConnectRequest(open.RemoteEndPoint.Address.ToString(), master.Port, _context.LinkTls)
+            {
+                SharesAcceptedThreads = true,
+                CertifiedHost = master.Host,
+                PreferredThread = _thread,
+            }
             : new ConnectRequest(master.Host, master.Port, _context.LinkTls);
         _context.Machine.Network.Connect(request, result =>
         {
@@ -132,7 +136,6 @@ internal sealed class RouterLoopHost : IRouterHost
                 return;
             }
 
-            result.Socket.PreferredThread = _thread;
             result.Socket.SetKeepalive(KeepaliveSeconds);
             var socket = new RouterSocket(result.Socket, _context.Traffic, this, endpoint);
             Run(() => endpoint.OnConnected(socket));

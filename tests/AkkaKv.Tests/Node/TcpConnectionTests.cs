@@ -6,6 +6,7 @@ using System.Security.Cryptography;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.EndToEnd.Tests.Tls;
 using AkkaKv.Network;
+using AkkaKv.Network.Io;
 using AkkaKv.Network.Tls;
 using AkkaKv.Protocol;
 using AkkaKv.Settings;
@@ -32,6 +33,7 @@ public sealed class TcpConnectionTests
     [InlineData(TransportKind.Outgoing)]
     [InlineData(TransportKind.AcceptedTls)]
     [InlineData(TransportKind.OutgoingTls)]
+    [InlineData(TransportKind.OutgoingTlsOnOwnThreads)]
     [InlineData(TransportKind.AcceptedUnix)]
     [InlineData(TransportKind.OutgoingUnix)]
     public async Task Bytes_that_arrive_in_any_pieces_are_received_in_order(TransportKind way)
@@ -60,6 +62,7 @@ public sealed class TcpConnectionTests
     [InlineData(TransportKind.Outgoing)]
     [InlineData(TransportKind.AcceptedTls)]
     [InlineData(TransportKind.OutgoingTls)]
+    [InlineData(TransportKind.OutgoingTlsOnOwnThreads)]
     [InlineData(TransportKind.AcceptedUnix)]
     [InlineData(TransportKind.OutgoingUnix)]
     public async Task A_peer_that_reads_late_gets_everything_once_it_reads(TransportKind way)
@@ -82,6 +85,7 @@ public sealed class TcpConnectionTests
     [InlineData(TransportKind.Outgoing)]
     [InlineData(TransportKind.AcceptedTls)]
     [InlineData(TransportKind.OutgoingTls)]
+    [InlineData(TransportKind.OutgoingTlsOnOwnThreads)]
     [InlineData(TransportKind.AcceptedUnix)]
     [InlineData(TransportKind.OutgoingUnix)]
     public async Task Input_sent_during_a_pause_is_received_when_the_owner_resumes(TransportKind way)
@@ -113,6 +117,7 @@ public sealed class TcpConnectionTests
     [InlineData(TransportKind.Outgoing)]
     [InlineData(TransportKind.AcceptedTls)]
     [InlineData(TransportKind.OutgoingTls)]
+    [InlineData(TransportKind.OutgoingTlsOnOwnThreads)]
     [InlineData(TransportKind.AcceptedUnix)]
     [InlineData(TransportKind.OutgoingUnix)]
     public async Task Bytes_sent_before_the_peer_disconnected_are_received_and_then_the_connection_closes(TransportKind way)
@@ -155,6 +160,7 @@ public sealed class TcpConnectionTests
     [InlineData(TransportKind.Outgoing)]
     [InlineData(TransportKind.AcceptedTls)]
     [InlineData(TransportKind.OutgoingTls)]
+    [InlineData(TransportKind.OutgoingTlsOnOwnThreads)]
     [InlineData(TransportKind.AcceptedUnix)]
     [InlineData(TransportKind.OutgoingUnix)]
     public async Task Closing_from_another_thread_during_two_way_traffic_closes_the_connection_once(TransportKind way)
@@ -291,6 +297,21 @@ public sealed class TcpConnectionTests
         }
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_handshake_that_gets_no_answer_times_out(bool isOnOwnThreads)
+    {
+        using var listener = ConnectionPair.Listen();
+        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        await socket.ConnectAsync(listener.LocalEndPoint!);
+        var connecting = TcpConnector.SecureAsync(
+            socket, "127.0.0.1", port: 0, Tls.Value, TimeSpan.FromMilliseconds(200), isOnOwnThreads ? default(LoopChoice) : null);
+
+        var failure = await Assert.ThrowsAsync<ConnectException>(() => connecting.WaitAsync(Deadline));
+        Assert.Equal(SocketError.TimedOut, failure.SocketErrorCode);
+    }
+
     [Fact]
     public async Task A_handshake_with_a_plain_port_says_that_the_server_does_not_speak_TLS()
     {
@@ -306,7 +327,8 @@ public sealed class TcpConnectionTests
     }
 
     /// <summary>How many times a race test is repeated. TLS gets fewer repetitions, because each opens a new connection and the handshake is slow.</summary>
-    private static int RoundsFor(TransportKind way) => way is TransportKind.AcceptedTls or TransportKind.OutgoingTls ? 20 : 50;
+    private static int RoundsFor(TransportKind way) =>
+        way is TransportKind.AcceptedTls or TransportKind.OutgoingTls or TransportKind.OutgoingTlsOnOwnThreads ? 20 : 50;
 
     /// <summary>The kind of socket and I/O path that a connection test uses.</summary>
     public enum TransportKind
@@ -315,6 +337,7 @@ public sealed class TcpConnectionTests
         Outgoing,
         AcceptedTls,
         OutgoingTls,
+        OutgoingTlsOnOwnThreads,
         AcceptedUnix,
         OutgoingUnix,
     }
@@ -344,8 +367,8 @@ public sealed class TcpConnectionTests
             var port = ((IPEndPoint)listener.LocalEndPoint!).Port;
             switch (way)
             {
-                case TransportKind.OutgoingTls:
-                    var connecting = SecureAsync(await ConnectAsync(port));
+                case TransportKind.OutgoingTls or TransportKind.OutgoingTlsOnOwnThreads:
+                    var connecting = SecureAsync(await ConnectAsync(port), way == TransportKind.OutgoingTls ? null : default(LoopChoice));
                     var server = await listener.AcceptAsync();
                     var accepted = new SslStream(new NetworkStream(server, ownsSocket: true));
                     // Await both sides of the TLS handshake together. If both fail, the first failure is reported; the other side only sees a disconnect.
@@ -427,11 +450,8 @@ public sealed class TcpConnectionTests
         /// Performs the client's TLS handshake like <see cref="TcpConnector"/>, but with the test's longer timeout, because a busy test machine may stall
         /// beyond the connector's timeout.
         /// </summary>
-        private static async Task<ConnectedSocket> SecureAsync(Socket socket)
-        {
-            using var deadline = new CancellationTokenSource(Deadline);
-            return SystemSocket.Outgoing(socket, await TlsSession.ConnectAsync(socket, "127.0.0.1", Tls.Value, deadline.Token));
-        }
+        private static async Task<ConnectedSocket> SecureAsync(Socket socket, LoopChoice? loop) =>
+            await TcpConnector.SecureAsync(socket, "127.0.0.1", port: 0, Tls.Value, Deadline, loop);
 
         private static ConnectionPair Start(Socket socket, Stream peer, EchoConnection connection, TrafficCounters traffic)
         {

@@ -10,7 +10,7 @@ public sealed class DissolvedShardTests
 {
     private static readonly HostPort First = new("10.0.0.1", 6380);
     private static readonly HostPort Second = new("10.0.0.2", 6380);
-    private static readonly MasterSettings Settings = new() { Name = "shard1", Address = First, AuthPassword = "secret" };
+    private static readonly MasterSettings Settings = new() { Name = "shard1", Address = First, Quorum = 2, AuthPassword = "secret" };
     private static readonly PersistedMasterState Shard = new("shard1", First, 2, 9, "b", 9, [Second], [], Settings) { MasterEpoch = new(3, "x:3", true) };
     private static readonly SentinelState Watching = SentinelState.New("a").With(Shard);
 

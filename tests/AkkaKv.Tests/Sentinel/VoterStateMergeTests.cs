@@ -90,7 +90,7 @@ public sealed class VoterStateMergeTests
     [Fact]
     public void The_epochs_of_a_shard_that_some_or_all_voters_have_dissolved_are_kept()
     {
-        var settings = new MasterSettings { Name = Master.Name, Address = First };
+        var settings = new MasterSettings { Name = Master.Name, Address = First, Quorum = 2 };
         var watching = SentinelState.New("a").With(Master with { RunTimeSettings = settings });
         var dissolving = SentinelState.New("b").With(Master with { Address = Second, ConfigEpoch = 5, CurrentEpoch = 9 }).WithDissolved(Master.Name);
 
