@@ -15,4 +15,7 @@ internal static class MarkdownTable
 
     /// <summary>Formats a measured value with one decimal below 100, and with none from 100 on.</summary>
     public static string Number(double value) => double.IsNaN(value) ? "–" : value.ToString(value < 100 ? "N1" : "N0");
+
+    /// <summary>Formats the median of measured values like <see cref="Number"/>.</summary>
+    public static string Median(IEnumerable<double> values) => Number(SideBySide.MedianWithConfidenceInterval.Of(values).Median);
 }

@@ -18,6 +18,7 @@ using AkkaKv.Benchmarks.SideBySide;
 using AkkaKv.Benchmarks.Slots;
 using AkkaKv.Benchmarks.Sweep;
 using AkkaKv.Benchmarks.Vectors;
+using AkkaKv.Benchmarks.WholeCluster;
 using BenchmarkDotNet.Running;
 
 const string usage =
@@ -27,6 +28,7 @@ const string usage =
     growth [KEYS]      the slowest single change while ten million keys are added and removed; fails if one took longer than a millisecond
     attach [KEYS]      the largest gap between answers of a master while a replica attaches to its million keys
     floor PORT         a server that only answers OK, until it is killed; the redis mode starts it
+    {WholeClusterOptions.Usage}
     {SideBySideBenchmarkOptions.Usage}
     {CommandSweepBenchmark.Usage}
     {OverlappingSendsBenchmark.Usage}
@@ -62,6 +64,9 @@ try
         ["growth", var keys] => TableResizeLatencyBenchmark.Execute(int.Parse(keys)),
         ["attach"] => ReplicaAttachLatencyBenchmark.Execute(1_000_000),
         ["attach", var keys] => ReplicaAttachLatencyBenchmark.Execute(int.Parse(keys)),
+        ["cluster", .. var rest] => ClusterCostBenchmark.Execute(WholeClusterOptions.Parse(rest)),
+        ["percentiles", .. var rest] => ClusterLatencyBenchmark.Execute(WholeClusterOptions.Parse(rest)),
+        ["jobs", .. var rest] => JobRateBenchmark.Execute(WholeClusterOptions.Parse(rest)),
         ["redis", .. var rest] => ThroughputComparisonBenchmark.Execute(SideBySideBenchmarkOptions.Parse(rest)),
         ["commands", .. var rest] => CommandSweepBenchmark.Execute(rest),
         ["sends", .. var rest] => OverlappingSendsBenchmark.Execute(rest),

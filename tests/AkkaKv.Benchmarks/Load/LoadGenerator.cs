@@ -121,6 +121,9 @@ internal sealed class LoadGenerator : IDisposable
         return new LoadResult(latencies.Count * batch.Pipeline, seconds, (ThreadCpuClock.Nanoseconds() - processorBefore) / 1e9 / seconds, latencies);
     }
 
+    /// <summary>Numbers the next requests from 0 again.</summary>
+    public void Rewind() => _nextRequest = 0;
+
     public void Dispose()
     {
         foreach (var client in _clients)

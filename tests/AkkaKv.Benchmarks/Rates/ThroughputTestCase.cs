@@ -53,7 +53,7 @@ internal sealed record ThroughputTestCase(string Name, string Request, string? F
     ];
 
     /// <summary>SET and GET of larger values, from ten connections.</summary>
-    public static IReadOnlyList<ThroughputTestCase> Large { get; } = [.. ((int[])[1, 4, 16, 64, 256, 1024, 4096]).SelectMany(OfSize)];
+    public static IReadOnlyList<ThroughputTestCase> Large { get; } = [.. ((int[])[1, 4, 16, 24, 64, 256, 1024, 3072, 4096]).SelectMany(OfSize)];
 
     public int Connections { get; init; } = 50;
 

@@ -17,6 +17,9 @@ internal sealed record ReportSection(string Name, string Mode, string Full, stri
     /// </summary>
     public static readonly ReportSection[] All =
     [
+        new("cluster", "cluster --akkakv PATH", "", MinutesMax: 8),
+        new("percentiles", "percentiles --akkakv PATH", "", MinutesMax: 5),
+        new("jobs", "jobs --akkakv PATH", "--rounds 6", MinutesMax: 10),
         new("requests", "redis --akkakv PATH --peers redis,valkey,floor", "--rounds 21 --round-ms 20", MinutesMax: 12),
         new("garnet", "redis --akkakv PATH --peers garnet --shared --pipelines 16,64", "--rounds 13 --round-ms 30", MinutesMax: 6),
         new("sends", "sends --akkakv PATH", "", "--threads 2"),
@@ -38,7 +41,8 @@ internal sealed record ReportSection(string Name, string Mode, string Full, stri
         new("rdb", "rdb --akkakv PATH", "--rounds 1"),
         new("backups", "backup --akkakv PATH --rounds 1", "--keys 200000", "--keys 5000"),
         new("replication", "replication --akkakv PATH", "--rounds 1"),
-        new("large", "redis --akkakv PATH --peers redis,valkey --tests set_4k,get_4k,set_64k,get_64k,set_1m,get_1m --pipelines 1", "--rounds 6 --round-ms 60"),
+        new("large", "redis --akkakv PATH --peers redis --tests set_24k,get_24k,set_64k,get_64k,set_1m,get_1m,set_3m,get_3m --pipelines 1",
+            "--rounds 9 --round-ms 60"),
         new("latency", "latency --akkakv PATH", "--rate 20000 --seconds 4 --keys 1000000", "--rate 1000 --seconds 1 --keys 1000"),
         new("router", "router --akkakv PATH", "--rounds 3 --seconds 1"),
         new("slots", "slots --akkakv PATH --rounds 1", "--keys 100000", "--keys 5000"),

@@ -14,21 +14,17 @@ internal static class BullMqRecording
     /// <summary>The recorded workload; none if BullMQ or a Redis to record on is not installed.</summary>
     public static ScriptWorkload[] Record()
     {
-        var clients = Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "../../../../AkkaKv.EndToEnd.Tests/node-clients"));
-        if (!Directory.Exists(Path.Combine(clients, "node_modules", "bullmq")))
-        {
-            Console.WriteLine("BullMQ is left out: run `npm ci` in tests/AkkaKv.EndToEnd.Tests/node-clients.");
-            return [];
-        }
-
-        if (!ComparedServerExecutables.IsAvailable("node") || !ComparedServerExecutables.IsAvailable(ComparedServerExecutables.Redis))
+        if (!ClientPrograms.HasBullMq() || !ComparedServerExecutables.IsAvailable(ComparedServerExecutables.Redis))
         {
             return [];
         }
 
         using var server = ServerProcess.StartPeer(ComparedServerExecutables.Redis);
         using var node = Process.Start(
-            new ProcessStartInfo("node", ["bullmq-record.mjs", $"{server.Port}", $"{Jobs}"]) { WorkingDirectory = clients, RedirectStandardOutput = true })!;
+            new ProcessStartInfo("node", [Path.Combine(ClientPrograms.NodeFolder, "bullmq-record.mjs"), $"{server.Port}", $"{Jobs}"])
+            {
+                RedirectStandardOutput = true,
+            })!;
         var lines = node.StandardOutput.ReadToEnd().Split('\n', StringSplitOptions.RemoveEmptyEntries);
         node.WaitForExit();
         if (node.ExitCode != 0)

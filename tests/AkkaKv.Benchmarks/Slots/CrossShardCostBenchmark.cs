@@ -20,14 +20,6 @@ internal sealed class CrossShardCostBenchmark(ShardingBenchmarkOptions options)
     private const string Filling = "SET {b}# xxx;SET {a}# xxx";
     private const string SingleKeys = "SET {b}# xxx;GET {a}#";
 
-    /// <summary>
-    /// Code that runs once in each round needs minutes of load to reach the program's threshold for its final compilation. With this one (in hexadecimal) it
-    /// needs seconds. A crowded local cluster would turn that compilation off.
-    /// </summary>
-    private static readonly List<(string, string)> EarlyCompilation = [("DOTNET_TC_CallCountThreshold", "200"), ("DOTNET_TieredCompilation", "1")];
-
-    private static readonly string[] Roles = ["router", "master", "replica"];
-
     /// <summary>The warm-up of a load, which the runtime needs to compile its code, is as long as all its turns.</summary>
     private TimeSpan Turn => options.RoundTime / options.Rounds;
 
@@ -65,19 +57,17 @@ internal sealed class CrossShardCostBenchmark(ShardingBenchmarkOptions options)
 
     private static void Report(string name, string controlName, List<(TurnResult Ours, TurnResult Control)> turns)
     {
-        MarkdownTable.Row(name, controlName, Median(turns.Select(turn => turn.Ours.Microseconds)), Median(turns.Select(turn => turn.Control.Microseconds)),
+        MarkdownTable.Row(name, controlName,
+            MarkdownTable.Median(turns.Select(turn => turn.Ours.Microseconds)), MarkdownTable.Median(turns.Select(turn => turn.Control.Microseconds)),
             $"{MedianWithConfidenceInterval.Of(turns.Select(turn => turn.Ours.Microseconds / turn.Control.Microseconds))}",
-            Median(turns.Select(turn => turn.Ours.Rate / 1000)), Median(turns.Select(turn => turn.Control.Rate / 1000)));
-
-        static string Median(IEnumerable<double> values) => MarkdownTable.Number(MedianWithConfidenceInterval.Of(values).Median);
+            MarkdownTable.Median(turns.Select(turn => turn.Ours.Rate / 1000)), MarkdownTable.Median(turns.Select(turn => turn.Control.Rate / 1000)));
     }
 
-    private static TimeSpan ProcessorTime(LocalClusterProcesses cluster) =>
-        TimeSpan.FromTicks(Roles.Sum(role => (cluster.ProcessorTime(role) - cluster.CompilerTime(role)).Ticks));
+    private static TimeSpan ProcessorTime(LocalClusterProcesses cluster) => cluster.WorkTime("router", "master", "replica");
 
     private static LocalClusterProcesses Start(string program, int shards, int port, params string[] settings)
     {
-        var cluster = new LocalClusterProcesses(program, port, EarlyCompilation, ["--shards", $"{shards}", .. settings]);
+        var cluster = new LocalClusterProcesses(program, port, LocalClusterProcesses.EarlyCompilation, ["--shards", $"{shards}", .. settings]);
         try
         {
             Polling.UntilAccepted(cluster.RouterPort, "MSET {b}ready 1 {a}ready 1");

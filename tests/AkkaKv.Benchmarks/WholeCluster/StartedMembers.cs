@@ -1,0 +1,98 @@
+using System.Diagnostics;
+using System.Net.Sockets;
+using AkkaKv.Benchmarks.Conditions;
+using AkkaKv.Benchmarks.SideBySide;
+
+namespace AkkaKv.Benchmarks.WholeCluster;
+
+/// <summary>Three members of <c>akkakv start</c> on loopback addresses. The one on 127.0.0.1 serves the clients, and is not the master.</summary>
+internal sealed class StartedMembers : IDisposable
+{
+    private const string Founder = "127.0.0.2";
+
+    private readonly string _directory = Directory.CreateTempSubdirectory("akkakv-bench-").FullName;
+    private readonly List<Process> _members = [];
+    private readonly string _program;
+
+    /// <param name="program">The akkakv program.</param>
+    /// <param name="port">The port for clients. The members' other ports are fixed.</param>
+    public StartedMembers(string program, int port)
+    {
+        _program = program;
+        try
+        {
+            Start(Founder, port);
+            Polling.Until("the first member", () => IsListening(Founder, port));
+            foreach (var address in (string[])["127.0.0.1", "127.0.0.3"])
+            {
+                Start(address, port, "--join", Founder, "--token-file", Path.Combine(_directory, Founder, "join-token"));
+            }
+
+            Password = File.ReadAllText(Path.Combine(_directory, Founder, "password")).Trim();
+            Polling.Until("a healthy cluster", () => IsHealthy(port));
+        }
+        catch
+        {
+            Dispose();
+            throw;
+        }
+    }
+
+    public string Password { get; }
+
+    /// <inheritdoc cref="ReplicatedServer.ProcessorTime"/>
+    public TimeSpan WorkTime =>
+        TimeSpan.FromTicks(_members.Sum(member => (ChildProcesses.ProcessorTime(member) - ChildProcesses.CompilerTime(member.Id)).Ticks));
+
+    public void Dispose()
+    {
+        foreach (var member in _members)
+        {
+            member.Kill();
+            member.WaitForExit();
+            member.Dispose();
+        }
+
+        Directory.Delete(_directory, recursive: true);
+    }
+
+    private void Start(string address, int port, params string[] arguments) => _members.Add(Run(
+        ["start", "--data-dir", Path.Combine(_directory, address), "--advertise", address, "--set", $"akkakv.router.port={port}", .. arguments],
+        LocalClusterProcesses.EarlyCompilation));
+
+    private Process Run(string[] arguments, List<(string Name, string Value)> environment)
+    {
+        if (_members.Exists(member => member.HasExited))
+        {
+            throw new InvalidOperationException("A member of akkakv start has ended. Are its ports on 127.0.0.1 to 127.0.0.3 free?");
+        }
+
+        var start = new ProcessStartInfo(_program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
+        environment.ForEach(variable => start.Environment[variable.Name] = variable.Value);
+        var process = Process.Start(start)!;
+        process.BeginOutputReadLine();
+        process.BeginErrorReadLine();
+        return process;
+    }
+
+    private bool IsHealthy(int port)
+    {
+        Thread.Sleep(TimeSpan.FromSeconds(1));
+        using var status = Run(["status", $"127.0.0.1:{port}"], [("REDISCLI_AUTH", Password)]);
+        status.WaitForExit();
+        return status.ExitCode == 0;
+    }
+
+    private bool IsListening(string address, int port)
+    {
+        try
+        {
+            using var client = new TcpClient(address, port);
+            return true;
+        }
+        catch (SocketException)
+        {
+            return _members[0].HasExited;
+        }
+    }
+}
