@@ -311,7 +311,9 @@ internal sealed class FollowedMaster
 
         IsLinkUp = isUp;
         WasLinkUp |= isUp;
-        if (!isUp)
+
+        // A session that was closed while the link was down has had no connection to end.
+        if (!isUp || Session.IsClosed)
         {
             RenewSession(nowMs, Session.Database);
         }

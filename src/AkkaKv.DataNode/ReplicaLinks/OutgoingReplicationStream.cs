@@ -83,7 +83,7 @@ internal sealed class OutgoingReplicationStream(
         }
 
         _hasDiverged = false;
-        context.Log.Warning("A command ran out of memory and may be partly applied: the replicas get a full resynchronisation");
+        context.Log.Warning("A command ran out of memory or failed, and may be partly applied: the replicas get a full resynchronisation");
         history.Reset(context.NewId());
         context.Engine.Propagation.ForgetSelectedDatabase();
         replicas.DropAll();

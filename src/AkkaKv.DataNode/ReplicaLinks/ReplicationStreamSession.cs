@@ -29,6 +29,9 @@ internal sealed class ReplicationStreamSession(
     /// <summary>The database that the master's stream has selected.</summary>
     public int Database => _session?.DatabaseIndex ?? _lastDatabase;
 
+    /// <summary>Whether the session was closed, as by CLIENT KILL, and has not been renewed.</summary>
+    public bool IsClosed => _session is { IsClosing: true };
+
     /// <summary>Whether the master is Redis 8, as detected from its snapshot. A change takes effect at the next <see cref="Renew"/>.</summary>
     public bool IsFromRedis8 { get; set; }
 
@@ -81,7 +84,8 @@ internal sealed class ReplicationStreamSession(
     /// </summary>
     public bool Apply(MasterCommandBatch commands, long nowMs)
     {
-        if (_session is not { } session)
+        // A closed session runs nothing. Beginning a transaction in it would look like a partly applied one, and cost a full resynchronisation.
+        if (_session is not { IsClosing: false } session)
         {
             return false;
         }
