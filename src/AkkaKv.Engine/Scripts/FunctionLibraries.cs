@@ -181,7 +181,7 @@ internal sealed class FunctionLibraries(RunningScript host, ServerSettings setti
     {
         library = null;
         LuaRuntime lua = Lua;
-        int reference = lua.Compile(code.AsMemory(header.Length), "@user_function", out string? reason, out _);
+        int reference = lua.Compile(code.AsMemory(header.Length), "@user_function", out string? reason);
         if (reason is not null)
         {
             return "ERR Error compiling function: " + reason;

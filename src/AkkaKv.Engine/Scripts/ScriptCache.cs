@@ -31,9 +31,6 @@ internal sealed record CachedScript(ScriptDigest Digest, string Name, int Refere
     /// <summary>Whether it was shared by a record, so that snapshots and the append-only file have it too.</summary>
     public bool IsRecorded { get; set; }
 
-    /// <summary>Whether the script can run long enough to need busy-reply-threshold checks.</summary>
-    public required bool MayTakeLong { get; init; }
-
     /// <summary>The SHA-1's hexadecimal digits as bytes, for comparison with requests.</summary>
     public byte[] Digits { get; } = Encoding.ASCII.GetBytes(Name);
 }
@@ -112,14 +109,14 @@ internal sealed class ScriptCache(IScriptHost host, CommandEngine engine)
             return null;
         }
 
-        int reference = Lua.Compile(source[shebang.Length..].ToArray(), "@user_script", out string? reason, out bool mayTakeLong);
+        int reference = Lua.Compile(source[shebang.Length..].ToArray(), "@user_script", out string? reason);
         if (reason is not null)
         {
             error = "ERR Error compiling script (new function): " + reason;
             return null;
         }
 
-        var script = new CachedScript(digest, digest.ToString(), reference, shebang.Flags, source.ToArray()) { MayTakeLong = mayTakeLong };
+        var script = new CachedScript(digest, digest.ToString(), reference, shebang.Flags, source.ToArray());
         _scripts.Add(digest, script);
         Bytes += script.Bytes;
         if (isEvictable)

@@ -87,8 +87,7 @@ internal sealed class ScriptEngine : IDisposable
     /// <param name="flags">The flags that the script declares.</param>
     /// <param name="keyCount">The number of key arguments, which start at the request's fourth argument.</param>
     /// <param name="isEval">True for an EVAL script, false for a function.</param>
-    /// <param name="mayTakeLong">Whether the script can run long enough to need busy-reply-threshold checks.</param>
-    public void Run(CommandContext context, LuaRuntime lua, int reference, string name, ScriptFlags flags, int keyCount, bool isEval, bool mayTakeLong)
+    public void Run(CommandContext context, LuaRuntime lua, int reference, string name, ScriptFlags flags, int keyCount, bool isEval)
     {
         const int firstKey = 3;
         bool isReadOnly = context.Row.Has(CommandFlags.ReadOnly);
@@ -101,14 +100,11 @@ internal sealed class ScriptEngine : IDisposable
         try
         {
             RequestArguments request = context.Args;
-            bool isWatched = mayTakeLong && (_engine.Settings.BusyReplyThresholdMs > 0 || _engine.CrossShard.Restarts.Tentative is not null);
             _runner.BeginScript();
             ScriptResult result;
             try
             {
-                result = isEval
-                    ? lua.RunScript(reference, request, firstKey, keyCount, isWatched)
-                    : lua.RunFunction(reference, request, firstKey, keyCount, isWatched);
+                result = isEval ? lua.RunScript(reference, request, firstKey, keyCount) : lua.RunFunction(reference, request, firstKey, keyCount);
             }
             finally
             {

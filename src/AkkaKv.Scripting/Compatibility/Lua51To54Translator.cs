@@ -1,6 +1,3 @@
-using System.Buffers;
-using System.Text;
-
 namespace AkkaKv.Scripting.Compatibility;
 
 /// <summary>
@@ -11,15 +8,10 @@ namespace AkkaKv.Scripting.Compatibility;
 /// <remarks>This class handles statements and functions; <see cref="LuaExpressionTranslator"/> handles expressions.</remarks>
 internal sealed class Lua51To54Translator
 {
-    /// <summary>The names of Lua library functions that may run for a long time, because they loop over their input or compile code.</summary>
-    private static readonly SearchValues<string> LongRunningFunctions = SearchValues.Create(
-        ["gsub", "sort", "insert", "remove", "foreach", "load", "coroutine"], StringComparison.Ordinal);
-
     private readonly List<(int Start, int End, LuaLocalVariable? Callee)> _returnedCalls = [];
     private readonly LuaSourceEdits _edits = new();
     private readonly TokenStream _tokens;
     private readonly LuaExpressionTranslator _expressions;
-    private bool _mayTakeLong;
 
     private Lua51To54Translator(ReadOnlyMemory<byte> source)
     {
@@ -37,11 +29,8 @@ internal sealed class Lua51To54Translator
     /// chunk as a function.
     /// </summary>
     /// <param name="source">The script's Lua 5.1 source.</param>
-    /// <param name="mayTakeLong">
-    /// Whether the chunk has loops, functions, or calls of functions that loop. Without these, it runs each statement at most once.
-    /// </param>
     /// <exception cref="LuaSyntaxException">The source is not valid Lua 5.1.</exception>
-    public static byte[] Translate(ReadOnlyMemory<byte> source, out bool mayTakeLong)
+    public static byte[] Translate(ReadOnlyMemory<byte> source)
     {
         var translator = new Lua51To54Translator(source);
         translator.Chunk();
@@ -51,7 +40,6 @@ internal sealed class Lua51To54Translator
         }
 
         translator.KeepFrames();
-        mayTakeLong = translator._mayTakeLong || Encoding.Latin1.GetString(source.Span).AsSpan().ContainsAny(LongRunningFunctions);
         return translator._edits.Apply(source.Span, LuaHelpers.Opening, "\nend");
     }
 
@@ -158,7 +146,6 @@ internal sealed class Lua51To54Translator
 
     private void EnterLoop()
     {
-        _mayTakeLong = true;
         _expressions.Scope.Loops++;
         _edits.Insert(_tokens.LastEnd, LuaHelpers.CountPass);
     }
@@ -366,7 +353,6 @@ internal sealed class Lua51To54Translator
 
     private void Body(bool isMethod, int line)
     {
-        _mayTakeLong = true;
         _tokens.Require('(');
         var names = new List<string>();
         bool isVariadic = false;

@@ -149,7 +149,7 @@ internal static unsafe class LuaHostCallbacks
         runtime.Tick(state);
         byte[] source = ToBytes(state, 1).ToArray();
         string name = TextOf(state, 2);
-        string? error = runtime.PushCompiled(state, source, Encoding.Latin1.GetBytes(name), out _);
+        string? error = runtime.PushCompiled(state, source, Encoding.Latin1.GetBytes(name));
         if (error is null)
         {
             return 1;

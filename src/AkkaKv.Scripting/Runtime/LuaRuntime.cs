@@ -26,7 +26,6 @@ public sealed class LuaRuntime : IDisposable
     private readonly IScriptHost _host;
     private readonly Dictionary<string, int> _parts = [];
     private long _liveBytes;
-    private bool _isWatched;
     private int _handler;
     private int _globals;
     private int _keys;
@@ -106,10 +105,9 @@ public sealed class LuaRuntime : IDisposable
     /// <param name="source">The script's Lua 5.1 source.</param>
     /// <param name="chunkName">The name in error messages, such as <c>@user_script</c>.</param>
     /// <param name="error">The compile error with its position; null on success.</param>
-    /// <param name="mayTakeLong">Whether the script may run long and so must be monitored; see <see cref="RunScript"/>.</param>
-    public int Compile(ReadOnlyMemory<byte> source, string chunkName, out string? error, out bool mayTakeLong)
+    public int Compile(ReadOnlyMemory<byte> source, string chunkName, out string? error)
     {
-        error = PushCompiled(_state, source, Encoding.Latin1.GetBytes(chunkName), out mayTakeLong);
+        error = PushCompiled(_state, source, Encoding.Latin1.GetBytes(chunkName));
         return error is null ? Reference(_state, RegistryIndex) : 0;
     }
 
@@ -162,8 +160,7 @@ public sealed class LuaRuntime : IDisposable
     /// <param name="arguments">The request, with <paramref name="keyCount"/> keys from <paramref name="firstKey"/> on, followed by the other arguments.</param>
     /// <param name="firstKey">The first key's index.</param>
     /// <param name="keyCount">The number of keys passed to the script.</param>
-    /// <param name="isWatched">Whether to ask the server periodically if the script may keep running.</param>
-    public ScriptResult RunScript(int reference, in RequestArguments arguments, int firstKey, int keyCount, bool isWatched)
+    public ScriptResult RunScript(int reference, in RequestArguments arguments, int firstKey, int keyCount)
     {
         Begin(reference);
         RawGetIndex(_state, RegistryIndex, _globals);
@@ -180,16 +177,16 @@ public sealed class LuaRuntime : IDisposable
         PushTable(arguments, firstKey + keyCount, arguments.Count - firstKey - keyCount);
         SetReserved(_state, -3);
         Pop(_state, 1);
-        return Run(0, isWatched);
+        return Run(0);
     }
 
     /// <summary>Calls a registered function with its keys and arguments; see <see cref="RunScript"/>.</summary>
-    public ScriptResult RunFunction(int reference, in RequestArguments arguments, int firstKey, int keyCount, bool isWatched)
+    public ScriptResult RunFunction(int reference, in RequestArguments arguments, int firstKey, int keyCount)
     {
         Begin(reference);
         PushTable(arguments, firstKey, keyCount);
         PushTable(arguments, firstKey + keyCount, arguments.Count - firstKey - keyCount);
-        return Run(2, isWatched);
+        return Run(2);
     }
 
     /// <summary>
@@ -203,7 +200,7 @@ public sealed class LuaRuntime : IDisposable
         ScriptResult result;
         try
         {
-            result = Run(0, isWatched: true);
+            result = Run(0);
             DropValue();
         }
         finally
@@ -238,13 +235,12 @@ public sealed class LuaRuntime : IDisposable
     internal static LuaRuntime Of(nint state) => GCHandle<LuaRuntime>.FromIntPtr(ExtraSpace(state)).Target;
 
     /// <summary>Compiles a chunk and pushes the function, or returns why it cannot.</summary>
-    internal unsafe string? PushCompiled(nint state, ReadOnlyMemory<byte> source, ReadOnlySpan<byte> chunkName, out bool mayTakeLong)
+    internal unsafe string? PushCompiled(nint state, ReadOnlyMemory<byte> source, ReadOnlySpan<byte> chunkName)
     {
         byte[] text;
-        mayTakeLong = true;
         try
         {
-            text = Lua51To54Translator.Translate(source, out mayTakeLong);
+            text = Lua51To54Translator.Translate(source);
         }
         catch (LuaSyntaxException e)
         {
@@ -282,7 +278,7 @@ public sealed class LuaRuntime : IDisposable
     /// <summary>Asks the server whether the running script may go on. If not, kills it and returns false.</summary>
     internal bool Tick(nint state)
     {
-        if ((KillReason ?? (_isWatched ? _host.Tick() : null)) is not { } reason)
+        if ((KillReason ?? _host.Tick()) is not { } reason)
         {
             return true;
         }
@@ -329,9 +325,8 @@ public sealed class LuaRuntime : IDisposable
         }
     }
 
-    private ScriptResult Run(int argumentCount, bool isWatched)
+    private ScriptResult Run(int argumentCount)
     {
-        _isWatched = isWatched;
         _allocator.IsLimited = true;
         int status = ProtectedCall(_state, argumentCount, 1, 1);
         _allocator.IsLimited = false;

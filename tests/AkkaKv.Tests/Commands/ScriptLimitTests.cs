@@ -114,11 +114,11 @@ public sealed class ScriptLimitTests : IScriptHost, IDisposable
     /// <summary>Returns the script's error, or its reply in RESP.</summary>
     private string Run(string script)
     {
-        int reference = _lua.Compile(Encoding.ASCII.GetBytes(script), "@user_script", out string? error, out bool mayTakeLong);
+        int reference = _lua.Compile(Encoding.ASCII.GetBytes(script), "@user_script", out string? error);
         Assert.Null(error);
         var request = new RequestBuilder();
         request.Add("EVAL"u8);
-        if (_lua.RunScript(reference, request.Build(), firstKey: 1, keyCount: 0, isWatched: mayTakeLong).Error is { } failure)
+        if (_lua.RunScript(reference, request.Build(), firstKey: 1, keyCount: 0).Error is { } failure)
         {
             return failure;
         }

@@ -30,7 +30,7 @@ internal sealed class EvalCommands(ScriptEngine scripts)
         }
 
         scripts.Cache.NoteUse(script);
-        scripts.Run(context, scripts.Cache.Lua, script.Reference, script.Name, script.Flags, keyCount, isEval: true, script.MayTakeLong);
+        scripts.Run(context, scripts.Cache.Lua, script.Reference, script.Name, script.Flags, keyCount, isEval: true);
     }
 
     public void EvalSha(CommandContext context)
@@ -54,7 +54,7 @@ internal sealed class EvalCommands(ScriptEngine scripts)
 
         scripts.Shared.Used(context.Session, script);
         scripts.Cache.NoteUse(script);
-        scripts.Run(context, scripts.Cache.Lua, script.Reference, script.Name, script.Flags, keyCount, isEval: true, script.MayTakeLong);
+        scripts.Run(context, scripts.Cache.Lua, script.Reference, script.Name, script.Flags, keyCount, isEval: true);
     }
 
     public void Call(CommandContext context)
@@ -67,7 +67,7 @@ internal sealed class EvalCommands(ScriptEngine scripts)
 
         if (TryReadKeyCount(context, "ERR Bad number of keys provided"u8, out int keyCount))
         {
-            scripts.Run(context, scripts.Functions.Lua, function.Reference, function.Name, function.Flags, keyCount, isEval: false, mayTakeLong: true);
+            scripts.Run(context, scripts.Functions.Lua, function.Reference, function.Name, function.Flags, keyCount, isEval: false);
         }
     }
 

@@ -154,7 +154,7 @@ internal sealed class LuaFuzzTarget : IFuzzTarget, IScriptHost
     private string? Execute(byte[] script)
     {
         _ticks = 0;
-        int reference = _lua.Compile(script, "@user_script", out _, out _);
+        int reference = _lua.Compile(script, "@user_script", out _);
         if (reference == 0)
         {
             return null;
@@ -166,7 +166,7 @@ internal sealed class LuaFuzzTarget : IFuzzTarget, IScriptHost
             request.Add(Encoding.Latin1.GetBytes(word));
         }
 
-        ScriptResult result = _lua.RunScript(reference, request.Build(), firstKey: 3, keyCount: 1, isWatched: true);
+        ScriptResult result = _lua.RunScript(reference, request.Build(), firstKey: 3, keyCount: 1);
         _lua.Release(reference);
         if (result.Error is not null)
         {
