@@ -13,6 +13,9 @@ internal sealed class LuaExpressionTranslator(TokenStream tokens, LuaSourceEdits
     private const int ConcatenationPriority = 5;
     private const int ComparisonPriority = 3;
 
+    /// <summary>Lua's own <c>..</c> nests once for each operand, so a longer chain could exceed its limit of syntax levels.</summary>
+    private const int NativeOperandsMax = 8;
+
     /// <summary>Whether the Lua source may define the <c>__len</c> metamethod, which Lua 5.4 applies to tables and 5.1 does not.</summary>
     public bool HasLengths { get; init; }
 
@@ -98,24 +101,40 @@ internal sealed class LuaExpressionTranslator(TokenStream tokens, LuaSourceEdits
     /// <summary>Turns a chain of <c>..</c> into one call, whose last argument has a line for each operand, with its name in error messages.</summary>
     private void Concatenation(int start, ParsedExpressionInfo first)
     {
-        List<string?> descriptions = [first.Description];
+        List<ParsedExpressionInfo> operands = [first];
         while (tokens.Current.Kind == LuaTokenKind.Concatenation)
         {
             edits.Replace(tokens.Current.Start, tokens.Current.End, ",");
             tokens.Advance();
-            descriptions.Add(Subexpression(ConcatenationPriority).Description);
+            operands.Add(Subexpression(ConcatenationPriority));
 
             // Lua nests a chain to the right, so each operand counts towards the limit of syntax levels.
             tokens.EnterLevel();
         }
 
-        for (int i = 1; i < descriptions.Count; i++)
+        for (int i = 1; i < operands.Count; i++)
         {
             tokens.LeaveLevel();
         }
 
-        edits.InsertOutside(start, $"({LuaHelpers.Join}(");
-        edits.Insert(tokens.LastEnd, $",\"{string.Join("\\n", descriptions)}\")or {LuaHelpers.JoinOthers}())");
+        edits.InsertOutside(start, $"({NativeConcatenation(operands)}{LuaHelpers.Join}(");
+        edits.Insert(tokens.LastEnd, $",\"{string.Join("\\n", operands.Select(operand => operand.Description))}\")or {LuaHelpers.JoinOthers}())");
+    }
+
+    /// <summary>
+    /// Code that uses Lua's own <c>..</c> if all operands are strings, for which 5.1 and 5.4 agree. That saves the call of managed code. It is empty unless all
+    /// operands can be read twice.
+    /// </summary>
+    private static string NativeConcatenation(List<ParsedExpressionInfo> operands)
+    {
+        if (operands.Count > NativeOperandsMax || operands.Exists(operand => operand.RepeatableCode is null))
+        {
+            return "";
+        }
+
+        IEnumerable<string> tests = operands.Where(operand => operand.Root is not null)
+            .Select(variable => $"{LuaHelpers.RawMetatable}({variable.RepeatableCode})=={LuaHelpers.Strings} and ").Distinct();
+        return $"{string.Concat(tests)}{string.Join("..", operands.Select(operand => operand.RepeatableCode))} or ";
     }
 
     private static (int Left, int Right) Priorities(LuaTokenKind kind) => kind switch
@@ -133,9 +152,13 @@ internal sealed class LuaExpressionTranslator(TokenStream tokens, LuaSourceEdits
 
     private ParsedExpressionInfo SimpleExpression()
     {
-        switch (tokens.Current.Kind)
+        LuaToken first = tokens.Current;
+        switch (first.Kind)
         {
-            case LuaTokenKind.String or LuaTokenKind.Number or LuaTokenKind.Nil or LuaTokenKind.True or LuaTokenKind.False:
+            case LuaTokenKind.String:
+                tokens.Advance();
+                return new ParsedExpressionInfo { RepeatableCode = PlainText(first) is { } text ? $"\"{text}\"" : null };
+            case LuaTokenKind.Number or LuaTokenKind.Nil or LuaTokenKind.True or LuaTokenKind.False:
                 tokens.Advance();
                 return default;
             case LuaTokenKind.Dots:
@@ -157,7 +180,8 @@ internal sealed class LuaExpressionTranslator(TokenStream tokens, LuaSourceEdits
                 return default;
             default:
                 ParsedLuaPrefixExpression primary = PrimaryExpression();
-                return new ParsedExpressionInfo { Description = primary.Description, IsCall = primary.IsCall, Root = primary.Root };
+                string? local = first.End == tokens.LastEnd && primary.Root is { Name: var name } && !LuaHelpers.IsReserved(name) ? name : null;
+                return new ParsedExpressionInfo { Description = primary.Description, IsCall = primary.IsCall, Root = primary.Root, RepeatableCode = local };
         }
     }
 
@@ -366,5 +390,8 @@ internal sealed class LuaExpressionTranslator(TokenStream tokens, LuaSourceEdits
 
         /// <summary>The text by which Lua error messages refer to the expression.</summary>
         public string? Description { get; init; }
+
+        /// <summary>The code of a plain string or a local variable, which can be evaluated again without any effect; null for other expressions.</summary>
+        public string? RepeatableCode { get; init; }
     }
 }

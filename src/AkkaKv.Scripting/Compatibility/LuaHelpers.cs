@@ -9,6 +9,12 @@ internal static class LuaHelpers
     /// <summary>Concatenates the operands that <see cref="Join"/> has just declined.</summary>
     public const string JoinOthers = "__join_others";
 
+    /// <summary>Gives a value's real metatable. Comparing that with <see cref="Strings"/> is Lua's cheapest test for a string.</summary>
+    public const string RawMetatable = "__raw_metatable";
+
+    /// <summary>The real metatable of strings. Scripts see only a stand-in, so no other value can have it.</summary>
+    public const string Strings = "__strings";
+
     /// <summary>Creates the table <c>arg</c>.</summary>
     public const string ArgumentTable = "__arguments";
 
@@ -47,7 +53,10 @@ internal static class LuaHelpers
     private static readonly string[] Libraries = ["redis", "string", "table", "math", "bit", "cjson", "cmsgpack", "struct"];
 
     private static readonly string[] Names =
-        [Join, JoinOthers, ArgumentTable, Select, Step, Length, Compare, Globals, Functions, Tick, .. Libraries.Select(library => Prefix + library)];
+    [
+        Join, JoinOthers, RawMetatable, Strings, ArgumentTable, Select, Step, Length, Compare, Globals, Functions, Tick,
+        .. Libraries.Select(library => Prefix + library),
+    ];
 
     private static readonly HashSet<string> Reserved = [.. Names, PassesLeft, "goto", "_ENV"];
 

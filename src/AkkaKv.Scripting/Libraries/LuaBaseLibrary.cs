@@ -31,7 +31,7 @@ internal static unsafe class LuaBaseLibrary
         }
 
         var arguments = new LuaFunctionArguments(state, "select");
-        long first = arguments.Integer(1);
+        long first = arguments.Position(1);
         if (first == 0 || first < -count)
         {
             throw arguments.ArgumentError(1, "index out of range");

@@ -29,6 +29,13 @@ internal readonly struct LuaFunctionArguments(nint state, string function)
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public long Integer(int index, long otherwise) => Type(state, index) is LuaType.None or LuaType.Nil ? otherwise : Integer(index);
 
+    /// <summary>Reads a position in a string, a table or a list of arguments.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public long Position(int index) => Integer(index) is var whole and not long.MinValue ? whole : HugePosition(index);
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public long Position(int index, long otherwise) => Type(state, index) is LuaType.None or LuaType.Nil ? otherwise : Position(index);
+
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void RequireTable(int index)
     {
@@ -41,6 +48,10 @@ internal readonly struct LuaFunctionArguments(nint state, string function)
     public LuaErrorException ArgumentError(int index, string problem) => LuaErrorException.Argument(index, function, problem);
 
     public LuaErrorException WrongType(int index, string expected) => ArgumentError(index, $"{expected} expected, got {LuaTypeNames.Of(state, index)}");
+
+    /// <summary>A string can spell one of the largest integers, which would be out of range once it is rounded to a double.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private long HugePosition(int index) => ToInteger(state, index) is > 0 and long exact ? exact : long.MinValue;
 
     [MethodImpl(MethodImplOptions.NoInlining)]
     private void ConvertToString(int index)

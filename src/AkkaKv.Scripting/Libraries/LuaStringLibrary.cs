@@ -52,8 +52,8 @@ internal static unsafe class LuaStringLibrary
     {
         var arguments = new LuaFunctionArguments(state, "sub");
         ReadOnlySpan<byte> text = arguments.Bytes(1);
-        int start = StartOf(arguments.Integer(2), text.Length);
-        int length = Math.Max(EndOf(arguments.Integer(3, -1), text.Length) - start, 0);
+        int start = StartOf(arguments.Position(2), text.Length);
+        int length = Math.Max(EndOf(arguments.Position(3, -1), text.Length) - start, 0);
         runtime.Allocator.Require(state, length);
         PushBytes(state, text.Slice(start, length));
         return 1;
@@ -63,9 +63,9 @@ internal static unsafe class LuaStringLibrary
     {
         var arguments = new LuaFunctionArguments(state, "byte");
         ReadOnlySpan<byte> text = arguments.Bytes(1);
-        long first = arguments.Integer(2, 1);
+        long first = arguments.Position(2, 1);
         int start = StartOf(first, text.Length);
-        int count = Math.Max(EndOf(arguments.Integer(3, first), text.Length) - start, 0);
+        int count = Math.Max(EndOf(arguments.Position(3, first), text.Length) - start, 0);
         if (!HasRoomFor(state, count))
         {
             throw new LuaErrorException("stack overflow (string slice too long)");
@@ -186,7 +186,7 @@ internal static unsafe class LuaStringLibrary
         var arguments = new LuaFunctionArguments(state, "find");
         ReadOnlySpan<byte> text = arguments.Bytes(1);
         ReadOnlySpan<byte> wanted = arguments.Bytes(2);
-        int start = StartOf(arguments.Integer(3, 1), text.Length);
+        int start = StartOf(arguments.Position(3, 1), text.Length);
         if (ToBoolean(state, 4) == 0 && wanted.ContainsAny(PatternCharacters))
         {
             return MatchByLua(runtime, state, RegistrySlot.NativeFind, start);
@@ -209,15 +209,28 @@ internal static unsafe class LuaStringLibrary
         var arguments = new LuaFunctionArguments(state, "match");
         int length = arguments.Bytes(1).Length;
         arguments.Bytes(2);
-        return MatchByLua(runtime, state, RegistrySlot.NativeMatch, StartOf(arguments.Integer(3, 1), length));
+        return MatchByLua(runtime, state, RegistrySlot.NativeMatch, StartOf(arguments.Position(3, 1), length));
     }
 
     /// <summary>Passes the start in place of the script's argument, because Lua 5.4 refuses a fraction and finds nothing from past the end.</summary>
     private static int MatchByLua(LuaRuntime runtime, nint state, RegistrySlot function, int start)
     {
+        // Lua 5.1 always refuses a malformed pattern. Earlier releases gave nil if the start was a string and past the end; scripts may rely on that.
+        bool toleratesErrors = Type(state, 3) == LuaType.String && ToInteger(state, 3) > start + 1;
         SetTop(state, 2);
         PushInteger(state, start + 1);
-        return NativeStringFunction.Call(state, runtime.Allocator, function, 3);
+        if (!toleratesErrors)
+        {
+            return NativeStringFunction.Call(state, runtime.Allocator, function, 3);
+        }
+
+        if (NativeStringFunction.Run(state, runtime.Allocator, function, 3) != 0)
+        {
+            SetTop(state, 0);
+            PushNil(state);
+        }
+
+        return GetTop(state);
     }
 
     /// <summary>Whether the subject and the replacement of a gsub are strings, and the replacement has no escapes. Then 5.4 treats them as 5.1 does.</summary>

@@ -5,7 +5,7 @@ using static AkkaKv.Scripting.Native.LuaNative;
 
 namespace AkkaKv.Scripting.Libraries;
 
-/// <summary>The table functions of Lua 5.1 that call no script code. They use raw access, where those of 5.4 would call metamethods.</summary>
+/// <summary>The table functions of Lua 5.1 that take no function. They use raw access, where those of 5.4 would call metamethods.</summary>
 internal static unsafe class LuaTableLibrary
 {
     /// <summary>A script can name any position and build a table with a huge length, so the functions that move elements must be interruptible.</summary>
@@ -62,7 +62,7 @@ internal static unsafe class LuaTableLibrary
     /// <summary>Reads a position, for which false counts as missing.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static long OptionalPosition(LuaFunctionArguments arguments, nint state, int index, long otherwise) =>
-        ToBoolean(state, index) == 0 ? otherwise : arguments.Integer(index);
+        ToBoolean(state, index) == 0 ? otherwise : arguments.Position(index);
 
     private static int Length(LuaRuntime runtime, nint state)
     {
@@ -84,7 +84,9 @@ internal static unsafe class LuaTableLibrary
             RawGetIndex(state, 1, i);
             if (!result.TryAddValue(-1))
             {
-                throw InvalidElement(state, i);
+                LuaErrorException error = InvalidElement(state, i);
+                Pop(state, 1);
+                return TryConcatenateThroughIndex(runtime, state, separator, first, last) ? 1 : throw error;
             }
 
             Pop(state, 1);
@@ -95,6 +97,22 @@ internal static unsafe class LuaTableLibrary
         }
 
         return result.Push();
+    }
+
+    /// <summary>Lua 5.1 never calls <c>__index</c> here. Earlier releases did if a position was a string, and scripts may rely on that.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static bool TryConcatenateThroughIndex(LuaRuntime runtime, nint state, ReadOnlySpan<byte> separator, long first, long last)
+    {
+        if (Type(state, 3) != LuaType.String && Type(state, 4) != LuaType.String)
+        {
+            return false;
+        }
+
+        PushValue(state, 1);
+        PushBytes(state, separator);
+        PushInteger(state, first);
+        PushInteger(state, last);
+        return NativeStringFunction.Run(state, runtime.Allocator, RegistrySlot.ConcatThroughIndex, 4) == 0;
     }
 
     private static LuaErrorException InvalidElement(nint state, long index) =>

@@ -44,6 +44,9 @@ internal enum RegistrySlot
     NativeMatch,
     NativeFormat,
 
+    /// <summary>The prelude's <c>table.concat</c> that calls <c>__index</c>.</summary>
+    ConcatThroughIndex,
+
     // The names of the fields of replies.
     Err,
     Ok,

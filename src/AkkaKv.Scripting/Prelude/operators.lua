@@ -5,6 +5,7 @@ local format, gmatch, metatable_of = string.format, string.gmatch, debug.getmeta
 local handover, text = box.handover, box.host.text
 
 box.join, box.tick = box.host.join, box.host.tick
+box.raw_metatable, box.strings = metatable_of, metatable_of("")
 
 -- Lets the server interrupt those loops of the prelude whose length a script decides. Translated code counts its own passes.
 local passes, tick = 0, box.tick

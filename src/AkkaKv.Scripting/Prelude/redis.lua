@@ -4,7 +4,7 @@ local host, base, text, protect = box.host, box.base, box.host.text, box.protect
 local error, pairs, setmetatable, type, select = error, pairs, setmetatable, type, select
 local concat = table.concat
 
-local redis = { call = host.call, pcall = host.pcall, acl_check_cmd = host.acl_check_cmd }
+local redis = { call = host.call, pcall = host.pcall, acl_check_cmd = host.acl_check_cmd, sha1hex = host.sha1hex }
 
 local function fail(message)
     error({ err = "ERR " .. message }, 0)
@@ -23,12 +23,6 @@ local function single_field(name)
 end
 redis.error_reply = single_field("err")
 redis.status_reply = single_field("ok")
-redis.sha1hex = function(...)
-    if select("#", ...) ~= 1 then
-        fail("wrong number of arguments")
-    end
-    return host.sha1hex(text((...)))
-end
 redis.log = function(...)
     local level = ...
     if select("#", ...) < 2 then

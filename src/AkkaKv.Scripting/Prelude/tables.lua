@@ -63,3 +63,14 @@ library.sort = function(...)
         rawset(t, i, sorted[i])
     end
 end
+
+-- LuaTableLibrary calls this for elements that only __index gives, and reports a failure in its own words.
+local assert, concat, text = assert, table.concat, box.host.text
+function box.concat_through_index(t, separator, first, last)
+    local parts = {}
+    for i = first, last do
+        parts[#parts + 1] = assert(text(t[i]))
+        box.count_pass()
+    end
+    return concat(parts, separator)
+end

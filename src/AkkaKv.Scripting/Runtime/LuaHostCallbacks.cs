@@ -179,9 +179,14 @@ internal static unsafe class LuaHostCallbacks
 
     private static int Sha1Hex(LuaRuntime runtime, nint state)
     {
-        ReadOnlySpan<byte> text = Type(state, 1) == LuaType.String ? ToBytes(state, 1) : default;
+        if (GetTop(state) != 1)
+        {
+            return RaiseRefusal(state, "ERR wrong number of arguments"u8);
+        }
+
+        runtime.Sha1.AppendData(Type(state, 1) is LuaType.String or LuaType.Number ? new LuaFunctionArguments(state, "sha1hex").Bytes(1) : default);
         Span<byte> digest = stackalloc byte[SHA1.HashSizeInBytes];
-        SHA1.HashData(text, digest);
+        runtime.Sha1.GetHashAndReset(digest);
         Span<byte> digits = stackalloc byte[2 * SHA1.HashSizeInBytes];
         Convert.TryToHexStringLower(digest, digits, out _);
         PushBytes(state, digits);

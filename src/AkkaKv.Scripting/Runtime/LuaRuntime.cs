@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using System.Security.Cryptography;
 using System.Text;
 using AkkaKv.Protocol;
 using AkkaKv.Scripting.Compatibility;
@@ -19,7 +20,7 @@ public sealed class LuaRuntime : IDisposable
     private static readonly (string Part, RegistrySlot Slot)[] PartsOfHostFunctions =
     [
         ("handover", RegistrySlot.Handover), ("real_of", RegistrySlot.ReadOnlyTables), ("native_find", RegistrySlot.NativeFind),
-        ("native_match", RegistrySlot.NativeMatch), ("native_format", RegistrySlot.NativeFormat),
+        ("native_match", RegistrySlot.NativeMatch), ("native_format", RegistrySlot.NativeFormat), ("concat_through_index", RegistrySlot.ConcatThroughIndex),
     ];
 
     private readonly LuaAllocator _allocator = new();
@@ -32,6 +33,7 @@ public sealed class LuaRuntime : IDisposable
     private int _argv;
     private GCHandle<LuaRuntime> _self;
     private nint _state;
+    private IncrementalHash? _sha1;
 
     /// <summary>Creates a new sandboxed Lua state.</summary>
     /// <param name="host">The interface through which running scripts call back into the server.</param>
@@ -82,6 +84,9 @@ public sealed class LuaRuntime : IDisposable
 
     internal LuaStringBuilder Text { get; }
 
+    /// <summary>The hash of <c>redis.sha1hex</c>. It is kept, because setting one up takes longer than hashing a short text.</summary>
+    internal IncrementalHash Sha1 => _sha1 ??= IncrementalHash.CreateHash(HashAlgorithmName.SHA1);
+
     /// <summary>The reason for aborting the running script, or null.</summary>
     internal string? KillReason { get; private set; }
 
@@ -97,6 +102,7 @@ public sealed class LuaRuntime : IDisposable
             _state = 0;
             _self.Dispose();
             Text.Dispose();
+            _sha1?.Dispose();
             _allocator.Dispose();
         }
     }

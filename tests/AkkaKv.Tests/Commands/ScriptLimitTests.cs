@@ -33,6 +33,7 @@ public sealed class ScriptLimitTests : IScriptHost, IDisposable
     [InlineData("local __passes_left, __tick = 1, type while true do __passes_left = 1 end")]
     [InlineData("table.insert({}, -1e15, 1)")]
     [InlineData("load(os.clock)")]
+    [InlineData("table.concat(setmetatable({}, {__index = function() while true do end end}), '', '1', '1')")]
     public void An_endless_script_can_be_killed_and_the_next_one_runs(string script)
     {
         _ticksLeft = 3;
@@ -64,6 +65,8 @@ public sealed class ScriptLimitTests : IScriptHost, IDisposable
     [InlineData("__string.sub = nil", "nonexistent global variable")]
     [InlineData("return __globals", "nonexistent global variable")]
     [InlineData("return __functions", "nonexistent global variable")]
+    [InlineData("return __strings", "nonexistent global variable")]
+    [InlineData("return __raw_metatable", "nonexistent global variable")]
     [InlineData("string.sub = nil", "readonly table")]
     [InlineData("tonumber = nil", "readonly table")]
     [InlineData("table.insert(redis, 1)", "readonly table")]
@@ -72,6 +75,34 @@ public sealed class ScriptLimitTests : IScriptHost, IDisposable
 
     [Fact]
     public void Unpack_gives_more_values_than_Lua_5_1_does() => Assert.Equal(":100000\r\n", Run("return select('#', unpack({}, 1, 100000))"));
+
+    [Theory]
+    [InlineData("table.concat(setmetatable({'a'}, {__index = function(_, i) return i end}), ',', '1', 3) == 'a,2,3'")]
+    [InlineData("table.concat(setmetatable({}, {__index = {'a', 'b'}}), nil, nil, '2') == 'ab'")]
+    [InlineData("string.find('abc', '[', '100') == nil")]
+    [InlineData("string.match('abc', '%', '5') == nil")]
+    [InlineData("select('#', select('9223372036854775807', 1)) == 0")]
+    [InlineData("string.sub('abc', 2, '9223372036854775807') == 'bc'")]
+    public void A_call_with_a_string_for_a_position_succeeds_as_in_the_first_release(string condition) => Assert.Equal(":1\r\n", Run($"return {condition}"));
+
+    [Theory]
+    [InlineData("table.concat(setmetatable({}, {__index = {'a'}}), '', 1, 1)", "invalid value (nil) at index 1")]
+    [InlineData("table.concat({'a'}, '', '1', '2')", "invalid value (nil) at index 2")]
+    [InlineData("string.find('abc', '[', 100)", "malformed pattern")]
+    [InlineData("string.find('abc', '[', '4')", "malformed pattern")]
+    public void Similar_calls_fail_as_in_Redis(string script, string error) => Assert.Contains(error, Run(script));
+
+    [Theory]
+    [InlineData("local a, b = 'x', 'y' return a .. ':' .. b .. a", "x:yx")]
+    [InlineData("local a, b = 'x', 2 return a .. b .. 'z'", "x2z")]
+    [InlineData("local a = 1 return (function(b) return a .. b end)('y')", "1y")]
+    [InlineData("local a = 'x' return a .. '\\65' .. [[b]] .. '\"'", "xAb\"")]
+    [InlineData("local a, __strings = 'x', 1 return a .. __strings", "x1")]
+    [InlineData("local a, t = 'x', setmetatable({}, {__concat = function() return 1 end}) return a .. a .. t", "x1")]
+    [InlineData("local a, t = 'x', setmetatable({}, getmetatable('')) return select(2, pcall(function() return a\n..\nt end))",
+        "user_script:3: attempt to concatenate upvalue 't' (a table value)")]
+    public void Concatenation_of_local_variables_treats_each_type_as_Lua_5_1_does(string script, string text) =>
+        Assert.Equal($"${text.Length}\r\n{text}\r\n", Run(script));
 
     [Fact]
     public void Common_library_functions_allocate_no_managed_memory()
