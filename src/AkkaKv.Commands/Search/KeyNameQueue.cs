@@ -13,6 +13,8 @@ internal sealed class KeyNameQueue
 
     public bool IsEmpty => _start == _end;
 
+    public bool HasOnlyOne => !IsEmpty && _start + sizeof(int) + First.Length == _end;
+
     /// <summary>The oldest key name in the queue; valid until the queue changes.</summary>
     public ReadOnlySpan<byte> First => _bytes.AsSpan(_start + sizeof(int), BinaryPrimitives.ReadInt32LittleEndian(_bytes.AsSpan(_start)));
 

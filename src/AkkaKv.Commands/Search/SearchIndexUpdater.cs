@@ -2,6 +2,7 @@ using System.Text;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Keyspace;
+using AkkaKv.Modules.Json.Paths;
 
 namespace AkkaKv.Commands.Search;
 
@@ -14,6 +15,8 @@ internal sealed class SearchIndexUpdater(CommandEngine engine) : IKeyObserver
     private readonly SortedList<int, int> _prefixLengths = [];
     private readonly KeyNameQueue _changed = new();
     private readonly Queue<SearchIndexCatalogEntry> _indexesWithWork = new();
+    private JsonRegion _region;
+    private JsonRegion _regionOfLast;
     private bool _hasChanges;
 
     /// <summary>Whether any search index must be notified of key changes.</summary>
@@ -72,8 +75,16 @@ internal sealed class SearchIndexUpdater(CommandEngine engine) : IKeyObserver
     public void KeyMayHaveChanged(ReadOnlySpan<byte> key)
     {
         _changed.Add(key);
+        _regionOfLast = _region;
         _hasChanges = true;
         engine.KeyChanges.RequestCatchUp();
+    }
+
+    /// <summary>Declares that the change which is reported before the result is disposed concerns only the matches of a JSON path.</summary>
+    public RegionScope Within(JsonPath path)
+    {
+        _region = IsWatching ? JsonRegion.Of(path) : default;
+        return new RegionScope(this);
     }
 
     /// <summary>Updates the search indexes for the keys that have changed. Must not be called while a command is in the middle of modifying a value.</summary>
@@ -88,13 +99,16 @@ internal sealed class SearchIndexUpdater(CommandEngine engine) : IKeyObserver
         for (; !_changed.IsEmpty; _changed.RemoveFirst())
         {
             ReadOnlySpan<byte> key = _changed.First;
+
+            // The value of an earlier entry may have changed again, in any part.
+            JsonRegion region = _changed.HasOnlyOne ? _regionOfLast : default;
             for (int i = 0; i < _prefixLengths.Count && _prefixLengths.GetKeyAtIndex(i) <= key.Length; i++)
             {
                 if (byPrefix.TryGetValue(key[.._prefixLengths.GetKeyAtIndex(i)], out List<SearchIndexCatalogEntry>? entries))
                 {
                     foreach (SearchIndexCatalogEntry entry in entries)
                     {
-                        Refresh(entry, key, nowMs);
+                        Refresh(entry, key, region, nowMs);
                     }
                 }
             }
@@ -162,11 +176,11 @@ internal sealed class SearchIndexUpdater(CommandEngine engine) : IKeyObserver
     }
 
     /// <summary>Reindexes a changed key. The write has already happened, and must be answered and propagated even if indexing fails.</summary>
-    private void Refresh(SearchIndexCatalogEntry entry, ReadOnlySpan<byte> key, long nowMs)
+    private void Refresh(SearchIndexCatalogEntry entry, ReadOnlySpan<byte> key, JsonRegion changed, long nowMs)
     {
         try
         {
-            entry.Index.Refresh(key, nowMs);
+            entry.Index.Refresh(key, nowMs, changed);
         }
         catch (OutOfMemoryException)
         {
@@ -181,5 +195,11 @@ internal sealed class SearchIndexUpdater(CommandEngine engine) : IKeyObserver
         }
 
         Schedule(entry);
+    }
+
+    /// <summary>See <see cref="Within"/>.</summary>
+    internal readonly ref struct RegionScope(SearchIndexUpdater updater)
+    {
+        public void Dispose() => updater._region = default;
     }
 }

@@ -1,4 +1,5 @@
 using AkkaKv.Keyspace;
+using AkkaKv.Modules.Json.Paths;
 using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Indexes;
@@ -13,6 +14,12 @@ internal abstract class IndexedFieldReader(IndexDefinition definition)
 
     public abstract DataType KeyType { get; }
 
+    /// <summary>The part of the value that may differ from what the index has.</summary>
+    public JsonRegion Changed { get; set; }
+
+    /// <summary>Whether the document's score may have changed.</summary>
+    public virtual bool MayScoreHaveChanged => true;
+
     protected FieldDefinition[] Fields { get; } = [.. definition.Fields];
 
     protected IndexedFieldValueBuffer Values => Checker.Values;
@@ -21,6 +28,24 @@ internal abstract class IndexedFieldReader(IndexDefinition definition)
 
     public static IndexedFieldReader Of(IndexDefinition definition) =>
         definition.On == DocumentType.Json ? new JsonIndexedFieldReader(definition) : new HashIndexedFieldReader(definition);
+
+    /// <summary>Whether a field may have changed. <see cref="Read"/> leaves out the vector of one that has not.</summary>
+    public virtual bool MayHaveChanged(FieldDefinition field) => true;
+
+    /// <summary>Whether any field of a kind may have changed.</summary>
+    public bool MayAnyHaveChanged<TField>()
+        where TField : FieldDefinition
+    {
+        foreach (FieldDefinition field in Fields)
+        {
+            if (field is TField && MayHaveChanged(field))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     /// <summary>
     /// Reads a document's indexed fields into <see cref="Checker"/>, which must have been reset. Returns the first field whose value cannot be indexed, or null

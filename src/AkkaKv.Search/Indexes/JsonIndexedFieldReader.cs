@@ -17,11 +17,17 @@ internal sealed class JsonIndexedFieldReader(IndexDefinition definition) : Index
     private readonly JsonPathEvaluator _evaluator = new();
     private readonly JsonPath?[] _paths = [.. definition.Fields.Select(field => Compile(field.Identifier))];
     private readonly JsonPath? _scorePath = Compile(definition.ScoreField);
+    private readonly JsonRegion[] _regions = [.. definition.Fields.Select(field => RegionOf(field.Identifier))];
+    private readonly JsonRegion _scoreRegion = RegionOf(definition.ScoreField);
 
     // The first JSON value found for the index field that is currently being read.
     private JsonValue _first;
 
     public override DataType KeyType => ModuleTypes.Json;
+
+    public override bool MayScoreHaveChanged => _scorePath is not null && Changed.Overlaps(_scoreRegion);
+
+    public override bool MayHaveChanged(FieldDefinition field) => Changed.Overlaps(_regions[field.Number]);
 
     public override FieldDefinition? Read(Database database, KeyValueEntry entry, long nowMs)
     {
@@ -43,6 +49,8 @@ internal sealed class JsonIndexedFieldReader(IndexDefinition definition) : Index
         var path = new JsonPath();
         return text is not null && path.TryParse(Encoding.Latin1.GetBytes(text)) ? path : null;
     }
+
+    private static JsonRegion RegionOf(string? text) => Compile(text) is { } path ? JsonRegion.Of(path) : default;
 
     private static ReadOnlySpan<byte> TextOf(JsonValue value) =>
         value.Kind == JsonKind.String ? value.Text : value.Boolean ? "true"u8 : "false"u8;
@@ -132,7 +140,7 @@ internal sealed class JsonIndexedFieldReader(IndexDefinition definition) : Index
         }
 
         _first = array;
-        return Checker.TryCharge(field.VectorBytes) && (VectorFormatConverter.FromJson(array, field, Values.AddVector(field))
+        return Checker.TryCharge(field.VectorBytes) && (!MayHaveChanged(field) || VectorFormatConverter.FromJson(array, field, Values.AddVector(field))
             || (array.Count == field.Dimensions ? Checker.Fail("Invalid vector element"u8) : Checker.FailForVectorLength(field, array.Count)));
     }
 }

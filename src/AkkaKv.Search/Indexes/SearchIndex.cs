@@ -3,6 +3,7 @@ using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Table;
 using AkkaKv.Keyspace.Values.Hashes;
+using AkkaKv.Modules.Json.Paths;
 using AkkaKv.Search.Expressions;
 using AkkaKv.Search.Schema;
 using AkkaKv.Search.Vectors;
@@ -122,19 +123,25 @@ public sealed class SearchIndex : IDisposable
 
     /// <summary>
     /// Brings the search index up to date with a key's current value, by adding, updating or removing its document. Neither the key nor its last-access time is
-    /// changed.
+    /// changed. If only a part of a JSON document has <paramref name="changed"/>, less of it is read.
     /// </summary>
     /// <exception cref="OutOfMemoryException">
     /// Memory ran out. The key is then not indexed and can be refreshed again; the rest of the index is intact.
     /// </exception>
-    public void Refresh(ReadOnlySpan<byte> key, long nowMs)
+    public void Refresh(ReadOnlySpan<byte> key, long nowMs, JsonRegion changed = default)
     {
         Documents.FreeRetired(RetiredFreedPerWrite);
         int document = Documents.Find(key);
         try
         {
             KeyValueEntry entry = Database.Find(key);
-            if (TryRead(entry, nowMs))
+            bool isIndexed = document >= 0 && Documents.RecordOf(document).Exists;
+            _reader.Changed = isIndexed ? changed : default;
+            if (isIndexed && entry.Exists && _filter is null && !_reader.MayScoreHaveChanged && !_reader.MayAnyHaveChanged<FieldDefinition>())
+            {
+                Documents.NoteWrite(document);
+            }
+            else if (TryRead(entry, nowMs))
             {
                 document = document < 0 ? Documents.Add(key) : document;
                 Documents.NoteWrite(document);
@@ -296,7 +303,9 @@ public sealed class SearchIndex : IDisposable
         long usedBytes = Heap.UsedBytes;
         try
         {
-            DocumentTermStatistics summary = hasSameTerms ? before.Summary : _collector.Collect(values.Texts, hash);
+            DocumentTermStatistics summary = hasSameTerms
+                ? before.Summary
+                : _collector.Collect(values.Texts, hash, withSameWords: _reader.MayAnyHaveChanged<TextField>() ? default : before);
             after = DocumentForwardIndex.Create(Heap, values, hasSameTerms ? before.Occurrences : _collector.Occurrences, summary);
             Inverted.Replace(document, before, after);
             _invertedBytes += Heap.UsedBytes - usedBytes - after.Bytes;
@@ -331,6 +340,11 @@ public sealed class SearchIndex : IDisposable
     {
         foreach (VectorIndex vectors in _vectors)
         {
+            if (values is not null && !_reader.MayHaveChanged(vectors.Field))
+            {
+                continue;
+            }
+
             long usedBytes = Heap.UsedBytes;
             ReadOnlySpan<byte> vector = values is null ? default : values.VectorOf(vectors.Field);
             if (vector.IsEmpty)

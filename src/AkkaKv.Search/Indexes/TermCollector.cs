@@ -30,7 +30,8 @@ internal sealed unsafe class TermCollector(IndexDefinition definition, TextField
 
     /// <param name="texts">The document's texts and tags; see <see cref="IndexedFieldValueBuffer.Texts"/>.</param>
     /// <param name="hash">The hash of the document's texts and tags.</param>
-    public DocumentTermStatistics Collect(ReadOnlySpan<byte> texts, ulong hash)
+    /// <param name="withSameWords">The document's forward index if none of its TEXT fields has changed; otherwise <c>default</c>.</param>
+    public DocumentTermStatistics Collect(ReadOnlySpan<byte> texts, ulong hash, DocumentForwardIndex withSameWords)
     {
         _position = 0;
         long length = 0;
@@ -48,7 +49,7 @@ internal sealed unsafe class TermCollector(IndexDefinition definition, TextField
                     Add(TermKind.Tag, number, tag);
                 }
             }
-            else
+            else if (!withSameWords.Exists)
             {
                 _position += number == lastTextField ? ValueGap - 1 : 0;
                 lastTextField = number;
@@ -57,7 +58,41 @@ internal sealed unsafe class TermCollector(IndexDefinition definition, TextField
         }
 
         Occurrences.Sort();
+        if (withSameWords.Exists)
+        {
+            MergeWords(withSameWords.Occurrences);
+            return withSameWords.Summary with { Hash = hash };
+        }
+
         return new DocumentTermStatistics(hash, int.CreateSaturating(length), FrequencyMax());
+    }
+
+    /// <summary>Merges the words among sorted occurrences into the collected ones, from the end.</summary>
+    private void MergeWords(ReadOnlySpan<ulong> sorted)
+    {
+        int others = Occurrences.Length;
+        int words = 0;
+        foreach (ulong occurrence in sorted)
+        {
+            words += TermOccurrence.IsInText(occurrence) ? 1 : 0;
+        }
+
+        _occurrences.Take(words * sizeof(ulong));
+        Span<ulong> merged = Occurrences;
+        for (int next = sorted.Length - 1; words > 0; next--)
+        {
+            if (!TermOccurrence.IsInText(sorted[next]))
+            {
+                continue;
+            }
+
+            for (; others > 0 && merged[others - 1] > sorted[next]; others--)
+            {
+                merged[others + words - 1] = merged[others - 1];
+            }
+
+            merged[others + --words] = sorted[next];
+        }
     }
 
     /// <summary>Collects the words of a text, and returns their contribution to the document's length.</summary>

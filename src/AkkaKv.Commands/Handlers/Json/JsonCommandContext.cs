@@ -160,8 +160,17 @@ internal readonly ref struct JsonCommandContext(CommandContext context)
     /// </summary>
     public bool HasMemoryFor(long textSize) => Matches.Count <= 1 || textSize <= 0 || LargeAllocationCheck.Allows(Context, textSize);
 
-    /// <summary>Marks the JSON document at the given key argument as changed, and publishes its keyspace event.</summary>
-    public void Changed(ReadOnlySpan<byte> name, int index = 1)
+    /// <summary>Marks the JSON document at the first argument as changed at the matches of <see cref="Path"/>, and publishes its keyspace event.</summary>
+    public void Changed(ReadOnlySpan<byte> name)
+    {
+        using (Context.Indexes.Updates.Within(Path))
+        {
+            Changed(name, index: 1);
+        }
+    }
+
+    /// <summary>Marks the JSON document at the given key argument as changed anywhere, and publishes its keyspace event.</summary>
+    public void Changed(ReadOnlySpan<byte> name, int index)
     {
         ReadOnlySpan<byte> key = Context.Args[index];
         Workspace.HasEdited = false;

@@ -38,6 +38,9 @@ public sealed class JsonPath
 
     internal CompiledJsonPathNode[] Nodes => _nodes;
 
+    /// <summary>Whether a filter of the JSON path reads from the document's root.</summary>
+    internal bool RefersToRoot => !IsDefinite && Array.FindIndex(_nodes, 0, _nodeCount, static node => node.Kind == PathNodeKind.FromRoot) >= 0;
+
     /// <summary>
     /// Compiles <paramref name="text"/>, replacing the previous path. After a failure, <see cref="DescribeError"/> says why, and the path must not be
     /// evaluated.
