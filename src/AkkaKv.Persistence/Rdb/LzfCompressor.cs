@@ -84,9 +84,17 @@ internal sealed class LzfCompressor
 
     private void Remember(ReadOnlySpan<byte> source, int at, int end)
     {
-        for (var (table, start) = (_seen, _base); at < end; at++)
+        if (at >= end)
         {
-            table[Hash(ThreeBytesAt(source, at))] = start + at;
+            return;
+        }
+
+        // Each position shares two of its three bytes with the one before, so one byte is read for it.
+        var (table, position, bytes) = (_seen, _base + at, ThreeBytesAt(source, at));
+        foreach (var next in source[(at + ShortestCopy)..(end + ShortestCopy)])
+        {
+            table[Hash(bytes)] = position++;
+            bytes = (bytes >> 8) | ((uint)next << 16);
         }
     }
 

@@ -132,7 +132,7 @@ internal static class FieldExpireCommands
         {
             hash.Remove(field);
         }
-        else
+        else if (expireAtMs != present)
         {
             hash.SetExpiry(field, expireAtMs);
         }

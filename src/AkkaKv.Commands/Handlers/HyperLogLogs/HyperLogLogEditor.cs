@@ -13,6 +13,7 @@ internal ref struct HyperLogLogEditor
     private readonly ReadOnlySpan<byte> _key;
     private Span<byte> _buffer;
     private int _length;
+    private SparseRegisterLocation _last;
 
     private HyperLogLogEditor(CommandContext context, ReadOnlySpan<byte> key, Span<byte> buffer)
     {
@@ -54,11 +55,12 @@ internal ref struct HyperLogLogEditor
         int header = HyperLogLogFormat.HeaderSize;
         if (value <= SparseRegisterRun.MaxValue)
         {
-            if (!SparseRegisterLocation.TryFind(_buffer[header.._length], register, out SparseRegisterLocation position))
+            if (!_last.TryFindNext(_buffer[header.._length], register, out SparseRegisterLocation position))
             {
                 return RegisterUpdateResult.Damaged;
             }
 
+            _last = position;
             if (position.Run.Value >= value)
             {
                 return RegisterUpdateResult.Unchanged;

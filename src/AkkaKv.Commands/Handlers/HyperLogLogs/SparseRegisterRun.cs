@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace AkkaKv.Commands.Handlers.HyperLogLogs;
 
 /// <summary>
@@ -26,6 +28,7 @@ internal readonly record struct SparseRegisterRun(int Size, int Length, byte Val
     /// <summary>
     /// Decodes the run of equal registers at an offset in a sparse HyperLogLog. If a two-byte run is truncated, its missing second byte is read as zero.
     /// </summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static SparseRegisterRun Read(ReadOnlySpan<byte> bytes, int at)
     {
         byte first = bytes[at];

@@ -110,6 +110,9 @@ internal static class RandomMemberCommand
     private static void ReplyByRandomPicks(CommandContext context, SetView set, long count)
     {
         using SetBuilder drawn = context.Database.BuildSet();
+
+        // A compact set would be searched from its start for each member.
+        drawn.Editor.ReserveTable(count);
         while (count > 0)
         {
             CollectionElement member = set.Random(context.NextRandom());

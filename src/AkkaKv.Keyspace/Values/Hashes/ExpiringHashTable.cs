@@ -69,7 +69,7 @@ internal readonly unsafe struct ExpiringHashTable(ExpiringHashHeader* root, Nati
     public bool Set(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value, bool keepsExpiry)
     {
         var before = heap!.UsedBytes;
-        var expireAtMs = EndExpiry(field);
+        var expireAtMs = EndExpiry(Fields.Find(field));
         var added = Fields.Set(field, value);
         root->Hash.Bytes += heap.UsedBytes - before;
         if (keepsExpiry && expireAtMs != Database.NoExpiry)
@@ -84,7 +84,7 @@ internal readonly unsafe struct ExpiringHashTable(ExpiringHashHeader* root, Nati
     public bool Remove(ReadOnlySpan<byte> field)
     {
         var before = heap!.UsedBytes;
-        EndExpiry(field);
+        EndExpiry(Fields.Find(field));
         var removed = Fields.Remove(field);
         root->Hash.Bytes += heap.UsedBytes - before;
         return removed;
@@ -94,11 +94,11 @@ internal readonly unsafe struct ExpiringHashTable(ExpiringHashHeader* root, Nati
     public void SetExpiry(ReadOnlySpan<byte> field, long expireAtMs)
     {
         var before = heap!.UsedBytes;
-        EndExpiry(field);
+        var table = Fields.Table;
+        var slot = table.Find(field, table.Hash(field));
+        EndExpiry(slot.Entry);
         if (expireAtMs != Database.NoExpiry)
         {
-            var table = Fields.Table;
-            var slot = table.Find(field, table.Hash(field));
             var element = slot.Entry;
             table.BeforeChange(element);
             if (!element.HasExpirySpace)
@@ -117,9 +117,8 @@ internal readonly unsafe struct ExpiringHashTable(ExpiringHashHeader* root, Nati
     }
 
     /// <summary>Removes a field's expiry, if it has one, and returns the old expiry.</summary>
-    private long EndExpiry(ReadOnlySpan<byte> field)
+    private long EndExpiry(KeyValueMemoryBlock element)
     {
-        var element = Fields.Find(field);
         if (element.IsNull || !element.HasExpiry)
         {
             return Database.NoExpiry;

@@ -150,6 +150,13 @@ public readonly unsafe ref struct SetEditor
             return;
         }
 
+        ReserveTable(count);
+    }
+
+    /// <summary>Makes an empty set a hash table with room for this many members, however few they are.</summary>
+    public void ReserveTable(long count)
+    {
+        _location.BeginChange();
         if (_location.Layout != ValueLayout.Structured)
         {
             ConvertToTable();

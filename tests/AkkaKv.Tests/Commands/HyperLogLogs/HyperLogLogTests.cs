@@ -179,6 +179,17 @@ public sealed class HyperLogLogTests : IDisposable
     }
 
     [Fact]
+    public void Many_elements_in_one_command_give_the_same_bytes_as_one_in_each()
+    {
+        _node.Line("CONFIG SET hll-sparse-max-bytes 100000");
+        string[] elements = [.. Enumerable.Range(0, 8_000).Select(number => $"e{number}")];
+        _node.Do(["PFADD", "together", .. elements]);
+        Array.ForEach(elements, element => _node.Do("PFADD", "apart", element));
+        Assert.Equal("sparse", _node.Line("PFDEBUG ENCODING together"));
+        Assert.Equal(_node.Line("PFDEBUG DECODE apart"), _node.Line("PFDEBUG DECODE together"));
+    }
+
+    [Fact]
     public void The_self_test_passes() => Assert.Equal("OK", _node.Line("PFSELFTEST"));
 
     public void Dispose() => _node.Dispose();
