@@ -1,5 +1,7 @@
 using System.Buffers;
 using System.Buffers.Text;
+using System.Globalization;
+using System.Text;
 
 namespace AkkaKv.Protocol;
 
@@ -39,6 +41,22 @@ public static class FixedPointFormatter
         }
 
         return Format(value, decimals, destination);
+    }
+
+    /// <summary>Returns any double with exactly 1 to 19 decimals, like .NET's format F, which computes with big integers.</summary>
+    public static string ToPaddedString(double value, int decimals)
+    {
+        Span<byte> digits = stackalloc byte[MaxLength];
+        digits.Fill((byte)'0');
+        int length = double.IsNegative(value) ? 0 : value == 0 ? 1 : Format(value, decimals, digits);
+        if (length == 0)
+        {
+            return value.ToString("F" + decimals.ToString(CultureInfo.InvariantCulture), CultureInfo.InvariantCulture);
+        }
+
+        int point = digits[..length].IndexOf((byte)'.') is >= 0 and int found ? found : length;
+        digits[point] = (byte)'.';
+        return Encoding.ASCII.GetString(digits[..(point + 1 + decimals)]);
     }
 
     /// <summary>Writes a double with up to 19 decimals.</summary>

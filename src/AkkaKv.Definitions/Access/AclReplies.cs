@@ -32,7 +32,8 @@ internal static class AclReplies
         reply.Array(users.Length);
         foreach (AclUser user in users)
         {
-            reply.Bulk(AclByteStringConverter.Bytes($"user {user.Name} {AclUserRules.Describe(user, FormOf(access), access.RepliesAsRedis8)}"));
+            user.ListedLine ??= AclByteStringConverter.Bytes($"user {user.Name} {AclUserRules.Describe(user, FormOf(access), access.RepliesAsRedis8)}");
+            reply.Bulk(user.ListedLine);
         }
     }
 
@@ -278,8 +279,9 @@ internal static class AclReplies
     private static void WriteSelector(ReplyWriter reply, AclSelector selector, AclRuleFormat form)
     {
         reply.Field("commands"u8, AclByteStringConverter.Bytes(AclSelectorFormatter.Commands(selector, form)));
-        reply.Field("keys"u8, AclByteStringConverter.Bytes(AclSelectorFormatter.Keys(selector)));
-        reply.Field("channels"u8, AclByteStringConverter.Bytes(AclSelectorFormatter.Channels(selector)));
+        using ReplyText keys = new(), channels = new();
+        reply.Field("keys"u8, keys.AppendKeys(selector).Written);
+        reply.Field("channels"u8, channels.AppendChannels(selector).Written);
         if (selector.Databases is { } databases)
         {
             reply.Field("databases"u8, databases.Length == 0 ? "" : AclDatabaseRules.Describe(databases));

@@ -1,5 +1,6 @@
 using System.Text;
 using AkkaKv.Definitions.Table;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Definitions.Access;
 
@@ -17,17 +18,10 @@ internal static class AclSelectorFormatter
     /// <summary>Appends all ACL rules of a selector.</summary>
     public static StringBuilder AppendRules(this StringBuilder rules, AclSelector selector, AclRuleFormat form)
     {
-        if (Keys(selector) is { Length: > 0 } keys)
-        {
-            rules.Append(keys).Append(' ');
-        }
-
-        rules.Append(selector.AllChannels ? "&* " : "resetchannels ");
-        if (selector is { AllChannels: false, Channels.Count: > 0 })
-        {
-            rules.Append(Channels(selector)).Append(' ');
-        }
-
+        using var patterns = new ReplyText();
+        patterns.AppendKeys(selector);
+        patterns.Append(patterns.Written.IsEmpty ? default : " "u8).Append(selector.AllChannels ? default : "resetchannels "u8).AppendChannels(selector);
+        rules.Append(AclByteStringConverter.Of(patterns.Written)).Append(selector.AllChannels || selector.Channels.Count > 0 ? " " : "");
         if (selector.Databases is { } allowed)
         {
             rules.Append(AclDatabaseRules.Describe(allowed)).Append(' ');
@@ -36,11 +30,37 @@ internal static class AclSelectorFormatter
         return rules.Append(Commands(selector, form));
     }
 
-    /// <summary>Formats a selector's key patterns as ACL rules.</summary>
-    public static string Keys(AclSelector selector) => selector.AllKeys ? "~*" : string.Join(' ', selector.Keys.Select(keys => keys.Rule));
+    /// <summary>Appends a selector's key patterns as ACL rules.</summary>
+    public static ReplyText AppendKeys(this ReplyText text, AclSelector selector)
+    {
+        if (selector.AllKeys)
+        {
+            return text.Append("~*"u8);
+        }
 
-    /// <summary>Formats a selector's channel patterns as ACL rules.</summary>
-    public static string Channels(AclSelector selector) => selector.AllChannels ? "&*" : string.Join(' ', selector.Channels.Select(Channel));
+        for (int i = 0; i < selector.Keys.Count; i++)
+        {
+            text.Append(i == 0 ? default : " "u8).Append(selector.Keys[i].RulePrefix).Append(selector.Keys[i].Pattern);
+        }
+
+        return text;
+    }
+
+    /// <summary>Appends a selector's channel patterns as ACL rules.</summary>
+    public static ReplyText AppendChannels(this ReplyText text, AclSelector selector)
+    {
+        if (selector.AllChannels)
+        {
+            return text.Append("&*"u8);
+        }
+
+        for (int i = 0; i < selector.Channels.Count; i++)
+        {
+            text.Append(i == 0 ? "&"u8 : " &"u8).Append(selector.Channels[i]);
+        }
+
+        return text;
+    }
 
     /// <summary>
     /// Formats an ACL selector's command rules. Rules that name unimplemented commands are output as the user gave them, because they cannot be recomputed and
@@ -108,8 +128,6 @@ internal static class AclSelectorFormatter
     /// unknown, because their version numbers are not Redis versions.
     /// </summary>
     private static bool IsNewerThanRedis70(CommandRow row) => row.Module is not null || Version.Parse(row.Since) >= FirstVersionAfter70;
-
-    private static string Channel(byte[] pattern) => "&" + AclByteStringConverter.Of(pattern);
 
     /// <summary>
     /// Finds the ACL category that best matches the commands that still need a rule. The best category contains the fewest other commands; on a tie, it is the

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Security.Cryptography;
 using AkkaKv.Definitions.Table;
 
@@ -54,6 +55,17 @@ internal sealed class AclUser
     /// <summary>Whether the user is enabled and needs no password. For the default user, this logs new connections in automatically.</summary>
     public bool IsOpen => NeedsNoPassword && IsEnabled;
 
+    /// <summary>A text that is equal for users with the same passwords, whatever their order.</summary>
+    public string PasswordSummary =>
+        NeedsNoPassword ? "nopass" : PasswordHashes is [var only] ? only : string.Concat(PasswordHashes.Order(StringComparer.Ordinal));
+
+    /// <summary>The user's line in ACL LIST, kept until the rules or passwords change.</summary>
+    public byte[]? ListedLine { get; set; }
+
+    /// <summary>This thread's hash. Setting one up takes longer than hashing a password.</summary>
+    [field: ThreadStatic]
+    private static IncrementalHash Sha256 => field ??= IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+
     public AclUser Clone() => new(this);
 
     /// <summary>Copies everything but the name from another user.</summary>
@@ -72,13 +84,14 @@ internal sealed class AclUser
     /// <summary>Replaces the user's passwords.</summary>
     public void SetPasswords(IReadOnlyList<string> hashes, bool needsNone)
     {
+        ListedLine = null;
         NeedsNoPassword = needsNone;
         PasswordHashes.Clear();
         PasswordHashes.AddRange(hashes);
     }
 
-    /// <summary>Recomputes <see cref="HasAllPermissions"/>; call it after the user's rules have changed.</summary>
-    public void RulesChanged() => HasAllPermissions = Root.AllowsEverything;
+    /// <summary>Updates what is derived from the user's rules; call it after they have changed.</summary>
+    public void RulesChanged() => (HasAllPermissions, ListedLine) = (Root.AllowsEverything, null);
 
     /// <summary>Whether the password is valid for this user. The comparison takes constant time.</summary>
     public bool Accepts(ReadOnlySpan<byte> password)
@@ -88,16 +101,30 @@ internal sealed class AclUser
             return IsEnabled;
         }
 
-        byte[] hash = AclByteStringConverter.Bytes(Hash(password));
+        Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
+        Span<byte> expected = stackalloc byte[SHA256.HashSizeInBytes];
+        WriteHash(password, hash);
         bool accepted = false;
         foreach (string known in PasswordHashes)
         {
-            accepted |= CryptographicOperations.FixedTimeEquals(hash, AclByteStringConverter.Bytes(known));
+            accepted |= Convert.FromHexString(known, expected, out _, out int length) == OperationStatus.Done
+                && CryptographicOperations.FixedTimeEquals(hash, expected[..length]);
         }
 
         return accepted;
     }
 
     /// <summary>SHA-256 of a password.</summary>
-    public static string Hash(ReadOnlySpan<byte> password) => Convert.ToHexStringLower(SHA256.HashData(password));
+    public static string Hash(ReadOnlySpan<byte> password)
+    {
+        Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
+        WriteHash(password, hash);
+        return Convert.ToHexStringLower(hash);
+    }
+
+    private static void WriteHash(ReadOnlySpan<byte> password, Span<byte> hash)
+    {
+        Sha256.AppendData(password);
+        Sha256.GetHashAndReset(hash);
+    }
 }

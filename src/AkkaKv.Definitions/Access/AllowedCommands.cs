@@ -8,7 +8,7 @@ internal sealed class AllowedCommands
 {
     private readonly CommandTable _table;
     private readonly BitArray _bits;
-    private readonly SortedDictionary<int, List<string>> _firstArguments = [];
+    private readonly Dictionary<int, List<string>> _firstArguments = [];
 
     public AllowedCommands(CommandTable table)
     {
@@ -58,9 +58,9 @@ internal sealed class AllowedCommands
     {
         SetBit(row, allowed);
         _firstArguments.Remove(row.Id);
-        foreach (CommandRow subcommand in row.Subcommands)
+        for (int i = 0; i < row.Subcommands.Count; i++)
         {
-            SetBit(subcommand, allowed);
+            SetBit(row.Subcommands[i], allowed);
         }
     }
 

@@ -21,13 +21,13 @@ internal enum KeyPermissions
 internal readonly record struct KeyPattern(byte[] Pattern, KeyPermissions Permissions)
 {
     /// <summary>
-    /// The ACL rule: ~pattern, %R~pattern or %W~pattern. The pattern * is written as %RW~*, because ~* means allkeys. Redis writes ~* here, and then cannot
+    /// What precedes the pattern in its ACL rule. The pattern * is written as %RW~*, because ~* means allkeys. Redis writes ~* here, and then cannot
     /// read its own file if another pattern follows.
     /// </summary>
-    public string Rule => Permissions switch
+    public ReadOnlySpan<byte> RulePrefix => Permissions switch
     {
-        KeyPermissions.Read => "%R~",
-        KeyPermissions.Write => "%W~",
-        _ => Pattern is [(byte)'*'] ? "%RW~" : "~",
-    } + AclByteStringConverter.Of(Pattern);
+        KeyPermissions.Read => "%R~"u8,
+        KeyPermissions.Write => "%W~"u8,
+        _ => Pattern is [(byte)'*'] ? "%RW~"u8 : "~"u8,
+    };
 }

@@ -11,5 +11,5 @@ public static class PasswordFingerprint
     public static string Of(string? password) => string.IsNullOrEmpty(password) ? "" : AclUser.Hash(Encoding.UTF8.GetBytes(password))[..Length];
 
     /// <summary>The fingerprint of all passwords of a user, independent of their order.</summary>
-    internal static string Of(AclUser user) => Of(user.NeedsNoPassword ? "nopass" : string.Concat(user.PasswordHashes.Order(StringComparer.Ordinal)));
+    internal static string Of(AclUser user) => Of(user.PasswordSummary);
 }

@@ -6,30 +6,24 @@ namespace AkkaKv.Definitions.Table;
 /// <summary>Writes the description of a command for COMMAND INFO and COMMAND DOCS.</summary>
 internal static class CommandDescription
 {
+    private static readonly (long Bit, byte[] Name)[] FlagNames =
+        [.. CommandFlagNames.All.Select(pair => ((long)pair.Flag, Encoding.ASCII.GetBytes(pair.Name)))];
+
+    private static readonly (long Bit, byte[] Name)[] CategoryNames =
+        [.. AclCategoryNames.All.Select(pair => ((long)pair.Category, Encoding.ASCII.GetBytes("@" + pair.Name)))];
+
     public static void WriteInfo(ReplyWriter reply, CommandTable table, CommandRow row, RedisVersion version)
     {
         reply.Array(10);
         reply.Bulk(row.FullName);
         reply.Integer(row.Arity);
         CommandFlags shown = row.FlagsAt(version) | (row.Module is null ? CommandFlags.None : CommandFlags.Module);
-        var flags = CommandFlagNames.All.Where(pair => (shown & pair.Flag) != 0).ToArray();
-        reply.Set(flags.Length);
-        foreach ((_, string name) in flags)
-        {
-            reply.SimpleString(System.Text.Encoding.ASCII.GetBytes(name));
-        }
-
+        WriteNames(reply, FlagNames, (long)shown);
         (int first, int last, int step) = LegacyKeyRange(row);
         reply.Integer(first);
         reply.Integer(last);
         reply.Integer(step);
-        var categories = AclCategoryNames.All.Where(pair => (table.CategoriesOf(row, version) & pair.Category) != 0).ToArray();
-        reply.Set(categories.Length);
-        foreach ((_, string name) in categories)
-        {
-            reply.SimpleString(System.Text.Encoding.ASCII.GetBytes("@" + name));
-        }
-
+        WriteNames(reply, CategoryNames, (long)table.CategoriesOf(row, version));
         string[] tips = row.TipsAt(version).Split(' ', StringSplitOptions.RemoveEmptyEntries);
         reply.Set(tips.Length);
         foreach (string tip in tips)
@@ -116,8 +110,7 @@ internal static class CommandDescription
     /// </summary>
     public static (int First, int Last, int Step) LegacyKeyRange(CommandRow row)
     {
-        KeySpec? spec = row.Keys.FirstOrDefault(spec => spec is { Begin: KeyStartAtPosition, Find: KeyArgumentRange });
-        if (spec is not { Begin: KeyStartAtPosition begin, Find: KeyArgumentRange range } || !ReferenceEquals(spec, row.Keys[0]))
+        if (row.Keys is not [{ Begin: KeyStartAtPosition begin, Find: KeyArgumentRange range }, ..])
         {
             return (0, 0, 0);
         }
@@ -138,15 +131,33 @@ internal static class CommandDescription
     private static int LastKeyPosition(CommandRow row, int begin, int lastFromBegin)
     {
         int last = lastFromBegin < 0 ? lastFromBegin : begin + lastFromBegin;
-        foreach (KeySpec spec in row.Keys.Skip(1))
+        for (int i = 1; i < row.Keys.Count; i++)
         {
-            if (last >= 0 && spec is { Begin: KeyStartAtPosition next, Find: KeyArgumentRange range } && next.Position == last + 1)
+            if (last >= 0 && row.Keys[i] is { Begin: KeyStartAtPosition next, Find: KeyArgumentRange range } && next.Position == last + 1)
             {
                 last = range.Last < 0 ? range.Last : next.Position + range.Last;
             }
         }
 
         return last;
+    }
+
+    private static void WriteNames(ReplyWriter reply, (long Bit, byte[] Name)[] names, long bits)
+    {
+        int count = 0;
+        foreach ((long bit, _) in names)
+        {
+            count += (bits & bit) != 0 ? 1 : 0;
+        }
+
+        reply.Set(count);
+        foreach ((long bit, byte[] name) in names)
+        {
+            if ((bits & bit) != 0)
+            {
+                reply.SimpleString(name);
+            }
+        }
     }
 
     private static void WriteKeySpec(ReplyWriter reply, KeySpec spec)
@@ -157,14 +168,16 @@ internal static class CommandDescription
             reply.Field("notes"u8, spec.Notes);
         }
 
-        string[] flags = spec.Flags.Split(' ');
+        Span<byte> flags = stackalloc byte[spec.Flags.Length];
+        Encoding.ASCII.GetBytes(spec.Flags, flags);
         reply.Bulk("flags"u8);
-        reply.Set(flags.Length);
-        foreach (string flag in flags)
+        reply.Set(flags.Count((byte)' ') + 1);
+        for (int end; (end = flags.IndexOf((byte)' ')) >= 0; flags = flags[(end + 1)..])
         {
-            reply.SimpleString(System.Text.Encoding.ASCII.GetBytes(flag));
+            reply.SimpleString(flags[..end]);
         }
 
+        reply.SimpleString(flags);
         reply.Bulk("begin_search"u8);
         switch (spec.Begin)
         {

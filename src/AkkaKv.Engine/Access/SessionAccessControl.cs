@@ -83,7 +83,7 @@ internal readonly struct SessionAccessControl(CommandEngine engine)
             return;
         }
 
-        foreach (ClientSession session in engine.Sessions.FindAll(session => session.Account == user))
+        foreach (ClientSession session in engine.Sessions.FindSubscribers(session => session.Account == user))
         {
             if (session.Subscriptions is { Count: > 0 } subscriptions && !MayKeepSubscriptions(user, subscriptions))
             {
@@ -143,7 +143,7 @@ internal readonly struct SessionAccessControl(CommandEngine engine)
     /// <summary>Adds a refusal to ACL LOG.</summary>
     public void LogDenial(ClientSession session, AclLogEntry entry, long nowMs)
     {
-        System.Text.StringBuilder client = new();
+        using var client = new ReplyText();
         ClientDescription.Append(client, session, nowMs);
         engine.Access.Log.Add(entry, client.ToString(), nowMs, engine.Settings.AclLogMaxLength);
     }

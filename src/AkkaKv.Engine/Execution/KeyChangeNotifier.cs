@@ -12,6 +12,7 @@ public sealed class KeyChangeNotifier(CommandEngine engine)
     private IKeyObserver[] _observers = [];
     private IKeyObserver[] _watching = [];
     private bool _needsCatchUp;
+    private KeyspaceEvents _watchedEvents;
 
     /// <summary>
     /// Whether the keyspace events of <see cref="AnnounceOverwrite"/> are enabled. If so, a command that replaces a key must first find out what the key held.
@@ -87,7 +88,14 @@ public sealed class KeyChangeNotifier(CommandEngine engine)
     /// <summary>Applies notify-keyspace-events: turns on or off the events for new keys and for keys replaced by a STORE command.</summary>
     internal void WatchNewKeys()
     {
-        bool isWanted = (engine.Settings.NotifyKeyspaceEvents & KeyspaceEvents.NewKey) != 0;
+        KeyspaceEvents events = engine.Settings.NotifyKeyspaceEvents & (KeyspaceEvents.NewKey | KeyspaceEvents.Overwritten | KeyspaceEvents.TypeChanged);
+        if (events == _watchedEvents)
+        {
+            return;
+        }
+
+        _watchedEvents = events;
+        bool isWanted = (events & KeyspaceEvents.NewKey) != 0;
         for (int i = 0; i < engine.Store.DatabaseCount; i++)
         {
             engine.Store[i].KeyAdded -= AnnounceNewKey;

@@ -1,7 +1,7 @@
-using System.Globalization;
 using System.Text;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Channels;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Engine.Sessions;
@@ -15,34 +15,40 @@ internal static class ClientDescription
     /// <param name="nowMs">The current time in Unix milliseconds.</param>
     /// <param name="running">The connection's running request, or default if there is none.</param>
     /// <param name="asRedis8">Whether the fields of Redis 8.8 are added.</param>
-    public static void Append(StringBuilder text, ClientSession session, long nowMs, in RequestArguments running = default, bool asRedis8 = false)
+    public static void Append(ReplyText text, ClientSession session, long nowMs, in RequestArguments running = default, bool asRedis8 = false)
     {
         ConnectionBufferSizes buffers = session.Host.Buffers;
-        long replyBytes = session.Output.Length;
-        long queuedBytes = session.Transaction?.QueuedBytes ?? 0;
-        string watched = asRedis8 ? string.Create(CultureInfo.InvariantCulture, $" watch={session.Watched.Count}") : "";
-        string sharing = asRedis8 ? string.Create(CultureInfo.InvariantCulture, $" omem-shared=0 omem-unshared={buffers.Unsent}") : "";
-        text.Append(
-            CultureInfo.InvariantCulture,
-            $"id={session.Id} addr={session.ShownAddress} laddr={session.ShownLocalAddress} fd={session.Host.SocketNumber} name={session.Name}"
-            + $" age={Seconds(nowMs - session.CreatedAtMs)} idle={Seconds(nowMs - session.LastInteractionMs)} flags={Flags(session, asRedis8)} "
-            + $"db={session.DatabaseIndex}"
-            + $" sub={session.Subscriptions?.ChannelCount ?? 0} psub={session.Subscriptions?.PatternCount ?? 0} "
-            + $"ssub={session.Subscriptions?.ShardChannelCount ?? 0}"
-            + $" multi={session.Transaction?.Commands.Count ?? -1}{watched} qbuf={buffers.Received} qbuf-free={buffers.ReceiveFree} "
-            + $"argv-mem={ArgumentBytes(session, running)} multi-mem={queuedBytes}"
-            + $" rbs={session.Output.Capacity} rbp={session.Output.Capacity} obl={replyBytes} oll=0 omem={buffers.Unsent}{sharing} "
-            + $"tot-mem={ClientMemoryUsage.Of(session)}"
-            + $" events=r cmd={LastCommand(session, running)?.FullName ?? "NULL"} user={session.User} redir={session.Tracking?.RedirectTo ?? -1} "
-            + $"resp={session.Reply.RespVersion}"
-            + $" lib-name={session.LibraryName} lib-ver={session.LibraryVersion}");
+        Subscriptions? subscriptions = session.Subscriptions;
+        text.Append("id="u8).Append(session.Id).Append(" addr="u8).Append(session.ShownAddress).Append(" laddr="u8).Append(session.ShownLocalAddress);
+        text.Append(" fd="u8).Append(session.Host.SocketNumber).Append(" name="u8).Append(session.Name);
+        text.Append(" age="u8).Append(Seconds(nowMs - session.CreatedAtMs)).Append(" idle="u8).Append(Seconds(nowMs - session.LastInteractionMs));
+        text.Append(" flags="u8).Append(Flags(session, asRedis8)).Append(" db="u8).Append(session.DatabaseIndex);
+        text.Append(" sub="u8).Append(subscriptions?.ChannelCount ?? 0).Append(" psub="u8).Append(subscriptions?.PatternCount ?? 0);
+        text.Append(" ssub="u8).Append(subscriptions?.ShardChannelCount ?? 0).Append(" multi="u8).Append(session.Transaction?.Commands.Count ?? -1);
+        if (asRedis8)
+        {
+            text.Append(" watch="u8).Append(session.Watched.Count);
+        }
+
+        text.Append(" qbuf="u8).Append(buffers.Received).Append(" qbuf-free="u8).Append(buffers.ReceiveFree);
+        text.Append(" argv-mem="u8).Append(ArgumentBytes(session, running)).Append(" multi-mem="u8).Append(session.Transaction?.QueuedBytes ?? 0);
+        text.Append(" rbs="u8).Append(session.Output.Capacity).Append(" rbp="u8).Append(session.Output.Capacity);
+        text.Append(" obl="u8).Append(session.Output.Length).Append(" oll=0 omem="u8).Append(buffers.Unsent);
+        if (asRedis8)
+        {
+            text.Append(" omem-shared=0 omem-unshared="u8).Append(buffers.Unsent);
+        }
+
+        text.Append(" tot-mem="u8).Append(ClientMemoryUsage.Of(session)).Append(" events=r cmd="u8).Append(LastCommand(session, running)?.FullName ?? "NULL");
+        text.Append(" user="u8).Append(session.User).Append(" redir="u8).Append(session.Tracking?.RedirectTo ?? -1);
+        text.Append(" resp="u8).Append(session.Reply.RespVersion);
+        text.Append(" lib-name="u8).Append(session.LibraryName).Append(" lib-ver="u8).Append(session.LibraryVersion);
         if (asRedis8)
         {
             SessionTraffic traffic = session.Traffic;
-            text.Append(
-                CultureInfo.InvariantCulture,
-                $" io-thread=0 tot-net-in={traffic.RequestBytes} tot-net-out={traffic.ReplyBytes} tot-cmds={traffic.Commands}"
-                + $" read-events={traffic.Pipelines} avg-pipeline-len-sum={traffic.Requests} avg-pipeline-len-cnt={traffic.Pipelines}");
+            text.Append(" io-thread=0 tot-net-in="u8).Append(traffic.RequestBytes).Append(" tot-net-out="u8).Append(traffic.ReplyBytes);
+            text.Append(" tot-cmds="u8).Append(traffic.Commands).Append(" read-events="u8).Append(traffic.Pipelines);
+            text.Append(" avg-pipeline-len-sum="u8).Append(traffic.Requests).Append(" avg-pipeline-len-cnt="u8).Append(traffic.Pipelines);
         }
     }
 

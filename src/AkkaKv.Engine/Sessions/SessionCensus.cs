@@ -26,7 +26,8 @@ internal sealed class SessionCensus
 
     public int ListedForRouters { get; private set; }
 
-    public int Subscribed { get; private set; }
+    /// <summary>The sessions that subscribe to a channel or pattern.</summary>
+    public HashSet<ClientSession> Subscribers { get; } = [];
 
     public int Watching { get; private set; }
 
@@ -70,11 +71,16 @@ internal sealed class SessionCensus
         session.CountedAs = now;
         Normal += Change(SessionClasses.Normal);
         ListedForRouters += Change(SessionClasses.ListedForRouters);
-        Subscribed += Change(SessionClasses.Subscribed);
         Watching += Change(SessionClasses.Watching);
-        if (Change(SessionClasses.Replica) is not 0 and var change)
+        Track(_replicas, SessionClasses.Replica);
+        Track(Subscribers, SessionClasses.Subscribed);
+
+        void Track(HashSet<ClientSession> members, SessionClasses counted)
         {
-            _ = change > 0 ? _replicas.Add(session) : _replicas.Remove(session);
+            if (Change(counted) is not 0 and var change)
+            {
+                _ = change > 0 ? members.Add(session) : members.Remove(session);
+            }
         }
 
         int Change(SessionClasses counted) => ((now & counted) != 0 ? 1 : 0) - ((before & counted) != 0 ? 1 : 0);

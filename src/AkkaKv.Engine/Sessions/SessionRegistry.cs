@@ -25,10 +25,15 @@ public sealed class SessionRegistry
     public IReadOnlyList<ClientSession> All => [.. _sessions.Values.OrderBy(session => session.Id)];
 
     /// <summary>Like <see cref="All"/>, but copies and sorts only the connections that match.</summary>
-    public IReadOnlyList<ClientSession> FindAll(Func<ClientSession, bool> matches)
+    public IReadOnlyList<ClientSession> FindAll(Func<ClientSession, bool> matches) => FindAmong(_sessions.Values, matches);
+
+    /// <summary>Like <see cref="FindAll"/>, but visits only the sessions that subscribe to a channel or pattern.</summary>
+    public IReadOnlyList<ClientSession> FindSubscribers(Func<ClientSession, bool> matches) => FindAmong(Census.Subscribers, matches);
+
+    private static List<ClientSession> FindAmong(IEnumerable<ClientSession> candidates, Func<ClientSession, bool> matches)
     {
         List<ClientSession> found = [];
-        foreach (ClientSession session in _sessions.Values)
+        foreach (ClientSession session in candidates)
         {
             if (matches(session))
             {

@@ -17,6 +17,21 @@ public sealed class ClientListTests : IDisposable
     }
 
     [Fact]
+    public void The_list_of_subscribers_follows_their_subscriptions_and_is_ordered_by_id()
+    {
+        TestClient[] clients = [.. Enumerable.Range(0, 100).Select(_ => _node.Connect())];
+        Array.ForEach([.. Enumerable.Reverse(clients)], client => client.Do("SUBSCRIBE", "c"));
+        clients[0].Do("UNSUBSCRIBE");
+        clients[1].Do("RESET");
+        clients[2].Disconnect();
+        Assert.Equal(clients[3..].Select(client => $"id={client.Session.Id}"), Ids("TYPE"));
+        Assert.Equal(3, Ids("NOT-TYPE").Count());
+
+        IEnumerable<string> Ids(string filter) =>
+            _node.Do("CLIENT", "LIST", filter, "pubsub").Text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split(' ')[0]);
+    }
+
+    [Fact]
     public void The_request_of_a_blocked_client_counts_towards_its_memory()
     {
         TestClient waiting = _node.Connect();

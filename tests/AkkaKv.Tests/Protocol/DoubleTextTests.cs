@@ -95,4 +95,16 @@ public sealed class DoubleTextTests
             yield return Math.ScaleB(random.NextInt64(1L << random.Next(1, 54)), -random.Next(30));
         }
     }
+
+    [Fact]
+    public void A_number_with_a_fixed_count_of_decimals_is_written_as_by_the_format_F()
+    {
+        var random = new Random(1);
+        double[] special = [0, -0.0, -0.001, 0.125, 0.375, 0.995, 9.999, 100, 1e-50, 1e17, double.NaN, double.PositiveInfinity];
+        foreach (double value in special.Concat(Enumerable.Range(0, 10_000).Select(_ => random.NextDouble() * Math.Pow(10, random.Next(-8, 16)))))
+        {
+            Assert.Equal(value.ToString("F2", CultureInfo.InvariantCulture), FixedPointFormatter.ToPaddedString(value, 2));
+            Assert.Equal(value.ToString("F6", CultureInfo.InvariantCulture), FixedPointFormatter.ToPaddedString(value, 6));
+        }
+    }
 }

@@ -13,9 +13,9 @@ internal sealed class ClientCommands(SessionRegistry sessions, AccessControl acc
 
     public static void Info(CommandContext context)
     {
-        var text = new StringBuilder();
+        using var text = new ReplyText();
         ClientDescription.Append(text, context.Session, context.NowMs, context.Args, context.Settings.RepliesAsRedis8);
-        context.Reply.Verbatim(Encoding.UTF8.GetBytes(text.Append('\n').ToString()), "txt"u8);
+        context.Reply.Verbatim(text.Append("\n"u8).Written, "txt"u8);
     }
 
     public void List(CommandContext context)
@@ -50,7 +50,7 @@ internal sealed class ClientCommands(SessionRegistry sessions, AccessControl acc
             return;
         }
 
-        var text = new StringBuilder();
+        using var text = new ReplyText();
 
         // A router opens connections to several shards for one client, and normally only one shard shows that client in CLIENT LIST. List the client's
         // connection to another shard too while that connection is blocked, so that the router can report the client as blocked.
@@ -59,10 +59,10 @@ internal sealed class ClientCommands(SessionRegistry sessions, AccessControl acc
                 || session is { Router.Role: RouterConnectionRole.Extra, Blocked: not null }))
         {
             ClientDescription.Append(text, session, context.NowMs, session == context.Session ? context.Args : default, context.Settings.RepliesAsRedis8);
-            text.Append('\n');
+            text.Append("\n"u8);
         }
 
-        context.Reply.Verbatim(Encoding.UTF8.GetBytes(text.ToString()), "txt"u8);
+        context.Reply.Verbatim(text.Written, "txt"u8);
     }
 
     public static void GetName(CommandContext context)

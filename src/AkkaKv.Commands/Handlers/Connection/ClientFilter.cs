@@ -29,6 +29,7 @@ internal sealed class ClientFilter
     private int _index = FirstArgument;
     private bool _skipsCaller;
     private HashSet<long>? _ids;
+    private ClientType? _type;
 
     private ClientFilter(CommandContext context, AccessControl access, bool skipsOwn)
     {
@@ -76,7 +77,9 @@ internal sealed class ClientFilter
 
     /// <summary>The matching connections, by ascending id. With an ID filter, no other connection is visited.</summary>
     public IReadOnlyList<ClientSession> FindAll(SessionRegistry sessions) =>
-        _ids is null ? sessions.FindAll(Matches) : [.. _ids.Order().Select(sessions.Find).OfType<ClientSession>().Where(Matches)];
+        _ids is not null ? [.. _ids.Order().Select(sessions.Find).OfType<ClientSession>().Where(Matches)]
+        : _type == ClientType.PubSub ? sessions.FindSubscribers(Matches)
+        : sessions.FindAll(Matches);
 
     private static string? FindName(ReadOnlySpan<byte> word)
     {
@@ -106,9 +109,7 @@ internal sealed class ClientFilter
         return name.Replace(Negation, "", StringComparison.Ordinal) switch
         {
             "ID" => ReadIds(name, value),
-            "TYPE" => ClientTypeClassifier.TryParse(value, out ClientType type)
-                ? Add(name, session => ClientTypeClassifier.Of(session) == type)
-                : $"ERR Unknown client type '{Encoding.Latin1.GetString(value)}'",
+            "TYPE" => ReadType(name, value),
             "USER" => _access.Find(AclByteStringConverter.Of(value)) is { } user
                 ? Add(name, session => session.Account == user)
                 : $"ERR No such user '{Encoding.Latin1.GetString(value)}'",
@@ -148,6 +149,17 @@ internal sealed class ClientFilter
 
         _ids = name == "ID" ? ids : _ids;
         return isValid ? Add(name, session => ids.Contains(session.Id)) : "ERR client-id should be greater than 0";
+    }
+
+    private string? ReadType(string name, ReadOnlySpan<byte> value)
+    {
+        if (!ClientTypeClassifier.TryParse(value, out ClientType type))
+        {
+            return $"ERR Unknown client type '{Encoding.Latin1.GetString(value)}'";
+        }
+
+        _type = name == "TYPE" ? type : _type;
+        return Add(name, session => ClientTypeClassifier.Of(session) == type);
     }
 
     private string? ReadFlags(string name, string letters)

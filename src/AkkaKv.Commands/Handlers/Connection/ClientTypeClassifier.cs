@@ -13,6 +13,12 @@ internal enum ClientType
 
 internal static class ClientTypeClassifier
 {
+    private static readonly (string Word, ClientType Type)[] Words =
+    [
+        ("normal", ClientType.Normal), ("master", ClientType.Master), ("slave", ClientType.Replica), ("primary", ClientType.Master),
+        ("replica", ClientType.Replica), ("pubsub", ClientType.PubSub),
+    ];
+
     public static ClientType Of(ClientSession session) => session.Kind switch
     {
         SessionKind.Master => ClientType.Master,
@@ -22,14 +28,9 @@ internal static class ClientTypeClassifier
 
     public static bool TryParse(ReadOnlySpan<byte> word, out ClientType type)
     {
-        (ReadOnlyMemory<byte> Word, ClientType Type)[] words =
-        [
-            ("normal"u8.ToArray(), ClientType.Normal), ("master"u8.ToArray(), ClientType.Master), ("slave"u8.ToArray(), ClientType.Replica),
-            ("primary"u8.ToArray(), ClientType.Master), ("replica"u8.ToArray(), ClientType.Replica), ("pubsub"u8.ToArray(), ClientType.PubSub),
-        ];
-        foreach ((ReadOnlyMemory<byte> known, ClientType knownType) in words)
+        foreach ((string known, ClientType knownType) in Words)
         {
-            if (System.Text.Ascii.EqualsIgnoreCase(known.Span, word))
+            if (System.Text.Ascii.EqualsIgnoreCase(word, known))
             {
                 type = knownType;
                 return true;

@@ -1,5 +1,6 @@
 using System.Text;
 using AkkaKv.Definitions;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Information;
 
@@ -35,59 +36,39 @@ internal sealed class InfoCommand(
             return;
         }
 
-        var chosen = new bool[_sections.Length];
-        if (context.Args.Count == 1)
+        using var text = new ReplyText();
+        var info = new InfoText(text);
+        foreach ((string name, bool isDefault, Action<CommandContext, InfoText> write) in _sections)
         {
-            Choose(chosen, section => section.IsDefault);
-        }
-
-        for (int i = 1; i < context.Args.Count; i++)
-        {
-            string asked = Encoding.Latin1.GetString(context.Args[i]).ToLowerInvariant();
-            switch (asked)
+            if (IsAskedFor(context, name, isDefault))
             {
-                case "default":
-                    Choose(chosen, section => section.IsDefault);
-                    break;
-                case "all" or "everything":
-                    Choose(chosen, section => asked == "everything" || section.Name != SearchInfoSections.Name);
-                    break;
-                default:
-                    Choose(chosen, section => section.Name == asked);
-                    break;
+                write(context, info);
             }
         }
 
-        context.Reply.Verbatim(Encoding.UTF8.GetBytes(Write(context, chosen)), "txt"u8);
+        context.Reply.Verbatim(text.Written, "txt"u8);
     }
 
     /// <summary>The text of INFO EVERYTHING. Needs neither a request nor a session.</summary>
     public string Everything(CommandContext context)
     {
-        var chosen = new bool[_sections.Length];
-        Array.Fill(chosen, true);
-        return Write(context, chosen);
-    }
-
-    private string Write(CommandContext context, bool[] chosen)
-    {
-        var text = new InfoText();
-        for (int i = 0; i < _sections.Length; i++)
-        {
-            if (chosen[i])
-            {
-                _sections[i].Write(context, text);
-            }
-        }
-
+        using var text = new ReplyText();
+        var info = new InfoText(text);
+        Array.ForEach(_sections, section => section.Write(context, info));
         return text.ToString();
     }
 
-    private void Choose(bool[] chosen, Func<(string Name, bool IsDefault, Action<CommandContext, InfoText> Write), bool> condition)
+    private static bool IsAskedFor(CommandContext context, string section, bool isDefault)
     {
-        for (int i = 0; i < _sections.Length; i++)
+        for (int i = 1; i < context.Args.Count; i++)
         {
-            chosen[i] |= condition(_sections[i]);
+            if (Ascii.EqualsIgnoreCase(context.Args[i], section) || context.IsWord(i, "EVERYTHING"u8) || (isDefault && context.IsWord(i, "DEFAULT"u8))
+                || (context.IsWord(i, "ALL"u8) && section != SearchInfoSections.Name))
+            {
+                return true;
+            }
         }
+
+        return isDefault && context.Args.Count == 1;
     }
 }

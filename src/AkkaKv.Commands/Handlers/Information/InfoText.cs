@@ -1,42 +1,23 @@
-using System.Globalization;
-using System.Text;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Information;
 
-/// <summary>The text of INFO while it is being written: sections of <c>name:value</c> lines.</summary>
-internal sealed class InfoText
+/// <summary>Writes the text of INFO: sections of <c>name:value</c> lines.</summary>
+internal sealed class InfoText(ReplyText text)
 {
-    private readonly StringBuilder _text = new(capacity: 2_048);
+    public void Section(string title) => text.Append(text.Written.IsEmpty ? "# "u8 : "\r\n# "u8).Append(title).Append("\r\n"u8);
 
-    public void Section(string title)
-    {
-        if (_text.Length > 0)
-        {
-            _text.Append("\r\n");
-        }
+    public void Field(string name, string value) => text.Append(name).Append(":"u8).Append(value).Append("\r\n"u8);
 
-        _text.Append("# ").Append(title).Append("\r\n");
-    }
+    public void Field(string name, long value) => text.Append(name).Append(":"u8).Append(value).Append("\r\n"u8);
 
-    public void Field(string name, string value) => _text.Append(name).Append(':').Append(value).Append("\r\n");
+    public void Flag(string name, bool value) => Field(name, value ? 1 : 0);
 
-    public void Field(string name, long value)
-    {
-        Span<char> digits = stackalloc char[20];
-        value.TryFormat(digits, out int length, provider: CultureInfo.InvariantCulture);
-        _text.Append(name).Append(':').Append(digits[..length]).Append("\r\n");
-    }
-
-    public void Flag(string name, bool value) => Field(name, value ? "1" : "0");
-
-    public void Fraction(string name, double value, int digits = 2) =>
-        Field(name, value.ToString("F" + digits.ToString(CultureInfo.InvariantCulture), CultureInfo.InvariantCulture));
+    public void Fraction(string name, double value, int digits = 2) => Field(name, FixedPointFormatter.ToPaddedString(value, digits));
 
     public void Memory(string name, long bytes)
     {
         Field(name, bytes);
-        Field(name + "_human", Protocol.ByteSizeFormatter.Format(bytes));
+        text.Append(name).Append("_human:"u8).Append(ByteSizeFormatter.Format(bytes)).Append("\r\n"u8);
     }
-
-    public override string ToString() => _text.ToString();
 }

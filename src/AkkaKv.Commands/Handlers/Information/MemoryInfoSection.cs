@@ -1,9 +1,9 @@
-using System.Globalization;
 using AkkaKv.Commands.Handlers.Server;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Scripts;
 using AkkaKv.Keyspace;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Information;
 
@@ -70,5 +70,5 @@ internal sealed class MemoryInfoSection(IServerControl server, ScriptEngine scri
         text.Memory("used_memory_scripts", scripts.Cache.Bytes + scripts.Functions.Bytes);
     }
 
-    private static string Percent(double share) => (share * 100).ToString("F2", CultureInfo.InvariantCulture) + "%";
+    private static string Percent(double share) => FixedPointFormatter.ToPaddedString(share * 100, 2) + "%";
 }

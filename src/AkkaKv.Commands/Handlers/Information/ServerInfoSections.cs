@@ -69,7 +69,7 @@ internal sealed class ServerInfoSections(
         text.Field("client_recent_max_output_buffer", maxOutput);
         text.Field("blocked_clients", blockedSessions.Count);
         text.Field("tracking_clients", trackingTable.ClientCount);
-        text.Field("pubsub_clients", census.Subscribed);
+        text.Field("pubsub_clients", census.Subscribers.Count);
         text.Field("watching_clients", census.Watching);
         text.Field("clients_in_timeout_table", blockedSessions.TimedCount);
         text.Field("total_watched_keys", watchedKeys.KeyCount);

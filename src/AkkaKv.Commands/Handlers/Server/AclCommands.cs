@@ -34,12 +34,12 @@ internal sealed class AclCommands(
         }
 
         string name = AclByteStringConverter.Of(context.Args[2]);
-        string? markBefore = access.Find(name) is { } known ? PasswordFingerprint.Of(known) : null;
+        string? passwordsBefore = access.Find(name)?.PasswordSummary;
         bool keepsPasswords = beforeCatalog.Labels.KeepsPassword(context.Session, ConfiguredPasswords.SubjectOf(name));
         AclUser? before = context.Session.IsRouted ? catalog.FindBase(context.Args) : access.Find(name);
         if (AclReplies.SetUser(access, before, context.Args, context.Reply, keepsPasswords) is { } user)
         {
-            shardSettings.Changed(context.Session, user, hasNewPasswords: PasswordFingerprint.Of(user) != markBefore);
+            shardSettings.Changed(context.Session, user, hasNewPasswords: user.PasswordSummary != passwordsBefore);
             logins.CloseRefusedListeners(user);
         }
     }

@@ -15,6 +15,18 @@ public sealed class Redis8AclRulesTests : IDisposable
     public void Dispose() => _node.Dispose();
 
     [Theory]
+    [InlineData("ACL SETUSER u ~a %R~b &c &d -get", "~a %R~b resetchannels &c &d ")]
+    [InlineData("ACL SETUSER u on", "user u on ")]
+    [InlineData("CONFIG SET requirepass x", "#2d711642")]
+    public void The_list_of_users_shows_a_change_that_follows_an_earlier_list(string change, string shown)
+    {
+        _node.Line("ACL SETUSER u");
+        Assert.DoesNotContain(shown, _node.Line("ACL LIST"));
+        _node.Line(change);
+        Assert.Contains(shown, _node.Line("ACL LIST"));
+    }
+
+    [Theory]
     [InlineData("MOVE a 1")]
     [InlineData("COPY a b DB 1")]
     [InlineData("COPY a b")]
