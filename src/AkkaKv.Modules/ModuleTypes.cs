@@ -4,6 +4,7 @@ using AkkaKv.Modules.BloomFilters;
 using AkkaKv.Modules.CountMinSketches;
 using AkkaKv.Modules.CuckooFilters;
 using AkkaKv.Modules.Json;
+using AkkaKv.Modules.Suggestions;
 using AkkaKv.Modules.TDigests;
 using AkkaKv.Modules.TimeSeries;
 using AkkaKv.Modules.TopK;
@@ -38,6 +39,9 @@ public static class ModuleTypes
     /// <summary>A time series: numbers in the order of their times.</summary>
     public const DataType TimeSeries = (DataType)13;
 
+    /// <summary>The suggestions of FT.SUGADD: texts that are found by their beginning.</summary>
+    public const DataType Suggestions = (DataType)15;
+
     private static readonly ModuleTypeOperations[] All =
     [
         new JsonTypeOperations(),
@@ -48,6 +52,7 @@ public static class ModuleTypes
         new TDigestTypeOperations(),
         new VectorSetTypeOperations(),
         new TimeSeriesTypeOperations(),
+        new SuggestionTypeOperations(),
     ];
 
     /// <summary>Makes the types known to all stores of the process. Call it before you run commands or read an RDB; any thread may repeat it.</summary>

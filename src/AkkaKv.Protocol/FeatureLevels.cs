@@ -36,6 +36,9 @@ public static class FeatureLevels
     /// <summary>Clients may create arrays.</summary>
     public const int Arrays = 2;
 
+    /// <summary>Clients may create suggestions, synonyms and dictionaries, and indexes with options that the last release refuses.</summary>
+    public const int SearchExtensions = 2;
+
     /// <summary>The highest level that this program supports.</summary>
     public const int Supported = ServingWithoutLease;
 }

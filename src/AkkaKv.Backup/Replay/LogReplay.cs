@@ -57,7 +57,7 @@ internal sealed class LogReplay(SelectedKeyWriter writer, ReplayStreamState star
                 continue;
             }
 
-            if (ReplicatedSearchCommands.IsCommand(command[0]))
+            if (ReplicatedSearchCommands.IsCommand(command[0]) && !ReplicatedSearchCommands.HasKeys(command[0]))
             {
                 State = State with { Indexes = State.Indexes.After(command) };
                 continue;

@@ -161,7 +161,7 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
     /// </summary>
     public async Task SetIndexesAsync(IndexDefinitionSet indexes, CancellationToken stop)
     {
-        if (indexes.Count > 0 || (!_options.KeepsOtherIndexes && await HasIndexesAsync(stop)))
+        if (!indexes.IsEmpty || (!_options.KeepsOtherIndexes && await HasIndexesAsync(stop)))
         {
             await BroadcastAsync(indexes.ToCommand(_options.KeepsOtherIndexes), stop);
         }

@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Commands.Handlers.Cluster;
 using AkkaKv.Commands.Handlers.Scripting;
+using AkkaKv.Commands.Handlers.Search;
 using AkkaKv.Commands.Handlers.Server;
 using AkkaKv.Commands.Search;
 using AkkaKv.Commands.Search.Shards;
@@ -93,6 +94,9 @@ internal sealed class CatalogChangePlanner(CommandEngine engine, ClientSession s
                 && DatabaseWideCommands.IsValidFlush(request):
                 AddFlush(isForAll: session.IsRouted || cluster.OwnsAll, cluster.HasSlots);
                 break;
+            case "ft.config|set":
+                AddSettings(session.IsRouted ? SearchConfigCommands.Translate(request) : []);
+                break;
             case var _ when row.Module == BuiltInModule.Search && engine.Cluster is not null
                 && ShardedIndexDefinitionCommands.FindRefusal(engine.Cluster, hasCatalog: true, session, row, request, isQueued) is null:
                 AddIndexChange(row, request);
@@ -124,6 +128,11 @@ internal sealed class CatalogChangePlanner(CommandEngine engine, ClientSession s
             values.Add((Encoding.UTF8.GetString(request[i]), Encoding.UTF8.GetString(request[i + 1])));
         }
 
+        AddSettings(values);
+    }
+
+    private void AddSettings(List<(string Name, string Value)> values)
+    {
         if (values.Exists(value => ConfigTable.Find(value.Name)?.Is(SettingTraits.PerNode) == true))
         {
             return;

@@ -23,7 +23,7 @@ internal readonly struct DecidedRequestRunner(CommandEngine engine, RequestDispa
         if (touchesData && (!gates.Check(session, row, request, nowMs).IsEmpty || gates.MustWait(session, row, request, nowMs)
             || (row == engine.ExecRow && session.Watched.IsDirty)))
         {
-            if (row == engine.ExecRow || IndexDropRequest.DeletesDocuments(row, request) == true)
+            if (row == engine.ExecRow || IndexDropRequest.DeletesDocuments(row, request) == true || row.Name is "ft.dictadd" or "ft.dictdel")
             {
                 return Fail(session, row, Partial);
             }

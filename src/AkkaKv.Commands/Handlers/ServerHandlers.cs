@@ -4,6 +4,7 @@ using AkkaKv.Commands.Handlers.Connection;
 using AkkaKv.Commands.Handlers.Information;
 using AkkaKv.Commands.Handlers.Keys;
 using AkkaKv.Commands.Handlers.Scripting;
+using AkkaKv.Commands.Handlers.Search;
 using AkkaKv.Commands.Handlers.Server;
 using AkkaKv.Commands.Handlers.Server.Debugging;
 using AkkaKv.Commands.Handlers.Transactions;
@@ -147,6 +148,9 @@ internal static class ServerHandlers
             ("config|resetstat", config.ResetStatistics),
             ("config|rewrite", config.Rewrite),
             ("config|set", config.Set),
+            ("ft.config|get", SearchConfigCommands.Get),
+            ("ft.config|help", SearchConfigCommands.Help),
+            ("ft.config|set", new SearchConfigCommands(engine.ShardSettings, new AtomicConfigSetApplier(engine)).Set),
             ("dbsize", databaseWide.DatabaseSize),
             ("debug", debug.Run),
             ("info", CreateInfo(engine).Run),

@@ -9,10 +9,10 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Commands.Search;
 
-/// <summary>The search indexes of a server, by their names and aliases. Changes that are refused throw a <see cref="SearchException"/>.</summary>
+/// <summary>A server's search indexes, their aliases, and its dictionaries. Changes that are refused throw a <see cref="SearchException"/>.</summary>
 public sealed class IndexCatalog : IDisposable
 {
-    /// <summary>The maximum number of search indexes on a server, and also of aliases.</summary>
+    /// <summary>The maximum number of search indexes on a server, and also of aliases and of dictionaries.</summary>
     public const int CountMax = 10_000;
 
     // The estimated memory of a search index's managed objects and buffers, measured on an index with one TEXT field.
@@ -23,6 +23,7 @@ public sealed class IndexCatalog : IDisposable
     private readonly CommandEngine _engine;
     private readonly SortedDictionary<string, SearchIndexCatalogEntry> _byName = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, SearchIndexCatalogEntry> _byAlias = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, NamedDictionary> _dictionaries = new(StringComparer.Ordinal);
 
     internal IndexCatalog(CommandEngine engine, ulong randomSeed)
     {
@@ -48,22 +49,25 @@ public sealed class IndexCatalog : IDisposable
     /// <summary>The open cursors of FT.AGGREGATE.</summary>
     internal CursorTable Cursors { get; }
 
-    /// <summary>The names of all indexes and aliases.</summary>
-    internal IEnumerable<string> Names => _byName.Keys.Concat(_byAlias.Keys);
+    /// <summary>The names of all indexes, aliases and dictionaries.</summary>
+    internal IEnumerable<string> Names => _byName.Keys.Concat(_byAlias.Keys).Concat(_dictionaries.Keys);
 
     /// <summary>The definitions in the cluster's catalog.</summary>
     internal CatalogIndexes Agreed => _engine.Catalog.Indexes;
 
     internal int AliasCount => _byAlias.Count;
 
+    internal int DictionaryCount => _dictionaries.Count;
+
     /// <summary>The index with this name or alias, or null.</summary>
     public SearchIndexCatalogEntry? Find(string nameOrAlias) => _byName.GetValueOrDefault(nameOrAlias) ?? _byAlias.GetValueOrDefault(nameOrAlias);
 
-    /// <summary>The FT.CREATE and FT.ALIASADD requests that define all indexes. They omit SKIPINITIALSCAN, because the receiver must index every key.</summary>
+    /// <summary>The requests that define all indexes, aliases and dictionaries. They omit SKIPINITIALSCAN, because the receiver must index every key.</summary>
     public IReadOnlyList<byte[][]> GetDefinitionRequests() =>
     [
         .. _byName.Values.Select(entry => IndexDefinitionWriter.ToArguments(entry.Definition with { SkipsInitialScan = false })),
         .. _byAlias.Select(alias => new[] { "FT.ALIASADD", alias.Key, alias.Value.Definition.Name }.Select(Encoding.Latin1.GetBytes).ToArray()),
+        .. _dictionaries.Values.Select(dictionary => dictionary.ToRequest()),
     ];
 
     /// <summary>
@@ -75,13 +79,21 @@ public sealed class IndexCatalog : IDisposable
         var problems = new List<string>();
         var kept = new HashSet<SearchIndexCatalogEntry>();
         RemoveAliases(_ => true);
+        RemoveDictionaries();
         ILookup<bool, byte[][]> byIsAlias = requests.ToLookup(request => request is [var name, _, _] && Ascii.EqualsIgnoreCase(name, "FT.ALIASADD"u8));
         var missing = new List<IndexDefinition>();
         foreach (byte[][] request in byIsAlias[false])
         {
             Try(request.ElementAtOrDefault(1), () =>
             {
-                IndexDefinition definition = IndexDefinitionParser.Parse(new OwnedRequestArguments(request).View) with { SkipsInitialScan = false };
+                IndexOrAlias value = IndexOrAlias.Parse(request);
+                if (value is NamedDictionary dictionary)
+                {
+                    SetDictionary(dictionary.Name, dictionary);
+                    return;
+                }
+
+                IndexDefinition definition = ((NamedIndex)value).Definition with { SkipsInitialScan = false };
                 if (Find(definition.Name) is { } present && AreEqual(present.Definition, definition))
                 {
                     kept.Add(present);
@@ -130,13 +142,14 @@ public sealed class IndexCatalog : IDisposable
 
     /// <summary>Whether two search index definitions are equal, ignoring SKIPINITIALSCAN.</summary>
     internal static bool AreEqual(IndexDefinition left, IndexDefinition right) =>
-        IndexDefinitionWriter.ToArguments(left with { SkipsInitialScan = false })
+        left.Synonyms.Count == right.Synonyms.Count && IndexDefinitionWriter.ToArguments(left with { SkipsInitialScan = false })
             .SequenceEqual(IndexDefinitionWriter.ToArguments(right with { SkipsInitialScan = false }), ByteKeyComparer.Instance);
 
     /// <summary>What a name stands for; null if nothing. The definition lacks SKIPINITIALSCAN, because its receiver must index every key.</summary>
     internal IndexOrAlias? Read(string name) => _byName.GetValueOrDefault(name)?.Definition is { } index
         ? new NamedIndex(index.SkipsInitialScan ? index with { SkipsInitialScan = false } : index)
-        : _byAlias.GetValueOrDefault(name) is { } entry ? new NamedAlias(name, entry.Definition.Name) : null;
+        : _byAlias.GetValueOrDefault(name) is { } entry ? new NamedAlias(name, entry.Definition.Name)
+        : _dictionaries.GetValueOrDefault(name);
 
     /// <summary>Gives names their new meanings, and returns the commands that do the same at a replica. An index that is replaced keeps its aliases.</summary>
     /// <param name="writes">The new meanings, with null for a name to delete.</param>
@@ -148,13 +161,18 @@ public sealed class IndexCatalog : IDisposable
         List<IndexOrAlias> wanted = [.. writes.Values.OfType<IndexOrAlias>()];
         foreach ((string name, IndexOrAlias? value) in writes.OrderBy(write => _byAlias.ContainsKey(write.Key)))
         {
-            if (value is not NamedAlias && _byAlias.Remove(name))
+            if (value is not NamedDictionary && _dictionaries.GetValueOrDefault(name) is { } dictionary)
+            {
+                SetDictionary(name, null);
+                requests.AddRange(NamedDictionary.ChangesBetween(dictionary, null));
+            }
+            else if (value is not NamedAlias && _byAlias.Remove(name))
             {
                 Agreed.OnChanged(name);
                 requests.Add(IndexOrAlias.Request("FT.ALIASDEL", name));
             }
             else if (_byName.GetValueOrDefault(name) is { } entry && !IndexOrAlias.AreSame(Read(name), value)
-                && (value as NamedIndex)?.ToAlteration(entry.Definition) is null)
+                && (value as NamedIndex)?.ToChanges(entry.Definition) is null)
             {
                 wanted.AddRange(_byAlias.Where(alias => alias.Value == entry && !writes.ContainsKey(alias.Key)).Select(alias => Read(alias.Key)!));
                 Drop(entry);
@@ -248,8 +266,27 @@ public sealed class IndexCatalog : IDisposable
         entry.Drop();
     }
 
+    /// <summary>Replaces a dictionary, or deletes it.</summary>
+    internal void SetDictionary(string name, NamedDictionary? dictionary)
+    {
+        _dictionaries.Remove(name);
+        if (dictionary is not null)
+        {
+            _dictionaries[name] = dictionary;
+        }
+
+        Agreed.OnChanged(name);
+    }
+
+    internal void SetSynonyms(SearchIndexCatalogEntry entry, SynonymTable synonyms)
+    {
+        entry.Index.SetSynonyms(synonyms);
+        Agreed.OnChanged(entry.Definition.Name);
+    }
+
     internal void DropAll()
     {
+        RemoveDictionaries();
         RemoveAliases(_ => true);
         _byName.Values.ToList().ForEach(Drop);
     }
@@ -294,8 +331,16 @@ public sealed class IndexCatalog : IDisposable
     {
         switch (value)
         {
+            case NamedDictionary dictionary:
+                requests.AddRange(NamedDictionary.ChangesBetween(_dictionaries.GetValueOrDefault(dictionary.Name), dictionary));
+                SetDictionary(dictionary.Name, dictionary);
+                break;
+            case NamedIndex index when _byName.GetValueOrDefault(index.Name) is { } entry && index.KeepsIndexOf(entry.Definition):
+                requests.AddRange(index.ToChanges(entry.Definition)!);
+                SetSynonyms(entry, index.Definition.Synonyms);
+                break;
             case NamedIndex index when _byName.GetValueOrDefault(index.Name) is { } entry:
-                requests.Add(index.ToAlteration(entry.Definition)!);
+                requests.AddRange(index.ToChanges(entry.Definition)!);
                 Rebuild(entry, index.Definition);
                 Agreed.OnChanged(index.Name);
                 break;
@@ -310,6 +355,8 @@ public sealed class IndexCatalog : IDisposable
                 break;
         }
     }
+
+    private void RemoveDictionaries() => _dictionaries.Keys.ToList().ForEach(name => SetDictionary(name, null));
 
     private void RemoveAliases(Func<SearchIndexCatalogEntry, bool> ofIndex)
     {

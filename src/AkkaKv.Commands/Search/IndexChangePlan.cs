@@ -57,6 +57,13 @@ internal sealed class IndexChangePlan(IndexCatalog indexes, ClientSession sessio
             case "ft.aliasdel" or "ft._aliasdelifx":
                 DeleteAlias(row, name);
                 break;
+            case "ft.synupdate":
+                IndexDefinition extended = IndexDefinitionParser.AddSynonyms(FindIndex(row, name, SearchCommand.UnknownIndex), request);
+                Write(new NamedIndex(extended with { SkipsInitialScan = false }));
+                break;
+            case "ft.dictadd" or "ft.dictdel":
+                ChangeDictionary(NamedDictionary.NameOf(name), request, adds: row.Name == "ft.dictadd");
+                break;
             case "ft._restore":
                 Restore(row, request);
                 break;
@@ -122,6 +129,20 @@ internal sealed class IndexChangePlan(IndexCatalog indexes, ClientSession sessio
         Write(index);
     }
 
+    private void ChangeDictionary(string name, in RequestArguments request, bool adds)
+    {
+        NamedDictionary? changed = NamedDictionary.Change(Find(name), request, adds);
+        if (changed is not null && Find(name) is null && CountOf<NamedDictionary>(indexes.DictionaryCount) >= IndexCatalog.CountMax)
+        {
+            throw new SearchException($"Maximum number of dictionaries ({IndexCatalog.CountMax}) reached");
+        }
+
+        if (changed is not null || FindToDelete(name) is not null)
+        {
+            Writes[name] = changed;
+        }
+    }
+
     private void SetAlias(CommandRow row, NamedAlias alias)
     {
         const string Unknown = "Unknown index name (or name is an alias itself)";
@@ -139,7 +160,7 @@ internal sealed class IndexChangePlan(IndexCatalog indexes, ClientSession sessio
         }
 
         string? problem = index.Name != alias.Index ? Unknown
-            : present is NamedIndex ? "Alias conflicts with an existing index name"
+            : present is not (null or NamedAlias) ? "Alias conflicts with an existing index name"
             : present is null && CountOf<NamedAlias>(indexes.AliasCount) >= IndexCatalog.CountMax
                 ? $"Maximum number of aliases ({IndexCatalog.CountMax}) reached"
             : null;
@@ -210,7 +231,7 @@ internal sealed class IndexChangePlan(IndexCatalog indexes, ClientSession sessio
 
         var all = given.Concat(policy == "FLUSH" ? [] : present).DistinctBy(one => one.Name).ToDictionary(one => one.Name, StringComparer.Ordinal);
         all.Values.OfType<NamedAlias>().Where(alias => all.GetValueOrDefault(alias.Index) is not NamedIndex).ToList().ForEach(alias => all.Remove(alias.Name));
-        if (all.Values.CountBy(one => one is NamedIndex).Any(kind => kind.Value > IndexCatalog.CountMax))
+        if (all.Values.CountBy(one => one.GetType()).Any(kind => kind.Value > IndexCatalog.CountMax))
         {
             throw new SearchException($"Maximum number of indexes or aliases ({IndexCatalog.CountMax}) reached");
         }

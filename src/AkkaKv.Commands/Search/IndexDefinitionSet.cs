@@ -8,25 +8,32 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Commands.Search;
 
-/// <summary>An immutable set of index definitions and aliases, independent of any server, as read from a file or updated by a replication stream.</summary>
+/// <summary>An immutable set of index definitions, aliases and dictionaries, as read from a file or updated by a replication stream.</summary>
 public sealed class IndexDefinitionSet
 {
     private const int SkipErrorsMax = 100;
 
     private readonly ImmutableSortedDictionary<string, IndexDefinition> _indexes;
     private readonly ImmutableSortedDictionary<string, string> _aliases;
+    private readonly ImmutableSortedDictionary<string, NamedDictionary> _dictionaries;
 
     private IndexDefinitionSet(
-        ImmutableSortedDictionary<string, IndexDefinition> indexes, ImmutableSortedDictionary<string, string> aliases, ImmutableList<string> losses) =>
-        (_indexes, _aliases, SkipErrors) = (indexes, aliases, losses);
+        ImmutableSortedDictionary<string, IndexDefinition> indexes,
+        ImmutableSortedDictionary<string, string> aliases,
+        ImmutableSortedDictionary<string, NamedDictionary> dictionaries,
+        ImmutableList<string> losses) => (_indexes, _aliases, _dictionaries, SkipErrors) = (indexes, aliases, dictionaries, losses);
 
     /// <summary>The set with no search indexes.</summary>
     public static IndexDefinitionSet Empty { get; } =
         new(ImmutableSortedDictionary.Create<string, IndexDefinition>(StringComparer.Ordinal),
-            ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal), []);
+            ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal),
+            ImmutableSortedDictionary.Create<string, NamedDictionary>(StringComparer.Ordinal), []);
 
     /// <summary>The number of search indexes in the set.</summary>
     public int Count => _indexes.Count;
+
+    /// <summary>Whether the set has neither indexes nor dictionaries.</summary>
+    public bool IsEmpty => _indexes.IsEmpty && _dictionaries.IsEmpty;
 
     /// <summary>
     /// A message for each index, search command or other part of another server's snapshot that was left out. At most 100 are kept.
@@ -42,7 +49,8 @@ public sealed class IndexDefinitionSet
     internal IEnumerable<IndexDefinition> Definitions => _indexes.Values;
 
     internal IEnumerable<IndexOrAlias> All =>
-        Definitions.Select(IndexOrAlias (index) => new NamedIndex(index)).Concat(_aliases.Select(alias => new NamedAlias(alias.Key, alias.Value)));
+        Definitions.Select(IndexOrAlias (index) => new NamedIndex(index)).Concat(_aliases.Select(alias => new NamedAlias(alias.Key, alias.Value)))
+            .Concat(_dictionaries.Values);
 
     /// <summary>
     /// Builds the set of search index definitions saved in an RDB file. A definition written by Redis that AkkaKv does not support is skipped and reported in
@@ -91,7 +99,9 @@ public sealed class IndexDefinitionSet
     {
         ImmutableSortedDictionary<string, IndexDefinition> indexes = _indexes.AddRange(other._indexes.Where(index => !Has(index.Key)));
         IEnumerable<KeyValuePair<string, string>> aliases = other._aliases.Where(alias => !Has(alias.Key) && indexes.ContainsKey(alias.Value));
-        return other.SkipErrors.Aggregate(new IndexDefinitionSet(indexes, _aliases.AddRange(aliases), SkipErrors), (all, loss) => all.WithSkipError(loss));
+        var dictionaries = _dictionaries.AddRange(other._dictionaries.Where(dictionary => !Has(dictionary.Key)));
+        return other.SkipErrors.Aggregate(
+            new IndexDefinitionSet(indexes, _aliases.AddRange(aliases), dictionaries, SkipErrors), (all, loss) => all.WithSkipError(loss));
     }
 
     /// <summary>
@@ -109,6 +119,8 @@ public sealed class IndexDefinitionSet
             .. _indexes.Where(index => !kept.Contains(index.Key)).Select(index => IndexDefinitionWriter.ToArguments(index.Value)),
             .. _aliases.Where(alias => !kept.Contains(alias.Value) || !before._aliases.Contains(alias))
                 .Select(alias => IndexOrAlias.Request("FT.ALIASADD", alias.Key, alias.Value)),
+            .. _dictionaries.Keys.Union(before._dictionaries.Keys).SelectMany(name =>
+                NamedDictionary.ChangesBetween(before._dictionaries.GetValueOrDefault(name), _dictionaries.GetValueOrDefault(name))),
         ];
     }
 
@@ -123,7 +135,7 @@ public sealed class IndexDefinitionSet
     private OwnedRequestArguments ToCommand(ReadOnlySpan<byte> policy) =>
         new("FT._RESTORE"u8.ToArray(), IndexDefinitionsPayload.Create(Requests), policy.ToArray());
 
-    private bool Has(string name) => _indexes.ContainsKey(name) || _aliases.ContainsKey(name);
+    private bool Has(string name) => _indexes.ContainsKey(name) || _aliases.ContainsKey(name) || _dictionaries.ContainsKey(name);
 
     private bool HasEqual(IndexDefinition index) =>
         _indexes.TryGetValue(index.Name, out IndexDefinition? own) && (ReferenceEquals(own, index) || IndexCatalog.AreEqual(own, index));
@@ -137,9 +149,13 @@ public sealed class IndexDefinitionSet
             "FT.CREATE" or "FT._CREATEIFNX" when command.Count > 1 => Has(name) ? this : With(IndexDefinitionParser.Parse(command)),
             "FT.ALTER" or "FT._ALTERIFNX" => With(IndexDefinitionParser.Alter(Find(index), command)),
             "FT.DROPINDEX" or "FT._DROPINDEXIFX" or "FT.DROP" or "FT._DROPIFX" =>
-                new(_indexes.Remove(index), _aliases.RemoveRange(_aliases.Where(alias => alias.Value == index).Select(alias => alias.Key)), SkipErrors),
+                new(_indexes.Remove(index), _aliases.RemoveRange(_aliases.Where(alias => alias.Value == index).Select(alias => alias.Key)), _dictionaries,
+                    SkipErrors),
             "FT.ALIASADD" or "FT._ALIASADDIFNX" or "FT.ALIASUPDATE" when command.Count == 3 => WithAlias(name, Encoding.Latin1.GetString(command[2])),
-            "FT.ALIASDEL" or "FT._ALIASDELIFX" => new(_indexes, _aliases.Remove(name), SkipErrors),
+            "FT.ALIASDEL" or "FT._ALIASDELIFX" => new(_indexes, _aliases.Remove(name), _dictionaries, SkipErrors),
+            "FT.SYNUPDATE" => With(IndexDefinitionParser.AddSynonyms(Find(index), command)),
+            "FT.DICTADD" when command.Count > 2 => WithWords(NamedDictionary.NameOf(name), command, adds: true),
+            "FT.DICTDEL" when command.Count > 2 => WithWords(NamedDictionary.NameOf(name), command, adds: false),
             _ => throw new SearchException(ReplicatedSearchCommands.NotServed),
         };
     }
@@ -152,13 +168,19 @@ public sealed class IndexDefinitionSet
     /// those keys.
     /// </summary>
     private IndexDefinitionSet With(IndexDefinition definition) =>
-        new(_indexes.SetItem(definition.Name, definition with { SkipsInitialScan = false }), _aliases, SkipErrors);
+        new(_indexes.SetItem(definition.Name, definition with { SkipsInitialScan = false }), _aliases, _dictionaries, SkipErrors);
+
+    private IndexDefinitionSet WithWords(string name, in RequestArguments command, bool adds)
+    {
+        NamedDictionary? changed = NamedDictionary.Change(_dictionaries.GetValueOrDefault(name), command, adds);
+        return new(_indexes, _aliases, changed is null ? _dictionaries.Remove(name) : _dictionaries.SetItem(name, changed), SkipErrors);
+    }
 
     private IndexDefinitionSet WithAlias(string alias, string index) =>
         _indexes.ContainsKey(alias)
             ? throw new SearchException("Alias conflicts with an existing index name")
-            : new(_indexes, _aliases.SetItem(alias, Find(index).Name), SkipErrors);
+            : new(_indexes, _aliases.SetItem(alias, Find(index).Name), _dictionaries, SkipErrors);
 
     private IndexDefinitionSet WithSkipError(string loss) =>
-        SkipErrors.Count >= SkipErrorsMax || SkipErrors.Contains(loss) ? this : new(_indexes, _aliases, SkipErrors.Add(loss));
+        SkipErrors.Count >= SkipErrorsMax || SkipErrors.Contains(loss) ? this : new(_indexes, _aliases, _dictionaries, SkipErrors.Add(loss));
 }

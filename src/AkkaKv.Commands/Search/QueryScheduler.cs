@@ -81,7 +81,8 @@ internal sealed class QueryScheduler(CommandEngine engine)
     }
 
     /// <summary>Returns the scope for a search query that covers all hash slots.</summary>
-    public QueryExecutionContext ScopeOf(ReplyWriter reply, long nowMs) => new() { NowMs = nowMs, Reply = reply, Memory = Memory };
+    public QueryExecutionContext ScopeOf(ReplyWriter reply, long nowMs) =>
+        new() { NowMs = nowMs, Reply = reply, Memory = Memory, ReadClockMs = () => (double)engine.Server.TimestampNanoseconds / NanosecondsPerMs };
 
     /// <summary>Runs one step of one pending query; false if no query is pending.</summary>
     public bool RunSome(long nowMs)

@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Persistence.Rdb;
@@ -20,6 +21,9 @@ public sealed class ReplicatedSearchCommands
 
     /// <summary>Whether a command name belongs to a search module.</summary>
     public static bool IsCommand(ReadOnlySpan<byte> name) => name is [(byte)'_', .. var rest] ? HasPrefix(rest) : HasPrefix(name);
+
+    /// <summary>Whether a search command changes keys, as FT.SUGADD does, and not definitions.</summary>
+    public static bool HasKeys(ReadOnlySpan<byte> name) => CommandTable.Default.Find(name) is { Keys.Count: > 0 };
 
     /// <summary>
     /// Builds the log message for a replicated search command that this server has skipped. The message names the index, alias, dictionary or key that the

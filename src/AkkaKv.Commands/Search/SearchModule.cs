@@ -35,7 +35,7 @@ internal sealed class SearchModule(CommandEngine engine, ulong randomSeed) : Eng
     }
 
     /// <summary>Index definitions reach a move's target separately, and FT.DROPINDEX DD propagates each key's deletion as a command of its own.</summary>
-    public override bool ChangesNoKeys(CommandRow row) => row.Module == BuiltInModule.Search;
+    public override bool ChangesNoKeys(CommandRow row) => row.Module == BuiltInModule.Search && row.Keys.Count == 0;
 
     public override ExecutionResult? DispatchUnknown(RequestDispatcher dispatcher, ClientSession session, in RequestArguments request, long nowMs) =>
         session.Kind == SessionKind.Master && ReplicatedSearchCommands.IsCommand(request[0]) ? _replicated.Dispatch(dispatcher, session, request, nowMs) : null;

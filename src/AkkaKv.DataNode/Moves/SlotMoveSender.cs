@@ -259,7 +259,7 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
     private void SendIndexes()
     {
         var indexes = IndexDefinitionSet.Of(host.Engine.Indexes.GetDefinitionRequests());
-        if (indexes.Count == 0 && !_hasSentIndexes)
+        if (indexes.IsEmpty && !_hasSentIndexes)
         {
             return;
         }

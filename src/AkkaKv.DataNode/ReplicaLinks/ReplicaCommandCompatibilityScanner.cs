@@ -238,7 +238,7 @@ internal sealed class ReplicaCommandCompatibilityScanner(ReceiverFormatSupport d
     {
         if (ReplicatedSearchCommands.IsCommand(Name))
         {
-            return PostRedis70ValueFeature.SearchIndex;
+            return ReplicatedSearchCommands.HasKeys(Name) ? PostRedis70ValueFeature.Suggestions : PostRedis70ValueFeature.SearchIndex;
         }
 
         var row = CommandTable.Default.Find(Name);

@@ -26,10 +26,10 @@ public static class RedisAclCategories
     /// <summary>A command's categories in Redis 8; null if they are those of its row.</summary>
     internal static AclCategories? Of(CommandRow row) =>
         row.Module == BuiltInModule.VectorSets ? AclCategories.None
-        : row.Module != BuiltInModule.Search || (row.Categories & AclCategories.Dangerous) != 0 ? null
+        : row.Module != BuiltInModule.Search || (row.AllCategories & AclCategories.Dangerous) != 0 || row.Keys.Count > 0 ? null
         : (row.Parent ?? row).Name switch
         {
-            "ft.search" or "ft.aggregate" or "ft.cursor" => AclCategories.Search | AclCategories.Read,
+            "ft.search" or "ft.aggregate" or "ft.cursor" or "ft.hybrid" or "ft.profile" or "ft.tagvals" => AclCategories.Search | AclCategories.Read,
             "ft._list" => AclCategories.Search | AclCategories.Admin | AclCategories.Slow,
             _ => AclCategories.Search,
         };

@@ -26,8 +26,8 @@ public sealed class BuiltInModule
         HasUpperCaseNames = true,
     };
 
-    /// <summary>The search module. It has no value type; its indexes are definitions stored beside the keys.</summary>
-    public static BuiltInModule Search { get; } = new(SearchCommandDefinitions.Rows)
+    /// <summary>The search module. Its indexes are definitions stored beside the keys.</summary>
+    public static BuiltInModule Search { get; } = new([.. SearchCommandDefinitions.Rows, .. SearchVocabularyCommandDefinitions.Rows])
     {
         Name = "search",
         FileNames = ["redisearch.so", "redisearch-oss.so", "libsearch.so"],

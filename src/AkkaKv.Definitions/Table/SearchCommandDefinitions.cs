@@ -14,6 +14,16 @@ internal static class SearchCommandDefinitions
             Summary = "Returns the names of all indexes.",
             Complexity = "O(N)",
         },
+        new("ft.add", -7, "1.0.0", Write | DenyOom)
+        {
+            Categories = AclCategories.Search,
+            Keys = [KeySpec.Range("RW update", 2)],
+            Routing = RoutingRules.ByKeys,
+            Summary = "Writes a document as a hash.",
+            Syntax = "index key.key score.double [option+] fields!FIELDS data{field value}+",
+            Complexity = "O(N) for N fields",
+            Deprecated = ("2.0.0", "HSET"),
+        },
         new("ft.aggregate", -3, "1.1.0", ReadOnly)
         {
             Categories = AclCategories.Search,
@@ -58,6 +68,41 @@ internal static class SearchCommandDefinitions
             Syntax = "index [skipinitialscan!SKIPINITIALSCAN] schema!SCHEMA add!ADD field+",
             Complexity = "O(N) in the background, for N keys",
         },
+        new("ft.config", -2, "1.0.0", None)
+        {
+            Routing = RoutingRules.AnyShard,
+            Summary = "Commands on the search settings, by their older names.",
+            Subcommands =
+            [
+                new("get", 3, "1.0.0", Admin | NoScript | Loading | Stale)
+                {
+                    Categories = AclCategories.Search,
+                    Routing = RoutingRules.AnyShard,
+                    Summary = "Returns search settings.",
+                    Syntax = "option",
+                    Complexity = "O(1)",
+                    Deprecated = ("8.0.0", "CONFIG GET"),
+                },
+                new("help", 3, "1.0.0", Admin | NoScript | Loading | Stale)
+                {
+                    Categories = AclCategories.Search,
+                    Routing = RoutingRules.AnyShard,
+                    Summary = "Returns search settings with the names that they have in CONFIG.",
+                    Syntax = "option",
+                    Complexity = "O(1)",
+                },
+                new("set", 4, "1.0.0", Admin | NoScript | Loading | Stale)
+                {
+                    Categories = AclCategories.Search,
+                    Routing = RoutingRules.ChangeCatalog,
+                    ChangesCatalog = true,
+                    Summary = "Changes a search setting.",
+                    Syntax = "option value",
+                    Complexity = "O(1)",
+                    Deprecated = ("8.0.0", "CONFIG SET"),
+                },
+            ],
+        },
         new("ft.create", -4, "1.0.0", Write | DenyOom)
         {
             Categories = AclCategories.Search,
@@ -98,6 +143,16 @@ internal static class SearchCommandDefinitions
                 },
             ],
         },
+        new("ft.del", -3, "1.0.0", Write)
+        {
+            Categories = AclCategories.Search,
+            Keys = [KeySpec.Range("RM delete", 2)],
+            Routing = RoutingRules.ByKeys,
+            Summary = "Deletes a document.",
+            Syntax = "index key.key [dd!DD]",
+            Complexity = "O(1)",
+            Deprecated = ("2.0.0", "DEL"),
+        },
         new("ft.drop", -2, "1.0.0", Write)
         {
             Categories = AclCategories.Search | AclCategories.Dangerous,
@@ -117,6 +172,40 @@ internal static class SearchCommandDefinitions
             Syntax = "index [dd!DD]",
             Complexity = "O(1), or O(N) with DD",
         },
+        new("ft.explain", -3, "1.0.0", ReadOnly)
+        {
+            Categories = AclCategories.Search,
+            Routing = RoutingRules.Owners(ReplyMergeMode.First),
+            Summary = "Shows how a query is understood.",
+            Syntax = "index query [option+]",
+            Complexity = "O(N) for a query of N bytes",
+        },
+        new("ft.explaincli", -3, "1.0.0", ReadOnly)
+        {
+            Categories = AclCategories.Search,
+            Routing = RoutingRules.Owners(ReplyMergeMode.First),
+            Summary = "Shows how a query is understood, as an array of lines.",
+            Syntax = "index query [option+]",
+            Complexity = "O(N) for a query of N bytes",
+        },
+        new("ft.get", 3, "1.0.0", ReadOnly)
+        {
+            Categories = AclCategories.Search,
+            Keys = [KeySpec.Range("RO access", 2)],
+            Routing = RoutingRules.ByKeys,
+            Summary = "Returns the fields of an indexed hash.",
+            Syntax = "index key.key",
+            Complexity = "O(N) for N fields",
+            Deprecated = ("2.0.0", "HGETALL"),
+        },
+        new("ft.hybrid", -7, "8.4.0", ReadOnly)
+        {
+            Categories = AclCategories.Search,
+            Routing = RoutingRules.Query,
+            Summary = "Combines the best results of a text search and of a vector search.",
+            Syntax = "index SEARCH=query option+",
+            Complexity = "O(N) for N matching documents",
+        },
         new("ft.info", 2, "1.0.0", ReadOnly)
         {
             Categories = AclCategories.Search,
@@ -125,6 +214,24 @@ internal static class SearchCommandDefinitions
             Syntax = "index",
             Complexity = "O(1)",
         },
+        new("ft.mget", -3, "1.0.0", ReadOnly)
+        {
+            Categories = AclCategories.Search,
+            Keys = [KeySpec.Range("RO access", 2, -1)],
+            Routing = RoutingRules.Split(ReplyMergeMode.Values),
+            Summary = "Returns the fields of several indexed hashes.",
+            Syntax = "index key.key+",
+            Complexity = "O(N) for N fields",
+            Deprecated = ("2.0.0", "HGETALL"),
+        },
+        new("ft.profile", -5, "2.2.0", ReadOnly)
+        {
+            Categories = AclCategories.Search,
+            Routing = RoutingRules.Query,
+            Summary = "Runs a query, and also returns how long it took.",
+            Syntax = "index querytype(search!SEARCH|aggregate!AGGREGATE|hybrid!HYBRID) [limited!LIMITED] QUERY=query [option+]",
+            Complexity = "O(N) for N matching documents",
+        },
         new("ft.search", -3, "1.0.0", ReadOnly)
         {
             Categories = AclCategories.Search,
@@ -132,6 +239,14 @@ internal static class SearchCommandDefinitions
             Summary = "Returns the documents that match a query.",
             Syntax = "index query [option+]",
             Complexity = "O(N) for N matching documents",
+        },
+        new("ft.tagvals", -3, "1.0.0", ReadOnly)
+        {
+            Categories = AclCategories.Search,
+            Routing = RoutingRules.Query,
+            Summary = "Returns the different values of a tag field.",
+            Syntax = "index field_name",
+            Complexity = "O(N) for N values",
         },
         new("ft._aliasaddifnx", 3, "2.0.0", Write | DenyOom)
         {

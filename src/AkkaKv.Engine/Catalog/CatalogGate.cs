@@ -64,7 +64,7 @@ public abstract class CatalogGate(CommandEngine engine)
         AwaitsUsers && !(session.IsRouted && engine.Replication.IsReplica && !row.Has(CommandFlags.SubscribedContext))
         && ((flags & (CommandFlags.Write | CommandFlags.MayReplicate | CommandFlags.PubSub | CommandFlags.RunsScript)) != 0
             || ((flags & CommandFlags.ReadOnly) != 0 && (engine.Cluster!.IsKnown || engine.Replication is { IsReplica: true, IsMasterLinkUp: true }))
-            || (row.FullName is "acl|setuser" or "acl|deluser" or "config|set" or "monitor"
+            || (row.FullName is "acl|setuser" or "acl|deluser" or "config|set" or "ft.config|set" or "monitor"
                 && (session.IsRouted || !ProtectedFeatureAccess.Local.Allows(session))));
 
     /// <summary>Recomputes <see cref="NeedsAttention"/>.</summary>

@@ -18,7 +18,7 @@ internal sealed class ShardSettings(CommandEngine engine)
 
     /// <summary>The commands that change or save users and settings.</summary>
     public CommandRow[] Rows { get; } =
-        [.. ((string[])["config|set", "config|rewrite", "acl|setuser", "acl|deluser", "acl|save"])
+        [.. ((string[])["config|set", "ft.config|set", "config|rewrite", "acl|setuser", "acl|deluser", "acl|save"])
             .Select(name => engine.Table.FindServed(Encoding.ASCII.GetBytes(name))!)];
 
     /// <summary>Whether the command changes shard-wide settings when it comes through a router or from the master.</summary>

@@ -113,7 +113,9 @@ public sealed class RdbConversion(IDisk disk, IClock clock, IBackgroundWorkRunne
             {
                 var entry = new KeyValueEntry(entries.Current);
                 var feature = ReceiverFormatCapabilities.FeatureOf(entry);
-                if (!dialect.Supports(feature))
+
+                // The user has said that this Redis has all its modules, which a replica does not say.
+                if (!dialect.Supports(feature) && (feature, dialect) is not (PostRedis70ValueFeature.Suggestions, ReceiverFormatSupport.Redis88WithTimeSeries))
                 {
                     return $"database {index}: {new IncompatibleKey(entry.Key.ToArray(), feature).Reason}";
                 }

@@ -39,9 +39,6 @@ internal sealed class RdbModuleDataSkipper(RdbLimits limits)
         return true;
     }
 
-    /// <summary>Begins to skip the module data that form a key's value.</summary>
-    public void BeginValue() => IsInside = true;
-
     /// <summary>
     /// Reads from the RDB how many module metadata entries a key has. Each entry is a metadata class name followed by fields in the usual module data format.
     /// </summary>

@@ -287,11 +287,6 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
             return false;
         }
 
-        if (type == RdbValueType.Module && TrySkipSuggestions(key, ref cursor))
-        {
-            return true;
-        }
-
         if (!_values.TryBegin(type, key, _keyMetadata, ref cursor))
         {
             return false;
@@ -299,24 +294,6 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
 
         _keyMetadata = RdbKeyMetadata.Plain;
         KeyCount++;
-        return true;
-    }
-
-    /// <summary>
-    /// Skips an RDB value if it is a suggestion dictionary created by FT.SUGADD. For any other type, returns false and leaves the read position unchanged.
-    /// </summary>
-    private bool TrySkipSuggestions(scoped ReadOnlySpan<byte> key, ref RdbCursor cursor)
-    {
-        var ahead = cursor;
-        if (sink.Indexes is not { } indexes || !ahead.TryNumber(out var id) || RdbModuleTypeId.NameOf(id) != SavedIndexes.SuggestionsType)
-        {
-            return false;
-        }
-
-        cursor = ahead;
-        indexes.SkipSuggestions(key);
-        _module.BeginValue();
-        _keyMetadata = RdbKeyMetadata.Plain;
         return true;
     }
 

@@ -87,6 +87,9 @@ public enum PostRedis70ValueFeature
 
     /// <summary>An array.</summary>
     Array,
+
+    /// <summary>A key of FT.SUGADD. A Redis replica is not asked whether it has the search module, so it is taken to lack it.</summary>
+    Suggestions,
 }
 
 /// <summary>A key, function library or search index that some kinds of receiving server cannot store.</summary>
@@ -110,6 +113,7 @@ public sealed record IncompatibleKey(byte[] Key, PostRedis70ValueFeature Feature
             $"the key {Quote(Key)} has a type of the modules ReJSON or bf, which needs a Redis with both of them or this version of AkkaKv",
         PostRedis70ValueFeature.VectorSet => $"the key {Quote(Key)} is a vector set, which needs Redis 8 or this version of AkkaKv",
         PostRedis70ValueFeature.TimeSeries => $"the key {Quote(Key)} is a time series, which needs Redis 8.8 with its modules or this version of AkkaKv",
+        PostRedis70ValueFeature.Suggestions => $"the key {Quote(Key)} has the suggestions of FT.SUGADD, which needs this version of AkkaKv",
         PostRedis70ValueFeature.Array => $"the key {Quote(Key)} is an array, which needs Redis 8.8 or this version of AkkaKv",
         PostRedis70ValueFeature.SearchIndex =>
             $"the search index {Quote(Key)} needs this version of AkkaKv, because any other server would lose its definition",
@@ -159,6 +163,7 @@ public static class ReceiverFormatCapabilities
     {
         PostRedis70ValueFeature.SearchIndex => dialect is ReceiverFormatSupport.Current or ReceiverFormatSupport.CurrentWithoutTimeSeries,
         PostRedis70ValueFeature.TimeSeries => dialect is ReceiverFormatSupport.Current or ReceiverFormatSupport.Redis88WithTimeSeries,
+        PostRedis70ValueFeature.Suggestions => dialect == ReceiverFormatSupport.Current,
         PostRedis70ValueFeature.Array => dialect == ReceiverFormatSupport.Current || dialect.Core() == ReceiverFormatSupport.Redis88,
         _ when dialect is ReceiverFormatSupport.CurrentWithoutSearch or ReceiverFormatSupport.CurrentWithoutTimeSeries => true,
         _ when dialect == ReceiverFormatSupport.Redis88WithTimeSeries => ReceiverFormatSupport.Redis88WithModules.Supports(feature),
@@ -230,6 +235,7 @@ public static class ReceiverFormatCapabilities
     {
         { IsBuiltIntoRedis8: true } => PostRedis70ValueFeature.VectorSet,
         { IsTimeSeries: true } => PostRedis70ValueFeature.TimeSeries,
+        { IsOfSearch: true } => PostRedis70ValueFeature.Suggestions,
         _ => FeatureOf(RdbValueType.Module),
     };
 

@@ -214,7 +214,11 @@ internal sealed class ShardRequestFanOut(RoutedClient client)
             var indexes = part.Details!.KeyIndexes = [.. group];
             part.Slot = indexes.TrueForAll(index => slots[index] == slots[indexes[0]]) ? slots[indexes[0]] : RoutedRequest.SeveralSlots;
             RequestWriter.WriteHeader(part.Bytes, keys[0].Position + (indexes.Count * step) + arguments.Count - end);
-            RequestWriter.WriteArgument(part.Bytes, arguments[0]);
+            for (var i = 0; i < (isCounted ? 1 : keys[0].Position); i++)
+            {
+                RequestWriter.WriteArgument(part.Bytes, arguments[i]);
+            }
+
             if (isCounted)
             {
                 RequestWriter.WriteArgument(part.Bytes, indexes.Count);

@@ -26,7 +26,7 @@ internal sealed class RoutedCommand
         Action = Rule.Action;
         MayBlock = row.Has(CommandFlags.Blocking) || Rule.To == RoutingTarget.WrittenShards;
         var reportsOnly = Rule.To == RoutingTarget.Router || (Rule.To == RoutingTarget.AllShards && !Rule.Changes) || Rule.Merge == ReplyMergeMode.Clients
-            || Name == "config|get";
+            || Name is "config|get" or "ft.config|get" or "ft.config|help";
         MayWrite = Rule.Changes || row.Has(CommandFlags.Write | CommandFlags.MayReplicate) || (row.Has(CommandFlags.Admin) && !reportsOnly);
         IsRecoverable = MayWrite && (row.HasRecordedResult || row.Publishes);
         IsRepeatableAdministration = RepeatableNames.Contains(Name);

@@ -58,6 +58,11 @@ internal sealed class DistributedIndexChange : MultiRoundRequest
         {
             Repeat(_doubt ??= reply.ToArray());
         }
+        else if (reply[0] == ':')
+        {
+            // A repeated change of a dictionary does not count the words that its first attempt has changed.
+            Client.Replies.Answer(Request, _doubt ?? reply);
+        }
         else if (!RouterErrors.IsError(reply))
         {
             Client.Replies.Answer(Request, "+OK\r\n"u8);

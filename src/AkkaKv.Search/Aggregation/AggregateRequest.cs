@@ -43,6 +43,9 @@ public sealed class AggregateRequest : IQueryRequest
     /// <inheritdoc/>
     public long? TimeoutMs { get; }
 
+    /// <summary>Whether the request has WITHCURSOR.</summary>
+    public bool OpensCursor => _cursor is not null;
+
     internal AggregationPipeline Pipeline { get; }
 
     /// <summary>The maximum memory that one run of the aggregation may hold, in bytes.</summary>

@@ -31,7 +31,6 @@ internal sealed class AggregateResult(AggregationPipeline pipeline, RowSorter ro
     {
         bool hasMaps = reply.RespVersion >= 3;
         long reported = isCounted ? (start == 0 ? total : 0) : !hasMaps ? Math.Min(total, 1) : end - start == Count ? total : end - start;
-        long lengthBefore = reply.Output.Length;
         if (hasMaps)
         {
             reply.Literal("%5\r\n+attributes\r\n*0\r\n+format\r\n+STRING\r\n+results\r\n"u8);
@@ -43,12 +42,29 @@ internal sealed class AggregateResult(AggregationPipeline pipeline, RowSorter ro
             reply.Integer(reported);
         }
 
+        foreach (WorkYieldPoint step in WriteRows(reply, start, end, isWrapped: hasMaps))
+        {
+            yield return step;
+        }
+
+        if (hasMaps)
+        {
+            reply.SimpleString("total_results"u8);
+            reply.Integer(reported);
+            reply.Literal("+warning\r\n*0\r\n"u8);
+        }
+    }
+
+    /// <summary>Writes rows as maps. A wrapped one lies in the map that FT.AGGREGATE has for each row in RESP3.</summary>
+    public IEnumerable<WorkYieldPoint> WriteRows(ReplyWriter reply, int start, int end, bool isWrapped)
+    {
+        long lengthBefore = reply.Output.Length;
         var meter = new QueryYieldCounter();
         var row = new ExpressionValue[_width];
         for (int position = start; position < end; position++)
         {
             rows.Read(position, row);
-            reply.Literal(hasMaps ? "%2\r\n+extra_attributes\r\n"u8 : []);
+            reply.Literal(isWrapped ? "%2\r\n+extra_attributes\r\n"u8 : []);
             reply.Map(CountProperties(row));
             foreach (PipelineOutput output in _outputs)
             {
@@ -71,19 +87,12 @@ internal sealed class AggregateResult(AggregationPipeline pipeline, RowSorter ro
                 }
             }
 
-            reply.Literal(hasMaps ? "+values\r\n*0\r\n"u8 : []);
+            reply.Literal(isWrapped ? "+values\r\n*0\r\n"u8 : []);
             AggregateLimits.CheckQueryBytes(reply.Output.Length - lengthBefore);
             if (meter.EndsStep(_width))
             {
                 yield return default;
             }
-        }
-
-        if (hasMaps)
-        {
-            reply.SimpleString("total_results"u8);
-            reply.Integer(reported);
-            reply.Literal("+warning\r\n*0\r\n"u8);
         }
     }
 

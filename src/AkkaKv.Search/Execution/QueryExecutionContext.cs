@@ -12,6 +12,9 @@ public sealed record QueryExecutionContext
     /// <summary>Unix milliseconds at the start of the query. Keys that have expired by then are left out.</summary>
     public required long NowMs { get; init; }
 
+    /// <summary>Reads a monotonic clock in milliseconds, for replies that report a duration.</summary>
+    public Func<double> ReadClockMs { get; init; } = () => 0;
+
     /// <summary>The slots to search; null for all.</summary>
     public SlotFilter? Slots { get; init; }
 

@@ -13,7 +13,7 @@ internal enum IndexedFieldDataKind
     /// <summary>The field's numeric values as doubles, in document order.</summary>
     Numbers,
 
-    /// <summary>The text by which documents are sorted on a SORTABLE field.</summary>
+    /// <summary>The text by which documents are sorted on a SORTABLE field, or the shape of a GEOSHAPE field.</summary>
     SortText,
 }
 

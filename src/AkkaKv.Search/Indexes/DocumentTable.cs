@@ -47,6 +47,9 @@ public sealed unsafe class DocumentTable
     /// <summary>A document's key. A removed document keeps its key until all matchers created before the removal are disposed of.</summary>
     public ReadOnlySpan<byte> KeyOf(int document) => _rows.Ids[document] == null ? default : _rows.NameOf(document);
 
+    /// <summary>Whether a key is indexed.</summary>
+    public bool Has(ReadOnlySpan<byte> key) => Find(key) is >= 0 and int document && RecordOf(document).Exists;
+
     /// <summary>A document's version, which changes whenever its key is refreshed or removed, even if no indexed value changed.</summary>
     public uint VersionOf(int document) => _rows.Ids[document] == null ? 0 : _rows[document].Version;
 

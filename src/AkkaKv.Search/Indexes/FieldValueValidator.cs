@@ -3,6 +3,7 @@ using System.Text.Unicode;
 using AkkaKv.Keyspace.Geo;
 using AkkaKv.Protocol;
 using AkkaKv.Search.Schema;
+using AkkaKv.Search.Shapes;
 
 namespace AkkaKv.Search.Indexes;
 
@@ -58,6 +59,8 @@ internal sealed class FieldValueValidator(IndexedFieldValueBuffer values)
         {
             case GeoField:
                 return TryAddPoint(field, text);
+            case GeoShapeField shapes:
+                return TryAddShape(shapes, text);
             case VectorField:
                 text.CopyTo(values.AddVector((VectorField)field));
                 break;
@@ -98,6 +101,10 @@ internal sealed class FieldValueValidator(IndexedFieldValueBuffer values)
         Utf8.TryWrite(_reason, $"Invalid numeric value: '{shown}'", out _reasonLength);
         return false;
     }
+
+    private bool TryAddShape(GeoShapeField field, ReadOnlySpan<byte> text) => ShapeParser.Parse(text, field.IsFlat, out string problem) is not { } shape
+        ? Fail(System.Text.Encoding.ASCII.GetBytes($"Error indexing geoshape: {problem}"))
+        : TryCharge(shape.Length) && (values.TryAddShape(field, shape) || Fail("GEOSHAPE does not support multiple values"u8));
 
     private bool TryAddPoint(FieldDefinition field, ReadOnlySpan<byte> text)
     {

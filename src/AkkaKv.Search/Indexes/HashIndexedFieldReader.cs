@@ -14,6 +14,7 @@ internal sealed class HashIndexedFieldReader(IndexDefinition definition) : Index
 {
     private readonly byte[][] _names = [.. definition.Fields.Select(field => Encoding.Latin1.GetBytes(field.Identifier))];
     private readonly byte[]? _scoreName = definition.ScoreField is { } name ? Encoding.Latin1.GetBytes(name) : null;
+    private readonly byte[]? _languageName = definition.LanguageField is { } name ? Encoding.Latin1.GetBytes(name) : null;
 
     public override DataType KeyType => DataType.Hash;
 
@@ -23,6 +24,11 @@ internal sealed class HashIndexedFieldReader(IndexDefinition definition) : Index
         Span<byte> digits = stackalloc byte[CollectionElement.ScratchSize];
         Values.Score = _scoreName is not null && hash.TryGet(_scoreName, out CollectionElement element)
             && DoubleReader.TryParse(element.AsBytes(digits), out double score) && float.IsFinite((float)score) ? (float)score : DefaultScore;
+        if (_languageName is not null)
+        {
+            Values.Language = (hash.TryGet(_languageName, out element) ? SearchLanguages.Find(element.AsBytes(digits)) : null) ?? DefaultLanguage;
+        }
+
         foreach (FieldDefinition field in Fields)
         {
             bool exists = hash.TryGet(_names[field.Number], out CollectionElement value, out long expireAtMs);

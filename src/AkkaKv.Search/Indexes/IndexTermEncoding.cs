@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Text;
 using AkkaKv.Search.Text;
 
 namespace AkkaKv.Search.Indexes;
@@ -44,6 +45,9 @@ internal static class IndexTermEncoding
         Write(kind, field, text, name);
         return name;
     }
+
+    /// <summary>A term's text as Redis shows it, with one character for each byte.</summary>
+    public static string Show(ReadOnlySpan<byte> name) => (KindOf(name) == TermKind.Stem ? "+" : "") + Encoding.Latin1.GetString(name[HeadLength..]);
 
     public static TermKind KindOf(ReadOnlySpan<byte> name) => (TermKind)name[0];
 }

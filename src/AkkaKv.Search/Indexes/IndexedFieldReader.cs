@@ -26,6 +26,8 @@ internal abstract class IndexedFieldReader(IndexDefinition definition)
 
     protected float DefaultScore { get; } = (float)definition.DefaultScore;
 
+    protected SearchLanguage DefaultLanguage { get; } = definition.Language;
+
     public static IndexedFieldReader Of(IndexDefinition definition) =>
         definition.On == DocumentType.Json ? new JsonIndexedFieldReader(definition) : new HashIndexedFieldReader(definition);
 

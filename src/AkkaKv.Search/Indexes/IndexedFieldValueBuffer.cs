@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using AkkaKv.Modules.Json;
 using AkkaKv.Search.Schema;
+using AkkaKv.Search.Shapes;
 using AkkaKv.Search.Text;
 
 namespace AkkaKv.Search.Indexes;
@@ -21,6 +22,8 @@ internal sealed unsafe class IndexedFieldValueBuffer(IndexDefinition definition)
     private int _partCount;
 
     public float Score { get; set; }
+
+    public SearchLanguage Language { get; set; } = definition.Language;
 
     public bool HasExpiringFields { get; private set; }
 
@@ -80,6 +83,20 @@ internal sealed unsafe class IndexedFieldValueBuffer(IndexDefinition definition)
         }
 
         EndPart(field, IndexedFieldDataKind.SortText);
+    }
+
+    /// <summary>Adds a field's shape, which is found by its western edge. Returns false if the field has one already.</summary>
+    public bool TryAddShape(GeoShapeField field, ReadOnlySpan<byte> shape)
+    {
+        if (Parts is [.., var last] && last.Key == FieldDataEndOffset.KeyOf(field.Number, IndexedFieldDataKind.SortText))
+        {
+            return false;
+        }
+
+        AddNumber(field, ShapeBounds.Of(shape).West);
+        _data.Append(shape);
+        EndPart(field, IndexedFieldDataKind.SortText);
+        return true;
     }
 
     public void AddText(FieldDefinition field, ReadOnlySpan<byte> text)

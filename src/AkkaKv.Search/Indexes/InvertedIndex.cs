@@ -12,7 +12,8 @@ internal sealed class InvertedIndex(IndexDefinition definition, NativeHeap heap,
 {
     private readonly OrderedTree<NumericIndexEntry>?[] _numbers =
         [.. definition.Fields.Select(
-            field => field is { IsNotIndexed: false } and (NumericField or GeoField) ? new OrderedTree<NumericIndexEntry>(heap) : null)];
+            field => field is { IsNotIndexed: false } and (NumericField or GeoField or GeoShapeField)
+            ? new OrderedTree<NumericIndexEntry>(heap) : null)];
 
     public TermIndex Terms { get; } = new(heap, hasher);
 

@@ -17,8 +17,10 @@ internal sealed class JsonIndexedFieldReader(IndexDefinition definition) : Index
     private readonly JsonPathEvaluator _evaluator = new();
     private readonly JsonPath?[] _paths = [.. definition.Fields.Select(field => Compile(field.Identifier))];
     private readonly JsonPath? _scorePath = Compile(definition.ScoreField);
+    private readonly JsonPath? _languagePath = Compile(definition.LanguageField);
     private readonly JsonRegion[] _regions = [.. definition.Fields.Select(field => RegionOf(field.Identifier))];
     private readonly JsonRegion _scoreRegion = RegionOf(definition.ScoreField);
+    private readonly JsonRegion _languageRegion = RegionOf(definition.LanguageField);
 
     // The first JSON value found for the index field that is currently being read.
     private JsonValue _first;
@@ -27,13 +29,21 @@ internal sealed class JsonIndexedFieldReader(IndexDefinition definition) : Index
 
     public override bool MayScoreHaveChanged => _scorePath is not null && Changed.Overlaps(_scoreRegion);
 
-    public override bool MayHaveChanged(FieldDefinition field) => Changed.Overlaps(_regions[field.Number]);
+    public override bool MayHaveChanged(FieldDefinition field) =>
+        Changed.Overlaps(_regions[field.Number]) || (field is TextField && _languagePath is not null && Changed.Overlaps(_languageRegion));
 
     public override FieldDefinition? Read(Database database, KeyValueEntry entry, long nowMs)
     {
         _evaluator.Begin(database.ReadJson(entry));
         Values.Score = _scorePath is not null && _evaluator.TrySelect(_scorePath, withLocations: false) && _evaluator.Matches.Count > 0
             && _evaluator.Matches[0] is { IsNumber: true } score && float.IsFinite((float)score.Float) ? (float)score.Float : DefaultScore;
+        if (_languagePath is not null)
+        {
+            bool isNamed = _evaluator.TrySelect(_languagePath, withLocations: false) && _evaluator.Matches.Count > 0
+                && _evaluator.Matches[0].Kind == JsonKind.String;
+            Values.Language = (isNamed ? SearchLanguages.Find(_evaluator.Matches[0].Text) : null) ?? DefaultLanguage;
+        }
+
         FieldDefinition? failed = null;
         for (int i = 0; i < Fields.Length && failed is null; i++)
         {

@@ -63,7 +63,7 @@ public sealed class SearchIndex : IDisposable
     }
 
     /// <summary>The index's definition.</summary>
-    public IndexDefinition Definition { get; }
+    public IndexDefinition Definition { get; private set; }
 
     /// <summary>The database that holds the indexed keys, which is always database 0.</summary>
     public Database Database => _store[0];
@@ -106,6 +106,9 @@ public sealed class SearchIndex : IDisposable
     internal InvertedIndex Inverted { get; }
 
     internal TextFieldLookup TextFields { get; }
+
+    /// <summary>Replaces the synonyms, on which nothing in the index depends.</summary>
+    public void SetSynonyms(SynonymTable synonyms) => Definition = Definition with { Synonyms = synonyms };
 
     /// <summary>Whether a key starts with one of the index's prefixes.</summary>
     public bool Covers(ReadOnlySpan<byte> key)
@@ -277,7 +280,7 @@ public sealed class SearchIndex : IDisposable
         bool hasExpiringFields = NextFieldExpiryOf(entry) != Database.NoExpiry;
         IndexedFieldValueBuffer values = _reader.Checker.Values;
         DocumentForwardIndex before = Documents.RecordOf(document);
-        ulong hash = _hasher.Hash(values.Texts);
+        ulong hash = _hasher.Hash(values.Texts) + (ulong)values.Language;
         bool hasSameTerms = before.Exists && before.Summary.Hash == hash;
         if (hasSameTerms && before.HasPartsOf(values))
         {
@@ -305,7 +308,7 @@ public sealed class SearchIndex : IDisposable
         {
             DocumentTermStatistics summary = hasSameTerms
                 ? before.Summary
-                : _collector.Collect(values.Texts, hash, withSameWords: _reader.MayAnyHaveChanged<TextField>() ? default : before);
+                : _collector.Collect(values.Texts, values.Language, hash, withSameWords: _reader.MayAnyHaveChanged<TextField>() ? default : before);
             after = DocumentForwardIndex.Create(Heap, values, hasSameTerms ? before.Occurrences : _collector.Occurrences, summary);
             Inverted.Replace(document, before, after);
             _invertedBytes += Heap.UsedBytes - usedBytes - after.Bytes;

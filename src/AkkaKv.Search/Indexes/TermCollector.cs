@@ -14,7 +14,7 @@ internal sealed unsafe class TermCollector(IndexDefinition definition, TextField
     public const int ValueGap = 100;
 
     // The minimum length of a word that is stemmed (Redis's MINSTEMLEN).
-    private const int StemmedLengthMin = 4;
+    public const int StemmedLengthMin = 4;
 
     private readonly StopWords _stopWords = StopWords.Of(definition);
     private readonly ScratchBuffer _occurrences = new();
@@ -29,9 +29,10 @@ internal sealed unsafe class TermCollector(IndexDefinition definition, TextField
     public void Reset() => _occurrences.Reset();
 
     /// <param name="texts">The document's texts and tags; see <see cref="IndexedFieldValueBuffer.Texts"/>.</param>
+    /// <param name="language">The language in which words are stemmed.</param>
     /// <param name="hash">The hash of the document's texts and tags.</param>
     /// <param name="withSameWords">The document's forward index if none of its TEXT fields has changed; otherwise <c>default</c>.</param>
-    public DocumentTermStatistics Collect(ReadOnlySpan<byte> texts, ulong hash, DocumentForwardIndex withSameWords)
+    public DocumentTermStatistics Collect(ReadOnlySpan<byte> texts, SearchLanguage language, ulong hash, DocumentForwardIndex withSameWords)
     {
         _position = 0;
         long length = 0;
@@ -53,7 +54,7 @@ internal sealed unsafe class TermCollector(IndexDefinition definition, TextField
             {
                 _position += number == lastTextField ? ValueGap - 1 : 0;
                 lastTextField = number;
-                length += AddWords((TextField)definition.Fields[number], text);
+                length += AddWords((TextField)definition.Fields[number], text, language);
             }
         }
 
@@ -96,7 +97,7 @@ internal sealed unsafe class TermCollector(IndexDefinition definition, TextField
     }
 
     /// <summary>Collects the words of a text, and returns their contribution to the document's length.</summary>
-    private long AddWords(TextField field, ReadOnlySpan<byte> text)
+    private long AddWords(TextField field, ReadOnlySpan<byte> text, SearchLanguage language)
     {
         int bit = textFields.BitOf[field.Number];
         int start = _position;
@@ -118,7 +119,7 @@ internal sealed unsafe class TermCollector(IndexDefinition definition, TextField
                 continue;
             }
 
-            ReadOnlySpan<byte> stem = _stem.AsSpan(0, EnglishStemmer.Stem(word, _stem));
+            ReadOnlySpan<byte> stem = Stemming.Stem(language, word, _stem);
             if (!stem.SequenceEqual(word))
             {
                 Add(TermKind.Stem, 0, stem, _position, bit);

@@ -1,3 +1,4 @@
+using System.Globalization;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Search.Documents;
 using AkkaKv.Search.Indexes;
@@ -88,6 +89,20 @@ internal sealed class MatchContext
     public double ScoreOfWord(double weight, double rarity, ReadOnlySpan<ulong> occurrences)
     {
         Spend(2 + (occurrences.Length / 16));
-        return Scoring.OfTerm(weight, rarity, Index.Definition.NoFrequencies ? 1 : Index.TextFields.FrequencyOf(occurrences), Record);
+        return Scoring.OfTerm(weight, rarity, FrequencyOf(occurrences), Record);
     }
+
+    /// <summary>Explains <see cref="ScoreOfWord"/> in the words of Redis, where a stem has a plus sign.</summary>
+    public ScoreExplanation ExplainWord(double weight, ReadOnlySpan<ulong> occurrences)
+    {
+        int term = TermOccurrence.TermOf(occurrences[0]);
+        (double rarity, double frequency) = (Scoring.IdfOf(term), FrequencyOf(occurrences));
+        return new(string.Create(
+            CultureInfo.InvariantCulture,
+            $"{IndexTermEncoding.Show(Terms.NameOf(term))}: ({ScoreOfWord(weight, rarity, occurrences):F2} = Weight {weight:F2} * IDF {rarity:F2} * "
+            + $"(F {frequency:F2} * (k1 1.2 + 1)) / (F {frequency:F2} + k1 1.2 * "
+            + $"(1 - b 0.75 + b 0.75 * Doc Len {Record.Summary.Length} / Average Doc Len {Statistics.AverageLength:F2})))"));
+    }
+
+    private int FrequencyOf(ReadOnlySpan<ulong> occurrences) => Index.Definition.NoFrequencies ? 1 : Index.TextFields.FrequencyOf(occurrences);
 }

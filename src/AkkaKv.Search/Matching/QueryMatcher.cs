@@ -129,6 +129,27 @@ public sealed class QueryMatcher : IDisposable
     /// <summary>Ends the query, which lets the search index reuse the ids of documents that were removed while it ran.</summary>
     public void Dispose() => _documents.EndReading(_reader);
 
+    /// <summary>Explains the score of a document that has just matched, for the scorer BM25STD.</summary>
+    internal ScoreExplanation Explain(int document)
+    {
+        bool hasTerms = Passes(document) && !(_vector is not null && _query.Filter is MatchAllQueryNode);
+        return hasTerms
+            ? new(FormattableString.Invariant($"Final BM25 : words BM25 {_filter.Score():F2} * document score {_context.Record.Score:F2}"), _filter.Explain())
+            : new("Final BM25 : no words");
+    }
+
+    /// <summary>The words and stems by which a document matches, by their names in the index, each with its rarity.</summary>
+    internal Dictionary<byte[], double> MatchedTermsOf(int document)
+    {
+        HashSet<int> terms = [];
+        if (Passes(document))
+        {
+            _filter.AddMatchedTerms(terms);
+        }
+
+        return terms.ToDictionary(term => _context.Terms.NameOf(term).ToArray(), _context.Scoring.IdfOf, new TermNameComparer());
+    }
+
     private static void AddDistanceNames(QueryNode node, List<string> names)
     {
         if (node is VectorRangeQueryNode { DistanceName: { } name } && !names.Contains(name))
@@ -136,15 +157,7 @@ public sealed class QueryMatcher : IDisposable
             names.Add(name);
         }
 
-        IReadOnlyList<QueryNode> children = node switch
-        {
-            AndQueryNode and => and.Children,
-            OrQueryNode or => or.Children,
-            NotQueryNode not => [not.Child],
-            OptionalQueryNode optional => [optional.Child],
-            _ => [],
-        };
-        foreach (QueryNode child in children)
+        foreach (QueryNode child in node.Operands())
         {
             AddDistanceNames(child, names);
         }

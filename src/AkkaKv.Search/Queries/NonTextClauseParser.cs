@@ -1,4 +1,5 @@
 using AkkaKv.Search.Schema;
+using AkkaKv.Search.Shapes;
 using AkkaKv.Search.Text;
 
 namespace AkkaKv.Search.Queries;
@@ -88,6 +89,23 @@ internal static class NonTextClauseParser
         GeoField? field = reader.FieldOf<GeoField>(name, "GEO");
         double radiusMeters = RadiusMeters(first.Value, second.Value, radius, reader.ValueOf(unit));
         return field is { IsNotIndexed: false } ? new GeoRadiusQueryNode(field, first.Value, second.Value, radiusMeters) : new MatchNothingQueryNode();
+    }
+
+    /// <summary>Parses <c>WITHIN $shape]</c> or another relation; null if the next word is none.</summary>
+    public static QueryNode? ReadShape(QueryParserCursor reader, in QueryToken name)
+    {
+        if (Array.FindAll(Enum.GetValues<ShapeRelation>(), one => reader.IsAt(one.ToString())) is not [var relation])
+        {
+            return null;
+        }
+
+        reader.Take();
+        GeoShapeField field = reader.FieldOf<GeoShapeField>(name, "GEOSHAPE")!;
+        byte[] shape = ShapeParser.Parse(reader.ValueOf(reader.Take(TokenKind.Parameter)), field.IsFlat, out string problem)
+            ?? throw new SearchException($"Error querying geoshape index: {problem}");
+        reader.CountBytes(shape.Length / 4);
+        reader.Expect(']');
+        return field.IsNotIndexed ? new MatchNothingQueryNode() : new GeoShapeQueryNode(field, relation, shape);
     }
 
     /// <summary>Validates the center and radius of a geographic query, and converts the radius from the query's unit.</summary>

@@ -7,6 +7,16 @@ public abstract record QueryNode
 {
     /// <summary>The <c>$weight</c> attribute: the factor by which this query clause's contribution to a document's score is multiplied.</summary>
     public double Weight { get; init; } = 1;
+
+    /// <summary>The conditions that this one is made of.</summary>
+    public IReadOnlyList<QueryNode> Operands() => this switch
+    {
+        AndQueryNode and => and.Children,
+        OrQueryNode or => or.Children,
+        NotQueryNode not => [not.Child],
+        OptionalQueryNode optional => [optional.Child],
+        _ => [],
+    };
 }
 
 /// <summary>The query <c>*</c>, which matches every document.</summary>
@@ -42,6 +52,9 @@ public sealed record WordQueryNode(UInt128 Fields, TermPattern Pattern, byte[]? 
 {
     /// <summary>Whether the query names the word's fields. If it does not, Redis also looks for the stem as a word of NOSTEM fields.</summary>
     public bool NamesFields { get; init; }
+
+    /// <summary>The other words of the groups that the word is in. They match as they are, without their stems.</summary>
+    public IReadOnlyList<byte[]> Synonyms { get; init; } = [];
 }
 
 /// <summary>A tag query, written <c>@field:{a | b*}</c>.</summary>
@@ -52,6 +65,25 @@ public sealed record NumericRangeQueryNode(NumericField Field, double Min, bool 
 
 /// <summary>A geographic radius query, written <c>@field:[longitude latitude radius unit]</c>.</summary>
 public sealed record GeoRadiusQueryNode(GeoField Field, double Longitude, double Latitude, double RadiusMeters) : QueryNode;
+
+/// <summary>How a document's shape must lie to that of a query.</summary>
+public enum ShapeRelation
+{
+    /// <summary>It lies in the query's.</summary>
+    Within,
+
+    /// <summary>The query's lies in it.</summary>
+    Contains,
+
+    /// <summary>They have a point in common.</summary>
+    Intersects,
+
+    /// <summary>They have no point in common.</summary>
+    Disjoint,
+}
+
+/// <summary>A query for shapes, written <c>@field:[WITHIN $shape]</c>. The shape has the form in which it would be indexed.</summary>
+public sealed record GeoShapeQueryNode(GeoShapeField Field, ShapeRelation Relation, byte[] Shape) : QueryNode;
 
 /// <summary>A vector range query, written <c>@field:[VECTOR_RANGE radius $vector]</c>.</summary>
 /// <param name="Field">The vector field to search.</param>

@@ -33,7 +33,7 @@ internal sealed class QueryOptionsReader(int defaultDialect, Scorer defaultScore
             case null:
                 return false;
             case "LANGUAGE":
-                cursor.ReadLanguage();
+                Options = Options with { Language = SearchLanguages.Read(cursor, "No such language") };
                 break;
             case "TIMEOUT":
                 TimeoutMs = DecimalNumber.TryParse(cursor.Read(option), out long timeoutMs) && timeoutMs >= 0
@@ -52,7 +52,8 @@ internal sealed class QueryOptionsReader(int defaultDialect, Scorer defaultScore
         return true;
     }
 
-    private static Scorer ReadScorer(ArgumentCursor cursor) => SearchErrors.Show(cursor.Read("SCORER")).ToUpperInvariant() switch
+    /// <summary>Reads the value of SCORER.</summary>
+    public static Scorer ReadScorer(ArgumentCursor cursor) => SearchErrors.Show(cursor.Read("SCORER")).ToUpperInvariant() switch
     {
         "BM25STD" => Scorer.Bm25Std,
         "BM25STD.TANH" => Scorer.Bm25StdTanh,

@@ -193,7 +193,9 @@ public sealed class QueryParser
 
         if (others is null && _reader.Accept('['))
         {
-            return !_reader.IsDialect1 && _reader.Next.Kind == TokenKind.Word ? _vectors.ReadRange(name) : NonTextClauseParser.ReadRange(_reader, name);
+            return !_reader.IsDialect1 && _reader.Next.Kind == TokenKind.Word
+                ? NonTextClauseParser.ReadShape(_reader, name) ?? _vectors.ReadRange(name)
+                : NonTextClauseParser.ReadRange(_reader, name);
         }
 
         return ReadNested(_ranks.Field, (_text.MaskOf(name) | (others ?? 0)) & (outer ?? UInt128.MaxValue));

@@ -152,7 +152,8 @@ internal sealed class QueryParserCursor
         }
     }
 
-    private void CountBytes(int length)
+    /// <summary>Counts bytes towards the length of the query, and fails the query if it is too long.</summary>
+    public void CountBytes(int length)
     {
         _length += length;
         if (_length > QueryLimits.LengthMax)

@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Modules;
 using AkkaKv.Search.Schema;
 using AkkaKv.Search.Text;
 
@@ -7,6 +8,9 @@ namespace AkkaKv.Search.Queries;
 /// <summary>Reads the parts of a query that search text fields: words, phrases and patterns.</summary>
 internal sealed class TextClauseParser
 {
+    // Some languages replace an ending with a longer one.
+    private const int StemGrowthMax = 16;
+
     private readonly QueryParserCursor _reader;
     private readonly StopWords? _stopWords;
     private readonly List<TextField> _fields;
@@ -169,8 +173,25 @@ internal sealed class TextClauseParser
             return Node(fields, pattern);
         }
 
-        Span<byte> stem = stackalloc byte[word.Length];
-        return Node(fields, pattern, stem[..EnglishStemmer.Stem(word, stem)].ToArray());
+        ReadOnlySpan<byte> stem = Stemming.Stem(_reader.Options.Language ?? _reader.Index.Language, word, stackalloc byte[word.Length + StemGrowthMax]);
+        QueryNode node = Node(fields, pattern, stem.ToArray());
+        return node is WordQueryNode one && _reader.Index.Synonyms.Count > 0 ? one with { Synonyms = SynonymsOf(word) } : node;
+    }
+
+    private List<byte[]> SynonymsOf(byte[] word)
+    {
+        HashSet<string> seen = [Encoding.Latin1.GetString(word)];
+        List<byte[]> synonyms = [];
+        foreach (string synonym in _reader.Index.Synonyms.SynonymsOf(seen.First()))
+        {
+            _reader.CountPart();
+            if (synonym.Length > 0 && seen.Add(synonym))
+            {
+                synonyms.Add(Encoding.Latin1.GetBytes(synonym));
+            }
+        }
+
+        return synonyms;
     }
 
     private QueryNode Node(UInt128? fields, TermPattern pattern, byte[]? stem = null)

@@ -23,8 +23,7 @@ internal sealed class VectorClauseParser(QueryParserCursor reader)
     {
         if (!reader.IsAt("VECTOR_RANGE"))
         {
-            bool isShape = reader.IsAt("WITHIN") || reader.IsAt("CONTAINS") || reader.IsAt("INTERSECTS") || reader.IsAt("DISJOINT");
-            throw isShape ? SearchErrors.NotSupported("GEOSHAPE") : reader.SyntaxError();
+            throw reader.SyntaxError();
         }
 
         if (++_ranges > QueryLimits.VectorRangesMax)
@@ -98,7 +97,7 @@ internal sealed class VectorClauseParser(QueryParserCursor reader)
 
         // BATCH_SIZE is validated but has no effect, because a filtered KNN query searches the HNSW graph once instead of in batches.
         int? batchSize = PositiveOf(options, "batch_size", int.MaxValue);
-        int? efRuntime = PositiveOf(options, "ef_runtime", SchemaLimits.EfRuntimeMax);
+        int? efRuntime = PositiveOf(options, field.Vamana is null ? "ef_runtime" : "search_window_size", SchemaLimits.EfRuntimeMax);
         bool isExact = options.TryGetValue("hybrid_policy", out byte[]? policy) && IsExact(policy);
         if (isExact && (batchSize ?? efRuntime) is not null)
         {
@@ -108,9 +107,18 @@ internal sealed class VectorClauseParser(QueryParserCursor reader)
         return new Query(filter, new KnnClause(field, count, vector, distanceName ?? Claim($"__{field.Name}_score"), efRuntime, isExact));
     }
 
+    /// <summary>Returns a query's vector if it has the size of the field's vectors.</summary>
+    public static byte[] Checked(byte[] vector, VectorField field)
+    {
+        return vector.Length == field.VectorBytes
+            ? vector
+            : throw BadQuery($"query vector blob size ({vector.Length}) does not match index's expected size ({field.VectorBytes}).");
+    }
+
     private static string? ProblemOf(QueryAttribute option, VectorField field, bool isHybrid) => option.Key switch
     {
-        "ef_runtime" when field.Algorithm == VectorAlgorithm.Hnsw => null,
+        "ef_runtime" when field is { Algorithm: VectorAlgorithm.Hnsw, Vamana: null } => null,
+        "search_window_size" or "use_search_history" or "search_buffer_capacity" when field.Vamana is not null => null,
         "hybrid_policy" or "batch_size" => isHybrid ? null : NotHybrid,
         "epsilon" when field.Algorithm == VectorAlgorithm.Hnsw => "range query attributes were sent for a non-range query",
         _ => $"{InvalidOption} ({option.Name})",
@@ -146,10 +154,7 @@ internal sealed class VectorClauseParser(QueryParserCursor reader)
     private (VectorField Field, byte[] Vector) ReadVector(in QueryToken name)
     {
         VectorField field = reader.FieldOf<VectorField>(name, "VECTOR")!;
-        byte[] vector = reader.ParameterOf(reader.Take(TokenKind.Parameter));
-        return vector.Length == field.VectorBytes
-            ? (field, vector)
-            : throw BadQuery($"query vector blob size ({vector.Length}) does not match index's expected size ({field.VectorBytes}).");
+        return (field, Checked(reader.ParameterOf(reader.Take(TokenKind.Parameter)), field));
     }
 
     private string NameDistance(string? earlier, byte[] value)

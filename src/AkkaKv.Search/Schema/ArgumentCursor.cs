@@ -16,6 +16,9 @@ internal sealed class ArgumentCursor(RequestArguments arguments, int position)
     /// <summary>The next argument, truncated for quoting in an error message.</summary>
     public string Shown => SearchErrors.Show(arguments[Position]);
 
+    /// <summary>Whether there is a next argument, and it is a number.</summary>
+    public bool IsNumber => Remaining > 0 && SearchNumberFormat.TryParse(arguments[Position], out _);
+
     /// <summary>The error for a bad value of <paramref name="option"/>.</summary>
     public static SearchException Bad(string option, string reason) => new($"Bad arguments for {option}: {reason}");
 
@@ -81,13 +84,4 @@ internal sealed class ArgumentCursor(RequestArguments arguments, int position)
 
     /// <summary>Reads a count argument, followed by that many string arguments.</summary>
     public string[] ReadTexts(string option, int max) => [.. Enumerable.Range(0, ReadCount(option, max)).Select(_ => ReadText(option))];
-
-    /// <summary>Reads the value of LANGUAGE, which must be English.</summary>
-    public void ReadLanguage()
-    {
-        if (!Accept("english"))
-        {
-            throw new SearchException($"LANGUAGE {SearchErrors.Show(Read("LANGUAGE"))} is not supported: only english is");
-        }
-    }
 }

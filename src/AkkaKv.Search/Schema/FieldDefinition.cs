@@ -60,3 +60,10 @@ public sealed record NumericField : FieldDefinition;
 
 /// <summary>A schema field of type GEO, whose values have the form "longitude,latitude".</summary>
 public sealed record GeoField : FieldDefinition;
+
+/// <summary>A schema field of type GEOSHAPE, whose values are points and polygons in well-known text (WKT).</summary>
+public sealed record GeoShapeField : FieldDefinition
+{
+    /// <summary>FLAT: the coordinates are x and y in a plane, and not longitude and latitude.</summary>
+    public bool IsFlat { get; init; }
+}

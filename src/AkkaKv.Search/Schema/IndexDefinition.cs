@@ -31,6 +31,24 @@ public sealed record IndexDefinition
     /// <summary>SCORE_FIELD: the field that holds a document's own relevance factor.</summary>
     public string? ScoreField { get; init; }
 
+    /// <summary>LANGUAGE: the language of documents and queries that name none.</summary>
+    public SearchLanguage Language { get; init; }
+
+    /// <summary>LANGUAGE_FIELD: the field that names a document's own language.</summary>
+    public string? LanguageField { get; init; }
+
+    /// <summary>PAYLOAD_FIELD: the field that WITHPAYLOADS returns.</summary>
+    public string? PayloadField { get; init; }
+
+    /// <summary>The groups of FT.SYNUPDATE. Only queries use them, so they can change without a new build of the index.</summary>
+    public SynonymTable Synonyms { get; init; } = SynonymTable.Empty;
+
+    /// <summary>INDEXALL ENABLE. It only speeds up Redis's query <c>*</c>; AkkaKv just reports it in FT.INFO.</summary>
+    public bool IndexesAll { get; init; }
+
+    /// <summary>ASYNC. It permits Redis to index a document after its write; here a write always indexes it.</summary>
+    public bool IsAsync { get; init; }
+
     /// <summary>The index's stop words from the STOPWORDS option, in lower case; null if the default list applies.</summary>
     public IReadOnlyList<string>? StopWords { get; init; }
 
@@ -54,6 +72,11 @@ public sealed record IndexDefinition
 
     /// <summary>The schema's fields, ordered by <see cref="FieldDefinition.Number"/>.</summary>
     public required IReadOnlyList<FieldDefinition> Fields { get; init; }
+
+    /// <summary>Whether the definition has something that programs of feature level 1 refuse.</summary>
+    public bool HasExtensions =>
+        Language != SearchLanguage.English || (LanguageField ?? PayloadField) is not null || Synonyms.Count > 0 || IndexesAll || IsAsync
+        || Fields.Any(one => one is GeoShapeField or VectorField { IsWidened: true } or VectorField { Vamana: not null });
 
     /// <summary>The field that queries call by this name, or null.</summary>
     public FieldDefinition? FindField(string name) => Fields.FirstOrDefault(field => field.Name == name);

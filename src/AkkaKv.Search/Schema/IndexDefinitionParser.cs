@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Modules;
 using AkkaKv.Modules.Json.Paths;
 using AkkaKv.Protocol;
 using AkkaKv.Search.Expressions;
@@ -19,9 +20,11 @@ public static class IndexDefinitionParser
             index = cursor.Remaining > 0 ? ReadOption(cursor, index) : throw new SearchException("No schema found");
         }
 
-        if (index is { On: DocumentType.Json, ScoreField: { } scoreField })
+        (string? Path, string Option)[] paths =
+            [(index.ScoreField, "SCORE_FIELD"), (index.LanguageField, "LANGUAGE_FIELD"), (index.PayloadField, "PAYLOAD_FIELD")];
+        foreach ((string? path, string option) in paths.Where(field => index.On == DocumentType.Json && field.Path is not null))
         {
-            ParsePath(scoreField, "SCORE_FIELD", index);
+            ParsePath(path!, option, index);
         }
 
         index = cursor.Remaining > 0 ? AddFields(cursor, index) : throw new SearchException("Fields arguments are missing");
@@ -37,11 +40,9 @@ public static class IndexDefinitionParser
     public static IndexDefinition Alter(IndexDefinition index, in RequestArguments ftAlter)
     {
         var cursor = new ArgumentCursor(ftAlter, 2);
-        if (cursor.Is("SKIPINITIALSCAN"))
-        {
-            throw SearchErrors.NotSupported("SKIPINITIALSCAN in FT.ALTER");
-        }
 
+        // The whole index is built again in any case, so existing keys get the new fields too.
+        cursor.Accept("SKIPINITIALSCAN");
         string? problem = !cursor.Accept("SCHEMA") ? "ALTER must be followed by SCHEMA"
             : !cursor.Accept("ADD") ? "Unknown action passed to ALTER SCHEMA"
             : cursor.Remaining == 0 ? "No fields provided"
@@ -53,17 +54,26 @@ public static class IndexDefinitionParser
         return problem is null ? AddFields(cursor, index) : throw new SearchException(problem);
     }
 
-    private static IndexDefinition ReadOption(ArgumentCursor cursor, IndexDefinition index)
+    /// <summary>Parses an FT.SYNUPDATE request and returns the definition of <paramref name="index"/> with its words.</summary>
+    public static IndexDefinition AddSynonyms(IndexDefinition index, in RequestArguments ftSynUpdate)
     {
-        if (cursor.Accept("LANGUAGE"))
+        var cursor = new ArgumentCursor(ftSynUpdate, 2);
+        string group = cursor.ReadText("the group");
+        cursor.Accept("SKIPINITIALSCAN");
+        SynonymTable synonyms = index.Synonyms;
+        while (cursor.Remaining > 0)
         {
-            cursor.ReadLanguage();
-            return index;
+            synonyms = synonyms.With(ToWord(cursor.ReadText("the synonym")), group);
         }
 
+        return index with { Synonyms = synonyms };
+    }
+
+    private static IndexDefinition ReadOption(ArgumentCursor cursor, IndexDefinition index)
+    {
         string? option = cursor.AcceptAny(
             "ON", "PREFIX", "FILTER", "SCORE", "SCORE_FIELD", "STOPWORDS", "NOOFFSETS", "NOFREQS", "NOHL", "NOFIELDS", "MAXTEXTFIELDS",
-            "SKIPINITIALSCAN", "INDEXALL", "TEMPORARY", "PAYLOAD_FIELD", "LANGUAGE_FIELD", "ASYNC");
+            "SKIPINITIALSCAN", "INDEXALL", "TEMPORARY", "PAYLOAD_FIELD", "LANGUAGE", "LANGUAGE_FIELD", "ASYNC", SynonymTable.Option);
         return option switch
         {
             "ON" => index with { On = ReadDocumentType(cursor) },
@@ -78,7 +88,15 @@ public static class IndexDefinitionParser
             "NOFIELDS" => index with { NoFields = true },
             "MAXTEXTFIELDS" => index with { HasMaxTextFields = true },
             "SKIPINITIALSCAN" => index with { SkipsInitialScan = true },
-            "INDEXALL" when cursor.Accept("DISABLE") => index,
+            "LANGUAGE" => index with { Language = SearchLanguages.Read(cursor, "Invalid language") },
+            "LANGUAGE_FIELD" => index with { LanguageField = cursor.ReadText(option) },
+            "PAYLOAD_FIELD" => index with { PayloadField = cursor.ReadText(option) },
+            "ASYNC" => index with { IsAsync = true },
+            "INDEXALL" => index with
+            {
+                IndexesAll = (cursor.AcceptAny("ENABLE", "DISABLE") ?? throw ArgumentCursor.Bad(option, "Expected ENABLE or DISABLE")) == "ENABLE",
+            },
+            SynonymTable.Option => index with { Synonyms = SynonymTable.Read(cursor) },
             null => throw new SearchException($"Unknown argument `{cursor.Shown}`"),
             _ => throw SearchErrors.NotSupported(option),
         };
@@ -89,7 +107,7 @@ public static class IndexDefinitionParser
         : cursor.Accept("JSON") ? DocumentType.Json
         : throw new SearchException($"Invalid index type `{SearchErrors.Show(cursor.Read("ON"))}`");
 
-    private static string ToWord(string text)
+    internal static string ToWord(string text)
     {
         Span<byte> word = stackalloc byte[Tokenizer.WordLengthMax];
         return Encoding.Latin1.GetString(word[..CaseFolding.ToLower(Encoding.Latin1.GetBytes(text), word)]);

@@ -30,6 +30,7 @@ public static class IndexDefinitionWriter
             words.AddRange(["STOPWORDS", Text(stopWords.Count), .. stopWords]);
         }
 
+        words.AddRange(ExtensionsOf(index));
         if (index.SkipsInitialScan)
         {
             words.Add("SKIPINITIALSCAN");
@@ -47,11 +48,26 @@ public static class IndexDefinitionWriter
         return [.. words.Select(Encoding.Latin1.GetBytes)];
     }
 
+    /// <summary>Writes nothing for defaults, so that a program of feature level 1 reads the same request and computes the same fingerprint.</summary>
+    private static string[] ExtensionsOf(IndexDefinition index) =>
+    [
+        .. If(index.Language != SearchLanguage.English, "LANGUAGE", SearchLanguages.NameOf(index.Language)),
+        .. If(index.LanguageField is not null, "LANGUAGE_FIELD", index.LanguageField!),
+        .. If(index.PayloadField is not null, "PAYLOAD_FIELD", index.PayloadField!),
+        .. If(index.IndexesAll, "INDEXALL", "ENABLE"),
+        .. If(index.IsAsync, "ASYNC"),
+        .. If(index.Synonyms.Count > 0, SynonymTable.Option, Text(2 * index.Synonyms.Count)),
+        .. index.Synonyms.Pairs.SelectMany(pair => new[] { pair.Word, pair.Group }),
+    ];
+
+    private static string[] If(bool condition, params string[] words) => condition ? words : [];
+
     private static string[] ValuesOf(FieldDefinition field) => field switch
     {
         TextField { Weight: not 1 } text => ["WEIGHT", Text(text.Weight)],
         TagField { Separator: { } separator } => ["SEPARATOR", ((char)separator).ToString()],
         VectorField vector => ValuesOfVector(vector),
+        GeoShapeField shapes => [SchemaKeywords.CoordinatesOf(shapes)],
         _ => [],
     };
 
@@ -59,13 +75,19 @@ public static class IndexDefinitionWriter
     {
         List<string> values =
             ["TYPE", SchemaKeywords.VectorTypes[(int)field.Type], "DIM", Text(field.Dimensions), "DISTANCE_METRIC", SchemaKeywords.Metrics[(int)field.Metric]];
-        if (field.Algorithm == VectorAlgorithm.Hnsw)
+        if (field.Vamana is { } vamana)
+        {
+            values.AddRange("GRAPH_MAX_DEGREE", Text(vamana.GraphDegree), "CONSTRUCTION_WINDOW_SIZE", Text(field.EfConstruction));
+            values.AddRange("SEARCH_WINDOW_SIZE", Text(field.EfRuntime), "EPSILON", Text(field.Epsilon));
+            values.AddRange(If(vamana.Compression is not null, "COMPRESSION", vamana.Compression!, "TRAINING_THRESHOLD", Text(vamana.TrainingThreshold)));
+        }
+        else if (field.Algorithm == VectorAlgorithm.Hnsw)
         {
             values.AddRange("M", Text(field.M), "EF_CONSTRUCTION", Text(field.EfConstruction));
             values.AddRange("EF_RUNTIME", Text(field.EfRuntime), "EPSILON", Text(field.Epsilon));
         }
 
-        return [SchemaKeywords.Of(field.Algorithm), Text(values.Count), .. values];
+        return [SchemaKeywords.AlgorithmOf(field), Text(values.Count), .. values];
     }
 
     private static string Text(double number) => number.ToString(CultureInfo.InvariantCulture);

@@ -64,9 +64,12 @@ public static class IndexInfoReply
         ("key_type", SchemaKeywords.Of(index.On)),
         ("prefixes", index.Prefixes),
         ("filter", index.Filter),
+        ("default_language", index.Language == SearchLanguage.English ? null : SearchLanguages.NameOf(index.Language)),
+        ("language_field", index.LanguageField),
         ("default_score", index.DefaultScore),
         ("score_field", index.ScoreField),
-        ("indexes_all", "false"),
+        ("payload_field", index.PayloadField),
+        ("indexes_all", index.IndexesAll ? "true" : "false"),
     ]);
 
     private static IndexInfoMap Describe(FieldDefinition field) =>
@@ -76,10 +79,11 @@ public static class IndexInfoReply
     private static (string, object?)[] OptionsOf(FieldDefinition field) => field switch
     {
         TextField text => [("WEIGHT", text.Weight)],
+        GeoShapeField shapes => [("coord_system", SchemaKeywords.CoordinatesOf(shapes))],
         TagField tag => [("SEPARATOR", tag.Separator is { } separator ? ((char)separator).ToString() : "")],
         VectorField vector =>
         [
-            ("algorithm", SchemaKeywords.Of(vector.Algorithm)),
+            ("algorithm", SchemaKeywords.AlgorithmOf(vector)),
             ("data_type", SchemaKeywords.VectorTypes[(int)vector.Type]),
             ("dim", vector.Dimensions),
             ("distance_metric", SchemaKeywords.Metrics[(int)vector.Metric]),
@@ -88,9 +92,16 @@ public static class IndexInfoReply
         _ => [],
     };
 
-    private static (string, object?)[] GraphOptionsOf(VectorField field) => field.Algorithm == VectorAlgorithm.Hnsw
-        ? [("M", field.M), ("ef_construction", field.EfConstruction), ("ef_runtime", field.EfRuntime)]
-        : [];
+    private static (string, object?)[] GraphOptionsOf(VectorField field) => field switch
+    {
+        { Vamana: { } vamana } =>
+        [
+            ("graph_max_degree", vamana.GraphDegree), ("construction_window_size", field.EfConstruction),
+            ("compression", vamana.Compression ?? "NO_COMPRESSION"), ("training_threshold", vamana.Compression is null ? null : vamana.TrainingThreshold),
+        ],
+        { Algorithm: VectorAlgorithm.Hnsw } => [("M", field.M), ("ef_construction", field.EfConstruction), ("ef_runtime", field.EfRuntime)],
+        _ => [],
+    };
 
     private static (string, object?)[] Sizes(IndexStatistics figures) =>
     [

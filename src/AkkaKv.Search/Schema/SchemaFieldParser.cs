@@ -23,8 +23,8 @@ internal static class SchemaFieldParser
             "NUMERIC" => new NumericField { Number = number, Identifier = identifier, Name = name },
             "GEO" => new GeoField { Number = number, Identifier = identifier, Name = name },
             "VECTOR" => VectorFieldParser.Read(cursor, number, identifier, name),
-            null => throw new SearchException(cursor.Remaining == 0 ? $"Field `{name}` does not have a type" : $"Invalid field type for field `{name}`"),
-            string other => throw SearchErrors.NotSupported(other),
+            "GEOSHAPE" => new GeoShapeField { Number = number, Identifier = identifier, Name = name, IsFlat = cursor.AcceptAny("FLAT", "SPHERICAL") == "FLAT" },
+            _ => throw new SearchException(cursor.Remaining == 0 ? $"Field `{name}` does not have a type" : $"Invalid field type for field `{name}`"),
         };
         while (ReadOption(cursor, field) is { } changed)
         {

@@ -4,7 +4,7 @@ namespace AkkaKv.Search.Schema;
 internal static class SchemaKeywords
 {
     /// <summary>The keywords of the vector component types, indexed by <see cref="VectorType"/>.</summary>
-    public static readonly string[] VectorTypes = ["FLOAT32", "FLOAT64", "FLOAT16"];
+    public static readonly string[] VectorTypes = ["FLOAT32", "FLOAT64", "FLOAT16", "BFLOAT16", "INT8", "UINT8"];
 
     /// <summary>The keywords of the distance metrics, indexed by <see cref="VectorMetric"/>.</summary>
     public static readonly string[] Metrics = ["COSINE", "IP", "L2"];
@@ -12,8 +12,11 @@ internal static class SchemaKeywords
     /// <summary>The keyword for a document type: HASH or JSON.</summary>
     public static string Of(DocumentType type) => type == DocumentType.Hash ? "HASH" : "JSON";
 
-    /// <summary>The keyword for a vector algorithm: FLAT or HNSW.</summary>
-    public static string Of(VectorAlgorithm algorithm) => algorithm == VectorAlgorithm.Flat ? "FLAT" : "HNSW";
+    /// <summary>The keyword for the coordinates of a field of shapes.</summary>
+    public static string CoordinatesOf(GeoShapeField field) => field.IsFlat ? "FLAT" : "SPHERICAL";
+
+    /// <summary>The keyword for the algorithm that a vector field was declared with.</summary>
+    public static string AlgorithmOf(VectorField field) => field.Vamana is not null ? "SVS-VAMANA" : field.Algorithm == VectorAlgorithm.Flat ? "FLAT" : "HNSW";
 
     /// <summary>The keyword for a schema field's type.</summary>
     public static string TypeOf(FieldDefinition field) => field switch
@@ -22,6 +25,7 @@ internal static class SchemaKeywords
         TagField => "TAG",
         NumericField => "NUMERIC",
         GeoField => "GEO",
+        GeoShapeField => "GEOSHAPE",
         _ => "VECTOR",
     };
 

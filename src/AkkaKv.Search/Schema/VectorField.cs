@@ -21,6 +21,15 @@ public enum VectorType
 
     /// <summary>Vector components are 16-bit IEEE 754 floating-point numbers.</summary>
     Float16,
+
+    /// <summary>Vector components are the upper halves of 32-bit floating-point numbers.</summary>
+    BFloat16,
+
+    /// <summary>Vector components are signed bytes.</summary>
+    Int8,
+
+    /// <summary>Vector components are unsigned bytes.</summary>
+    UInt8,
 }
 
 /// <summary>The distance of two vectors.</summary>
@@ -35,6 +44,12 @@ public enum VectorMetric
     /// <summary>The squared Euclidean distance between two vectors.</summary>
     L2,
 }
+
+/// <summary>The options of an SVS-VAMANA field that HNSW lacks. The compression is only reported.</summary>
+/// <param name="GraphDegree">GRAPH_MAX_DEGREE: the most neighbours of a vector.</param>
+/// <param name="Compression">COMPRESSION; null for none.</param>
+/// <param name="TrainingThreshold">TRAINING_THRESHOLD: the number of vectors from which Redis compresses them.</param>
+public sealed record VamanaOptions(int GraphDegree = 32, string? Compression = null, int TrainingThreshold = 10_240);
 
 /// <summary>A schema field of type VECTOR.</summary>
 public sealed record VectorField : FieldDefinition
@@ -64,5 +79,20 @@ public sealed record VectorField : FieldDefinition
     public double Epsilon { get; init; } = 0.01;
 
     /// <summary>The size in bytes of one vector of this field, as stored in a hash field or passed in a query.</summary>
-    public int VectorBytes => Dimensions * Type switch { VectorType.Float64 => sizeof(double), VectorType.Float32 => sizeof(float), _ => sizeof(short) };
+    public int VectorBytes => Dimensions * Type switch
+    {
+        VectorType.Float64 => sizeof(double),
+        VectorType.Float32 => sizeof(float),
+        VectorType.Int8 or VectorType.UInt8 => sizeof(byte),
+        _ => sizeof(short),
+    };
+
+    /// <summary>Whether the index holds the components as 32-bit floating-point numbers, which represent all of their values exactly.</summary>
+    public bool IsWidened => Type is VectorType.BFloat16 or VectorType.Int8 or VectorType.UInt8;
+
+    /// <summary>The size in bytes of one vector in the index.</summary>
+    public int StoredBytes => IsWidened ? Dimensions * sizeof(float) : VectorBytes;
+
+    /// <summary>Set if the field was declared as SVS-VAMANA, for which an HNSW graph stands in.</summary>
+    public VamanaOptions? Vamana { get; init; }
 }

@@ -126,7 +126,7 @@ internal sealed class ResultPageSearch
                 hasChanges = true;
             }
 
-            if (isMatch && _loader.TryLoad(row, match))
+            if (isMatch && _loader.TryLoad(row, match, matcher))
             {
                 bytes += row.Bytes;
                 SearchLimits.CheckResultBytes(bytes);

@@ -46,7 +46,7 @@ internal sealed class ResultRow
     /// <summary>The row's sort key as FT.SEARCH returns it for WITHSORTKEYS; empty if the reply has a null in its place.</summary>
     public ReadOnlyMemory<byte> SortKey { get; set; }
 
-    /// <summary>The row's returned fields, as <see cref="SearchResultFieldLoader"/> packs them.</summary>
+    /// <summary>The row's explanation, payload and returned fields, as <see cref="SearchResultFieldLoader"/> packs them.</summary>
     public ReadOnlyMemory<byte> Content { get; set; }
 
     public ResultSortKey Rank => new() { Key = Key.Span, Score = Score, Nearness = Nearness, Kind = Kind, Number = Number, Text = Text.Span };

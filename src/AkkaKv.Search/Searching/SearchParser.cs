@@ -2,6 +2,7 @@ using System.Text;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Protocol;
 using AkkaKv.Search.Documents;
+using AkkaKv.Search.Highlighting;
 using AkkaKv.Search.Matching;
 using AkkaKv.Search.Queries;
 using AkkaKv.Search.Schema;
@@ -24,6 +25,10 @@ internal sealed class SearchParser(IndexDefinition definition, QuerySettings set
     private bool _isDescending;
     private bool _withScores;
     private bool _withSortKeys;
+    private bool _withPayloads;
+    private bool _explainsScores;
+    private HighlightOptions? _highlight;
+    private SummaryOptions? _summary;
     private bool _withContent = true;
 
     public SearchPlan Parse(in RequestArguments arguments)
@@ -51,13 +56,23 @@ internal sealed class SearchParser(IndexDefinition definition, QuerySettings set
             throw new SearchException($"Property `{_sortName}` not loaded nor in schema");
         }
 
+        if (_explainsScores && (!_withScores || _options.Scorer != Scorer.Bm25Std))
+        {
+            throw _withScores
+                ? SearchErrors.NotSupported("EXPLAINSCORE with another scorer than BM25STD")
+                : new SearchException("EXPLAINSCORE must be accompanied with WITHSCORES");
+        }
+
+        // A summary prefers rare words, so the shards must exchange their statistics even if no score is needed.
+        bool needsRarities = _summary is not null && _sortName is not null;
+
         // Without SORTBY, results are sorted by relevance score, except for an unfiltered KNN search, which has no such score.
         bool isByScore = _sortName is null && query is not { Filter: MatchAllQueryNode, Nearest: not null };
         return new SearchPlan
         {
             Definition = definition,
             Query = query,
-            Scorer = _count > 0 && (_withScores || isByScore) ? _options.Scorer : Scorer.None,
+            Scorer = _count > 0 && (_withScores || isByScore || needsRarities) ? _options.Scorer : Scorer.None,
             TimeoutMs = _options.TimeoutMs,
             Offset = _offset,
             Count = _count,
@@ -65,6 +80,11 @@ internal sealed class SearchParser(IndexDefinition definition, QuerySettings set
             IsDescending = _isDescending,
             WithScores = _withScores,
             WithSortKeys = _withSortKeys,
+            WithPayloads = _withPayloads,
+            ExplainsScores = _explainsScores,
+            Highlight = _highlight,
+            Summary = _summary,
+            Language = options.Language ?? definition.Language,
             WithContent = _withContent && _returned is not [],
             Columns = ColumnsOf(distances),
             ReturnsDocument = _returned is null,
@@ -95,6 +115,22 @@ internal sealed class SearchParser(IndexDefinition definition, QuerySettings set
             case "WITHSORTKEYS":
                 _withSortKeys = true;
                 break;
+            case "WITHPAYLOADS":
+                _withPayloads = true;
+                break;
+            case "PAYLOAD":
+                // Only the scorer HAMMING would read it.
+                cursor.Read(option);
+                break;
+            case "EXPLAINSCORE":
+                _explainsScores = true;
+                break;
+            case "HIGHLIGHT":
+                _highlight = HighlightOptions.Read(cursor);
+                break;
+            case "SUMMARIZE":
+                _summary = SummaryOptions.Read(cursor);
+                break;
             case "WITHCOUNT" or "WITHOUTCOUNT":
                 // WITHOUTCOUNT permits an inexact total count. This server always counts exactly, which satisfies both WITHCOUNT and WITHOUTCOUNT.
                 break;
@@ -121,7 +157,7 @@ internal sealed class SearchParser(IndexDefinition definition, QuerySettings set
                 break;
             case "ADDSCORES" or "WITHCURSOR":
                 throw new SearchException($"{option} is not supported on FT.SEARCH");
-            case "SUMMARIZE" or "HIGHLIGHT" or "WITHPAYLOADS" or "PAYLOAD" or "EXPLAINSCORE" or "EXPANDER" or "BM25STD_TANH_FACTOR":
+            case "EXPANDER" or "BM25STD_TANH_FACTOR":
                 throw SearchErrors.NotSupported(option);
             default:
                 throw new SearchException($"Unknown argument `{word}` at position {cursor.Position - 1 - QueryPosition} for <main>");

@@ -1,5 +1,6 @@
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Search.Documents;
+using AkkaKv.Search.Highlighting;
 using AkkaKv.Search.Matching;
 using AkkaKv.Search.Queries;
 using AkkaKv.Search.Schema;
@@ -39,6 +40,17 @@ internal sealed record SearchPlan
     public required bool WithScores { get; init; }
 
     public required bool WithSortKeys { get; init; }
+
+    public required bool WithPayloads { get; init; }
+
+    public required bool ExplainsScores { get; init; }
+
+    public required HighlightOptions? Highlight { get; init; }
+
+    public required SummaryOptions? Summary { get; init; }
+
+    /// <summary>The language in which the query's words were stemmed.</summary>
+    public required SearchLanguage Language { get; init; }
 
     /// <summary>Whether the reply includes the documents' fields; false for NOCONTENT and RETURN 0.</summary>
     public required bool WithContent { get; init; }

@@ -1,6 +1,7 @@
 using AkkaKv.Protocol;
 using AkkaKv.Search.Documents;
 using AkkaKv.Search.Execution;
+using AkkaKv.Search.Matching;
 
 namespace AkkaKv.Search.Searching;
 
@@ -13,7 +14,7 @@ internal static class SearchReply
     {
         var meter = new QueryYieldCounter();
         bool hasMaps = reply.RespVersion >= 3;
-        int itemsOfRow = 1 + (plan.WithScores ? 1 : 0) + (plan.WithSortKeys ? 1 : 0) + (plan.WithContent ? 1 : 0);
+        int itemsOfRow = 1 + (plan.WithScores ? 1 : 0) + (plan.WithPayloads ? 1 : 0) + (plan.WithSortKeys ? 1 : 0) + (plan.WithContent ? 1 : 0);
         if (hasMaps)
         {
             reply.Literal("%5\r\n+attributes\r\n*0\r\n+format\r\n+STRING\r\n+results\r\n"u8);
@@ -32,12 +33,13 @@ internal static class SearchReply
                 reply.Map(itemsOfRow + 1);
             }
 
-            WriteHead(reply, plan, row);
-            meter.AddBytes(row.Key.Length + row.SortKey.Length);
+            var content = new PartialResultReader(row.Content);
+            long lengthBefore = reply.Output.Length;
+            WriteHead(reply, plan, row, content);
+            meter.AddBytes(reply.Output.Length - lengthBefore);
             if (plan.WithContent)
             {
                 Label(reply, "extra_attributes"u8);
-                var content = new PartialResultReader(row.Content);
                 int count = content.ReadCount();
                 reply.Map(count);
                 for (int i = 0; i < count; i++)
@@ -71,14 +73,26 @@ internal static class SearchReply
         }
     }
 
-    private static void WriteHead(ReplyWriter reply, SearchPlan plan, ResultRow row)
+    private static void WriteHead(ReplyWriter reply, SearchPlan plan, ResultRow row, PartialResultReader content)
     {
         Label(reply, "id"u8);
         reply.Bulk(row.Key.Span);
         if (plan.WithScores)
         {
             Label(reply, "score"u8);
+            reply.Literal(plan.ExplainsScores ? "*2\r\n"u8 : []);
             reply.Double(row.Score);
+        }
+
+        if (plan.ExplainsScores)
+        {
+            ScoreExplanation.Unpack(content, reply);
+        }
+
+        if (plan.WithPayloads)
+        {
+            Label(reply, "payload"u8);
+            WriteValue(reply, content);
         }
 
         if (plan.WithSortKeys)
@@ -100,15 +114,20 @@ internal static class SearchReply
     {
         ReadOnlySpan<byte> name = content.ReadBytes().Span;
         reply.Bulk(name);
+        return name.Length + WriteValue(reply, content);
+    }
+
+    private static long WriteValue(ReplyWriter reply, PartialResultReader content)
+    {
         if (content.ReadCount() == 0)
         {
             reply.NullBulk();
-            return name.Length;
+            return 0;
         }
 
         ReadOnlySpan<byte> value = content.ReadBytes().Span;
         reply.Bulk(value);
-        return (long)name.Length + value.Length;
+        return value.Length;
     }
 
     private static void Label(ReplyWriter reply, ReadOnlySpan<byte> name)

@@ -1,7 +1,7 @@
 using System.Buffers;
-using System.Text;
 using AkkaKv.Protocol;
 using AkkaKv.Search.Documents;
+using AkkaKv.Search.Highlighting;
 using AkkaKv.Search.Indexes;
 using AkkaKv.Search.Matching;
 using AkkaKv.Search.Schema;
@@ -12,9 +12,12 @@ namespace AkkaKv.Search.Searching;
 internal sealed class SearchResultFieldLoader(SearchPlan plan, SearchIndex index, long nowMs, QueryYieldCounter meter)
 {
     private readonly DocumentReader _reader = new(index.Database, plan.Definition, nowMs, meter) { PrintsAllMatches = plan.PrintsAllMatches };
-    private readonly byte[]? _scoreField = plan.Definition.ScoreField is { } name ? Encoding.Latin1.GetBytes(name) : null;
+    private readonly HiddenFields _hidden = new(plan.Definition);
+    private readonly DocumentFieldLocation? _payload = plan is { WithPayloads: true, Definition.PayloadField: { } name } ? new(plan.Definition, name) : null;
+    private readonly FieldHighlighter? _highlighter = plan is { Highlight: null, Summary: null } ? null : new(plan, meter);
     private readonly List<(byte[] Name, byte[]? Value)> _fields = [];
     private readonly ArrayBufferWriter<byte> _packed = new();
+    private long _highlightedBytes;
 
     /// <summary>
     /// Reads the values by which a matching document is sorted; they are valid only until the search continues. Distances, numbers and SORTABLE fields come
@@ -40,7 +43,7 @@ internal sealed class SearchResultFieldLoader(SearchPlan plan, SearchIndex index
                 : rank;
         }
 
-        if (column.Source?.Field is { IsSortable: true } sortable and not VectorField)
+        if (column.Source?.Field is { IsSortable: true } sortable and not (VectorField or GeoShapeField))
         {
             return index.Documents.TryGetSortText(match.Document, sortable, nowMs, out ReadOnlySpan<byte> text)
                 ? rank with { Kind = FieldValueKind.Text, Text = text }
@@ -52,19 +55,32 @@ internal sealed class SearchResultFieldLoader(SearchPlan plan, SearchIndex index
     }
 
     /// <summary>Loads the returned fields and the sort key of a search result row. Returns false if the document's Redis key no longer exists.</summary>
-    public bool TryLoad(ResultRow row, ScoredDocumentMatch match)
+    public bool TryLoad(ResultRow row, ScoredDocumentMatch match, QueryMatcher matcher)
     {
-        if (plan.WithContent)
+        if ((plan.WithContent || plan.WithPayloads) && !_reader.TryOpen(row.Key.Span))
         {
-            if (!_reader.TryOpen(row.Key.Span))
-            {
-                return false;
-            }
-
-            ReadFields(match);
-            row.Content = PackFields();
+            return false;
         }
 
+        _packed.ResetWrittenCount();
+        if (plan.ExplainsScores)
+        {
+            matcher.Explain(match.Document).Pack(_packed);
+        }
+
+        if (plan.WithPayloads)
+        {
+            Pack(_payload is null ? null : _reader.Read(_payload).Text);
+        }
+
+        if (plan.WithContent)
+        {
+            ReadFields(match, _highlighter is null ? null : matcher.MatchedTermsOf(match.Document));
+            PackFields();
+        }
+
+        meter.AddBytes(_packed.WrittenCount);
+        row.Content = _packed.WrittenSpan.ToArray();
         if (plan.WithSortKeys && row.Kind != FieldValueKind.Missing)
         {
             row.SortKey = SortKeyOf(row);
@@ -78,14 +94,16 @@ internal sealed class SearchResultFieldLoader(SearchPlan plan, SearchIndex index
         : double.IsNaN(match.Distances[column.Distance]) ? default
         : FieldValue.Of(match.Distances[column.Distance]);
 
-    private void ReadFields(ScoredDocumentMatch match)
+    private void ReadFields(ScoredDocumentMatch match, Dictionary<byte[], double>? terms)
     {
         _fields.Clear();
+        _highlightedBytes = 0;
         foreach (ResultColumn column in plan.Columns)
         {
             if (ValueOf(column, match) is { Kind: not FieldValueKind.Missing } value)
             {
-                _fields.Add((column.Name, value.ToBytes()));
+                bool isText = value is { Kind: FieldValueKind.Text, Printed: null } && column.Source is { IsKey: false };
+                _fields.Add((column.Name, isText ? Highlighted(column.Name, column.Source!.Identifier, value.Text!, terms) : value.ToBytes()));
             }
         }
 
@@ -98,16 +116,29 @@ internal sealed class SearchResultFieldLoader(SearchPlan plan, SearchIndex index
         foreach ((byte[] name, byte[] value) in _reader.ReadAll())
         {
             int same = IndexOfField(name, columns);
-            if (same < 0 && !(_scoreField is not null && name.AsSpan().SequenceEqual(_scoreField)))
+            if (same < 0 && !_hidden.Has(name))
             {
-                _fields.Add((name, value));
+                _fields.Add((name, Highlighted(name, name, value, terms)));
             }
             else if (same >= 0 && plan.SortBy?.Source is { } sorted && name.AsSpan().SequenceEqual(sorted.Identifier))
             {
                 // When the whole hash is returned, every field keeps its stored text, including a numeric SORTBY field.
-                _fields[same] = (name, value);
+                _fields[same] = (name, Highlighted(name, name, value, terms));
             }
         }
+    }
+
+    /// <summary>A whole JSON document stays as it is, so that it can still be parsed.</summary>
+    private byte[] Highlighted(byte[] name, byte[] identifier, byte[] value, Dictionary<byte[], double>? terms)
+    {
+        if (terms is null || identifier is [(byte)'$'])
+        {
+            return value;
+        }
+
+        byte[] changed = _highlighter!.Apply(name, identifier, value, terms);
+        SearchLimits.CheckResultBytes(_highlightedBytes += changed.Length);
+        return changed;
     }
 
     private int IndexOfField(ReadOnlySpan<byte> name, int count)
@@ -124,23 +155,24 @@ internal sealed class SearchResultFieldLoader(SearchPlan plan, SearchIndex index
         return -1;
     }
 
-    private byte[] PackFields()
+    private void PackFields()
     {
-        _packed.ResetWrittenCount();
         _packed.WriteCount(_fields.Count);
         foreach ((byte[] name, byte[]? value) in _fields)
         {
             SearchLimits.CheckResultBytes((long)_packed.WrittenCount + name.Length);
             _packed.WriteBytes(name);
-            _packed.WriteCount(value is null ? 0 : 1);
-            if (value is not null)
-            {
-                _packed.WriteBytes(value);
-            }
+            Pack(value);
         }
+    }
 
-        meter.AddBytes(_packed.WrittenCount);
-        return _packed.WrittenSpan.ToArray();
+    private void Pack(byte[]? value)
+    {
+        _packed.WriteCount(value is null ? 0 : 1);
+        if (value is not null)
+        {
+            _packed.WriteBytes(value);
+        }
     }
 
     /// <summary>Formats a row's sort key for WITHSORTKEYS: <c>#</c> and a number with 17 digits, or <c>$</c> and a text.</summary>

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Collections.Frozen;
 using System.Text;
+using AkkaKv.Modules;
 
 namespace AkkaKv.Search.Text;
 

@@ -1,3 +1,4 @@
+using AkkaKv.Modules;
 using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Text;

@@ -1,4 +1,5 @@
 using System.Buffers;
+using AkkaKv.Modules;
 
 namespace AkkaKv.Search.Text;
 
@@ -14,15 +15,21 @@ internal ref struct Tokenizer(ReadOnlySpan<byte> text, Span<byte> buffer)
     /// <summary>Longer words are cut to this many bytes, in documents and in queries alike.</summary>
     public const int WordLengthMax = 1024;
 
-    private static readonly SearchValues<byte> Separators = SearchValues.Create(" \t\r\n\f\v!\"#$%&'()*+,-./:;<=>?@[]^`{|}~"u8);
+    /// <summary>The bytes between words.</summary>
+    public static readonly SearchValues<byte> Separators = SearchValues.Create(" \t\r\n\f\v!\"#$%&'()*+,-./:;<=>?@[]^`{|}~"u8);
 
     private readonly ReadOnlySpan<byte> _text = text;
     private readonly Span<byte> _word = buffer[..WordLengthMax];
     private int _position;
     private int _length;
+    private int _start;
+    private int _end;
 
     /// <summary>The current word, which is never empty and is valid until the next call of <see cref="MoveNext"/>.</summary>
     public readonly ReadOnlySpan<byte> Current => _word[.._length];
+
+    /// <summary>Where the current word stands in the text, with its escapes.</summary>
+    public readonly (int Start, int End) Place => (_start, _end);
 
     /// <summary>Returns the tokenizer as its own enumerator, for <c>foreach</c>.</summary>
     public readonly Tokenizer GetEnumerator() => this;
@@ -31,6 +38,7 @@ internal ref struct Tokenizer(ReadOnlySpan<byte> text, Span<byte> buffer)
     public bool MoveNext()
     {
         _length = 0;
+        _start = _position;
         bool isEscaped = false;
         bool isFull = false;
         while (_position < _text.Length)
@@ -38,12 +46,13 @@ internal ref struct Tokenizer(ReadOnlySpan<byte> text, Span<byte> buffer)
             byte next = _text[_position];
             if (!isEscaped && Separators.Contains(next))
             {
-                _position++;
+                _end = _position++;
                 if (_length > 0)
                 {
                     return true;
                 }
 
+                _start = _position;
                 continue;
             }
 
@@ -63,6 +72,7 @@ internal ref struct Tokenizer(ReadOnlySpan<byte> text, Span<byte> buffer)
             }
         }
 
+        _end = _position;
         return _length > 0;
     }
 }

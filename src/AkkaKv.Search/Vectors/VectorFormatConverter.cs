@@ -17,10 +17,11 @@ internal static class VectorFormatConverter
     {
         VectorType.Float32 => TryCopy(array, MemoryMarshal.Cast<byte, float>(vector)[..field.Dimensions]),
         VectorType.Float64 => TryCopy(array, MemoryMarshal.Cast<byte, double>(vector)[..field.Dimensions]),
-        _ => TryCopy(array, MemoryMarshal.Cast<byte, Half>(vector)[..field.Dimensions]),
+        VectorType.Float16 => TryCopy(array, MemoryMarshal.Cast<byte, Half>(vector)[..field.Dimensions]),
+        _ => TryNarrow(array, field, vector),
     };
 
-    public static VectorFormat FormatOf(VectorField field) => new(field.Dimensions, Quantization.None, (field.Type, field.Metric) switch
+    public static VectorFormat FormatOf(VectorField field) => new(field.Dimensions, Quantization.None, (StoredTypeOf(field), field.Metric) switch
     {
         (VectorType.Float16, VectorMetric.L2) => FloatDistanceKind.Squares16,
         (VectorType.Float32, VectorMetric.L2) => FloatDistanceKind.Squares32,
@@ -33,13 +34,21 @@ internal static class VectorFormatConverter
     /// <summary>Writes a vector as it is stored and compared: normalized, if the metric is the cosine.</summary>
     public static void Store(VectorField field, ReadOnlySpan<byte> vector, Span<byte> stored)
     {
-        vector.CopyTo(stored);
+        if (field.IsWidened)
+        {
+            Widen(field.Type, vector, MemoryMarshal.Cast<byte, float>(stored)[..field.Dimensions]);
+        }
+        else
+        {
+            vector.CopyTo(stored);
+        }
+
         if (field.Metric != VectorMetric.Cosine)
         {
             return;
         }
 
-        if (field.Type == VectorType.Float32)
+        if (StoredTypeOf(field) == VectorType.Float32)
         {
             Normalize<float, float>(MemoryMarshal.Cast<byte, float>(stored));
         }
@@ -51,6 +60,51 @@ internal static class VectorFormatConverter
         {
             Normalize<Half, float>(MemoryMarshal.Cast<byte, Half>(stored));
         }
+    }
+
+    private static VectorType StoredTypeOf(VectorField field) => field.IsWidened ? VectorType.Float32 : field.Type;
+
+    private static void Widen(VectorType type, ReadOnlySpan<byte> vector, Span<float> components)
+    {
+        for (var index = 0; index < components.Length; index++)
+        {
+            components[index] = type switch
+            {
+                VectorType.Int8 => (sbyte)vector[index],
+                VectorType.UInt8 => vector[index],
+                _ => BitConverter.Int32BitsToSingle(MemoryMarshal.Read<ushort>(vector[(2 * index)..]) << 16),
+            };
+        }
+    }
+
+    /// <summary>A byte takes only a whole number in its range. BFLOAT16 rounds to the nearest value, and a tie to the even one.</summary>
+    private static bool TryNarrow(JsonValue array, VectorField field, Span<byte> vector)
+    {
+        var (count, lowest) = (0, field.Type == VectorType.Int8 ? sbyte.MinValue : 0);
+        foreach (var element in array)
+        {
+            if (count == field.Dimensions || !element.Value.IsNumber)
+            {
+                return false;
+            }
+
+            var number = element.Value.Float;
+            if (field.Type == VectorType.BFloat16)
+            {
+                var bits = BitConverter.SingleToUInt32Bits((float)number);
+                MemoryMarshal.Write(vector[(2 * count++)..], (ushort)((bits + 0x7FFF + ((bits >> 16) & 1)) >> 16));
+            }
+            else if (double.IsInteger(number) && number >= lowest && number <= lowest + byte.MaxValue)
+            {
+                vector[count++] = (byte)(int)number;
+            }
+            else
+            {
+                return false;
+            }
+        }
+
+        return count == field.Dimensions;
     }
 
     private static bool TryCopy<T>(JsonValue array, Span<T> components)

@@ -19,7 +19,7 @@ internal sealed unsafe class VectorQuery
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(vector.Length, index.Field.VectorBytes);
         Index = index;
-        _node = new byte[sizeof(GraphNode) + vector.Length];
+        _node = new byte[sizeof(GraphNode) + index.Field.StoredBytes];
         VectorFormatConverter.Store(index.Field, vector, _node.AsSpan(sizeof(GraphNode)));
     }
 

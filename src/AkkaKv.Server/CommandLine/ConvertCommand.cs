@@ -42,7 +42,7 @@ internal static class ConvertCommand
         var aof = new Option<bool>("--aof") { Description = "Write the directory of an append-only file named appendonly.aof." };
         var withoutIndexes = new Option<bool>("--without-indexes")
         {
-            Description = "Leave out the definitions of search indexes, which no other server loads from the file, and the keys of FT.SUGADD.",
+            Description = "Leave out the definitions of search indexes, which no other server loads from the file.",
         };
         var databases = new Option<int>("--databases") { Description = "How many databases the file may have.", DefaultValueFactory = _ => 16 };
         var command = new Command(

@@ -149,6 +149,17 @@ export const types = {
       return database.call('TS.DEL', key, time, time);
     },
   },
+  trietype0: {
+    name: 'suggestions',
+    columns: ['Text', 'Payload'],
+    noun: 'suggestion',
+    filter: 'Begins with',
+    async read(database, key, prefix, cursor, count) {
+      const found = await database.call('FT.SUGGET', key, prefix || '', 'MAX', count, 'WITHPAYLOADS');
+      return ['0', found.flatMap((text, index) => (index % 2 === 0 ? [[text, found[index + 1] ?? '']] : []))];
+    },
+    remove: (database, key, [text]) => database.call('FT.SUGDEL', key, text),
+  },
   'MBbloom--': summary('Bloom filter', 'BF.INFO'),
   MBbloomCF: summary('cuckoo filter', 'CF.INFO'),
   'CMSk-TYPE': summary('count-min sketch', 'CMS.INFO'),

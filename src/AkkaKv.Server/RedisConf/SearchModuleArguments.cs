@@ -5,8 +5,6 @@ namespace AkkaKv.Server.RedisConf;
 /// <summary>Translates the arguments of <c>loadmodule redisearch.so</c>, which are the older names of the <c>search-*</c> parameters.</summary>
 internal static class SearchModuleArguments
 {
-    private const string Prefix = "search-";
-
     private static readonly string[] Switches = ["NOGC", "NO_MEM_POOLS", "SAFEMODE", "CONCURRENT_WRITE_MODE", "FORK_GC_CLEAN_NUMERIC_EMPTY_NODES"];
 
     private static readonly string[] WithoutParameter =
@@ -22,7 +20,7 @@ internal static class SearchModuleArguments
         {
             string name = directive.Words[i].ToUpperInvariant();
             string? value = Switches.Contains(name) ? "yes" : directive.Words.ElementAtOrDefault(++i);
-            ConfigParameter? parameter = ConfigTable.All.FirstOrDefault(row => IsNamed(row.Name, name) || IsNamed(row.Alias ?? "", name));
+            ConfigParameter? parameter = SearchOptionNames.Find(name);
             if (parameter is null && !WithoutParameter.Contains(name))
             {
                 settings.ReportUnsupported(directive, $"The module search is built in, and does not take the argument '{name}'");
@@ -43,10 +41,4 @@ internal static class SearchModuleArguments
 
         return null;
     }
-
-    /// <summary>An argument is spelled like its parameter, apart from the separators and mostly the prefix.</summary>
-    private static bool IsNamed(string parameter, string argument) => parameter.StartsWith(Prefix, StringComparison.Ordinal)
-        && (Letters(parameter[Prefix.Length..]) == Letters(argument) || Letters(parameter) == Letters(argument));
-
-    private static string Letters(string name) => string.Concat(name.Where(char.IsAsciiLetterOrDigit).Select(char.ToUpperInvariant));
 }

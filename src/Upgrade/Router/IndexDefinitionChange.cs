@@ -65,9 +65,9 @@ internal sealed class IndexDefinitionChange(RoutedClient client, RoutedRequest r
     public override void OnAnswered(List<RoutedRequest> parts)
     {
         // A master that has heard of the catalog before this router has made the change for all shards.
-        if (parts.Exists(part => part.Reply.Span[0] == '+'))
+        if (parts.Find(part => part.Reply.Span[0] is (byte)'+' or (byte)':') is { } done)
         {
-            Client.Replies.Answer(Request, "+OK\r\n"u8);
+            Client.Replies.Answer(Request, done.Reply.Span[0] == '+' ? "+OK\r\n"u8 : done.Reply.Span);
             return;
         }
 

@@ -9,7 +9,7 @@ public sealed class LeftOutDataTests
 {
     private static readonly string History = new('a', 40);
 
-    /// <summary>Written by RediSearch 8.0.2 in Redis 8.8. AkkaKv cannot hold the key "names" and the indexes "german" and "sounds".</summary>
+    /// <summary>Written by RediSearch 8.0.2 in Redis 8.8. AkkaKv cannot hold the index "sounds", which has a PHONETIC field.</summary>
     private static readonly byte[] Snapshot = File.ReadAllBytes(Path.Combine(AppContext.BaseDirectory, "Replication", "search-8.0.2.rdb"));
 
     [Fact]
@@ -22,7 +22,7 @@ public sealed class LeftOutDataTests
         replica.Process.Kill();
         await replica.RestartAsync();
         Assert.Equal("1", await RespConnection.InfoAsync(replica.Port, "replication", "slave_data_may_differ"));
-        Assert.Equal(3, (await replica.CallAsync("REPLCONF", "LOST-WRITES", "LIST")).Items.Count);
+        Assert.Single((await replica.CallAsync("REPLCONF", "LOST-WRITES", "LIST")).Items);
 
         await SynchronizeAsync();
         AssertNamesLosses((await replica.CallAsync("PSYNC", History, "1", "FAILOVER")).Text);
@@ -50,6 +50,8 @@ public sealed class LeftOutDataTests
 
         await Eventually.TrueAsync("the better document first", async () =>
             (await RespConnection.OnceAsync(node.Port, "FT.SEARCH", "ranked", "tea", "NOCONTENT")).Items is [_, { Text: "doc:2" }, { Text: "doc:1" }]);
+        Assert.Equal("teapot", (await RespConnection.OnceAsync(node.Port, "FT.SUGGET", "names", "te"))[0].Text);
+        Assert.Contains("default_language", (await RespConnection.OnceAsync(node.Port, "FT.INFO", "german")).ToString());
         Assert.DoesNotContain(History, await node.CallAsync("INFO", "replication"));
     }
 
@@ -99,7 +101,7 @@ public sealed class LeftOutDataTests
         Assert.Contains("Nothing was cut over", await RunAsync(succeeds: false, copy));
         await RunAsync(succeeds: false, [.. to, "--promote"]);
         Assert.DoesNotContain("equal data", await RunAsync(succeeds: true, [.. copy, "--accept-data-loss"]));
-        Assert.Equal(2, (await RespConnection.OnceAsync(target.Port, "DBSIZE")).Integer);
+        Assert.Equal(3, (await RespConnection.OnceAsync(target.Port, "DBSIZE")).Integer);
 
         static async Task<string> RunAsync(bool succeeds, string[] arguments)
         {
@@ -115,7 +117,7 @@ public sealed class LeftOutDataTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_conversion_names_the_key_that_it_cannot_keep(bool isAccepted)
+    public async Task A_conversion_keeps_suggestions_and_leaves_out_indexes_on_request(bool isAccepted)
     {
         using var directory = new TestDirectory();
         var source = Path.Combine(AppContext.BaseDirectory, "Replication", "search-8.0.2.rdb");
@@ -124,8 +126,9 @@ public sealed class LeftOutDataTests
         using var process = TestProcess.AkkaKv(arguments);
 
         Assert.Equal(isAccepted, await process.EndAsync() == 0);
-        Assert.Contains("The key \"names\"", process.Output);
+        Assert.Contains(
+            isAccepted ? "teapot" : "--without-indexes", isAccepted ? File.ReadAllText(convert[^1], Encoding.Latin1) : process.Output);
     }
 
-    private static void AssertNamesLosses(string text) => Assert.All(["names", "german", "sounds"], name => Assert.Contains($"\"{name}\"", text));
+    private static void AssertNamesLosses(string text) => Assert.Contains("\"sounds\"", text);
 }

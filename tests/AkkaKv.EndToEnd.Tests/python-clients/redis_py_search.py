@@ -7,9 +7,11 @@ import unittest
 import redis
 from redis.commands.search import reducers
 from redis.commands.search.aggregation import AggregateRequest, Cursor, Desc
-from redis.commands.search.field import GeoField, NumericField, TagField, TextField, VectorField
+from redis.commands.search.field import GeoField, GeoShapeField, NumericField, TagField, TextField, VectorField
+from redis.commands.search.hybrid_query import HybridPostProcessingConfig, HybridQuery, HybridSearchQuery, HybridVsimQuery
 from redis.commands.search.index_definition import IndexDefinition
 from redis.commands.search.query import GeoFilter, NumericFilter, Query
+from redis.commands.search.suggestion import Suggestion
 
 port, resp = sys.argv[1:]
 is_resp3 = resp == "3"
@@ -101,6 +103,37 @@ def aggregate():
     equal([row["price"] for row in found], ["10", "20", "50", "80", "200"])
 
 
+def help_to_find():
+    equal(search(Query("read lamp").highlight(tags=("[", "]")), "title"), (1, [("lamp", "bright [reading] [lamp]")]))
+    equal(search(Query("maps").summarize(context_len=4, sep="|"), "title"), (1, [("torch", "reads maps|")]))
+    equal(sorted(index.tagvals("kind")), ["furniture", "light", "textile"])
+    equal(index.synupdate("floor", False, "carpet", "rug"), "OK")
+    equal((index.syndump(), search(Query("carpet"))), ({"carpet": ["floor"], "rug": ["floor"]}, (1, [("rug", "50")])))
+    equal(index.dict_add(f"{prefix}words", "disk", "disc"), 2)
+    found = index.spellcheck("dusk", include=f"{prefix}words")
+    equal(found["results"]["dusk"] if is_resp3 else [{one["suggestion"]: float(one["score"])} for one in found["dusk"]], [{"desk": 0.2}, {"disk": 0}])
+    equal(index.dict_del(f"{prefix}words", "disk", "disc"), 2)
+    equal(index.sugadd(f"{prefix}hints", Suggestion("oak desk", 2, "p"), Suggestion("oak chair")), 2)
+    equal([(one.string, one.payload) for one in index.sugget(f"{prefix}hints", "oak", with_payloads=True)], [("oak desk", "p"), ("oak chair", None)])
+    equal(client.delete(f"{prefix}hints"), 1)
+    check.assertIn("INTERSECT", index.explain("oak desk"))
+
+
+def fuse():
+    query = HybridQuery(HybridSearchQuery("oak"), HybridVsimQuery("@embedding", "$to"))
+    first = HybridPostProcessingConfig().load("@price").limit(0, 2)
+    reply = index.hybrid_search(query, post_processing=first, params_substitution={"to": vector(0, 2)})
+    equal([int(row["price"]) for row in (reply["results"] if is_resp3 else reply.results)], [200, 80])
+
+
+def find_shapes():
+    shapes = client.ft(f"{prefix}shapes")
+    shapes.create_index([GeoShapeField("area", GeoShapeField.FLAT)], definition=IndexDefinition(prefix=[f"{prefix}room"], language="german"))
+    client.hset(f"{prefix}room", mapping={"area": "POLYGON((1 1, 1 9, 9 9, 9 1, 1 1))", "price": 7})
+    equal(search(Query("@area:[CONTAINS $at]"), through=shapes, at="POINT(2 2)"), (1, [("room", "7")]))
+    shapes.dropindex(delete_documents=True)
+
+
 def change():
     alias = client.ft(f"{prefix}alias")
     equal(index.alter_schema_add([NumericField("stock")]), "OK")
@@ -116,5 +149,8 @@ def change():
 create()
 find()
 aggregate()
+help_to_find()
+fuse()
+find_shapes()
 change()
 print("done")

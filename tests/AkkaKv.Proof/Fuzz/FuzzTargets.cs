@@ -17,6 +17,8 @@ internal static class FuzzTargets
         (BloomAndCuckooFuzzTarget.TargetName, () => new BloomAndCuckooFuzzTarget()),
         (VectorSetFuzzTarget.TargetName, () => new VectorSetFuzzTarget()),
         (TimeSeriesFuzzTarget.TargetName, () => new TimeSeriesFuzzTarget()),
+        (SuggestionFuzzTarget.TargetName, () => new SuggestionFuzzTarget()),
+        (SearchCommandFuzzTarget.TargetName, () => new SearchCommandFuzzTarget()),
         (ArrayFuzzTarget.TargetName, () => new ArrayFuzzTarget()),
         (ArchiveManifestFuzzTarget.TargetName, () => new ArchiveManifestFuzzTarget()),
         (ReplicationFuzzTarget.TargetName, () => new ReplicationFuzzTarget()),

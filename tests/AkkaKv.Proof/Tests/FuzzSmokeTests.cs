@@ -27,6 +27,8 @@ public sealed class FuzzSmokeTests
     [InlineData("remoting", 5_000)]
     [InlineData("hello", 10_000)]
     [InlineData("searchpart", 2_000)]
+    [InlineData("searchcommand", 2_000)]
+    [InlineData("suggestions", 3_000)]
     [InlineData("acl", 1_000)]
     [InlineData("lua", 1_000)]
     [InlineData("jsonpath", 3_000)]

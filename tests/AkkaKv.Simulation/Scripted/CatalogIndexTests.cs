@@ -34,6 +34,26 @@ public sealed class CatalogIndexTests(ITestOutputHelper output) : CatalogTestBas
     }
 
     [Fact]
+    public void Synonyms_dictionaries_and_search_settings_reach_a_shard_that_was_down()
+    {
+        StartWithCatalog(TwoShards);
+        Order(Router, "HSET a name automobile", "HSET b name automobile", "FT.CREATE idx SCHEMA name TEXT", "FT.DICTADD words old", "FT.SUGADD b:s tea 1");
+        var master = MasterOf("shard1");
+        SimulatedHost[] down = [.. World.Monitoring.ShardOf(master)];
+        Kill(down);
+        World.Run(5_000);
+
+        Order(Router, "FT.SYNUPDATE idx g car automobile", "FT.CONFIG SET MAXSEARCHRESULTS 77");
+        Assert.Equal(["2", "1"], [Ask(Router, "FT.DICTADD", "words", "old", "new", "newer"), Ask(Router, "FT.DICTDEL", "words", "old", "none")]);
+
+        Restart([.. down.Except([master])]);
+        AwaitReply("automobile", Router, "HGET", "b", "name");
+        Assert.Equal(("2", "1"), (Count("idx", "car"), Ask(Router, "FT.SUGLEN", "b:s")));
+        Assert.Equal("77", ValueAt(MasterOf("shard1"), "search-max-search-results"));
+        Assert.Equal(["new", "newer"], Call(MasterOf("shard1"), "FT.DICTDUMP", "words").Items.Select(word => word.Text));
+    }
+
+    [Fact]
     public void Changes_and_flushes_through_two_routers_end_equal_at_all_nodes()
     {
         StartWithCatalog(TwoShards);

@@ -11,6 +11,7 @@ public sealed class DocumentationExampleTests
     [InlineData("json-and-filters.md")]
     [InlineData("search.md")]
     [InlineData("search-aggregation.md")]
+    [InlineData("search-text.md")]
     [InlineData("time-series.md")]
     [InlineData("vector-sets.md")]
     public void A_page_shows_real_replies(string name)

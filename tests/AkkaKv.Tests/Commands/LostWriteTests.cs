@@ -46,12 +46,12 @@ public sealed class LostWriteTests : IDisposable
     [Fact]
     public void An_acceptance_covers_repetitions_but_no_new_loss()
     {
-        Suggest("first");
+        SendUnknown("first");
         _node.Engine.LostWrites.Accept();
-        Suggest("first");
+        SendUnknown("first");
         Assert.False(_node.Engine.LostWrites.BlocksHandover);
 
-        Suggest("second");
+        SendUnknown("second");
         Assert.True(_node.Engine.LostWrites.BlocksHandover);
     }
 
@@ -60,11 +60,11 @@ public sealed class LostWriteTests : IDisposable
     {
         for (int key = 0; key < 200; key++)
         {
-            Suggest($"{key}");
+            SendUnknown($"{key}");
         }
 
         Assert.Equal(["Further losses are not listed"], _node.Engine.LostWrites.Lines.Skip(100));
     }
 
-    private void Suggest(string key) => _master.DoMany($"FT.SUGADD {key} word 1".Split(' '));
+    private void SendUnknown(string key) => _master.DoMany($"_FT.NEWER {key} word 1".Split(' '));
 }

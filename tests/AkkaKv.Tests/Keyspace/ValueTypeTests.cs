@@ -127,10 +127,13 @@ public sealed class ValueTypeTests : IDisposable
         // Tolerate a difference of three allocator page headers. A page's header is not counted in any value's size, and a page that was allocated for this
         // key may stay in use for other allocations after the key has moved.
         const int PageHeaders = 3 * SlabPage.HeaderSize;
+
+        // Blocks of suggestions have many sizes, and each size class has pages of its own.
+        var headers = type == ModuleTypes.Suggestions ? 8 * PageHeaders : PageHeaders;
         Run("SET other 1");
         var before = Database.UsedMemory;
         Fill(type, size);
-        Assert.InRange(Value.MemoryUsage - (Database.UsedMemory - before), -PageHeaders, Bucket);
+        Assert.InRange(Value.MemoryUsage - (Database.UsedMemory - before), -headers, Bucket);
         Run("DEL hello");
         Reclaim();
         Assert.InRange(Database.UsedMemory - before, 0, Bucket);
@@ -260,6 +263,7 @@ public sealed class ValueTypeTests : IDisposable
         ModuleTypes.TopK => number == 0 ? $"TOPK.RESERVE {key} 50 200 5 0.9" : $"TOPK.ADD {key} item-{number}",
         ModuleTypes.TDigest => number == 0 ? $"TDIGEST.CREATE {key}" : $"TDIGEST.ADD {key} {number}.5",
         ModuleTypes.TimeSeries => $"TS.ADD {key} {number} {number}.1 CHUNK_SIZE 128 LABELS room hall",
+        ModuleTypes.Suggestions => $"FT.SUGADD {key} Word-{number * 7919 % 10_007} {number} PAYLOAD {number:D90}",
         ModuleTypes.VectorSet => $"VADD {key} VALUES 3 {(number % 17) - 8} {(number % 19) - 9} {(number % 23) - 11} e{number} M 4 EF 4",
         _ => throw new NotSupportedException($"Add a command that builds a {type} here, and this class tests all its operations."),
     };

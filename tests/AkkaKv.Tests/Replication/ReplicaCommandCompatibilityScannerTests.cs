@@ -32,6 +32,7 @@ public sealed class ReplicaCommandCompatibilityScannerTests
     [InlineData(ReceiverFormatSupport.CurrentWithoutSearch, "FT.CREATE key SCHEMA f TAG", PostRedis70ValueFeature.SearchIndex)]
     [InlineData(ReceiverFormatSupport.CurrentWithoutSearch, "_FT._DROPINDEXIFX key _FORCEKEEPDOCS", PostRedis70ValueFeature.SearchIndex)]
     [InlineData(ReceiverFormatSupport.Redis88WithModules, "ft.aliasadd key index", PostRedis70ValueFeature.SearchIndex)]
+    [InlineData(ReceiverFormatSupport.CurrentWithoutTimeSeries, "FT.SUGADD key word 1", PostRedis70ValueFeature.Suggestions)]
     [InlineData(ReceiverFormatSupport.Redis88, "bf.add key x", PostRedis70ValueFeature.ModuleType)]
     [InlineData(ReceiverFormatSupport.Redis70, "TDIGEST.CREATE key", PostRedis70ValueFeature.ModuleType)]
     [InlineData(ReceiverFormatSupport.Valkey9, "RESTORE key 0 \u0007payload", PostRedis70ValueFeature.ModuleType)]

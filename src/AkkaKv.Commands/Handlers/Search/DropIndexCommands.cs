@@ -62,8 +62,9 @@ internal static class DropIndexCommands
         context.Reply.Integer(keys.Count);
     }
 
-    /// <summary>Leaves out the fields, which FT.ALTER may add meanwhile.</summary>
-    private static string FingerprintOf(IndexDefinition index) => ShardQueryStageRequest.FingerprintOf(index with { Fields = [] });
+    /// <summary>Leaves out the fields and synonyms, which may be added meanwhile.</summary>
+    private static string FingerprintOf(IndexDefinition index) =>
+        ShardQueryStageRequest.FingerprintOf(index with { Fields = [], Synonyms = SynonymTable.Empty });
 
     private static void Delete(CommandContext context, List<byte[]> keys)
     {

@@ -105,7 +105,7 @@ internal sealed class DatabaseWideCommands(
     /// <summary>As in Redis, a flush also drops the search indexes.</summary>
     private static void DropIndexes(CommandContext context)
     {
-        context.SignalChanged(context.Indexes.All.Count);
+        context.SignalChanged(context.Indexes.All.Count + context.Indexes.DictionaryCount);
         context.Indexes.DropAll();
     }
 

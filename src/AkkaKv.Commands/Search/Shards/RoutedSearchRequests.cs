@@ -22,10 +22,10 @@ internal static class RoutedSearchRequests
         IsFromRouter(context.Session, context.Row, context.Args, context.IsInTransaction || context.IsInScript);
 
     /// <summary>Makes a router repeat a request while this master may not write, as during a handover, and so lacks an acknowledged change.</summary>
-    public static void RequireCurrent(CommandContext context)
+    public static void RequireCurrent(CommandContext context, string? name = null)
     {
         if (context.Session.IsRouted && context.Indexes.Agreed is { AreStale: true } catalog
-            && catalog.Lags(context.Args.Count > 1 ? context.Name(1) : null))
+            && catalog.Lags(name ?? (context.Args.Count > 1 ? context.Name(1) : null)))
         {
             throw new SearchException("TRYAGAIN This master has not taken a change of the index yet; nothing was executed");
         }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using AkkaKv.Commands.Handlers.Search;
 using AkkaKv.Definitions;
@@ -17,6 +18,9 @@ internal sealed record ShardQueryStageRequest(string Name, string Fingerprint, R
     private const int RequestCountMin = 3;
 
     private const int FingerprintBytes = 16;
+
+    // Every stage of every query needs one, and a definition with its synonyms can have a megabyte.
+    private static readonly ConditionalWeakTable<IndexDefinition, string> Fingerprints = [];
 
     /// <summary>The index of the argument at which the client's original search request starts within the router's request to a shard.</summary>
     public int RequestAt => ShardQueryProtocol.FixedArgumentCount + Inputs.Length;
@@ -51,7 +55,9 @@ internal sealed record ShardQueryStageRequest(string Name, string Fingerprint, R
     /// A hash of a search index's definition, which is equal on shards that have the same definition. It covers the index's real name, since a query may name
     /// only an alias.
     /// </summary>
-    public static string FingerprintOf(IndexDefinition index)
+    public static string FingerprintOf(IndexDefinition index) => Fingerprints.GetValue(index, ComputeFingerprint);
+
+    private static string ComputeFingerprint(IndexDefinition index)
     {
         var words = new OwnedRequestArguments(IndexDefinitionWriter.ToArguments(index with { SkipsInitialScan = false }));
         var bytes = new System.Buffers.ArrayBufferWriter<byte>();

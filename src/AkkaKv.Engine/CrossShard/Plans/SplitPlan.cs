@@ -60,7 +60,7 @@ internal sealed class SplitPlan : CommandPlan
 
     private static int EndOfPairs(ClientCommand command) => command.Keys[^1].Position + 2;
 
-    /// <summary>Gives each shard its keys, each with the arguments up to the next key, and the arguments that follow all keys.</summary>
+    /// <summary>Gives each shard its keys, each with the arguments up to the next key, and the arguments before and after all keys.</summary>
     private int? Split(ClientCommand command)
     {
         (List<byte[]> words, List<CommandKey> keys) = (command.Words, command.Keys);
@@ -71,7 +71,7 @@ internal sealed class SplitPlan : CommandPlan
         int? required = command.Row.Name == "msetnx" || Has("NX") ? 0 : Has("XX") ? keys.Count : null;
         foreach (var own in keys.GroupBy(key => key.Shard))
         {
-            byte[][] head = isCounted ? [words[0], ClientCommand.Word(own.Count())] : [words[0]];
+            byte[][] head = isCounted ? [words[0], ClientCommand.Word(own.Count())] : [.. words[..keys[0].Position]];
             _commands.Add(new ShardCommand(own.Key, [.. head, .. own.SelectMany(key => words.GetRange(key.Position, step)), .. words[end..]], command));
             if (required is not null)
             {

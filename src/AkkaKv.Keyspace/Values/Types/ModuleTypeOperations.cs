@@ -28,6 +28,9 @@ internal abstract class ModuleTypeOperations(string moduleName, int version) : V
     /// <summary>Whether this is the type of the module timeseries, which a server with the other modules may lack.</summary>
     public virtual bool IsTimeSeries => false;
 
+    /// <summary>Whether this is the type of the module search, which a server with the other modules may lack.</summary>
+    public virtual bool IsOfSearch => false;
+
     /// <summary>Redis's COPY does not support module types by default: a module must implement it itself, and most do not.</summary>
     public override bool IsCopiedByRedis => false;
 

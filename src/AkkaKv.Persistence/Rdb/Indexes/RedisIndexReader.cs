@@ -14,6 +14,7 @@ internal sealed class RedisIndexReader(RdbModuleFieldBuffer fields)
 {
     private const int OldestVersion = 17;
     private const int DefaultFieldsVersionMax = 18;
+    private const int LanguageCodesVersion = 21;
     private const int IndexAllVersion = 24;
 
     private const ulong KeepsOffsets = 0x01;
@@ -25,11 +26,19 @@ internal sealed class RedisIndexReader(RdbModuleFieldBuffer fields)
     private const ulong HasSynonyms = 0x100;
     private const ulong IsTemporary = 0x200;
 
+    // The languages by Redis's numbers for them. Releases before RediSearch 2.6 numbered them differently.
+    private static readonly string[] Languages =
+    [
+        "english", "arabic", "basque", "catalan", "chinese", "danish", "dutch", "finnish", "french", "german", "greek", "hindi", "hungarian", "italian",
+        "indonesian", "irish", "lithuanian", "nepali", "norwegian", "portuguese", "romanian", "russian", "spanish", "swedish", "tamil", "turkish", "armenian",
+        "serbian", "yiddish",
+    ];
+
     private byte[] _name = [];
 
     public string QuotedName => IncompatibleKey.Quote(_name);
 
-    /// <summary>The commands that recreate the search index: FT.CREATE, and FT.ALIASADD for each alias. Empty if FT.CREATE cannot express the index.</summary>
+    /// <summary>The commands that recreate the search index: FT.CREATE, FT.ALIASADD and FT.SYNUPDATE. Empty if they cannot express the index.</summary>
     public List<byte[][]> Requests { get; } = [];
 
     /// <inheritdoc cref="SavedIndexes.Losses"/>
@@ -52,7 +61,7 @@ internal sealed class RedisIndexReader(RdbModuleFieldBuffer fields)
         }
 
         var create = new RequestArgumentList().Add("FT.CREATE").Add(_name);
-        var isEnglish = ReadRule(create);
+        var hasKnownLanguage = ReadRule(create);
         create.AddIf((flags & KeepsOffsets) == 0, "NOOFFSETS").AddIf((flags & KeepsFields) == 0, "NOFIELDS").AddIf((flags & KeepsFrequencies) == 0, "NOFREQS")
             .AddIf((flags & (KeepsOffsets | KeepsHighlights)) == KeepsOffsets, "NOHL").AddIf((flags & HasManyTextFields) != 0, "MAXTEXTFIELDS");
 
@@ -62,11 +71,7 @@ internal sealed class RedisIndexReader(RdbModuleFieldBuffer fields)
             create.Add("STOPWORDS").AddCounted(TakeList(() => fields.TakeString().ToArray()));
         }
 
-        if ((flags & HasSynonyms) != 0 && SkipSynonyms())
-        {
-            Losses.Add($"The synonyms of the search index {QuotedName} are left out, because AkkaKv does not support them");
-        }
-
+        var synonyms = (flags & HasSynonyms) != 0 ? ReadSynonyms() : [];
         var timeoutMs = fields.TakeNumber();
         if ((flags & IsTemporary) != 0)
         {
@@ -75,18 +80,18 @@ internal sealed class RedisIndexReader(RdbModuleFieldBuffer fields)
 
         var aliases = TakeList(fields.TakeText);
 
-        // Skip a search index whose language is not English, because the numeric codes of other languages differ between versions of Redis's search module.
-        if (!isEnglish)
+        if (!hasKnownLanguage)
         {
-            Losses.Add($"The search index {QuotedName} is left out, because its LANGUAGE is not English");
+            Losses.Add($"The search index {QuotedName} is left out, because its LANGUAGE cannot be told from Redis's encoding {fields.Version}");
             return;
         }
 
         Requests.Add([.. create.Add("SCHEMA").Words, .. schema.Words]);
         Requests.AddRange(aliases.Select(alias => (byte[][])["FT.ALIASADD"u8.ToArray(), alias, _name]));
+        Requests.AddRange(synonyms);
     }
 
-    /// <summary>Reads the part of a saved search index definition that selects the keys to index. Returns whether the index's language is English.</summary>
+    /// <summary>Reads the part of a saved search index definition that selects the keys to index. Returns whether the index's language is known.</summary>
     private bool ReadRule(RequestArgumentList create)
     {
         create.Add("ON").Add(fields.TakeText());
@@ -102,15 +107,12 @@ internal sealed class RedisIndexReader(RdbModuleFieldBuffer fields)
                 continue;
             }
 
-            // FT.CREATE refuses these two options, but Redis sets them by itself: early versions always, later ones when FT.ADD uses them.
+            // Early versions give these two to every index, whether or not its documents have such fields.
             var text = fields.TakeText();
-            if ((option, Encoding.Latin1.GetString(text)) is not (("LANGUAGE_FIELD", "__language") or ("PAYLOAD_FIELD", "__payload")))
+            if (fields.Version > DefaultFieldsVersionMax
+                || (option, Encoding.Latin1.GetString(text)) is not (("LANGUAGE_FIELD", "__language") or ("PAYLOAD_FIELD", "__payload")))
             {
                 create.Add(option).Add(text);
-            }
-            else if (fields.Version > DefaultFieldsVersionMax)
-            {
-                Losses.Add($"The {option} of the search index {QuotedName} is left out, because AkkaKv does not support it");
             }
         }
 
@@ -123,20 +125,31 @@ internal sealed class RedisIndexReader(RdbModuleFieldBuffer fields)
             fields.TakeNumber();
         }
 
-        return language == 0;
-    }
-
-    /// <summary>Skips the synonyms, each a word with a list of its groups. Returns whether there were any.</summary>
-    private bool SkipSynonyms()
-    {
-        var words = fields.TakeNumber();
-        for (var left = words; left > 0; left--)
+        if (language == 0 || fields.Version < LanguageCodesVersion || language >= (ulong)Languages.Length)
         {
-            fields.TakeString();
-            TakeList(fields.TakeText);
+            return language == 0;
         }
 
-        return words > 0;
+        create.Add("LANGUAGE").Add(Languages[language]);
+        return true;
+    }
+
+    /// <summary>Reads the synonyms, each a word with a list of its groups, as one FT.SYNUPDATE for each group.</summary>
+    private List<byte[][]> ReadSynonyms()
+    {
+        var requests = new SortedDictionary<string, RequestArgumentList>(StringComparer.Ordinal);
+        for (var left = fields.TakeNumber(); left > 0; left--)
+        {
+            var word = fields.TakeText();
+            foreach (var group in TakeList(fields.TakeText))
+            {
+                var name = Encoding.Latin1.GetString(group);
+                requests.TryAdd(name, new RequestArgumentList().Add("FT.SYNUPDATE").Add(_name).Add(group).Add("SKIPINITIALSCAN"));
+                requests[name].Add(word);
+            }
+        }
+
+        return [.. requests.Values.Select(request => request.Words.ToArray())];
     }
 
     private List<byte[]> TakeList(Func<byte[]> take)

@@ -97,8 +97,7 @@ internal static class RedisIndexSchemaFieldReader
                 ReadVector(fields, words);
                 break;
             case RedisIndexFieldType.Shape:
-                Skip(fields, fields.Version >= CoordinatesVersion ? 1 : 0);
-                words.Add("GEOSHAPE");
+                words.Add("GEOSHAPE").Add(fields.Version >= CoordinatesVersion && fields.TakeNumber() != 0 ? "SPHERICAL" : "FLAT");
                 break;
             default:
                 throw new InvalidDataException("a field has an unknown type");
@@ -143,7 +142,7 @@ internal static class RedisIndexSchemaFieldReader
                 words.Add("HNSW");
                 break;
             case SavedVectorAlgorithm.Vamana:
-                // Skip the SVS-VAMANA index's parameters: its compression, its graph sizes and its epsilon.
+                // Skip the SVS-VAMANA index's compression, graph sizes and epsilon. They tune another algorithm than the one that stands in for it.
                 Skip(fields, 5);
                 fields.TakeDouble();
                 words.Add("SVS-VAMANA");

@@ -7,27 +7,21 @@ namespace AkkaKv.Persistence.Rdb.Indexes;
 /// </summary>
 public sealed class SavedIndexes
 {
-    /// <summary>The module type of the keys that FT.SUGADD makes.</summary>
-    internal const string SuggestionsType = "trietype0";
-
     private const string IndexesType = "ft_index0";
     private const string DictionariesType = "scdtype00";
     private const string ValkeyType = "Vk-Search";
-    private const int NamedKeysMax = 10;
     private const int LossesMax = 1_000;
 
     private readonly List<string> _losses = [];
-    private long _suggestionKeys;
 
-    /// <summary>The commands that recreate the saved search indexes and their aliases. Each index comes before its aliases.</summary>
+    /// <summary>The commands that recreate the saved indexes and dictionaries. An index comes before its aliases and synonyms.</summary>
     public List<byte[][]> Requests { get; } = [];
 
     /// <summary>Whether the search indexes were saved by Redis, which supports index options that AkkaKv refuses.</summary>
     public bool AreFromRedis { get; private set; }
 
     /// <summary>One message for each part of a module's data that was left out, here or by the replica that wrote the snapshot.</summary>
-    public IReadOnlyList<string> Losses =>
-        _suggestionKeys > NamedKeysMax ? [.. _losses, $"{_suggestionKeys - NamedKeysMax} more keys with suggestions are left out"] : _losses;
+    public IReadOnlyList<string> Losses => _losses;
 
     /// <summary>The name of the auxiliary field, whose value is an <see cref="IndexDefinitionsPayload"/>.</summary>
     internal static ReadOnlySpan<byte> AuxName => "akkakv-search-indexes"u8;
@@ -58,7 +52,7 @@ public sealed class SavedIndexes
             var count = fields.IsEmpty ? 0 : fields.TakeNumber();
             if (count > 0 && type == DictionariesType)
             {
-                _losses.Add($"The spelling dictionaries of FT.DICTADD ({count} in all) are left out, because AkkaKv does not support them");
+                ReadDictionaries(fields, count);
             }
             else if (count > 0)
             {
@@ -79,11 +73,23 @@ public sealed class SavedIndexes
         }
     }
 
-    internal void SkipSuggestions(ReadOnlySpan<byte> key)
+    /// <summary>A dictionary is its name and its words, each with a score that is always 1.</summary>
+    private void ReadDictionaries(RdbModuleFieldBuffer fields, ulong count)
     {
-        if (++_suggestionKeys <= NamedKeysMax)
+        AreFromRedis = true;
+        for (; count > 0; count--)
         {
-            _losses.Add($"The key {IncompatibleKey.Quote(key)} is left out, because AkkaKv does not support the suggestions of FT.SUGADD");
+            var request = new RequestArgumentList().Add("FT.DICTADD").Add(fields.TakeText());
+            for (var left = fields.TakeNumber(); left > 0; left--)
+            {
+                request.Add(fields.TakeText());
+                fields.TakeDouble();
+            }
+
+            if (request.Words.Count > 2)
+            {
+                Requests.Add([.. request.Words]);
+            }
         }
     }
 

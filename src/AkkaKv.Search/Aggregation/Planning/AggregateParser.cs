@@ -33,14 +33,21 @@ internal sealed class AggregateParser(QuerySettings settings)
     /// <summary>The batch size and idle limit of WITHCURSOR; null without that option.</summary>
     public (int BatchSize, int IdleMaxMs)? Cursor { get; private set; }
 
-    public void Read(in RequestArguments arguments)
+    /// <param name="arguments">The whole request.</param>
+    /// <param name="start">The position of the first clause.</param>
+    /// <param name="ignored">An option without a value that is accepted and has no effect.</param>
+    public void Read(in RequestArguments arguments, int start = QueryPosition + 1, string? ignored = null)
     {
-        for (int position = QueryPosition + 1; position < arguments.Count;)
+        for (int position = start; position < arguments.Count;)
         {
             if (!Options.TryRead(arguments, ref position))
             {
                 var words = new ArgumentCursor(arguments, position);
-                ReadClause(words);
+                if (ignored is null || !words.Accept(ignored))
+                {
+                    ReadClause(words);
+                }
+
                 position = words.Position;
             }
         }

@@ -23,6 +23,9 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
     private readonly OrderedDictionary<string, int> _columns = [];
     private readonly SortedDictionary<int, DocumentLoadStep> _deferredLoads = [];
     private readonly HashSet<int> _used = [];
+
+    // The columns that clauses can use by a name, but that the reply has only if LOAD names them.
+    private readonly Dictionary<string, int> _unlisted = [];
     private readonly Dictionary<int, LoadFieldStep> _implicitLoads = [];
     private LoadAllFieldsStep? _all;
     private int _allPosition;
@@ -45,6 +48,39 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
             EndStage(new SortStageTerminator([], 0, nearest.Count, IsNearest: true));
         }
 
+        return Complete(clauses, distances.Count, addsScores);
+    }
+
+    /// <summary>Builds the pipeline of FT.HYBRID. Without LOAD its rows have the key and the score, and without LIMIT there are ten.</summary>
+    /// <param name="fusion">The end of the first stage.</param>
+    /// <param name="scoreNames">The names that YIELD_SCORE_AS gives to the text score, the vector's similarity and the combined score; or nulls.</param>
+    /// <param name="clauses">The clauses after the fusion.</param>
+    public AggregationPipeline BuildAfterFusion(PipelineStageTerminator fusion, string?[] scoreNames, List<PipelineClause> clauses)
+    {
+        bool loads = clauses.Exists(clause => clause is LoadClause or LoadAllClause);
+        if (!loads)
+        {
+            Use(DocumentFieldLocation.KeyName);
+        }
+
+        foreach (string? name in (string?[])[.. scoreNames[..^1], scoreNames[^1] ?? (loads ? null : ScoreName)])
+        {
+            if (name is not null && !_columns.TryAdd(name, _width))
+            {
+                throw new SearchException($"Property `{name}` specified more than once");
+            }
+
+            _width++;
+        }
+
+        _unlisted[ScoreName] = _width - 1;
+        EndStage(fusion);
+        bool isLimited = clauses.FindLast(clause => clause is SortClause or GroupClause) is SortClause;
+        return Complete(isLimited ? clauses : [.. clauses, new SortClause { Count = SortedRowsDefault }], distances: 0, hasScore: false);
+    }
+
+    private AggregationPipeline Complete(IEnumerable<PipelineClause> clauses, int distances, bool hasScore)
+    {
         foreach (PipelineClause clause in clauses)
         {
             Add(clause);
@@ -58,7 +94,7 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
         SettleWidth();
         PipelineOutput[] outputs = GetOutputs();
         DocumentLoadStep[] late = [.. _deferredLoads.Values.Where(load => _used.Contains(load.Column))];
-        return new AggregationPipeline([.. _stages], late, outputs, distances.Count, addsScores);
+        return new AggregationPipeline([.. _stages], late, outputs, distances, hasScore);
     }
 
     private void Add(PipelineClause clause)
@@ -67,6 +103,9 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
         {
             case LoadClause or LoadAllClause when _isGrouped:
                 throw new SearchException("LOAD cannot be applied after projectors or reducers");
+            case LoadClause load when _unlisted.TryGetValue(load.Path, out int unlisted):
+                _columns[load.Name] = unlisted;
+                break;
             case LoadClause load when !_columns.TryGetValue(load.Name, out int column) || _implicitLoads.ContainsKey(column):
                 DefineLoad(load.Name, new DocumentFieldLocation(definition, load.Path), isImplicit: false);
                 break;
@@ -99,6 +138,7 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
         EndStage(new GroupByStageTerminator(columns, [.. group.Reducers.Select(reducer => ReducerParser.Parse(reducer.Function, reducer.Arguments, Use))]));
         SettleWidth();
         _columns.Clear();
+        _unlisted.Clear();
         (_isGrouped, _all, _width) = (true, null, AggregationPipeline.FirstColumn);
         foreach (string name in group.Properties.Concat(group.Reducers.Select(reducer => reducer.Name)))
         {
@@ -118,7 +158,7 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
 
     private int Use(string name, string? error)
     {
-        if (!_columns.TryGetValue(name, out int column))
+        if (!_columns.TryGetValue(name, out int column) && !_unlisted.TryGetValue(name, out column))
         {
             column = !_isGrouped && new DocumentFieldLocation(definition, name) is var source && (source.Field is not null || source.IsKey || HasWholeHash)
                 ? DefineLoad(name, source, isImplicit: true)

@@ -3,6 +3,7 @@ using AkkaKv.Definitions.Parameters;
 using AkkaKv.Search.Aggregation.Planning;
 using AkkaKv.Search.Execution;
 using AkkaKv.Search.Expressions;
+using AkkaKv.Search.Hybrid;
 using AkkaKv.Search.Indexes;
 using AkkaKv.Search.Matching;
 using AkkaKv.Search.Queries;
@@ -76,6 +77,28 @@ internal sealed class PipelineRun
         }
     }
 
+    /// <summary>Runs the first stage on documents that the caller has chosen. The first columns of each row get the given values.</summary>
+    public IEnumerable<WorkYieldPoint> Collect(SearchIndex index, QueryExecutionContext scope, IEnumerable<(int Document, ExpressionValue[]? Values)> chosen)
+    {
+        PipelineStage stage = _pipeline.Stages[0];
+        var row = new ExpressionValue[stage.Width];
+        var loader = new DocumentLoader(_pipeline, index, scope.NowMs, _budget.Meter);
+        foreach ((int document, ExpressionValue[]? values) in chosen)
+        {
+            if (values is not null)
+            {
+                Array.Clear(row);
+                _evaluation.Begin(row);
+                loader.Begin(new ScoredDocumentMatch(document, 0, []), _evaluation);
+                values.CopyTo(row, AggregationPipeline.FirstColumn);
+                Process(stage, loader);
+            }
+
+            // The caller has just matched the document again, at a cost that is not known here.
+            yield return default;
+        }
+    }
+
     public IEnumerable<WorkYieldPoint> Export(IBufferWriter<byte> output)
     {
         var part = new PartialAggregateWriter(output, ShapeOf(_pipeline), _budget.Meter);
@@ -127,10 +150,12 @@ internal sealed class PipelineRun
         }
     }
 
-    private RowCollector CollectorOf(PipelineStage stage) =>
-        stage.End is GroupByStageTerminator grouping
-            ? new GroupByExecutor(grouping, _budget)
-            : new RowSorter((SortStageTerminator)stage.End, stage.Width, _budget);
+    private RowCollector CollectorOf(PipelineStage stage) => stage.End switch
+    {
+        GroupByStageTerminator grouping => new GroupByExecutor(grouping, _budget),
+        FusionStageTerminator fusion => new FusionCollector(fusion, stage.Width, _budget),
+        _ => new RowSorter((SortStageTerminator)stage.End, stage.Width, _budget),
+    };
 
     /// <summary>
     /// Applies a pipeline stage's per-row operations (LOAD, APPLY and FILTER) to the current row. Returns false if one of them dropped the row.

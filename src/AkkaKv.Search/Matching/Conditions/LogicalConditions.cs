@@ -52,6 +52,14 @@ internal abstract class CompositeCondition(MatchContext context, double weight, 
         }
     }
 
+    public override ScoreExplanation Explain() => Matched is [var only] && Weight == 1
+        ? only.Explain()
+        : new(
+            FormattableString.Invariant($"(Weight {Weight:F2} * children BM25 {Matched.Sum(child => child.Score()):F2})"),
+            [.. Matched.Select(child => child.Explain())]);
+
+    public override void AddMatchedTerms(HashSet<int> terms) => Matched.ForEach(child => child.AddMatchedTerms(terms));
+
     public override int WordDistance() => Proximity.DistanceOf(Matched);
 
     public override void AddDistances(string[] names, double[] distances)

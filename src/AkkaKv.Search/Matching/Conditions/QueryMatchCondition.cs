@@ -44,6 +44,7 @@ internal abstract class QueryMatchCondition(MatchContext context, double weight)
         TagQueryNode tag => new OrCondition(context, node.Weight, [.. tag.Patterns.Select(pattern => OfTag(tag, pattern, context))]),
         NumericRangeQueryNode range => new RangeCondition(context, range),
         GeoRadiusQueryNode circle => new CircleCondition(context, circle),
+        GeoShapeQueryNode shape => new ShapeCondition(context, shape),
         VectorRangeQueryNode range => new VectorRangeCondition(context, range),
         MissingFieldQueryNode missing => new MissingFieldCondition(context, missing),
         InKeysQueryNode keys => new InKeysCondition(context, keys),
@@ -60,8 +61,16 @@ internal abstract class QueryMatchCondition(MatchContext context, double weight)
 
     public virtual double Score() => 0;
 
+    /// <summary>Explains <see cref="Score"/>, for the scorer BM25STD.</summary>
+    public virtual ScoreExplanation Explain() => new(FormattableString.Invariant($"({Score():F2} = a condition without a word)"));
+
     /// <summary>Adds to the list the positions in the document of the words that this condition matched, in any order.</summary>
     public virtual void AddPositions(List<int> positions)
+    {
+    }
+
+    /// <summary>Adds the ids of the document's words and stems that this condition matched.</summary>
+    public virtual void AddMatchedTerms(HashSet<int> terms)
     {
     }
 
@@ -77,7 +86,7 @@ internal abstract class QueryMatchCondition(MatchContext context, double weight)
     public virtual IEnumerable<WorkYieldPoint> VisitScoredTerms(Action<int> visit) => [];
 
     /// <summary>
-    /// Builds the condition for a query word. With stemming, it matches the word itself, other words with the same stem, and the stem as a word.
+    /// Builds the condition for a query word, which matches any of its <see cref="WordForms"/>.
     /// </summary>
     private static QueryMatchCondition OfWord(WordQueryNode node, MatchContext context)
     {
@@ -86,14 +95,9 @@ internal abstract class QueryMatchCondition(MatchContext context, double weight)
             return new WordPatternCondition(context, node);
         }
 
-        QueryMatchCondition Form(TermKind kind, byte[] text, UInt128 fields) =>
-            new WordCondition(context, node.Weight, IndexTermEncoding.Of(kind, 0, text), fields);
-
-        QueryMatchCondition word = Form(TermKind.Word, node.Pattern.Text, node.Fields);
-        UInt128 stemmed = !node.NamesFields ? node.Fields : node.Fields & context.Index.TextFields.Stemmed;
-        return node.Stem is not { } stem || stemmed == 0 ? word
-            : stem.AsSpan().SequenceEqual(node.Pattern.Text) ? new OrCondition(context, 1, [word, Form(TermKind.Stem, stem, stemmed)])
-            : new OrCondition(context, 1, [word, Form(TermKind.Stem, stem, stemmed), Form(TermKind.Word, stem, stemmed)]);
+        QueryMatchCondition[] forms =
+            [.. WordForms.Of(node, context.Index.TextFields).Select(form => new WordCondition(context, node.Weight, form.Term, form.Fields))];
+        return forms is [var only] ? only : new OrCondition(context, 1, forms);
     }
 
     private static QueryMatchCondition OfTag(TagQueryNode node, TermPattern pattern, MatchContext context) => pattern.Kind == TermPatternKind.Exact

@@ -62,6 +62,10 @@ internal sealed class WordCondition(MatchContext context, double weight, byte[] 
 
     public override void AddPositions(List<int> positions) => Context.AddPositions(fields, Occurrences, positions);
 
+    public override ScoreExplanation Explain() => Context.ExplainWord(Weight, Occurrences);
+
+    public override void AddMatchedTerms(HashSet<int> terms) => terms.Add(Term);
+
     public override bool Test() => Context.IsAnyIn(fields, Occurrences);
 }
 
@@ -162,8 +166,13 @@ internal sealed class WordPatternCondition(MatchContext context, WordQueryNode n
     // For each word of the document that matches the query's pattern, the index range of that word's occurrences in the document's list of term occurrences.
     private readonly List<Range> _words = [];
 
+    public override double Score() =>
+        ScoredWord() is [var first, ..] word ? Weight * Context.ScoreOfWord(1, Context.Scoring.IdfOf(TermOccurrence.TermOf(first)), word) : 0;
+
+    public override ScoreExplanation Explain() => Context.ExplainWord(Weight, ScoredWord());
+
     /// <summary>As in Redis, only the first of the document's matching terms counts: stems before words, and then in byte order.</summary>
-    public override double Score()
+    private ReadOnlySpan<ulong> ScoredWord()
     {
         ReadOnlySpan<ulong> first = default;
         ReadOnlySpan<byte> firstName = default;
@@ -180,7 +189,7 @@ internal sealed class WordPatternCondition(MatchContext context, WordQueryNode n
         }
 
         Context.Spend(_words.Count);
-        return first.IsEmpty ? 0 : Weight * Context.ScoreOfWord(1, Context.Scoring.IdfOf(TermOccurrence.TermOf(first[0])), first);
+        return first;
     }
 
     public override void AddPositions(List<int> positions)
@@ -190,6 +199,9 @@ internal sealed class WordPatternCondition(MatchContext context, WordQueryNode n
             Context.AddPositions(node.Fields, Context.Record.Occurrences[word], positions);
         }
     }
+
+    public override void AddMatchedTerms(HashSet<int> terms) =>
+        _words.ForEach(word => terms.Add(TermOccurrence.TermOf(Context.Record.Occurrences[word][0])));
 
     public override IEnumerable<WorkYieldPoint> VisitScoredTerms(Action<int> visit) => Expansion.Run(Context.Terms, Context.Meter, (term, isSelected) =>
     {

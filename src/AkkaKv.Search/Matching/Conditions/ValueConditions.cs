@@ -78,7 +78,7 @@ internal sealed class VectorRangeCondition(MatchContext context, VectorRangeQuer
     public override ConditionCost Cost => ConditionCost.Vector;
 
     /// <summary>The cost of computing one vector distance, in the work units that decide when a query yields.</summary>
-    public static int UnitsOf(VectorField field) => 2 + (field.VectorBytes / 256);
+    public static int UnitsOf(VectorField field) => 2 + (field.StoredBytes / 256);
 
     public override IEnumerable<WorkYieldPoint> Plan(long limit)
     {

@@ -14,7 +14,10 @@ internal sealed class IndexSchemaFuzzTarget : IFuzzTarget
     public const string TargetName = "schema";
 
     private static readonly string[] Options =
-        ["ON JSON", "PREFIX 2 a b", "FILTER @f0>1", "SCORE 0.5", "SCORE_FIELD s", "STOPWORDS 2 É the", "NOOFFSETS", "NOHL", "LANGUAGE english"];
+    [
+        "ON JSON", "PREFIX 2 a b", "FILTER @f0>1", "SCORE 0.5", "SCORE_FIELD s", "STOPWORDS 2 É the", "NOOFFSETS", "NOHL", "LANGUAGE english",
+        "LANGUAGE German", "LANGUAGE_FIELD l", "PAYLOAD_FIELD p", "INDEXALL ENABLE", "ASYNC", "_SYNONYMS 4 Car g auto g",
+    ];
 
     private static readonly string[] Identifiers = ["f", "$.a", "$.a[*]", "weight", "as", "unf", "nostem"];
 
@@ -22,6 +25,7 @@ internal sealed class IndexSchemaFuzzTarget : IFuzzTarget
     [
         "TEXT", "TEXT SORTABLE NOSTEM WEIGHT 2", "TAG SEPARATOR ; CASESENSITIVE INDEXEMPTY", "NUMERIC SORTABLE UNF NOINDEX", "GEO INDEXMISSING",
         "VECTOR FLAT 6 TYPE FLOAT64 DIM 2 DISTANCE_METRIC IP", "VECTOR HNSW 10 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2 M 4 EPSILON 0.1",
+        "GEOSHAPE", "GEOSHAPE FLAT", "VECTOR SVS-VAMANA 12 TYPE INT8 DIM 2 DISTANCE_METRIC L2 GRAPH_MAX_DEGREE 9 COMPRESSION lvq8 TRAINING_THRESHOLD 2000",
     ];
 
     /// <inheritdoc/>
@@ -54,7 +58,8 @@ internal sealed class IndexSchemaFuzzTarget : IFuzzTarget
         IndexDefinition copy = IndexDefinitionParser.Parse(new OwnedRequestArguments(IndexDefinitionWriter.ToArguments(index)).View);
         if (!copy.Fields.SequenceEqual(index.Fields) || !copy.Prefixes.SequenceEqual(index.Prefixes)
             || !(copy.StopWords ?? []).SequenceEqual(index.StopWords ?? [])
-            || index != copy with { Fields = index.Fields, Prefixes = index.Prefixes, StopWords = index.StopWords })
+            || !copy.Synonyms.Pairs.SequenceEqual(index.Synonyms.Pairs)
+            || index != copy with { Fields = index.Fields, Prefixes = index.Prefixes, StopWords = index.StopWords, Synonyms = index.Synonyms })
         {
             throw new FuzzFindingException("the written definition parses to another");
         }

@@ -69,8 +69,8 @@ public sealed class IndexReplayTests : BackupReplayTestBase
     [Fact]
     public async Task Supported_indexes_in_a_Redis_8_stream_are_replayed()
     {
-        Source.Append("_FT._CREATEIFNX i SKIPINITIALSCAN SCHEMA f TAG", "_FT._CREATEIFNX shapes SCHEMA area GEOSHAPE", "_FT.DICTADD words a",
-            "FT.SUGADD hints a 1", "SET s 1");
+        Source.Append("_FT._CREATEIFNX i SKIPINITIALSCAN SCHEMA f TAG", "_FT._CREATEIFNX sounds SCHEMA name TEXT PHONETIC dm:en",
+            "_FT.NEWER words a", "SET s 1");
         await AdvanceAsync(Source.At());
         Assert.Equal(("i", "s=1"), (Names, Strings));
     }

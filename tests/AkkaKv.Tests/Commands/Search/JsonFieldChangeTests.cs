@@ -19,6 +19,17 @@ public sealed class JsonFieldChangeTests : IDisposable
 
     public void Dispose() => _node.Dispose();
 
+    [Fact]
+    public void A_change_of_the_language_alone_changes_the_stems()
+    {
+        Assert.Equal("OK", _node.Line("FT.CREATE i ON JSON LANGUAGE_FIELD $.language SCHEMA $.body AS body TEXT"));
+        _node.Line("""JSON.SET d $ {"language":"german","body":"running"}""");
+        string asGerman = _node.Line("FT.SEARCH i run NOCONTENT");
+        _node.Line("JSON.SET d $.language \"english\"");
+        Assert.NotEqual(asGerman, _node.Line("FT.SEARCH i run NOCONTENT"));
+        Assert.Equal(_node.Line("FT.SEARCH i running NOCONTENT"), _node.Line("FT.SEARCH i run NOCONTENT"));
+    }
+
     [Theory]
     [InlineData("JSON.SET d $.x 2")]
     [InlineData("JSON.NUMINCRBY d $.n 1")]

@@ -33,8 +33,8 @@ public sealed class ReplicatedIndexDefinitionTests : IDisposable
     public void An_unsupported_definition_is_logged_by_name_and_the_rest_of_its_transaction_is_executed()
     {
         TestClient master = Follow(
-            "MULTI", "SET before 1", "_FT._CREATEIFNX shapes SCHEMA area GEOSHAPE", "_FT.SYNUPDATE words 1 car auto", "FT.SUGADD hints a 1",
-            "FT.SUGADD hints b 1", "SET after 1", "EXEC");
+            "MULTI", "SET before 1", "_FT._CREATEIFNX sounds SCHEMA name TEXT PHONETIC dm:en", "_FT.NEWER words 1", "FT.LATER hints a",
+            "FT.LATER hints b", "SET after 1", "EXEC");
 
         Assert.Equal(2, _node.Store[0].Count);
         Assert.Equal(0, master.Session.Reply.ErrorCount);
@@ -43,15 +43,15 @@ public sealed class ReplicatedIndexDefinitionTests : IDisposable
             _node.Server.Warnings,
             line => Assert.Contains("\"words\"", line),
             line => Assert.Contains("\"hints\"", line),
-            line => Assert.Matches("\"shapes\".*GEOSHAPE", line));
+            line => Assert.Matches("\"sounds\".*PHONETIC", line));
     }
 
     [Fact]
     public void A_definition_of_our_own_master_that_is_refused_counts_as_a_failure()
     {
-        Follow("FT.CREATE shapes SCHEMA area GEOSHAPE");
+        Follow("FT.CREATE sounds SCHEMA name TEXT PHONETIC dm:en");
         Assert.True(_node.Engine.LostWrites.BlocksHandover);
-        Assert.Contains("\"shapes\"", Assert.Single(_node.Server.Warnings));
+        Assert.Contains("\"sounds\"", Assert.Single(_node.Server.Warnings));
     }
 
     [Fact]
@@ -82,7 +82,8 @@ public sealed class ReplicatedIndexDefinitionTests : IDisposable
             var (one, other) = (random.Next(6), random.Next(6));
             string[] lines =
                 [$"FT.CREATE {one} PREFIX 1 p SCHEMA f{other % 2} TAG", $"FT.ALTER {one} SCHEMA ADD f{other} NUMERIC", $"FT.DROPINDEX {one}",
-                    $"FT.ALIASUPDATE {one} {other}", $"FT.ALIASDEL {one}"];
+                    $"FT.ALIASUPDATE {one} {other}", $"FT.ALIASDEL {one}", $"FT.SYNUPDATE {one} g{other % 2} w{other}",
+                $"FT.DICTADD {one % 2} w{other}", $"FT.DICTDEL {one % 2} w{other} w{one}"];
             return lines[random.Next(lines.Length)];
         }
     }

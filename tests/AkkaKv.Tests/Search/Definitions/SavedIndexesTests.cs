@@ -82,17 +82,21 @@ public sealed class SavedIndexesTests : IDisposable
             SavedAs(
                 25,
                 Plain("shapes", 25, Field("area", 32, 0, 1)),
+                Plain("sounds", 25, Field("name", 1, 8, 0, 1.0)),
                 Plain("vamana", 25, Field("v", 16, 0, 12, 2, 3, 0, 0, 3, 0, 0, 0, 32, 200, 0, 10, 0.01)),
                 ["german", UsualFlags, 1, Price, Rule(25, language: 9), 0, 0],
+                ["tamil", UsualFlags, 1, Price, Rule(25, language: 24), 0, 0],
                 ["similar", UsualFlags | 0x100, 1, Price, Rule(25), 1, "car", 2, "g1", "g2", 0, 0]),
-            HandWrittenRdbBuilder.Key(0, "first", HandWrittenRdbBuilder.Text("value")),
-            [252, .. HandWrittenRdbBuilder.Int64(long.MaxValue / 2), .. ModuleKey("hints", "trietype0", 1, "hello", 1.0, 0)],
+            SavedAs(19, [["early", UsualFlags, 1, Price, Rule(19, language: 9), 0, 0]]),
+            [252, .. HandWrittenRdbBuilder.Int64(long.MaxValue / 2), .. ModuleKey("hints", "trietype0", 1, "hello", 1.0, "")],
             LaterKey,
             ModuleData("scdtype00", 1, 1, "words", 1, "hello", 1.0),
             ModuleData("Vk-Search", 1, 1, "anything"))));
 
-        Assert.StartsWith("FT.CREATE similar ", Assert.Single(Lines(indexes.Requests)));
-        string[] named = ["\"german\"", "synonyms of the search index \"similar\"", "\"hints\"", "dictionaries", "Valkey", "\"shapes\"", "\"vamana\""];
+        string[] kept = ["LANGUAGE german ", "area GEOSHAPE SPHERICAL", "_SYNONYMS 4 car g1 car g2 ", "VECTOR SVS-VAMANA ", "FT.DICTADD words hello"];
+        Assert.Equal(kept.Length, indexes.Requests.Count);
+        Assert.All(kept.Zip(Lines(indexes.Requests)), pair => Assert.Contains(pair.First, pair.Second));
+        string[] named = ["\"early\"", "Valkey", "\"sounds\"", "\"tamil\""];
         Assert.Equal(named.Length, indexes.SkipErrors.Count);
         Assert.All(named.Zip(indexes.SkipErrors), pair => Assert.Contains(pair.First, pair.Second));
         Assert.Equal(2, _store[0].Count);
@@ -100,14 +104,14 @@ public sealed class SavedIndexesTests : IDisposable
     }
 
     [Theory]
-    [InlineData(18, 0)]
-    [InlineData(23, 2)]
-    public void Of_the_fields_that_Redis_sets_by_itself_the_score_is_kept(int version, int losses)
+    [InlineData(18, "SCORE_FIELD __score")]
+    [InlineData(23, "LANGUAGE_FIELD __language SCORE_FIELD __score PAYLOAD_FIELD __payload")]
+    public void Of_the_fields_that_Redis_sets_by_itself_the_score_is_always_kept(int version, string kept)
     {
         object[] index = ["i", UsualFlags, 1, Price, "HASH", 0, 0, 1, "__language", 1, "__score", 1, "__payload", 1.0, 0, 0, 0];
         var saved = Load(File(SavedAs(version, index)));
-        Assert.Equal(["FT.CREATE i ON HASH SCORE_FIELD __score SCORE 1 SCHEMA price NUMERIC"], Lines(saved.Requests));
-        Assert.Equal(losses, saved.Losses.Count);
+        Assert.Equal([$"FT.CREATE i ON HASH {kept} SCORE 1 SCHEMA price NUMERIC"], Lines(saved.Requests));
+        Assert.Empty(saved.Losses);
     }
 
     [Fact]
@@ -150,8 +154,8 @@ public sealed class SavedIndexesTests : IDisposable
     [Fact]
     public void A_definition_of_a_later_release_stops_the_load()
     {
-        var saved = Load(Save([[.. "FT.CREATE i SCHEMA area GEOSHAPE".Split(' ').Select(Encoding.ASCII.GetBytes)]]));
-        Assert.Contains("GEOSHAPE", Assert.Throws<NotSupportedException>(() => IndexDefinitionSet.Of(saved)).Message);
+        var saved = Load(Save([[.. "FT.CREATE i SCHEMA name TEXT PHONETIC dm:en".Split(' ').Select(Encoding.ASCII.GetBytes)]]));
+        Assert.Contains("PHONETIC", Assert.Throws<NotSupportedException>(() => IndexDefinitionSet.Of(saved)).Message);
     }
 
     [Fact]

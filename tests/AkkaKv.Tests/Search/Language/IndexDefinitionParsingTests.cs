@@ -53,12 +53,10 @@ public sealed class IndexDefinitionParsingTests
     [InlineData($"SCHEMA v VECTOR FLAT 8 {Vector} M 4", "Bad arguments for algorithm FLAT: M")]
     [InlineData("SCHEMA v VECTOR FLAT 2 DIM 32769", "Bad arguments for vector similarity FLAT index `DIM`: Value is outside acceptable bounds (at most 32768)")]
     [InlineData("TEMPORARY 5 SCHEMA f TAG", "TEMPORARY is not supported")]
-    [InlineData("PAYLOAD_FIELD p SCHEMA f TAG", "PAYLOAD_FIELD is not supported")]
-    [InlineData("LANGUAGE german SCHEMA f TAG", "LANGUAGE german is not supported: only english is")]
+    [InlineData("LANGUAGE klingon SCHEMA f TAG", "Invalid language")]
+    [InlineData("LANGUAGE tamil SCHEMA f TAG", "LANGUAGE tamil is not supported")]
     [InlineData("SCHEMA f TEXT PHONETIC dm:en", "PHONETIC is not supported")]
-    [InlineData("SCHEMA f GEOSHAPE", "GEOSHAPE is not supported")]
-    [InlineData($"SCHEMA v VECTOR SVS-VAMANA 6 {Vector}", "SVS-VAMANA is not supported")]
-    [InlineData("SCHEMA v VECTOR FLAT 2 TYPE INT8", "INT8 is not supported")]
+    [InlineData("SCHEMA v VECTOR FLAT 2 TYPE INT32", "Bad arguments for vector similarity FLAT index `TYPE`: Unknown argument `INT32`")]
     [InlineData($"ON JSON SCHEMA $.parts[*].v AS v VECTOR FLAT 6 {Vector}", "A path to several vectors (`$.parts[*].v`) is not supported")]
     public void A_wrong_or_unsupported_definition_is_refused(string words, string error) =>
         Assert.Equal(error, Assert.Throws<SearchException>(() => Define(words)).Message);

@@ -105,7 +105,7 @@ public sealed class QueryParserTests
     [InlineData("@n:[$word 1]", "Invalid numeric value (Hello) for parameter `word`")]
     [InlineData("@g:[1 91 1 m]", "Invalid GeoFilter lat/lon")]
     [InlineData("@g:[1 1 1 yd]", "Invalid GeoFilter unit")]
-    [InlineData("@g:[WITHIN $word]", "GEOSHAPE is not supported")]
+    [InlineData("@g:[WITHIN $word]", "Expected a GEOSHAPE field at offset 0 near g")]
     [InlineData("x=>{$weight: -1}", "Invalid value (-1) for `weight`")]
     [InlineData("x=>{$epsilon: 1}", "Invalid attribute epsilon")]
     [InlineData("x=>{$phonetic: true}", "$phonetic is not supported")]
@@ -123,7 +123,7 @@ public sealed class QueryParserTests
     [InlineData("DIALECT 5", "DIALECT requires a non negative integer >=1 and <= 4")]
     [InlineData("PARAMS 2 x y", "Multiple PARAMS are not allowed. Parameters can be defined only once")]
     [InlineData("INFIELDS 2 t", "Bad arguments for INFIELDS: Expected an argument, but none provided")]
-    [InlineData("LANGUAGE german", "LANGUAGE german is not supported: only english is")]
+    [InlineData("LANGUAGE Chinese", "LANGUAGE chinese is not supported")]
     [InlineData("SCORER HAMMING", "SCORER HAMMING is not supported")]
     [InlineData("TIMEOUT -1", "TIMEOUT requires a non negative integer")]
     public void A_wrong_option_is_refused(string options, string error) =>

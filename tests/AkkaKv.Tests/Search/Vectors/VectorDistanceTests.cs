@@ -70,7 +70,7 @@ public sealed class VectorDistanceTests
     [InlineData("3", false)]
     public void A_JSON_vector_is_an_array_with_a_number_for_each_dimension(string json, bool isVector)
     {
-        foreach (var type in Enum.GetValues<VectorType>())
+        foreach (var type in (VectorType[])[VectorType.Float32, VectorType.Float64, VectorType.Float16])
         {
             using var field = new SampleVectorField(Hnsw(3, type: type));
             Assert.True(new JsonParser().TryParse(Encoding.ASCII.GetBytes(json), out var value, out _));

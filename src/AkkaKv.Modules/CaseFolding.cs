@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Text;
 
-namespace AkkaKv.Search.Text;
+namespace AkkaKv.Modules;
 
 /// <summary>Converts text to lower case by Unicode's rules. Bytes that are not valid UTF-8 stay as they are.</summary>
 internal static class CaseFolding

@@ -1,6 +1,6 @@
 using AkkaKv.Keyspace.Memory;
 
-namespace AkkaKv.Modules.TimeSeries;
+namespace AkkaKv.Modules;
 
 /// <summary>A block of a database's heap with its length. The default value has no block, which differs from a block of length 0.</summary>
 internal unsafe struct NativeBytes

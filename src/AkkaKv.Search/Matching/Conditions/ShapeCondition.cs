@@ -1,0 +1,56 @@
+using AkkaKv.Search.Execution;
+using AkkaKv.Search.Indexes;
+using AkkaKv.Search.Queries;
+using AkkaKv.Search.Shapes;
+using NetTopologySuite.Operation.RelateNG;
+
+namespace AkkaKv.Search.Matching.Conditions;
+
+/// <summary>A query condition on a GEOSHAPE field. The western edges give the candidates, and the rectangles around the shapes decide most of them.</summary>
+internal sealed class ShapeCondition(MatchContext context, GeoShapeQueryNode node) : QueryMatchCondition(context, node.Weight)
+{
+    private const int UnitsPerComparison = 100;
+
+    private readonly ShapeBounds _bounds = ShapeBounds.Of(node.Shape);
+    private readonly RelateNG _query = RelateNG.Prepare(ShapeParser.GeometryOf(node.Shape));
+
+    public override ConditionCost Cost => ConditionCost.Pattern;
+
+    public override IEnumerable<WorkYieldPoint> Plan(long limit)
+    {
+        (double min, double max) = node.Relation switch
+        {
+            ShapeRelation.Within => (_bounds.West, _bounds.East),
+            ShapeRelation.Contains => (double.MinValue, _bounds.West),
+            ShapeRelation.Intersects => (double.MinValue, _bounds.East),
+            _ => (double.MinValue, double.MaxValue),
+        };
+        Candidates = CandidateDocuments.OfRange(Context.Index.Inverted.NumbersOf(node.Field)!, min, max, Context.Meter);
+        return [];
+    }
+
+    public override double Score() => Context.Scoring.OfValue(Weight, Context.Record);
+
+    public override bool Test()
+    {
+        Context.Spend(2);
+        if (Context.HasExpired(node.Field.Number) || !Context.Record.TryGet(node.Field.Number, IndexedFieldDataKind.SortText, out ReadOnlySpan<byte> shape))
+        {
+            return false;
+        }
+
+        var bounds = ShapeBounds.Of(shape);
+        return node.Relation switch
+        {
+            ShapeRelation.Within => _bounds.Covers(bounds) && QueryIs(RelatePredicate.Contains(), shape),
+            ShapeRelation.Contains => bounds.Covers(_bounds) && QueryIs(RelatePredicate.Within(), shape),
+            _ => (bounds.Meets(_bounds) && QueryIs(RelatePredicate.Intersects(), shape)) == (node.Relation == ShapeRelation.Intersects),
+        };
+    }
+
+    private bool QueryIs(TopologyPredicate predicate, ReadOnlySpan<byte> shape)
+    {
+        Context.Spend(UnitsPerComparison + (shape.Length / 4));
+        return _query.Evaluate(ShapeParser.GeometryOf(shape), predicate);
+    }
+}
