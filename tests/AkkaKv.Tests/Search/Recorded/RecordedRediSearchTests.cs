@@ -10,9 +10,6 @@ public sealed class RecordedRediSearchTests
     /// <summary>The commands whose replies differ. All others must be equal, apart from the order of a document's fields and of synonyms.</summary>
     private static readonly string[] Differing =
     [
-        // Equal scores are ordered by key here.
-        "FT.SEARCH i * HIGHLIGHT RETURN 1 title",
-
         // The same suggestions in another order.
         "DUMP s",
 
