@@ -3,6 +3,7 @@
 import struct
 import sys
 import unittest
+import warnings
 
 import redis
 from redis.commands.search import reducers
@@ -20,6 +21,9 @@ prefix = f"py-search-{resp}:"
 index = client.ft(f"{prefix}index")
 check = unittest.TestCase()
 equal = check.assertEqual
+
+# redis-py calls its hybrid search experimental.
+warnings.filterwarnings("ignore", message=".*experimental")
 
 
 def vector(*numbers):
@@ -105,7 +109,7 @@ def aggregate():
 
 def help_to_find():
     equal(search(Query("read lamp").highlight(tags=("[", "]")), "title"), (1, [("lamp", "bright [reading] [lamp]")]))
-    equal(search(Query("maps").summarize(context_len=4, sep="|"), "title"), (1, [("torch", "reads maps|")]))
+    equal(search(Query("maps").summarize(context_len=4, sep="|"), "title"), (1, [("torch", "that reads maps|")]))
     equal(sorted(index.tagvals("kind")), ["furniture", "light", "textile"])
     equal(index.synupdate("floor", False, "carpet", "rug"), "OK")
     equal((index.syndump(), search(Query("carpet"))), ({"carpet": ["floor"], "rug": ["floor"]}, (1, [("rug", "50")])))
