@@ -24,6 +24,7 @@ internal sealed record ReportSection(string Name, string Mode, string Full, stri
         new("garnet", "redis --akkakv PATH --peers garnet --shared --pipelines 16,64", "--rounds 13 --round-ms 30", MinutesMax: 6),
         new("sends", "sends --akkakv PATH", "", "--threads 2"),
         new("memory", "memory --akkakv PATH", "--kinds strings,expiring,hashes,zset", "--kinds strings,expiring,hashes,zset --count 50000"),
+        new("commands", "commands --akkakv PATH", "", MinutesMax: 6),
         new("lua", "lua --akkakv PATH", "", MinutesMax: 8),
         new("documents", "documents --akkakv PATH", ""),
         new("vectors", "vectors --akkakv PATH --quantization Q8", "", MinutesMax: 10),
