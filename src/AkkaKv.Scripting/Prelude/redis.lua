@@ -75,7 +75,7 @@ base.redis = redis
 base.os = { clock = host.clock }
 
 base.math, base.bit, base.cjson, base.cmsgpack, base.struct = host.math, host.bit, host.cjson, host.cmsgpack, host.struct
-for _, name in ipairs({ "abs", "acos", "asin", "cos", "deg", "exp", "max", "min", "modf", "rad", "sin", "sqrt", "tan", "huge", "pi" }) do
+for _, name in ipairs({ "abs", "acos", "asin", "cos", "deg", "exp", "modf", "rad", "sin", "sqrt", "tan", "huge", "pi" }) do
     base.math[name] = math[name]
 end
 base.math.mod = base.math.fmod

@@ -86,6 +86,16 @@ public sealed class ScriptLimitTests : IScriptHost, IDisposable
     public void A_call_with_a_string_for_a_position_succeeds_as_in_the_first_release(string condition) => Assert.Equal(":1\r\n", Run($"return {condition}"));
 
     [Theory]
+    [InlineData("math.max('9', '10') == 10")]
+    [InlineData("math.min('9', '10', 11) == 9")]
+    [InlineData("math.max(0, '-1.5') == 0")]
+    [InlineData("math.min('3') == 3")]
+    [InlineData("math.max('b', 'c', 'a') == 'c' and math.min('b', 'a') == 'a' and math.max(true)")]
+    public void The_largest_and_the_smallest_of_strings_are_found_by_their_numbers(string condition) => Assert.Equal(":1\r\n", Run($"return {condition}"));
+
+    [Theory]
+    [InlineData("math.max(1, 'x')", "bad argument #2 to 'max' (number expected, got string)")]
+    [InlineData("math.min()", "bad argument #1 to 'min' (number expected, got no value)")]
     [InlineData("table.concat(setmetatable({}, {__index = {'a'}}), '', 1, 1)", "invalid value (nil) at index 1")]
     [InlineData("table.concat({'a'}, '', '1', '2')", "invalid value (nil) at index 2")]
     [InlineData("string.find('abc', '[', 100)", "malformed pattern")]

@@ -260,6 +260,10 @@ local r={} table.foreach({a=1},function(k,v) r[#r+1]=k..v end) table.foreachi({5
 ----
 return table.setn({},5)
 ----
+local r={} for _,f in ipairs{'abs','acos','asin','atan','ceil','cos','cosh','deg','exp','floor','frexp','log','log10','modf','rad','sin','sqrt','tan'} do r[#r+1]=tostring((math[f]('0.5'))) end return r
+----
+return {math.max('9','10'), math.min('9','10'), math.max(0,'7'), math.min('3'), math.fmod('7','4'), math.pow('2','3'), math.ldexp('1','3')}
+----
 return {math.floor(3.7), math.ceil(3.2), math.floor(-3.5), math.ceil(-3.5), math.abs(-4), math.max(1,5,3), math.min(4,2), math.fmod(7,3), math.mod(7,3), math.pow(2,10)}
 ----
 return {tostring(math.sqrt(2)), tostring(math.log(10)), tostring(math.log10(1000)), tostring(math.exp(1)), tostring(math.sin(1)), tostring(math.atan2(1,2)), tostring(math.cosh(1)), tostring(math.sinh(1)), tostring(math.tanh(1)), tostring(math.pi), tostring(math.huge), tostring(math.deg(1)), tostring(math.rad(90))}
