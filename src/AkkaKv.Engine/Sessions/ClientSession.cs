@@ -276,6 +276,12 @@ public sealed class ClientSession
     public bool IsClosing { get; internal set; }
 
     /// <summary>
+    /// Whether CLIENT LIST leaves the client out, because the server has disconnected it. The session outlasts that for a moment, and a router opens another
+    /// one to ask why.
+    /// </summary>
+    internal bool IsDisconnected { get; set; }
+
+    /// <summary>
     /// The memory in bytes that is currently counted for this session in the total <see cref="SessionRegistry.Bytes"/>, excluding the fixed size that every
     /// session has.
     /// </summary>

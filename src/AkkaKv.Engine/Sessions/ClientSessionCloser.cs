@@ -42,7 +42,7 @@ public sealed class ClientSessionCloser(CommandEngine engine)
             return;
         }
 
-        session.IsClosing = true;
+        session.IsClosing = session.IsDisconnected = true;
         engine.Waiting.Remove(session);
         session.Output.Clear();
         session.Host.Abort(reason);

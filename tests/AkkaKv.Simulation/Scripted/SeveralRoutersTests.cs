@@ -30,6 +30,13 @@ public sealed class SeveralRoutersTests(ITestOutputHelper output) : ScriptedTest
         var listed = Assert.Single(Ask(OtherRouter, "CLIENT", "LIST").Split('\n'), line => line.Contains(" name=victim ", StringComparison.Ordinal));
         Assert.StartsWith($"id={id} ", listed, StringComparison.Ordinal);
         Assert.Equal("1", Ask(OtherRouter, "CLIENT", "KILL", "ID", id));
+
+        // The victim's router reconnects to learn why the connection has ended.
+        for (var count = 0; count < 20; count++)
+        {
+            Assert.DoesNotContain(" name=victim ", Ask(bystander, "CLIENT", "LIST"), StringComparison.Ordinal);
+        }
+
         Await("the end of the connection", () => victim.WasClosedByServer, timeoutMs: 1_000);
         Assert.True(bystander.IsOpen);
     }

@@ -96,6 +96,20 @@ public sealed class ConnectionCommandTests : IDisposable
     }
 
     [Fact]
+    public void A_killed_client_leaves_the_list_before_its_socket_is_closed()
+    {
+        TestClient victim = _node.Connect();
+        victim.Line("CLIENT SETNAME victim");
+        Assert.Contains("name=victim", _node.Line("CLIENT LIST"));
+        _node.Line("MULTI");
+        _node.Line($"CLIENT KILL ID {victim.Session.Id}");
+        _node.Line("CLIENT LIST");
+        string replies = _node.Line("EXEC");
+        Assert.Contains("cmd=", replies);
+        Assert.DoesNotContain("name=victim", replies);
+    }
+
+    [Fact]
     public void QUIT_and_CLIENT_KILL_of_the_caller_close_the_connection_after_the_reply()
     {
         TestClient first = _node.Connect();

@@ -54,9 +54,8 @@ internal sealed class ClientCommands(SessionRegistry sessions, AccessControl acc
 
         // A router opens connections to several shards for one client, and normally only one shard shows that client in CLIENT LIST. List the client's
         // connection to another shard too while that connection is blocked, so that the router can report the client as blocked.
-        foreach (ClientSession session in listed.Where(
-            session => RouterReconnectHistory.IsListedFor(context.Session, session)
-                || session is { Router.Role: RouterConnectionRole.Extra, Blocked: not null }))
+        foreach (ClientSession session in listed.Where(session => !session.IsDisconnected
+            && (RouterReconnectHistory.IsListedFor(context.Session, session) || session is { Router.Role: RouterConnectionRole.Extra, Blocked: not null })))
         {
             ClientDescription.Append(text, session, context.NowMs, session == context.Session ? context.Args : default, context.Settings.RepliesAsRedis8);
             text.Append("\n"u8);

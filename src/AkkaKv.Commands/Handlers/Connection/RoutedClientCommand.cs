@@ -148,7 +148,8 @@ internal sealed class RoutedClientCommand(
         results.Open(session, long.Parse(challenge.AsSpan(0, LinkDigits), NumberStyles.HexNumber, CultureInfo.InvariantCulture));
         context.Reply.Array(session.Link is null ? 3 : 5);
         context.Reply.Bulk(server.Facts.RunId);
-        context.Reply.Integer(routers.WasClosedDeliberately(id) ? 1 : 0);
+        session.IsDisconnected = routers.WasClosedDeliberately(id);
+        context.Reply.Integer(session.IsDisconnected ? 1 : 0);
         context.Reply.Integer(context.IsOnReplica ? 1 : 0);
         if (session.Link is { } link)
         {
