@@ -92,6 +92,12 @@ internal sealed class ScriptRestarts(CommandEngine engine, CrossShardTransaction
     /// <summary>After a refused call: discards the request if it runs in place, has had no effect, and the call has keys of other shards.</summary>
     public bool TryDiscard(CommandRow row, in RequestArguments request, int database)
     {
+        // A node that has no slot map yet cannot tell which shards to involve, so the refusal stands.
+        if (engine.Cluster?.NewestMap is null)
+        {
+            return false;
+        }
+
         if (!MayDiscard || _transaction?.Commands.Take(dispatcher.Runner.QueuedIndex).All(queued => HasNoEffect(queued.Row)) == false)
         {
             return false;
