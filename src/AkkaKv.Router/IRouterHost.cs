@@ -42,6 +42,9 @@ public interface IRouterSocket
     /// <summary>Resumes receiving after <see cref="RouterEndpoint.WantsInput"/> was false, and offers the unconsumed input again.</summary>
     void ResumeInput();
 
+    /// <summary>Passes all later events to another endpoint, which gets no <see cref="RouterEndpoint.OnConnected"/> for it.</summary>
+    void HandOver(RouterEndpoint successor);
+
     /// <summary>Sends the connection's last bytes, then closes the connection.</summary>
     void SendAndClose(OutputBuffer bytes);
 

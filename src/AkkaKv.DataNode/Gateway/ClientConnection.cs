@@ -68,10 +68,7 @@ internal sealed class ClientConnection(ConnectedSocket socket, ClientConnectionS
     /// <summary>Begins the client's session. Called inside the keyspace actor.</summary>
     public void Begin(KeyspaceWorkContext turn)
     {
-        BeginSession(turn, UnixAddress ?? RemoteEndPoint.ToString(), UnixAddress ?? LocalEndPoint.ToString());
-        Session.IsUnix = UnixAddress is not null;
-        turn.Engine.Admission.Admit(Session, IsBeyondLimit);
-        Session.Unblocked += _ => PostBatch();
+        Admit(turn, IsBeyondLimit);
         StartReceiving();
     }
 
@@ -86,7 +83,7 @@ internal sealed class ClientConnection(ConnectedSocket socket, ClientConnectionS
             return;
         }
 
-        LogInByCertificate(turn.Engine, Session, turn.NowMs);
+        PrepareSession(turn);
         while (NextRequest < Batch.Count)
         {
             if (TrySkipAcknowledgement(Session))
@@ -116,13 +113,46 @@ internal sealed class ClientConnection(ConnectedSocket socket, ClientConnectionS
             return;
         }
 
-        LogInByCertificate(turn.Engine, Session, turn.NowMs);
+        PrepareSession(turn);
         _executedFrom = NextRequest == 0 ? BatchStart : -1;
         turn.Engine.Store.AdoptableBuffer = Large;
         ChangesBefore = turn.Engine.Propagation.Changes;
         ExecuteBatch(turn);
         turn.Engine.Store.AdoptableBuffer = null;
         _executedFrom = -1;
+    }
+
+    private void Admit(KeyspaceWorkContext turn, bool isCrowded)
+    {
+        BeginSession(turn, UnixAddress ?? RemoteEndPoint.ToString(), UnixAddress ?? LocalEndPoint.ToString());
+        Session.IsUnix = UnixAddress is not null;
+        turn.Engine.Admission.Admit(Session, isCrowded);
+        Session.Unblocked += _ => PostBatch();
+    }
+
+    private void PrepareSession(KeyspaceWorkContext turn)
+    {
+        if (HasSessionEnded)
+        {
+            Admit(turn, isCrowded: true);
+        }
+
+        LogInByCertificate(turn.Engine, Session, turn.NowMs);
+    }
+
+    /// <summary>Ends the session of a router's client, and keeps the connection. The confirmation reveals no data, so it waits for nothing.</summary>
+    private void Release(KeyspaceWorkContext turn)
+    {
+        if (!MaySendNow || Session.HasTouchedData)
+        {
+            Close();
+            return;
+        }
+
+        SendNow();
+        End(turn);
+        Services.Released.Add(this);
+        EndBatch(isAfterWrite: false, isAboutData: false);
     }
 
     private void ExecuteBatch(KeyspaceWorkContext turn)
@@ -208,7 +238,11 @@ internal sealed class ClientConnection(ConnectedSocket socket, ClientConnectionS
 
         turn.Engine.Recorder.EndBatch();
         SendMessagesFirst(session);
-        if (MayAnswer(turn))
+        if (session.Router is { IsReleased: true })
+        {
+            Release(turn);
+        }
+        else if (MayAnswer(turn))
         {
             EndBatch(turn.Commits.HasWrittenSince(before), session.HasTouchedData);
         }

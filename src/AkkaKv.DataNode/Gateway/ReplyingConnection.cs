@@ -53,6 +53,8 @@ internal abstract class ReplyingConnection(ConnectedSocket socket, ClientConnect
     /// <summary>The bytes of the running batch that are not yet counted in the window of held replies.</summary>
     protected long RequestBytes { get; set; }
 
+    protected bool HasSessionEnded { get; private set; }
+
     /// <summary>Whether replies were discarded. Nothing more is executed or answered.</summary>
     protected bool HasDroppedReplies { get; private set; }
 
@@ -68,7 +70,8 @@ internal abstract class ReplyingConnection(ConnectedSocket socket, ClientConnect
     protected void BeginSession(KeyspaceWorkContext turn, string peerAddress, string ownAddress)
     {
         Turn = turn;
-        _session = turn.Engine.Connect(this, peerAddress, ownAddress, turn.NowMs);
+        (_session, _held, _output, HasSessionEnded) = (turn.Engine.Connect(this, peerAddress, ownAddress, turn.NowMs), null, default, false);
+        Services.Released.Remove(this);
     }
 
     /// <summary>Ends the client's session.</summary>
@@ -76,8 +79,10 @@ internal abstract class ReplyingConnection(ConnectedSocket socket, ClientConnect
     {
         DropLarge();
         _held?.Discard();
-        if (_session is not null)
+        Services.Released.Remove(this);
+        if (_session is not null && !HasSessionEnded)
         {
+            HasSessionEnded = true;
             turn.Engine.Disconnect(_session);
         }
     }

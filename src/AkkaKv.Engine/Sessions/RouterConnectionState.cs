@@ -39,6 +39,9 @@ public sealed class RouterConnectionState(string address, string localAddress)
     /// <summary>Whether the router shares this connection among clients or dedicates it to one.</summary>
     public RouterConnectionRole Role { get; internal set; }
 
+    /// <summary>Whether the router's client has left. The session ends with this request, and the connection's next request begins another.</summary>
+    public bool IsReleased { get; internal set; }
+
     internal DeclinedRequests Declines { get; set; }
 
     /// <summary>Whether the router is replaying a command that another master has already accepted.</summary>

@@ -7,6 +7,8 @@ namespace AkkaKv.Router.Host;
 internal sealed class RouterSocket(ConnectedSocket socket, TrafficCounters traffic, RouterLoopHost host, RouterEndpoint endpoint)
     : TcpConnection(socket, traffic), IRouterSocket
 {
+    /// <summary>Read it only with the loop's lock, because it may change until then.</summary>
+    private RouterEndpoint _endpoint = endpoint;
     private volatile bool _wantsDrained;
 
     /// <summary>Called once, when the connection has ended.</summary>
@@ -34,6 +36,8 @@ internal sealed class RouterSocket(ConnectedSocket socket, TrafficCounters traff
         ContinueReceivingLater();
     }
 
+    void IRouterSocket.HandOver(RouterEndpoint successor) => _endpoint = successor;
+
     void IRouterSocket.SendAndClose(OutputBuffer bytes)
     {
         if (host.Loop.IsDraining && host.Lingering.TryAdd(this, bytes.Length))
@@ -53,8 +57,8 @@ internal sealed class RouterSocket(ConnectedSocket socket, TrafficCounters traff
         using var turn = host.Enter();
         try
         {
-            InputStart = endpoint.OnInput(Buffer, InputStart, InputEnd);
-            return endpoint.WantsInput;
+            InputStart = _endpoint.OnInput(Buffer, InputStart, InputEnd);
+            return _endpoint.WantsInput;
         }
         catch (Exception defect)
         {
@@ -65,12 +69,12 @@ internal sealed class RouterSocket(ConnectedSocket socket, TrafficCounters traff
     }
 
     /// <inheritdoc/>
-    protected override void OnEndOfInput() => host.Run(endpoint.OnEndOfInput);
+    protected override void OnEndOfInput() => host.Run(() => _endpoint.OnEndOfInput());
 
     /// <inheritdoc/>
     protected override void OnClosed()
     {
-        host.Run(endpoint.OnClosed);
+        host.Run(() => _endpoint.OnClosed());
         Ended?.Invoke();
     }
 
@@ -83,6 +87,6 @@ internal sealed class RouterSocket(ConnectedSocket socket, TrafficCounters traff
         }
 
         _wantsDrained = false;
-        host.Run(endpoint.OnDrained);
+        host.Run(() => _endpoint.OnDrained());
     }
 }

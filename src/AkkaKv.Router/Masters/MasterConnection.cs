@@ -85,6 +85,9 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
 
     protected RouterLoop Loop => shard.Loop;
 
+    /// <summary>Whether only a part of a reply or a push message has arrived.</summary>
+    protected bool IsInsideFrame => _scanner.InReply;
+
     /// <summary>The client id that the master is to give this connection.</summary>
     protected abstract long Id { get; }
 
@@ -100,7 +103,14 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     public void Open(IRouterSocket? beside = null)
     {
         shard.Add(this);
-        Loop.Host.Connect(address, this, beside);
+        if (TakeSpare() is { } spare)
+        {
+            OnConnected(spare);
+        }
+        else
+        {
+            Loop.Host.Connect(address, this, beside);
+        }
     }
 
     /// <summary>Registers a client request that has been written to <see cref="Output"/>, so that the master's reply can be matched to it.</summary>
@@ -267,6 +277,9 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     protected virtual void OnTrusted(bool wasDismissed, bool isReplica)
     {
     }
+
+    /// <summary>An open socket to use in place of a new one, if there is any.</summary>
+    protected virtual IRouterSocket? TakeSpare() => null;
 
     protected virtual void CloseSocket() => Socket?.Close();
 

@@ -51,6 +51,8 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
 
     public LostLinkResolver LostLinks => field ??= new LostLinkResolver(this);
 
+    public SpareConnections Spares { get; } = new(loop);
+
     public IReadOnlyCollection<MasterConnection> Connections => _connections;
 
     public string Name { get; set; } = "";
@@ -245,7 +247,9 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
             return;
         }
 
+        // The spare connections may have broken too, which only their next clients would notice.
         Control = null;
+        Spares.CloseAll();
 
         // A master that rejects the connection with an error reply still counts as reachable, so that clients get that error.
         var isUnreachable = control is { Socket: null } or { WasReady: false, Refusal: null, IsTrusted: false }
@@ -326,12 +330,14 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
             connection.Close();
         }
 
-        return isWatched || _shared.Count > 0;
+        Spares.CloseExpired();
+        return isWatched || _shared.Count > 0 || !Spares.IsEmpty;
     }
 
     public void Close()
     {
         (Master, Control) = (null, null);
+        Spares.CloseAll();
         foreach (var connection in _connections.ToArray())
         {
             connection.Close();
@@ -365,6 +371,7 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     private void RetireAll(long untilMs)
     {
         _shared.Clear();
+        Spares.CloseAll();
         _hasRetired = true;
         foreach (var connection in _connections.ToArray())
         {

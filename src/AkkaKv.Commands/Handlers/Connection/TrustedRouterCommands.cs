@@ -50,6 +50,11 @@ internal sealed class TrustedRouterCommands(
             link.Declines = DeclinedRequests.HeldReads;
             context.Reply.Ok();
         }
+        else if (count == 0 && context.IsWord(2, "RELEASE"u8) && !context.IsInScript)
+        {
+            link.IsReleased = true;
+            context.Reply.Ok();
+        }
         else if (count == 1 && context.IsWord(2, "KILLED"u8) && DecimalNumber.TryParse(context.Args[FirstArgument], out long unlistedMs))
         {
             context.Reply.Integer(routers.WasKilledWithin(context.Session, unlistedMs) ? 1 : 0);

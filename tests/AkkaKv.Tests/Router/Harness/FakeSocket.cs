@@ -6,6 +6,7 @@ namespace AkkaKv.Tests.Router.Harness;
 /// <summary>A connection of the router whose other end is a test's client or master. Bytes move only in <see cref="Deliver"/>.</summary>
 internal sealed class FakeSocket(RouterEndpoint endpoint) : IRouterSocket
 {
+    private RouterEndpoint _endpoint = endpoint;
     private bool _isPaused;
     private bool _hasNews;
     private bool _isEndReported;
@@ -45,6 +46,8 @@ internal sealed class FakeSocket(RouterEndpoint endpoint) : IRouterSocket
 
     public void ResumeInput() => (_isPaused, _hasNews) = (false, true);
 
+    public void HandOver(RouterEndpoint successor) => _endpoint = successor;
+
     public void SendAndClose(OutputBuffer bytes)
     {
         Send(bytes);
@@ -72,14 +75,14 @@ internal sealed class FakeSocket(RouterEndpoint endpoint) : IRouterSocket
             _hasNews = false;
             byte[] input = [.. ToRouter];
             var before = GC.GetAllocatedBytesForCurrentThread();
-            ToRouter.RemoveRange(0, endpoint.OnInput(input, 0, input.Length));
+            ToRouter.RemoveRange(0, _endpoint.OnInput(input, 0, input.Length));
             AllocatedBytes += GC.GetAllocatedBytesForCurrentThread() - before;
-            _isPaused = !endpoint.WantsInput;
+            _isPaused = !_endpoint.WantsInput;
         }
         else
         {
             _isEndReported = true;
-            endpoint.OnEndOfInput();
+            _endpoint.OnEndOfInput();
         }
 
         return true;

@@ -91,6 +91,9 @@ internal sealed class MasterLink : ISessionHost
         {
             _master.OnRequest(string.Join(' ', Enumerable.Range(0, request.View.Count).Select(i => Encoding.Latin1.GetString(request.View[i]))));
             _isClosing |= _master.Node.Engine.Execute(_session, request.View, _master.Node.NowMs) == ExecutionResult.Close;
+
+            // A master may close a released connection. The simulator has the gateway that keeps it.
+            _isClosing |= _session.Router is { IsReleased: true };
         }
 
         return _requests.Count < waiting;

@@ -1,0 +1,121 @@
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Links;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Scripted;
+
+/// <summary>A router's new client takes over the connection of one that has left, and cannot tell.</summary>
+public sealed class SpareConnectionTests(ITestOutputHelper output) : ScriptedTestBase(output)
+{
+    private int _opened;
+
+    [Fact]
+    public void Clients_that_connect_for_each_request_need_no_new_connections_to_the_master()
+    {
+        StartCounting();
+        Visit("INCR", "k");
+        var before = _opened;
+
+        for (var visit = 2; visit <= 20; visit++)
+        {
+            Assert.Equal($"{visit}", Visit("INCR", "k"));
+        }
+
+        Assert.Equal(before, _opened);
+    }
+
+    [Fact]
+    public void The_next_client_inherits_nothing()
+    {
+        StartCounting();
+        Assert.Equal("OK", Visit("ACL", "SETUSER", "ann", "on", ">secret", "+@all", "~*"));
+        var first = Connect(Router);
+        string[][] changes = [["AUTH", "ann", "secret"], ["SELECT", "3"], ["CLIENT", "SETNAME", "first"], ["WATCH", "k"], ["HELLO", "3"]];
+        Assert.All(changes, change => Assert.False(Ask(first, change).StartsWith("ERR", StringComparison.Ordinal)));
+        var (id, before) = (Ask(first, "CLIENT", "ID"), _opened);
+        first.Close();
+        World.Run(200);
+        Assert.DoesNotContain("name=first", Ask(Master, "CLIENT", "LIST"), StringComparison.Ordinal);
+
+        var info = Visit("CLIENT", "INFO");
+
+        Assert.Equal(before, _opened);
+        Assert.DoesNotContain($"id={id} ", info, StringComparison.Ordinal);
+        Assert.All([" name= ", " db=0 ", " user=default ", " resp=2", " flags=N "], field => Assert.Contains(field, info, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_password_that_was_set_meanwhile_is_required()
+    {
+        StartCounting();
+        var admin = Connect(Router);
+        Assert.Equal(("PONG", "PONG"), (Ask(admin, "PING"), Visit("PING")));
+
+        Assert.Equal("OK", Ask(admin, "CONFIG", "SET", "requirepass", "secret"));
+
+        Assert.StartsWith("NOAUTH", Visit("GET", "k"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Spare_connections_take_no_clients_place()
+    {
+        StartCounting();
+        var admin = Connect(Master);
+        var clients = Enumerable.Range(0, 100).Select(_ => Connect(Router)).ToList();
+        Assert.All(clients, client => Assert.Equal("OK", Ask(client, "SET", "k", "1")));
+        clients.ForEach(client => client.Close());
+        World.Run(200);
+
+        Assert.Equal("OK", Ask(admin, "CONFIG", "SET", "maxclients", "3"));
+
+        // The simulation's observer is the third client.
+        Assert.Equal("1", Ask(Connect(Master), "GET", "k"));
+        Assert.Equal("ERR max number of clients reached", Visit("GET", "k"));
+    }
+
+    [Fact]
+    public void A_failover_leaves_no_client_with_a_connection_to_the_former_master()
+    {
+        StartCounting();
+        Assert.Equal("1", Visit("INCR", "k"));
+
+        Kill(Master);
+
+        Assert.Equal("2", Visit("INCR", "k"));
+    }
+
+    [Fact]
+    public void Unused_connections_are_closed()
+    {
+        StartCounting();
+        Assert.Equal("PONG", Visit("PING"));
+        Assert.NotEqual(1, CountOpen());
+
+        World.Run(31_000);
+
+        // Only the control connection is left.
+        Assert.Equal(1, CountOpen());
+
+        int CountOpen() => World.Fabric.OpenEnds.Count(end => IsToMaster(end) && !end.IsClosed);
+    }
+
+    private bool IsToMaster(SimulatedTcpEndpoint end) => end.Host == Router.Address && end.Peer.Port == SimulatedClusterTopology.DataPort;
+
+    private void StartCounting()
+    {
+        Start(new());
+        AwaitReply("0", Router, "DEL", "k");
+        World.Run(500);
+        World.Fabric.Opened += end => _opened += IsToMaster(end) ? 1 : 0;
+    }
+
+    /// <summary>Connects to the router, sends one request and leaves.</summary>
+    private string Visit(params string[] command)
+    {
+        var client = Connect(Router);
+        var reply = Ask(client, command);
+        client.Close();
+        World.Run(100);
+        return reply;
+    }
+}
