@@ -227,6 +227,7 @@ internal sealed class Lua51To54Translator
         _tokens.Advance();
         _expressions.Scope.Describe(_expressions.Variable(), out LuaLocalVariable? root);
         MarkDefinedByScript(root);
+        root?.IsAssigned = true;
         bool isMethod = false;
         while (_tokens.Current.Is('.') || _tokens.Current.Is(':'))
         {
@@ -246,18 +247,25 @@ internal sealed class Lua51To54Translator
 
     private void Local()
     {
-        LuaLocalVariable first = _expressions.Scope.Declare(_expressions.Variable());
-        while (_tokens.Skip(','))
+        List<LuaLocalVariable> variables = [];
+        do
         {
-            _expressions.Scope.Declare(_expressions.Variable());
+            variables.Add(_expressions.Scope.Declare(_expressions.Variable()));
         }
+        while (_tokens.Skip(','));
 
         // In a Lua local statement, the new variables come into scope only after their initializers.
         if (_tokens.Skip('='))
         {
             var names = _expressions.Scope;
-            first.IsDefinedByScript = IsAtFunctionOrTable;
-            _expressions.ExpressionList();
+            variables[0].IsDefinedByScript = IsAtFunctionOrTable;
+            int index = 0;
+            do
+            {
+                bool isString = _expressions.Subexpression(0) is { RepeatableCode: not null, Root: null };
+                variables.ElementAtOrDefault(index++)?.StartsAsString = isString;
+            }
+            while (_tokens.Skip(','));
             names.Activate();
             return;
         }
@@ -288,6 +296,7 @@ internal sealed class Lua51To54Translator
                 throw _tokens.Error("syntax error");
             }
 
+            primary.Root?.IsAssigned = true;
             if (!_tokens.Skip(','))
             {
                 break;

@@ -117,13 +117,13 @@ internal sealed class LuaExpressionTranslator(TokenStream tokens, LuaSourceEdits
             tokens.LeaveLevel();
         }
 
-        edits.InsertOutside(start, $"({NativeConcatenation(operands)}{LuaHelpers.Join}(");
+        edits.InsertOutside(start, () => $"({NativeConcatenation(operands)}{LuaHelpers.Join}(");
         edits.Insert(tokens.LastEnd, $",\"{string.Join("\\n", operands.Select(operand => operand.Description))}\")or {LuaHelpers.JoinOthers}())");
     }
 
     /// <summary>
     /// Code that uses Lua's own <c>..</c> if all operands are strings, for which 5.1 and 5.4 agree. That saves the call of managed code. It is empty unless all
-    /// operands can be read twice.
+    /// operands can be read twice. A constant needs no test.
     /// </summary>
     private static string NativeConcatenation(List<ParsedExpressionInfo> operands)
     {
@@ -132,7 +132,7 @@ internal sealed class LuaExpressionTranslator(TokenStream tokens, LuaSourceEdits
             return "";
         }
 
-        IEnumerable<string> tests = operands.Where(operand => operand.Root is not null)
+        IEnumerable<string> tests = operands.Where(operand => operand.Root is { StartsAsString: false } or { IsAssigned: true })
             .Select(variable => $"{LuaHelpers.RawMetatable}({variable.RepeatableCode})=={LuaHelpers.Strings} and ").Distinct();
         return $"{string.Concat(tests)}{string.Join("..", operands.Select(operand => operand.RepeatableCode))} or ";
     }

@@ -10,4 +10,10 @@ internal sealed class LuaLocalVariable(string name)
     /// function, not a library's.
     /// </summary>
     public bool IsDefinedByScript { get; set; }
+
+    /// <summary>Whether the variable's declaration gives it a string literal.</summary>
+    public bool StartsAsString { get; set; }
+
+    /// <summary>Whether a statement assigns to the variable, or to a field of it. That is known only when its whole scope has been parsed.</summary>
+    public bool IsAssigned { get; set; }
 }

@@ -31,10 +31,12 @@ internal readonly struct LuaFunctionArguments(nint state, string function)
 
     /// <summary>Reads a position in a string, a table or a list of arguments.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public long Position(int index) => Integer(index) is var whole and not long.MinValue ? whole : HugePosition(index);
+    public long Position(int index) => PositionOf(Number(index), index);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public long Position(int index, long otherwise) => Type(state, index) is LuaType.None or LuaType.Nil ? otherwise : Position(index);
+    public long Position(int index, long otherwise) => TryToNumber(state, index, out double value) ? PositionOf(value, index)
+        : Type(state, index) is LuaType.None or LuaType.Nil ? otherwise
+        : throw WrongType(index, "number");
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void RequireTable(int index)
@@ -48,6 +50,9 @@ internal readonly struct LuaFunctionArguments(nint state, string function)
     public LuaErrorException ArgumentError(int index, string problem) => LuaErrorException.Argument(index, function, problem);
 
     public LuaErrorException WrongType(int index, string expected) => ArgumentError(index, $"{expected} expected, got {LuaTypeNames.Of(state, index)}");
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private long PositionOf(double value, int index) => LuaToRespConverter.Truncate(value) is var whole and not long.MinValue ? whole : HugePosition(index);
 
     /// <summary>A string can spell one of the largest integers, which would be out of range once it is rounded to a double.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]

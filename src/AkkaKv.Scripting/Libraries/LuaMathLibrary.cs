@@ -61,20 +61,20 @@ internal static unsafe class LuaMathLibrary
 
     private static int Log10(LuaRuntime runtime, nint state) => Return(state, Math.Log10(Number(state, 1, "log10")));
 
-    private static int Max(LuaRuntime runtime, nint state) => Extreme(state, "max", sign: 1);
+    private static int Max(LuaRuntime runtime, nint state) => Extreme(runtime, state, "max", sign: 1);
 
-    private static int Min(LuaRuntime runtime, nint state) => Extreme(state, "min", sign: -1);
+    private static int Min(LuaRuntime runtime, nint state) => Extreme(runtime, state, "min", sign: -1);
 
     /// <summary>Finds the largest or the smallest argument. Strings, such as those of ARGV, count as numbers; Lua 5.4 would compare them as text.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static int Extreme(nint state, string function, int sign)
+    private static int Extreme(LuaRuntime runtime, nint state, string function, int sign)
     {
         double best = 0;
         for (int index = 1, count = GetTop(state); index == 1 || index <= count; index++)
         {
             if (!TryToNumber(state, index, out double value))
             {
-                return ExtremeOfOthers(state, function, sign, index);
+                return ExtremeOfOthers(runtime, state, function, sign, index);
             }
 
             best = index == 1 || sign * value > sign * best ? value : best;
@@ -83,22 +83,16 @@ internal static unsafe class LuaMathLibrary
         return Return(state, best);
     }
 
-    /// <summary>Redis refuses these arguments, but released versions accept a single value of any type, and any strings.</summary>
-    private static int ExtremeOfOthers(nint state, string function, int sign, int refused)
+    /// <summary>Redis refuses these arguments, but released versions accept whatever Lua 5.4 can compare, such as words, or tables with <c>__lt</c>.</summary>
+    private static int ExtremeOfOthers(LuaRuntime runtime, nint state, string function, int sign, int refused)
     {
-        var (count, best) = (GetTop(state), 1);
-        for (int index = 1; count != 1 && (index == 1 || index <= count); index++)
+        LuaErrorException refusal = new LuaFunctionArguments(state, function).WrongType(refused, "number");
+        return NativeStringFunction.Run(state, runtime.Allocator, sign > 0 ? RegistrySlot.NativeMax : RegistrySlot.NativeMin, GetTop(state)) switch
         {
-            if (Type(state, index) != LuaType.String)
-            {
-                throw new LuaFunctionArguments(state, function).WrongType(refused, "number");
-            }
-
-            best = sign * BytesOfString(state, index).SequenceCompareTo(BytesOfString(state, best)) > 0 ? index : best;
-        }
-
-        Copy(state, best, count);
-        return 1;
+            0 => 1,
+            StatusMemoryError => throw LuaErrorException.OutOfMemory(),
+            _ => throw refusal,
+        };
     }
 
     private static int Power(LuaRuntime runtime, nint state) => Return(state, Math.Pow(Number(state, 1, "pow"), Number(state, 2, "pow")));

@@ -39,10 +39,12 @@ internal enum RegistrySlot
     /// <summary>The table whose keys are the read-only tables.</summary>
     ReadOnlyTables,
 
-    // Lua 5.4's own string functions.
+    // Lua 5.4's own functions.
     NativeFind,
     NativeMatch,
     NativeFormat,
+    NativeMax,
+    NativeMin,
 
     /// <summary>The prelude's <c>table.concat</c> that calls <c>__index</c>.</summary>
     ConcatThroughIndex,

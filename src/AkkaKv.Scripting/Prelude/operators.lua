@@ -38,9 +38,12 @@ function box.join_others()
     local count = operands[1]
     local right = operands[count + 1]
     for position = count - 1, 1, -1 do
-        local left = text(operands[position + 1])
-        right = text(right)
-        if (type(left) ~= "string" or type(right) ~= "string") and not has_concat(left) and not has_concat(right) then
+        local left = operands[position + 1]
+        local is_plain = not has_concat(left) and not has_concat(right)
+        if is_plain then
+            left, right = text(left), text(right)
+        end
+        if is_plain and (type(left) ~= "string" or type(right) ~= "string") then
             local is_right = type(left) == "string"
             local kind, name = type(left), name_of(operands[count + 2], is_right and position + 1 or position)
             if is_right then

@@ -79,6 +79,7 @@ for _, name in ipairs({ "abs", "acos", "asin", "cos", "deg", "exp", "modf", "rad
     base.math[name] = math[name]
 end
 base.math.mod = base.math.fmod
+box.native_max, box.native_min = math.max, math.min
 base.cjson.new = function()
     local copy = {}
     for key, value in pairs(base.cjson) do

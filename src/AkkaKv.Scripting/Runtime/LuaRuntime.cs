@@ -20,6 +20,7 @@ public sealed class LuaRuntime : IDisposable
     private static readonly (string Part, RegistrySlot Slot)[] PartsOfHostFunctions =
     [
         ("handover", RegistrySlot.Handover), ("real_of", RegistrySlot.ReadOnlyTables), ("native_find", RegistrySlot.NativeFind),
+        ("native_max", RegistrySlot.NativeMax), ("native_min", RegistrySlot.NativeMin),
         ("native_match", RegistrySlot.NativeMatch), ("native_format", RegistrySlot.NativeFormat), ("concat_through_index", RegistrySlot.ConcatThroughIndex),
     ];
 

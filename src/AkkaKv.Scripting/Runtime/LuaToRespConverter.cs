@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AkkaKv.Protocol;
 using AkkaKv.Scripting.Native;
 using static AkkaKv.Scripting.Native.LuaNative;
@@ -65,7 +66,8 @@ internal readonly struct LuaToRespConverter(nint state, ReplyWriter reply, int s
     }
 
     /// <summary>Truncates a number like a C cast on x86-64: a value out of range becomes the lowest integer.</summary>
-    public static long Truncate(double value) => value is >= -9223372036854775808.0 and < 9223372036854775808.0 ? (long)value : long.MinValue;
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static long Truncate(double value) => Math.Abs(value) < 9223372036854775808.0 ? double.ConvertToIntegerNative<long>(value) : long.MinValue;
 
     private void WriteTable(int depth)
     {

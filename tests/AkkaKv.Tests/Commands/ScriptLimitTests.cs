@@ -89,6 +89,7 @@ public sealed class ScriptLimitTests : IScriptHost, IDisposable
     [InlineData("math.max('9', '10') == 10")]
     [InlineData("math.min('9', '10', 11) == 9")]
     [InlineData("math.max(0, '-1.5') == 0")]
+    [InlineData("math.min(setmetatable({2}, {__lt = function(a, b) return a[1] < b[1] end}), {1})[1] == 1")]
     [InlineData("math.min('3') == 3")]
     [InlineData("math.max('b', 'c', 'a') == 'c' and math.min('b', 'a') == 'a' and math.max(true)")]
     public void The_largest_and_the_smallest_of_strings_are_found_by_their_numbers(string condition) => Assert.Equal(":1\r\n", Run($"return {condition}"));

@@ -42,6 +42,14 @@ local s, n = 'a', 0 local function f() n = n + 1 end s = s .. 'b' (f)() s = s ..
 ----
 local t = setmetatable({}, {__concat = function(a, b) return (type(a) == 'table' and 'T' or a) .. (type(b) == 'table' and 'T' or b) end}) return 'a' .. 1 .. t .. 'b' .. 2
 ----
+local t = setmetatable({}, {__concat = function(a, b) return type(a) .. type(b) end}) return {1 .. t, t .. 2, 3 .. t .. 4 .. 5}
+----
+local a, b, c = 'a', 'b', 'c' local function f() return a .. b .. c end local r = f() c, b = 1, 2 return r .. f()
+----
+local s, r = 'a', '' for i = 1, 3 do r = r .. (s .. s) s = i end return r
+----
+local a, b, n = 'x' and 1, ('y'):len(), 2 local c = n return {a .. a, b .. b, c .. c}
+----
 local a, b, c = nil, 'b', {} return a .. b .. c
 ----
 local a, b = true, 'b' return a .. b .. b
