@@ -9,6 +9,9 @@ namespace AkkaKv.Keyspace;
 /// </summary>
 public sealed unsafe class CopyOnWriteStringReference : MemoryManager<byte>
 {
+    /// <summary>The shortest value that is shared. Copying a shorter one is cheaper.</summary>
+    internal const int LengthMin = 16 * 1024;
+
     private readonly NativeMemorySource _source;
     private readonly int _length;
     private LargeBlockHeader* _block;

@@ -197,7 +197,7 @@ public sealed class Database
     public unsafe CopyOnWriteStringReference? Share(KeyValueEntry entry)
     {
         var block = entry.Block;
-        return block.ValueLength >= LargeValueReceiveBuffer.LengthMin && block.IsOutlined
+        return block.ValueLength >= CopyOnWriteStringReference.LengthMin && block.IsOutlined
             ? new CopyOnWriteStringReference(LargeBlockHeader.Of(block.ValueAddress), block.ValueLength, Heap.Context.Source)
             : null;
     }
