@@ -52,7 +52,7 @@ internal sealed class ServerInfoSections(
         text.Field("lru_clock", KeyLastAccessClock.At(context.NowMs));
         text.Field("executable", facts.Executable);
         text.Field("config_file", facts.ConfigurationFile);
-        text.Field("io_threads_active", 0);
+        text.Field("io_threads_active", context.Settings.Get(Setting.IoThreads) > 1 ? 1 : 0);
         text.Field("availability_zone", context.Settings.Get(Setting.AvailabilityZone));
         PortAndTlsInfoFields.WriteListeners(context.Settings, text);
     }
