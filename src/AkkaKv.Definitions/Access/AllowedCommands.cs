@@ -67,9 +67,9 @@ internal sealed class AllowedCommands
     /// <summary>Allows or forbids all commands of a category.</summary>
     public void SetCategory(AclCategories category, bool allowed)
     {
-        foreach (CommandRow row in _table.RowsAndSubcommands)
+        foreach ((CommandRow row, AclCategories categories) in _table.CategorizedRows)
         {
-            if ((_table.CategoriesOf(row) & category) != 0)
+            if ((categories & category) != 0)
             {
                 Set(row, allowed);
             }

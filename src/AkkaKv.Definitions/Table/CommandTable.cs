@@ -16,6 +16,7 @@ public sealed class CommandTable
     /// </summary>
     private readonly (ulong Word, byte[] Name, CommandRow Row)[] _slots = new (ulong, byte[], CommandRow)[SlotCount];
     private bool _hasRedisCategories;
+    private (CommandRow, AclCategories)[]? _categorizedRows;
 
     private CommandTable(params ReadOnlySpan<(CommandGroup Group, CommandRow[] Rows)> groups)
     {
@@ -117,7 +118,7 @@ public sealed class CommandTable
     public CommandTable WithCategories(bool ofRedis)
     {
         var copy = (CommandTable)MemberwiseClone();
-        copy._hasRedisCategories = ofRedis;
+        (copy._hasRedisCategories, copy._categorizedRows) = (ofRedis, null);
         return copy;
     }
 
@@ -130,6 +131,10 @@ public sealed class CommandTable
 
     /// <summary>The rows of all commands and their subcommands.</summary>
     public IReadOnlyList<CommandRow> RowsAndSubcommands => field ??= Rows.SelectMany(row => row.Subcommands.Prepend(row)).ToArray();
+
+    /// <summary><see cref="RowsAndSubcommands"/>, each with its <see cref="CategoriesOf"/>.</summary>
+    internal (CommandRow Row, AclCategories Categories)[] CategorizedRows =>
+        _categorizedRows ??= [.. RowsAndSubcommands.Select(row => (row, CategoriesOf(row)))];
 
     /// <summary>One more than the highest <see cref="CommandRow.Id"/>.</summary>
     public int IdCount { get; }

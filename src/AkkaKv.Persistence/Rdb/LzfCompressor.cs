@@ -52,14 +52,20 @@ internal sealed class LzfCompressor
                 return 0;
             }
 
-            Remember(source, at + 1, Math.Min(at + length, source.Length - ShortestCopy));
+            // The next match most likely continues the end of this one, and the table still knows the bytes before that from their first occurrence.
             literals = at += length;
+            if (at < source.Length - ShortestCopy)
+            {
+                _seen[Hash(ThreeBytesAt(source, at - 2))] = _base + at - 2;
+                _seen[Hash(ThreeBytesAt(source, at - 1))] = _base + at - 1;
+            }
         }
 
         return TryPutLiterals(source[literals..], destination, ref written) ? written : 0;
     }
 
     /// <summary>Advances to the next three bytes that occurred within reach, and returns where they did; -1 at the end of the source.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private int FindMatch(ReadOnlySpan<byte> source, ref int position)
     {
         var (table, start) = (_seen, _base);
@@ -82,33 +88,19 @@ internal sealed class LzfCompressor
         return -1;
     }
 
-    private void Remember(ReadOnlySpan<byte> source, int at, int end)
-    {
-        if (at >= end)
-        {
-            return;
-        }
-
-        // Each position shares two of its three bytes with the one before, so one byte is read for it.
-        var (table, position, bytes) = (_seen, _base + at, ThreeBytesAt(source, at));
-        foreach (var next in source[(at + ShortestCopy)..(end + ShortestCopy)])
-        {
-            table[Hash(bytes)] = position++;
-            bytes = (bytes >> 8) | ((uint)next << 16);
-        }
-    }
-
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static uint ThreeBytesAt(ReadOnlySpan<byte> source, int at) => BinaryPrimitives.ReadUInt32LittleEndian(source.Slice(at, sizeof(uint))) & 0xFFFFFF;
 
     private static int Hash(uint bytes) => (int)((bytes * 2654435761u) >> (32 - TableBits));
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static int CopyLength(ReadOnlySpan<byte> source, int from, int at)
     {
         var limit = Math.Min(LongestCopy, source.Length - at);
         return source.Slice(at, limit).CommonPrefixLength(source.Slice(from, limit));
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static bool TryPutLiterals(ReadOnlySpan<byte> bytes, Span<byte> destination, ref int written)
     {
         while (bytes.Length > 0)
@@ -128,6 +120,7 @@ internal sealed class LzfCompressor
         return true;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static bool TryPutCopy(int distance, int length, Span<byte> destination, ref int written)
     {
         if (destination.Length - written < 3)

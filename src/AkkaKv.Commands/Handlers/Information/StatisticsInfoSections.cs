@@ -131,7 +131,7 @@ internal sealed class StatisticsInfoSections(
             }
 
             IEnumerable<string> shown = context.Settings.LatencyPercentiles.Select(
-                percent => string.Create(CultureInfo.InvariantCulture, $"p{percent}={histogram.PercentileMicroseconds(percent):0.000}"));
+                percent => string.Create(CultureInfo.InvariantCulture, $"p{percent}={histogram.PercentileMicroseconds(percent):F3}"));
             text.Field("latency_percentiles_usec_" + row.FullName, string.Join(',', shown));
         }
     }

@@ -44,21 +44,26 @@ internal static class PackedSortedSet
     }
 
     /// <summary>Inserts a new member into a compact sorted set, in score order.</summary>
-    public static void Add(StoredValueHandle location, ReadOnlySpan<byte> member, double score)
-    {
-        Span<byte> scratch = stackalloc byte[ListpackScoreEncoding.MaxLength];
-        var scoreElement = ListpackScoreEncoding.Write(score, scratch);
-        var memberElement = CollectionElement.Canonical(member);
-        new ListpackValueEditor(location).InsertPair(InsertionOffset(location.Bytes, member, score), memberElement, scoreElement);
-    }
+    public static void Add(StoredValueHandle location, ReadOnlySpan<byte> member, double score) =>
+        Insert(location, InsertionOffset(location.Bytes, member, score), member, score);
+
+    /// <summary>Adds a new member that sorts after all others.</summary>
+    public static void Append(StoredValueHandle location, ReadOnlySpan<byte> member, double score) =>
+        Insert(location, Listpack.TotalBytes(location.Bytes) - 1, member, score);
 
     /// <summary>Removes consecutive members and their scores from a compact sorted set, starting at a listpack offset.</summary>
     public static void Remove(StoredValueHandle location, int at, int count) => new ListpackValueEditor(location).Delete(at, count * 2);
 
+    private static void Insert(StoredValueHandle location, int at, ReadOnlySpan<byte> member, double score)
+    {
+        var scoreElement = ListpackScoreEncoding.Write(score, stackalloc byte[ListpackScoreEncoding.MaxLength]);
+        new ListpackValueEditor(location).InsertPair(at, CollectionElement.Canonical(member), scoreElement);
+    }
+
     /// <summary>The listpack offset at which a new member must be inserted to keep the sorted set in order.</summary>
     private static int InsertionOffset(ReadOnlySpan<byte> pack, ReadOnlySpan<byte> member, double score)
     {
-        // Members often arrive in ascending order, as when a result is stored or the scores are times.
+        // Members often arrive in ascending order, as when the scores are times.
         var end = Listpack.TotalBytes(pack) - 1;
         var last = Previous(pack, end);
         if (last < 0 || !SortsAfter(pack, last, member, score))

@@ -53,7 +53,7 @@ public readonly unsafe ref struct SortedSetBuilder
             Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
             foreach (var element in View)
             {
-                packed.Add(element.Member.AsBytes(scratch), element.Score);
+                packed.Append(element.Member.AsBytes(scratch), element.Score);
             }
 
             return;

@@ -60,6 +60,19 @@ public readonly unsafe ref struct SortedSetEditor
         }
     }
 
+    /// <summary>Like <see cref="Add"/>, for a member that sorts after all others.</summary>
+    internal void Append(ReadOnlySpan<byte> member, double score)
+    {
+        if (IsLarge || !FitsPacked(member))
+        {
+            Add(member, score);
+            return;
+        }
+
+        _location.BeginChange();
+        PackedSortedSet.Append(_location, member, score);
+    }
+
     /// <summary>Changes the score of a sorted set member that was located with <see cref="Find"/>.</summary>
     /// <param name="element">The member's position, as returned by <see cref="Find"/>.</param>
     /// <param name="member">The member to update, which must not point into this sorted set.</param>
@@ -182,7 +195,7 @@ public readonly unsafe ref struct SortedSetEditor
         _location.Convert(ValueLayout.Packed, Listpack.Empty);
         foreach (var (member, score) in members)
         {
-            PackedSortedSet.Add(_location, member, score);
+            PackedSortedSet.Append(_location, member, score);
         }
     }
 
