@@ -15,7 +15,7 @@ internal sealed unsafe class IndexedFieldValueBuffer(IndexDefinition definition)
 
     // Each schema field stores at most three items: its expiry time, its numeric values and the text by which it is sorted.
     private readonly FieldDataEndOffset[] _parts = new FieldDataEndOffset[definition.Fields.Count * 3];
-    private readonly int[] _vectorStarts = new int[definition.Fields.Count];
+    private readonly (int Start, int Length)[] _vectorRanges = new (int, int)[definition.Fields.Count];
     private readonly ScratchBuffer _data = new();
     private readonly ScratchBuffer _texts = new();
     private readonly ScratchBuffer _vectors = new();
@@ -52,7 +52,7 @@ internal sealed unsafe class IndexedFieldValueBuffer(IndexDefinition definition)
         _data.Reset();
         _texts.Reset();
         _vectors.Reset();
-        Array.Clear(_vectorStarts);
+        Array.Clear(_vectorRanges);
         (_partCount, HasExpiringFields) = (0, false);
     }
 
@@ -107,17 +107,17 @@ internal sealed unsafe class IndexedFieldValueBuffer(IndexDefinition definition)
 
     public void AddMissing(FieldDefinition field) => _texts.Append(MemoryMarshal.AsBytes([new TextValueHeader(field.Number, MissingLength)]));
 
-    /// <summary>Reserves the buffer that receives a field's vector.</summary>
+    /// <summary>Reserves the buffer that receives a field's next vector.</summary>
     public Span<byte> AddVector(VectorField field)
     {
-        // Store the vector's buffer offset plus 1, so that 0 can mean that the field has no vector.
-        _vectorStarts[field.Number] = _vectors.Length + 1;
-        return new Span<byte>(_vectors.Take(field.VectorBytes), field.VectorBytes);
+        int before = _vectorRanges[field.Number].Length;
+        var vector = new Span<byte>(_vectors.Take(field.VectorBytes), field.VectorBytes);
+        _vectorRanges[field.Number] = (_vectors.Length - vector.Length - before, before + vector.Length);
+        return vector;
     }
 
-    /// <summary>The document's vector for a field; empty if it has none.</summary>
-    public ReadOnlySpan<byte> VectorOf(VectorField field) =>
-        _vectorStarts[field.Number] is > 0 and int start ? new(_vectors.Start + start - 1, field.VectorBytes) : default;
+    /// <summary>The document's vectors for a field, one after the other.</summary>
+    public ReadOnlySpan<byte> VectorsOf(VectorField field) => new(_vectors.Start + _vectorRanges[field.Number].Start, _vectorRanges[field.Number].Length);
 
     private void EndPart(FieldDefinition field, IndexedFieldDataKind part)
     {

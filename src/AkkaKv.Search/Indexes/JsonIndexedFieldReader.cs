@@ -14,6 +14,8 @@ namespace AkkaKv.Search.Indexes;
 /// </summary>
 internal sealed class JsonIndexedFieldReader(IndexDefinition definition) : IndexedFieldReader(definition)
 {
+    private const int NodeBytes = 400;
+
     private readonly JsonPathEvaluator _evaluator = new();
     private readonly JsonPath?[] _paths = [.. definition.Fields.Select(field => Compile(field.Identifier))];
     private readonly JsonPath? _scorePath = Compile(definition.ScoreField);
@@ -144,13 +146,15 @@ internal sealed class JsonIndexedFieldReader(IndexDefinition definition) : Index
             return Checker.Fail("Empty array for vector field on JSON document"u8);
         }
 
-        if (_first.Exists || first.Kind == JsonKind.Array)
+        if (first.Kind == JsonKind.Array)
         {
-            return Checker.Fail("Several vectors in one field are not supported"u8);
+            return Checker.Fail("Several vectors need a path that matches each of them, such as $.vectors[*]"u8);
         }
 
+        // A graph node takes room beside its vector, which limits the number of short vectors.
+        int charge = field.VectorBytes + (_first.Exists ? NodeBytes : 0);
         _first = array;
-        return Checker.TryCharge(field.VectorBytes) && (!MayHaveChanged(field) || VectorFormatConverter.FromJson(array, field, Values.AddVector(field))
+        return Checker.TryCharge(charge) && (!MayHaveChanged(field) || VectorFormatConverter.FromJson(array, field, Values.AddVector(field))
             || (array.Count == field.Dimensions ? Checker.Fail("Invalid vector element"u8) : Checker.FailForVectorLength(field, array.Count)));
     }
 }

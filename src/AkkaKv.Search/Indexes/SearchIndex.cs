@@ -88,7 +88,7 @@ public sealed class SearchIndex : IDisposable
                 Documents = Documents.Count,
                 DocumentIdMax = Documents.IdEnd,
                 Terms = Inverted.Terms.WordCount,
-                Records = Inverted.EntryCount + _vectors.Sum(vectors => (long)vectors.Count),
+                Records = Inverted.EntryCount + _vectors.Sum(vectors => (long)vectors.VectorCount),
                 TotalBytes = Heap.UsedBytes,
                 InvertedBytes = Math.Max(_invertedBytes, 0),
                 DocumentBytes = Math.Max(Heap.UsedBytes - _invertedBytes - _vectorBytes, 0),
@@ -349,7 +349,7 @@ public sealed class SearchIndex : IDisposable
             }
 
             long usedBytes = Heap.UsedBytes;
-            ReadOnlySpan<byte> vector = values is null ? default : values.VectorOf(vectors.Field);
+            ReadOnlySpan<byte> vector = values is null ? default : values.VectorsOf(vectors.Field);
             if (vector.IsEmpty)
             {
                 vectors.Remove(document);

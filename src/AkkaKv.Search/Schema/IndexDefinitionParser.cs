@@ -130,12 +130,8 @@ public static class IndexDefinitionParser
                 throw new SearchException($"Duplicate field in schema - {field.Name}");
             }
 
-            if (index.On == DocumentType.Json && !ParsePath(field.Identifier, field.Name, index).IsDefinite && field is VectorField)
-            {
-                throw SearchErrors.NotSupported($"A path to several vectors (`{field.Identifier}`)");
-            }
-
-            fields.Add(field);
+            bool isSeveral = index.On == DocumentType.Json && !ParsePath(field.Identifier, field.Name, index).IsDefinite;
+            fields.Add(isSeveral && field is VectorField vector ? vector with { HasSeveral = true } : field);
         }
 
         if (fields.Count(field => field is TextField) > SchemaLimits.TextFieldsMax)

@@ -78,6 +78,9 @@ public sealed record VectorField : FieldDefinition
     /// <summary>EPSILON: how far beyond its radius a vector range query searches, as a fraction of the radius.</summary>
     public double Epsilon { get; init; } = 0.01;
 
+    /// <summary>Whether the field's JSON path can match several vectors.</summary>
+    public bool HasSeveral { get; init; }
+
     /// <summary>The size in bytes of one vector of this field, as stored in a hash field or passed in a query.</summary>
     public int VectorBytes => Dimensions * Type switch
     {

@@ -206,7 +206,7 @@ internal sealed class KnnVectorSearch(VectorQuery query, KnnSearchOptions reques
     private void Offer(int document, double distanceMax)
     {
         var distance = query.DistanceTo(document);
-        _budget.CountComparison();
+        _budget.CountComparisonsWith(document);
         if (!(distance <= distanceMax && distance <= _hits.DistanceMax))
         {
             return;

@@ -5,7 +5,7 @@ using AkkaKv.Search.Schema;
 namespace AkkaKv.Search.Vectors;
 
 /// <summary>
-/// The index of one vector field, with at most one vector per document. All its memory is in the search index's native heap and is freed with that heap.
+/// The index of one vector field. All its memory is in the search index's native heap and is freed with that heap.
 /// <see cref="VectorQuery"/> runs searches on the index.
 /// </summary>
 /// <remarks>
@@ -17,6 +17,7 @@ internal sealed unsafe class VectorIndex
 {
     private readonly NativeHeap _heap;
     private readonly GraphNodeTable _byDocument;
+    private readonly FurtherVectors _further;
 
     // The vectors waiting to be inserted into the HNSW graph. While a graph node waits, its id is its position in this table.
     private readonly GraphNodeTable _backlog;
@@ -30,6 +31,7 @@ internal sealed unsafe class VectorIndex
         Field = field;
         _heap = heap;
         _byDocument = new GraphNodeTable(heap);
+        _further = new FurtherVectors(heap);
         _backlog = new GraphNodeTable(heap);
         Duplicates = new DuplicateVectorGroups(heap);
         Graph = (HnswGraphHeader*)heap.Allocate(sizeof(HnswGraphHeader), out _);
@@ -43,6 +45,9 @@ internal sealed unsafe class VectorIndex
 
     /// <summary>How many documents have a vector.</summary>
     public int Count => _byDocument.Count;
+
+    /// <summary>How many vectors all documents have.</summary>
+    public int VectorCount { get; private set; }
 
     /// <summary>How many vectors are waiting to be inserted into the HNSW graph. Always 0 for a FLAT field, which has no graph.</summary>
     public int UnlinkedCount => _backlog.Count + (LinkingDocument >= 0 ? 1 : 0);
@@ -82,8 +87,14 @@ internal sealed unsafe class VectorIndex
 
     public bool Contains(int document) => _byDocument[document] != null;
 
-    /// <summary>The HNSW graph node that holds a document's vector; null if the document has no vector.</summary>
+    /// <summary>The HNSW graph node that holds a document's first vector; null if the document has no vector.</summary>
     public GraphNode* NodeOf(int document) => _byDocument[document];
+
+    /// <inheritdoc cref="FurtherVectors.Of"/>
+    public ReadOnlySpan<nint> FurtherNodesOf(int document) => _further.Of(document);
+
+    /// <summary>The number of distances that it takes to compare a query with a document.</summary>
+    public int ComparisonsOf(int document) => 1 + _further.Of(document).Length;
 
     /// <summary>
     /// Returns the document id at a position in the list of vectors not yet in the HNSW graph; negative if the position is empty. As the index changes, a
@@ -93,55 +104,26 @@ internal sealed unsafe class VectorIndex
     public int UnlinkedAt(int position) => position == 0 ? LinkingDocument : position <= _backlog.Count ? DocumentOf(_backlog[position - 1]) : -1;
 
     /// <summary>
-    /// Sets a document's vector, which must be <see cref="VectorField.VectorBytes"/> bytes long. The index is unchanged if the document already has the same
-    /// vector, or if memory runs out.
+    /// Sets a document's vectors, of <see cref="VectorField.VectorBytes"/> bytes each. One that the document has in that place already causes no work. If
+    /// memory runs out, only the vectors before it have changed.
     /// </summary>
-    public void Set(int document, ReadOnlySpan<byte> vector)
+    public void Set(int document, ReadOnlySpan<byte> vectors)
     {
+        var (count, rest) = Math.DivRem(vectors.Length, Field.VectorBytes);
         ArgumentOutOfRangeException.ThrowIfNegative(document);
-        ArgumentOutOfRangeException.ThrowIfNotEqual(vector.Length, Field.VectorBytes);
-        var node = Editor.Allocate(HasGraph ? HnswGraphEditor.LevelOf(Mix(document)) : 0);
-        VectorFormatConverter.Store(Field, vector, Graph->VectorOf(node));
-        var old = _byDocument[document];
-        if (old != null && Graph->VectorOf(old).SequenceEqual(Graph->VectorOf(node)))
-        {
-            Editor.Free(node);
-            return;
-        }
-
-        // Keep a vector with a NaN or infinite component out of the HNSW graph. It is infinitely far from all other vectors, so it could not guide a search.
-        var needsLinks = HasGraph && float.IsFinite(Graph->Distance(node, node));
-        try
-        {
-            _byDocument.Reserve(document);
-            if (needsLinks)
-            {
-                _backlog.Reserve(_backlog.Count);
-            }
-        }
-        catch (OutOfMemoryException)
-        {
-            Editor.Free(node);
-            throw;
-        }
-
-        node->Owner = (byte*)document;
-        node->Id = needsLinks ? _backlog.Count : -1;
-        _byDocument.Put(document, node);
+        ArgumentOutOfRangeException.ThrowIfZero(count);
+        ArgumentOutOfRangeException.ThrowIfNotEqual(rest, 0);
+        _byDocument.Put(document, Replace(_byDocument[document], document, place: 0, vectors));
         DocumentLimit = Math.Max(DocumentLimit, document + 1);
-        Changes++;
-        if (needsLinks)
+        ResizeFurther(document, count - 1);
+        var further = _further.Of(document);
+        for (var place = 1; place < count; place++)
         {
-            _backlog.Put(node->Id, node);
-        }
-
-        if (old != null)
-        {
-            Retire(old);
+            further[place - 1] = (nint)Replace((GraphNode*)further[place - 1], document, place, vectors);
         }
     }
 
-    /// <summary>Removes a document's vector from the index, if it has one. This allocates no memory.</summary>
+    /// <summary>Removes a document's vectors from the index, if it has any. This allocates no memory.</summary>
     public void Remove(int document)
     {
         var node = _byDocument[document];
@@ -151,11 +133,11 @@ internal sealed unsafe class VectorIndex
         }
 
         _byDocument.Clear(document);
-        Changes++;
         Retire(node);
+        ResizeFurther(document, 0);
     }
 
-    /// <summary>Moves a document's vector out of a sparse page, unless it is a duplicate or the graph is being changed.</summary>
+    /// <summary>Moves a document's first vector out of a sparse page, unless it is a duplicate or the graph is being changed.</summary>
     public void Compact(int document)
     {
         var node = _byDocument[document];
@@ -225,19 +207,81 @@ internal sealed unsafe class VectorIndex
     {
         const int nodesMin = 1000;
         const long nodesPerKeptNodeMin = 8;
-        var linked = Math.Min(GraphCount, Count - UnlinkedCount - Duplicates.Count);
+        var linked = Math.Min(GraphCount, VectorCount - UnlinkedCount - Duplicates.Count);
         return linked > Math.Max(nodesMin, nodesPerKeptNodeMin * ef) && linked > UnlinkedCount;
     }
 
-    public int EfOf(KnnSearchOptions request) => Math.Max(request.Count, request.EfRuntime ?? Field.EfRuntime);
+    /// <summary>How many nodes a graph search keeps. A document's vectors are often near each other, so k documents may take that many times k nodes.</summary>
+    public int EfOf(KnnSearchOptions request) =>
+        Math.Max(int.CreateSaturating((long)request.Count * (Count == 0 ? 1 : ((long)VectorCount + Count - 1) / Count)), request.EfRuntime ?? Field.EfRuntime);
 
-    // Hashes a document id with the finalizer of SplitMix64.
-    private static ulong Mix(int document)
+    // Hashes a vector's document id and place with the finalizer of SplitMix64.
+    private static ulong Mix(int document, int place)
     {
-        var hash = ((ulong)document + 1) * 0x9E3779B97F4A7C15;
+        var hash = (((ulong)place << 32) + (ulong)document + 1) * 0x9E3779B97F4A7C15;
         hash = (hash ^ (hash >> 30)) * 0xBF58476D1CE4E5B9;
         hash = (hash ^ (hash >> 27)) * 0x94D049BB133111EB;
         return hash ^ (hash >> 31);
+    }
+
+    /// <summary>Returns the node for the vector in a given place: a new one, or the old one if that is equal. If memory runs out, nothing changes.</summary>
+    private GraphNode* Replace(GraphNode* old, int document, int place, ReadOnlySpan<byte> vectors)
+    {
+        var node = Editor.Allocate(HasGraph ? HnswGraphEditor.LevelOf(Mix(document, place)) : 0);
+        VectorFormatConverter.Store(Field, vectors.Slice(place * Field.VectorBytes, Field.VectorBytes), Graph->VectorOf(node));
+        if (old != null && Graph->VectorOf(old).SequenceEqual(Graph->VectorOf(node)))
+        {
+            Editor.Free(node);
+            return old;
+        }
+
+        // Keep a vector with a NaN or infinite component out of the HNSW graph. It is infinitely far from all other vectors, so it could not guide a search.
+        var needsLinks = HasGraph && float.IsFinite(Graph->Distance(node, node));
+        try
+        {
+            _byDocument.Reserve(document);
+            if (needsLinks)
+            {
+                _backlog.Reserve(_backlog.Count);
+            }
+        }
+        catch (OutOfMemoryException)
+        {
+            Editor.Free(node);
+            throw;
+        }
+
+        node->Owner = (byte*)document;
+        node->Id = needsLinks ? _backlog.Count : -1;
+        Changes++;
+        VectorCount++;
+        if (needsLinks)
+        {
+            _backlog.Put(node->Id, node);
+        }
+
+        if (old != null)
+        {
+            Retire(old);
+        }
+
+        return node;
+    }
+
+    private void ResizeFurther(int document, int count)
+    {
+        var nodes = _further.Of(document);
+        foreach (ref var surplus in nodes[Math.Min(count, nodes.Length)..])
+        {
+            if (surplus != 0)
+            {
+                Retire((GraphNode*)surplus);
+            }
+
+            surplus = 0;
+        }
+
+        _further.Resize(document, count);
     }
 
     private bool TryAddToDuplicateGroup()
@@ -277,6 +321,8 @@ internal sealed unsafe class VectorIndex
 
     private void Retire(GraphNode* node)
     {
+        Changes++;
+        VectorCount--;
         if ((uint)node->Id < (uint)Graph->Count && Graph->Nodes[node->Id] == node)
         {
             node->Owner = (byte*)~(nint)_removed;

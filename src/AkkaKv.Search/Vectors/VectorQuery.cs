@@ -26,7 +26,7 @@ internal sealed unsafe class VectorQuery
     public VectorIndex Index { get; }
 
     /// <summary>
-    /// A document's distance from the query as Redis reports it, but infinite if that is not a finite number. NaN if the document has no vector.
+    /// The distance of a document's nearest vector from the query as Redis reports it, but infinite if that is not a finite number. NaN if it has none.
     /// </summary>
     public double DistanceTo(int document)
     {
@@ -38,7 +38,13 @@ internal sealed unsafe class VectorQuery
 
         fixed (byte* query = _node)
         {
-            return FloatVectorDistanceFunctions.Between(Index.Graph->Format, ((GraphNode*)query)->Vector, node->Vector);
+            var distance = Between(query, node);
+            foreach (var further in Index.FurtherNodesOf(document))
+            {
+                distance = further == 0 ? distance : Math.Min(distance, Between(query, (GraphNode*)further));
+            }
+
+            return distance;
         }
     }
 
@@ -90,7 +96,7 @@ internal sealed unsafe class VectorQuery
         const long comparisonsPerKeptNodeMax = 32;
         for (Begin(walk, ef, radius); !Advance(walk, labels);)
         {
-            if (walk.Comparisons > (Index.Count / 4) + (comparisonsPerKeptNodeMax * ef))
+            if (walk.Comparisons > (Index.VectorCount / 4) + (comparisonsPerKeptNodeMax * ef))
             {
                 walk.Clear();
                 yield break;
@@ -99,6 +105,9 @@ internal sealed unsafe class VectorQuery
             yield return default;
         }
     }
+
+    private double Between(byte* query, GraphNode* node) =>
+        FloatVectorDistanceFunctions.Between(Index.Graph->Format, ((GraphNode*)query)->Vector, node->Vector);
 
     private void Begin(IncrementalGraphSearch walk, int ef, float radius) => walk.Begin(Index.Graph->Entry, layer: 0, ef, radius);
 

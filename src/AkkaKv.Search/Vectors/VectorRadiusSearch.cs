@@ -92,7 +92,7 @@ internal sealed class VectorRadiusSearch(VectorQuery query, double radius, Func<
             return;
         }
 
-        _budget.CountComparison();
+        _budget.CountComparisonsWith(document);
         var distance = query.DistanceTo(document);
         _isStopped = distance <= _radius && !accept(new VectorHit(document, distance));
     }

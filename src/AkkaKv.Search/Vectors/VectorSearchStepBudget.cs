@@ -13,7 +13,7 @@ internal struct VectorSearchStepBudget(VectorIndex index)
 
     public void CountCalls(int calls) => _spent += calls * UnitsPerCall;
 
-    public void CountComparison() => _spent += _unitsPerComparison;
+    public void CountComparisonsWith(int document) => _spent += _unitsPerComparison * Math.Min(index.ComparisonsOf(document), UnitsPerStep);
 
     /// <summary>
     /// Counts one loop iteration of the vector search. Returns true if the search has used up its work budget and should yield; the budget is then reset.

@@ -104,7 +104,7 @@ internal sealed class VectorRangeCondition(MatchContext context, VectorRangeQuer
 
     public override bool Test()
     {
-        Context.Spend(UnitsOf(node.Field));
+        Context.Spend(UnitsOf(node.Field) * _query.Index.ComparisonsOf(Context.Document));
         return !Context.HasExpired(node.Field.Number) && (_distance = _query.DistanceTo(Context.Document)) <= _radius;
     }
 }

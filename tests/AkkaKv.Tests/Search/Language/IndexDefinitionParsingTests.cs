@@ -57,7 +57,6 @@ public sealed class IndexDefinitionParsingTests
     [InlineData("LANGUAGE tamil SCHEMA f TAG", "LANGUAGE tamil is not supported")]
     [InlineData("SCHEMA f TEXT PHONETIC dm:en", "PHONETIC is not supported")]
     [InlineData("SCHEMA v VECTOR FLAT 2 TYPE INT32", "Bad arguments for vector similarity FLAT index `TYPE`: Unknown argument `INT32`")]
-    [InlineData($"ON JSON SCHEMA $.parts[*].v AS v VECTOR FLAT 6 {Vector}", "A path to several vectors (`$.parts[*].v`) is not supported")]
     public void A_wrong_or_unsupported_definition_is_refused(string words, string error) =>
         Assert.Equal(error, Assert.Throws<SearchException>(() => Define(words)).Message);
 
