@@ -31,6 +31,7 @@ public sealed class BackupToolSimulationTests
 
         Assert.True(outcome.Violation is null, outcome.Describe());
         Assert.Contains("targets with equal data", outcome.Counts);
-        Assert.All(Enum.GetValues<ModuleWorkloadKind>().Except([ModuleWorkloadKind.VectorSet]), kind => Assert.True(outcome.Counts[$"writes of {kind}"] > 10));
+        Assert.All(Enum.GetValues<ModuleWorkloadKind>().Where(kind => kind < ModuleWorkloadKind.VectorSet),
+            kind => Assert.True(outcome.Counts[$"writes of {kind}"] > 10));
     }
 }

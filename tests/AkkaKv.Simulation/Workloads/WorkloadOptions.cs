@@ -62,6 +62,8 @@ internal enum ModuleWorkloadKind
     TopK,
     TDigest,
     VectorSet,
+    TimeSeries,
+    Array,
 }
 
 /// <summary>Which clients a simulation has, and how busy they are.</summary>

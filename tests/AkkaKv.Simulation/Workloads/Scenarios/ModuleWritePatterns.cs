@@ -3,8 +3,8 @@ using static AkkaKv.Simulation.Workloads.WorkloadRequest;
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
 /// <summary>
-/// The commands of the clients that keep JSON documents, filters, sketches and vector sets. Filters and sketches are tiny, so that they grow, collide and
-/// compress within a few writes.
+/// The commands of the clients that keep JSON documents, filters, sketches, vector sets, time series and arrays. Filters, sketches and
+/// chunks are tiny, so that they grow, collide and compress within a few writes.
 /// </summary>
 internal static class ModuleWritePatterns
 {
@@ -64,6 +64,37 @@ internal static class ModuleWritePatterns
 
     private static readonly KeyGroupWritePattern[] VectorSets = [VectorSet([], ["Q8"]), VectorSet(["REDUCE", "3"], ["NOQUANT", "M", "4"])];
 
+    /// <summary>A series and the destination of its rule. Samples come mostly in order, and add up where they meet.</summary>
+    private static readonly KeyGroupWritePattern Series = Created(
+        ["series", "series"], (_, key) => ["TS.CREATE", key, "CHUNK_SIZE", "48", "DUPLICATE_POLICY", "SUM", "RETENTION", "3000"], draw =>
+    {
+        var (now, late) = (draw.Number * 10, Math.Max((draw.Number * 10) - draw.Roll(200), 0));
+        return (draw.Number == 2 ? 0 : draw.Roll(12)) switch
+        {
+            0 => Write("TS.CREATERULE", draw.Key, draw.Keys[1], "AGGREGATION", draw.Random.Pick("sum", "max", "twa", "std.p"), "40"),
+            1 => Write("TS.DEL", draw.Key, $"{late}", $"{late + 25}"),
+            2 or 3 => Write("TS.MADD", draw.Key, $"{late}", draw.Amount, draw.Key, $"{now}", draw.Amount),
+            4 => Write("TS.INCRBY", draw.Key, draw.Amount, "TIMESTAMP", $"{now}"),
+            _ => Write("TS.ADD", draw.Key, $"{now}", $"{draw.Amount}.1", "ON_DUPLICATE", "SUM"),
+        };
+    });
+
+    private static readonly KeyGroupWritePattern SparseArray = new(["array"], draw =>
+    {
+        var index = draw.Random.Pick(draw.Roll(40), draw.Roll(40), draw.Roll(20_000), 5_000_000_000 + draw.Roll(4));
+        return draw.Roll(12) switch
+        {
+            0 => SequentialClientWritePatterns.ChangeExpiry(draw),
+            1 => Write("ARDEL", draw.Key, $"{index}"),
+            2 => Write("ARDELRANGE", draw.Key, $"{index}", $"{index + 5}"),
+            3 => Write("ARSEEK", draw.Key, $"{draw.Roll(40)}"),
+            4 => Write("ARMSET", draw.Key, $"{index}", draw.Amount, $"{draw.Roll(40)}", draw.Text(40)),
+            5 or 6 => Write("ARSET", draw.Key, $"{index}", draw.Value, $"{draw.Amount}.5"),
+            7 => Write("ARRING", draw.Key, "30", draw.Value),
+            _ => Write("ARINSERT", draw.Key, draw.Value),
+        };
+    });
+
     public static KeyGroupWritePattern[] Of(ModuleWorkloadKind kind) => kind switch
     {
         ModuleWorkloadKind.SmallJson => [SmallDocument],
@@ -74,6 +105,8 @@ internal static class ModuleWritePatterns
         ModuleWorkloadKind.TopK => [TopK],
         ModuleWorkloadKind.TDigest => [TDigest],
         ModuleWorkloadKind.VectorSet => VectorSets,
+        ModuleWorkloadKind.TimeSeries => [Series],
+        ModuleWorkloadKind.Array => [SparseArray],
         _ => throw new ArgumentOutOfRangeException(nameof(kind)),
     };
 
@@ -95,6 +128,8 @@ internal static class ModuleWritePatterns
         // For a vector set, read only results that do not depend on its HNSW graph, whose links may differ after the set is reloaded.
         "vectorset" =>
             [Read("VRANGE", key, "-", "+"), Read("VSIM", key, "VALUES", "4", "1", "2", "3", "4", "TRUTH", "COUNT", "100", "WITHSCORES", "WITHATTRIBS")],
+        "series" => [Read("TS.RANGE", key, "-", "+", "LATEST")],
+        "array" => [Read("ARSCAN", key, "0", "6000000000"), Read("ARNEXT", key)],
         _ => null,
     };
 
