@@ -36,11 +36,17 @@ public static class DecimalNumber
             return false;
         }
 
+        // 19 digits cannot overflow the magnitude, and no 64-bit integer has more.
+        if (text.Length - position >= MaxLength)
+        {
+            return false;
+        }
+
         ulong magnitude = digit;
         while (++position < text.Length)
         {
             digit = (uint)(text[position] - '0');
-            if (digit > 9 || magnitude > (ulong.MaxValue - digit) / 10)
+            if (digit > 9)
             {
                 return false;
             }
