@@ -36,6 +36,7 @@ const string usage =
     {MemoryBenchmarkOptions.Usage}
     {ScriptBenchmarkOptions.Usage}
     {DocumentBenchmarkOptions.Usage}
+    {TimeSeriesBenchmark.Usage}
     {VectorBenchmarkOptions.Usage}
     {SearchBenchmarkOptions.Usage}
     {FootprintBenchmarkOptions.Usage}
@@ -75,6 +76,7 @@ try
         ["memory", .. var rest] => MemoryUsageBenchmark.Execute(MemoryBenchmarkOptions.Parse(rest)),
         ["lua", .. var rest] => ScriptBenchmark.Execute(ScriptBenchmarkOptions.Parse(rest)),
         ["documents", .. var rest] => JsonAndBloomBenchmark.Execute(DocumentBenchmarkOptions.Parse(rest)),
+        ["series", .. var rest] => TimeSeriesBenchmark.Execute(rest),
         ["vectors", .. var rest] => VectorSearchBenchmark.Execute(VectorBenchmarkOptions.Parse(rest)),
         ["search", .. var rest] => SearchBenchmark.Execute(SearchBenchmarkOptions.Parse(rest)),
         ["rest", .. var rest] => IdleCostBenchmark.Execute(FootprintBenchmarkOptions.Parse(rest)),

@@ -27,6 +27,7 @@ internal sealed record ReportSection(string Name, string Mode, string Full, stri
         new("commands", "commands --akkakv PATH", "", MinutesMax: 6),
         new("lua", "lua --akkakv PATH", "", MinutesMax: 8),
         new("documents", "documents --akkakv PATH", ""),
+        new("series", "series --akkakv PATH", ""),
         new("vectors", "vectors --akkakv PATH --quantization Q8", "", MinutesMax: 10),
         new("vectors-float", "vectors --akkakv PATH --quantization NOQUANT", "", MinutesMax: 20),
         new("search", "search --akkakv PATH", "", MinutesMax: 5),

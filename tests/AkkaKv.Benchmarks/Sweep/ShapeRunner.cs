@@ -85,20 +85,8 @@ internal sealed class ShapeRunner : IDisposable
         return succeeds;
     }
 
-    public void Dispose()
-    {
-        _socket.Dispose();
-        _clients.ForEach(client => client.Dispose());
-    }
-
-    private Socket Connect()
-    {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true, ReceiveTimeout = 120_000 };
-        socket.Connect(IPAddress.Loopback, _server.Port);
-        return socket;
-    }
-
-    private bool Run(byte[] requests)
+    /// <summary>Sends a pipeline and skips its replies. Returns false if the first is an error.</summary>
+    public bool Run(byte[] requests)
     {
         _socket.Send([.. requests, .. LastRequest]);
         var length = Receive(0);
@@ -111,6 +99,19 @@ internal sealed class ShapeRunner : IDisposable
         }
 
         return succeeds;
+    }
+
+    public void Dispose()
+    {
+        _socket.Dispose();
+        _clients.ForEach(client => client.Dispose());
+    }
+
+    private Socket Connect()
+    {
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true, ReceiveTimeout = 120_000 };
+        socket.Connect(IPAddress.Loopback, _server.Port);
+        return socket;
     }
 
     private int Receive(int kept) =>
