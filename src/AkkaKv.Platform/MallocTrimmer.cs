@@ -11,6 +11,11 @@ namespace AkkaKv.Platform;
 /// </remarks>
 public static partial class MallocTrimmer
 {
+    /// <summary>The size from which glibc's malloc at first gives a block its own mapping, which it returns when the block is freed.</summary>
+    public const int MapThresholdBytes = 128 * 1024;
+
+    // M_MMAP_THRESHOLD
+    private const int MapThresholdOption = -3;
     private const long SurplusBytesMin = 4 * 1024 * 1024;
     private const long DelayMsMin = 100;
     private const long DelayMsMax = 3_000;
@@ -48,6 +53,19 @@ public static partial class MallocTrimmer
             _surplusBytes += bytes;
             _freedBytes += bytes;
             ScheduleIfDue();
+        }
+    }
+
+    /// <summary>Keeps malloc from raising its threshold to the size of freed blocks. This affects the whole process, so a library must not call it.</summary>
+    public static void FixMapThreshold()
+    {
+        try
+        {
+            _ = OperatingSystem.IsLinux() ? SetOption(MapThresholdOption, MapThresholdBytes) : 0;
+        }
+        catch (EntryPointNotFoundException)
+        {
+            // The C library is not glibc, so its malloc cannot be tuned.
         }
     }
 
@@ -102,4 +120,7 @@ public static partial class MallocTrimmer
 
     [LibraryImport("libc", EntryPoint = "malloc_trim")]
     private static partial int TrimHeap(nuint pad);
+
+    [LibraryImport("libc", EntryPoint = "mallopt")]
+    private static partial int SetOption(int option, int value);
 }

@@ -6,6 +6,7 @@ using AkkaKv.Server.CommandLine;
 using AkkaKv.Server.Health;
 
 TransparentHugePages.Refuse();
+MallocTrimmer.FixMapThreshold();
 SocketTuning.LimitThreads();
 
 if (RedisProgramCommand.ArgumentsOf(args) is { } ofRedis)

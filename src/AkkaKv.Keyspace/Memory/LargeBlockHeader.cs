@@ -15,9 +15,9 @@ internal unsafe struct LargeBlockHeader
     public const int HeaderSize = 32;
 
     /// <summary>
-    /// The allocation size from which malloc gives each block its own memory mapping, rounded up to whole pages; see <see cref="OperatingSystemMemorySource"/>.
+    /// The allocation size from which malloc gives each block its own memory mapping, rounded up to whole pages; see <see cref="MallocTrimmer"/>.
     /// </summary>
-    public const int MmapThreshold = 128 * 1024;
+    public const int MmapThreshold = MallocTrimmer.MapThresholdBytes;
     private const long SystemPageSize = 4096;
 
     public LargeBlockHeader* Previous;

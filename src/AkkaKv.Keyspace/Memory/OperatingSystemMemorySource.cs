@@ -19,29 +19,10 @@ internal sealed unsafe partial class OperatingSystemMemorySource : NativeMemoryS
 
     private const int ProtectReadWrite = 0x3;
     private const int MapPrivateAnonymous = 0x22;
-
-    // glibc's M_MMAP_THRESHOLD. Setting it fixes the threshold; otherwise it grows with the size of freed blocks, and malloc would retain large blocks.
-    private const int MallocMapThreshold = -3;
     private const int AdviseDontNeed = 4;
     private const int AdvisePopulateWrite = 23;
 
-    private OperatingSystemMemorySource()
-    {
-        BlockCache = new LargeBlockCache(this);
-        if (!OperatingSystem.IsLinux())
-        {
-            return;
-        }
-
-        try
-        {
-            _ = SetMallocOption(MallocMapThreshold, LargeBlockHeader.MmapThreshold);
-        }
-        catch (EntryPointNotFoundException)
-        {
-            // The C library is not glibc, so its malloc cannot be tuned.
-        }
-    }
+    private OperatingSystemMemorySource() => BlockCache = new LargeBlockCache(this);
 
     /// <inheritdoc/>
     public override byte* Map(nuint size)
@@ -150,9 +131,6 @@ internal sealed unsafe partial class OperatingSystemMemorySource : NativeMemoryS
 
     [LibraryImport("libc", EntryPoint = "munmap", SetLastError = true)]
     private static partial int UnmapMemory(void* address, nuint length);
-
-    [LibraryImport("libc", EntryPoint = "mallopt")]
-    private static partial int SetMallocOption(int option, int value);
 
     [LibraryImport("libc", EntryPoint = "madvise", SetLastError = true)]
     private static partial int AdviseMemory(void* address, nuint length, int advice);
