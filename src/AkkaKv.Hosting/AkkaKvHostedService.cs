@@ -2,11 +2,11 @@ using Microsoft.Extensions.Hosting;
 
 namespace AkkaKv.Hosting;
 
-/// <summary>Starts the node before any other service of the application starts, and stops it when all have stopped: they may be its clients.</summary>
+/// <summary>Has the node started before the application's other services are created, and stops it when all have stopped: they may be its clients.</summary>
 internal sealed class AkkaKvHostedService(AkkaKvServer server) : IHostedLifecycleService
 {
     /// <inheritdoc/>
-    public Task StartingAsync(CancellationToken cancellationToken) => server.StartAsync(cancellationToken);
+    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <inheritdoc/>
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;

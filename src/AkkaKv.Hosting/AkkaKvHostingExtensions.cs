@@ -11,8 +11,8 @@ namespace AkkaKv.Hosting;
 public static class AkkaKvHostingExtensions
 {
     /// <summary>
-    /// Runs a node with the application: it serves clients before the application's other services start, and stops after them. Inject
-    /// <see cref="AkkaKvServer"/> to get its address. An application has one such node; calling this again changes its options.
+    /// Runs a node with the application: it serves clients as soon as <see cref="AkkaKvServer"/> is resolved, which gives its address, and before any other
+    /// hosted service is created. It stops after them. An application has one such node; calling this again changes its options.
     /// </summary>
     /// <param name="services">The application's services.</param>
     /// <param name="configure">Sets the embedded node's options.</param>
@@ -20,9 +20,14 @@ public static class AkkaKvHostingExtensions
     {
         ArgumentNullException.ThrowIfNull(services);
         services.AddOptions<AkkaKvOptions>().Configure(options => configure?.Invoke(options));
-        services.TryAddSingleton(
-            provider => new AkkaKvServer(provider.GetRequiredService<IOptions<AkkaKvOptions>>().Value, provider.GetService<ILoggerFactory>()));
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<IHostedService, AkkaKvHostedService>());
+        services.TryAddSingleton(Start);
+
+        // The host creates its services in this order, and their constructors may connect.
+        if (!services.Any(service => service is { IsKeyedService: false } && service.ImplementationType == typeof(AkkaKvHostedService)))
+        {
+            services.Insert(0, ServiceDescriptor.Singleton<IHostedService, AkkaKvHostedService>());
+        }
+
         return services;
     }
 
@@ -37,5 +42,14 @@ public static class AkkaKvHostingExtensions
         ArgumentNullException.ThrowIfNull(builder);
         return builder.Add(
             new HealthCheckRegistration(name, provider => new AkkaKvHealthCheck(provider.GetRequiredService<AkkaKvServer>()), failureStatus, tags));
+    }
+
+    /// <summary>Blocks until the node serves, because a service cannot be resolved asynchronously.</summary>
+    private static AkkaKvServer Start(IServiceProvider provider)
+    {
+        AkkaKvOptions options = provider.GetRequiredService<IOptions<AkkaKvOptions>>().Value;
+        options.TimeProvider ??= provider.GetService<TimeProvider>();
+        CancellationToken stopping = provider.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? default;
+        return AkkaKvServer.StartAsync(options, provider.GetService<ILoggerFactory>(), stopping).GetAwaiter().GetResult();
     }
 }

@@ -36,6 +36,12 @@ public sealed class AkkaKvOptions
     public bool AppendOnly { get; set; }
 
     /// <summary>
+    /// The time of day by which keys expire and stream entries get their ids. Null: the application's registered <see cref="System.TimeProvider"/> if the node
+    /// was added to its services, and otherwise the system's. Blocking commands always time out in real time.
+    /// </summary>
+    public TimeProvider? TimeProvider { get; set; }
+
+    /// <summary>
     /// Any other setting by its path in <c>reference.conf</c>: <c>Settings["akkakv.gateway.max-clients"] = "100"</c>. These override the other options. Lists
     /// are written with commas.
     /// </summary>

@@ -1,6 +1,9 @@
 using System.Net;
 using AkkaKv.Actors.Composition;
+using AkkaKv.Client;
 using AkkaKv.Configuration;
+using AkkaKv.Definitions.Parameters;
+using AkkaKv.Network;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Node.Operations;
 using AkkaKv.Settings;
@@ -11,6 +14,8 @@ namespace AkkaKv.Hosting;
 /// <summary>A started node with the resources that are released when it stops for any reason: its files and its metrics.</summary>
 internal sealed class EmbeddedNode
 {
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(30);
+
     private readonly NodeHost _host;
     private readonly EmbeddedNodeDirectory _files;
     private readonly NodeMeter _meter;
@@ -52,7 +57,8 @@ internal sealed class EmbeddedNode
         try
         {
             files = EmbeddedNodeDirectory.Open(options, port, log);
-            var host = new NodeHost(files.Configuration.Settings!, loggers, files.Configuration.Akka);
+            ProvidedClock? clock = options.TimeProvider is { } time && time != TimeProvider.System ? new(time) : null;
+            var host = new NodeHost(files.Configuration.Settings!, loggers, files.Configuration.Akka, clock);
             Task start = host.StartAsync();
             // Stop the node if its start is cancelled, because loading the data may take a long time.
             await using (cancellationToken.Register(() => _ = host.StopAsync()).ConfigureAwait(false))
@@ -80,6 +86,24 @@ internal sealed class EmbeddedNode
 
     /// <summary>Why the node cannot serve clients now, or null.</summary>
     public async Task<string?> FindProblemAsync() => HasStopped ? "has stopped" : NodeHealth.Problem(await InspectAsync().ConfigureAwait(false));
+
+    /// <summary>Runs commands as a client with the configured password.</summary>
+    /// <exception cref="AkkaKvException">A command was refused, or not answered.</exception>
+    public async Task CallAsync(string[][] commands, CancellationToken cancellationToken)
+    {
+        var done = new TaskCompletionSource<RespCallResult>(TaskCreationOptions.RunContinuationsAsynchronously);
+        RespRequest request = RespRequest.Of(new ConnectRequest(EndPoint.Address.ToString(), EndPoint.Port), CallTimeout, commands) with
+        {
+            Logins = Settings.Get(Setting.RequirePass) is { Length: > 0 } password ? [["AUTH", password]] : [],
+        };
+        RespCall.Start(MachineServices.Real.Network, MachineServices.Real.Workers, request, done.SetResult);
+        RespCallResult result = await done.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
+        string? refusal = result.Replies.Select(RespCallResult.Parse).FirstOrDefault(reply => reply is { IsError: true })?.Text;
+        if (refusal is not null || result.Stage != RespCallStage.Answered)
+        {
+            throw new AkkaKvException(refusal is null ? "The node does not answer" : $"The node refuses: {refusal}", result.Error);
+        }
+    }
 
     /// <summary>Stops the node; completes when its resources are released.</summary>
     public Task StopAsync()

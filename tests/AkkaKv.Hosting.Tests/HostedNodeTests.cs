@@ -24,13 +24,43 @@ public sealed class HostedNodeTests
     }
 
     [Fact]
+    public async Task A_service_can_connect_in_its_constructor()
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddSingleton(provider => ConnectionMultiplexer.Connect(provider.GetRequiredService<AkkaKvServer>().ConnectionString));
+        builder.Services.AddHostedService<ConnectedService>();
+        builder.Services.AddAkkaKv().AddAkkaKv();
+        using var host = builder.Build();
+        await host.StartAsync();
+        Assert.Equal("yes", await host.Services.GetRequiredService<ConnectionMultiplexer>().GetDatabase().StringGetAsync("started"));
+        await host.StopAsync();
+    }
+
+    [Fact]
+    public async Task Keys_expire_by_the_registered_time_and_blocking_commands_time_out_while_it_stands()
+    {
+        var time = new ManualTime();
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddSingleton<TimeProvider>(time).AddAkkaKv();
+        using var host = builder.Build();
+        await using var client = await ConnectionMultiplexer.ConnectAsync(host.Services.GetRequiredService<AkkaKvServer>().ConnectionString);
+        var database = client.GetDatabase();
+        await database.StringSetAsync("key", "value", TimeSpan.FromMinutes(5));
+
+        time.Now += TimeSpan.FromMinutes(4);
+        Assert.True((await database.ExecuteAsync("BLPOP", "nothing", "0.1")).IsNull);
+        Assert.Equal(TimeSpan.FromMinutes(1), await database.KeyTimeToLiveAsync("key"));
+        time.Now += TimeSpan.FromMinutes(2);
+        Assert.False(await database.KeyExistsAsync("key"));
+    }
+
+    [Fact]
     public async Task The_health_check_follows_the_node()
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddLogging().AddAkkaKv().AddHealthChecks().AddAkkaKv(tags: ["ready"]);
         using var host = builder.Build();
         var checks = host.Services.GetRequiredService<HealthCheckService>();
-        Assert.Equal("The node has not started.", (await checks.CheckHealthAsync()).Entries["akkakv"].Description);
         await host.StartAsync();
         Assert.Equal(HealthStatus.Healthy, (await checks.CheckHealthAsync()).Status);
         await host.StopAsync();
@@ -105,6 +135,20 @@ public sealed class HostedNodeTests
             await using var client = await ConnectionMultiplexer.ConnectAsync(server.ConnectionString);
             Visits = await client.GetDatabase().StringIncrementAsync("visits");
         }
+    }
+
+    private sealed class ConnectedService(ConnectionMultiplexer client) : IHostedService
+    {
+        public Task StartAsync(CancellationToken cancellationToken) => client.GetDatabase().StringSetAsync("started", "yes");
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    }
+
+    private sealed class ManualTime : TimeProvider
+    {
+        public DateTimeOffset Now { get; set; } = new(2000, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
+        public override DateTimeOffset GetUtcNow() => Now;
     }
 
     /// <summary>A logger provider that collects the logged lines.</summary>

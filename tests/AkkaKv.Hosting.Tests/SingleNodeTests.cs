@@ -25,6 +25,24 @@ public sealed class SingleNodeTests
     }
 
     [Fact]
+    public async Task A_reset_removes_what_a_test_has_stored()
+    {
+        await using var server = await AkkaKvServer.StartAsync(new() { Password = "secret" });
+        await using var client = await ConnectionMultiplexer.ConnectAsync(server.ConnectionString + ",allowAdmin=true");
+        var database = client.GetDatabase();
+        await client.GetDatabase(3).StringSetAsync("key", "value");
+        await database.ExecuteAsync("FT.CREATE", "index", "SCHEMA", "field", "TAG");
+        await database.ExecuteAsync("FUNCTION", "LOAD", "#!lua name=library\nredis.register_function('f', function() return 1 end)");
+
+        await server.ResetAsync();
+
+        Assert.False(await client.GetDatabase(3).KeyExistsAsync("key"));
+        Assert.Equal((0, 0), ((await database.ExecuteAsync("FT._LIST")).Length, (await database.ExecuteAsync("FUNCTION", "LIST")).Length));
+        await database.ExecuteAsync("CONFIG", "SET", "requirepass", "another");
+        Assert.Contains("WRONGPASS", (await Assert.ThrowsAsync<AkkaKvException>(() => server.ResetAsync())).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_node_has_the_built_in_modules()
     {
         await using var server = await AkkaKvServer.StartAsync();

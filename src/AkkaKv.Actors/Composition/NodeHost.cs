@@ -3,6 +3,7 @@ using Akka.Configuration;
 using AkkaKv.Actors.Operations;
 using AkkaKv.Network;
 using AkkaKv.Node.LifeCycle;
+using AkkaKv.Platform;
 using AkkaKv.Settings;
 using Microsoft.Extensions.Logging;
 
@@ -20,9 +21,11 @@ public sealed class NodeHost : INodeLifeCycleListener
     /// <param name="settings">The node's settings.</param>
     /// <param name="loggers">Where the node's log goes.</param>
     /// <param name="akka">The Akka configuration supplied by the user, which overrides AkkaKv's defaults.</param>
-    public NodeHost(NodeSettings settings, ILoggerFactory loggers, Config? akka = null)
+    /// <param name="clock">The clock to use in place of the machine's.</param>
+    public NodeHost(NodeSettings settings, ILoggerFactory loggers, Config? akka = null, IClock? clock = null)
     {
-        _node = new RunningNode(settings, MachineServices.Real, new AkkaActorSystemFactory(akka ?? Config.Empty, loggers), this);
+        var machine = clock is null ? MachineServices.Real : MachineServices.Real with { Clock = clock };
+        _node = new RunningNode(settings, machine, new AkkaActorSystemFactory(akka ?? Config.Empty, loggers), this);
         Queries = new NodeStatusQueries(_node);
     }
 
