@@ -17,6 +17,9 @@ public sealed class BusyScriptResponder(IClock clock)
     private readonly HashSet<ClientConnection> _opening = [];
     private long _servedAt;
 
+    /// <summary>The connections that have no session, but can bring a new client's requests at any moment.</summary>
+    internal ReleasedConnections Released { get; } = new();
+
     /// <summary>
     /// Registers a new client connection. Its session begins when the keyspace actor processes the message that announces the connection, or earlier if clients
     /// are answered during a long script.
@@ -61,6 +64,12 @@ public sealed class BusyScriptResponder(IClock clock)
         foreach (var connection in opening)
         {
             connection.BeginIfAnnounced(turn);
+        }
+
+        foreach (var connection in Released.ToArray().OfType<ClientConnection>())
+        {
+            connection.TakeOverReading();
+            connection.AnswerWhileBusy(turn);
         }
 
         foreach (var session in turn.Engine.Sessions.All)

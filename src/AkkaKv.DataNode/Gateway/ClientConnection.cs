@@ -151,7 +151,7 @@ internal sealed class ClientConnection(ConnectedSocket socket, ClientConnectionS
 
         SendNow();
         End(turn);
-        Services.Released.Add(this);
+        Services.Desk.Released.Add(this);
         EndBatch(isAfterWrite: false, isAboutData: false);
     }
 

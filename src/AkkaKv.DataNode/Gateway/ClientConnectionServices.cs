@@ -13,7 +13,4 @@ namespace AkkaKv.DataNode.Gateway;
 /// <param name="Round">Groups request batches that arrive at the same time.</param>
 internal sealed record ClientConnectionServices(
     IMailbox Keyspace, IMailbox Gateway, TrafficCounters Traffic, BusyScriptResponder Desk, IClock Clock, IBackgroundWorkRunner Workers,
-    RequestBatchGroup Round)
-{
-    public ReleasedConnections Released { get; } = new();
-}
+    RequestBatchGroup Round);

@@ -1,5 +1,3 @@
-using AkkaKv.Network;
-
 namespace AkkaKv.DataNode.Gateway;
 
 /// <summary>
@@ -9,9 +7,9 @@ namespace AkkaKv.DataNode.Gateway;
 internal sealed class ReleasedConnections
 {
     private readonly Lock _gate = new();
-    private readonly HashSet<TcpConnection> _connections = [];
+    private readonly HashSet<ReplyingConnection> _connections = [];
 
-    public void Add(TcpConnection connection)
+    public void Add(ReplyingConnection connection)
     {
         lock (_gate)
         {
@@ -19,7 +17,7 @@ internal sealed class ReleasedConnections
         }
     }
 
-    public void Remove(TcpConnection connection)
+    public void Remove(ReplyingConnection connection)
     {
         lock (_gate)
         {
@@ -27,7 +25,15 @@ internal sealed class ReleasedConnections
         }
     }
 
-    public TcpConnection? TakeAny()
+    public ReplyingConnection[] ToArray()
+    {
+        lock (_gate)
+        {
+            return [.. _connections];
+        }
+    }
+
+    public ReplyingConnection? TakeAny()
     {
         lock (_gate)
         {

@@ -71,7 +71,7 @@ internal abstract class ReplyingConnection(ConnectedSocket socket, ClientConnect
     {
         Turn = turn;
         (_session, _held, _output, HasSessionEnded) = (turn.Engine.Connect(this, peerAddress, ownAddress, turn.NowMs), null, default, false);
-        Services.Released.Remove(this);
+        Services.Desk.Released.Remove(this);
     }
 
     /// <summary>Ends the client's session.</summary>
@@ -79,7 +79,7 @@ internal abstract class ReplyingConnection(ConnectedSocket socket, ClientConnect
     {
         DropLarge();
         _held?.Discard();
-        Services.Released.Remove(this);
+        Services.Desk.Released.Remove(this);
         if (_session is not null && !HasSessionEnded)
         {
             HasSessionEnded = true;

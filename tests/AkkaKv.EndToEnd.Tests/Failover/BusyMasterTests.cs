@@ -33,4 +33,21 @@ public sealed class BusyMasterTests
             Assert.Equal($"{master}", address[1].Text);
         }
     }
+
+    [Fact]
+    public async Task A_new_client_of_the_router_kills_a_script_over_the_connection_of_an_earlier_client()
+    {
+        using var cluster = await LocalCluster.StartAsync();
+        using var script = await RespConnection.OpenAsync(cluster.RouterPort);
+        Assert.Equal("OK", (await script.CallAsync("CONFIG", "SET", "busy-reply-threshold", "100")).Text);
+        var earlier = await Task.WhenAll(Enumerable.Range(0, 10).Select(_ => RespConnection.OpenAsync(cluster.RouterPort)));
+        await Task.WhenAll(earlier.Select(client => client.CallAsync("PING")));
+        Array.ForEach(earlier, client => client.Dispose());
+        await Eventually.TrueAsync("the clients' end", async () => (await script.CallAsync("CLIENT", "LIST")).Text.Split("cmd=ping").Length < 10);
+
+        await script.SendAsync("EVAL", "while true do end", "0");
+
+        await Eventually.TrueAsync("the script's end", async () => (await RespConnection.OnceAsync(cluster.RouterPort, "SCRIPT", "KILL")).Text == "OK");
+        Assert.Contains("Script killed", (await script.ReceiveAsync()).Text);
+    }
 }
