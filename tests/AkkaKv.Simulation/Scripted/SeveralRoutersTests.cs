@@ -34,7 +34,7 @@ public sealed class SeveralRoutersTests(ITestOutputHelper output) : ScriptedTest
         // The victim's router reconnects to learn why the connection has ended.
         for (var count = 0; count < 20; count++)
         {
-            Assert.DoesNotContain(" name=victim ", Ask(bystander, "CLIENT", "LIST"), StringComparison.Ordinal);
+            Assert.DoesNotMatch($" name=victim |(?m)^id={id} ", Ask(bystander, "CLIENT", "LIST"));
         }
 
         Await("the end of the connection", () => victim.WasClosedByServer, timeoutMs: 1_000);

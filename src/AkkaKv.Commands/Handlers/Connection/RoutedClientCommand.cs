@@ -70,7 +70,9 @@ internal sealed class RoutedClientCommand(
         // The router's client may already have written over the router's other connections, so a later WAIT on this session must cover all writes up to the
         // current replication offset.
         context.Session.WriteOffset = replication.Offset;
-        if (!sessions.TryRename(context.Session, id))
+
+        // The router of a killed client reconnects to ask why, which must not bring the client's id back into CLIENT LIST.
+        if (routers.WasClosedDeliberately(id) || !sessions.TryRename(context.Session, id))
         {
             context.Reply.Error("ERR another connection has that client-id, or this one is in use already"u8);
             return;
