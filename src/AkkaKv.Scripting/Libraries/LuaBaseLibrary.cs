@@ -81,9 +81,15 @@ internal static unsafe class LuaBaseLibrary
             return value;
         }
 
-        ReadOnlySpan<byte> word = WithoutSign(text, out bool isNegative);
-        double? size = isNumber ? 0
-            : Ascii.EqualsIgnoreCase(word, "inf"u8) || Ascii.EqualsIgnoreCase(word, "infinity"u8) ? double.PositiveInfinity
+        _ = WithoutSign(text, out bool isNegative);
+        return isNumber ? double.CopySign(0, isNegative ? -1 : 1) : ParseNonFinite(state, 1);
+    }
+
+    /// <summary>Reads a string such as <c>+inf</c>, which scripts often get as a bound of scores. Null for any other value.</summary>
+    public static double? ParseNonFinite(nint state, int index)
+    {
+        ReadOnlySpan<byte> word = WithoutSign(Type(state, index) == LuaType.String ? BytesOfString(state, index) : [], out bool isNegative);
+        double? size = Ascii.EqualsIgnoreCase(word, "inf"u8) || Ascii.EqualsIgnoreCase(word, "infinity"u8) ? double.PositiveInfinity
             : Ascii.EqualsIgnoreCase(word, "nan"u8) ? double.NaN
             : null;
         return size is null ? null : double.CopySign(size.Value, isNegative ? -1 : 1);

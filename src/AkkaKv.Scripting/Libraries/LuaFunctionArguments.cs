@@ -21,7 +21,8 @@ internal readonly struct LuaFunctionArguments(nint state, string function)
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public double Number(int index) => TryToNumber(state, index, out double value) ? value : throw WrongType(index, "number");
+    public double Number(int index) =>
+        TryToNumber(state, index, out double value) ? value : LuaBaseLibrary.ParseNonFinite(state, index) ?? throw WrongType(index, "number");
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public long Integer(int index) => LuaToRespConverter.Truncate(Number(index));

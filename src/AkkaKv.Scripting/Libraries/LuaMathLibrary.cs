@@ -72,7 +72,7 @@ internal static unsafe class LuaMathLibrary
         double best = 0;
         for (int index = 1, count = GetTop(state); index == 1 || index <= count; index++)
         {
-            if (!TryToNumber(state, index, out double value))
+            if ((TryToNumber(state, index, out double number) ? number : LuaBaseLibrary.ParseNonFinite(state, index)) is not { } value)
             {
                 return ExtremeOfOthers(runtime, state, function, sign, index);
             }

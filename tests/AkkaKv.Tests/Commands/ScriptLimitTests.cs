@@ -89,6 +89,7 @@ public sealed class ScriptLimitTests : IScriptHost, IDisposable
     [InlineData("math.max('9', '10') == 10")]
     [InlineData("math.min('9', '10', 11) == 9")]
     [InlineData("math.max(0, '-1.5') == 0")]
+    [InlineData("math.min('+inf', '5') == 5 and math.max(5, '-inf') == 5 and math.floor('inf') == math.huge")]
     [InlineData("math.min(setmetatable({2}, {__lt = function(a, b) return a[1] < b[1] end}), {1})[1] == 1")]
     [InlineData("math.min('3') == 3")]
     [InlineData("math.max('b', 'c', 'a') == 'c' and math.min('b', 'a') == 'a' and math.max(true)")]
