@@ -3,6 +3,7 @@ using AkkaKv.Definitions;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.CrossShard.Plans;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Execution.Eviction;
 using AkkaKv.Engine.Host;
@@ -101,6 +102,9 @@ public sealed class CommandContext
 
     /// <summary>The cluster as the session sees it: null for a router's client, which expects a single server.</summary>
     internal ClusterState? VisibleCluster => Session.IsRouted ? null : Cluster;
+
+    /// <summary>The copies on which a request across shards is working; null for other commands.</summary>
+    internal KeyCopies? Copies => _engine.CrossShard.Copies;
 
     internal bool IsOnReplica => _engine.Replication.IsReplica;
 

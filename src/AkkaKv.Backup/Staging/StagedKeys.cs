@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Backup.Replay;
 using AkkaKv.Backup.Targets;
+using AkkaKv.Commands.Handlers.TimeSeries;
 using AkkaKv.Commands.Search;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Execution;
@@ -52,6 +53,9 @@ internal sealed class StagedKeys : IDisposable
     public IndexDefinitionSet Indexes { get; set; } = IndexDefinitionSet.Empty;
 
     public long ExpiredKeys { get; private set; }
+
+    /// <summary>The number of time series with a rule that stops if the target has slots, and the quoted name of one.</summary>
+    public (long Count, string Example) SeriesWithSplitRules { get; private set; }
 
     public async Task AddAsync(KeyValueStore store, CancellationToken stop)
     {
@@ -126,6 +130,11 @@ internal sealed class StagedKeys : IDisposable
         {
             ExpiredKeys++;
             return;
+        }
+
+        if (RuleLinks.HasRuleAcrossSlots(entry, Options.Slots.Placement))
+        {
+            SeriesWithSplitRules = (SeriesWithSplitRules.Count + 1, IncompatibleKey.Quote(entry.Key));
         }
 
         var bytes = entry.MemoryUsage;

@@ -307,6 +307,7 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
             [.. needed.Where(name => name.Length > 0).Select(AsLatin1).Distinct()])
         {
             HasRedisAclCategories = facts.All(master => master.HasRedisAclCategories),
+            HasSlots = _masters.HasSlots,
             EncodingLimits = [.. TargetMasterInfo.EncodingSettings.Select(setting => (setting, facts.Min(master => master.ValueOf(setting))))],
             UnixMs = facts.Min(master => master.UnixMs),
             EvictedKeys = facts.Sum(master => master.EvictedKeys),

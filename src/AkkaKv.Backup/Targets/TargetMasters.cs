@@ -28,6 +28,9 @@ internal sealed class TargetMasters(JobEventLoop loop, ServerConnectionOptions a
     /// <summary>The target's placement rules at the first connection. A change ends the job, whose prepared commands have their slots by these.</summary>
     public KeyPlacement Placement { get; private set; } = KeyPlacement.None;
 
+    /// <inheritdoc cref="TargetClusterState.HasSlots"/>
+    public bool HasSlots { get; private set; }
+
     public int IndexOfOwner(int slot) => _owners[slot];
 
     public TargetShard OwnerOf(int slot) => Shards[_owners[slot]];
@@ -149,7 +152,7 @@ internal sealed class TargetMasters(JobEventLoop loop, ServerConnectionOptions a
         }
 
         var shards = new List<TargetShard>();
-        Shards = shards;
+        (Shards, HasSlots) = (shards, layout.IsSharded);
         await Task.WhenAll(
             layout.Masters.Where(master => !master.Slots.IsEmpty).Select(async master => shards.Add(await TargetShard.OpenAsync(loop, access, master, stop))));
         if (shards.Any(shard => shard.Slots.IsEmpty) || shards.Sum(shard => shard.Slots.Count) != KeySlot.Count

@@ -49,6 +49,20 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : RestoreJobTestBa
     }
 
     [Fact]
+    public void A_restore_into_shards_warns_of_a_rule_between_two_slots()
+    {
+        Start(SingleServer);
+        var target = StartAnother(Sharded(2));
+        AwaitFeatureLevel();
+        Do(World, "TS.CREATE a", "TS.CREATE b", "TS.CREATE {a}x", "TS.CREATERULE a b AGGREGATION sum 10");
+        Do(World, "TS.CREATE {a}y", "TS.CREATERULE {a}x {a}y AGGREGATION sum 10");
+        Create();
+
+        Assert.Empty(Restore(World, new() { Replaces = true, IsDryRun = true }).Warnings);
+        Assert.Contains("other slots (1, such as \"a\")", Assert.Single(Restore(target, new() { IsDryRun = true }).Warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_restore_into_a_cluster_with_a_catalog_needs_no_save_of_its_users()
     {
         Start(SingleServer);

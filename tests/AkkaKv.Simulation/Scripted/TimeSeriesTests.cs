@@ -25,6 +25,22 @@ public sealed class TimeSeriesTests(ITestOutputHelper output) : ExactlyOnceTestB
         Assert.Equal("OK {a}s {a}t", Send(client, "RENAME {b}s {a}t | TS.QUERYINDEX k=v"));
     }
 
+    [Theory]
+    [InlineData("{a}s {b}n", "10 2")]
+    [InlineData("{b}n {a}s", "CROSSSLOT")]
+    public void A_script_across_shards_changes_the_key_of_a_series_with_a_rule(string keys, string latest)
+    {
+        StartWithPatientRouter(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2 });
+        var client = Connect(Router);
+        Assert.Equal("OK OK OK 1 1", Send(client, $"{Rule} | TS.ADD {{a}}s 1 1 | EXPIRE {{a}}s 9000"));
+
+        Assert.Equal("1 -1", Send(client, $"EVAL redis.call('INCR','{{b}}n')return(redis.call('PERSIST','{{a}}s')) 2 {keys} | TTL {{a}}s"));
+        Assert.Equal("10 0 1", Send(client, "TS.ADD {a}s 10 2 | TS.RANGE {a}d - +"));
+        Assert.Equal(latest, Send(client, $"EVAL redis.call('GET','{{b}}n')return(redis.call('TS.GET','{{a}}d','LATEST')) 2 {keys.Replace('s', 'd')}"));
+        Assert.Equal("1 0", Send(client, $"EVAL redis.call('INCR','{{b}}n')return(redis.call('MOVE','{{a}}s',1)) 2 {keys} | EXISTS {{a}}s"));
+        Assert.Equal("OK 10 2", Send(client, "SELECT 1 | TS.GET {a}s"));
+    }
+
     [Fact]
     public void A_promoted_replica_continues_the_open_bucket()
     {

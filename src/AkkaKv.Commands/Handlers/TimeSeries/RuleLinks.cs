@@ -3,6 +3,7 @@ using AkkaKv.Engine.CrossShard.Plans;
 using AkkaKv.Keyspace;
 using AkkaKv.Modules;
 using AkkaKv.Modules.TimeSeries;
+using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Handlers.TimeSeries;
 
@@ -73,20 +74,36 @@ internal static class RuleLinks
         return isShown ? new Sample(rule.OpenBucket, rule.State.Result(rule.Aggregator)) : null;
     }
 
+    /// <summary>Whether a key is the source of a rule whose destination would be in another slot.</summary>
+    public static bool HasRuleAcrossSlots(KeyValueEntry entry, KeyPlacement placement)
+    {
+        foreach (ref readonly CompactionRule rule in entry.Type == ModuleTypes.TimeSeries ? new SeriesView(entry).Rules : [])
+        {
+            if (placement.SlotOf(rule.Destination.Span) != placement.SlotOf(entry.Key))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     /// <summary>Refuses to link two keys that a slot move could separate.</summary>
     public static bool RequireOneSlot(CommandContext context, ReadOnlySpan<byte> one, ReadOnlySpan<byte> other) => context.Require(
         context.Cluster is null || context.IsReplicated || (ShareSlot(context, one, other) && !KeyCopies.IsCopy(one) && !KeyCopies.IsCopy(other)),
         "CROSSSLOT The keys of a compaction rule must be in one slot; give them a common hash tag, or add a placement rule"u8);
 
-    /// <summary>Refuses a write to the copy on which a request across shards works, because the other end of a rule does not know that name.</summary>
+    /// <summary>Refuses to use the rules of the copy on which a request across shards works, because the other end of a rule does not know that name.</summary>
     public static bool RequireOwnName(CommandContext context, SeriesView series) => context.Require(
         !IsLinked(series) || context.Cluster is null || context.IsReplicated || !KeyCopies.IsCopy(series.Key),
-        "CROSSSLOT A series with a compaction rule cannot be written by a script with keys on several shards; give the keys a common hash tag"u8);
+        "CROSSSLOT A series with a compaction rule cannot be used by a script with keys on several shards; give the keys a common hash tag"u8);
 
     /// <summary>Refuses a RENAME that would take one end of a rule to another slot. Call it after both keys were looked up.</summary>
     public static bool AllowRename(CommandContext context, ReadOnlySpan<byte> from, ReadOnlySpan<byte> to)
     {
-        if (context.Cluster is null || context.Database.Find(from) is not { Exists: true, Type: ModuleTypes.TimeSeries } entry)
+        // A request across shards ends by giving each changed copy its key's name back.
+        if (context.Cluster is null || context.Copies?.IsCopyOf(from, to) == true
+            || context.Database.Find(from) is not { Exists: true, Type: ModuleTypes.TimeSeries } entry)
         {
             return true;
         }

@@ -34,7 +34,10 @@ internal readonly ref struct RuleRunner(CommandContext context, SeriesEditor sou
     }
 
     /// <summary>Corrects the buckets after the sample at one time was written, or all samples between two times were deleted.</summary>
-    public void Correct(long first, long last)
+    /// <param name="first">The earliest time that changed.</param>
+    /// <param name="last">The latest time that changed.</param>
+    /// <param name="inserted">The sample that was written, unless it replaced one.</param>
+    public void Correct(long first, long last, Sample? inserted = null)
     {
         foreach (ref CompactionRule rule in source.Rules)
         {
@@ -47,7 +50,7 @@ internal readonly ref struct RuleRunner(CommandContext context, SeriesEditor sou
                 (rule.OpenBucket, rule.State) = (open, Source.IsEmpty ? default : Aggregate(rule, open));
             }
 
-            Recompute(ref rule, first, open);
+            Recompute(ref rule, first, open, inserted);
             if (grid.LastOf(first) < last)
             {
                 Remove(rule, grid.EndOf(first), grid.StartOf(last) - 1);
@@ -75,11 +78,19 @@ internal readonly ref struct RuleRunner(CommandContext context, SeriesEditor sou
         }
     }
 
-    private void Recompute(ref CompactionRule rule, long time, long open)
+    private void Recompute(ref CompactionRule rule, long time, long open, Sample? inserted = null)
     {
         long start = rule.Grid.StartOf(time);
         BucketState state = Aggregate(rule, start);
-        if (start == open)
+        if (MayBeTrimmed(rule, start) && (start != open || state.Count < rule.State.Count + (inserted is null ? 0 : 1)))
+        {
+            // The bucket's value includes samples that are gone, so it is closer to the truth than a new count.
+            if (start == open && inserted is { } sample && rule.Aggregator is not (Aggregator.First or Aggregator.TimeWeightedAverage))
+            {
+                rule.State.Add(rule.Aggregator, sample, start);
+            }
+        }
+        else if (start == open)
         {
             (rule.OpenBucket, rule.State) = (open, state);
         }
@@ -92,6 +103,10 @@ internal readonly ref struct RuleRunner(CommandContext context, SeriesEditor sou
             Remove(rule, start, start);
         }
     }
+
+    /// <summary>Whether retention can have removed samples on which a bucket's value depends.</summary>
+    private bool MayBeTrimmed(in CompactionRule rule, long start) =>
+        rule.Aggregator != Aggregator.Last && start < Source.VisibleFrom && start < Source.Chunks.All[0].FirstTime;
 
     private BucketState Aggregate(in CompactionRule rule, long start)
     {

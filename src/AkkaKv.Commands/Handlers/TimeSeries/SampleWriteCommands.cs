@@ -160,6 +160,7 @@ internal static class SampleWriteCommands
         }
 
         var series = new SeriesEditor(context.Database, entry);
+        long countBefore = view.Chunks.SampleCount;
         PutOutcome outcome = series.Put(sample, policy);
         if (!context.Require(outcome != PutOutcome.Refused, Duplicate))
         {
@@ -182,7 +183,7 @@ internal static class SampleWriteCommands
         }
         else
         {
-            new RuleRunner(context, series).Correct(sample.Time, sample.Time);
+            new RuleRunner(context, series).Correct(sample.Time, sample.Time, series.View.Chunks.SampleCount > countBefore ? sample : null);
         }
 
         Announce(context, view.Key, kind);

@@ -15,7 +15,8 @@ internal static class SeriesReadCommands
     public static void Get(CommandContext context)
     {
         if (context.RequireArity(context.Args.Count <= 3) && context.TryFindSeries(1, forWrite: false, out KeyValueEntry entry)
-            && context.Require(context.Args.Count == 2 || context.IsWord(2, "LATEST"u8), "ERR TSDB: wrong 3rd argument"u8))
+            && context.Require(context.Args.Count == 2 || context.IsWord(2, "LATEST"u8), "ERR TSDB: wrong 3rd argument"u8)
+            && (context.Args.Count == 2 || RuleLinks.RequireOwnName(context, new(entry))))
         {
             context.Reply.OneSample(NewestOf(context, new SeriesView(entry), wantsLatest: context.Args.Count == 3));
         }
@@ -78,6 +79,7 @@ internal static class SeriesReadCommands
         module.Rows.Clear();
         if (context.TryFindSeries(1, forWrite: false, out KeyValueEntry entry)
             && new RangeArguments(context, context.Args, module.Reader.Query).TryRead(2, labels: null)
+            && (!module.Reader.Query.WantsLatest || RuleLinks.RequireOwnName(context, new(entry)))
             && TryReadRows(context, module.Reader, new SeriesView(entry), module.Rows))
         {
             context.Reply.Rows(module.Rows);

@@ -42,6 +42,9 @@ internal sealed class KeyCopies(RoundDecision decision)
 
     public bool Has(ReadOnlySpan<byte> key) => _names.GetAlternateLookup<ReadOnlySpan<byte>>().ContainsKey(key);
 
+    public bool IsCopyOf(ReadOnlySpan<byte> name, ReadOnlySpan<byte> key) =>
+        _names.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(key, out byte[]? copy) && name.SequenceEqual(copy);
+
     /// <summary>The name of a key's copy.</summary>
     public byte[] Add(byte[] key)
     {

@@ -2,11 +2,13 @@ using System.Text;
 using AkkaKv.Protocol;
 using AkkaKv.Tests.Commands.Harness;
 using AkkaKv.Tests.Commands.Imports;
+using AkkaKv.Tests.Protocol;
 using AkkaKv.Tests.Router.Harness;
 
 namespace AkkaKv.Tests.Commands.TimeSeries;
 
 /// <summary>The behaviour of time series that the recorded replies do not cover.</summary>
+[Collection(AllocationTestCollection.Name)]
 public sealed class SeriesCommandTests : IDisposable
 {
     private readonly TestNode _node = new();
@@ -174,6 +176,16 @@ public sealed class SeriesCommandTests : IDisposable
 
         // Buffers grow in some rounds.
         Assert.Equal(0, Enumerable.Range(0, 100).Select(_ => AllocatedByRound()).Order().ElementAt(80));
+    }
+
+    [Fact]
+    public void A_late_sample_does_not_shrink_a_bucket_that_retention_has_trimmed()
+    {
+        Run("TS.CREATE s RETENTION 100 CHUNK_SIZE 48 ENCODING UNCOMPRESSED|TS.CREATE d|TS.CREATERULE s d AGGREGATION count 1000");
+        Run(string.Join('|', Enumerable.Range(0, 500).Select(index => $"TS.ADD s {index * 2} 1")));
+
+        Assert.Equal("[0 501]", Run("TS.ADD s 995 1|TS.ADD s 996 2 ON_DUPLICATE LAST|TS.GET d LATEST"));
+        Assert.Equal("[[0 501]]", Run("TS.ADD s 1000 1|TS.ADD s 997 1|TS.RANGE d - +"));
     }
 
     /// <summary>Runs commands, of which none may fail, and returns the last reply.</summary>
