@@ -168,7 +168,7 @@ internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader arc
     private async Task SendIndexesAsync(RestorePoint point, CancellationToken stop)
     {
         var indexes = await FindIndexesAsync(point, stop);
-        foreach (var loss in indexes.SkipErrors.Where(_reportedLosses.Add))
+        foreach (var loss in indexes.SkipErrors.Concat(indexes.Notices).Where(_reportedLosses.Add))
         {
             loop.Log.Warning("{0}", loss);
         }

@@ -75,7 +75,7 @@ internal sealed class ArchiveRestoreSource(JobEventLoop loop, IArchiveReader arc
             Bytes = bytes,
             BaseKeys = baseKeys,
             LogWrites = logWrites,
-            Warnings = [.. warnings, .. indexes.SkipErrors],
+            Warnings = [.. warnings, .. indexes.SkipErrors, .. indexes.Notices],
         };
         return (report, libraries, indexes);
     }

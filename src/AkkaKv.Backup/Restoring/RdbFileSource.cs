@@ -70,7 +70,7 @@ internal sealed class RdbFileSource(JobEventLoop loop, IReadOnlyList<string> pat
             SourceShards = paths.Count,
             Bytes = bytes,
             BaseKeys = history.Counts.Keys - keys.ExpiredKeys,
-            Warnings = shared.IsEmpty ? indexes.SkipErrors : [warning, .. indexes.SkipErrors],
+            Warnings = shared.IsEmpty ? [.. indexes.SkipErrors, .. indexes.Notices] : [warning, .. indexes.SkipErrors, .. indexes.Notices],
         };
         return (report, libraries, indexes);
     }

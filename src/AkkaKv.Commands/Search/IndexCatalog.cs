@@ -133,7 +133,11 @@ public sealed class IndexCatalog : IDisposable
     {
         List<string> losses =
             [.. indexes.SkipErrors, .. ReplaceDefinitions(indexes.Requests).Select(problem => $"A search index is left out: {problem}")];
-        losses.ForEach(loss => _engine.Server.Log(3, loss));
+        foreach (string line in losses.Concat(indexes.Notices))
+        {
+            _engine.Server.Log(3, line);
+        }
+
         return losses;
     }
 

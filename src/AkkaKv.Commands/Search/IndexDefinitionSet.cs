@@ -40,6 +40,9 @@ public sealed class IndexDefinitionSet
     /// </summary>
     public ImmutableList<string> SkipErrors { get; }
 
+    /// <summary>For a set that comes straight from <see cref="Of"/>: the <see cref="SavedIndexes.Notices"/> of its snapshot.</summary>
+    public IReadOnlyList<string> Notices { get; private init; } = [];
+
     /// <summary>
     /// The FT.CREATE and FT.ALIASADD requests that define the set's indexes, as in <see cref="IndexCatalog.GetDefinitionRequests"/>. Equal sets have equal
     /// requests.
@@ -64,8 +67,9 @@ public sealed class IndexDefinitionSet
         IndexDefinitionSet set = saved.Losses.Aggregate(Empty, (all, loss) => all.WithSkipError(loss));
         try
         {
-            return saved.Requests.Select(request => new OwnedRequestArguments(request))
+            set = saved.Requests.Select(request => new OwnedRequestArguments(request))
                 .Aggregate(set, (all, request) => saved.AreFromRedis ? all.After(request.View) : all.Apply(request.View));
+            return saved.Notices.Count == 0 ? set : new(set._indexes, set._aliases, set._dictionaries, set.SkipErrors) { Notices = [.. saved.Notices] };
         }
         catch (SearchException e)
         {

@@ -12,6 +12,7 @@ namespace AkkaKv.Modules.Json;
 /// </summary>
 internal sealed unsafe class JsonTypeOperations() : ModuleTypeOperations("ReJSON-RL", TextVersion), IFlatStructureOperations
 {
+    private const int TreeVersion = 0;
     private const int TextAndIndexVersion = 2;
     private const int TextVersion = 3;
     private const int CborVersion = 4;
@@ -31,6 +32,12 @@ internal sealed unsafe class JsonTypeOperations() : ModuleTypeOperations("ReJSON
 
     public override void Load(Database database, ReadOnlySpan<byte> key, RdbModuleFieldBuffer fields)
     {
+        if (fields.Version == TreeVersion)
+        {
+            LoadTree(database, key, fields);
+            return;
+        }
+
         if (fields.Version < TextAndIndexVersion)
         {
             throw new InvalidDataException($"version {fields.Version} is too old; load and save the file with Redis 8 first");
@@ -111,6 +118,22 @@ internal sealed unsafe class JsonTypeOperations() : ModuleTypeOperations("ReJSON
 
     protected override IEnumerable<SlicedString?> SaveFieldsInSlices(FlatValueSnapshot value, ModuleFieldWriter fields) =>
         [new SlicedJsonText(value, static () => _writer ??= new JsonWriter())];
+
+    private static void LoadTree(Database database, ReadOnlySpan<byte> key, RdbModuleFieldBuffer fields)
+    {
+        var (parser, writer) = (_parser ??= new JsonParser(), _writer ??= new JsonWriter());
+        writer.Reset();
+        try
+        {
+            new RedisJson1Reader(fields, parser, writer).ReadValue(depth: 0);
+            database.CreateJson(key, parser.TryParse(writer.Written, out var value, out var error) ? value : throw new InvalidDataException(error));
+        }
+        finally
+        {
+            parser.Reset();
+            writer.Reset();
+        }
+    }
 
     private static void WriteCanonical(JsonWriter writer, JsonValue value)
     {

@@ -133,7 +133,7 @@ public static class DumpPayload
         }
 
         var footer = payload[^FooterSize..];
-        return BinaryPrimitives.ReadUInt16LittleEndian(footer) is <= RdbWriter.NewestFormatVersion or ValkeyVersion
+        return BinaryPrimitives.ReadUInt16LittleEndian(footer) is <= NewerRdbFormats.ExpiringSetsVersion or ValkeyVersion or NewerRdbFormats.PathHashesVersion
             && (!verifyChecksum || BinaryPrimitives.ReadUInt64LittleEndian(footer[sizeof(ushort)..]) == Crc64.Append(0, payload[..^sizeof(ulong)]));
     }
 
@@ -141,13 +141,15 @@ public static class DumpPayload
     /// Creates a key from a DUMP payload whose version and checksum were already verified. The key must not exist. Returns false, and adds nothing, if the
     /// value is corrupt, empty or of an unsupported type.
     /// </summary>
-    public static bool TryLoad(ReadOnlySpan<byte> payload, Database database, ReadOnlySpan<byte> key)
+    public static bool TryLoad(ReadOnlySpan<byte> payload, Database database, ReadOnlySpan<byte> key) => TryLoad(payload, database, key, out _);
+
+    /// <summary>As the other overload, and names the <see cref="RdbMissingFeatureException.Feature"/> if that is why the value was refused.</summary>
+    public static bool TryLoad(ReadOnlySpan<byte> payload, Database database, ReadOnlySpan<byte> key, out string? missingFeature)
     {
+        missingFeature = null;
+        var version = BinaryPrimitives.ReadUInt16LittleEndian(payload[^FooterSize..]);
         var cursor = new RdbCursor(payload[..^FooterSize]);
-        var reader = new RdbValueReader(new ValueLoader(database), RdbLimits.Default)
-        {
-            IsValkey = BinaryPrimitives.ReadUInt16LittleEndian(payload[^FooterSize..]) == ValkeyVersion,
-        };
+        var reader = new RdbValueReader(new ValueLoader(database), RdbLimits.Default) { IsValkey = version >= ValkeyVersion, Version = version };
         try
         {
             if (cursor.TryByte(out var type) && reader.TryBegin(type, key, RdbKeyMetadata.Plain, ref cursor) && TryReadRemainder(reader, ref cursor)
@@ -156,9 +158,9 @@ public static class DumpPayload
                 return true;
             }
         }
-        catch (RdbRefusedException)
+        catch (RdbRefusedException refusal)
         {
-            // Treat a DUMP payload that the RDB reader refuses as corrupt: return false, so that the caller sends the client an error.
+            missingFeature = (refusal as RdbMissingFeatureException)?.Feature;
         }
 
         database.Remove(key);

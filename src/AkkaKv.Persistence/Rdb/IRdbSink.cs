@@ -65,3 +65,18 @@ public class RdbRefusedException(string problem) : Exception(problem)
 
 /// <summary>Thrown when RDB data hold a type that this release does not know. The file's format version indicates which server can read it.</summary>
 public sealed class RdbUnknownTypeException(string problem) : RdbRefusedException(problem);
+
+/// <summary>Thrown for a sound value that needs a feature which AkkaKv lacks.</summary>
+public sealed class RdbMissingFeatureException : RdbRefusedException
+{
+    /// <param name="key">The value's key.</param>
+    /// <param name="feature">What the value is or has, as the rest of a sentence about the key.</param>
+    public RdbMissingFeatureException(ReadOnlySpan<byte> key, string feature)
+        : base(Describe(key, feature)) => (Feature, IsUnsupported) = (feature, true);
+
+    /// <summary>What the value is or has, as the rest of a sentence about the key.</summary>
+    public string Feature { get; }
+
+    /// <summary>The refusal's text.</summary>
+    public static string Describe(ReadOnlySpan<byte> key, string feature) => $"the key {IncompatibleKey.Quote(key)} {feature}, which cannot be loaded";
+}

@@ -3,6 +3,12 @@ namespace AkkaKv.Persistence.Rdb;
 /// <summary>The RDB opcodes, which introduce every kind of record other than a key-value pair (see rdb.h in Redis 7).</summary>
 internal static class RdbOpcode
 {
+    /// <summary>Redis 8.12's mark of the next key, which protects it from eviction.</summary>
+    public const byte NoEvict = 241;
+
+    /// <summary>Redis 8.10's definition of a hash template. In Valkey 9.2 it introduces a command within a forkless snapshot.</summary>
+    public const byte HashTemplate = 242;
+
     /// <summary>The RDB opcode that Redis 8.6 uses for module metadata of the next key, and Valkey uses for slots that were being imported.</summary>
     public const byte KeyMetadata = 243;
     public const byte SlotInfo = 244;

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Buffers.Text;
 using System.Text;
 using AkkaKv.Keyspace.Values.Types;
+using AkkaKv.Persistence.Rdb.Compression;
 using AkkaKv.Persistence.Rdb.Indexes;
 using AkkaKv.Protocol.Records;
 
@@ -11,7 +12,9 @@ namespace AkkaKv.Persistence.Rdb;
 /// Reads an RDB file from chunks of any size as they arrive, and passes each complete RDB record to the sink. Only an incomplete record is buffered. The buffer
 /// grows with the bytes actually received, never according to a length declared in the file.
 /// </summary>
-/// <remarks>Once <see cref="Feed"/> has thrown, the reader is of no further use.</remarks>
+/// <remarks>
+/// Once <see cref="Feed"/> has thrown, the reader is of no further use. In a file that is compressed as a whole, an error's offset counts decompressed bytes.
+/// </remarks>
 public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
 {
     /// <summary>The length of an RDB's header, which is a name and a version: REDIS0012, VALKEY080.</summary>
@@ -41,10 +44,19 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
     private RdbReadStage _stage = RdbReadStage.Header;
     private RdbKeyMetadata _keyMetadata = RdbKeyMetadata.Plain;
     private string _moduleType = "";
+    private bool _isNoEvict;
+    private long _offset;
+
+    /// <summary>Null unless the file is compressed as a whole.</summary>
+    private IFrameDecoder? _frame;
+    private long _compressedLength;
 
     private enum RdbReadStage
     {
         Header,
+
+        /// <summary>The header has announced compression, so the next bytes belong to the frame.</summary>
+        Frame,
         Records,
         Checksum,
         Finished,
@@ -55,13 +67,14 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
     private static ReadOnlySpan<byte> ValkeyName => "VALKEY"u8;
 
     /// <summary>Whether the bytes begin an RDB rather than a file of commands.</summary>
-    public static bool StartsWithMagic(ReadOnlySpan<byte> bytes) => bytes.StartsWith(RedisName) || bytes.StartsWith(ValkeyName);
+    public static bool StartsWithMagic(ReadOnlySpan<byte> bytes) =>
+        bytes.StartsWith(RedisName) || bytes.StartsWith(ValkeyName) || bytes.StartsWith(CompressionEnvelope.Magic);
 
     /// <summary>True once the end of the file was read and its checksum found right.</summary>
-    public bool IsFinished => _stage == RdbReadStage.Finished;
+    public bool IsFinished => _stage == RdbReadStage.Finished && _frame is null or { IsFinished: true };
 
-    /// <summary>Bytes of the RDB consumed as complete records; where the next record starts.</summary>
-    public long Position { get; private set; }
+    /// <summary>Bytes of the RDB consumed as complete records; where the next record starts. In a compressed file, all bytes consumed.</summary>
+    public long Position => _frame is null ? _offset : _compressedLength;
 
     /// <summary>The number of keys read from the RDB, including those that were skipped because their collections are empty.</summary>
     public long KeyCount { get; private set; }
@@ -77,20 +90,66 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
     /// <summary>The format version in the RDB's header; 0 until the header is read.</summary>
     public int Version => _version;
 
+    private bool ExpectsRecord => _stage is not (RdbReadStage.Finished or RdbReadStage.Frame);
+
     /// <summary>
     /// Parses the next chunk of input and returns how many of its bytes belong to the RDB. That is all of them, unless the RDB ends inside the chunk.
     /// </summary>
     /// <exception cref="RdbFormatException">The bytes are damaged, or hold something that cannot be loaded.</exception>
     public int Feed(ReadOnlySpan<byte> bytes)
     {
+        var used = _frame is null ? FeedRecords(bytes) : 0;
+        if (_stage == RdbReadStage.Frame)
+        {
+            (_stage, _crc, _offset, _compressedLength) = (RdbReadStage.Header, 0, 0, CompressionEnvelope.Length);
+        }
+
+        return _frame is null || used == bytes.Length ? used : used + FeedFrame(_frame, bytes[used..]);
+    }
+
+    /// <summary>Throws unless the whole RDB has been read. Call it when no more bytes will come.</summary>
+    public void Complete()
+    {
+        if (!IsFinished)
+        {
+            throw Damaged("the file ends before its end-of-file record");
+        }
+    }
+
+    private int FeedFrame(IFrameDecoder frame, ReadOnlySpan<byte> bytes)
+    {
+        var used = 0;
+        try
+        {
+            for (var hasProgress = true; hasProgress && !frame.IsFinished;)
+            {
+                var consumed = frame.Decode(bytes[used..], out var records);
+                (used, hasProgress) = (used + consumed, consumed > 0 || !records.IsEmpty);
+                if (FeedRecords(records) < records.Length)
+                {
+                    throw Damaged("the compressed frame has extra bytes after the end of the data");
+                }
+            }
+        }
+        catch (RdbRefusedException refusal)
+        {
+            throw Damaged(refusal.Message);
+        }
+
+        _compressedLength += used;
+        return used;
+    }
+
+    private int FeedRecords(ReadOnlySpan<byte> bytes)
+    {
         var total = bytes.Length;
-        while (bytes.Length > 0 && !IsFinished)
+        while (bytes.Length > 0 && ExpectsRecord)
         {
             if (_carryLength == 0)
             {
                 var consumed = ReadRecords(bytes);
                 bytes = bytes[consumed..];
-                if (IsFinished)
+                if (!ExpectsRecord)
                 {
                     break;
                 }
@@ -126,21 +185,12 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
         return total - bytes.Length;
     }
 
-    /// <summary>Throws unless the whole RDB has been read. Call it when no more bytes will come.</summary>
-    public void Complete()
-    {
-        if (!IsFinished)
-        {
-            throw Damaged("the file ends before its end-of-file record");
-        }
-    }
-
     private int ReadRecords(ReadOnlySpan<byte> bytes)
     {
         // The checksum is computed over as many bytes at once as possible, but must be up to date before it is compared with the one stored in the RDB.
         var consumed = 0;
         var summed = 0;
-        while (!IsFinished)
+        while (ExpectsRecord)
         {
             if (_stage == RdbReadStage.Checksum)
             {
@@ -161,7 +211,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
             consumed += length;
         }
 
-        if (!IsFinished)
+        if (ExpectsRecord)
         {
             UpdateChecksum(bytes[summed..consumed]);
         }
@@ -186,12 +236,12 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
         {
             // In an RDB of an older format version, an unknown value type can only be damage.
             throw new RdbFormatException($"{unknown.Message}; the file has {_writer}'s format version {_version}",
-                Position)
+                _offset)
             { IsUnsupported = _version >= RdbWriter.NewestFormatVersion };
         }
         catch (RdbRefusedException refusal)
         {
-            throw new RdbFormatException(refusal.Message, Position) { IsUnsupported = refusal.IsUnsupported };
+            throw new RdbFormatException(refusal.Message, _offset) { IsUnsupported = refusal.IsUnsupported };
         }
 
         length = cursor.Position;
@@ -201,12 +251,25 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
             return false;
         }
 
-        Position += length;
+        _offset += length;
         return true;
     }
 
     private bool TryHeader(ref RdbCursor cursor)
     {
+        var start = cursor;
+        if (!cursor.TryBytes(CompressionEnvelope.Length, out var envelope))
+        {
+            return false;
+        }
+
+        if (_frame is null && envelope.StartsWith(CompressionEnvelope.Magic))
+        {
+            (_frame, _stage) = (CompressionEnvelope.Open(envelope), RdbReadStage.Frame);
+            return true;
+        }
+
+        cursor = start;
         if (!cursor.TryBytes(MagicLength, out var magic))
         {
             return false;
@@ -214,13 +277,14 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
 
         var isValkey = magic.StartsWith(ValkeyName);
         var number = isValkey ? magic[ValkeyName.Length..] : magic[RedisName.Length..];
-        if (!StartsWithMagic(magic) || !Utf8Parser.TryParse(number, out int version, out var used) || used != number.Length || version == 0)
+        if (!(isValkey || magic.StartsWith(RedisName))
+            || !Utf8Parser.TryParse(number, out int version, out var used) || used != number.Length || version == 0)
         {
             throw Damaged("wrong signature, this is not an RDB file");
         }
 
         // A type number never changes its meaning, so a newer file is read up to the first unknown type.
-        (_version, _writer, _values.IsValkey) = (version, isValkey ? "Valkey" : "Redis", isValkey);
+        (_version, _writer, _values.IsValkey, _values.Version) = (version, isValkey ? "Valkey" : "Redis", isValkey, version);
         _stage = RdbReadStage.Records;
         return true;
     }
@@ -246,6 +310,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
         switch (kind)
         {
             case RdbOpcode.EndOfFile:
+                _values.Changes.WriteTo(sink.Indexes);
                 _stage = _version >= ChecksumVersion ? RdbReadStage.Checksum : RdbReadStage.Finished;
                 return true;
             case RdbOpcode.SelectDatabase:
@@ -275,6 +340,16 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
             case RdbOpcode.KeyMetadata:
                 throw new RdbRefusedException(
                     "slots were being moved to the server that wrote the file, so their keys are incomplete: save it again after the move");
+            case RdbOpcode.HashTemplate when _values.IsRedisFrom(NewerRdbFormats.TemplatesVersion):
+                return _values.TryBeginTemplate(ref cursor);
+            case RdbOpcode.HashTemplate when _values.IsValkey && _version >= NewerRdbFormats.PathHashesVersion:
+                throw new RdbRefusedException("a command within the snapshot of a forkless synchronisation: switch that off at the master")
+                {
+                    IsUnsupported = true,
+                };
+            case RdbOpcode.NoEvict when _values.IsRedisFrom(NewerRdbFormats.TemplatesVersion):
+                _isNoEvict = true;
+                return true;
             default:
                 return TryKeyAttribute(kind, ref cursor) ?? TryKey(kind, ref cursor);
         }
@@ -292,7 +367,12 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
             return false;
         }
 
-        _keyMetadata = RdbKeyMetadata.Plain;
+        if (_isNoEvict)
+        {
+            _values.Changes.AddNoEvictMark(key);
+        }
+
+        (_keyMetadata, _isNoEvict) = (RdbKeyMetadata.Plain, false);
         KeyCount++;
         return true;
     }
@@ -487,5 +567,5 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
         }
     }
 
-    private RdbFormatException Damaged(string problem) => new(problem, Position);
+    private RdbFormatException Damaged(string problem) => new(problem, _offset);
 }

@@ -1,12 +1,13 @@
 using System.Buffers.Binary;
+using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Persistence.Rdb.Packed;
 
 namespace AkkaKv.Persistence.Rdb;
 
 /// <summary>
-/// Reads RDB values of the supported types, as Redis 3.2 to 8.8 and Valkey up to 9.1 write them, and passes them to the sink. A collection is read one unit at
-/// a time, so that only an incomplete unit must be buffered. A unit is the header (key, type and count), an element or a node.
+/// Reads RDB values of the supported types, as Redis 3.2 to 8.12 and Valkey up to 9.2 write them, and passes them to the sink. A collection is read one unit
+/// at a time, so that only an incomplete unit must be buffered. A unit is the header (key, type and count), an element or a node.
 /// </summary>
 /// <remarks>
 /// A read method returns false if the input is incomplete. It has then passed nothing to the sink, and must be called again with more bytes. Damaged input
@@ -26,12 +27,19 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
     private readonly StreamValueReader _stream = new(sink, limits);
 
     private ModuleValueReader? _module;
+    private HashTemplateReader? _templates;
     private byte _type;
     private ulong _remaining;
     private long _expiryBaseMs;
 
     /// <summary>Whether Valkey wrote the values. It gives other meanings to the type numbers that Redis has added since the fork.</summary>
     public bool IsValkey { get; set; }
+
+    /// <summary>The format version of the file or payload.</summary>
+    public int Version { get; set; }
+
+    /// <summary>The keys that did not arrive exactly as they were saved.</summary>
+    public ChangedKeyReport Changes => field ??= new ChangedKeyReport();
 
     /// <summary>Whether an RDB value has been only partly read, so that <see cref="TryContinue"/> must be called next.</summary>
     public bool IsInside { get; private set; }
@@ -40,6 +48,14 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
     /// The number of keys that were skipped because their collection was empty. Old versions of Redis could write such keys, and Redis skips them too.
     /// </summary>
     public long EmptyCount { get; private set; }
+
+    private HashTemplateReader Templates => _templates ??= new HashTemplateReader(sink, limits);
+
+    /// <summary>Whether Redis wrote the values, in the given format version or a later one.</summary>
+    public bool IsRedisFrom(int version) => !IsValkey && Version >= version;
+
+    /// <summary>Begins to read the definition of a hash template, after its opcode.</summary>
+    public bool TryBeginTemplate(ref RdbCursor cursor) => IsInside = Templates.TryBeginDefinition(ref cursor);
 
     /// <summary>
     /// Begins to read an RDB value. Most types are read whole; <see cref="TryContinue"/> reads the remaining elements or nodes of the others.
@@ -50,6 +66,11 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
     /// <param name="cursor">The cursor, positioned after the key.</param>
     public bool TryBegin(byte type, scoped ReadOnlySpan<byte> key, in RdbKeyMetadata facts, ref RdbCursor cursor)
     {
+        if (IsValkey && type == NewerRdbFormats.PathHash && Version >= NewerRdbFormats.PathHashesVersion)
+        {
+            throw new RdbMissingFeatureException(key, "is a path hash");
+        }
+
         if (IsValkey && type > RdbValueType.StreamListpacks3)
         {
             type = type == RdbValueType.HashMetadataOld
@@ -94,6 +115,15 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
                 IsInside = isRead && _remaining > 0;
                 EmptyCount += isRead && _remaining == 0 ? 1 : 0;
                 return isRead;
+            case >= NewerRdbFormats.TemplateListpackWithNames and <= NewerRdbFormats.TemplateArray when IsRedisFrom(NewerRdbFormats.TemplatesVersion):
+                var isBegun = Templates.TryBegin(type, key, facts, ref cursor);
+                IsInside = Templates.IsInside;
+                return isBegun;
+            case NewerRdbFormats.Bitmap when IsRedisFrom(NewerRdbFormats.BitmapsVersion):
+                return TryBitmap(key, facts, ref cursor);
+            case NewerRdbFormats.ExpiringSetListpack or NewerRdbFormats.ExpiringSet when IsRedisFrom(NewerRdbFormats.ExpiringSetsVersion):
+                // Loaded without their times, the members would stay for ever, and those that have expired would be back.
+                throw new RdbMissingFeatureException(key, "is a set with expiring members");
             default:
                 throw new RdbUnknownTypeException($"the key {IncompatibleKey.Quote(key)} of value type {type} ({RdbValueType.NameOf(type)}) cannot be loaded");
         }
@@ -102,6 +132,13 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
     /// <summary>Reads the next part of the current RDB value: one element, or one packed group of elements such as a listpack.</summary>
     public bool TryContinue(ref RdbCursor cursor)
     {
+        if (_templates is { IsInside: true })
+        {
+            var isRead = _templates.TryContinue(ref cursor);
+            IsInside = _templates.IsInside;
+            return isRead;
+        }
+
         if (_module is not null)
         {
             if (!_module.TryContinue(ref cursor))
@@ -152,6 +189,29 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
         sink.EndValue();
     }
 
+    private bool TryBitmap(scoped ReadOnlySpan<byte> key, in RdbKeyMetadata facts, ref RdbCursor cursor)
+    {
+        if (!cursor.TryNumber(out var length))
+        {
+            return false;
+        }
+
+        var lengthMax = Math.Min(limits.StringLengthMax, Database.MaxLength);
+        if (length > (ulong)lengthMax)
+        {
+            throw new RdbMissingFeatureException(key, $"is a compressed bitmap of {length} bytes, above a string's limit of {lengthMax}");
+        }
+
+        if (!_first.TryReadNode(ref cursor, out var serialized))
+        {
+            return false;
+        }
+
+        sink.OnString(key, RoaringBitmapDecoder.Expand(serialized, (int)length), facts);
+        Changes.AddBitmap(key);
+        return true;
+    }
+
     private bool TryBeginModule(scoped ReadOnlySpan<byte> key, in RdbKeyMetadata facts, ref RdbCursor cursor)
     {
         if (!cursor.TryNumber(out var id))
@@ -163,6 +223,11 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
         if (sink is not IModuleValueSink modules || modules.FindModule(name) is not { } type)
         {
             throw new RdbRefusedException($"{Describe(key, name)}, which cannot be loaded") { IsUnsupported = true };
+        }
+
+        if (version > type.Version && name == NewerRdbFormats.CountMinModuleType)
+        {
+            throw new RdbMissingFeatureException(key, $"is a count-min sketch in the newer format {version}");
         }
 
         if (version > type.Version)

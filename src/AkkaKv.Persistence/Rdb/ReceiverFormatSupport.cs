@@ -221,7 +221,7 @@ public static class ReceiverFormatCapabilities
         ReceiverFormatSupport.Redis74 => rdbVersion <= 12,
         ReceiverFormatSupport.Redis88 => rdbVersion <= 14,
         ReceiverFormatSupport.Valkey9 => rdbVersion is <= 11 or 80,
-        _ => true,
+        _ => dialect == ReceiverFormatSupport.Current || rdbVersion is <= 14 or 80,
     };
 
     /// <summary>The feature beyond Redis 7.0, if any, that a key's current value needs.</summary>

@@ -1,5 +1,6 @@
 using AkkaKv.Modules;
 using AkkaKv.Proof.Fuzz.Targets;
+using AkkaKv.Tests.Persistence.Newer;
 
 namespace AkkaKv.Proof.Fuzz;
 
@@ -10,6 +11,10 @@ internal static class FuzzTargets
     [
         (RequestParserFuzzTarget.TargetName, () => new RequestParserFuzzTarget()),
         (RdbFuzzTarget.TargetName, () => new RdbFuzzTarget()),
+        ("hashtemplates", () => new RdbFuzzTarget("hashtemplates", random => RandomNewerRdb.Templates(random).File)),
+        ("roaring", () => new RdbFuzzTarget("roaring", random => RandomNewerRdb.Bitmap(random).File)),
+        ("compressedrdb", () => new RdbFuzzTarget("compressedrdb", random => RandomNewerRdb.Compressed(random, keysMax: 30).File)),
+        ("rejson1", () => new RdbFuzzTarget("rejson1", random => RandomNewerRdb.Json(random).File)),
         (AofFuzzTarget.TargetName, () => new AofFuzzTarget()),
         (DumpPayloadFuzzTarget.TargetName, () => new DumpPayloadFuzzTarget()),
         (SketchFuzzTarget.TargetName, () => new SketchFuzzTarget()),

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Text;
-using Pack = AkkaKv.Keyspace.Values.Packed.Listpack;
 
 namespace AkkaKv.Tests.Persistence;
 
@@ -33,15 +32,8 @@ internal static class HandWrittenRdbBuilder
 
     public static byte[] Listpack(params string[] entries)
     {
-        var buffer = new byte[16 + entries.Sum(entry => entry.Length + 12)];
-        Pack.Initialize(buffer);
-        var length = Pack.EmptySize;
-        foreach (var entry in entries)
-        {
-            length = Pack.Append(buffer, Encoding.Latin1.GetBytes(entry));
-        }
-
-        return buffer[..length];
+        byte[] body = [.. entries.Select(ListpackContent).SelectMany(content => (byte[])[.. content, .. BackLength(content.Length)])];
+        return [.. UInt32(body.Length + 7), .. UInt32(Math.Min(entries.Length, ushort.MaxValue))[..2], .. body, 0xFF];
     }
 
     /// <summary>A ziplist; an entry that is canonical decimal text is an integer in the shortest form.</summary>
@@ -105,6 +97,37 @@ internal static class HandWrittenRdbBuilder
         BinaryPrimitives.WriteUInt64BigEndian(bytes, ms);
         BinaryPrimitives.WriteUInt64BigEndian(bytes.AsSpan(8), sequence);
         return bytes;
+    }
+
+    private static byte[] ListpackContent(string entry)
+    {
+        if (long.TryParse(entry, out var number) && number.ToString() == entry)
+        {
+            return number switch
+            {
+                >= 0 and <= 127 => [(byte)number],
+                >= -4096 and <= 4095 => [(byte)(0xC0 | ((number >> 8) & 0x1F)), (byte)number],
+                >= short.MinValue and <= short.MaxValue => [0xF1, .. Int64(number)[..2]],
+                >= -0x800000 and <= 0x7FFFFF => [0xF2, .. Int64(number)[..3]],
+                >= int.MinValue and <= int.MaxValue => [0xF3, .. Int64(number)[..4]],
+                _ => [0xF4, .. Int64(number)],
+            };
+        }
+
+        var text = Encoding.Latin1.GetBytes(entry);
+        return text.Length switch
+        {
+            < 64 => [(byte)(0x80 | text.Length), .. text],
+            < 4096 => [(byte)(0xE0 | text.Length >> 8), (byte)text.Length, .. text],
+            _ => [.. Prefixed(0xF0, text.Length), .. text],
+        };
+    }
+
+    /// <summary>Seven bits in each byte, the highest first. All bytes but the first have their top bit set.</summary>
+    private static IEnumerable<byte> BackLength(int length)
+    {
+        var count = length <= 127 ? 1 : length < 16_383 ? 2 : length < 2_097_151 ? 3 : 4;
+        return Enumerable.Range(0, count).Select(index => (byte)(((length >> (7 * (count - 1 - index))) & 0x7F) | (index > 0 ? 0x80 : 0)));
     }
 
     private static byte[] ZiplistContent(string entry)

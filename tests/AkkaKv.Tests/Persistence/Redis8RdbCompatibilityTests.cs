@@ -25,7 +25,8 @@ public sealed class Redis8RdbCompatibilityTests
 
     [Theory]
     [InlineData("REDIS0099", 99, "value type 99 (unknown) cannot be loaded; the file has Redis's format version 99")]
-    [InlineData("VALKEY081", 23, "value type 23 cannot be loaded; the file has Valkey's format version 81")]
+    [InlineData("VALKEY081", 24, "value type 24 cannot be loaded; the file has Valkey's format version 81")]
+    [InlineData("REDIS0014", 29, "value type 29 (unknown) cannot be loaded; the file has Redis's format version 14")]
     [InlineData("VALKEY080", 243, "slots were being moved to the server that wrote the file")]
     public void An_unknown_type_is_named_with_the_version_that_has_it(string header, byte type, string expected) =>
         Assert.Contains(expected, Assert.Throws<RdbFormatException>(() => Read(header, Key(type, "k", [1]))).Message);

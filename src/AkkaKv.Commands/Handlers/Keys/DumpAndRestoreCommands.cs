@@ -60,11 +60,11 @@ internal static class DumpAndRestoreCommands
         Span<byte> name = stackalloc byte[NameLength];
         ChooseFreeName(context, name);
         context.Database.SuppressesKeyAdded = true;
-        bool isLoaded = DumpPayload.TryLoad(context.Args[3], context.Database, name);
+        bool isLoaded = DumpPayload.TryLoad(context.Args[3], context.Database, name, out string? missingFeature);
         context.Database.SuppressesKeyAdded = false;
         if (!isLoaded)
         {
-            context.Reply.Error("ERR Bad data format"u8);
+            context.Reply.Error(missingFeature is null ? "ERR Bad data format" : $"ERR {RdbMissingFeatureException.Describe(key, missingFeature)}");
             return;
         }
 

@@ -13,6 +13,7 @@ public sealed class SavedIndexes
     private const int LossesMax = 1_000;
 
     private readonly List<string> _losses = [];
+    private readonly List<string> _notices = [];
 
     /// <summary>The commands that recreate the saved indexes and dictionaries. An index comes before its aliases and synonyms.</summary>
     public List<byte[][]> Requests { get; } = [];
@@ -22,6 +23,9 @@ public sealed class SavedIndexes
 
     /// <summary>One message for each part of a module's data that was left out, here or by the replica that wrote the snapshot.</summary>
     public IReadOnlyList<string> Losses => _losses;
+
+    /// <summary>One message for each kind of value that was loaded in another form, without any loss.</summary>
+    public IReadOnlyList<string> Notices => _notices;
 
     /// <summary>The name of the auxiliary field, whose value is an <see cref="IndexDefinitionsPayload"/>.</summary>
     internal static ReadOnlySpan<byte> AuxName => "akkakv-search-indexes"u8;
@@ -64,6 +68,8 @@ public sealed class SavedIndexes
             _losses.Add($"The data of the search module's type {type} is left out, because its version {fields.Version} cannot be read");
         }
     }
+
+    internal void AddNotice(string notice) => _notices.Add(notice);
 
     internal void AddLoss(string loss)
     {

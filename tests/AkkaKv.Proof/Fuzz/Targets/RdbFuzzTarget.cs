@@ -8,14 +8,17 @@ namespace AkkaKv.Proof.Fuzz.Targets;
 /// Fuzzes RDB loading, with the input whole and split in two. Loaded data must be fully readable, and survive saving and loading again. Checksums are not
 /// verified, or almost every input would be rejected early.
 /// </summary>
-internal sealed class RdbFuzzTarget : IFuzzTarget
+/// <param name="name">The target's name.</param>
+/// <param name="generate">Generates files in a format that AkkaKv does not write; null for its own files.</param>
+internal sealed class RdbFuzzTarget(string name = RdbFuzzTarget.TargetName, Func<Random, byte[]>? generate = null) : IFuzzTarget
 {
     public const string TargetName = "rdb";
 
-    private static readonly RdbLimits Limits = new(VerifyChecksum: false);
+    /// <summary>A few bytes of a compressed bitmap can stand for a string of the greatest length, which would slow the fuzzer down.</summary>
+    private readonly RdbLimits _limits = generate is null ? new(VerifyChecksum: false) : new(StringLengthMax: 1 << 20, VerifyChecksum: false);
 
     /// <inheritdoc/>
-    public string Name => TargetName;
+    public string Name => name;
 
     /// <inheritdoc/>
     public IReadOnlyList<string> Words => ["REDIS0010", "REDIS0009", "\xFA", "\xFB", "\xFC", "\xFD", "\xFE", "\xFF", "\xF5", "\xF7", "\x80\xFF\xFF\xFF\xFF",
@@ -24,6 +27,11 @@ internal sealed class RdbFuzzTarget : IFuzzTarget
     /// <inheritdoc/>
     public byte[] Generate(Random random)
     {
+        if (generate is not null)
+        {
+            return generate(random);
+        }
+
         using KeyValueStore store = FuzzSeedStores.Store(random);
         return FuzzSeedStores.Rdb(store);
     }
@@ -56,13 +64,13 @@ internal sealed class RdbFuzzTarget : IFuzzTarget
     }
 
     /// <summary>Loads an RDB and returns the data's digest, or null if it is refused. Also writes the loaded data out as a new RDB.</summary>
-    private static string? Load(byte[] input, int split, out byte[]? again)
+    private string? Load(byte[] input, int split, out byte[]? again)
     {
         again = null;
         using var store = new KeyValueStore(16, hashSeed: 0x5EED);
         try
         {
-            var reader = new RdbReader(new RdbKeyspaceLoader(store), Limits);
+            var reader = new RdbReader(new RdbKeyspaceLoader(store), _limits);
             int used = reader.Feed(input.AsSpan(0, split));
             if (used == split)
             {
