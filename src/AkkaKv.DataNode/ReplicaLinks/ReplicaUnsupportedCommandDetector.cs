@@ -54,6 +54,7 @@ internal sealed class ReplicaUnsupportedCommandDetector(ReceiverFormatSupport di
             "HSETEX" or "HGETEX" or "HGETDEL" or "MSETEX" => _isRedis8 || _isValkey9,
             "DELEX" or "INCREX" or "XDELEX" or "XACKDEL" => _isRedis8,
             "DELIFEQ" => _isValkey9,
+            "LMOVEM" or "ZMOVE" or "ZMOVEMEMBER" => dialect == ReceiverFormatSupport.Current,
 
             // VLOAD is AkkaKv's own command. A slot move uses it to transfer a large vector set, and the target shard propagates it to its replicas.
             "VLOAD" => dialect is ReceiverFormatSupport.Current or ReceiverFormatSupport.CurrentWithoutSearch or ReceiverFormatSupport.CurrentWithoutTimeSeries,

@@ -173,11 +173,12 @@ public sealed class CommandRow
     /// <summary>Finds a subcommand by <paramref name="name"/>, ignoring case; null if there is none.</summary>
     public CommandRow? FindSubcommand(ReadOnlySpan<byte> name)
     {
-        foreach (CommandRow subcommand in Subcommands)
+        // An enumerator of the interface would be allocated for each request.
+        for (int i = 0; i < Subcommands.Count; i++)
         {
-            if (Ascii.EqualsIgnoreCase(subcommand.NameBytes.Span, name))
+            if (Ascii.EqualsIgnoreCase(Subcommands[i].NameBytes.Span, name))
             {
-                return subcommand;
+                return Subcommands[i];
             }
         }
 

@@ -93,6 +93,56 @@ internal static class HashCommandDefinitions
                 + "FIELDS=fields{numfields.int field+}",
             Complexity = "O(N)",
         },
+        new("himport", -2, "8.10.0", None)
+        {
+            Routing = RoutingRules.AnyShard,
+            Summary = "Writes many hashes that have the same fields.",
+            Subcommands =
+            [
+                new("discard", 3, "8.10.0", NoScript | Loading | Stale)
+                {
+                    Categories = AclCategories.Hash,
+                    Routing = RoutingRules.Router(RouterAction.Remember),
+                    Tips = "request_policy:all_shards",
+                    Summary = "Forgets one of the connection's fieldsets.",
+                    Syntax = "fieldset",
+                    Complexity = "O(1)",
+                },
+                new("discardall", 2, "8.10.0", NoScript | Loading | Stale)
+                {
+                    Categories = AclCategories.Hash,
+                    Routing = RoutingRules.Router(RouterAction.Remember),
+                    Tips = "request_policy:all_shards",
+                    Summary = "Forgets all of the connection's fieldsets.",
+                    Complexity = "O(1)",
+                },
+                new("help", 2, "8.10.0", Loading | Stale)
+                {
+                    Categories = AclCategories.Hash,
+                    Routing = RoutingRules.AnyShard,
+                    Summary = "Explains the subcommands.",
+                    Complexity = "O(1)",
+                },
+                new("prepare", -4, "8.10.0", NoScript | Loading | Stale)
+                {
+                    Categories = AclCategories.Hash,
+                    Routing = RoutingRules.Router(RouterAction.Remember),
+                    Tips = "request_policy:all_shards response_policy:all_succeeded",
+                    Summary = "Gives a list of fields a name on this connection.",
+                    Syntax = "fieldset field+",
+                    Complexity = "O(N*log(N))",
+                },
+                new("set", -5, "8.10.0", Write | DenyOom | NoScript)
+                {
+                    Categories = AclCategories.Hash,
+                    Keys = [KeySpec.Range("OW update", 2)],
+                    Routing = RoutingRules.ByKeys,
+                    Summary = "Replaces a hash by one with a fieldset's fields and these values.",
+                    Syntax = "key.key fieldset value+",
+                    Complexity = "O(N)",
+                },
+            ],
+        },
         new("hincrby", 4, "2.0.0", Write | DenyOom | Fast)
         {
             Categories = AclCategories.Hash,

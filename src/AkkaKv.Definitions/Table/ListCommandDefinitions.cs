@@ -20,6 +20,20 @@ internal static class ListCommandDefinitions
             Syntax = "source.key destination.key1 wherefrom(left!LEFT|right!RIGHT) whereto(left!LEFT|right!RIGHT) timeout.double",
             Complexity = "O(1)",
         },
+        new("blmovem", -6, "8.10.0", Write | DenyOom | Blocking)
+        {
+            Categories = AclCategories.List,
+            Keys =
+            [
+                KeySpec.Range("RW access delete", 1),
+                KeySpec.Range("RW insert", 2),
+            ],
+            Routing = RoutingRules.ByKeys,
+            Summary = "Moves several items from one list to another, waiting until there are enough.",
+            Syntax = "source.key destination.key1 wherefrom(left!LEFT|right!RIGHT) whereto(left!LEFT|right!RIGHT) timeout.double "
+                + "[how-many{selector(COUNT=count.int|EXACTLY=exactly.int) ordering(obo!OBO|bulk!BULK)}]",
+            Complexity = "O(N)",
+        },
         new("blmpop", -5, "7.0.0", Write | Blocking | MovableKeys)
         {
             Categories = AclCategories.List,
@@ -100,6 +114,20 @@ internal static class ListCommandDefinitions
             Summary = "Moves an item from one list to another and returns it.",
             Syntax = "source.key destination.key1 wherefrom(left!LEFT|right!RIGHT) whereto(left!LEFT|right!RIGHT)",
             Complexity = "O(1)",
+        },
+        new("lmovem", -5, "8.10.0", Write | DenyOom)
+        {
+            Categories = AclCategories.List,
+            Keys =
+            [
+                KeySpec.Range("RW access delete", 1),
+                KeySpec.Range("RW insert", 2),
+            ],
+            Routing = RoutingRules.ByKeys,
+            Summary = "Moves several items from one list to another.",
+            Syntax = "source.key destination.key1 wherefrom(left!LEFT|right!RIGHT) whereto(left!LEFT|right!RIGHT) "
+                + "[how-many{selector(COUNT=count.int|EXACTLY=exactly.int) ordering(obo!OBO|bulk!BULK)}]",
+            Complexity = "O(N)",
         },
         new("lmpop", -4, "7.0.0", Write | MovableKeys)
         {

@@ -9,7 +9,7 @@ internal static class RequestKeyAccessFlags
     /// <summary>
     /// Returns a key specification's access flags for one request. SET reads its key only with the GET option, and BITFIELD writes only with SET or INCRBY.
     /// </summary>
-    public static string For(CommandRow row, KeySpec spec, in RequestArguments request) => row.Name switch
+    public static string For(CommandRow row, KeySpec spec, in RequestArguments request) => row.FullName switch
     {
         "set" => HasWord(request, 3, "GET"u8) ? "RW access update"
             : SetAndGetExOptions.TryParseSet(request, out SetAndGetExOptions options) && options.ComparedArgument != 0 ? "RW update" : "OW update",

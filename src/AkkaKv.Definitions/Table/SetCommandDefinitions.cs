@@ -36,6 +36,15 @@ internal static class SetCommandDefinitions
             Syntax = "key.key+",
             Complexity = "O(N)",
         },
+        new("sdiffcard", -3, "8.10.0", ReadOnly | MovableKeys)
+        {
+            Categories = AclCategories.Set,
+            Keys = [KeySpec.Counted("RO access", 1, 0, 1, 1)],
+            Routing = RoutingRules.ByKeys,
+            Summary = "Counts the members of the first set that are in none of the others.",
+            Syntax = "numkeys.int key.key+ [LIMIT=limit.int]",
+            Complexity = "O(N*M)",
+        },
         new("sdiffstore", -3, "1.0.0", Write | DenyOom)
         {
             Categories = AclCategories.Set,
@@ -173,6 +182,15 @@ internal static class SetCommandDefinitions
             Summary = "Computes the union of sets.",
             Tips = "nondeterministic_output_order",
             Syntax = "key.key+",
+            Complexity = "O(N)",
+        },
+        new("sunioncard", -3, "8.10.0", ReadOnly | MovableKeys)
+        {
+            Categories = AclCategories.Set,
+            Keys = [KeySpec.Counted("RO access", 1, 0, 1, 1)],
+            Routing = RoutingRules.ByKeys,
+            Summary = "Counts the members of the union of sets.",
+            Syntax = "numkeys.int key.key+ [approx!APPROX] [LIMIT=limit.int]",
             Complexity = "O(N)",
         },
         new("sunionstore", -3, "1.0.0", Write | DenyOom)

@@ -7,6 +7,19 @@ internal static class SortedSetCommandDefinitions
 {
     public static readonly CommandRow[] Rows =
     [
+        new("bzmove", -5, "8.12.0", Write | DenyOom | Blocking)
+        {
+            Categories = AclCategories.SortedSet,
+            Keys =
+            [
+                KeySpec.Range("RW access delete", 1),
+                KeySpec.Range("RW update", 2),
+            ],
+            Routing = RoutingRules.ByKeys,
+            Summary = "Moves the lowest or highest members to another sorted set, waiting if there are none.",
+            Syntax = "source.key destination.key1 where(min!MIN|max!MAX) timeout.double [COUNT=count.int]",
+            Complexity = "O(M*log(N))",
+        },
         new("bzmpop", -5, "7.0.0", Write | Blocking | MovableKeys)
         {
             Categories = AclCategories.SortedSet,
@@ -134,6 +147,32 @@ internal static class SortedSetCommandDefinitions
             Summary = "Counts the members within a lexicographical range.",
             Syntax = "key.key min max",
             Complexity = "O(log(N))",
+        },
+        new("zmove", -4, "8.12.0", Write | DenyOom)
+        {
+            Categories = AclCategories.SortedSet,
+            Keys =
+            [
+                KeySpec.Range("RW access delete", 1),
+                KeySpec.Range("RW update", 2),
+            ],
+            Routing = RoutingRules.ByKeys,
+            Summary = "Moves the lowest or highest members, or a range of scores, to another sorted set.",
+            Syntax = "source.key destination.key1 where(min!MIN|max!MAX|BYSCORE=range{min.double max.double}) [COUNT=count.int]",
+            Complexity = "O(M*log(N))",
+        },
+        new("zmovemember", -6, "8.12.0", Write | DenyOom)
+        {
+            Categories = AclCategories.SortedSet,
+            Keys =
+            [
+                KeySpec.Range("RW access delete", 1),
+                KeySpec.Range("RW update", 2),
+            ],
+            Routing = RoutingRules.ByKeys,
+            Summary = "Moves the named members to another sorted set.",
+            Syntax = "source.key destination.key1 [condition(nx!NX|xx!XX)] MEMBERS=members{nummembers.int member+}",
+            Complexity = "O(M*log(N))",
         },
         new("zmpop", -4, "7.0.0", Write | MovableKeys)
         {

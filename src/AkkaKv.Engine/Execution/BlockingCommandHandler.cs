@@ -18,6 +18,9 @@ public abstract class BlockingCommandHandler
     /// <summary>Whether <see cref="OnKeyLost"/> is called when a key on which the client is blocked no longer holds the type that the command needs.</summary>
     public virtual bool WakesOnKeyLoss => false;
 
+    /// <summary>Whether a value of <see cref="Type"/> has enough elements for the command. If not, the client stays blocked.</summary>
+    public virtual bool IsEnough(Database database, KeyValueEntry entry) => true;
+
     /// <summary>
     /// Called when a <paramref name="key"/> on which the client is blocked holds a value of <see cref="Type"/>. Either replies using only this key, as Redis
     /// 7.0 does, and returns true; or writes nothing and returns false to keep the client blocked.

@@ -52,6 +52,17 @@ internal sealed class ChangedHashFieldTracker(CommandContext context, PubSubHub 
         }
     }
 
+    /// <summary>Publishes the same events for fields that are not among the command's arguments.</summary>
+    public void Notify(ReadOnlySpan<byte> name, ReadOnlySpan<byte> key, List<byte[]> fields)
+    {
+        context.NotifyKeyspaceEvent(KeyspaceEvents.Hash, name, key);
+        KeyspaceEvents configured = context.Settings.NotifyKeyspaceEvents;
+        if (pubSub.WantsFieldEvents(configured))
+        {
+            pubSub.PublishFieldEvent(configured, name, key, fields, context.Database.Index);
+        }
+    }
+
     /// <summary>
     /// Finishes a command that removed hash fields: signals the change, publishes the keyspace events, and deletes the key if the hash is now empty.
     /// </summary>

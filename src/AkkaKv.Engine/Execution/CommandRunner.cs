@@ -259,7 +259,7 @@ internal sealed class CommandRunner
             long started = _engine.Server.TimestampNanoseconds;
             KeyValueEntry entry = _context.LookupQuiet(awaited.Key);
             bool ended = entry.Exists && entry.Type == blocked.Wait.Type
-                ? ServeFrom(blocked, awaited.Key)
+                ? blocked.Wait.IsEnough(_context.Database, entry) && ServeFrom(blocked, awaited.Key)
                 : blocked.Wait.WakesOnKeyLoss && blocked.Wait.OnKeyLost(_context, awaited.Key);
             _engine.Tracking.EndReply();
             long nanoseconds = _engine.Server.TimestampNanoseconds - started;

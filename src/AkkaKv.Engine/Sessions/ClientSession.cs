@@ -227,6 +227,9 @@ public sealed class ClientSession
     /// <summary>The session's client-side caching state; null if tracking is off.</summary>
     public Tracking.SessionKeyTrackingState? Tracking { get; internal set; }
 
+    /// <summary>What HIMPORT PREPARE has declared; null if nothing.</summary>
+    internal SessionFieldsets? Fieldsets { get; set; }
+
     /// <summary>Whether the session is in MONITOR mode.</summary>
     public bool IsMonitor { get; internal set; }
 

@@ -18,6 +18,8 @@ internal static class SessionMemoryEstimator
     private const long SubscriptionBytes = 224;
     private const long PrefixBytes = 320;
     private const long AwaitedKeyBytes = 256;
+    private const long FieldsetBytes = 192;
+    private const long FieldNameBytes = 40;
 
     /// <summary>The memory of a watched key.</summary>
     public static long OfWatchedKey(int length) => WatchedKeyBytes + length;
@@ -28,13 +30,20 @@ internal static class SessionMemoryEstimator
     /// <summary>The memory of a CLIENT TRACKING prefix.</summary>
     public static long OfPrefix(int length) => PrefixBytes + length;
 
-    /// <summary>The memory of a session's state: queued and blocked requests, watched keys, subscriptions and prefixes.</summary>
+    /// <summary>The memory of a fieldset of HIMPORT, without its fields.</summary>
+    public static long OfFieldset(int nameLength) => FieldsetBytes + nameLength;
+
+    /// <summary>The memory of a fieldset's field.</summary>
+    public static long OfFieldName(int length) => FieldNameBytes + length;
+
+    /// <summary>The memory of a session's state: queued and blocked requests, watched keys, subscriptions, prefixes and fieldsets.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static long OfState(ClientSession session) =>
         (session.Transaction?.QueuedBytes ?? 0)
         + session.Watched.Bytes
         + (session.Subscriptions?.Bytes ?? 0)
         + (session.Tracking?.PrefixBytes ?? 0)
+        + (session.Fieldsets?.Bytes ?? 0)
         + (session.Blocked is { } blocked ? OfWait(blocked) : 0);
 
     private static long OfWait(BlockedState blocked) => blocked switch

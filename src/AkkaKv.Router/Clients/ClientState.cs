@@ -20,6 +20,9 @@ internal sealed class ClientState
     /// <summary>The client's accepted CLIENT TRACKING requests. All are kept, because with BCAST each CLIENT TRACKING ON adds prefixes.</summary>
     private readonly List<OwnedRequestArguments> _tracking = [];
 
+    /// <summary>The client's accepted HIMPORT PREPARE requests, by the fieldset's name; null if it has sent none.</summary>
+    private Dictionary<string, OwnedRequestArguments>? _fieldsets;
+
     /// <summary>The client's subscriptions: one set each for channels, patterns and shard channels.</summary>
     private readonly HashSet<string>[] _subscriptions = [new(StringComparer.Ordinal), new(StringComparer.Ordinal), new(StringComparer.Ordinal)];
 
@@ -74,7 +77,7 @@ internal sealed class ClientState
 
     public bool IsSubscribed { get; private set; }
 
-    /// <summary>The estimated memory of the client's subscriptions and tracking prefixes, in bytes.</summary>
+    /// <summary>The estimated memory of the client's subscriptions, tracking prefixes and fieldsets, in bytes.</summary>
     public long Bytes { get; private set; }
 
     /// <summary>Whether the client receives push messages from every shard.</summary>
@@ -92,11 +95,12 @@ internal sealed class ClientState
     /// The connection state (user, protocol, database and CLIENT NO-TOUCH) that other clients must have too in order to share a connection to a master with
     /// this client. Null if the client needs dedicated connections.
     /// </summary>
-    public ConnectionSharingKey? Identity => _identity ??= User is null || Listens || IsTracking || _settings.ContainsKey("client|import-source") ? null
+    public ConnectionSharingKey? Identity =>
+        _identity ??= User is null || Listens || IsTracking || _fieldsets is { Count: > 0 } || _settings.ContainsKey("client|import-source") ? null
         : new ConnectionSharingKey(User, HasPassword, IsResp3, Database, _settings.GetValueOrDefault("client|no-touch")?.View.Is(2, "ON"u8) == true);
 
     /// <summary>The requests that replay the client's connection state, except the login and the subscriptions.</summary>
-    public IEnumerable<OwnedRequestArguments> Settings => _settings.Values.Concat(_tracking);
+    public IEnumerable<OwnedRequestArguments> Settings => _settings.Values.Concat(_tracking).Concat(_fieldsets?.Values.AsEnumerable() ?? []);
 
     /// <summary>The requests that replay the subscriptions.</summary>
     public IEnumerable<OwnedRequestArguments> Subscriptions =>
@@ -142,6 +146,18 @@ internal sealed class ClientState
             case "client|tracking":
                 ApplyTracking(copy);
                 break;
+            case "himport|prepare":
+                ForgetFieldset(request.Text(2));
+                (_fieldsets ??= new(StringComparer.Ordinal))[request.Text(2)] = copy;
+                Bytes += copy.Size;
+                break;
+            case "himport|discard":
+                ForgetFieldset(request.Text(2));
+                break;
+            case "himport|discardall":
+                Bytes -= _fieldsets?.Values.Sum(prepare => (long)prepare.Size) ?? 0;
+                _fieldsets = null;
+                break;
             case "client|setinfo":
                 _settings[request.Is(2, "LIB-NAME"u8) ? "lib-name" : "lib-ver"] = copy;
                 break;
@@ -155,6 +171,8 @@ internal sealed class ClientState
 
         return [copy];
     }
+
+    private void ForgetFieldset(string name) => Bytes -= _fieldsets is not null && _fieldsets.Remove(name, out var prepare) ? prepare.Size : 0;
 
     private HashSet<string> SetOf(RoutedCommand command) => _subscriptions[command.Name switch
     {
@@ -251,7 +269,7 @@ internal sealed class ClientState
 
         _tracking.Clear();
         Array.ForEach(_subscriptions, names => names.Clear());
-        (Auth, CachingArgument, Bytes) = (null, null, 0);
+        (Auth, CachingArgument, _fieldsets, Bytes) = (null, null, null, 0);
         IsResp3 = WantsMaintenanceNotifications = IsMonitor = IsSubscribed = RedirectsTracking = _isBroadcast = false;
     }
 }

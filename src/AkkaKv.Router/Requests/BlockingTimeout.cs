@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Text;
 using System.Globalization;
 using System.Text;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Router.Requests;
@@ -61,7 +62,11 @@ internal static class BlockingTimeout
             return BlockTimeoutIndex(request);
         }
 
-        return Ascii.EqualsIgnoreCase(name, "BLMPOP"u8) || Ascii.EqualsIgnoreCase(name, "BZMPOP"u8) ? Math.Min(1, request.Count - 1) : request.Count - 1;
+        var position = Ascii.EqualsIgnoreCase(name, "BLMPOP"u8) || Ascii.EqualsIgnoreCase(name, "BZMPOP"u8) ? 1
+            : Ascii.EqualsIgnoreCase(name, "BLMOVEM"u8) ? ListBatchMove.TimeoutIndex
+            : Ascii.EqualsIgnoreCase(name, "BZMOVE"u8) ? SortedSetRangeMove.TimeoutIndex
+            : int.MaxValue;
+        return Math.Min(position, request.Count - 1);
     }
 
     private static int BlockTimeoutIndex(in RequestArguments request)

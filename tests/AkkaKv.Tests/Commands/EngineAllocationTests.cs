@@ -62,6 +62,26 @@ public sealed class EngineAllocationTests : IDisposable
         }));
     }
 
+    [Theory]
+    [InlineData("LMOVEM l m LEFT LEFT COUNT 2 OBO | LMOVEM m m LEFT RIGHT | BLMOVEM m l LEFT LEFT 0 EXACTLY 2 BULK")]
+    [InlineData("ZMOVE z y BYSCORE 1 2 | BZMOVE y z MAX 0 | ZMOVEMEMBER y z MEMBERS 1 a")]
+    [InlineData("SUNIONCARD 2 s t | SDIFFCARD 2 s t | HIMPORT SET h f 1 2")]
+    public void The_commands_of_Redis_8_10_and_8_12_take_no_managed_memory(string lines)
+    {
+        Array.ForEach(["RPUSH l a b c", "ZADD z 1 a 2 b 3 c", "SADD s a b", "SADD t b c", "HIMPORT PREPARE f a b"], line => _node.Line(line));
+        OwnedRequestArguments[] requests =
+            [.. lines.Split(" | ").Select(line => new OwnedRequestArguments([.. line.Split(' ').Select(Encoding.ASCII.GetBytes)]))];
+        Assert.Equal(0, ManagedAllocationMeter.TakenBy(() =>
+        {
+            foreach (OwnedRequestArguments request in requests)
+            {
+                Execute(request, 1);
+                _node.Replication.DropPropagated();
+            }
+        }));
+        Assert.Equal(0, _node.Client.Session.Reply.ErrorCount);
+    }
+
     [Fact]
     public void A_cached_script_that_reads_a_key_takes_little_managed_memory()
     {

@@ -106,6 +106,19 @@ public sealed class ReplicaCommandCompatibilityScannerTests
         Assert.Equal(stream.Length, new ReplicaCommandCompatibilityScanner(dialect).Scan(stream));
     }
 
+    [Theory]
+    [InlineData("LMOVEM a b LEFT LEFT")]
+    [InlineData("ZMOVE a b MIN")]
+    [InlineData("ZMOVEMEMBER a b MEMBERS 1 m")]
+    [InlineData("RESTORE a 0 \0\u0001v\u000f\0checksum")]
+    public void What_a_master_of_Redis_8_10_or_later_sends_is_relayed_only_to_this_version(string command)
+    {
+        var stream = Encoding.Latin1.GetBytes(Encode(command.Split(' ')));
+        Assert.Equal(
+            [ReceiverFormatSupport.Current],
+            Enum.GetValues<ReceiverFormatSupport>().Where(dialect => new ReplicaCommandCompatibilityScanner(dialect).Scan(stream) > 0));
+    }
+
     [Fact]
     public void No_write_of_a_module_reaches_a_replica_without_modules() => Assert.All(
         CommandTable.Default.Rows.Where(row => row.Module is not null && row.Has(CommandFlags.Write)),

@@ -84,6 +84,7 @@ internal sealed class ConnectionCommands(
         session.Name = "";
         session.IsNoEvict = false;
         session.IsNoTouch = false;
+        session.Fieldsets = null;
         session.ReadsReplicas = false;
         session.IsImportSource = false;
         session.ReplyMode = ReplyMode.On;

@@ -131,7 +131,7 @@ internal sealed class CrossShardCommands(CrossShardTransactions transactions)
         {
             AwaitRequest key = AwaitRequest.Parser.ParseInput(payload);
             DataType type = key.IsSortedSet ? DataType.ZSet : DataType.List;
-            transactions.Pops.Answer(context, key, key.Stream is { } stream ? new StreamReadReport(stream) : new AwaitedKeyReport(type));
+            transactions.Pops.Answer(context, key, key.Stream is { } stream ? new StreamReadReport(stream) : new AwaitedKeyReport(type, key.LengthMin));
         }
         else if (context.IsWord(2, "LASTOF"u8))
         {

@@ -193,10 +193,14 @@ internal sealed class CrossShardPlanner(CommandEngine engine, ClientSession sess
     private CommandPlan PlanCommand(ClientCommand command, RequestPlan plan) => command switch
     {
         { Keys.Count: 0 } => new KeylessPlan(command),
+
+        // Only the client's own session has its fieldsets.
+        { Row.FullName: "himport|set" } => new CopyPlan([command], command.Keys, DatabasesOf([command]), _self),
         _ when !command.SpansShards || SplitPlan.Applies(command) => new SplitPlan(command, plan.Kind == LockKind.Read),
         _ when StreamReadPlan.Applies(command) => new StreamReadPlan(command, plan, engine.Settings.RepliesAsRedis8),
         _ when PopPlan.Applies(command) => new PopPlan(command),
         _ when ListMovePlan.Applies(command) => new ListMovePlan(command),
+        _ when BatchMovePlan.For(command) is { } move => move,
         { Row.Name: "smove" } => new SetMovePlan(command),
         _ => new CopyPlan([command], command.Keys, DatabasesOf([command]), _self),
     };

@@ -18,6 +18,7 @@ internal static class BasicTypeCommandSamples
         new("geosearchstore", "GEOSEARCHSTORE x g FROMMEMBER p BYRADIUS 200 km", ReplyShape.Integer, "GEOADD g 13.361389 38.115556 p 15.087269 37.502669 c"),
 
         // Samples of the sorted set commands.
+        new("bzmove", "BZMOVE z y MAX 1 COUNT 2", ReplyShape.Array, "ZADD z 1 a 2 b"),
         new("bzmpop", "BZMPOP 1 1 z MIN", ReplyShape.Array, "ZADD z 1 a 2 b"),
         new("bzpopmax", "BZPOPMAX z 1", ReplyShape.Array, "ZADD z 1 a 2 b"),
         new("bzpopmin", "BZPOPMIN z 1", ReplyShape.Array, "ZADD z 1 a 2 b"),
@@ -31,6 +32,8 @@ internal static class BasicTypeCommandSamples
         new("zintercard", "ZINTERCARD 2 z z LIMIT 1", ReplyShape.Integer, "ZADD z 1 a 2 b"),
         new("zinterstore", "ZINTERSTORE x 2 z z WEIGHTS 1 2", ReplyShape.Integer, "ZADD z 1 a 2 b"),
         new("zlexcount", "ZLEXCOUNT z - +", ReplyShape.Integer, "ZADD z 1 a 1 b"),
+        new("zmove", "ZMOVE z y BYSCORE 1 (2", ReplyShape.Array, "ZADD z 1 a 2 b"),
+        new("zmovemember", "ZMOVEMEMBER z y NX MEMBERS 2 a c", ReplyShape.Array, "ZADD z 1 a 2 b"),
         new("zmpop", "ZMPOP 2 y z MAX COUNT 2", ReplyShape.Array, "ZADD z 1 a 2 b"),
         new("zmscore", "ZMSCORE z a c", ReplyShape.Array, "ZADD z 1 a 2 b"),
         new("zpopmax", "ZPOPMAX z", ReplyShape.Array, "ZADD z 1 a 2 b"),
@@ -71,6 +74,11 @@ internal static class BasicTypeCommandSamples
         new("hgetdel", "HGETDEL h FIELDS 1 a", ReplyShape.Array, "HSET h a 1"),
         new("hget", "HGET h a", ReplyShape.Bulk, "HSET h a 1"),
         new("hgetall", "HGETALL h", ReplyShape.Map, "HSET h a 1"),
+        new("himport|discard", "HIMPORT DISCARD f", ReplyShape.Integer, "HIMPORT PREPARE f a b"),
+        new("himport|discardall", "HIMPORT DISCARDALL", ReplyShape.Integer, "HIMPORT PREPARE f a b"),
+        new("himport|help", "HIMPORT HELP", ReplyShape.Array),
+        new("himport|prepare", "HIMPORT PREPARE f a b", ReplyShape.Ok),
+        new("himport|set", "HIMPORT SET h f 1 2", ReplyShape.Ok, "HIMPORT PREPARE f a b"),
         new("hincrby", "HINCRBY h a 2", ReplyShape.Integer, "HSET h a 1"),
         new("hincrbyfloat", "HINCRBYFLOAT h a 2.5", ReplyShape.Bulk, "HSET h a 1"),
         new("hkeys", "HKEYS h", ReplyShape.Array, "HSET h a 1"),
@@ -86,6 +94,7 @@ internal static class BasicTypeCommandSamples
 
         // Samples of the list commands.
         new("blmove", "BLMOVE l m LEFT RIGHT 0", ReplyShape.Bulk, "RPUSH l a b"),
+        new("blmovem", "BLMOVEM l m LEFT RIGHT 0 EXACTLY 2 BULK", ReplyShape.Array, "RPUSH l a b"),
         new("blmpop", "BLMPOP 0 2 m l LEFT", ReplyShape.Array, "RPUSH l a b"),
         new("blpop", "BLPOP m l 0", ReplyShape.Array, "RPUSH l a b"),
         new("brpop", "BRPOP m l 0", ReplyShape.Array, "RPUSH l a b"),
@@ -94,6 +103,7 @@ internal static class BasicTypeCommandSamples
         new("linsert", "LINSERT l BEFORE b x", ReplyShape.Integer, "RPUSH l a b"),
         new("llen", "LLEN l", ReplyShape.Integer, "RPUSH l a b"),
         new("lmove", "LMOVE l m LEFT RIGHT", ReplyShape.Bulk, "RPUSH l a b"),
+        new("lmovem", "LMOVEM l m LEFT LEFT COUNT 2 OBO", ReplyShape.Array, "RPUSH l a b c"),
         new("lmpop", "LMPOP 2 m l LEFT COUNT 2", ReplyShape.Array, "RPUSH l a b"),
         new("lpop", "LPOP l", ReplyShape.Bulk, "RPUSH l a b"),
         new("lpos", "LPOS l b", ReplyShape.Integer, "RPUSH l a b"),
@@ -150,6 +160,7 @@ internal static class BasicTypeCommandSamples
         new("sadd", "SADD m a b", ReplyShape.Integer),
         new("scard", "SCARD m", ReplyShape.Integer, "SADD m a b"),
         new("sdiff", "SDIFF m o", ReplyShape.Set, "SADD m a b", "SADD o b"),
+        new("sdiffcard", "SDIFFCARD 2 m o LIMIT 1", ReplyShape.Integer, "SADD m a b", "SADD o b"),
         new("sdiffstore", "SDIFFSTORE r m o", ReplyShape.Integer, "SADD m a b", "SADD o b"),
         new("sinter", "SINTER m o", ReplyShape.Set, "SADD m a b", "SADD o b"),
         new("sintercard", "SINTERCARD 2 m o LIMIT 1", ReplyShape.Integer, "SADD m a b", "SADD o b"),
@@ -163,6 +174,7 @@ internal static class BasicTypeCommandSamples
         new("srem", "SREM m a", ReplyShape.Integer, "SADD m a b"),
         new("sscan", "SSCAN m 0", ReplyShape.Array, "SADD m a b"),
         new("sunion", "SUNION m o", ReplyShape.Set, "SADD m a b", "SADD o b"),
+        new("sunioncard", "SUNIONCARD 2 m o APPROX LIMIT 1", ReplyShape.Integer, "SADD m a b", "SADD o b"),
         new("sunionstore", "SUNIONSTORE r m o", ReplyShape.Integer, "SADD m a b", "SADD o b"),
 
         // Samples of the HyperLogLog commands.
