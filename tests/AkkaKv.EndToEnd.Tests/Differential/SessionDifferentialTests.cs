@@ -33,6 +33,9 @@ public sealed class SessionDifferentialTests(ITestOutputHelper output)
         ("Redis 7.0 does not have them", [
             "client|capa", "client|import-source", "script|show", "commandlog|get", "commandlog|help", "commandlog|len", "commandlog|reset",
             "hotkeys|get", "hotkeys|help", "hotkeys|reset", "hotkeys|start", "hotkeys|stop"]),
+        ("no server to compare with has them; Redis810CommandTests runs them on a node and through a router", [
+            "lmovem", "blmovem", "zmove", "bzmove", "zmovemember", "sunioncard", "sdiffcard",
+            "himport|discard", "himport|discardall", "himport|help", "himport|prepare", "himport|set"]),
         ("it takes seconds", ["pfselftest"]),
         ("without a subcommand it lists each server's own table", ["command"]),
     ];
