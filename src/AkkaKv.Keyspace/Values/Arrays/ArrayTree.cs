@@ -41,6 +41,16 @@ internal readonly unsafe struct ArrayTree(ArrayHeader* root, NativeHeap heap)
         return before - root->Count;
     }
 
+    /// <summary>Fills an empty tree from one of the same height. If memory runs out, the caller must remove all elements.</summary>
+    public void CopyFrom(ArrayNode* source)
+    {
+        if (source != null)
+        {
+            root->Root = CreateNode(BitOperations.PopCount(source->Mask));
+            CopySlots(source, root->Root, root->Shift);
+        }
+    }
+
     /// <summary>Moves the path to an existing element, and the values of its leaf, out of sparse pages.</summary>
     public void CompactLeaf(ulong index)
     {
@@ -56,6 +66,33 @@ internal readonly unsafe struct ArrayTree(ArrayHeader* root, NativeHeap heap)
         {
             slot = ArrayValue.IsInline(slot) ? slot : (ulong)heap.Compact((void*)slot, ((ArrayValue*)slot)->SizeClass);
         }
+    }
+
+    private void CopySlots(ArrayNode* source, ArrayNode* copy, int shift)
+    {
+        var from = ArrayNode.SlotsOf(source);
+        var to = ArrayNode.SlotsOf(copy);
+        for (var mask = source->Mask; mask != 0; mask &= mask - 1, from++, to++)
+        {
+            *to = shift > 0 ? (ulong)CreateNode(BitOperations.PopCount(((ArrayNode*)*from)->Mask))
+                : ArrayValue.IsInline(*from) ? *from : Encode(ArrayValue.In(from));
+            copy->Mask |= mask & ~(mask - 1);
+            if (shift > 0)
+            {
+                CopySlots((ArrayNode*)*from, (ArrayNode*)*to, shift - ArrayNode.Bits);
+            }
+            else
+            {
+                root->Count++;
+            }
+        }
+    }
+
+    private ArrayNode* CreateNode(int slots)
+    {
+        var node = (ArrayNode*)Allocate(sizeof(ArrayNode) + (slots * sizeof(ulong)), out var sizeClass);
+        *node = new ArrayNode { SizeClass = sizeClass };
+        return node;
     }
 
     /// <summary>Adds a level above the root.</summary>
@@ -123,11 +160,10 @@ internal readonly unsafe struct ArrayTree(ArrayHeader* root, NativeHeap heap)
             return;
         }
 
-        var node = (ArrayNode*)Allocate(sizeof(ArrayNode) + (Math.Clamp(2 * count, 1, ArrayNode.Width) * sizeof(ulong)), out var sizeClass);
-        *node = new ArrayNode { Mask = old == null ? 0 : old->Mask, SizeClass = sizeClass };
-        *link = node;
+        var node = *link = CreateNode(Math.Clamp(2 * count, 1, ArrayNode.Width));
         if (old != null)
         {
+            node->Mask = old->Mask;
             new Span<ulong>(ArrayNode.SlotsOf(old), count).CopyTo(new Span<ulong>(ArrayNode.SlotsOf(node), count));
             Free(old, old->SizeClass);
         }

@@ -44,15 +44,12 @@ internal sealed unsafe class ArrayTypeOperations : ValueTypeOperations, IFlatStr
 
     public void Copy(KeyValueMemoryBlock entry, KeyValueMemoryBlock copy, NativeHeap heap, KeyHasher hasher)
     {
-        var source = new ArrayView(*ArrayHeader.Of(entry));
-        *ArrayHeader.Of(copy) = new ArrayHeader { Next = source.Next };
+        var source = *ArrayHeader.Of(entry);
+        *ArrayHeader.Of(copy) = new ArrayHeader { Next = source.Next, Shift = source.Shift };
         var tree = new ArrayTree(ArrayHeader.Of(copy), heap);
         try
         {
-            for (var elements = source.Between(0, ArrayView.IndexMax); elements.MoveNext();)
-            {
-                tree.Set(elements.Index, elements.Value);
-            }
+            tree.CopyFrom(source.Root);
         }
         catch (OutOfMemoryException)
         {

@@ -54,6 +54,19 @@ public sealed class ArrayTests : IDisposable
     }
 
     [Fact]
+    public void A_copy_of_a_sparse_array_outlives_its_source_and_grows()
+    {
+        _node.Line($"ARMSET k 0 a 63 a-longer-value 64 c 5000000 d {ArrayView.IndexMax} e");
+        var digest = DataDigest.OfValue(_node.Store[0].Find("k"u8));
+        _node.Line("COPY k copy");
+        _node.Line("DEL k");
+
+        Assert.Equal(digest, DataDigest.OfValue(_node.Store[0].Find("copy"u8)));
+        Assert.Equal(3, _node.Do("ARSET", "copy", "1", "x", "y", "z").Integer);
+        Assert.Equal((8, "a-longer-value"), (_node.Do("ARCOUNT", "copy").Integer, _node.Do("ARGET", "copy", "63").Text));
+    }
+
+    [Fact]
     public void A_large_array_is_saved_and_moved_in_slices_while_it_changes()
     {
         var array = new ArrayEditor(_node.Store[0], "hello"u8, default);
