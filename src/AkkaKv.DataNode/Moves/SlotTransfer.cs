@@ -181,6 +181,13 @@ internal sealed class SlotTransfer
             return false;
         }
 
+        // A master without a lease pauses the move, but may go on accepting writes.
+        if (_attempt is { IsOverrun: true })
+        {
+            GiveUp(new MoveOutcome.MoveFailed("the writes to the slots during the copy exceed the buffer: move fewer at a time"));
+            return false;
+        }
+
         if (_term.Allows(_host.ServingTerm, Now))
         {
             return true;

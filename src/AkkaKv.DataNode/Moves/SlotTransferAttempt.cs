@@ -64,6 +64,9 @@ internal sealed class SlotTransferAttempt
     /// <summary>The bytes that wait to be sent to the slot move's target.</summary>
     public long UnsentBytes => _feed.UnsentBytes;
 
+    /// <summary>Whether more writes wait for the target than the slot move may keep.</summary>
+    public bool IsOverrun => _state.Stage is Copying or Following && _feed.IsOverrun;
+
     private long Now => _host.Now;
 
     /// <summary>
@@ -88,9 +91,6 @@ internal sealed class SlotTransferAttempt
             Clearing when isAnswered && !_isStartRefused => RequestTargetInfo(),
             Checking when isAnswered => Check(),
             Measuring => Measure(),
-            Copying or Following when _feed.IsOverrun =>
-                new TransferAttemptResult.PermanentTransferFailure(
-                    "the writes to the slots during the copy exceed the buffer: move fewer at a time"),
             Copying => Copy(),
             Following => Follow(),
             AwaitingReplica when isAnswered => OnReplicaCount(),
