@@ -40,7 +40,7 @@ public sealed class IndexDefinitionSet
     /// </summary>
     public ImmutableList<string> SkipErrors { get; }
 
-    /// <summary>For a set that comes straight from <see cref="Of"/>: the <see cref="SavedIndexes.Notices"/> of its snapshot.</summary>
+    /// <summary>For a set that comes from <see cref="Of"/> or <see cref="Union"/>: the <see cref="SavedIndexes.Notices"/> of its snapshots.</summary>
     public IReadOnlyList<string> Notices { get; private init; } = [];
 
     /// <summary>
@@ -104,8 +104,8 @@ public sealed class IndexDefinitionSet
         ImmutableSortedDictionary<string, IndexDefinition> indexes = _indexes.AddRange(other._indexes.Where(index => !Has(index.Key)));
         IEnumerable<KeyValuePair<string, string>> aliases = other._aliases.Where(alias => !Has(alias.Key) && indexes.ContainsKey(alias.Value));
         var dictionaries = _dictionaries.AddRange(other._dictionaries.Where(dictionary => !Has(dictionary.Key)));
-        return other.SkipErrors.Aggregate(
-            new IndexDefinitionSet(indexes, _aliases.AddRange(aliases), dictionaries, SkipErrors), (all, loss) => all.WithSkipError(loss));
+        ImmutableList<string> losses = other.SkipErrors.Aggregate(this, (all, loss) => all.WithSkipError(loss)).SkipErrors;
+        return new(indexes, _aliases.AddRange(aliases), dictionaries, losses) { Notices = [.. Notices, .. other.Notices] };
     }
 
     /// <summary>

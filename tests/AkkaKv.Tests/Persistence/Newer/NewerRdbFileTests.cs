@@ -137,6 +137,8 @@ public sealed class NewerRdbFileTests : IDisposable
         Assert.Equal(file.Length, file.Chunk(Math.Min(chunkLength, file.Length)).Sum(chunk => reader.Feed(chunk)));
         reader.Complete();
         Assert.Equal(file.Length, reader.Position);
-        return _node.Engine.Indexes.Replace(IndexDefinitionSet.Of(loader.Indexes));
+
+        // A restore merges the sets of its files, which must keep their notices.
+        return _node.Engine.Indexes.Replace(IndexDefinitionSet.Empty.Union(IndexDefinitionSet.Of(loader.Indexes)));
     }
 }
