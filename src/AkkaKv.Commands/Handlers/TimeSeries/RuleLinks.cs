@@ -89,9 +89,10 @@ internal static class RuleLinks
     }
 
     /// <summary>Refuses to link two keys that a slot move could separate.</summary>
-    public static bool RequireOneSlot(CommandContext context, ReadOnlySpan<byte> one, ReadOnlySpan<byte> other) => context.Require(
-        context.Cluster is null || context.IsReplicated || (ShareSlot(context, one, other) && !KeyCopies.IsCopy(one) && !KeyCopies.IsCopy(other)),
-        "CROSSSLOT The keys of a compaction rule must be in one slot; give them a common hash tag, or add a placement rule"u8);
+    public static bool RequireOneSlot(CommandContext context, ReadOnlySpan<byte> one, ReadOnlySpan<byte> other) =>
+        context.Cluster is null || context.IsReplicated || context.Require(
+            ShareSlot(context, one, other) && !KeyCopies.IsCopy(one) && !KeyCopies.IsCopy(other),
+            "CROSSSLOT The keys of a compaction rule, and of a script that uses it, must be in one slot; give them a common hash tag or a placement rule"u8);
 
     /// <summary>Refuses to use the rules of the copy on which a request across shards works, because the other end of a rule does not know that name.</summary>
     public static bool RequireOwnName(CommandContext context, SeriesView series) => context.Require(
