@@ -192,6 +192,9 @@ public sealed class LostRequestKindTests(ITestOutputHelper output) : ExactlyOnce
     public void The_receiver_of_redirected_invalidations_is_told_to_drop_its_cache(string protocol, string lost)
     {
         StartWithPatientRouter(new());
+
+        // Let the router close its spare connections, so that each client gets a new one.
+        World.Run(31_000);
         var earlier = LinksOf(Master);
         var (receiver, told) = (Connect(Router), new List<RespValue>());
         Ask(receiver, "HELLO", protocol);

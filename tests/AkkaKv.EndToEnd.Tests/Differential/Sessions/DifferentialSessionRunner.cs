@@ -155,10 +155,11 @@ internal sealed class DifferentialSessionRunner(ISessionTestServer singleServer,
                 each.Rules.IsRedirectTarget |= DocumentedDifferences.Has(request, "REDIRECT") && DocumentedDifferences.Has(request, $"@{number}");
             }
 
-            if (options.HasShards && reply?.Text.StartsWith("-NOPERM", StringComparison.Ordinal) == true && request.Name is "MGET" or "EXISTS" or "TOUCH")
+            if (options.HasShards && request.Name is "MGET" or "EXISTS" or "TOUCH"
+                && (options.Disturbance != ClusterDisturbance.None || reply?.Text.StartsWith("-NOPERM", StringComparison.Ordinal) == true))
             {
                 // Allow extra cache invalidations after a multi-key read is refused with NOPERM: the shards whose keys the user may read have still started
-                // tracking those keys.
+                // tracking those keys. A read that meets a move is repeated under locks, and such reads are invalidated at once.
                 _clients.Values.ToList().ForEach(other => Array.ForEach(request.Arguments, other.Pushes.Allow));
             }
         }
