@@ -43,7 +43,7 @@ internal sealed record ReportSection(string Name, string Mode, string Full, stri
         new("rdb", "rdb --akkakv PATH", "--rounds 1"),
         new("backups", "backup --akkakv PATH --rounds 1", "--keys 200000", "--keys 5000"),
         new("replication", "replication --akkakv PATH", "--rounds 1"),
-        new("large", "redis --akkakv PATH --peers redis --tests set_24k,get_24k,set_64k,get_64k,set_1m,get_1m,set_3m,get_3m --pipelines 1",
+        new("large", "redis --akkakv PATH --peers redis,valkey --tests set_24k,get_24k,set_64k,get_64k,set_1m,get_1m,set_3m,get_3m --pipelines 1",
             "--rounds 9 --round-ms 60"),
         new("latency", "latency --akkakv PATH", "--rate 20000 --seconds 4 --keys 1000000", "--rate 1000 --seconds 1 --keys 1000"),
         new("router", "router --akkakv PATH", "--rounds 3 --seconds 1"),
