@@ -214,6 +214,19 @@ internal sealed class ClientTransactionState(RoutedClient client)
         }
     }
 
+    /// <summary>Notes an accepted WATCH, or one shard's part of it, as soon as it is answered.</summary>
+    public void AddWatch(RoutedRequest request)
+    {
+        if (request.ShardRoute?.Current is not DedicatedConnection connection || RouterErrors.IsError(request.Reply.Span))
+        {
+            return;
+        }
+
+        var slots = request.Slot == RoutedRequest.SeveralSlots ? client.Loop.Requests.SlotsOf(request) : [request.Slot];
+        var keys = client.Loop.Requests.Parse(request).ToList().Skip(1).Select(Encoding.Latin1.GetString);
+        (Watch ??= new RoutedWatch(slots[0])).Add(connection, slots, keys);
+    }
+
     /// <summary>Checks whether the client's WATCH is still valid.</summary>
     public void Review() => Watch?.Review(client.Loop.Shards);
 
@@ -270,8 +283,8 @@ internal sealed class ClientTransactionState(RoutedClient client)
     {
         switch (request.Command.Action)
         {
-            case RouterAction.Watch:
-                (request.Details?.Parts ?? [request]).ForEach(AddWatch);
+            case RouterAction.Watch when request.Details?.Parts is null:
+                AddWatch(request);
                 break;
             case RouterAction.Unwatch when !isError:
                 Watch?.End(request.ShardRoute?.Current);
@@ -306,19 +319,6 @@ internal sealed class ClientTransactionState(RoutedClient client)
 
         // A leftover WATCH would abort a later transaction on the same connection to the master.
         transaction.Watch?.End(isOverAtMaster ? transaction.Connection : null);
-    }
-
-    /// <summary>Notes an accepted WATCH, or one shard's part of it.</summary>
-    private void AddWatch(RoutedRequest request)
-    {
-        if (request.ShardRoute?.Current is not DedicatedConnection connection || RouterErrors.IsError(request.Reply.Span))
-        {
-            return;
-        }
-
-        var slots = request.Slot == RoutedRequest.SeveralSlots ? client.Loop.Requests.SlotsOf(request) : [request.Slot];
-        var keys = client.Loop.Requests.Parse(request).ToList().Skip(1).Select(Encoding.Latin1.GetString);
-        (Watch ??= new RoutedWatch(slots[0])).Add(connection, slots, keys);
     }
 
     private static void Discard(DedicatedConnection connection)

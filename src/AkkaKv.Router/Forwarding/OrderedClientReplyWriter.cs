@@ -148,6 +148,12 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
         request.State = RequestState.Answered;
         if (request.Root != request)
         {
+            // By the time that the other parts are answered, this shard may have another connection, which watches nothing.
+            if (request.Command.Action == RouterAction.Watch)
+            {
+                client.Forwarder.Transactions.AddWatch(request);
+            }
+
             client.Forwarder.FanOut.OnPartAnswered(request.Root);
             return;
         }

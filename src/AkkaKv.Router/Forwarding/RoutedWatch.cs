@@ -4,7 +4,7 @@ using AkkaKv.Router.Requests;
 
 namespace AkkaKv.Router.Forwarding;
 
-/// <summary>A client's watched keys. The transaction runs at the shard of the first one, whose master asks the other shards.</summary>
+/// <summary>A client's watched keys. The transaction runs at the first shard that has accepted one, whose master asks the other shards.</summary>
 internal sealed class RoutedWatch(int slot)
 {
     private readonly List<ShardWatch> _shards = [];
@@ -12,13 +12,13 @@ internal sealed class RoutedWatch(int slot)
     /// <summary>Whether no master can tell any more if the keys have changed, so that EXEC must reply as if they had.</summary>
     private bool _isLost;
 
-    /// <summary>The slot of the first key.</summary>
+    /// <summary>The slot of the first accepted key.</summary>
     public int Slot => slot;
 
     /// <summary>The slots of all watched keys, each with the shard at which it is watched.</summary>
     public Dictionary<int, RoutedShard> Slots { get; } = [];
 
-    /// <summary>The connection that watches the first key.</summary>
+    /// <summary>The connection that watches the first accepted key.</summary>
     public DedicatedConnection Connection => _shards[0].Connection;
 
     /// <summary>Whether the master of each shard watches its keys.</summary>

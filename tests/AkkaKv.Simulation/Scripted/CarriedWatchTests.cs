@@ -130,6 +130,28 @@ public sealed class CarriedWatchTests(ITestOutputHelper output) : ExactlyOnceTes
         Assert.Equal(runs ? "1" : "0", Ask(client, "EXISTS", "{b}n"));
     }
 
+    /// <summary>The late part of WATCH is redirected to the new master, whose connection does not watch the other part's key.</summary>
+    [Theory]
+    [InlineData("PING", true)]
+    [InlineData("SET {b}w 1", false)]
+    public void A_watch_across_shards_outlasts_a_master_that_dies_before_the_other_has_answered(string meanwhile, bool runs)
+    {
+        StartWithPatientRouter(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2 });
+        var (client, isAnswered) = (Connect(Router), false);
+        Assert.Equal("OK OK", Send(client, "WATCH {b}w {a}w | UNWATCH"));
+        Array.ForEach(LinksOf(Node(4)), end => end.Peer.Stall(durationUs: 3_000_000));
+        client.Send(Parse("WATCH {b}w {a}w"), PatienceMs, (_, _) => isAnswered = true);
+        Assert.Equal("OK", Ask(Node(4), "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "15495", "15495", "NODE", Ask(Node(1), "CLUSTER", "MYID")));
+        AwaitReply("OK", Node(1), "SET", "{a}other", "1");
+        Kill(Node(1));
+        Assert.False(isAnswered);
+        Await("the reply to WATCH", () => isAnswered);
+
+        Send(Connect(Router), meanwhile);
+
+        AssertRuns(client, runs);
+    }
+
     /// <summary>Each client begins its next transaction at once, so one of them always watches a key of the moving slot.</summary>
     [Fact]
     public void A_slot_move_aborts_no_short_transaction()
