@@ -197,6 +197,10 @@ internal sealed class SlotTransfer
         {
             GiveUp(new MoveOutcome.MoveFailed(failure));
         }
+        else if (_attempt?.Pause() is TransferAttemptResult.RetryableTransferFailure retry)
+        {
+            Retry(retry.Reason);
+        }
 
         return false;
     }

@@ -101,6 +101,23 @@ internal sealed class SlotTransferAttempt
         };
     }
 
+    /// <summary>
+    /// Called instead of <see cref="Advance"/> while the move is paused. The master may go on serving meanwhile, so its clients must not wait for the move.
+    /// </summary>
+    public TransferAttemptResult? Pause()
+    {
+        if (_state.Stage == Following)
+        {
+            (_caughtUpAt, _host.Cluster.IsDraining) = (null, false);
+            _host.Engine.Slots.DelayWatches(false, _host.NowMs);
+            _host.HoldRequests(false);
+        }
+
+        return _state.Stage is AwaitingReplica or HandingOver && Now - _history.HeldSince >= HoldMaxMs
+            ? new TransferAttemptResult.RetryableTransferFailure("this master has not renewed its lease in time")
+            : null;
+    }
+
     /// <summary>Buffers part of this node's propagated writes for the slot move's target.</summary>
     public void Append(ReadOnlySpan<byte> bytes) => _feed.Append(bytes);
 

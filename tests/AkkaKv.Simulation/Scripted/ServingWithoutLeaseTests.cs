@@ -234,6 +234,36 @@ public sealed class ServingWithoutLeaseTests(ITestOutputHelper output) : Scripte
     }
 
     [Fact]
+    public void A_handover_that_the_target_does_not_confirm_releases_its_clients_in_time_when_the_lease_lapses()
+    {
+        var source = StartSlowMove();
+        Await("the handover", () => MoveReport(source).Contains("failover-paused"));
+        Cut([source], [Node(4)], SimulatedClusterTopology.DataPort);
+        Kill(Sentinels);
+
+        var client = Count(source, "hello");
+        World.Run(15_000);
+
+        Assert.True(client is { Count: > 20, LongestWaitMs: < 2_500 }, $"{client.Count}, {client.LongestWaitMs} ms");
+    }
+
+    [Fact]
+    public void A_move_that_is_paused_for_lack_of_a_lease_fails_when_too_many_writes_wait()
+    {
+        var source = StartSlowMove();
+        Await("the end of the copy", () => MoveReport(source).Contains("replicating"));
+        Cut([source], [Node(4)], SimulatedClusterTopology.DataPort);
+        LoseSentinels(source);
+
+        for (var megabytes = 0; megabytes < 72; megabytes++)
+        {
+            Assert.Equal("OK", Ask(source, "SET", "hello", new string('v', 1 << 20)));
+        }
+
+        Assert.Contains(MoveReport(source), text => text.Contains("exceed the buffer", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void An_isolated_majority_serves_whatever_the_operator_tells_the_sentinels_and_the_plan_warns_of_it()
     {
         var master = StartChecked(new());
@@ -282,6 +312,18 @@ public sealed class ServingWithoutLeaseTests(ITestOutputHelper output) : Scripte
         World.Run(3_000);
         return Node(1);
     }
+
+    /// <summary>Starts to move the slot of the key "hello" to a distant target, and returns the source.</summary>
+    private SimulatedHost StartSlowMove()
+    {
+        var (source, target) = (StartChecked(TwoShards with { AppendFsync = null, MaxMemoryBytes = 256 << 20 }), Node(4));
+        World.Fabric.Opened += client => client.ExtraDelayUs = client.Host == source.Address && client.Peer.Host == target.Address ? 300_000 : 0;
+        Assert.Equal("OK", Ask(source, "SET", "hello", "0"));
+        Assert.Equal("OK", Ask(source, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "866", "866", "NODE", Ask(target, "CLUSTER", "MYID")));
+        return source;
+    }
+
+    private string[] MoveReport(SimulatedHost source) => [.. Call(source, "CLUSTER", "GETSLOTMIGRATIONS")[0].Items.Select(item => item.Text)];
 
     private CountingClient Count(SimulatedHost host, string key) => new(World.Queue, Connect(host), key) { PauseMs = 250 };
 
