@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Failures;
 using AkkaKv.Simulation.Links;
@@ -93,7 +94,13 @@ internal static class MoveBlockingMisconfigurations
         void Reverse() => link.Call(reversal, TimeoutMs, reply =>
         {
             world.Trace.Note("operator", $"gets from {node} for {string.Join(' ', reversal)}: {reply?.ToString() ?? "no answer"}");
-            if (reply is { IsError: false } || node.Process is null)
+
+            // Another operator's CONFIG REWRITE may have saved the mistake, and every restart would then bring it back.
+            if (change[0] == "ACL" && node.IsWanted && HasSaved(node, change[^1]))
+            {
+                link.Call(["CONFIG", "REWRITE"], TimeoutMs, _ => world.Queue.AfterMs(RetryMs, Reverse));
+            }
+            else if (reply is { IsError: false } || node.Process is null)
             {
                 link.Close();
             }
@@ -103,6 +110,10 @@ internal static class MoveBlockingMisconfigurations
             }
         });
     }
+
+    private static bool HasSaved(SimulatedHost node, string text) =>
+        node.Disk.Snapshot().Files.Any(
+            file => file.Path == $"{node.Directory}/settings.json" && Encoding.Latin1.GetString(file.Bytes).Contains(text, StringComparison.Ordinal));
 
     /// <summary>Puts a firewall between the shards. The fault is skipped half of the time, because it makes the simulation wait half a minute.</summary>
     private static bool SeparateShards(FaultContext scene)
