@@ -1,3 +1,5 @@
+using AkkaKv.Slots;
+
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
 /// <summary>
@@ -155,11 +157,13 @@ internal sealed class DifferentialSessionRunner(ISessionTestServer singleServer,
                 each.Rules.IsRedirectTarget |= DocumentedDifferences.Has(request, "REDIRECT") && DocumentedDifferences.Has(request, $"@{number}");
             }
 
+            bool mayBeLocked = options.Disturbance is ClusterDisturbance.Moves or ClusterDisturbance.Handovers
+                && request.Arguments.Skip(1).Select(key => KeySlot.Of(key)).Distinct().Count() > 1;
             if (options.HasShards && request.Name is "MGET" or "EXISTS" or "TOUCH"
-                && (options.Disturbance != ClusterDisturbance.None || reply?.Text.StartsWith("-NOPERM", StringComparison.Ordinal) == true))
+                && (mayBeLocked || reply?.Text.StartsWith("-NOPERM", StringComparison.Ordinal) == true))
             {
                 // Allow extra cache invalidations after a multi-key read is refused with NOPERM: the shards whose keys the user may read have still started
-                // tracking those keys. A read that meets a move is repeated under locks, and such reads are invalidated at once.
+                // tracking those keys. A read of several slots that meets a move is repeated under locks, and such reads are invalidated at once.
                 _clients.Values.ToList().ForEach(other => Array.ForEach(request.Arguments, other.Pushes.Allow));
             }
         }
