@@ -25,16 +25,16 @@ public sealed class Database
     // Values smaller than this many bytes are freed at once, which is cheaper than handing them to another thread.
     private const int BackgroundFreeBytesMin = 64 * 1024;
 
-    private readonly Func<DatabaseContents> _createContents;
+    private readonly KeyValueStore _store;
     private readonly MemoryCompaction _compaction;
     private KeyValueMemoryBlock[] _expired = [];
     private DataType? _replaced;
 
-    internal Database(int index, Func<DatabaseContents> createContents)
+    internal Database(KeyValueStore store, int index, DatabaseContents contents)
     {
+        _store = store;
         Index = index;
-        _createContents = createContents;
-        Contents = createContents();
+        Contents = contents;
         _compaction = new MemoryCompaction(this);
     }
 
@@ -61,9 +61,6 @@ public sealed class Database
 
     /// <summary>The key of the hash whose field expires next. Read it only if some hash has an expiring field.</summary>
     public ReadOnlySpan<byte> NextExpiringHash => Contents.ExpiringHashes.NextKey;
-
-    /// <summary>Bytes of native memory in use by this database.</summary>
-    public long UsedMemory => Contents.UsedBytes;
 
     /// <summary>
     /// The size in bytes of the bucket arrays of the database's hash table. It excludes overflow buckets, which add about an eighth and are counted as data
@@ -319,7 +316,7 @@ public sealed class Database
         if (expireAtMs != NoExpiry && !entry.HasExpirySpace)
         {
             var old = entry;
-            entry = old.CreateReplacement(Heap, Heap, old.Key, expirySpace: true);
+            entry = old.CreateReplacement(Heap, old.Key, expirySpace: true);
             Replace(slot, entry);
             old.FreeHead(Heap);
         }
@@ -417,11 +414,11 @@ public sealed class Database
     /// <summary>Sizes the table of an empty database for the expected number of keys. Does nothing if the database has keys.</summary>
     public void Reserve(long keys) => Table.Reserve(keys);
 
-    /// <summary>Removes all keys and frees their memory (FLUSHDB).</summary>
-    public void Clear() => ExchangeForEmpty().Dispose();
-
-    /// <summary>Removes all keys at once, whatever their number; the caller frees the memory (FLUSHDB ASYNC).</summary>
-    public MemoryPendingFree ClearDetached() => new(ExchangeForEmpty());
+    /// <summary>
+    /// Removes all keys at once, whatever their number (FLUSHDB). If no other database has keys, the caller gets their memory to free. Otherwise
+    /// <see cref="KeyValueStore.ReclaimSome"/> frees it.
+    /// </summary>
+    public MemoryPendingFree? ClearDetached() => _store.Flush(this);
 
     /// <summary>Adds a new key with a non-string value and returns the value's location.</summary>
     /// <param name="key">The key to add.</param>
@@ -446,18 +443,6 @@ public sealed class Database
         var slot = entry.Slot.Exists ? entry.Slot : SlotOf(entry.Block);
         Debug.Assert(slot.Entry.Address == entry.Block.Address, "The entry is out of date.");
         return new StoredValueHandle(Contents, slot);
-    }
-
-    internal DatabaseContents ExchangeForEmpty() => Exchange(_createContents());
-
-    internal DatabaseContents Exchange(DatabaseContents contents)
-    {
-        var old = Contents;
-        Contents = contents;
-
-        // Detach the database's old keys and values from the store's shared heap state, so that another thread may free them.
-        old.Heap.Context = new SharedHeapState(old.Heap.Context.Source);
-        return old;
     }
 
     internal static void CheckLength(int length)

@@ -12,31 +12,34 @@ using AkkaKv.Keyspace.Values.Types;
 namespace AkkaKv.Keyspace;
 
 /// <summary>
-/// Holds all data of one database, so that it can be swapped, transferred or freed as a whole without visiting its keys. The memory is freed once the owner and
-/// all snapshots have disposed this object.
+/// Holds all data of one database, so that it can be swapped, transferred or flushed as a whole without visiting its keys. It releases its
+/// <see cref="StoreMemory"/> once the owner and all snapshots have disposed it.
 /// </summary>
 internal sealed unsafe class DatabaseContents : IDisposable
 {
+    private const int FlushedKeysPerStepMax = 32;
+
     private readonly HashTableHeader* _root;
     private object[] _moduleIndexes = [];
     private int _owners = 1;
+    private ulong _flushCursor;
 
-    public DatabaseContents(KeyHasher hasher, EncodingLimits limits, SharedHeapState heaps, bool guarded)
+    public DatabaseContents(KeyHasher hasher, EncodingLimits limits, StoreMemory memory)
     {
-        IsGuarded = guarded;
+        memory.Retain();
+        Memory = memory;
         Hasher = hasher;
         Limits = limits;
-        Heap = new NativeHeap(heaps, guarded);
+        Heap = memory.Heap;
         _root = (HashTableHeader*)NativeMemory.AllocZeroed((nuint)sizeof(HashTableHeader));
         Table = new HashTable(_root, Heap, hasher);
         Expiry = new ExpiryIndex(Heap);
         ExpiringHashes = new ExpiringHashes(Heap, hasher);
         ExpiringProducers = new ExpiringHashes(Heap, hasher);
         Marks = new RunningSnapshotRegistry(Heap, hasher);
-        Reclaimer = new ValueReclaimer(Heap);
     }
 
-    public bool IsGuarded { get; }
+    public StoreMemory Memory { get; }
 
     public KeyHasher Hasher { get; }
 
@@ -64,14 +67,8 @@ internal sealed unsafe class DatabaseContents : IDisposable
     /// <summary>The snapshots that are iterating over this database's contents.</summary>
     public RunningSnapshotRegistry Marks { get; }
 
-    /// <summary>Holds the values that were removed from the database and are not freed yet.</summary>
-    public ValueReclaimer Reclaimer { get; }
-
-    /// <summary>Bytes of native memory that the database uses.</summary>
-    public long UsedBytes => Heap.UsedBytes;
-
-    /// <summary>Bytes of native memory taken from the operating system.</summary>
-    public long ReservedBytes => Heap.ReservedBytes;
+    /// <inheritdoc cref="StoreMemory.Reclaimer"/>
+    public ValueReclaimer Reclaimer => Memory.Reclaimer;
 
     /// <summary>Starts counting the database's keys per hash slot, including the existing keys. A null argument stops the counting.</summary>
     public void Group(KeySlotGrouping? grouping)
@@ -131,6 +128,26 @@ internal sealed unsafe class DatabaseContents : IDisposable
         RemoveFromIndexes(entry);
         Groups?.Remove(entry.Key);
         Table.Remove(hash, slot);
+    }
+
+    /// <summary>Removes the keys of one bucket of a flushed database as DEL would, so that running snapshots still get them. Returns how many.</summary>
+    public int RemoveSomeFlushedKeys()
+    {
+        var found = new FoundEntries { Addresses = stackalloc nint[FlushedKeysPerStepMax] };
+        var next = TableIteration.Scan(Table, _flushCursor, ref found, static (ref FoundEntries it, KeyValueEntry entry) => it.Add(entry.Block));
+        foreach (var address in found.Addresses[..found.Count])
+        {
+            var entry = new KeyValueMemoryBlock((byte*)address);
+            var hash = Table.Hash(entry.Key);
+            Table.Step();
+            Marks.BeforeChange(entry);
+            TakeOut(hash, Table.Find(entry, hash));
+            Heap.CountReclaims(-1);
+            Reclaimer.Free(entry);
+        }
+
+        _flushCursor = found.Count == FlushedKeysPerStepMax ? _flushCursor : next;
+        return found.Count;
     }
 
     /// <summary>The index of a module's type; null if it has never been needed.</summary>
@@ -194,10 +211,23 @@ internal sealed unsafe class DatabaseContents : IDisposable
             return;
         }
 
-        Expiry.Dispose();
-        Heap.Dispose();
         ExpiringHashes.Dispose();
         ExpiringProducers.Dispose();
         NativeMemory.Free(_root);
+        Memory.Release();
+    }
+
+    private ref struct FoundEntries
+    {
+        public Span<nint> Addresses;
+        public int Count;
+
+        public void Add(KeyValueMemoryBlock entry)
+        {
+            if (Count < Addresses.Length)
+            {
+                Addresses[Count++] = (nint)entry.Address;
+            }
+        }
     }
 }

@@ -40,7 +40,7 @@ public static class KeyMoveAndCopy
         }
 
         var hasExpiry = source.ExpireAtMs != Database.NoExpiry;
-        var entry = source.CreateReplacement(contents.Heap, contents.Heap, to, hasExpiry);
+        var entry = source.CreateReplacement(contents.Heap, to, hasExpiry);
         if (hasExpiry)
         {
             contents.Expiry.Replace(source, entry);
@@ -98,25 +98,18 @@ public static class KeyMoveAndCopy
             target.Contents.Expiry.EnsureRoom();
         }
 
-        if (source.IsStructured)
-        {
-            // A value that spans several memory blocks must be copied to the other database, because those blocks belong to the source database's heap.
-            var copy = Copy(source, key, target.Contents.Heap, contents.Hasher);
-            contents.TakeOut(hash, slot);
-            contents.Reclaimer.Free(source);
-            target.PutEntry(copy, expireAtMs);
-            return true;
-        }
-
-        // The other database would change the value without telling this one's snapshots.
-        contents.Heap.FlatValues.BeforeChange(source);
-        var entry = source.CreateReplacement(contents.Heap, target.Contents.Heap, key, expireAtMs != Database.NoExpiry);
+        var entry = source.CreateReplacement(contents.Heap, key, expireAtMs != Database.NoExpiry);
         contents.TakeOut(hash, slot);
         source.FreeHead(contents.Heap);
 
         target.Contents.Insert(targetHash, entry);
         target.Contents.AddToIndexes(entry);
         target.Contents.SetExpiry(entry, expireAtMs);
+        if (entry.IsStructured)
+        {
+            contents.Heap.Walks.Moved(entry);
+        }
+
         target.RaiseKeyAdded(key);
         return true;
     }
@@ -139,7 +132,7 @@ public static class KeyMoveAndCopy
         return true;
     }
 
-    /// <summary>Copies an entry under another name, into any heap. The copy has room for an expiry if the source has one, but the expiry is not set.</summary>
+    /// <summary>Copies an entry under another name. The copy has room for an expiry if the source has one, but the expiry is not set.</summary>
     private static KeyValueMemoryBlock Copy(KeyValueMemoryBlock source, ReadOnlySpan<byte> key, NativeHeap heap, KeyHasher hasher)
     {
         var copy = KeyValueMemoryBlock.Create(heap, key, source.ValueLength, source.ValueLength, source.HasExpiry);

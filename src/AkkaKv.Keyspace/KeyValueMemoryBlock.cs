@@ -239,17 +239,16 @@ internal readonly unsafe struct KeyValueMemoryBlock
     /// access clock and value. An inline value is copied, but a separately allocated value is transferred to the copy, so free the old entry with
     /// <see cref="FreeHead"/> afterwards.
     /// </summary>
-    /// <param name="owner">The heap that this entry is in.</param>
     /// <param name="heap">The heap in which to allocate the replacement entry.</param>
     /// <param name="key">The key of the replacement entry.</param>
     /// <param name="expirySpace">Whether the replacement entry has room for an expiry. The expiry is not set.</param>
-    public KeyValueMemoryBlock CreateReplacement(NativeHeap owner, NativeHeap heap, ReadOnlySpan<byte> key, bool expirySpace)
+    public KeyValueMemoryBlock CreateReplacement(NativeHeap heap, ReadOnlySpan<byte> key, bool expirySpace)
     {
         KeyValueMemoryBlock next;
         if (IsOutlined)
         {
             next = CreateWide(heap, key, ValueLength, expirySpace, sizeof(nint));
-            next.Outline(owner == heap ? ValueAddress : heap.AttachLarge(owner.DetachLarge(ValueAddress)));
+            next.Outline(ValueAddress);
         }
         else
         {
@@ -264,7 +263,7 @@ internal readonly unsafe struct KeyValueMemoryBlock
     /// <summary>Allocates a copy of this entry that holds a reference to its out-of-line value; see <see cref="LargeBlockHeader.Share"/>.</summary>
     public KeyValueMemoryBlock CreateSharing(NativeHeap heap)
     {
-        var copy = CreateReplacement(heap, heap, Key, expirySpace: true);
+        var copy = CreateReplacement(heap, Key, expirySpace: true);
         copy.ExpireAtMs = ExpireAtMs;
         LargeBlockHeader.Share(LargeBlockHeader.Of(ValueAddress));
         return copy;

@@ -11,12 +11,16 @@ namespace AkkaKv.Keyspace;
 /// </summary>
 public sealed class KeyValueStore : IDisposable
 {
+    // About so many keys of a flushed database are removed in one go: at the flush, and whenever memory is short.
+    private const int FlushedKeysPerCall = 256;
+
     private readonly Database[] _databases;
     private readonly List<StoreSnapshot> _snapshots = [];
     private readonly HashSet<NativeHeap> _derivedHeaps = [];
     private readonly SharedHeapState _heaps;
     private readonly MemoryReserve _reserve;
     private KeyHasher _hasher;
+    private StoreMemory _memory;
 
     /// <summary>Creates a store of empty databases. The hash seed is the only source of randomness in the iteration order of its keys.</summary>
     /// <param name="databaseCount">The number of databases, at least 1; Redis has 16.</param>
@@ -39,10 +43,11 @@ public sealed class KeyValueStore : IDisposable
         _heaps = new SharedHeapState(source ?? OperatingSystemMemorySource.Instance, _reserve, freesElsewhere);
         _hasher = new KeyHasher(hashSeed);
         HashSeed = hashSeed;
+        _memory = new StoreMemory(_heaps, guarded);
         _databases = new Database[databaseCount];
         for (var i = 0; i < databaseCount; i++)
         {
-            _databases[i] = new Database(i, () => CreateContents(guarded));
+            _databases[i] = new Database(this, i, CreateContents());
         }
     }
 
@@ -79,7 +84,7 @@ public sealed class KeyValueStore : IDisposable
     /// <summary>The size limits of compact encodings.</summary>
     public EncodingLimits Limits { get; } = new();
 
-    /// <summary>Number of large values that were removed and are not freed yet; see <see cref="ReclaimSome"/>.</summary>
+    /// <summary>Number of large values and flushed keys that were removed and are not freed yet; see <see cref="ReclaimSome"/>.</summary>
     public long ReclaimCount => _heaps.ReclaimCount;
 
     /// <summary>Bytes of <see cref="UsedMemory"/> held by removed values and vectors that are not freed yet.</summary>
@@ -87,12 +92,7 @@ public sealed class KeyValueStore : IDisposable
     {
         get
         {
-            var bytes = 0L;
-            foreach (var database in _databases)
-            {
-                bytes += database.Contents.Reclaimer.WaitingBytes + database.Contents.Heap.FlatValues.KeptBytes;
-            }
-
+            var bytes = _memory.Reclaimer.WaitingBytes + _memory.Heap.FlatValues.KeptBytes;
             foreach (var heap in _derivedHeaps)
             {
                 bytes += heap.RetiredBytes;
@@ -129,7 +129,7 @@ public sealed class KeyValueStore : IDisposable
             var used = 0L;
             foreach (var snapshot in _snapshots)
             {
-                used += snapshot.UsedMemory(contents => Array.Exists(_databases, database => database.Contents == contents));
+                used += snapshot.UsedMemory(_memory);
             }
 
             return used;
@@ -141,12 +141,7 @@ public sealed class KeyValueStore : IDisposable
     {
         get
         {
-            var reserved = 0L;
-            foreach (var database in _databases)
-            {
-                reserved += database.Contents.ReservedBytes;
-            }
-
+            var reserved = _memory.Heap.ReservedBytes;
             foreach (var heap in _derivedHeaps)
             {
                 reserved += heap.ReservedBytes;
@@ -161,7 +156,7 @@ public sealed class KeyValueStore : IDisposable
     /// </summary>
     public bool IsShortOfMemory => _reserve.IsDepleted;
 
-    private IEnumerable<NativeHeap> AllHeaps => _databases.Select(database => database.Contents.Heap).Concat(_derivedHeaps);
+    private IEnumerable<NativeHeap> AllHeaps => _derivedHeaps.Prepend(_memory.Heap);
 
     /// <summary>Whether this many bytes could be allocated now. Checked before a large request, so that it does not fail halfway.</summary>
     public unsafe bool CanAllocate(long bytes)
@@ -236,12 +231,7 @@ public sealed class KeyValueStore : IDisposable
     public void ReleaseSomeIdleMemory()
     {
         const int pagesPerCall = 256;
-        var pages = (long)pagesPerCall;
-        foreach (var database in _databases)
-        {
-            pages -= database.Contents.Heap.ReleaseSomeIdle(pages);
-        }
-
+        var pages = pagesPerCall - _memory.Heap.ReleaseSomeIdle(pagesPerCall);
         foreach (var heap in _derivedHeaps)
         {
             pages -= heap.ReleaseSomeIdle(pages);
@@ -273,15 +263,12 @@ public sealed class KeyValueStore : IDisposable
     /// </param>
     public StoreSnapshot? TryBeginSnapshot(bool inParts = false)
     {
-        foreach (var database in _databases)
+        if (!_memory.SnapshotBits.HasFree)
         {
-            if (!database.Contents.Marks.HasFree)
-            {
-                return null;
-            }
+            return null;
         }
 
-        var snapshot = new StoreSnapshot(this, _databases.Select(database => (database.Index, database.Contents)), inParts);
+        var snapshot = new StoreSnapshot(this, _memory, _databases.Select(database => (database.Index, database.Contents)), inParts);
         if (!snapshot.IsFinished)
         {
             _snapshots.Add(snapshot);
@@ -349,18 +336,20 @@ public sealed class KeyValueStore : IDisposable
             throw new ArgumentException("The other store has snapshots that are not finished.", nameof(other));
         }
 
-        var old = new DatabaseContents[DatabaseCount];
+        var old = Detach();
+        _memory = other._memory;
+        _memory.Heap.Context = _heaps;
         for (var i = 0; i < DatabaseCount; i++)
         {
-            old[i] = _databases[i].Exchange(other._databases[i].ExchangeForEmpty());
+            _databases[i].Contents = other._databases[i].Contents;
             _databases[i].Contents.Limits = Limits;
             _databases[i].Contents.Group(Grouping);
-            _databases[i].Contents.Heap.Context = _heaps;
         }
 
+        other.CreateEmptyDatabases();
         (_hasher, HashSeed) = (other._hasher, other.HashSeed);
         ContinuesRedis88 = other.ContinuesRedis88;
-        return new MemoryPendingFree(old);
+        return old;
     }
 
     /// <summary>Removes all keys of all databases (FLUSHALL).</summary>
@@ -369,26 +358,28 @@ public sealed class KeyValueStore : IDisposable
     /// <summary>Removes all keys of all databases at once, whatever their number; the caller frees the memory (FLUSHALL ASYNC).</summary>
     public MemoryPendingFree ClearDetached()
     {
-        var old = new DatabaseContents[DatabaseCount];
-        for (var i = 0; i < DatabaseCount; i++)
-        {
-            old[i] = _databases[i].ExchangeForEmpty();
-        }
-
-        return new MemoryPendingFree(old);
+        var old = Detach();
+        CreateEmptyDatabases();
+        return old;
     }
 
-    /// <summary>Frees part of the large values that were removed, overwritten or expired. Call it when idle. Returns whether more is left.</summary>
+    /// <summary>Frees part of the flushed keys and of the large values that were removed. Call it when idle. Returns whether more is left.</summary>
     /// <param name="budget">About how many elements may be freed; 1,000 take some tens of microseconds.</param>
     public bool ReclaimSome(int budget)
     {
-        var done = true;
-        foreach (var database in _databases)
-        {
-            done &= database.Contents.Reclaimer.FreeSome(ref budget);
-        }
+        _memory.RemoveFlushedKeys(ref budget);
+        _memory.Reclaimer.FreeSome(ref budget);
+        return ReclaimCount > 0;
+    }
 
-        return !done;
+    /// <summary>
+    /// Removes some keys of flushed databases, and returns false if there were none. Their size is not known, so <see cref="ReclaimBytes"/> lacks it: call
+    /// this before you evict a key or refuse a write.
+    /// </summary>
+    public bool RemoveFlushedKeys()
+    {
+        var budget = FlushedKeysPerCall;
+        return _memory.RemoveFlushedKeys(ref budget);
     }
 
     /// <summary>Frees all of the store's memory, and aborts any unfinished snapshots.</summary>
@@ -400,11 +391,7 @@ public sealed class KeyValueStore : IDisposable
         }
 
         _snapshots.Clear();
-        foreach (var database in _databases)
-        {
-            database.Contents.Dispose();
-        }
-
+        Detach().Dispose();
         foreach (var heap in _derivedHeaps)
         {
             heap.Dispose();
@@ -416,10 +403,28 @@ public sealed class KeyValueStore : IDisposable
 
     internal void Forget(StoreSnapshot snapshot) => _snapshots.Remove(snapshot);
 
+    /// <inheritdoc cref="Database.ClearDetached"/>
+    internal MemoryPendingFree? Flush(Database flushed)
+    {
+        if (Array.TrueForAll(_databases, database => database == flushed || database.Count == 0))
+        {
+            return ClearDetached();
+        }
+
+        if (flushed.Count > 0)
+        {
+            _memory.AddFlushed(flushed.Contents);
+            flushed.Contents = CreateContents();
+            RemoveFlushedKeys();
+        }
+
+        return null;
+    }
+
     /// <summary>A heap for state that is derived from the keys, such as a search index. It counts in all figures of the store's memory.</summary>
     internal NativeHeap CreateDerivedHeap()
     {
-        var heap = new NativeHeap(_heaps, _databases[0].Contents.IsGuarded);
+        var heap = new NativeHeap(_heaps, _memory.IsGuarded);
         _derivedHeaps.Add(heap);
         return heap;
     }
@@ -446,9 +451,25 @@ public sealed class KeyValueStore : IDisposable
         }
     }
 
-    private DatabaseContents CreateContents(bool guarded)
+    /// <summary>Hands over the memory of all databases. The caller must give them new contents.</summary>
+    private MemoryPendingFree Detach()
     {
-        var contents = new DatabaseContents(_hasher, Limits, _heaps, guarded);
+        _memory.Detach();
+        return new MemoryPendingFree(_memory, Array.ConvertAll(_databases, static database => database.Contents));
+    }
+
+    private void CreateEmptyDatabases()
+    {
+        _memory = new StoreMemory(_heaps, _memory.IsGuarded);
+        foreach (var database in _databases)
+        {
+            database.Contents = CreateContents();
+        }
+    }
+
+    private DatabaseContents CreateContents()
+    {
+        var contents = new DatabaseContents(_hasher, Limits, _memory);
         contents.Group(Grouping);
         return contents;
     }

@@ -15,12 +15,12 @@ public sealed unsafe class MemoryPendingFree : IDisposable
     private LargeBlockHeader* _value;
     private byte* _mapped;
 
-    internal MemoryPendingFree(params DatabaseContents[] contents)
+    internal MemoryPendingFree(StoreMemory memory, DatabaseContents[] contents)
     {
         _contents = contents;
+        Bytes = memory.Heap.UsedBytes;
         foreach (var content in contents)
         {
-            Bytes += content.UsedBytes;
             Keys += content.Table.Count;
         }
     }

@@ -18,6 +18,11 @@ internal static class TestShortcuts
 
     extension(Database database)
     {
+        /// <summary>The bytes in use in the heap that the database shares with the others of its store.</summary>
+        public long UsedMemory => database.Contents.Heap.UsedBytes;
+
+        public void Clear() => database.ClearDetached()?.Dispose();
+
         /// <summary>Does some steps of the key table's resize, and returns whether it is still going on.</summary>
         public bool ContinueResize(int steps)
         {

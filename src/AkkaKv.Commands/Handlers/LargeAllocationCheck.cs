@@ -25,8 +25,21 @@ internal static class LargeAllocationCheck
         }
 
         bool countsOnlyValue = settings.MaxMemoryPolicy.Order != EvictionOrder.None || context.IsInTransaction || context.IsInScript;
-        long staying = countsOnlyValue ? bytes : context.CountedBytes - context.Store.ReclaimBytes;
-        return staying + addedBytes - ToleratedExcessBytes <= settings.MaxMemory;
+        long room = settings.MaxMemory + ToleratedExcessBytes - addedBytes;
+        if (countsOnlyValue || room < 0)
+        {
+            return bytes <= room;
+        }
+
+        while (context.CountedBytes - context.Store.ReclaimBytes > room)
+        {
+            if (!context.Store.RemoveFlushedKeys())
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 
     /// <summary>Checks that new data fits maxmemory, like <see cref="Fits"/>. If not, writes the error and returns false.</summary>

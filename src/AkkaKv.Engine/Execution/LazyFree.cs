@@ -50,6 +50,20 @@ internal sealed class LazyFree(IServerControl server, KeyValueStore store)
         return removed;
     }
 
+    /// <summary>Removes all keys of a database. While another database has keys, the store frees them in the background in either mode.</summary>
+    public void Flush(Database database, bool inBackground)
+    {
+        long keys = database.Count;
+        if (database.ClearDetached() is { } memory)
+        {
+            Free(memory, inBackground);
+        }
+        else if (inBackground)
+        {
+            _unlinkedValues += keys;
+        }
+    }
+
     /// <summary>Frees memory that was detached from the store, at once or in the background.</summary>
     public void Free(MemoryPendingFree memory, bool inBackground)
     {

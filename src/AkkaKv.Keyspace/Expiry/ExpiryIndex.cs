@@ -8,7 +8,7 @@ namespace AkkaKv.Keyspace.Expiry;
 /// A 4-ary min-heap of all entries that have an expiry. Expired keys are found without sampling, and a key with a late expiry is added in constant time.
 /// Entries store their heap position, so changing or removing one needs no search. The heap is stored in pages, so growing it copies at most the first page.
 /// </summary>
-internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
+internal sealed unsafe class ExpiryIndex(NativeHeap heap)
 {
     /// <summary>Bytes that each entry takes in the expiry index.</summary>
     public const int BytesPerEntry = 16;
@@ -174,7 +174,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
     public KeyValueMemoryBlock ElementAt(long number) => At((uint)number)->Entry;
 
     /// <summary>Frees the expiry index, but not the entries.</summary>
-    public void Dispose()
+    private void FreePages()
     {
         Count = 0;
         _deferredCount = 0;
@@ -309,7 +309,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
 
         if (Count == 0)
         {
-            Dispose();
+            FreePages();
         }
     }
 

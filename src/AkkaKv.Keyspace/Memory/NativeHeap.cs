@@ -5,7 +5,7 @@ using System.Runtime.InteropServices;
 namespace AkkaKv.Keyspace.Memory;
 
 /// <summary>
-/// The native memory of one database: slab blocks for entries, pages for tables, and large blocks for the rest. It counts every allocated byte and can free
+/// The native memory of databases or an index: slab blocks for entries, pages for tables, and large blocks for the rest. It counts every byte and can free
 /// everything without visiting it. Used by one thread at a time; it may move to another thread as a whole.
 /// </summary>
 internal sealed unsafe class NativeHeap : IDisposable
@@ -97,7 +97,7 @@ internal sealed unsafe class NativeHeap : IDisposable
     /// <summary>The number of blocks that compaction has moved.</summary>
     public long MovedBlocks { get; private set; }
 
-    /// <summary>Adjusts the count of deleted values that wait to be freed by the <see cref="Values.ValueReclaimer"/>.</summary>
+    /// <summary>Adjusts the count of deleted values and flushed keys that wait to be freed.</summary>
     public void CountReclaims(long change)
     {
         _reclaimCount += change;
@@ -272,7 +272,7 @@ internal sealed unsafe class NativeHeap : IDisposable
         return LargeBlockHeader.Content(block);
     }
 
-    /// <summary>Detaches a large block from this heap. The caller attaches it to another heap or frees it.</summary>
+    /// <summary>Detaches a large block from this heap. The caller frees it.</summary>
     public LargeBlockHeader* DetachLarge(byte* content)
     {
         var block = LargeBlockHeader.Of(content);
@@ -280,7 +280,7 @@ internal sealed unsafe class NativeHeap : IDisposable
         return block;
     }
 
-    /// <summary>Takes over a large block that another heap detached.</summary>
+    /// <summary>Takes over a large block that is in no heap.</summary>
     public byte* AttachLarge(LargeBlockHeader* block)
     {
         Link(block);

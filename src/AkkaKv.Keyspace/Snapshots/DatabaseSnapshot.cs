@@ -9,10 +9,10 @@ namespace AkkaKv.Keyspace.Snapshots;
 /// it keeps the contents until it is done.
 /// </summary>
 /// <remarks>
-/// Each key has one bit per running snapshot that tells whether the snapshot has visited it. The database holds the bit value that currently means "visited",
+/// Each key has one bit per running snapshot that tells whether the snapshot has visited it. The heap holds the bit value that currently means "visited",
 /// and new keys get that value. A key with the opposite value existed when the snapshot started and has not been visited, so a writer hands it to the snapshot
 /// before changing it. Both this handover and a regular visit mark the key as visited. When a snapshot ends, all keys have the same bit value, so the next
-/// snapshot starts by flipping the database's value without touching any key. The iteration works like SCAN and misses no remaining key; the bit filters out
+/// snapshot starts by flipping the heap's value without touching any key. The iteration works like SCAN and misses no remaining key; the bit filters out
 /// duplicates. Elements of large values have the same bits, so a large value is iterated in the same way instead of being copied whole.
 /// </remarks>
 internal sealed class DatabaseSnapshot : IDisposable
@@ -31,24 +31,23 @@ internal sealed class DatabaseSnapshot : IDisposable
     private bool _isTableWalked;
     private bool _isAbandoned;
 
-    /// <summary>
-    /// Begins a snapshot of the current state of <paramref name="contents"/>. Each running snapshot uses one of the few "visited" bits that every key has, so
-    /// the caller must make sure that a bit is still unused.
-    /// </summary>
+    /// <summary>Begins a snapshot of the current state of <paramref name="contents"/>.</summary>
     /// <param name="index">The database's number at the start of the snapshot.</param>
     /// <param name="contents">The database's keys and values.</param>
+    /// <param name="bit">The snapshot's "visited" bit, from <see cref="SnapshotBits"/>.</param>
     /// <param name="inParts">Whether the snapshot visits large values incrementally instead of in one piece.</param>
-    public DatabaseSnapshot(int index, DatabaseContents contents, bool inParts)
+    public DatabaseSnapshot(int index, DatabaseContents contents, byte bit, bool inParts)
     {
         Index = index;
         Contents = contents;
         KeyCount = contents.Table.Count;
         ExpiringCount = contents.Expiry.Count;
         _inParts = inParts;
-        _heap = new NativeHeap(new SharedHeapState(contents.Heap.Context.Source), contents.IsGuarded);
+        _heap = new NativeHeap(new SharedHeapState(contents.Heap.Context.Source), contents.Memory.IsGuarded);
         _copies = new CopyOnWriteEntries(_heap);
         contents.Retain();
-        _bit = contents.Marks.Add(this);
+        _bit = bit;
+        contents.Marks.Add(this, bit);
     }
 
     /// <summary>The progress of the first of the queued flat values.</summary>
@@ -248,7 +247,7 @@ internal sealed class DatabaseSnapshot : IDisposable
         EndIfDone();
     }
 
-    /// <summary>Ends the snapshot if it has visited every key and element, and frees its per-entry "visited" bit for use by another snapshot.</summary>
+    /// <summary>Ends the snapshot if it has visited every key and element.</summary>
     private void EndIfDone()
     {
         if (IsDone || !_isTableWalked || _walk != null || _walks.Count > 0)

@@ -12,16 +12,20 @@ namespace AkkaKv.Keyspace.Snapshots;
 public sealed class StoreSnapshot : IDisposable
 {
     /// <summary>The most snapshots that one store can have at once, including abandoned snapshots that have not finished yet.</summary>
-    public const int CountMax = RunningSnapshotRegistry.Max;
+    public const int CountMax = SnapshotBits.Max;
 
     private readonly KeyValueStore _store;
+    private readonly StoreMemory _memory;
+    private readonly byte _bit;
     private readonly List<DatabaseSnapshot> _parts = [];
     private int _walking;
     private bool _isDisposed;
 
-    internal StoreSnapshot(KeyValueStore store, IEnumerable<(int Index, DatabaseContents Contents)> databases, bool inParts)
+    internal StoreSnapshot(KeyValueStore store, StoreMemory memory, IEnumerable<(int Index, DatabaseContents Contents)> databases, bool inParts)
     {
         _store = store;
+        _memory = memory;
+        _bit = memory.SnapshotBits.Take();
         HashSeed = store.HashSeed;
         ContinuesRedis88 = store.ContinuesRedis88;
         IsInParts = inParts;
@@ -29,7 +33,7 @@ public sealed class StoreSnapshot : IDisposable
         {
             if (contents.Table.Count > 0)
             {
-                _parts.Add(new DatabaseSnapshot(index, contents, inParts));
+                _parts.Add(new DatabaseSnapshot(index, contents, _bit, inParts));
             }
         }
 
@@ -60,17 +64,8 @@ public sealed class StoreSnapshot : IDisposable
     /// <summary>The number of keys with an expiry that a database had at the start of the snapshot.</summary>
     public long ExpiringCount(int database) => Part(database)?.ExpiringCount ?? 0;
 
-    /// <summary>Bytes of native memory that only the snapshot needs: copies of keys changed before their visit, and flushed databases.</summary>
-    internal long UsedMemory(Func<DatabaseContents, bool> isInUse)
-    {
-        var used = 0L;
-        foreach (var part in _parts)
-        {
-            used += part.CopyOnWriteBytes + (isInUse(part.Contents) ? 0 : part.Contents.UsedBytes);
-        }
-
-        return used;
-    }
+    /// <summary>Bytes of native memory that only the snapshot needs: copies of keys changed before their visit, and its heap after a flush.</summary>
+    internal long UsedMemory(StoreMemory inUse) => _parts.Sum(static part => part.CopyOnWriteBytes) + (_memory == inUse ? 0 : _memory.Heap.UsedBytes);
 
     /// <summary>
     /// Advances the snapshot. Saved copies of changed keys are visited first, so that they can be freed, then the keys in the table. Returns
@@ -197,6 +192,7 @@ public sealed class StoreSnapshot : IDisposable
         }
 
         IsFinished = true;
+        _memory.SnapshotBits.Return(_bit);
         _store.Forget(this);
         return true;
     }

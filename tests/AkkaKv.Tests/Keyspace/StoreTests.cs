@@ -123,7 +123,7 @@ public sealed class StoreTests
 
         var used = store.UsedMemory;
 
-        var detached = store[1].ClearDetached();
+        var detached = store[1].ClearDetached()!;
         Assert.Equal(0, store[1].Count);
         Assert.Equal(0, store[1].ExpiringCount);
         Assert.Equal(0, store.UsedMemory);

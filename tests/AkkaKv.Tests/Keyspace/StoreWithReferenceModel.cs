@@ -48,6 +48,7 @@ internal sealed class StoreWithReferenceModel(int seed, int keyCount) : IDisposa
             }
         }
 
+        Assert.False(Store.ReclaimSome(int.MaxValue));
         Assert.Equal(0, Store.UsedMemory);
         foreach (var model in Models)
         {

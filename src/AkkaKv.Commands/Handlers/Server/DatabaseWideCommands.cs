@@ -39,7 +39,7 @@ internal sealed class DatabaseWideCommands(
 
         context.KeyChanges.AllKeysChanged(database, replacement: null, context.NowMs);
         context.SignalChanged(database.Count);
-        context.LazyFree.Free(database.ClearDetached(), inBackground);
+        context.LazyFree.Flush(database, inBackground);
         context.AwaitedKeys.SignalAll(database);
         trackingTable.InvalidateAll();
         Finish(context);

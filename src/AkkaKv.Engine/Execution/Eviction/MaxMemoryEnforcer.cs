@@ -130,8 +130,7 @@ internal sealed class MaxMemoryEnforcer
         long freed = 0;
         bool isLate = false;
 
-        // Clients can no longer see expired keys or keys left over from slot moves, so remove those before evicting any key that clients can still read.
-        for (long before = UsedByData; freed < toFree && !isLate && (_engine.Expiry.RemoveSome(nowMs) || _engine.ForeignKeys.RemoveSome(nowMs));)
+        for (long before = UsedByData; freed < toFree && !isLate && RemoveInvisibleKeys(nowMs);)
         {
             _engine.KeyChanges.CatchUp(nowMs);
             freed = before - UsedByData;
@@ -161,6 +160,10 @@ internal sealed class MaxMemoryEnforcer
         ContinueLater();
         return EvictionState.Continuing;
     }
+
+    /// <summary>Removes some keys that clients can no longer see: flushed, expired, or left over from slot moves. They go before any key is evicted.</summary>
+    private bool RemoveInvisibleKeys(long nowMs) =>
+        _engine.Store.RemoveFlushedKeys() || _engine.Expiry.RemoveSome(nowMs) || _engine.ForeignKeys.RemoveSome(nowMs);
 
     /// <summary>Removes a key as DEL would, and propagates the removal as a separate command.</summary>
     /// <returns>The bytes of data freed. Output buffered for replicas and subscribers is not subtracted.</returns>

@@ -103,7 +103,7 @@ internal readonly unsafe struct ExpiringHashTable(ExpiringHashHeader* root, Nati
             table.BeforeChange(element);
             if (!element.HasExpirySpace)
             {
-                element = element.CreateReplacement(heap, heap, field, expirySpace: true);
+                element = element.CreateReplacement(heap, field, expirySpace: true);
                 var old = slot.Entry;
                 slot.Bucket->SetAddress(slot.Index, element.Address);
                 old.FreeHead(heap);

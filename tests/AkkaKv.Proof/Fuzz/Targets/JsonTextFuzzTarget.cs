@@ -59,7 +59,7 @@ internal sealed class JsonTextFuzzTarget : IFuzzTarget
         _writer.Reset();
         _writer.Write(_store[0].ReadJson(_store[0].Find("key"u8)));
         byte[] text = _writer.Written.ToArray();
-        _store[0].Clear();
+        _store.Clear();
         if (!_parser.TryParse(text, out _, out string? error))
         {
             throw new FuzzFindingException($"a document from CBOR cannot be loaded again: {error}");

@@ -130,6 +130,8 @@ internal sealed class SortedSetWithReferenceModel : IDisposable
         }
 
         var now = Ordered;
+        Store.ReclaimSome(int.MaxValue);
+        var used = Store.UsedMemory;
         Assert.True(Database.CopyTo(Key, Database, "copy"u8));
         Assert.True(Database.Rename("copy"u8, "renamed"u8));
         Assert.True(Database.MoveTo("renamed"u8, Store[1]));
@@ -141,7 +143,7 @@ internal sealed class SortedSetWithReferenceModel : IDisposable
             // Each call of ReclaimSome frees part of the removed sorted set's memory.
         }
 
-        Assert.Equal(0, Store[1].UsedMemory);
+        Assert.Equal(used, Store.UsedMemory);
     }
 
     public void Dispose()

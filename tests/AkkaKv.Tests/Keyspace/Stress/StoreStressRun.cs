@@ -104,7 +104,11 @@ internal sealed class StoreStressRun : IDisposable
                 (_models[index], _models[0]) = (_models[0], _models[index]);
                 break;
             case 80 when _random.Next(30) == 0:
-                _detached.Add(_random.Next(2) == 0 ? database.ClearDetached() : _store.ClearDetached());
+                if ((_random.Next(3) > 0 ? database.ClearDetached() : _store.ClearDetached()) is { } memory)
+                {
+                    _detached.Add(memory);
+                }
+
                 foreach (var cleared in _models.Where((_, i) => _store[i].Count == 0))
                 {
                     cleared.Clear();

@@ -110,14 +110,14 @@ internal sealed class SetsWithReferenceModel : IDisposable
             }
 
             _models[index].Clear();
-            while (Store[index].Contents.Reclaimer.Count > 0)
-            {
-                var budget = 10;
-                Store[index].Contents.Reclaimer.FreeSome(ref budget);
-            }
-
-            Assert.Equal(0, Store[index].UsedMemory);
         }
+
+        while (Store.ReclaimSome(10))
+        {
+            // Large values and flushed keys are freed incrementally.
+        }
+
+        Assert.Equal(0, Store.UsedMemory);
     }
 
     private void Add(Database database, Dictionary<string, SortedSet<string>> model, string key, int count)

@@ -84,8 +84,7 @@ internal static class DebugHashTableCommands
         {
             Database database = store[i];
             context.Reply.SimpleString(
-                Encoding.ASCII.GetBytes(
-                    $"db{i}: keys:{database.Count} expires:{database.ExpiringCount} used:{database.UsedMemory} resizing:{database.IsResizing}"));
+                Encoding.ASCII.GetBytes($"db{i}: keys:{database.Count} expires:{database.ExpiringCount} resizing:{database.IsResizing}"));
         }
     }
 
