@@ -52,6 +52,11 @@ internal sealed class DataNodeShutdownSequence(
             return "ERR Errors trying to SHUTDOWN. Check logs.";
         }
 
+        if (options.KillsScript)
+        {
+            engine.Propagation.DiscardFromNow();
+        }
+
         if (options.Now)
         {
             _replicasDeadline = 0;

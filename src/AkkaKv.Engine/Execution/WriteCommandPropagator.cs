@@ -46,6 +46,7 @@ public sealed class WriteCommandPropagator
     private bool _isInReplicatedTransaction;
     private bool _sendsSeparately;
     private bool _isAdding;
+    private bool _isDiscarding;
 
     /// <param name="stream">Receives the replication stream.</param>
     /// <param name="replication">The node's replication state.</param>
@@ -77,6 +78,13 @@ public sealed class WriteCommandPropagator
     /// <summary>Makes the next propagated command start with SELECT. Call it whenever a new consumer attaches to the stream.</summary>
     public void ForgetSelectedDatabase() => _selected = -1;
 
+    /// <summary>Drops the writes of the running request and all later ones. For a node that stops in the middle of a script.</summary>
+    public void DiscardFromNow()
+    {
+        _pending.Truncate(0);
+        (_isDiscarding, _pendingCount, _countBefore, _lengthBefore) = (true, 0, 0, 0);
+    }
+
     /// <summary>
     /// Whether the commands of a transaction or script are still being collected, so that their changes are not in the replication stream yet.
     /// </summary>
@@ -85,7 +93,7 @@ public sealed class WriteCommandPropagator
     /// <summary>Whether the changes of all finished commands are in the replication stream.</summary>
     internal bool IsFlushed => !_grouping && _pendingCount == 0;
 
-    private bool HasStreamConsumers => _stream.HasConsumers(_replication.IsReplica);
+    private bool HasStreamConsumers => _stream.HasConsumers(_replication.IsReplica) && !_isDiscarding;
 
     /// <summary>Whether a replica, the AOF or a slot move consumes the running command's writes.</summary>
     internal bool IsEnabled => HasStreamConsumers && !IsSuspended;

@@ -68,17 +68,21 @@ public sealed class BusyScriptTests
     }
 
     [Fact]
-    public async Task A_script_that_has_written_cannot_be_killed_but_SHUTDOWN_NOSAVE_ends_the_node()
+    public async Task A_script_that_has_written_cannot_be_killed_but_SHUTDOWN_NOSAVE_ends_the_node_and_drops_its_transaction()
     {
-        using DataNode node = await StartAsync();
+        using DataNode node = await StartAsync("akkakv.persistence.appendonly=on");
         using RespConnection script = await node.ConnectAsync();
-        await script.SendAsync("EVAL", "redis.call('set', 'x', 'y') " + Endless, "0");
+        await script.CallAsync("SET", "kept", "1");
+        await script.SendRawAsync($"MULTI\r\nSET earlier 1\r\nEVAL \"redis.call('set', 'x', 'y') {Endless}\" 0\r\nSET later 1\r\nEXEC\r\n");
 
         await WaitUntilBusyAsync(node);
         Assert.StartsWith("UNKILLABLE Sorry the script already executed write commands", (await node.CallAsync("SCRIPT", "KILL")).Text);
         using RespConnection last = await node.ConnectAsync();
         await last.SendAsync("SHUTDOWN", "NOSAVE");
         Assert.Equal(0, await node.Process.EndAsync());
+
+        await node.RestartAsync();
+        Assert.Equal(["kept"], (await node.CallAsync("KEYS", "*")).Items.Select(key => key.Text));
     }
 
     [Fact]
