@@ -83,7 +83,7 @@ internal sealed unsafe class LuaAllocator : IDisposable
     [MethodImpl(MethodImplOptions.NoInlining)]
     private void MakeRoom(nint state, long bytes)
     {
-        LuaNative.Collect(state, LuaNative.CollectorFull, 0, 0, 0);
+        LuaNative.Collect(state, LuaNative.CollectorFull);
         if (bytes > LimitBytes - UsedBytes)
         {
             throw LuaErrorException.OutOfMemory();

@@ -57,8 +57,14 @@ internal static unsafe partial class LuaNative
     [SuppressGCTransition]
     public static partial void SetHook(nint state, nint hook, int mask, int count);
 
+    /// <summary>
+    /// Calls <c>lua_gc</c> with 0 for its two optional arguments. It is variadic, and Apple's arm64 reads such arguments from the stack, so zeros fill the
+    /// remaining six registers and two stack slots.
+    /// </summary>
+    public static int Collect(nint state, int what) => CollectWithArguments(state, what, 0, 0, 0, 0, 0, 0, 0, 0);
+
     [LibraryImport(Library, EntryPoint = "lua_gc")]
-    public static partial int Collect(nint state, int what, int first, int second, int third);
+    private static partial int CollectWithArguments(nint state, int what, nint a, nint b, nint c, nint d, nint e, nint f, nint first, nint second);
 
     [LibraryImport(Library, EntryPoint = "lua_checkstack")]
     public static partial int CheckStack(nint state, int count);

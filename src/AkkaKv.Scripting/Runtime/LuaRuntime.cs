@@ -236,7 +236,7 @@ public sealed class LuaRuntime : IDisposable
     public void DropValue() => SetTop(_state, 0);
 
     /// <summary>Runs Lua's garbage collector, which frees the objects that no script can reach any more.</summary>
-    public void CollectGarbage() => Collect(_state, CollectorFull, 0, 0, 0);
+    public void CollectGarbage() => Collect(_state, CollectorFull);
 
     /// <summary>Returns the runtime that owns the Lua state <paramref name="state"/>, which may be a coroutine's state.</summary>
     internal static LuaRuntime Of(nint state) => GCHandle<LuaRuntime>.FromIntPtr(ExtraSpace(state)).Target;
@@ -459,7 +459,7 @@ public sealed class LuaRuntime : IDisposable
 
         // Lua's generational collector fits well: a script's objects are dead when the next script starts, and the sandbox's own objects live as long as the
         // Lua state.
-        Collect(_state, CollectorGenerational, 0, 0, 0);
+        Collect(_state, CollectorGenerational);
     }
 
     /// <summary>
