@@ -15,6 +15,9 @@ public sealed partial class SystemProcess : IProcess
     /// <summary>The shared instance that describes the running process.</summary>
     public static SystemProcess Instance { get; } = new();
 
+    /// <summary>Whether the process's limits may be raised. Only the executable allows it; an embedded node leaves its application's limits alone.</summary>
+    public bool MayRaiseLimits { get; set; }
+
     /// <inheritdoc/>
     public ProcessIdentity Identity => field ??= new(
         Environment.ProcessId,
@@ -52,6 +55,11 @@ public sealed partial class SystemProcess : IProcess
         if (!OperatingSystem.IsLinux() || !Environment.Is64BitProcess || GetLimit(OpenFiles, out var limit) != 0 || limit.Current >= needed)
         {
             return wanted;
+        }
+
+        if (!MayRaiseLimits)
+        {
+            return (long)limit.Current;
         }
 
         if (SetLimit(OpenFiles, new ResourceLimit(needed, Math.Max(needed, limit.Max))) == 0)

@@ -8,6 +8,7 @@ using AkkaKv.Server.Health;
 TransparentHugePages.Refuse();
 MallocTrimmer.FixMapThreshold();
 SocketTuning.LimitThreads();
+SystemProcess.Instance.MayRaiseLimits = true;
 
 if (RedisProgramCommand.ArgumentsOf(args) is { } ofRedis)
 {
