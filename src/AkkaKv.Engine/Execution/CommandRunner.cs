@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
@@ -86,6 +87,7 @@ internal sealed class CommandRunner
     }
 
     /// <summary>Runs a client's request.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public ExecutionResult Execute(ClientSession session, CommandRow row, in RequestArguments request, long nowMs)
     {
         _context.Begin(session, request, _engine.Store[session.DatabaseIndex]);
