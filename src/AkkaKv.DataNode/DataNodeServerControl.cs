@@ -139,6 +139,9 @@ internal sealed class DataNodeServerControl(DataNodeContext context, NodePersist
     public void ServeWhileBusy() => desk.Serve(parts.Turn);
 
     /// <inheritdoc/>
+    public bool InterruptsScripts => desk.InterruptsScripts;
+
+    /// <inheritdoc/>
     public void RequestTurn() => context.Shell.Keyspace.Post(ContinueBackgroundWork.Instance);
 
     /// <inheritdoc/>

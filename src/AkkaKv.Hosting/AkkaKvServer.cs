@@ -54,6 +54,7 @@ public sealed class AkkaKvServer : IAsyncDisposable, IDisposable
     /// Stops the node, after saving its data if it has a data directory; completes when its port and files are released. The socket threads, one for every two
     /// processors, remain idle: all nodes of the process share them.
     /// </summary>
+    /// <remarks>A script that has run for a second is interrupted. If it has written, the node saves no snapshot, as with <c>SHUTDOWN NOSAVE</c>.</remarks>
     public ValueTask DisposeAsync() => new(_node.StopAsync());
 
     /// <summary>Stops the node like <see cref="DisposeAsync"/>, but blocks.</summary>

@@ -43,6 +43,9 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
         private set => Volatile.Write(ref field, value);
     }
 
+    /// <summary>Reaches a data node while it runs a long script.</summary>
+    public BusyScriptResponder BusyScripts { get; } = new(context.Machine.Clock);
+
     /// <summary>The node's certificates; null before the start.</summary>
     public TlsContext? Tls { get; private set; }
 
@@ -188,14 +191,13 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
 
         _fence = _settings.Cluster.Enabled && _settings.Replication.Fencing ? new WriteFence(context.Machine.Clock) : null;
         var traffic = new TrafficCounters();
-        var desk = new BusyScriptResponder(context.Machine.Clock);
         var inForce = EngineConfiguration.Of(_settings);
         inForce.MaxClients = OpenFileLimit.FitAtStart(context.Machine.Process, inForce.MaxClients, Log);
         inForce.ReservedConnections = OpenFileLimit.FitReserve(context.Machine.Process, inForce.MaxClients);
         Keyspace = Local.ActorOf(
-            KeyspaceActor.Props(_settings, inForce, tls, traffic, desk, _fence, context.Control.Stop, context.Control.Join)
+            KeyspaceActor.Props(_settings, inForce, tls, traffic, BusyScripts, _fence, context.Control.Stop, context.Control.Join)
                 .WithDispatcher(ActorSystemConfiguration.KeyspaceDispatcher), "keyspace");
-        var gateway = _gateway = Local.ActorOf(GatewayActor.Props(_settings.Gateway, inForce, tls, Keyspace, traffic, desk), "gateway");
+        var gateway = _gateway = Local.ActorOf(GatewayActor.Props(_settings.Gateway, inForce, tls, Keyspace, traffic, BusyScripts), "gateway");
         Requests.OpenPort(gateway, "akkakv.gateway", NoteEndPoint(next), failed);
     }
 

@@ -46,9 +46,10 @@ public sealed class NodeHost : INodeLifeCycleListener
         return _started.Task;
     }
 
-    /// <summary>Leaves the cluster, closes the ports and stops the actors. May be called more than once, and never fails.</summary>
+    /// <summary>Interrupts a long script, leaves the cluster, closes the ports and stops the actors. May be called more than once, and never fails.</summary>
     public Task StopAsync()
     {
+        _node.Actors.BusyScripts.InterruptsScripts = true;
         _node.Stop();
         return _ended.Task;
     }

@@ -17,6 +17,13 @@ public sealed class BusyScriptResponder(IClock clock)
     private readonly HashSet<ClientConnection> _opening = [];
     private long _servedAt;
 
+    /// <summary>Whether the node must stop even if a script does not end. Any thread may set it, since a script keeps the keyspace from its mailbox.</summary>
+    public bool InterruptsScripts
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>The connections that have no session, but can bring a new client's requests at any moment.</summary>
     internal ReleasedConnections Released { get; } = new();
 

@@ -120,6 +120,9 @@ public interface IServerControl
     {
     }
 
+    /// <summary>Whether the node must stop even if a script does not end.</summary>
+    bool InterruptsScripts => false;
+
     /// <summary>Forwards a PUBLISH to the subscribers on the other shards.</summary>
     void PublishElsewhere(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message)
     {

@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Access;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.CrossShard;
@@ -19,6 +20,9 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
 {
     /// <summary>The time limit for a library to register its functions, as in Redis.</summary>
     private const long LoadLimitMs = 500;
+
+    /// <summary>How long a script may run before a node that must stop interrupts it.</summary>
+    private const long InterruptAfterMs = 1_000;
 
     private const int ReplicateToReplicas = 2;
 
@@ -233,6 +237,11 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
             return elapsedMs >= LoadLimitMs ? "ERR FUNCTION LOAD timeout" : null;
         }
 
+        if (elapsedMs >= InterruptAfterMs && _killReason is null && _engine.Server.InterruptsScripts)
+        {
+            Interrupt();
+        }
+
         long thresholdMs = _engine.Settings.BusyReplyThresholdMs;
         if (thresholdMs > 0 && elapsedMs >= thresholdMs)
         {
@@ -259,6 +268,18 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
     void ISessionHost.Close(string reason)
     {
         // Does nothing, because a script's session has no connection.
+    }
+
+    /// <summary>Ends the script like SCRIPT KILL. If it has written, only SHUTDOWN NOSAVE keeps half of its writes from being saved.</summary>
+    private void Interrupt()
+    {
+        if (HasWritten || Caller!.Kind == SessionKind.Master)
+        {
+            _engine.Server.Log(3, $"The node stops without saving, because the script {Name} has written and does not end.");
+            _ = _engine.Server.Shutdown(new ShutdownOptions(Save: false, Now: true, Force: true, Abort: false) { KillsScript = true });
+        }
+
+        Kill("ERR The server is shutting down");
     }
 
     private void Start()
