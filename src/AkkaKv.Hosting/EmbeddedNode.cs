@@ -47,7 +47,7 @@ internal sealed class EmbeddedNode
     public static Task<EmbeddedNode> StartAsync(AkkaKvOptions options, ILoggerFactory loggers, CancellationToken cancellationToken) =>
         // Port 0 normally selects a free port. If a TLS port is configured, it instead means that the node has no plaintext port.
         options.Port == 0 && !options.Settings.ContainsKey("akkakv.gateway.tls-port")
-            ? FreePort.StartAsync(port => StartAsync(options, port, loggers, cancellationToken))
+            ? FreePort.RetryAsync(() => StartAsync(options, FreePort.Choose(1)[0], loggers, cancellationToken))
             : StartAsync(options, options.Port, loggers, cancellationToken);
 
     private static async Task<EmbeddedNode> StartAsync(AkkaKvOptions options, int port, ILoggerFactory loggers, CancellationToken cancellationToken)

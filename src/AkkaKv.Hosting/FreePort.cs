@@ -12,14 +12,14 @@ internal static class FreePort
 {
     private const int Attempts = 10;
 
-    /// <summary>Calls a start function with a free port.</summary>
-    public static async Task<T> StartAsync<T>(Func<int, Task<T>> start)
+    /// <summary>Calls a start function that chooses its ports, and calls it again if one of them was taken.</summary>
+    public static async Task<T> RetryAsync<T>(Func<Task<T>> start)
     {
         for (int attempt = 1; ; attempt++)
         {
             try
             {
-                return await start(Choose()).ConfigureAwait(false);
+                return await start().ConfigureAwait(false);
             }
             catch (AkkaKvException e) when (attempt < Attempts && IsPortTaken(e))
             {
@@ -28,11 +28,18 @@ internal static class FreePort
         }
     }
 
-    private static int Choose()
+    /// <summary>Finds distinct ports that are free now.</summary>
+    public static int[] Choose(int count)
     {
+        if (count == 0)
+        {
+            return [];
+        }
+
+        // The socket stays bound while the others are chosen.
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         socket.Bind(new IPEndPoint(IPAddress.Any, 0));
-        return ((IPEndPoint)socket.LocalEndPoint!).Port;
+        return [((IPEndPoint)socket.LocalEndPoint!).Port, .. Choose(count - 1)];
     }
 
     /// <summary>Whether the port was in use. The socket error is an inner exception of a <see cref="NodeStartException"/>.</summary>
