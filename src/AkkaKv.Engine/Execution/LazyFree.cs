@@ -50,7 +50,7 @@ internal sealed class LazyFree(IServerControl server, KeyValueStore store)
         return removed;
     }
 
-    /// <summary>Removes all keys of a database. While another database has keys, the store frees them in the background in either mode.</summary>
+    /// <summary>Removes all keys of a database, and frees them at once or in the background.</summary>
     public void Flush(Database database, bool inBackground)
     {
         long keys = database.Count;
@@ -61,6 +61,13 @@ internal sealed class LazyFree(IServerControl server, KeyValueStore store)
         else if (inBackground)
         {
             _unlinkedValues += keys;
+        }
+        else
+        {
+            while (keys > 0 && store.ReclaimSome(int.MaxValue))
+            {
+                // The call in the condition does the work.
+            }
         }
     }
 

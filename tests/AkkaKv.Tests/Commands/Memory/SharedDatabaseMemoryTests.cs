@@ -2,7 +2,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands.Memory;
 
-/// <summary>Databases share their memory: MOVE copies nothing, and a flush beside another database frees its keys in the background.</summary>
+/// <summary>Databases share their memory: MOVE copies nothing, and a flush beside another database frees its keys one by one.</summary>
 public sealed class SharedDatabaseMemoryTests : IDisposable
 {
     private const int Keys = 5_000;
@@ -30,7 +30,18 @@ public sealed class SharedDatabaseMemoryTests : IDisposable
     }
 
     [Fact]
-    public void A_flush_beside_another_database_hides_its_keys_at_once_and_frees_them_in_the_background()
+    public void A_synchronous_flush_beside_another_database_has_freed_the_memory_when_it_replies()
+    {
+        long before = FillSecondDatabase();
+        Repeat("'HSET', 'large', i, i");
+
+        _node.Do("FLUSHDB");
+
+        Assert.Equal(before, _node.Store.UsedMemory);
+    }
+
+    [Fact]
+    public void An_asynchronous_flush_beside_another_database_hides_its_keys_at_once_and_frees_them_in_the_background()
     {
         long before = FillSecondDatabase();
 
@@ -50,7 +61,7 @@ public sealed class SharedDatabaseMemoryTests : IDisposable
     {
         FillSecondDatabase();
         long limit = _node.Engine.MemoryLimit.CountedBytes - (write.StartsWith("SET", StringComparison.Ordinal) ? 2_000_000 : 0);
-        _node.Do("FLUSHDB");
+        _node.Do("FLUSHDB", "ASYNC");
         _node.Do("CONFIG", "SET", "maxmemory", $"{limit}", "maxmemory-policy", policy);
 
         Assert.Equal("OK", _node.Do(write.Split(' ')).Text);
