@@ -1,6 +1,6 @@
 namespace AkkaKv.Search.Schema;
 
-/// <summary>The languages whose words can be stemmed. The names are those of LANGUAGE.</summary>
+/// <summary>The languages that are served. The names are those of LANGUAGE.</summary>
 public enum SearchLanguage : byte
 {
     English,
@@ -13,17 +13,20 @@ public enum SearchLanguage : byte
     Finnish,
     French,
     German,
+    Greek,
     Hindi,
     Hungarian,
     Indonesian,
     Irish,
     Italian,
+    Malay,
     Norwegian,
     Portuguese,
     Romanian,
     Russian,
     Spanish,
     Swedish,
+    Tagalog,
     Turkish,
 }
 
@@ -31,7 +34,7 @@ public enum SearchLanguage : byte
 internal static class SearchLanguages
 {
     private static readonly string[] Names = [.. Enum.GetNames<SearchLanguage>().Select(name => name.ToLowerInvariant())];
-    private static readonly string[] OnlyInRedis = ["chinese", "greek", "lithuanian", "malay", "nepali", "serbian", "tagalog", "tamil", "yiddish"];
+    private static readonly string[] OnlyInRedis = ["chinese", "lithuanian", "nepali", "serbian", "tamil", "yiddish"];
 
     public static string NameOf(SearchLanguage language) => Names[(int)language];
 

@@ -38,7 +38,11 @@ internal sealed class LibraryStemmers
     {
         SearchLanguage.Arabic => InPlace(new Lucene.Net.Analysis.Ar.ArabicNormalizer().Normalize, new Lucene.Net.Analysis.Ar.ArabicStemmer().Stem),
         SearchLanguage.Hindi => InPlace(new Lucene.Net.Analysis.Hi.HindiNormalizer().Normalize, new Lucene.Net.Analysis.Hi.HindiStemmer().Stem),
-        SearchLanguage.Indonesian => Of(new Lucene.Net.Analysis.Id.IndonesianStemmer()),
+        SearchLanguage.Greek => InPlace(NormalizeGreek, new Lucene.Net.Analysis.El.GreekStemmer().Stem),
+
+        // As in Redis, Malay has the stemmer of Indonesian, and Tagalog has none.
+        SearchLanguage.Indonesian or SearchLanguage.Malay => Of(new Lucene.Net.Analysis.Id.IndonesianStemmer()),
+        SearchLanguage.Tagalog => (word, length) => word.AsSpan(0, length),
         SearchLanguage.Armenian => Of(new Snowball.Ext.ArmenianStemmer()),
         SearchLanguage.Basque => Of(new Snowball.Ext.BasqueStemmer()),
         SearchLanguage.Catalan => Of(new Snowball.Ext.CatalanStemmer()),
@@ -59,6 +63,18 @@ internal sealed class LibraryStemmers
         SearchLanguage.Turkish => Of(new Snowball.Ext.TurkishStemmer()),
         _ => throw new ArgumentOutOfRangeException(nameof(language)),
     };
+
+    /// <summary>The Greek stemmer expects letters without accents, and no final form of sigma.</summary>
+    private static int NormalizeGreek(char[] word, int length)
+    {
+        const string Marked = "άέήίϊΐόύϋΰώς", Plain = "αεηιιιουυυωσ";
+        foreach (ref char letter in word.AsSpan(0, length))
+        {
+            letter = Marked.IndexOf(letter) is >= 0 and int index ? Plain[index] : letter;
+        }
+
+        return length;
+    }
 
     private static WordStemmer InPlace(Func<char[], int, int> normalize, Func<char[], int, int> stem) =>
         (word, length) => word.AsSpan(0, stem(word, normalize(word, length)));

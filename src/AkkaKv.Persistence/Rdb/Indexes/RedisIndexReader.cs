@@ -31,7 +31,7 @@ internal sealed class RedisIndexReader(RdbModuleFieldBuffer fields)
     [
         "english", "arabic", "basque", "catalan", "chinese", "danish", "dutch", "finnish", "french", "german", "greek", "hindi", "hungarian", "italian",
         "indonesian", "irish", "lithuanian", "nepali", "norwegian", "portuguese", "romanian", "russian", "spanish", "swedish", "tamil", "turkish", "armenian",
-        "serbian", "yiddish",
+        "serbian", "yiddish", "tagalog", "malay",
     ];
 
     private byte[] _name = [];

@@ -21,6 +21,8 @@ public sealed class TextFeatureTests : IDisposable
     [InlineData("finnish", "taloissa", "talo")]
     [InlineData("turkish", "kitaplar", "kitap")]
     [InlineData("arabic", "الكتاب", "كتاب")]
+    [InlineData("greek", "Ανθρώπων", "άνθρωπος")]
+    [InlineData("malay", "berjalan", "jalan")]
     [InlineData("indonesian", "membaca", "baca")]
     public void A_word_finds_its_other_forms_in_the_language_of_the_index(string language, string text, string word)
     {
@@ -38,9 +40,13 @@ public sealed class TextFeatureTests : IDisposable
     }
 
     [Fact]
+    public void Tagalog_has_no_stems() => Assert.Equal(
+        "[1 b]", _both.Ask("FT.CREATE i LANGUAGE tagalog SCHEMA t TEXT", "HSET a t prutas", "HSET b t pruta", "FT.SEARCH i pruta NOCONTENT"));
+
+    [Fact]
     public void Every_stemmer_takes_any_word()
     {
-        string[] alphabets = ["aeinrstuyäé'", "aeıiuüklmnrsdğ", "аеиоякнлмстья", "التونيةهم", "कािीेोंनत", "աեիներում", "abdeikmnpsu", "ab😀"];
+        string[] alphabets = ["aeinrstuyäé'", "aeıiuüklmnrsdğ", "аеиоякнлмстья", "التونيةهم", "कािीेोंनत", "աեիներում", "αάεηιΐοόυωςσμντκ", "abdeikmnpsu", "ab😀"];
         var (random, buffer) = (new Random(1), new byte[Tokenizer.WordLengthMax]);
         foreach (SearchLanguage language in Enum.GetValues<SearchLanguage>())
         {
