@@ -18,6 +18,7 @@ internal sealed class MatchedWordFinder(IndexDefinition definition, SearchLangua
     private readonly StopWords _stopWords = StopWords.Of(definition);
     private readonly byte[] _word = new byte[Tokenizer.WordLengthMax];
     private readonly byte[] _stem = new byte[Tokenizer.WordLengthMax];
+    private readonly byte[] _sound = new byte[DoubleMetaphone.CodeLengthMax];
     private readonly byte[] _name = new byte[IndexTermEncoding.HeadLength + Tokenizer.WordLengthMax];
 
     /// <param name="text">The value of the field.</param>
@@ -28,6 +29,7 @@ internal sealed class MatchedWordFinder(IndexDefinition definition, SearchLangua
         List<MatchedWord> found = [];
         var lookup = terms.GetAlternateLookup<ReadOnlySpan<byte>>();
         bool hasStems = !field.NoStem && terms.Keys.Any(name => IndexTermEncoding.KindOf(name) == TermKind.Stem);
+        bool hasSounds = field.IsPhonetic && terms.Keys.Any(name => IndexTermEncoding.KindOf(name) == TermKind.Sound);
         var words = new Tokenizer(terms.Count == 0 ? default : text, _word);
         for (int position = 0; words.MoveNext();)
         {
@@ -40,7 +42,9 @@ internal sealed class MatchedWordFinder(IndexDefinition definition, SearchLangua
             position++;
             if (lookup.TryGetValue(IndexTermEncoding.Write(TermKind.Word, 0, word, _name), out byte[]? term, out double rarity)
                 || (hasStems && word.Length >= TermCollector.StemmedLengthMin
-                    && lookup.TryGetValue(IndexTermEncoding.Write(TermKind.Stem, 0, Stemming.Stem(language, word, _stem), _name), out term, out rarity)))
+                    && lookup.TryGetValue(IndexTermEncoding.Write(TermKind.Stem, 0, Stemming.Stem(language, word, _stem), _name), out term, out rarity))
+                || (hasSounds && word.Length >= TermCollector.SoundedLengthMin
+                    && lookup.TryGetValue(IndexTermEncoding.Write(TermKind.Sound, 0, DoubleMetaphone.Encode(word, _sound), _name), out term, out rarity)))
             {
                 found.Add(new MatchedWord(words.Place.Start, words.Place.End, position, term, rarity));
             }

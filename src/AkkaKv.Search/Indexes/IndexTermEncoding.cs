@@ -20,11 +20,14 @@ internal enum TermKind : byte
     /// A special term that lists the documents in which a field declared with INDEXMISSING is absent, or will be absent once the field expires.
     /// </summary>
     Missing,
+
+    /// <summary>The sound of a word in a PHONETIC field.</summary>
+    Sound,
 }
 
 /// <summary>
-/// Encodes a term of the inverted index as bytes: its kind, its field's number (0 for words and stems), then its text. This layout makes all tags of one field
-/// sort next to each other.
+/// Encodes a term of the inverted index as bytes: its kind, its field's number (0 for words, stems and sounds), then its text. This layout makes all tags of
+/// one field sort next to each other.
 /// </summary>
 internal static class IndexTermEncoding
 {
@@ -47,7 +50,8 @@ internal static class IndexTermEncoding
     }
 
     /// <summary>A term's text as Redis shows it, with one character for each byte.</summary>
-    public static string Show(ReadOnlySpan<byte> name) => (KindOf(name) == TermKind.Stem ? "+" : "") + Encoding.Latin1.GetString(name[HeadLength..]);
+    public static string Show(ReadOnlySpan<byte> name) =>
+        KindOf(name) switch { TermKind.Stem => "+", TermKind.Sound => "<", _ => "" } + Encoding.Latin1.GetString(name[HeadLength..]);
 
     public static TermKind KindOf(ReadOnlySpan<byte> name) => (TermKind)name[0];
 }

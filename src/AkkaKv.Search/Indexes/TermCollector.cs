@@ -16,11 +16,15 @@ internal sealed unsafe class TermCollector(IndexDefinition definition, TextField
     // The minimum length of a word that is stemmed (Redis's MINSTEMLEN).
     public const int StemmedLengthMin = 4;
 
+    // The minimum length of a word whose sound is indexed (Redis's MIN_PHONETIC_TERM_LEN).
+    public const int SoundedLengthMin = 3;
+
     private readonly StopWords _stopWords = StopWords.Of(definition);
     private readonly ScratchBuffer _occurrences = new();
     private readonly byte[] _name = new byte[IndexTermEncoding.LengthMax];
     private readonly byte[] _token = new byte[TagSplitter.TagLengthMax];
     private readonly byte[] _stem = new byte[Tokenizer.WordLengthMax];
+    private readonly byte[] _sound = new byte[DoubleMetaphone.CodeLengthMax];
     private int _position;
 
     /// <summary>The document's term occurrences. They include every term added to the index, even if memory ran out.</summary>
@@ -114,6 +118,11 @@ internal sealed unsafe class TermCollector(IndexDefinition definition, TextField
             }
 
             Add(TermKind.Word, 0, word, ++_position, bit);
+            if (field.IsPhonetic && word.Length >= SoundedLengthMin && DoubleMetaphone.Encode(word, _sound) is { IsEmpty: false } sound)
+            {
+                Add(TermKind.Sound, 0, sound, _position, bit);
+            }
+
             if (field.NoStem || word.Length < StemmedLengthMin)
             {
                 continue;

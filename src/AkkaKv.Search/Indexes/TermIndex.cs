@@ -22,7 +22,7 @@ internal sealed unsafe class TermIndex(NativeHeap heap, KeyHasher hasher)
     /// <summary>A counter that changes whenever a term is added or removed, which invalidates the results of <see cref="Find"/>.</summary>
     public long Version { get; private set; }
 
-    /// <summary>Number of words and stems.</summary>
+    /// <summary>Number of words, stems and sounds.</summary>
     public long WordCount { get; private set; }
 
     /// <summary>The memory that new terms have taken so far, without their postings.</summary>
@@ -65,7 +65,7 @@ internal sealed unsafe class TermIndex(NativeHeap heap, KeyHasher hasher)
         }
 
         InternedBytes += heap.UsedBytes - usedBytes;
-        WordCount += IndexTermEncoding.KindOf(name) is TermKind.Word or TermKind.Stem ? 1 : 0;
+        WordCount += IndexTermEncoding.KindOf(name) is TermKind.Word or TermKind.Stem or TermKind.Sound ? 1 : 0;
         return term;
     }
 
@@ -94,7 +94,7 @@ internal sealed unsafe class TermIndex(NativeHeap heap, KeyHasher hasher)
         }
 
         ReadOnlySpan<byte> name = NameOf(term);
-        WordCount -= IndexTermEncoding.KindOf(name) is TermKind.Word or TermKind.Stem ? 1 : 0;
+        WordCount -= IndexTermEncoding.KindOf(name) is TermKind.Word or TermKind.Stem or TermKind.Sound ? 1 : 0;
         _order.Remove(new TermBinarySearchKey(name));
         _names.Remove(term);
         Version++;

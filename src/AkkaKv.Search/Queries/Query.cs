@@ -27,8 +27,11 @@ public sealed record QueryOptions
     /// <summary>The query parameters from PARAMS, by name without the dollar sign.</summary>
     public IReadOnlyDictionary<string, byte[]> Parameters { get; init; } = new Dictionary<string, byte[]>();
 
-    /// <summary>VERBATIM: no stems and no synonyms.</summary>
+    /// <summary>VERBATIM: no stems, sounds or synonyms.</summary>
     public bool IsVerbatim { get; init; }
+
+    /// <summary>EXPANDER: what words find besides themselves, unless the query is VERBATIM.</summary>
+    public WordExpansions Expansions { get; init; } = WordExpansions.All;
 
     /// <summary>LANGUAGE: the language in which words are stemmed; null for that of the index.</summary>
     public SearchLanguage? Language { get; init; }

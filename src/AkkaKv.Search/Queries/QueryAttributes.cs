@@ -43,7 +43,7 @@ internal static class QueryAttributes
     }
 
     /// <summary>Parses an attribute list such as <c>=>{$weight: 2}</c>, and applies it to the search query clause that precedes it.</summary>
-    public static QueryNode? Apply(QueryParserCursor reader, QueryNode? node, VectorClauseParser vectors)
+    public static QueryNode? Apply(QueryParserCursor reader, QueryNode? node, TextClauseParser text, VectorClauseParser vectors)
     {
         foreach (QueryAttribute attribute in Read(reader))
         {
@@ -52,7 +52,7 @@ internal static class QueryAttributes
                 "weight" => node with { Weight = WeightOf(attribute) },
                 "slop" => WithPositions(reader, node, SlopOf(attribute), null),
                 "inorder" => WithPositions(reader, node, null, BooleanOf(attribute)),
-                "phonetic" => BooleanOf(attribute) ? throw SearchErrors.NotSupported("$phonetic") : node,
+                "phonetic" => PhoneticAttribute.Apply(reader, node, BooleanOf(attribute), text.PhoneticFields),
                 _ => node is VectorRangeQueryNode range ? vectors.Apply(range, attribute) : throw Unknown(attribute),
             };
         }

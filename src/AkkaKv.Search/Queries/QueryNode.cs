@@ -53,6 +53,9 @@ public sealed record WordQueryNode(UInt128 Fields, TermPattern Pattern, byte[]? 
     /// <summary>Whether the query names the word's fields. If it does not, Redis also looks for the stem as a word of NOSTEM fields.</summary>
     public bool NamesFields { get; init; }
 
+    /// <summary>The word's phonetic code, by which it matches too; null if it is not sought by its sound.</summary>
+    public byte[]? Sound { get; init; }
+
     /// <summary>The other words of the groups that the word is in. They match as they are, without their stems.</summary>
     public IReadOnlyList<byte[]> Synonyms { get; init; } = [];
 }

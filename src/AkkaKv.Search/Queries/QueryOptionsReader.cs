@@ -27,7 +27,8 @@ internal sealed class QueryOptionsReader(int defaultDialect, Scorer defaultScore
     public bool TryRead(in RequestArguments arguments, ref int position)
     {
         var cursor = new ArgumentCursor(arguments, position);
-        string? option = cursor.AcceptAny("DIALECT", "PARAMS", "VERBATIM", "NOSTOPWORDS", "SLOP", "INORDER", "INFIELDS", "LANGUAGE", "TIMEOUT", "SCORER");
+        string? option = cursor.AcceptAny(
+            "DIALECT", "PARAMS", "VERBATIM", "EXPANDER", "NOSTOPWORDS", "SLOP", "INORDER", "INFIELDS", "LANGUAGE", "TIMEOUT", "SCORER");
         switch (option)
         {
             case null:
@@ -66,6 +67,15 @@ internal sealed class QueryOptionsReader(int defaultDialect, Scorer defaultScore
         string name => throw new SearchException($"No such scorer {name}"),
     };
 
+    private static WordExpansions ReadExpander(ArgumentCursor cursor) => SearchErrors.Show(cursor.Read("EXPANDER")).ToUpperInvariant() switch
+    {
+        "DEFAULT" => WordExpansions.All,
+        "SBSTEM" => WordExpansions.Stems,
+        "PHONETIC" => WordExpansions.Sounds,
+        "SYNONYM" => WordExpansions.Synonyms,
+        string name => throw SearchErrors.NotSupported($"EXPANDER {name}"),
+    };
+
     private static int ReadDialect(ArgumentCursor cursor) =>
         DecimalNumber.TryParse(cursor.Read("DIALECT"), out long dialect) && dialect is >= 1 and <= DialectMax
         ? (int)dialect
@@ -76,6 +86,7 @@ internal sealed class QueryOptionsReader(int defaultDialect, Scorer defaultScore
         "DIALECT" => Options with { Dialect = ReadDialect(cursor) },
         "PARAMS" => Options with { Parameters = ReadParameters(cursor) },
         "VERBATIM" => Options with { IsVerbatim = true },
+        "EXPANDER" => Options with { Expansions = ReadExpander(cursor) },
         "NOSTOPWORDS" => Options with { KeepsStopWords = true },
         "SLOP" => Options with { Slop = cursor.ReadInteger(option, int.MinValue, int.MaxValue) is >= 0 and long slop ? (int)slop : null },
         "INORDER" => Options with { IsInOrder = true },

@@ -79,7 +79,7 @@ public sealed class QueryParser
         QueryNode? left = ReadOperand(fields);
         while (_reader.IsAtArrow('{'))
         {
-            left = QueryAttributes.Apply(_reader, left, _vectors);
+            left = QueryAttributes.Apply(_reader, left, _text, _vectors);
         }
 
         while (true)

@@ -33,8 +33,12 @@ internal sealed class TextClauseParser
             bool isSearched = !_fields[i].IsNotIndexed && (reader.Options.InFields?.Contains(_fields[i].Name) ?? true);
             _searched |= isSearched ? UInt128.One << i : 0;
             _withEmpty |= _fields[i].IndexesEmpty ? UInt128.One << i : 0;
+            PhoneticFields |= _fields[i].IsPhonetic ? UInt128.One << i : 0;
         }
     }
+
+    /// <summary>The bit mask of the text fields with PHONETIC.</summary>
+    public UInt128 PhoneticFields { get; }
 
     // Whether the index stores word positions. Without them, Redis accepts any word distance and order.
     private bool HasPositions => !_reader.Index.NoOffsets;
@@ -168,15 +172,22 @@ internal sealed class TextClauseParser
             return null;
         }
 
-        if (_reader.Options.IsVerbatim)
-        {
-            return Node(fields, pattern);
-        }
-
-        ReadOnlySpan<byte> stem = Stemming.Stem(_reader.Options.Language ?? _reader.Index.Language, word, stackalloc byte[word.Length + StemGrowthMax]);
-        QueryNode node = Node(fields, pattern, stem.ToArray());
-        return node is WordQueryNode one && _reader.Index.Synonyms.Count > 0 ? one with { Synonyms = SynonymsOf(word) } : node;
+        QueryNode node = Node(fields, pattern);
+        return node is WordQueryNode plain && !_reader.Options.IsVerbatim ? Expand(plain, word, _reader.Options.Expansions) : node;
     }
+
+    private WordQueryNode Expand(WordQueryNode node, byte[] word, WordExpansions expansions) => node with
+    {
+        Stem = expansions.HasFlag(WordExpansions.Stems) ? StemOf(word) : null,
+        Sound = expansions.HasFlag(WordExpansions.Sounds) && (node.Fields & PhoneticFields) != 0 ? SoundOf(word) : null,
+        Synonyms = expansions.HasFlag(WordExpansions.Synonyms) && _reader.Index.Synonyms.Count > 0 ? SynonymsOf(word) : node.Synonyms,
+    };
+
+    private byte[] StemOf(byte[] word) =>
+        Stemming.Stem(_reader.Options.Language ?? _reader.Index.Language, word, stackalloc byte[word.Length + StemGrowthMax]).ToArray();
+
+    private static byte[]? SoundOf(byte[] word) =>
+        DoubleMetaphone.Encode(word, stackalloc byte[DoubleMetaphone.CodeLengthMax]) is { IsEmpty: false } sound ? sound.ToArray() : null;
 
     private List<byte[]> SynonymsOf(byte[] word)
     {
@@ -194,10 +205,10 @@ internal sealed class TextClauseParser
         return synonyms;
     }
 
-    private QueryNode Node(UInt128? fields, TermPattern pattern, byte[]? stem = null)
+    private QueryNode Node(UInt128? fields, TermPattern pattern)
     {
         UInt128 mask = (fields ?? _searched) & _searched;
-        return mask == 0 ? new MatchNothingQueryNode() : new WordQueryNode(mask, pattern, stem) { NamesFields = fields is not null };
+        return mask == 0 ? new MatchNothingQueryNode() : new WordQueryNode(mask, pattern, Stem: null) { NamesFields = fields is not null };
     }
 
     private bool IsStopWord(ReadOnlySpan<byte> word) => _stopWords?.Contains(word) ?? false;

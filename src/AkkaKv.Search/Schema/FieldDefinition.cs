@@ -43,6 +43,9 @@ public sealed record TextField : StringField
 
     /// <summary>NOSTEM: the field's words are not stemmed.</summary>
     public bool NoStem { get; init; }
+
+    /// <summary>PHONETIC: the field's words are also found by their sound.</summary>
+    public bool IsPhonetic { get; init; }
 }
 
 /// <summary>A schema field of type TAG, whose values are matched as whole tags.</summary>

@@ -64,7 +64,7 @@ public static class IndexDefinitionWriter
 
     private static string[] ValuesOf(FieldDefinition field) => field switch
     {
-        TextField { Weight: not 1 } text => ["WEIGHT", Text(text.Weight)],
+        TextField text => [.. If(text.Weight != 1, "WEIGHT", Text(text.Weight)), .. If(text.IsPhonetic, "PHONETIC", SchemaKeywords.PhoneticMatchers[0])],
         TagField { Separator: { } separator } => ["SEPARATOR", ((char)separator).ToString()],
         VectorField vector => ValuesOfVector(vector),
         GeoShapeField shapes => [SchemaKeywords.CoordinatesOf(shapes)],

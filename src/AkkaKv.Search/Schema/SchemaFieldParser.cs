@@ -53,7 +53,7 @@ internal static class SchemaFieldParser
         StringField text when cursor.Accept("WITHSUFFIXTRIE") => text with { HasSuffixTrie = true },
         TextField text when cursor.Accept("NOSTEM") => text with { NoStem = true },
         TextField text when AcceptWithValue(cursor, "WEIGHT") => text with { Weight = cursor.ReadNumber("weight", 0, float.MaxValue) },
-        TextField when AcceptWithValue(cursor, "PHONETIC") => throw SearchErrors.NotSupported("PHONETIC"),
+        TextField text when AcceptWithValue(cursor, "PHONETIC") => ReadMatcher(cursor, text),
         TagField tag when cursor.Accept("CASESENSITIVE") => tag with { IsCaseSensitive = true },
         TagField tag when AcceptWithValue(cursor, "SEPARATOR") => tag with { Separator = ReadSeparator(cursor) },
         _ => null,
@@ -63,6 +63,12 @@ internal static class SchemaFieldParser
     // weight NUMERIC", is not consumed.
     private static bool AcceptWithValue(ArgumentCursor cursor, string option) =>
         cursor.Is(option) && !cursor.Is("AS", ahead: 1) && !Types.Any(type => cursor.Is(type, ahead: 1)) && cursor.Accept(option);
+
+    private static TextField ReadMatcher(ArgumentCursor cursor, TextField field) => cursor.AcceptAny(SchemaKeywords.PhoneticMatchers) is not null
+        ? field with { IsPhonetic = true }
+        : throw new SearchException(cursor.Remaining == 0
+            ? "PHONETIC requires an argument"
+            : $"Matcher Format: <2 chars algorithm>:<2 chars language>. Use one of {string.Join(", ", SchemaKeywords.PhoneticMatchers)}");
 
     private static byte ReadSeparator(ArgumentCursor cursor)
     {

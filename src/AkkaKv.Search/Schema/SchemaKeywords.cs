@@ -9,6 +9,9 @@ internal static class SchemaKeywords
     /// <summary>The keywords of the distance metrics, indexed by <see cref="VectorMetric"/>.</summary>
     public static readonly string[] Metrics = ["COSINE", "IP", "L2"];
 
+    /// <summary>The values of PHONETIC. As in Redis, whose files do not tell them apart, all mean the same rules.</summary>
+    public static readonly string[] PhoneticMatchers = ["dm:en", "dm:fr", "dm:pt", "dm:es"];
+
     /// <summary>The keyword for a document type: HASH or JSON.</summary>
     public static string Of(DocumentType type) => type == DocumentType.Hash ? "HASH" : "JSON";
 

@@ -157,7 +157,7 @@ internal sealed class SearchParser(IndexDefinition definition, QuerySettings set
                 break;
             case "ADDSCORES" or "WITHCURSOR":
                 throw new SearchException($"{option} is not supported on FT.SEARCH");
-            case "EXPANDER" or "BM25STD_TANH_FACTOR":
+            case "BM25STD_TANH_FACTOR":
                 throw SearchErrors.NotSupported(option);
             default:
                 throw new SearchException($"Unknown argument `{word}` at position {cursor.Position - 1 - QueryPosition} for <main>");

@@ -9,8 +9,22 @@ public sealed class LeftOutDataTests
 {
     private static readonly string History = new('a', 40);
 
-    /// <summary>Written by RediSearch 8.0.2 in Redis 8.8. AkkaKv cannot hold the index "sounds", which has a PHONETIC field.</summary>
-    private static readonly byte[] Snapshot = File.ReadAllBytes(Path.Combine(AppContext.BaseDirectory, "Replication", "search-8.0.2.rdb"));
+    /// <summary>Written by RediSearch 8.0.2 in Redis 8.8. The index "sounds" has a PHONETIC field.</summary>
+    private static readonly byte[] RealSnapshot = File.ReadAllBytes(Path.Combine(AppContext.BaseDirectory, "Replication", "search-8.0.2.rdb"));
+
+    /// <summary>The same without a checksum, and with Tamil (24) as the language of "sounds", so that AkkaKv cannot hold that index.</summary>
+    private static readonly byte[] Snapshot = [.. RealSnapshot[..0x20F], 24, .. RealSnapshot[0x210..^8], .. new byte[8]];
+
+    [Fact]
+    public async Task Nothing_of_the_real_file_is_left_out()
+    {
+        await using var node = await InProcessNode.StartWithFilesAsync(
+            folder => File.WriteAllBytes(Path.Combine(Directory.CreateDirectory(folder).FullName, "dump.rdb"), RealSnapshot));
+
+        await Eventually.TrueAsync("both documents by their sound", async () =>
+            (await RespConnection.OnceAsync(node.Port, "FT.SEARCH", "sounds", "tee", "NOCONTENT")).Items is [{ Integer: 2 }, _, _]);
+        Assert.Equal(4, (await RespConnection.OnceAsync(node.Port, "FT._LIST")).Items.Count());
+    }
 
     [Fact]
     public async Task A_replica_reports_its_losses_across_a_restart_and_refuses_a_handover()

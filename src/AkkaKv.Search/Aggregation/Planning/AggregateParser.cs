@@ -98,7 +98,7 @@ internal sealed class AggregateParser(QuerySettings settings)
                 break;
             case "FORMAT":
                 throw SearchErrors.NotSupported($"FORMAT {SearchErrors.Show(words.Read(option))}");
-            case "WITHSCHEMA" or "WITHSCORES" or "WITHSORTKEYS" or "WITHPAYLOADS" or "PAYLOAD" or "EXPLAINSCORE" or "EXPANDER" or "NOCONTENT"
+            case "WITHSCHEMA" or "WITHSCORES" or "WITHSORTKEYS" or "WITHPAYLOADS" or "PAYLOAD" or "EXPLAINSCORE" or "NOCONTENT"
                 or "RETURN" or "INKEYS" or "SUMMARIZE" or "HIGHLIGHT" or "BM25STD_TANH_FACTOR":
                 throw new SearchException($"{option} is not supported on FT.AGGREGATE");
             default:

@@ -9,14 +9,15 @@ namespace AkkaKv.Proof.Fuzz.Targets;
 
 /// <summary>
 /// Fuzzes FT.SEARCH queries in both query dialects. Each query must either be refused or parse to a tree that satisfies the invariants of the matching code.
-/// The input is also run through the tokeniser and the stemmer as plain text.
+/// The input is also run through the tokeniser, the stemmer and the phonetic rules as plain text.
 /// </summary>
 internal sealed class SearchQueryFuzzTarget : IFuzzTarget
 {
     public const string TargetName = "query";
 
     private const string Create =
-        "FT.CREATE idx SCHEMA t TEXT u TEXT INDEXEMPTY tag TAG INDEXMISSING n NUMERIC g GEO v VECTOR HNSW 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2";
+        "FT.CREATE idx SCHEMA t TEXT u TEXT INDEXEMPTY PHONETIC dm:en tag TAG INDEXMISSING n NUMERIC g GEO"
+        + " v VECTOR HNSW 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2";
 
     private static readonly string[] Clauses =
     [
@@ -25,7 +26,7 @@ internal sealed class SearchQueryFuzzTarget : IFuzzTarget
     ];
 
     private static readonly string[] Prefixes = ["-", "~", "@t:", "@t|u:", ""];
-    private static readonly string[] Suffixes = ["", "", "=>{$weight: 2; $slop: 1; $inorder: true}"];
+    private static readonly string[] Suffixes = ["", "", "=>{$weight: 2; $slop: 1; $inorder: true}", "=>{$phonetic: false}"];
     private static readonly string[] Endings = ["", "", "=>[KNN $k @v $v AS s]", "=>[KNN 2 @v $v EF_RUNTIME 5]=>{$hybrid_policy: batches}"];
 
     private readonly IndexDefinition _index = IndexDefinitionParser.Parse(
@@ -48,6 +49,7 @@ internal sealed class SearchQueryFuzzTarget : IFuzzTarget
         foreach (ReadOnlySpan<byte> word in new Tokenizer(input, _word))
         {
             EnglishStemmer.Stem(word, new byte[word.Length]);
+            DoubleMetaphone.Encode(word, new byte[DoubleMetaphone.CodeLengthMax]);
         }
 
         for (int dialect = 1; dialect <= 2; dialect++)

@@ -69,7 +69,7 @@ public sealed class IndexReplayTests : BackupReplayTestBase
     [Fact]
     public async Task Supported_indexes_in_a_Redis_8_stream_are_replayed()
     {
-        Source.Append("_FT._CREATEIFNX i SKIPINITIALSCAN SCHEMA f TAG", "_FT._CREATEIFNX sounds SCHEMA name TEXT PHONETIC dm:en",
+        Source.Append("_FT._CREATEIFNX i SKIPINITIALSCAN SCHEMA f TAG", "_FT._CREATEIFNX tamil LANGUAGE tamil SCHEMA name TEXT",
             "_FT.NEWER words a", "SET s 1");
         await AdvanceAsync(Source.At());
         Assert.Equal(("i", "s=1"), (Names, Strings));

@@ -18,7 +18,7 @@ public sealed class AofIndexDefinitionTests : IDisposable
     public void The_search_commands_in_an_append_only_file_of_Redis_8_do_not_stop_its_load()
     {
         var bytes = new ArrayBufferWriter<byte>();
-        foreach (var line in (string[])["_FT._CREATEIFNX kept SCHEMA f TAG", "MULTI", "_FT._CREATEIFNX sounds SCHEMA name TEXT PHONETIC dm:en",
+        foreach (var line in (string[])["_FT._CREATEIFNX kept SCHEMA f TAG", "MULTI", "_FT._CREATEIFNX tamil LANGUAGE tamil SCHEMA name TEXT",
             "_FT.NEWER words a", "SET s 1", "EXEC"])
         {
             RequestWriter.Write(bytes, line.Split(' '));

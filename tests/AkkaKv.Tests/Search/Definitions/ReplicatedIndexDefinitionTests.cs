@@ -33,7 +33,7 @@ public sealed class ReplicatedIndexDefinitionTests : IDisposable
     public void An_unsupported_definition_is_logged_by_name_and_the_rest_of_its_transaction_is_executed()
     {
         TestClient master = Follow(
-            "MULTI", "SET before 1", "_FT._CREATEIFNX sounds SCHEMA name TEXT PHONETIC dm:en", "_FT.NEWER words 1", "FT.LATER hints a",
+            "MULTI", "SET before 1", "_FT._CREATEIFNX tamil LANGUAGE tamil SCHEMA name TEXT", "_FT.NEWER words 1", "FT.LATER hints a",
             "FT.LATER hints b", "SET after 1", "EXEC");
 
         Assert.Equal(2, _node.Store[0].Count);
@@ -43,15 +43,15 @@ public sealed class ReplicatedIndexDefinitionTests : IDisposable
             _node.Server.Warnings,
             line => Assert.Contains("\"words\"", line),
             line => Assert.Contains("\"hints\"", line),
-            line => Assert.Matches("\"sounds\".*PHONETIC", line));
+            line => Assert.Matches("\"tamil\".*LANGUAGE", line));
     }
 
     [Fact]
     public void A_definition_of_our_own_master_that_is_refused_counts_as_a_failure()
     {
-        Follow("FT.CREATE sounds SCHEMA name TEXT PHONETIC dm:en");
+        Follow("FT.CREATE tamil LANGUAGE tamil SCHEMA name TEXT");
         Assert.True(_node.Engine.LostWrites.BlocksHandover);
-        Assert.Contains("\"sounds\"", Assert.Single(_node.Server.Warnings));
+        Assert.Contains("\"tamil\"", Assert.Single(_node.Server.Warnings));
     }
 
     [Fact]

@@ -85,6 +85,7 @@ public sealed class SavedIndexesTests : IDisposable
                 Plain("sounds", 25, Field("name", 1, 8, 0, 1.0)),
                 Plain("vamana", 25, Field("v", 16, 0, 12, 2, 3, 0, 0, 3, 0, 0, 0, 32, 200, 0, 10, 0.01)),
                 ["german", UsualFlags, 1, Price, Rule(25, language: 9), 0, 0],
+                ["malay", UsualFlags, 1, Price, Rule(25, language: 30), 0, 0],
                 ["tamil", UsualFlags, 1, Price, Rule(25, language: 24), 0, 0],
                 ["similar", UsualFlags | 0x100, 1, Price, Rule(25), 1, "car", 2, "g1", "g2", 0, 0]),
             SavedAs(19, [["early", UsualFlags, 1, Price, Rule(19, language: 9), 0, 0]]),
@@ -93,10 +94,14 @@ public sealed class SavedIndexesTests : IDisposable
             ModuleData("scdtype00", 1, 1, "words", 1, "hello", 1.0),
             ModuleData("Vk-Search", 1, 1, "anything"))));
 
-        string[] kept = ["LANGUAGE german ", "area GEOSHAPE SPHERICAL", "_SYNONYMS 4 car g1 car g2 ", "VECTOR SVS-VAMANA ", "FT.DICTADD words hello"];
+        string[] kept =
+        [
+            "LANGUAGE german ", "LANGUAGE malay ", "area GEOSHAPE SPHERICAL", "_SYNONYMS 4 car g1 car g2 ", "name TEXT PHONETIC dm:en", "VECTOR SVS-VAMANA ",
+            "FT.DICTADD words hello",
+        ];
         Assert.Equal(kept.Length, indexes.Requests.Count);
         Assert.All(kept.Zip(Lines(indexes.Requests)), pair => Assert.Contains(pair.First, pair.Second));
-        string[] named = ["\"early\"", "Valkey", "\"sounds\"", "\"tamil\""];
+        string[] named = ["\"early\"", "Valkey", "\"tamil\""];
         Assert.Equal(named.Length, indexes.SkipErrors.Count);
         Assert.All(named.Zip(indexes.SkipErrors), pair => Assert.Contains(pair.First, pair.Second));
         Assert.Equal(2, _store[0].Count);
@@ -154,8 +159,8 @@ public sealed class SavedIndexesTests : IDisposable
     [Fact]
     public void A_definition_of_a_later_release_stops_the_load()
     {
-        var saved = Load(Save([[.. "FT.CREATE i SCHEMA name TEXT PHONETIC dm:en".Split(' ').Select(Encoding.ASCII.GetBytes)]]));
-        Assert.Contains("PHONETIC", Assert.Throws<NotSupportedException>(() => IndexDefinitionSet.Of(saved)).Message);
+        var saved = Load(Save([[.. "FT.CREATE i LANGUAGE tamil SCHEMA name TEXT".Split(' ').Select(Encoding.ASCII.GetBytes)]]));
+        Assert.Contains("LANGUAGE tamil", Assert.Throws<NotSupportedException>(() => IndexDefinitionSet.Of(saved)).Message);
     }
 
     [Fact]

@@ -55,7 +55,8 @@ public sealed class IndexDefinitionParsingTests
     [InlineData("TEMPORARY 5 SCHEMA f TAG", "TEMPORARY is not supported")]
     [InlineData("LANGUAGE klingon SCHEMA f TAG", "Invalid language")]
     [InlineData("LANGUAGE tamil SCHEMA f TAG", "LANGUAGE tamil is not supported")]
-    [InlineData("SCHEMA f TEXT PHONETIC dm:en", "PHONETIC is not supported")]
+    [InlineData("SCHEMA f TEXT PHONETIC", "PHONETIC requires an argument")]
+    [InlineData("SCHEMA f TEXT PHONETIC dm:de", "Matcher Format: <2 chars algorithm>:<2 chars language>. Use one of dm:en, dm:fr, dm:pt, dm:es")]
     [InlineData("SCHEMA v VECTOR FLAT 2 TYPE INT32", "Bad arguments for vector similarity FLAT index `TYPE`: Unknown argument `INT32`")]
     public void A_wrong_or_unsupported_definition_is_refused(string words, string error) =>
         Assert.Equal(error, Assert.Throws<SearchException>(() => Define(words)).Message);

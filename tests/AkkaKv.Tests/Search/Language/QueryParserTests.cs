@@ -108,7 +108,7 @@ public sealed class QueryParserTests
     [InlineData("@g:[WITHIN $word]", "Expected a GEOSHAPE field at offset 0 near g")]
     [InlineData("x=>{$weight: -1}", "Invalid value (-1) for `weight`")]
     [InlineData("x=>{$epsilon: 1}", "Invalid attribute epsilon")]
-    [InlineData("x=>{$phonetic: true}", "$phonetic is not supported")]
+    [InlineData("x=>{$phonetic: true}", "field does not support phonetics")]
     [InlineData("*=>[KNN 3 @v $short]", "Error parsing vector similarity query: query vector blob size (3) does not match index's expected size (8).")]
     [InlineData("*=>[KNN -1 @v $vec]", "Syntax error at offset 8 near -1")]
     [InlineData("*=>[KNN 3 @v $vec AS n]", "Property `n` already exists in schema")]

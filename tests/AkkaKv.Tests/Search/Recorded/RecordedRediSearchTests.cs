@@ -15,9 +15,6 @@ public sealed class RecordedRediSearchTests
 
         // Settings and figures of Redis's own structures.
         "FT.CONFIG GET MAXSEARCHRESULTS", "FT.CONFIG GET *", "CONFIG GET search-*", "INFO search",
-
-        // PHONETIC is refused, so these run without it.
-        "FT.SEARCH de @name:nite NOCONTENT",
     ];
 
     [Theory]
@@ -32,7 +29,7 @@ public sealed class RecordedRediSearchTests
         List<(string Command, string Expected, string Actual)> differences = [];
         foreach (JsonElement call in file.ReadToEnd().Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonElement.Parse(line)))
         {
-            string[] words = [.. call.GetProperty("command").EnumerateArray().Select(word => word.GetString()!).TakeWhile(word => word != "PHONETIC")];
+            string[] words = [.. call.GetProperty("command").EnumerateArray().Select(word => word.GetString()!)];
             if (call.GetProperty("protocol").GetInt32() == protocol)
             {
                 string actual = Show(isRouted ? servers.AtRouter(words) : servers.AtNode(words));

@@ -124,7 +124,7 @@ public sealed class SearchCommandTests : IDisposable
     [InlineData("GEOFILTER place 1 2 3 yd", "Invalid GeoFilter unit")]
     [InlineData("GEOFILTER place 1 200 3 m", "Invalid GeoFilter lat/lon")]
     [InlineData("FORMAT EXPAND", "FORMAT EXPAND is not supported")]
-    [InlineData("expander x", "EXPANDER is not supported")]
+    [InlineData("expander x", "EXPANDER X is not supported")]
     [InlineData("EXPLAINSCORE", "EXPLAINSCORE must be accompanied with WITHSCORES")]
     public void An_invalid_or_unsupported_option_is_named_in_the_error(string options, string error) =>
         Assert.Equal("(error) " + error, Ask("FT.SEARCH h * " + options));

@@ -91,6 +91,7 @@ public sealed class SuggestionTests : IDisposable
     [InlineData("FT.CREATE i LANGUAGE german SCHEMA t TEXT")]
     [InlineData("FT.CREATE i LANGUAGE_FIELD l SCHEMA t TEXT")]
     [InlineData("FT.CREATE i PAYLOAD_FIELD p SCHEMA t TEXT")]
+    [InlineData("FT.CREATE i SCHEMA t TEXT PHONETIC dm:en")]
     [InlineData("FT.CREATE i ASYNC SCHEMA t TEXT")]
     [InlineData("FT.CREATE i INDEXALL ENABLE SCHEMA t TEXT")]
     [InlineData("FT.CREATE i SCHEMA v VECTOR FLAT 6 TYPE INT8 DIM 1 DISTANCE_METRIC L2")]
