@@ -196,6 +196,11 @@ internal sealed class NRedisStackModules(IDatabase database, RedisProtocol proto
         AssertItems((await series.MRangeAsync(0, 2, owner)).Single().values.Select(sample => sample.Val), 0.5, 1.5);
         AssertItems((await series.MRevRangeAsync(0, 2, owner)).Single().values.Select(sample => sample.Val), 1.5, 0.5);
         Assert.Equal(4, (await series.MGetAsync(owner)).Single().value.Val);
+        var group = (await series.MRangeAsync(0, 2, owner, withLabels: true, groupbyTuple: ("owner", TsReduce.Max))).Single();
+        Assert.Equal((owner[0], $"nrs-{protocol}", 2), (group.key, group.labels[0].Value, group.values.Count));
+        Assert.Equal("owner", (await series.MGetAsync(owner, selectedLabels: ["owner"])).Single().labels.Single().Key);
+        TimeSeriesInformation debug = await series.InfoAsync(heat, debug: true);
+        Assert.Equal((hourly, 5), (debug.Rules!.Single().DestKey, debug.Chunks!.Single().Samples));
         AssertItems(await series.QueryIndexAsync(owner), heat);
         Assert.Equal(5, (await series.InfoAsync(heat)).TotalSamples);
         Assert.Equal(2, await series.DelAsync(heat, 12, 13));

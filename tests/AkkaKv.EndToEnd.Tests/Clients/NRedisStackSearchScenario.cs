@@ -19,7 +19,7 @@ internal sealed class NRedisStackSearchScenario(IDatabase database, string prefi
         new("torch", "torch that reads maps", "light", 10, 0, "13.06,52.4", [1, 0]),
         new("desk", "oak desk", "furniture", 200, 1, "2.35,48.86", [0, 2]),
         new("chair", "oak chair for reading", "furniture", 80, 0, "13.4,52.52", [3, 0]),
-        new("rug", "red rug", "textile", 50, 7, "12.5,41.9", [4, 4]),
+        new("rug", "wool rug", "textile", 50, 7, "12.5,41.9", [4, 4]),
     ];
 
     private readonly SearchCommands _search = database.FT();
@@ -30,6 +30,9 @@ internal sealed class NRedisStackSearchScenario(IDatabase database, string prefi
         await CreateAsync();
         await SearchAsync();
         await AggregateAsync();
+        await FuseAsync();
+        await HelpWithWordsAsync();
+        await InspectAsync();
         await ChangeAsync();
         await UseDocumentsAsync();
     }
@@ -41,8 +44,8 @@ internal sealed class NRedisStackSearchScenario(IDatabase database, string prefi
 
     private async Task CreateAsync()
     {
-        Schema schema = new Schema().AddTextField("title", weight: 2).AddTagField("kind").AddNumericField("price", sortable: true).AddGeoField("shop")
-            .AddHnswVectorField("embedding", VectorType.FLOAT32, 2, VectorDistanceMetric.EuclideanDistance);
+        Schema schema = new Schema().AddTextField("title", weight: 2, phonetic: "dm:en").AddTagField("kind").AddNumericField("price", sortable: true)
+            .AddGeoField("shop").AddHnswVectorField("embedding", VectorType.FLOAT32, 2, VectorDistanceMetric.EuclideanDistance);
         Assert.True(await _search.CreateAsync(_index, new FTCreateParams().On(IndexDataType.HASH).Prefix(prefix), schema));
         await AssertRefusedAsync("Index already exists", () => _search.CreateAsync(_index, new FTCreateParams(), schema));
         foreach ((string name, string title, string kind, int price, int stock, string shop, float[] embedding) in Products)
@@ -96,6 +99,56 @@ internal sealed class NRedisStackSearchScenario(IDatabase database, string prefi
         await AssertRefusedAsync("Cursor not found", () => _search.CursorReadAsync(first));
     }
 
+    private async Task FuseAsync()
+    {
+        HybridSearchQuery Both() => new HybridSearchQuery().Search("oak").VectorSearch("@embedding", VectorData.Raw(Bytes(0, 2)));
+        HybridSearchResult ranked = await _search.HybridSearchAsync(_index, Both().Limit(0, 2));
+        Assert.Equal(5, ranked.TotalResults);
+        Assert.Equal([$"{prefix}desk", $"{prefix}chair"], ranked.Results.Select(document => document.Id));
+
+        HybridSearchQuery byKind = Both().Combine(HybridSearchQuery.Combiner.Linear(0.5, 0.5)).ReturnFields("@kind", "@price")
+            .GroupBy("@kind").Reduce(Reducers.Sum("@price").As("total")).SortBy(SortedField.Desc("@total"));
+        Assert.Equal(["furniture", "textile", "light"], (await _search.HybridSearchAsync(_index, byKind)).Results.Select(row => (string?)row["kind"]));
+    }
+
+    private async Task HelpWithWordsAsync()
+    {
+        Query marked = new Query("desque").HighlightFields(new Query.HighlightTags("[", "]"), "title");
+        Assert.Equal("oak [desk]", (string?)(await _search.SearchAsync(_index, marked)).Documents.Single()["title"]);
+        Assert.Equal(["furniture", "light", "textile"], (await _search.TagValsAsync(_index, "kind")).Select(tag => (string?)tag));
+        Assert.True(await _search.SynUpdateAsync(_index, "floor", false, "carpet", "rug"));
+        Assert.Equal(["floor"], (await _search.SynDumpAsync(_index))["carpet"]);
+        Assert.Equal(["rug"], await FindAsync(new Query("carpet")));
+
+        string dictionary = $"{prefix}words";
+        Assert.Equal(1, await _search.DictAddAsync(dictionary, "lamb"));
+        Assert.Equal("lamb", (string?)(await _search.DictDumpAsync(dictionary)).Single());
+        Assert.Equal(
+            new Dictionary<string, double> { ["lamp"] = 0.2, ["lamb"] = 0 },
+            (await _search.SpellCheckAsync(_index, "lamx", new FTSpellCheckParams().IncludeTerm(dictionary)))["lamx"]);
+        Assert.Equal(1, await _search.DictDelAsync(dictionary, "lamb"));
+
+        string hints = $"{prefix}hints";
+        Assert.Equal(1, await _search.SugAddAsync(hints, "oak desk", 2));
+        Assert.Equal(["oak desk"], await _search.SugGetAsync(hints, "oal", fuzzy: true));
+        Assert.True((await _search.SugGetWithScoresAsync(hints, "oak")).Single().Item2 > 0);
+        Assert.Equal((1, true), (await _search.SugLenAsync(hints), await _search.SugDelAsync(hints, "oak desk")));
+    }
+
+    private async Task InspectAsync()
+    {
+        Assert.StartsWith("NUMERIC", await _search.ExplainAsync(_index, "@price:[1 2]"));
+        Assert.StartsWith("NUMERIC", (string?)(await _search.ExplainCliAsync(_index, "@price:[1 2]"))[0]);
+        Assert.Equal($"{prefix}torch", (await _search.ProfileOnSearchAsync(_index, new Query("torch"))).Item1.Documents.Single().Id);
+        AggregationRequest price = new AggregationRequest("torch").Load(new FieldName("price"));
+        Assert.Equal(10, (await _search.ProfileOnAggregateAsync(_index, price)).Item1.GetRow(0).GetLong("price"));
+
+        // The library prefers CONFIG, but Redis 8 still serves FT.CONFIG.
+#pragma warning disable CS0618
+        Assert.True(await _search.ConfigSetAsync("TIMEOUT", (await _search.ConfigGetAsync("TIMEOUT"))["TIMEOUT"]));
+#pragma warning restore CS0618
+    }
+
     private async Task ChangeAsync()
     {
         string alias = $"{prefix}alias";
@@ -124,7 +177,7 @@ internal sealed class NRedisStackSearchScenario(IDatabase database, string prefi
         }
 
         Assert.Equal(
-            ["""{"Name":"rug","Title":"red rug","Kind":"textile","Price":50,"Stock":7,"Shop":"12.5,41.9","Embedding":[4,4]}"""],
+            ["""{"Name":"rug","Title":"wool rug","Kind":"textile","Price":50,"Stock":7,"Shop":"12.5,41.9","Embedding":[4,4]}"""],
             (await _search.SearchAsync(_index, new Query("@kind:{textile}"))).ToJson());
         Query within = new Query("@embedding:[VECTOR_RANGE 4 $to]=>{$YIELD_DISTANCE_AS: distance}").AddParam("to", Bytes(0, 0))
             .SetSortBy("distance", ascending: false);

@@ -170,6 +170,14 @@ async function timeSeries() {
   assert.deepEqual((await ts.mRange(0, 2, owner))[heat], samples([1, 0.5], [2, 1.5]));
   assert.deepEqual((await ts.mRevRange(0, 2, owner))[heat], samples([2, 1.5], [1, 0.5]));
   assert.deepEqual([(await ts.mGet(owner))[heat].sample], samples([13, 4]));
+  const labels = { owner: prefix };
+  assert.deepEqual({ ...(await ts.mGetWithLabels(owner))[heat].labels }, labels);
+  assert.deepEqual({ ...(await ts.mRangeSelectedLabels(0, 2, ['owner', 'room'], owner))[heat].labels }, { ...labels, room: null });
+  const group = (await ts.mRangeWithLabelsGroupBy(0, 2, owner, { label: 'owner', REDUCE: 'MAX' }))[owner];
+  assert.deepEqual([group.sources, group.samples], [[heat], samples([1, 0.5], [2, 1.5])]);
+  const extremes = await ts.rangeMultiAggr(heat, 0, 2, { AGGREGATION: { types: ['MIN', 'MAX'], timeBucket: 10 } });
+  assert.deepEqual(extremes, [{ timestamp: 0, values: [0.5, 1.5] }]);
+  assert.deepEqual((await ts.infoDebug(heat)).chunks.map(chunk => chunk.samples), [5]);
   assert.deepEqual(await ts.queryIndex(owner), [heat]);
   assert.equal((await ts.info(heat)).totalSamples, 5);
   assert.equal(await ts.del(heat, 12, 13), 2);

@@ -20,10 +20,10 @@ const products = {
   torch: { title: 'torch that reads maps', kind: 'light', price: 10, stock: 0, embedding: [1, 0] },
   desk: { title: 'oak desk', kind: 'furniture', price: 200, stock: 1, embedding: [0, 2] },
   chair: { title: 'oak chair for reading', kind: 'furniture', price: 80, stock: 0, embedding: [3, 0] },
-  rug: { title: 'red rug', kind: 'textile', price: 50, stock: 7, embedding: [4, 4] },
+  rug: { title: 'wool rug', kind: 'textile', price: 50, stock: 7, embedding: [4, 4] },
 };
 const schema = {
-  '$.title': { type: 'TEXT', AS: 'title' },
+  '$.title': { type: 'TEXT', AS: 'title', PHONETIC: 'dm:en' },
   '$.kind': { type: 'TAG', AS: 'kind' },
   '$.price': { type: 'NUMERIC', AS: 'price', SORTABLE: true },
   '$.embedding': { type: 'VECTOR', AS: 'embedding', ALGORITHM: 'HNSW', TYPE: 'FLOAT32', DIM: 2, DISTANCE_METRIC: 'L2' },
@@ -78,6 +78,55 @@ async function aggregate() {
   await assert.rejects(ft.cursorRead(index, cursor), /Cursor not found/);
 }
 
+async function fuse() {
+  const VSIM = { field: '@embedding', vector: '$to' };
+  const both = { SEARCH: { query: 'oak' }, VSIM, PARAMS: { to: bytes(0, 2) } };
+  const ranked = await ft.hybrid(index, { ...both, LIMIT: { offset: 0, count: 2 } });
+  assert.deepEqual([ranked.totalResults, ranked.warnings, ranked.results.map(row => row.__key)], [5, [], [`${prefix}desk`, `${prefix}chair`]]);
+  const groups = await ft.hybrid(index, {
+    ...both,
+    VSIM: { ...VSIM, method: { type: 'KNN', K: 1 }, FILTER: '@kind:{light}' },
+    COMBINE: { method: { type: 'LINEAR', ALPHA: 0.5, BETA: 0.5 }, YIELD_SCORE_AS: 'sum' },
+    LOAD: ['@kind'],
+    GROUPBY: { fields: '@kind', REDUCE: { type: 'COUNT', AS: 'count' } },
+    SORTBY: { fields: [{ field: '@count', direction: 'DESC' }] },
+  });
+  assert.deepEqual(plain(groups.results), [{ kind: 'furniture', count: '2' }, { kind: 'light', count: '1' }]);
+}
+
+async function helpWithWords() {
+  const marked = await ft.search(index, 'desque', { RETURN: ['title'], HIGHLIGHT: { TAGS: { open: '[', close: ']' } }, DIALECT: 2 });
+  assert.deepEqual(marked.documents.map(document => document.value.title), ['oak [desk]']);
+  assert.deepEqual([...await ft.tagVals(index, 'kind')], ['furniture', 'light', 'textile']);
+  assert.equal(await ft.synUpdate(index, 'floor', ['carpet', 'rug']), 'OK');
+  assert.deepEqual(plain(await ft.synDump(index)), { carpet: ['floor'], rug: ['floor'] });
+  assert.deepEqual(names(await ft.search(index, 'carpet', { EXPANDER: 'SYNONYM' })), ['rug']);
+
+  const dictionary = `${prefix}words`;
+  assert.equal(await ft.dictAdd(dictionary, 'lamb'), 1);
+  assert.deepEqual([...await ft.dictDump(dictionary)], ['lamb']);
+  assert.deepEqual(
+    await ft.spellCheck(index, 'lamx', { TERMS: { mode: 'INCLUDE', dictionary } }),
+    [{ term: 'lamx', suggestions: [{ score: 0.2, suggestion: 'lamp' }, { score: 0, suggestion: 'lamb' }] }]);
+  assert.equal(await ft.dictDel(dictionary, 'lamb'), 1);
+
+  const hints = `${prefix}hints`;
+  assert.equal(await ft.sugAdd(hints, 'oak desk', 2, { PAYLOAD: 'desk' }), 1);
+  assert.deepEqual(await ft.sugGet(hints, 'oal', { FUZZY: true }), ['oak desk']);
+  const [hint] = await ft.sugGetWithScoresWithPayloads(hints, 'oak');
+  assert.deepEqual([hint.suggestion, hint.score > 0, hint.payload], ['oak desk', true, 'desk']);
+  assert.deepEqual([await ft.sugLen(hints), await ft.sugDel(hints, 'oak desk')], [1, 1]);
+}
+
+async function inspect() {
+  assert.match(await ft.explain(index, '@price:[1 2]'), /^NUMERIC/);
+  assert.match((await ft.explainCli(index, '@price:[1 2]'))[0], /^NUMERIC/);
+  assert.deepEqual(names((await ft.profileSearch(index, 'torch')).results), ['torch']);
+  assert.deepEqual(plain((await ft.profileAggregate(index, 'torch', { LOAD: '@price' })).results.results), [{ price: '10' }]);
+  const { TIMEOUT } = await ft.configGet('TIMEOUT');
+  assert.equal(await ft.configSet('TIMEOUT', TIMEOUT), 'OK');
+}
+
 async function change() {
   assert.equal(await ft.alter(index, { '$.stock': { type: 'NUMERIC', AS: 'stock' } }), 'OK');
   assert.equal(await ft.aliasAdd(alias, index), 'OK');
@@ -92,6 +141,9 @@ async function change() {
 await create();
 await search();
 await aggregate();
+await fuse();
+await helpWithWords();
+await inspect();
 await change();
 await client.close();
 console.log('done');

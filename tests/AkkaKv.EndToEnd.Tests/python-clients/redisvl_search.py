@@ -9,7 +9,7 @@ from redisvl.extensions.cache.llm import SemanticCache
 from redisvl.extensions.message_history import MessageHistory, SemanticMessageHistory
 from redisvl.extensions.router import Route, SemanticRouter
 from redisvl.index import AsyncSearchIndex, SearchIndex
-from redisvl.query import AggregateHybridQuery, CountQuery, FilterQuery, MultiVectorQuery, RangeQuery, TextQuery, Vector, VectorQuery
+from redisvl.query import AggregateHybridQuery, CountQuery, FilterQuery, HybridQuery, MultiVectorQuery, RangeQuery, TextQuery, Vector, VectorQuery
 from redisvl.query.filter import Geo, GeoRadius, Num, Tag, Text
 from redisvl.redis.utils import array_to_buffer
 from redisvl.utils.vectorize import CustomVectorizer
@@ -96,6 +96,20 @@ def vectors_and_text(index, datatype):
     equal(names(index.query(MultiVectorQuery(both, return_fields=["name"], num_results=2))), "da")
 
 
+def hybrid(index, datatype):
+    def find(**options):
+        both = {"text_field_name": "text", "stopwords": None, "vector": embed("cat"), "vector_field_name": "embedding", "dtype": datatype}
+        return index.query(HybridQuery("fish", **both, return_fields=["name"], **options))
+
+    equal(names(find(num_results=3)), "acb")
+    equal(names(find(combination_method="RRF", rrf_constant=1, vector_search_method="KNN", filter_expression=Tag("room") == "garden")), "bd")
+    equal(names(find(vector_search_method="RANGE", range_radius=0.2, num_results=3)), "abc")
+    scores = {"yield_text_score_as": "words", "yield_vsim_score_as": "near", "yield_combined_score_as": "sum"}
+    best = find(combination_method="LINEAR", linear_alpha=0.25, **scores)[0]
+    equal(best["name"], "c")
+    check.assertAlmostEqual(float(best["sum"]), 0.25 * float(best["words"]) + 0.75 * float(best["near"]))
+
+
 async def count_asynchronously(name):
     async with await AsyncSearchIndex.from_existing(name, redis_url=url) as index:
         return await index.query(CountQuery(Num("year") < 2024))
@@ -105,6 +119,7 @@ def search(storage, algorithm, datatype):
     index = create_index(storage, algorithm, datatype)
     filters(index)
     vectors_and_text(index, datatype)
+    hybrid(index, datatype)
     equal(index.drop_documents(["a"]), 1)
     equal(asyncio.run(count_asynchronously(index.name)), 3)
     equal(index.clear(), 4)
