@@ -51,6 +51,10 @@ internal static class RouterErrors
 
     public static RouterError CrossSlot { get; } = new(RouterErrorKind.CrossSlot, "CROSSSLOT Keys in request don't hash to the same slot");
 
+    /// <summary>The error for a compaction rule between slots, in a cluster without transactions across shards.</summary>
+    public static RouterError CrossSlotRule { get; } =
+        new(RouterErrorKind.CrossSlot, "CROSSSLOT The keys of a compaction rule must be in one slot; give them a common hash tag");
+
     public static RouterError NoAuth { get; } = Refused("NOAUTH Authentication required.");
 
     public static RouterError ExecAbort { get; } = Refused("EXECABORT Transaction discarded because of previous errors.");

@@ -127,7 +127,12 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactionState
             return FindDebugRefusal(request);
         }
 
-        return request.Slot == RoutedRequest.SeveralSlots && !TryPlanSeveralSlots(request) ? RouterErrors.CrossSlot : null;
+        if (request.Slot != RoutedRequest.SeveralSlots || TryPlanSeveralSlots(request))
+        {
+            return null;
+        }
+
+        return command.Name == "ts.createrule" ? RouterErrors.CrossSlotRule : RouterErrors.CrossSlot;
     }
 
     /// <summary>Chooses between one atomic request and a part for each shard. Returns false if neither is possible.</summary>

@@ -8,6 +8,18 @@ public sealed class TimeSeriesTests(ITestOutputHelper output) : ExactlyOnceTestB
 {
     private const string Rule = "TS.CREATE {a}s LABELS k v | TS.CREATE {a}d | TS.CREATERULE {a}s {a}d AGGREGATION sum 10";
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_refusal_of_a_rule_between_slots_names_the_remedy(bool hasQuorum)
+    {
+        Start(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2, HasQuorum = hasQuorum });
+        AwaitReply("OK", Router, "TS.CREATE", "a");
+        AwaitReply("OK", Router, "TS.CREATE", "b");
+
+        AwaitReply("common hash tag", Router, "TS.CREATERULE", "a", "b", "AGGREGATION", "sum", "10");
+    }
+
     [Fact]
     public void Requests_across_shards_keep_a_rule_right_or_are_refused()
     {
