@@ -53,14 +53,12 @@ internal sealed class MetricsPortOption
 
     private HttpResponse Describe(BackupJobContext run, long startedAtMs)
     {
-        var (metrics, untilMs) = (new PrometheusText(), run.Progress.CompleteUntilMs);
+        var untilMs = run.Progress.CompleteUntilMs;
 
         // Until the backup or copy job has its first restore point, measure the lag from the job's start, so that a job that never gets one raises the same
         // alert as a job that falls behind.
         var lagMs = Math.Max(0, run.Loop.Machine.Clock.UnixMs() - (untilMs ?? startedAtMs));
-        metrics.Gauge($"{_prefix}_lag_seconds", "Age of the newest complete point, or of this process before the first one.", lagMs / 1000.0);
-        metrics.Gauge($"{_prefix}_last_point_timestamp_seconds", "Unix time of the newest complete point; 0 before the first one.", (untilMs ?? 0) / 1000.0);
-        TlsMetrics.Write(run.DescribeCertificates(), metrics);
-        return new HttpResponse(200, PrometheusText.ContentType, Encoding.UTF8.GetBytes(metrics.ToString()));
+        var metrics = JobMetrics.Write(_prefix, lagMs, untilMs, run.DescribeCertificates());
+        return new HttpResponse(200, PrometheusText.ContentType, Encoding.UTF8.GetBytes(metrics));
     }
 }

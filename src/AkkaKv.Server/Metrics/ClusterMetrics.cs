@@ -12,7 +12,7 @@ internal static class ClusterMetrics
         var atRisk = status.Zones.SelectMany(zone => zone.StopsShards).ToHashSet();
         text.Gauge("akkakv_cluster_health", "0 healthy, 1 degraded, 2 down", (int)status.Health);
         text.Gauge("akkakv_catalog_version", "The version of the cluster's users, settings and functions", status.CatalogVersion ?? 0);
-        text.Gauge("akkakv_catalog_lagging_nodes", "Reachable data nodes that have not applied or stored that version", status.CatalogLaggingNodes);
+        text.Gauge("akkakv_catalog_lagging_nodes", "Reachable data nodes that have not applied or stored the newest catalog", status.CatalogLaggingNodes);
         foreach (var shard in status.Shards)
         {
             text.Gauge("akkakv_shard_health", "0 healthy, 1 degraded, 2 down", (int)shard.Health, ("shard", shard.Name));

@@ -115,6 +115,9 @@ internal static class InfoMetrics
         ["gc_pause_total_usec"] = "gc_pause_usec_total",
     };
 
+    /// <summary>The INFO fields that each become one metric without labels.</summary>
+    public static IEnumerable<string> PlainFields => SameName.Concat(Gauges.Keys).Concat(Counters.Keys);
+
     /// <summary>Writes the metrics of a data node's or a sentinel's INFO.</summary>
     public static void Write(ParsedInfoReply info, PrometheusText text)
     {
