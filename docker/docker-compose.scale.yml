@@ -13,7 +13,7 @@
 #   AKKAKV_KEYSPACE_MAX_MEMORY                     there is no limit; 70% suits a container with a mem_limit
 #   AKKAKV_PERSISTENCE_APPENDFSYNC                 always, if two nodes can lose power together
 #   AKKAKV_REDIS_VERSION, AKKAKV_GATEWAY_ACL_CATEGORIES      8.8 and redis, for the replies and ACL categories of Redis 8
-# Traffic is not encrypted; see TLS in docs/configuration.md. The HTTP port needs no login.
+# Traffic is not encrypted; see TLS in docs/guides/security.md. The HTTP port needs no login.
 x-secret: &secret
   CLUSTER_SECRET: ${CLUSTER_SECRET:-only-for-trying-out}
 

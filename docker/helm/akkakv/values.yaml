@@ -1,4 +1,4 @@
-# docs/kubernetes.md is the manual of this chart.
+# docs/guides/kubernetes.md is the manual of this chart.
 
 # cluster: data nodes with a quorum, sentinels and routers. single: one pod without failover, for development. Cannot be changed after installation.
 mode: cluster

@@ -42,7 +42,8 @@ public enum ProcessState
 }
 
 /// <summary>
-/// The cluster status report that <c>GET /status</c> and <c>akkakv status --json</c> return. It contains no secrets; docs/monitoring.md explains its fields.
+/// The cluster status report that <c>GET /status</c> and <c>akkakv status --json</c> return. It contains no secrets;
+/// docs/reference/status.md explains its fields.
 /// </summary>
 public sealed record ClusterStatus(
     HealthLevel Health, string Summary, string Node, string Version, long TimeMs, HealthProblem[] Problems, SizeAndLoadFigures Totals, ZoneStatus[] Zones,

@@ -212,7 +212,7 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
 
     private HealthFinding? FindStrayKeys() => node.IsMaster && Info.Integer("cluster_stray_keys") is > 0 and var count
         ? new("stray_keys", ProblemSeverity.Warning, "A master holds keys of slots that it does not own",
-            "They take memory and are not served. See 'Keys of other shards' in docs/recovery.md.")
+            "They take memory and are not served. See 'Keys of other shards' in docs/guides/recovery.md.")
         { Subject = $"{count}" }
         : null;
 

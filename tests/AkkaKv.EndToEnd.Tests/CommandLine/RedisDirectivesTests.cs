@@ -13,7 +13,7 @@ public sealed class RedisDirectivesTests : IDisposable
     /// <summary>An invalid directive that ends each test redis.conf. If a server's error is about this line, it has accepted the line under test.</summary>
     private const string Stop = "stop-here 1";
 
-    /// <summary>Parameters that depend on the machine's files, or whose differences docs/compatibility.md lists.</summary>
+    /// <summary>Parameters that depend on the machine's files, or whose differences docs/reference/compatibility.md lists.</summary>
     private static readonly HashSet<string> Own =
     [
         "dir", "logfile", "aclfile", "bind", "unixsocket", "cluster-enabled", "replicaof", "ignore-warnings", "tls-port", "port", "hz",

@@ -60,7 +60,7 @@ public sealed class DocumentedConfigExampleTests : IDisposable
     [InlineData("router.conf")]
     public void The_files_for_three_machines_load_without_errors_or_warnings(string file)
     {
-        foreach (string block in MarkdownPage.All.Single(page => page.Name.EndsWith("separate-processes.md", StringComparison.Ordinal)).Blocks)
+        foreach (string block in MarkdownPage.Named("separate-processes.md").Blocks)
         {
             if (FileName.Match(block) is { Success: true } name)
             {

@@ -14,10 +14,11 @@ internal sealed class MarkdownPage(string path)
     /// <summary>The repository's root directory.</summary>
     public static string Root { get; } = Path.GetFullPath(Path.Combine(Here(), "../../.."));
 
-    /// <summary>All Markdown pages: those in docs/ and in the repository's root, and the READMEs of projects and test suites.</summary>
+    /// <summary>All Markdown pages: those below docs/ and in the repository's root, and the READMEs of projects and test suites.</summary>
     public static IReadOnlyList<MarkdownPage> All { get; } =
     [
         .. new[] { Root, Path.Combine(Root, "docs") }
+            .Concat(Directory.GetDirectories(Path.Combine(Root, "docs")))
             .Concat(Directory.GetDirectories(Path.Combine(Root, "src")))
             .Concat(Directory.GetDirectories(Path.Combine(Root, "tests")))
             .SelectMany(directory => Directory.GetFiles(directory, "*.md"))
@@ -38,9 +39,15 @@ internal sealed class MarkdownPage(string path)
 
     /// <summary>The anchors that GitHub derives from the headings.</summary>
     public IEnumerable<string> Anchors => Regex.Matches(Prose, "^#+ (.*)$", RegexOptions.Multiline)
-        .Select(heading => Regex.Replace(heading.Groups[1].Value.ToLowerInvariant(), @"\]\([^)]*\)|[^\w\- ]", "").Replace(' ', '-'));
+        .Select(heading => AnchorOf(heading.Groups[1].Value));
 
     private string Prose => Fence.Replace(_text, "");
+
+    /// <summary>The page with this file name.</summary>
+    public static MarkdownPage Named(string fileName) => All.Single(page => Path.GetFileName(page.Name) == fileName);
+
+    /// <summary>The anchor that GitHub derives from a heading.</summary>
+    public static string AnchorOf(string heading) => Regex.Replace(heading.ToLowerInvariant(), @"\]\([^)]*\)|[^\w\- ]", "").Replace(' ', '-');
 
     private static string Here([CallerFilePath] string source = "") => Path.GetDirectoryName(source)!;
 }

@@ -15,7 +15,8 @@ public sealed class RedisDataExchangeTests
     private const string AppendOnly = "akkakv.persistence.appendonly=on";
 
     /// <summary>
-    /// The seed for the random data. Some seeds other than the default trigger the Redis and Valkey bugs that docs/redis-8.md lists under "As their replica".
+    /// The seed for the random data. Some seeds other than the default trigger the Redis and Valkey bugs that docs/reference/exchanging-data.md
+    /// lists under "As their replica".
     /// </summary>
     private static int Seed => DifferentialTestHelpers.Setting("PEER_DATA_SEED", 1);
 

@@ -5,7 +5,7 @@ namespace AkkaKv.EndToEnd.Tests.Replication;
 /// <summary>Settings of replication and what INFO shows of it: names, values and errors as redis-server has them.</summary>
 public sealed class ReplicationSettingsTests
 {
-    /// <summary>Parameters whose values differ from Redis's on purpose; docs/compatibility.md says why.</summary>
+    /// <summary>Parameters whose values differ from Redis's on purpose; docs/reference/compatibility.md says why.</summary>
     private static readonly string[] Different = ["repl-diskless-sync-delay", "repl-diskless-load", "repl-backlog-size", "replica-lazy-flush",
         "slave-lazy-flush",
         "replica-ignore-disk-write-errors", "replica-announce-ip", "slave-announce-ip", "repl-timeout"];

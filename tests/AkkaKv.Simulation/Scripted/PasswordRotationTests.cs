@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>Tests the password rotation procedures of docs/rotation.md.</summary>
+/// <summary>Tests the password rotation procedures of docs/guides/rotation.md.</summary>
 public sealed class PasswordRotationTests(ITestOutputHelper output) : PasswordChangeTestBase(output)
 {
     private static readonly ClusterOptions TwoShards = new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2 };

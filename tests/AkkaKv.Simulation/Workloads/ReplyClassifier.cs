@@ -3,7 +3,7 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Workloads;
 
-/// <summary>Classifies replies according to docs/correctness.md and docs/failover.md, and compares them.</summary>
+/// <summary>Classifies replies according to docs/internals/correctness.md and docs/reference/router.md, and compares them.</summary>
 internal static class ReplyClassifier
 {
     public const string NoFunction = "ERR Function not found";

@@ -6,7 +6,9 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Workloads;
 
-/// <summary>Fails the simulation if a router's client of a shard with a quorum gets UNKNOWNOUTCOME in a case that docs/failover.md does not list.</summary>
+/// <summary>
+/// Fails the simulation if a router's client of a shard with a quorum gets UNKNOWNOUTCOME in a case that docs/reference/router.md does not list.
+/// </summary>
 internal sealed class UnknownOutcomeChecker(WorkloadContext context)
 {
     /// <summary>A shard has reached the feature level, and the routers have learnt of it, when it has acknowledged writes for this long.</summary>

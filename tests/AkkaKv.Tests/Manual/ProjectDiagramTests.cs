@@ -3,7 +3,7 @@ using System.Xml.Linq;
 
 namespace AkkaKv.Tests.Manual;
 
-/// <summary>The diagram in docs/architecture.md matches the project references in src. The page and the project files are embedded resources.</summary>
+/// <summary>The diagram in docs/internals/architecture.md matches the project references in src. Page and projects are embedded resources.</summary>
 public sealed class ProjectDiagramTests
 {
     private static readonly Assembly Resources = typeof(ProjectDiagramTests).Assembly;

@@ -79,7 +79,7 @@ def back_up(release):
 
 
 def switch_password(release, password):
-    """Follows docs/kubernetes.md: both passwords work, the client switches to the new one, and the old one is retired."""
+    """Follows docs/guides/kubernetes.md: both passwords work, the client switches to the new one, and the old one is retired."""
     previous = release.password
     await_login(release, password, "OK")
     release.password = password

@@ -2,7 +2,7 @@ namespace AkkaKv.Backup.Archives.Format;
 
 /// <summary>
 /// The manifest of one backup: the index file that directly or indirectly refers to all of the backup's other files. Its records are serialised as the JSON in
-/// docs/archive-format.md, so renaming a property changes the file format.
+/// docs/internals/file-formats.md, so renaming a property changes the file format.
 /// </summary>
 /// <param name="Sequence">The sequence number in the manifest's file name. The manifest with the highest number is current.</param>
 /// <param name="Run">The run number, which grows with each start of the continuous backup.</param>

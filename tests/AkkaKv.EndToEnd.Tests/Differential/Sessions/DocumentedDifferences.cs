@@ -18,7 +18,7 @@ internal enum RequestComparisonMode
 }
 
 /// <summary>
-/// Decides which of a connection's requests the router may answer differently from a standalone server, according to docs/compatibility.md. The connection's
+/// Decides which of a connection's requests the router may answer differently from a standalone server, according to docs/reference/router.md. The connection's
 /// state is derived from the standalone server's replies, so a test session stays valid when some of its requests are removed.
 /// </summary>
 internal sealed class DocumentedDifferences(SessionComparisonOptions options)

@@ -5,7 +5,7 @@ namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 /// The category of the difference between the two servers. It stays the same when the failing test session is shrunk to fewer commands.
 /// </param>
 /// <param name="Text">The description for the failure message.</param>
-/// <param name="IsDocumented">Whether docs/compatibility.md allows the difference. The session still ends, because the data may differ from then on.</param>
+/// <param name="IsDocumented">Whether docs/reference/router.md allows the difference. The session still ends, because the data may then differ.</param>
 internal sealed record SessionDifference(string Kind, string Text, bool IsDocumented = false);
 
 /// <summary>
