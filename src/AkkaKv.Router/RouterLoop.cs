@@ -13,6 +13,32 @@ namespace AkkaKv.Router;
 /// used by one thread at a time, and every use starts with <see cref="Begin"/>. Event handlers only record work; <see cref="Flush"/> then forwards and answers,
 /// so one system call serves many clients.
 /// </summary>
+/// <remarks>
+/// <para>The loops share only cached scripts and the count of memory in use. A cluster without shards counts as one shard that owns every key.</para>
+/// <list type="number">
+/// <item><c>RoutedClient</c> copies each request into the client's <c>RequestQueue</c>, from whose head the replies are sent. In an unsharded cluster, up to
+/// 16 plain requests travel as a <c>PipelinedRequestGroup</c>.</item>
+/// <item><c>ClientRequestForwarder</c> sends them in order, by the <c>RoutingRule</c> in the command's row. <c>ShardRequestFanOut</c> splits a request among
+/// shards. Requests that change the client's state, block, or concern all shards run alone.</item>
+/// <item>A <c>ClientShardRoute</c> keeps a client's requests to a shard on one connection at a time. Plain requests use a <c>SharedConnection</c>, common to
+/// all clients with the same user, protocol and database. Transactions, scripts, blocking commands and pub/sub messages use the client's
+/// <c>DedicatedConnection</c>.</item>
+/// <item><c>ClientStateSync</c> replays each change of a client's state on its other connections. A client's subscriptions, including shard channels, exist at
+/// every shard, so a slot move loses no message.</item>
+/// <item>Each client has a <c>DedicatedConnection</c> to a home shard. <c>CLIENT LIST</c>, <c>CLIENT KILL</c> and <c>ACL DELUSER</c> find the client there,
+/// whichever router they come through. <c>IdleClientPacer</c> moves idle clients after a failover, and <c>SpareConnections</c> keeps the sockets of those that
+/// have left.</item>
+/// <item>When a request is refused or lost, the router forwards nothing more for that client until all its outstanding replies have arrived.
+/// <c>RequestRetryHandler</c> then decides what becomes of each request.</item>
+/// </list>
+/// <para>Connections to masters have a TCP keepalive of 10 s, because a machine that loses power does not close its connections. <c>ConnectionWatchdog</c>
+/// ends those whose packets are not acknowledged. <c>ClientLimits</c> bounds memory: a client with more than 16 to 256 outstanding requests, or after a reply
+/// of more than 32 KB, leaves the shared connections.</para>
+/// <para>Each connection begins with <c>CLIENT ROUTED id</c>, after which a replica refuses the client's requests. A router that answers the master's
+/// challenge with the cluster's secret (<c>RouterChallengeResponse</c>) may also use <c>TrustedRouterCommands</c>: it logs a client in by name, replays state
+/// regardless of the user's permissions, and fetches the master's settings that the router must apply too. The master remembers which clients it has
+/// disconnected on purpose (<c>RouterReconnectHistory</c>), so the router can distinguish <c>CLIENT KILL</c> from a broken connection.</para>
+/// </remarks>
 public sealed class RouterLoop
 {
     /// <summary>The interval between calls to <see cref="Tick"/>, which rechecks the router's waiting clients and its shards' timers.</summary>

@@ -19,6 +19,19 @@ namespace AkkaKv.Actors.SentinelNode;
 /// <c>/user/sentinel</c> in a cluster with a roster: runs the <see cref="MachineCore"/>, and passes all other messages to the <see cref="SentinelActor"/> of
 /// the present generation, which is its child.
 /// </summary>
+/// <remarks>
+/// <para>In a cluster of <c>akkakv start</c>, the machines and voters are a part of the catalog: the <c>Roster</c>. Each set of voters is a generation, and
+/// runs ordinary sentinels with a fixed list of voters (<c>VoterSeat</c>). A machine without a vote runs a sentinel that stands by.</para>
+/// <list type="number">
+/// <item><c>SentinelRoster</c> admits a machine whose hello arrives and whose port answers. <c>RosterPlanner</c> chooses the voters, and the present ones
+/// agree on them.</item>
+/// <item><c>VoterSuccession</c> hands the state over to the next generation. Masters count the grants of only one generation.</item>
+/// <item><c>MachineDepartures</c> has a leaving machine's data node replaced, or a shard drained. The next roster then drops the machine, and its process
+/// ends.</item>
+/// </list>
+/// <para>A slow command must not stall the router or the sentinel of such a process. So the data node's sockets have their own socket threads
+/// (<c>ServesKeyspace</c>), and the keyspace runs inline only on those. Messages from any other thread run on <c>DedicatedThreads</c>.</para>
+/// </remarks>
 internal sealed class MachineActor : LightweightReceiveActor, IWithTimers, IMachineHost
 {
     private readonly ILog _log = Context.GetActorLog().AsLog();

@@ -8,6 +8,21 @@ namespace AkkaKv.Backup.Recording;
 /// Each shard has a replication link for its snapshot and replication stream (<see cref="BackupChainRecorder"/>), and a connection that asks for the committed
 /// offset, called a checkpoint (<see cref="MasterCheckpointClient"/>). A <see cref="CheckpointRound"/> asks all masters at once. The streams are archived up to
 /// these checkpoints, which become a restore point if they cover all slots (<see cref="RestorePointQueue"/>).
+/// <para><c>backup</c> is this class with an archive. <c>restore</c> is an archive with <c>ShardReplay</c> and <c>ClusterRestoreTarget</c>. <c>copy</c> is
+/// both, with a local archive between them.</para>
+/// <list type="number">
+/// <item>This class reads each master as an observer, a replica that no quorum or <c>WAIT</c> counts. A snapshot (the base) and the stream after it (the log)
+/// form a <c>BackupChain</c>.</item>
+/// <item>For a <c>RestorePoint</c> it waits until no transaction across shards is half done (<c>TransactionBarrier</c>). It sends <c>CHECKPOINT MARK</c> to
+/// all masters, and then <c>CHECKPOINT COMMIT</c>. In between, <c>ReplyDurabilityGate</c> holds the replies to later writes, so no client can act on such a
+/// reply before every shard is marked. Only bytes up to a committed mark go to the archive.</item>
+/// <item><c>ShardReplay</c> turns each chain into commands, limited to the slots that its shard owned at the point. So the archive need not record slot moves.
+/// A key of another slot that a command such as <c>RENAME</c> needs is replayed under a temporary name (<c>KeyDependencyFinder</c>). A copy goes on from point
+/// to point (<c>RestorePointReplayer</c>). A restore executes the commands itself (<c>SpooledHistory</c>), and passes on only the final values
+/// (<c>StagedKeys</c>).</item>
+/// <item><c>ClusterRestoreTarget</c> sends them to the target's masters in transactions, each of which also updates a progress key. After a failover that key
+/// shows whether a transaction was applied, and a <c>WATCH</c> on it aborts a transaction that arrives late.</item>
+/// </list>
 /// </remarks>
 internal sealed class ClusterBackupRecorder(
     JobEventLoop loop, ClusterFinder finder, ServerConnectionOptions access, IArchiveWriter writer, RecorderOptions options, JobProgress progress)

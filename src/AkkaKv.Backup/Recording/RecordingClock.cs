@@ -8,6 +8,17 @@ namespace AkkaKv.Backup.Recording;
 /// <remarks>
 /// The times of an archive's points must rise. So when points turn out to be misdated, they are moved before recording goes on. That needs evidence: a clock
 /// that is merely behind the archive may itself be the wrong one.
+/// <para>After a jump of more than 2 s, and at a start, these cases are told apart:</para>
+/// <list type="bullet">
+/// <item>The masters contradict the jump: the times go on at a steady pace.</item>
+/// <item>They confirm a jump ahead, as after a suspension: the times follow it. If it is undone, the points since then are moved to their true times.</item>
+/// <item>The follower began with a clock that differed from theirs, and it is corrected: its points are moved to their true times.</item>
+/// <item>It starts behind the archive, and the masters do not: the masters' time is used.</item>
+/// <item>At a start, the last points are in the future for all clocks: they are moved back by the difference that their run saw. If it saw none and the
+/// present lies in a gap, they are moved to end now.</item>
+/// <item>All clocks are behind the last point for no such reason: the times go on from that point. After ten minutes, or at once after a start, they run at
+/// half speed until the clocks catch up.</item>
+/// </list>
 /// </remarks>
 /// <param name="loop">The job's loop.</param>
 /// <param name="readSource">Returns the Unix time of the source in milliseconds; null if the source does not tell it.</param>

@@ -11,6 +11,24 @@ namespace AkkaKv.Commands.Catalog;
 /// Holds back the requests that depend on the cluster's catalog. A request that changes it waits until the other nodes have the change, and then runs here as
 /// on a single server. Requests for data wait while the node may have missed a change.
 /// </summary>
+/// <remarks>
+/// <para>The catalog (<c>ClusterCatalog</c>) is a second value that the sentinels agree on, by the same <c>RegisterConsensus</c> as the slot map. Its messages
+/// and files are defined in <c>catalog.proto</c>. A change travels and is stored as its difference from the previous version.</para>
+/// <list type="number">
+/// <item>The router sends the request to one master. This class holds it back, and <c>CatalogChangePlanner</c> works out which entries it would write.</item>
+/// <item><c>CatalogChangeQueue</c> checks that a majority of the sentinels answers, and asks one of them for the version after the master's own.</item>
+/// <item><c>SentinelCatalog</c> proposes the version. Every sentinel sends a chosen one to the data nodes that it hears (<c>CatalogFollowers</c>).</item>
+/// <item>Each node stores it and applies it (<c>LocalCatalog</c>), unless <c>CatalogPrecedence</c> finds a later value in the node's own files. Functions and
+/// search indexes are written by the masters and reach the replicas in the stream (<c>CatalogLibraries</c>, <c>CatalogIndexes</c>).</item>
+/// <item>When the nodes have reported the version, the sentinel acknowledges it. The request then runs at its master as on a single server, which gives the
+/// reply.</item>
+/// </list>
+/// <para>After a start or a promotion, <c>DataNodeCatalog</c> holds clients until a <c>CatalogCheck</c> shows that the node has missed nothing. With shards, a
+/// node without a copy refuses them (<c>ClusterState.AwaitsUsers</c>). Below feature level 2, changes travel as commands in the replication stream, and
+/// <c>CatalogImport</c> moves them into the catalog later. That code is in <c>src/Upgrade</c>, and level 2 needs none of it; the rest of a node reaches it
+/// through <c>CommandEngine.BeforeCatalog</c>, <c>ClusterState.SettingsWait</c> and the node actor's <c>ClusterSettingsExchange</c>. The settings of one shard
+/// always travel in its stream (<c>ShardSettings</c>).</para>
+/// </remarks>
 public sealed class CatalogRequests : CatalogGate
 {
     private const CommandFlags DataFlags = CommandFlags.Write | CommandFlags.ReadOnly | CommandFlags.RunsScript;

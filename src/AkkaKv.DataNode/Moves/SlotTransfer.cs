@@ -14,6 +14,19 @@ namespace AkkaKv.DataNode.Moves;
 /// <remarks>
 /// The slot move advances towards the transfer of ownership only while this node is a serving master, and has been since the move began
 /// (<see cref="MoveSourceTermValidator"/>). Cancelling the move is safe for any master.
+/// <para>The slot map lists a <c>SlotMove</c> for as long as the move runs. It goes through the stages of <c>SlotExportStateMachine</c>:</para>
+/// <list type="number">
+/// <item>The sentinels record the move and the master that runs it. A successor of that master ends the move before it serves the slots, so a delayed request
+/// of the old master is harmless.</item>
+/// <item>The source sends a snapshot of the slots' keys (<c>SnapshotCommandDump</c>), then every later write to them (<c>SlotMoveStream</c>). The target
+/// (<c>SlotImportCoordinator</c>) hides these keys and neither expires nor evicts them (<c>ForeignSlotKeys</c>); its replicas publish no events for them
+/// (<c>SlotMoveWriteTagger</c>). Attributes that no Redis command can set, such as LRU access times, follow as a record
+/// (<c>CopiedKeyMetadataBatch</c>).</item>
+/// <item>When the target has caught up, the source holds requests for these slots. The sentinels change the map, and the held requests get <c>MOVED</c>. A
+/// router follows that redirection itself.</item>
+/// <item>The keys left at the source are deleted a few at a time, and only by a node that saw the move (<c>ForeignSlotDeletionTracker</c>).</item>
+/// </list>
+/// <para><c>CLUSTER MIGRATION IMPORT</c> at a target only asks the source for such a move, and polls its state (<c>SlotImportTask</c>).</para>
 /// </remarks>
 internal sealed class SlotTransfer
 {

@@ -15,7 +15,26 @@ namespace AkkaKv.Engine.CrossShard;
 /// Makes a router's request atomic although its keys are on several shards. The master that gets the request coordinates a round of two-phase commit:
 /// <see cref="LockingRound"/>, <see cref="RoundDecision"/>, <see cref="CommittingRound"/>. This class connects those parts with the engine.
 /// </summary>
-/// <remarks>The engine cannot undo a command. So nothing runs before the decision, and nothing is refused after it.</remarks>
+/// <remarks>
+/// The engine cannot undo a command. So nothing runs before the decision, and nothing is refused after it.
+/// <para>The router sends a request whole to the master of its first key, on the client's own connection. <c>rounds.proto</c> has the messages. The router
+/// keeps no state for it, and learns a lost reply like any other.</para>
+/// <list type="number">
+/// <item><c>CrossShardPlanner</c> makes a <c>CommandPlan</c> for each command, and <c>RoundCoordinator</c> groups waiting requests into rounds.</item>
+/// <item><c>LockingRound</c> locks the keys (<c>KeyLocks</c>). Each other shard checks the commands (<c>LockAdmission</c>) and the client's <c>WATCH</c>,
+/// reads what the plan needs, and answers when its majority has the locks. <c>LockedKeyCheck</c> makes its own clients wait for those keys, and
+/// <c>SilentShards</c> keeps rounds away from a shard that hangs.</item>
+/// <item><c>RoundDecision</c> commits the round. <c>CommittingRound</c> then has the other shards execute their parts (<c>RoundParticipant</c>), and
+/// <c>RoundReplies</c> builds and stores the replies.</item>
+/// <item>A shard releases locks only on the coordinator's word. <c>PartCollector</c> asks for it, and a round without a decision that its master does not know
+/// never gets one.</item>
+/// </list>
+/// <para>A plain read of several keys first tries without a round (<c>UnlockedReads</c>). A round that only reads writes no records: each shard reads under a
+/// lock in its memory, and confirms afterwards that it has kept it. A blocking pop or stream read that finds nothing waits in <c>PopWaiters</c>. A slot move
+/// first waits for the locks in its slots, and a backup for all locks (<c>BackupFence</c>).</para>
+/// <para>A script that reaches another shard is discarded and handed to a round (<c>ScriptRestarts</c>), where it runs on copies (<c>TentativeRun</c>). The
+/// router must have sent such a request alone (<c>ScriptReachTable</c>).</para>
+/// </remarks>
 public sealed class CrossShardTransactions
 {
     /// <summary>How the errors begin after which a router repeats a request.</summary>

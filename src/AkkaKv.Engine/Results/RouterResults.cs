@@ -8,6 +8,25 @@ namespace AkkaKv.Engine.Results;
 /// Lets routers find out what became of the requests on a lost connection. It registers routers, closes their lost links, and releases the results that
 /// <see cref="ResultRecorder"/> has stored. A master does each of these by a record, which its replicas apply in the same way.
 /// </summary>
+/// <remarks>
+/// <para>The whole path of a write whose reply is lost:</para>
+/// <list type="number">
+/// <item>Each router loop registers once at a shard with a quorum (<c>ShardRegistration</c>, <c>RouterRegistration</c>). Writes wait until a majority has the
+/// registration, and until each new master has confirmed it. An accepted loss voids it, which also tells the router whether <c>WAIT</c> may count earlier
+/// writes. Both ends of a connection, a link, count its requests (<c>RecordedLink</c>, <c>RouterLink</c>).</item>
+/// <item><c>ResultRecorder</c> puts the replies into the stream, and master and replicas keep them in <c>StoredResults</c>. A pop that is served later gets
+/// its own record. A <c>PUBLISH</c> needs none, but the replies before it are recorded first, so that none of those requests is repeated after a subscriber
+/// has acted.</item>
+/// <item>The router acknowledges replies ahead of its next requests, and the next record releases them. <c>RouterResults</c> releases the others.</item>
+/// <item>When a link ends with a write in flight, <c>LostLinkResolver</c> asks the current master. That closes the link on all nodes by a record, and answers
+/// when a majority has it.</item>
+/// <item><c>LostLink</c> passes the stored replies on. The requests after them have had no effect, and are routed as new ones. If the master does not know the
+/// registration, all outcomes are unknown.</item>
+/// </list>
+/// <para><c>ShardWatch</c> and <c>RouterWatchCommands</c> carry a <c>WATCH</c> to another connection. The master searches its backlog from the position before
+/// the <c>WATCH</c>, or from its promotion if that is earlier.</para>
+/// <para>Results do not move with slots. Instead a move hands its slots over only when the source's majority has the results of their writes.</para>
+/// </remarks>
 internal sealed class RouterResults(CommandEngine engine, StoredResults stored)
 {
     /// <summary>How long a serving master keeps the results of a router that is not connected to it.</summary>

@@ -8,6 +8,19 @@ using AkkaKv.Scripting.Runtime;
 namespace AkkaKv.Engine.Scripts;
 
 /// <summary>Holds the scripts and functions, checks whether one may run, and runs it.</summary>
+/// <remarks>
+/// <list type="number">
+/// <item>This class finds the script by its SHA-1, or has <c>Lua51To54Translator</c> turn its Lua 5.1 into equivalent Lua 5.4.</item>
+/// <item><c>LuaRuntime</c> runs it in a sandbox. <c>redis.call</c> calls back through a function pointer, and <c>RunningScript</c> executes the command on a
+/// session of its own. All writes of a script are propagated as one group.</item>
+/// <item>The common library functions and <c>..</c> are written in C# (<c>HostFunction</c>); local variables that hold strings use Lua's own <c>..</c>.
+/// Functions that call script code are in the prelude, which is Lua. Lua raises errors by longjmp, which must not cross managed frames, so Lua raises a host
+/// function's error only after that function has returned.</item>
+/// <item>The translator makes loops and functions count their passes, and call the server after every 10,000 (<c>LuaHelpers</c>). Once a script has run for
+/// longer than <c>busy-reply-threshold</c>, <c>BusyScriptResponder</c> answers the other clients from inside that call, and SCRIPT KILL can end the
+/// script.</item>
+/// </list>
+/// </remarks>
 internal sealed class ScriptEngine : IDisposable
 {
     private const long ReleaseIntervalMs = 1_000;

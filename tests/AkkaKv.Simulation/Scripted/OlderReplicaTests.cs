@@ -9,6 +9,9 @@ namespace AkkaKv.Simulation.Scripted;
 /// <summary>
 /// Tests a replica that connects with Valkey's handshake. Such a replica acknowledges the master's offset even for commands that it did not understand.
 /// </summary>
+/// <remarks>
+/// <para>It must neither get nor confirm a command that it lacks, and may reconnect when the key is deleted.</para>
+/// </remarks>
 public sealed class OlderReplicaTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     [Theory]

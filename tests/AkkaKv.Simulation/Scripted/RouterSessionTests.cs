@@ -9,6 +9,11 @@ namespace AkkaKv.Simulation.Scripted;
 /// Runs the differential tests' random client sessions through a router while the cluster keeps changing. <c>DIFFERENTIAL_SESSIONS</c> sets the number of
 /// sessions and <c>DIFFERENTIAL_FIRST_SESSION</c> the first session's seed; the same two values reproduce a run.
 /// </summary>
+/// <remarks>
+/// <para>Slots move, the cluster grows and is drained, and masters hand over or are killed meanwhile. A single simulated node gets the same sessions, and
+/// replies, pushes and closed connections must be the same. A session ends early at a difference that docs/reference/router.md documents. Clients take turns,
+/// so these tests find no races between clients.</para>
+/// </remarks>
 public sealed class RouterSessionTests(ITestOutputHelper output) : SessionComparisonTestBase(output)
 {
     private const int SessionsDefault = 12;

@@ -10,6 +10,13 @@ using AkkaKv.Slots;
 namespace AkkaKv.Commands.Handlers.Cluster;
 
 /// <summary>CLUSTER PLACEMENT LIST, ADD prefix, REMOVE prefix and CANCEL. A <see cref="PlacementChange"/> only begins here; LIST shows its end.</summary>
+/// <remarks>
+/// <para><c>KeyPlacement</c> gives a key's slot by the rules. They are one entry of the catalog, together with their running change.</para>
+/// <para>Each master writes every stage into its stream (<c>ShardPlacement</c>), and scans for a matching key (<c>PlacementCheck</c>). It confirms a stage
+/// once its majority has the stream up to the end of the scan. A slot move cancels a change, and a target imports only when it has the source's rules. Routers
+/// learn the rules from the masters' reports (<c>PlacementRefresh</c>), and until then get <c>MOVED</c>.</para>
+/// <para>A <c>RestorePoint</c> has the source's rules, which select the keys of each chain. <c>TargetMasters</c> has the target's.</para>
+/// </remarks>
 internal sealed class PlacementCommand(ShardPlacement placement, CatalogGate catalog, CrossShardTransactions crossShard)
 {
     /// <summary>Answers the request. The catalog already has its change.</summary>

@@ -8,6 +8,13 @@ using AkkaKv.Simulation.Failures;
 namespace AkkaKv.Simulation.Backups.Worlds;
 
 /// <summary>Runs a backup or copy tool during a simulation, with the simulated cluster as its source.</summary>
+/// <remarks>
+/// <para>The target is a second cluster with another number of shards. It has its own crashes, partitions, failovers and slot moves, some of them just after a
+/// request of the tool. The tool is killed, stopped, frozen or cut off, loses power, or finds its disk full or failing. It is restarted whenever it
+/// exits.</para>
+/// <para>Two clients append unique numbers to lists in all shards, so a restored state shows which writes it has. With <c>flushes</c> another one flushes and
+/// swaps databases, and writes across slots.</para>
+/// </remarks>
 internal abstract class BackupToolRun
 {
     /// <summary>How long a backup tool may take to finish once the faults have ended.</summary>
