@@ -53,6 +53,26 @@ public sealed class ArrayDifferentialTests
         Assert.True(differences.Count == 0, string.Join('\n', differences));
     }
 
+    [RequiresProgramTheory(ReferenceServer.Redis88Server)]
+    [InlineData(20)]
+    [InlineData(56)]
+    [InlineData(62)]
+    public void Ranges_of_integers_give_the_results_of_redis_8(int bits)
+    {
+        using TestNode node = new(new() { RedisVersion = ReferenceServer.Redis88.Version });
+        using ReferenceRedisServer redis = new(ReferenceServer.Redis88);
+        using RawConnection theirs = redis.Connect();
+        var random = new Random(bits);
+        for (int step = 0; step < Steps; step++)
+        {
+            long bound = 1L << random.Next(bits - 6, bits + 1);
+            string[] request = step % 2 == 0
+                ? ["ARSET", "k", $"{random.Next(900)}", $"{random.NextInt64(-bound, bound)}"]
+                : ["AROP", "k", $"{random.Next(999)}", $"{random.Next(999)}", .. random.GetItems(["SUM", "SUM", "MIN", "MAX", "AND", "OR", "XOR", "USED"], 1)];
+            Assert.Equal(theirs.Ask(request).ToString(), node.Ask(request));
+        }
+    }
+
     private static void ExchangeDumps(TestNode node, RawConnection theirs, Random random)
     {
         string[] write = ["ARSET", "k", $"{random.Next(9000)}", .. random.GetItems(Values, 6)];

@@ -34,13 +34,23 @@ internal static class ArrayAggregateCommand
         }
 
         ArrayEnumerator elements = array.Between(start, end);
-        if (operation >= Operation.Match)
+        if (operation == Operation.Used)
+        {
+            long count = 0;
+            while (elements.MoveNextLeaf(out ReadOnlySpan<ArrayElement> leaf))
+            {
+                count += leaf.Length;
+            }
+
+            context.Reply.Integer(count);
+        }
+        else if (operation == Operation.Match)
         {
             long count = 0;
             ReadOnlySpan<byte> wanted = context.Args[context.Args.Count - 1];
             while (elements.MoveNext())
             {
-                count += operation == Operation.Used || elements.Value.SequenceEqual(wanted) ? 1 : 0;
+                count += elements.Value.SequenceEqual(wanted) ? 1 : 0;
             }
 
             context.Reply.Integer(count);
@@ -71,18 +81,21 @@ internal static class ArrayAggregateCommand
 
     private static void CombineBits(ReplyWriter reply, ArrayEnumerator elements, Operation operation)
     {
-        long? result = null;
-        while (elements.MoveNext())
+        (long and, long or, long xor, bool hasResult) = (-1, 0, 0, false);
+        while (elements.MoveNextLeaf(out ReadOnlySpan<ArrayElement> leaf))
         {
-            if (DecimalNumber.TryParse(elements.Value, out long bits) || (TryParse(elements.Value, out ExtendedFloat number) && number.TryTruncate(out bits)))
+            foreach (ref readonly ArrayElement element in leaf)
             {
-                result = result is null ? bits : operation == Operation.And ? result & bits : operation == Operation.Or ? result | bits : result ^ bits;
+                if ((element.TryReadInteger(out long integer) ? integer : Truncate(element.Value)) is { } bits)
+                {
+                    (and, or, xor, hasResult) = (and & bits, or | bits, xor ^ bits, true);
+                }
             }
         }
 
-        if (result is { } integer)
+        if (hasResult)
         {
-            reply.Integer(integer);
+            reply.Integer(operation == Operation.And ? and : operation == Operation.Or ? or : xor);
         }
         else
         {
@@ -90,32 +103,38 @@ internal static class ArrayAggregateCommand
         }
     }
 
-    /// <summary>The fast way for a range of integers whose result has at most 17 digits at every step. Returns false, without a reply, for any other.</summary>
+    private static long? Truncate(ReadOnlySpan<byte> text) => TryParse(text, out ExtendedFloat number) && number.TryTruncate(out long bits) ? bits : null;
+
+    /// <summary>The fast way for a range of integers whose result has at most 17 digits after each leaf. Returns false, without a reply, for others.</summary>
     private static bool TryCombineIntegers(ReplyWriter reply, ArrayEnumerator elements, Operation operation)
     {
+        // The 64 numbers of a leaf cannot overflow a sum below this limit, and Redis adds them without rounding.
         const long Limit = 100_000_000_000_000_000;
-        (long result, bool hasResult) = (0, false);
-        for (; elements.MoveNext(); hasResult = true)
+        (long sum, long min, long max) = (0, long.MaxValue, long.MinValue);
+        while (elements.MoveNextLeaf(out ReadOnlySpan<ArrayElement> leaf))
         {
-            if (!DecimalNumber.TryParse(elements.Value, out long number) || number is <= -Limit or >= Limit)
+            foreach (ArrayElement element in leaf)
             {
-                return false;
+                if (!element.TryReadInteger(out long number))
+                {
+                    return false;
+                }
+
+                (sum, min, max) = (sum + number, Math.Min(min, number), Math.Max(max, number));
             }
 
-            result = !hasResult ? number : operation == Operation.Sum ? result + number
-                : operation == Operation.Min ? Math.Min(result, number) : Math.Max(result, number);
-            if (Math.Abs(result) >= Limit)
+            if (min <= -Limit || max >= Limit || (operation == Operation.Sum && Math.Abs(sum) >= Limit))
             {
                 return false;
             }
         }
 
-        if (hasResult)
+        if (min <= max)
         {
-            reply.BulkInteger(result);
+            reply.BulkInteger(operation == Operation.Sum ? sum : operation == Operation.Min ? min : max);
         }
 
-        return hasResult;
+        return min <= max;
     }
 
     private static void CombineNumbers(ReplyWriter reply, ArrayEnumerator elements, Operation operation)

@@ -77,6 +77,9 @@ internal unsafe struct ArrayValue
 {
     public const int InlineBytesMax = sizeof(ulong) - 1;
 
+    /// <summary>The slot of an empty string.</summary>
+    public const ulong Empty = 1;
+
     public int Length;
     public byte SizeClass;
 
@@ -84,5 +87,7 @@ internal unsafe struct ArrayValue
 
     public static ReadOnlySpan<byte> In(ulong* slot) => IsInline(*slot)
         ? new ReadOnlySpan<byte>((byte*)slot + 1, (byte)*slot >> 1)
-        : new ReadOnlySpan<byte>((ArrayValue*)*slot + 1, ((ArrayValue*)*slot)->Length);
+        : LongValueOf(*slot);
+
+    public static ReadOnlySpan<byte> LongValueOf(ulong slot) => new((ArrayValue*)slot + 1, ((ArrayValue*)slot)->Length);
 }

@@ -68,23 +68,51 @@ internal readonly unsafe struct ArrayTree(ArrayHeader* root, NativeHeap heap)
         }
     }
 
+    /// <summary>Takes adjacent slots out of a node.</summary>
+    private static void CloseGap(ArrayNode* node, ulong mask)
+    {
+        var first = BitOperations.TrailingZeroCount(mask);
+        var gap = ArrayNode.SlotOf(node, first);
+        node->Mask ^= mask;
+        var later = new Span<ulong>(gap + BitOperations.PopCount(mask), BitOperations.PopCount(node->Mask >> first));
+        later.CopyTo(new Span<ulong>(gap, later.Length));
+    }
+
     private void CopySlots(ArrayNode* source, ArrayNode* copy, int shift)
+    {
+        if (shift == 0)
+        {
+            CopyLeaf(source, copy);
+            return;
+        }
+
+        var from = (ArrayNode**)ArrayNode.SlotsOf(source);
+        var to = (ArrayNode**)ArrayNode.SlotsOf(copy);
+        for (var mask = source->Mask; mask != 0; mask &= mask - 1, from++, to++)
+        {
+            *to = CreateNode(BitOperations.PopCount((*from)->Mask));
+            copy->Mask |= mask & ~(mask - 1);
+            CopySlots(*from, *to, shift - ArrayNode.Bits);
+        }
+    }
+
+    /// <summary>Long values follow in a second pass. Their slots are empty strings until then, so that the leaf can be freed if memory runs out.</summary>
+    private void CopyLeaf(ArrayNode* source, ArrayNode* copy)
     {
         var from = ArrayNode.SlotsOf(source);
         var to = ArrayNode.SlotsOf(copy);
-        for (var mask = source->Mask; mask != 0; mask &= mask - 1, from++, to++)
+        var (count, commonBits) = (BitOperations.PopCount(source->Mask), ulong.MaxValue);
+        for (var at = 0; at < count; at++)
         {
-            *to = shift > 0 ? (ulong)CreateNode(BitOperations.PopCount(((ArrayNode*)*from)->Mask))
-                : ArrayValue.IsInline(*from) ? *from : Encode(ArrayValue.In(from));
-            copy->Mask |= mask & ~(mask - 1);
-            if (shift > 0)
-            {
-                CopySlots((ArrayNode*)*from, (ArrayNode*)*to, shift - ArrayNode.Bits);
-            }
-            else
-            {
-                root->Count++;
-            }
+            commonBits &= from[at];
+            to[at] = ArrayValue.IsInline(from[at]) ? from[at] : ArrayValue.Empty;
+        }
+
+        copy->Mask = source->Mask;
+        root->Count += count;
+        for (var at = 0; at < count && !ArrayValue.IsInline(commonBits); at++)
+        {
+            to[at] = ArrayValue.IsInline(from[at]) ? from[at] : Encode(ArrayValue.In(from + at));
         }
     }
 
@@ -174,30 +202,42 @@ internal readonly unsafe struct ArrayTree(ArrayHeader* root, NativeHeap heap)
     {
         var node = *link;
         var (first, last, below) = (ArrayNode.BitOf(low, shift), ArrayNode.BitOf(high, shift), (1UL << shift) - 1);
-        for (var mask = ArrayNode.From(ArrayNode.From(node->Mask, first, isReverse: false), last, isReverse: true); mask != 0;)
+        var mask = ArrayNode.From(ArrayNode.From(node->Mask, first, isReverse: false), last, isReverse: true);
+        if (shift == 0)
+        {
+            RemoveFromLeaf(node, mask);
+        }
+
+        while (shift > 0 && mask != 0)
         {
             var bit = ArrayNode.FirstOf(mask, isReverse: true);
             var slot = ArrayNode.SlotOf(node, bit);
             mask ^= 1UL << bit;
-            if (shift == 0)
+            Remove((ArrayNode**)slot, shift - ArrayNode.Bits, bit == first ? low : 0, bit == last ? high : below);
+            if (*slot == 0)
             {
-                FreeValue(*slot);
-                root->Count--;
-            }
-            else
-            {
-                Remove((ArrayNode**)slot, shift - ArrayNode.Bits, bit == first ? low : 0, bit == last ? high : below);
-            }
-
-            if (shift == 0 || *slot == 0)
-            {
-                node->Mask ^= 1UL << bit;
-                var later = new Span<ulong>(slot + 1, BitOperations.PopCount(node->Mask >> bit));
-                later.CopyTo(new Span<ulong>(slot, later.Length));
+                CloseGap(node, 1UL << bit);
             }
         }
 
         FreeIfEmpty(link);
+    }
+
+    private void RemoveFromLeaf(ArrayNode* leaf, ulong mask)
+    {
+        if (mask == 0)
+        {
+            return;
+        }
+
+        var slots = new ReadOnlySpan<ulong>(ArrayNode.SlotOf(leaf, BitOperations.TrailingZeroCount(mask)), BitOperations.PopCount(mask));
+        foreach (var slot in slots)
+        {
+            FreeValue(slot);
+        }
+
+        root->Count -= slots.Length;
+        CloseGap(leaf, mask);
     }
 
     private void FreeIfEmpty(ArrayNode** link)

@@ -1,3 +1,5 @@
+using System.Numerics;
+
 namespace AkkaKv.Keyspace.Values.Arrays;
 
 /// <summary>Reads an array: strings at indexes from 0 to <see cref="IndexMax"/>, with any holes between them. A missing key reads as an empty array.</summary>
@@ -89,6 +91,22 @@ public unsafe struct ArrayEnumerator
         _slot = ArrayNode.SlotOf(_leaf, bit);
         Index = (Index & ~(ArrayNode.Width - 1UL)) | (uint)bit;
         return _isReverse ? Index >= _end : Index <= _end;
+    }
+
+    /// <summary>
+    /// Moves over the range's elements in the next leaf, and returns them in ascending order. Do not mix it with <see cref="MoveNext"/>.
+    /// </summary>
+    public bool MoveNextLeaf(out ReadOnlySpan<ArrayElement> elements)
+    {
+        elements = default;
+        if (!TryEnterNextLeaf() || (_isReverse ? Index < _end : Index > _end))
+        {
+            return false;
+        }
+
+        var mask = Index / ArrayNode.Width == _end / ArrayNode.Width ? ArrayNode.From(_unvisited, ArrayNode.BitOf(_end, 0), !_isReverse) : _unvisited;
+        elements = new ReadOnlySpan<ArrayElement>(ArrayNode.SlotOf(_leaf, BitOperations.TrailingZeroCount(mask)), BitOperations.PopCount(mask));
+        return true;
     }
 
     private bool TryEnterNextLeaf()

@@ -39,6 +39,13 @@ public sealed class ArrayTests : IDisposable
             }
 
             Assert.Equal(start <= end ? inside : Enumerable.Reverse(inside), visited);
+            List<string> inLeaves = [];
+            for (var elements = array.View.Between(start, end); elements.MoveNextLeaf(out var leaf);)
+            {
+                inLeaves.InsertRange(start <= end ? inLeaves.Count : 0, leaf.ToArray().Select(element => Convert.ToHexString(element.Value)));
+            }
+
+            Assert.Equal(inside.Select(index => Convert.ToHexString(model[index])), inLeaves);
             Assert.Equal((model.Count, model.Count == 0 ? 0 : model.Keys.Last() + 1), ((int)array.View.Count, array.View.Length));
             if (step % 100 == 99)
             {
@@ -50,6 +57,20 @@ public sealed class ArrayTests : IDisposable
             var value = random.GetItems<byte>([0, 1, 255], random.Next(12));
             Assert.Equal(!model.ContainsKey(start), array.Set(start, value));
             model[start] = value;
+        }
+    }
+
+    [Fact]
+    public void An_element_is_an_integer_exactly_if_its_text_is_one()
+    {
+        var (random, array) = (new Random(1), new ArrayEditor(_node.Store[0], "k"u8, default));
+        byte[] symbols = [.. "--00001234567899/:+. "u8, 0, 0xB0, 0xFF];
+        for (var round = 0; round < 200_000; round++)
+        {
+            var text = random.GetItems(symbols, random.Next(10));
+            array.Set(0, text);
+            Assert.True(array.View.Between(0, 0).MoveNextLeaf(out var leaf));
+            Assert.Equal(DecimalNumber.TryParse(text, out var expected) ? expected : (long?)null, leaf[0].TryReadInteger(out var actual) ? actual : null);
         }
     }
 
