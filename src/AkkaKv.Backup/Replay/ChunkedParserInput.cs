@@ -51,7 +51,8 @@ internal static class ChunkedParserInput
 
     private static BackupException? Explain(string name, Exception e) => e switch
     {
-        RdbFormatException { IsUnsupported: true } or NotSupportedException => new(BackupFailureKind.Other, $"{name} cannot be restored: {e.Message}"),
+        RdbFormatException { IsUnsupported: true } refusal => new(BackupFailureKind.Other, $"{name} cannot be restored: {refusal.MessageWithRemedy}"),
+        NotSupportedException => new(BackupFailureKind.Other, $"{name} cannot be restored: {e.Message}"),
         RdbFormatException or InvalidDataException => new(BackupFailureKind.Damaged, $"{name} is damaged: {e.Message}"),
         _ => null,
     };

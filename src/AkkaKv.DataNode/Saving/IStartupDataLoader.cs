@@ -33,8 +33,8 @@ internal interface IStartupDataLoader : IDisposable
     /// <summary>The replication id, offset and selected database that the loaded data correspond to; null if the files do not record them.</summary>
     (ReplicationId Id, long Offset, int StreamDatabase)? History { get; }
 
-    /// <summary>Whether the load failed because a file's content is corrupt, as opposed to a disk or permission error.</summary>
-    bool IsDamaged { get; }
+    /// <summary>Not null if the load failed because of a file's content, as opposed to a disk or permission error.</summary>
+    DataFileFault? Fault { get; }
 
     /// <summary>Loads the data files on the calling thread. Returns an error text, or null.</summary>
     /// <exception cref="OperationCanceledException">The load was cancelled. The files are unchanged.</exception>

@@ -70,7 +70,7 @@ internal sealed class RdbFileLoad : IStartupDataLoader
             : null;
 
     /// <inheritdoc/>
-    public bool IsDamaged { get; private set; }
+    public DataFileFault? Fault { get; private set; }
 
     /// <inheritdoc/>
     public string? Load(CancellationToken cancellation = default)
@@ -94,7 +94,7 @@ internal sealed class RdbFileLoad : IStartupDataLoader
                 Interlocked.Exchange(ref _loadedBytes, at);
                 if (used < length)
                 {
-                    IsDamaged = true;
+                    Fault = DataFileFault.DamagedSnapshot;
                     return $"{_path}: the file has extra bytes after the end of the data, at offset {at - length + used}";
                 }
             }
@@ -105,7 +105,7 @@ internal sealed class RdbFileLoad : IStartupDataLoader
         }
         catch (RdbFormatException e)
         {
-            IsDamaged = true;
+            Fault = DataFileFault.Of(e);
             return $"{_path}: {e.Message}";
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or NotSupportedException)

@@ -75,9 +75,9 @@ internal sealed class StartupDataLoader(
         context.Machine.Workers.RunLong("loader", () =>
         {
             var error = LoadUnlessAbandoned(load);
-            if (error is not null && load.IsDamaged)
+            if (error is not null && load.Fault is { } fault)
             {
-                damaged.MoveAside(error, OnDamageHandled, _abandoned.Token);
+                damaged.MoveAside(error, fault, OnDamageHandled, _abandoned.Token);
             }
             else
             {

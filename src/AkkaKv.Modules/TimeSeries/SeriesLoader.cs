@@ -11,7 +11,7 @@ namespace AkkaKv.Modules.TimeSeries;
 internal sealed unsafe class SeriesLoader(RdbModuleFieldBuffer fields, NativeHeap heap)
 {
     // The first versions of the format that have a field.
-    private const int ChunksVersion = 2;
+    public const int ChunksVersion = 2;
     private const int PolicyVersion = 3;
     private const int OverflowVersion = 4;
     private const int AlignmentVersion = 6;
@@ -25,7 +25,6 @@ internal sealed unsafe class SeriesLoader(RdbModuleFieldBuffer fields, NativeHea
     /// <exception cref="InvalidDataException">The fields are not a time series.</exception>
     public static void Load(Database database, ReadOnlySpan<byte> key, RdbModuleFieldBuffer fields)
     {
-        Require(fields.Version >= ChunksVersion, "a format from before RedisTimeSeries 1.4; load and save it with a newer version first");
         var header = default(SeriesHeader);
         try
         {

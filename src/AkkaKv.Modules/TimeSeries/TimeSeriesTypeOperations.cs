@@ -18,6 +18,8 @@ internal sealed unsafe class TimeSeriesTypeOperations() : ModuleTypeOperations("
 
     public override DataType Type => ModuleTypes.TimeSeries;
 
+    public override int OldestVersion => SeriesLoader.ChunksVersion;
+
     public override bool IsTimeSeries => true;
 
     public override void Load(Database database, ReadOnlySpan<byte> key, RdbModuleFieldBuffer fields) => SeriesLoader.Load(database, key, fields);

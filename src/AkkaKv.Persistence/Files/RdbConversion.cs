@@ -97,7 +97,7 @@ public sealed class RdbConversion(IDisk disk, IClock clock, IBackgroundWorkRunne
         }
         catch (RdbFormatException e)
         {
-            return $"{source}: {e.Message}";
+            return $"{source}: {e.MessageWithRemedy}";
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

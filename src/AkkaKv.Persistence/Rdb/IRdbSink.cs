@@ -61,18 +61,29 @@ public class RdbRefusedException(string problem) : Exception(problem)
 {
     /// <inheritdoc cref="RdbFormatException.IsUnsupported"/>
     public bool IsUnsupported { get; init; }
+
+    /// <inheritdoc cref="RdbFormatException.Remedy"/>
+    public string? Remedy { get; init; }
 }
 
 /// <summary>Thrown when RDB data hold a type that this release does not know. The file's format version indicates which server can read it.</summary>
-public sealed class RdbUnknownTypeException(string problem) : RdbRefusedException(problem);
+public sealed class RdbUnknownTypeException(string problem) : RdbRefusedException(problem)
+{
+    /// <summary>A changed byte can look like a type of a newer server.</summary>
+    internal const string RemedyForNewerFile =
+        "If a newer server wrote the file, delete or convert the key there, and save the file again. Otherwise the file is damaged: restore a backup.";
+}
 
 /// <summary>Thrown for a sound value that needs a feature which AkkaKv lacks.</summary>
 public sealed class RdbMissingFeatureException : RdbRefusedException
 {
+    internal const string ConvertKey = "This version of AkkaKv lacks that feature. "
+        + "Delete or convert such keys at the server that wrote the file, and save the file again.";
+
     /// <param name="key">The value's key.</param>
     /// <param name="feature">What the value is or has, as the rest of a sentence about the key.</param>
     public RdbMissingFeatureException(ReadOnlySpan<byte> key, string feature)
-        : base(Describe(key, feature)) => (Feature, IsUnsupported) = (feature, true);
+        : base(Describe(key, feature)) => (Feature, IsUnsupported, Remedy) = (feature, true, ConvertKey);
 
     /// <summary>What the value is or has, as the rest of a sentence about the key.</summary>
     public string Feature { get; }

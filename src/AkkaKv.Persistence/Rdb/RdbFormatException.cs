@@ -12,4 +12,10 @@ public sealed class RdbFormatException(string problem, long offset)
 
     /// <summary>Whether the unreadable RDB record has a value type that AkkaKv does not support, as opposed to being damaged.</summary>
     public bool IsUnsupported { get; init; }
+
+    /// <summary>What to do about a file that may be sound, as sentences; null for a damaged file.</summary>
+    public string? Remedy { get; init; }
+
+    /// <summary>The message, followed by the remedy if there is one.</summary>
+    public string MessageWithRemedy => Remedy is null ? Message : $"{Message}. {Remedy}";
 }

@@ -15,6 +15,8 @@ namespace AkkaKv.Persistence.Rdb;
 /// <param name="use">Converts the RDB's LRU or LFU data into access clocks; if null, they are ignored.</param>
 public sealed class RdbKeyspaceLoader(KeyValueStore store, long? dropExpiredAtMs = null, IAccessClockConverter? use = null) : ValueLoader(store[0]), IRdbSink
 {
+    private const string MoreDatabases = "Set databases as high as at the server that wrote the file.";
+
     private const long LargestReserve = 1 << 20;
 
     /// <summary>Keys left out because they had expired.</summary>
@@ -79,7 +81,7 @@ public sealed class RdbKeyspaceLoader(KeyValueStore store, long? dropExpiredAtMs
 
         if (!Utf8Parser.TryParse(value, out int index, out var used) || used != value.Length || index < -1 || index >= store.DatabaseCount)
         {
-            throw new RdbRefusedException("a replication stream in a database that this server does not have");
+            throw new RdbRefusedException("a replication stream in a database that this server does not have") { Remedy = MoreDatabases };
         }
 
         StreamDatabase = index;
@@ -90,7 +92,7 @@ public sealed class RdbKeyspaceLoader(KeyValueStore store, long? dropExpiredAtMs
     {
         if (index >= store.DatabaseCount)
         {
-            throw new RdbRefusedException($"database {index}, but this server has {store.DatabaseCount}");
+            throw new RdbRefusedException($"database {index}, but this server has {store.DatabaseCount}") { Remedy = MoreDatabases };
         }
 
         Database = store[index];

@@ -1,16 +1,12 @@
 using System.Buffers.Binary;
 using System.Buffers.Text;
-using System.Text;
-using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Persistence.Rdb.Compression;
-using AkkaKv.Persistence.Rdb.Indexes;
-using AkkaKv.Protocol.Records;
 
 namespace AkkaKv.Persistence.Rdb;
 
 /// <summary>
-/// Reads an RDB file from chunks of any size as they arrive, and passes each complete RDB record to the sink. Only an incomplete record is buffered. The buffer
-/// grows with the bytes actually received, never according to a length declared in the file.
+/// Reads an RDB file from chunks of any size as they arrive, checks its header and checksum, and gives the rest to <see cref="RdbRecordReader"/>.
+/// Only an incomplete record is buffered. The buffer grows with the bytes actually received, never according to a length declared in the file.
 /// </summary>
 /// <remarks>
 /// Once <see cref="Feed"/> has thrown, the reader is of no further use. In a file that is compressed as a whole, an error's offset counts decompressed bytes.
@@ -29,11 +25,8 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
     private const int LargestKeptCarry = 1 << 20;
 
     private readonly RdbLimits _limits = limits ?? RdbLimits.Default;
-    private readonly RdbValueReader _values = new(sink, limits ?? RdbLimits.Default);
+    private readonly RdbRecordReader _records = new(sink, limits ?? RdbLimits.Default);
     private readonly RdbKeyPrefetcher _lookahead = new(sink);
-    private readonly RdbModuleDataSkipper _module = new(limits ?? RdbLimits.Default);
-    private readonly RdbStringReader _first = new(limits ?? RdbLimits.Default);
-    private readonly RdbStringReader _second = new(limits ?? RdbLimits.Default);
 
     private byte[] _carry = [];
     private int _carryLength;
@@ -42,20 +35,16 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
     private int _version;
     private string _writer = "";
     private RdbReadStage _stage = RdbReadStage.Header;
-    private RdbKeyMetadata _keyMetadata = RdbKeyMetadata.Plain;
-    private string _moduleType = "";
-    private bool _isNoEvict;
     private long _offset;
 
     /// <summary>Null unless the file is compressed as a whole.</summary>
-    private IFrameDecoder? _frame;
-    private long _compressedLength;
+    private CompressedRdbInput? _compressed;
 
     private enum RdbReadStage
     {
         Header,
 
-        /// <summary>The header has announced compression, so the next bytes belong to the frame.</summary>
+        /// <summary>The header has announced compression, so the next bytes belong to a frame.</summary>
         Frame,
         Records,
         Checksum,
@@ -71,16 +60,16 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
         bytes.StartsWith(RedisName) || bytes.StartsWith(ValkeyName) || bytes.StartsWith(CompressionEnvelope.Magic);
 
     /// <summary>True once the end of the file was read and its checksum found right.</summary>
-    public bool IsFinished => _stage == RdbReadStage.Finished && _frame is null or { IsFinished: true };
+    public bool IsFinished => _stage == RdbReadStage.Finished && _compressed is null or { IsAtFrameEnd: true };
 
     /// <summary>Bytes of the RDB consumed as complete records; where the next record starts. In a compressed file, all bytes consumed.</summary>
-    public long Position => _frame is null ? _offset : _compressedLength;
+    public long Position => _compressed?.Position ?? _offset;
 
     /// <summary>The number of keys read from the RDB, including those that were skipped because their collections are empty.</summary>
-    public long KeyCount { get; private set; }
+    public long KeyCount => _records.KeyCount;
 
     /// <summary>How many keys were left out because their collections are empty, which Redis's old versions could write.</summary>
-    public long EmptyKeyCount => _values.EmptyCount;
+    public long EmptyKeyCount => _records.EmptyKeyCount;
 
     /// <summary>
     /// Whether the RDB reader announces upcoming keys through <see cref="IRdbSink.OnKeyAhead"/>, which costs a second pass over the RDB's records.
@@ -98,13 +87,20 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
     /// <exception cref="RdbFormatException">The bytes are damaged, or hold something that cannot be loaded.</exception>
     public int Feed(ReadOnlySpan<byte> bytes)
     {
-        var used = _frame is null ? FeedRecords(bytes) : 0;
+        var used = _compressed is null ? FeedRecords(bytes) : 0;
         if (_stage == RdbReadStage.Frame)
         {
-            (_stage, _crc, _offset, _compressedLength) = (RdbReadStage.Header, 0, 0, CompressionEnvelope.Length);
+            (_stage, _crc, _offset) = (RdbReadStage.Header, 0, 0);
         }
 
-        return _frame is null || used == bytes.Length ? used : used + FeedFrame(_frame, bytes[used..]);
+        try
+        {
+            return _compressed is null || used == bytes.Length ? used : used + _compressed.Feed(bytes[used..]);
+        }
+        catch (RdbRefusedException refusal)
+        {
+            throw Locate(refusal);
+        }
     }
 
     /// <summary>Throws unless the whole RDB has been read. Call it when no more bytes will come.</summary>
@@ -114,30 +110,6 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
         {
             throw Damaged("the file ends before its end-of-file record");
         }
-    }
-
-    private int FeedFrame(IFrameDecoder frame, ReadOnlySpan<byte> bytes)
-    {
-        var used = 0;
-        try
-        {
-            for (var hasProgress = true; hasProgress && !frame.IsFinished;)
-            {
-                var consumed = frame.Decode(bytes[used..], out var records);
-                (used, hasProgress) = (used + consumed, consumed > 0 || !records.IsEmpty);
-                if (FeedRecords(records) < records.Length)
-                {
-                    throw Damaged("the compressed frame has extra bytes after the end of the data");
-                }
-            }
-        }
-        catch (RdbRefusedException refusal)
-        {
-            throw Damaged(refusal.Message);
-        }
-
-        _compressedLength += used;
-        return used;
     }
 
     private int FeedRecords(ReadOnlySpan<byte> bytes)
@@ -198,7 +170,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
                 summed = consumed;
             }
 
-            if (LooksAhead && _stage == RdbReadStage.Records && !_values.IsInside && !_module.IsInside)
+            if (LooksAhead && _stage == RdbReadStage.Records && !_records.IsInsideRecord)
             {
                 _lookahead.Prefetch(bytes[consumed..]);
             }
@@ -235,13 +207,16 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
         catch (RdbUnknownTypeException unknown)
         {
             // In an RDB of an older format version, an unknown value type can only be damage.
-            throw new RdbFormatException($"{unknown.Message}; the file has {_writer}'s format version {_version}",
-                _offset)
-            { IsUnsupported = _version >= RdbWriter.NewestFormatVersion };
+            var isNewer = _version >= RdbWriter.NewestFormatVersion;
+            throw new RdbFormatException($"{unknown.Message}; the file has {_writer}'s format version {_version}", _offset)
+            {
+                IsUnsupported = isNewer,
+                Remedy = isNewer ? RdbUnknownTypeException.RemedyForNewerFile : unknown.Remedy,
+            };
         }
         catch (RdbRefusedException refusal)
         {
-            throw new RdbFormatException(refusal.Message, _offset) { IsUnsupported = refusal.IsUnsupported };
+            throw Locate(refusal);
         }
 
         length = cursor.Position;
@@ -263,9 +238,10 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
             return false;
         }
 
-        if (_frame is null && envelope.StartsWith(CompressionEnvelope.Magic))
+        if (_compressed is null && envelope.StartsWith(CompressionEnvelope.Magic))
         {
-            (_frame, _stage) = (CompressionEnvelope.Open(envelope), RdbReadStage.Frame);
+            _compressed = new CompressedRdbInput(CompressionEnvelope.Open(envelope), FeedRecords, () => IsFinished);
+            _stage = RdbReadStage.Frame;
             return true;
         }
 
@@ -284,238 +260,20 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
         }
 
         // A type number never changes its meaning, so a newer file is read up to the first unknown type.
-        (_version, _writer, _values.IsValkey, _values.Version) = (version, isValkey ? "Valkey" : "Redis", isValkey, version);
-        _stage = RdbReadStage.Records;
+        (_version, _writer, _stage) = (version, isValkey ? "Valkey" : "Redis", RdbReadStage.Records);
+        _records.Begin(isValkey, version);
         return true;
     }
 
-    /// <summary>Reads the next RDB record, or continues reading a large value or a module's data.</summary>
     private bool TryRecord(ref RdbCursor cursor)
     {
-        if (_values.IsInside)
+        var isComplete = _records.TryRead(ref cursor);
+        if (_records.HasEnded)
         {
-            return _values.TryContinue(ref cursor);
+            _stage = _version >= ChecksumVersion ? RdbReadStage.Checksum : RdbReadStage.Finished;
         }
 
-        if (_module.IsInside)
-        {
-            return TryContinueModule(ref cursor);
-        }
-
-        if (!cursor.TryByte(out var kind))
-        {
-            return false;
-        }
-
-        switch (kind)
-        {
-            case RdbOpcode.EndOfFile:
-                _values.Changes.WriteTo(sink.Indexes);
-                _stage = _version >= ChecksumVersion ? RdbReadStage.Checksum : RdbReadStage.Finished;
-                return true;
-            case RdbOpcode.SelectDatabase:
-                return TrySelect(ref cursor);
-            case RdbOpcode.ResizeDatabase:
-                return TryResize(ref cursor);
-            case RdbOpcode.SlotInfo:
-                // Skip the RDB's slot info record: its key counts for a hash slot are only sizing hints.
-                return cursor.TryNumber(out _) && cursor.TryNumber(out _) && cursor.TryNumber(out _);
-            case RdbOpcode.Aux:
-                return TryAux(ref cursor);
-            case RdbOpcode.Function2:
-                return TryFunctionLibrary(ref cursor);
-            case RdbOpcode.FunctionPreGa:
-                throw Damaged("a function library in a form that only previews of Redis 7 wrote");
-            case RdbOpcode.ModuleAux:
-                return TryModule(ref cursor);
-            case RdbOpcode.KeyMetadata when !_values.IsValkey:
-                if (!_module.TryBeginKeyMetadata(ref cursor))
-                {
-                    return false;
-                }
-
-                sink.OnModuleSkipped("key metadata");
-                sink.Indexes?.AddLoss("The metadata that modules have attached to keys is left out");
-                return true;
-            case RdbOpcode.KeyMetadata:
-                throw new RdbRefusedException(
-                    "slots were being moved to the server that wrote the file, so their keys are incomplete: save it again after the move");
-            case RdbOpcode.HashTemplate when _values.IsRedisFrom(NewerRdbFormats.TemplatesVersion):
-                return _values.TryBeginTemplate(ref cursor);
-            case RdbOpcode.HashTemplate when _values.IsValkey && _version >= NewerRdbFormats.PathHashesVersion:
-                throw new RdbRefusedException("a command within the snapshot of a forkless synchronisation: switch that off at the master")
-                {
-                    IsUnsupported = true,
-                };
-            case RdbOpcode.NoEvict when _values.IsRedisFrom(NewerRdbFormats.TemplatesVersion):
-                _isNoEvict = true;
-                return true;
-            default:
-                return TryKeyAttribute(kind, ref cursor) ?? TryKey(kind, ref cursor);
-        }
-    }
-
-    private bool TryKey(byte type, ref RdbCursor cursor)
-    {
-        if (!_first.TryRead(ref cursor, out var key))
-        {
-            return false;
-        }
-
-        if (!_values.TryBegin(type, key, _keyMetadata, ref cursor))
-        {
-            return false;
-        }
-
-        if (_isNoEvict)
-        {
-            _values.Changes.AddNoEvictMark(key);
-        }
-
-        (_keyMetadata, _isNoEvict) = (RdbKeyMetadata.Plain, false);
-        KeyCount++;
-        return true;
-    }
-
-    private bool TryAux(ref RdbCursor cursor)
-    {
-        if (!_first.TryRead(ref cursor, out var name) || !_second.TryRead(ref cursor, out var value))
-        {
-            return false;
-        }
-
-        if (name.SequenceEqual(SavedIndexes.AuxName))
-        {
-            sink.Indexes?.ReadAux(value);
-        }
-        else if (name.SequenceEqual(RdbPreamble.LostWriteName))
-        {
-            sink.Indexes?.AddLoss(Encoding.UTF8.GetString(value[..Math.Min(value.Length, RdbPreamble.LostWriteLengthMax)]));
-        }
-        else if (name.SequenceEqual(RdbPreamble.RecordName))
-        {
-            sink.OnRecord(StreamRecords.Parse(value) ?? throw new RdbRefusedException(StreamRecords.Unreadable));
-        }
-
-        sink.OnAux(name, value);
-        return true;
-    }
-
-    private bool TryFunctionLibrary(ref RdbCursor cursor)
-    {
-        if (!_first.TryRead(ref cursor, out var source))
-        {
-            return false;
-        }
-
-        sink.OnFunctionLibrary(source);
-        return true;
-    }
-
-    private bool TryModule(ref RdbCursor cursor)
-    {
-        if (!_module.TryBegin(ref cursor, out var id))
-        {
-            return false;
-        }
-
-        _moduleType = RdbModuleTypeId.NameOf(id);
-        if (sink.Indexes is { } indexes && indexes.TryBeginModule(_moduleType, RdbModuleTypeId.VersionOf(id), out var fields))
-        {
-            _module.CapturedFields = fields;
-        }
-        else
-        {
-            sink.OnModuleSkipped(_moduleType);
-            sink.Indexes?.AddLoss($"The snapshot holds data of the module {_moduleType}, which is not loaded");
-        }
-
-        return true;
-    }
-
-    private bool TryContinueModule(ref RdbCursor cursor)
-    {
-        if (!_module.TryContinue(ref cursor))
-        {
-            return false;
-        }
-
-        if (_module is { IsInside: false, CapturedFields: { } fields })
-        {
-            _module.CapturedFields = null;
-            sink.Indexes!.ReadModule(_moduleType, fields);
-        }
-
-        return true;
-    }
-
-    private bool TrySelect(ref RdbCursor cursor)
-    {
-        if (!cursor.TryNumber(out var index))
-        {
-            return false;
-        }
-
-        if (index > int.MaxValue)
-        {
-            throw Damaged($"database number {index}");
-        }
-
-        sink.OnSelectDatabase((int)index);
-        return true;
-    }
-
-    private bool TryResize(ref RdbCursor cursor)
-    {
-        if (!cursor.TryNumber(out var keys) || !cursor.TryNumber(out var expiring))
-        {
-            return false;
-        }
-
-        sink.OnResize((long)Math.Min(keys, long.MaxValue), (long)Math.Min(expiring, long.MaxValue));
-        return true;
-    }
-
-    /// <summary>Reads an RDB record that holds the next key's expiry, idle time or access frequency. Returns null if the record is of another kind.</summary>
-    private bool? TryKeyAttribute(byte kind, ref RdbCursor cursor)
-    {
-        switch (kind)
-        {
-            case RdbOpcode.ExpireTimeMs:
-                if (!cursor.TryInt64(out var milliseconds))
-                {
-                    return false;
-                }
-
-                _keyMetadata = _keyMetadata with { ExpireAtMs = Math.Max(0, milliseconds) };
-                return true;
-            case RdbOpcode.ExpireTime:
-                if (!cursor.TryBytes(sizeof(int), out var seconds))
-                {
-                    return false;
-                }
-
-                _keyMetadata = _keyMetadata with { ExpireAtMs = Math.Max(0, BinaryPrimitives.ReadInt32LittleEndian(seconds)) * 1000L };
-                return true;
-            case RdbOpcode.Idle:
-                if (!cursor.TryNumber(out var idleSeconds))
-                {
-                    return false;
-                }
-
-                _keyMetadata = _keyMetadata with { IdleSeconds = (long)Math.Min(idleSeconds, long.MaxValue) };
-                return true;
-            case RdbOpcode.Frequency:
-                if (!cursor.TryByte(out var frequency))
-                {
-                    return false;
-                }
-
-                _keyMetadata = _keyMetadata with { Frequency = frequency };
-                return true;
-            default:
-                return null;
-        }
+        return isComplete;
     }
 
     private bool TryChecksum(ref RdbCursor cursor)
@@ -568,4 +326,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
     }
 
     private RdbFormatException Damaged(string problem) => new(problem, _offset);
+
+    private RdbFormatException Locate(RdbRefusedException refusal) =>
+        new(refusal.Message, _offset) { IsUnsupported = refusal.IsUnsupported, Remedy = refusal.Remedy };
 }

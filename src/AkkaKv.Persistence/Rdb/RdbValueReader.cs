@@ -125,7 +125,10 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
                 // Loaded without their times, the members would stay for ever, and those that have expired would be back.
                 throw new RdbMissingFeatureException(key, "is a set with expiring members");
             default:
-                throw new RdbUnknownTypeException($"the key {IncompatibleKey.Quote(key)} of value type {type} ({RdbValueType.NameOf(type)}) cannot be loaded");
+                throw new RdbUnknownTypeException($"the key {IncompatibleKey.Quote(key)} of value type {type} ({RdbValueType.NameOf(type)}) cannot be loaded")
+                {
+                    Remedy = type == RdbValueType.ModuleOld ? RdbMissingFeatureException.ConvertKey : null,
+                };
         }
     }
 
@@ -222,7 +225,7 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
         var (name, version) = (RdbModuleTypeId.NameOf(id), RdbModuleTypeId.VersionOf(id));
         if (sink is not IModuleValueSink modules || modules.FindModule(name) is not { } type)
         {
-            throw new RdbRefusedException($"{Describe(key, name)}, which cannot be loaded") { IsUnsupported = true };
+            throw new RdbRefusedException($"{Describe(key, name)}, which cannot be loaded") { IsUnsupported = true, Remedy = RdbMissingFeatureException.ConvertKey };
         }
 
         if (version > type.Version && name == NewerRdbFormats.CountMinModuleType)
@@ -235,6 +238,16 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
             throw new RdbRefusedException($"{Describe(key, name)} in version {version}; the latest that can be loaded is {type.Version}")
             {
                 IsUnsupported = true,
+                Remedy = RdbMissingFeatureException.ConvertKey,
+            };
+        }
+
+        if (version < type.OldestVersion)
+        {
+            throw new RdbRefusedException($"{Describe(key, name)} in version {version}; the oldest that can be loaded is {type.OldestVersion}")
+            {
+                IsUnsupported = true,
+                Remedy = "Load the file into a server with a newer version of that module, and save it again.",
             };
         }
 

@@ -251,14 +251,19 @@ public sealed class ReplicaFormatCompatibilityTests
         Assert.False(File.Exists(target));
     }
 
-    [Fact]
-    public async Task A_node_that_cannot_load_its_file_never_says_that_it_is_ready()
+    [Theory]
+    [InlineData("REDIS0014\u0063\u0001k\0", "(unknown) cannot be loaded", "unchanged. If a newer server wrote the file")]
+    [InlineData("REDIS0017\u0023\u0001k\0", "the key \"k\" is a set with expiring members", "unchanged. This version of AkkaKv lacks that feature")]
+    [InlineData("REDIS0010\0\u0001k", "the file ends before", "Otherwise: Restore a backup.")]
+    public async Task A_node_that_cannot_load_its_file_says_what_to_do_and_never_that_it_is_ready(string file, string problem, string remedy)
     {
         using var directory = new TestDirectory();
-        directory.Write("dump.rdb", "REDIS0014\u0063\u0001k\0");
+        directory.Write("dump.rdb", file);
         using var node = TestProcess.AkkaKv("node", "--set", $"akkakv.gateway.port={FreePorts.One()}", "--set", $"akkakv.data-dir={directory.FullName}");
         Assert.Equal(1, await node.EndAsync());
-        Assert.Contains("(unknown) cannot be loaded", node.Output);
+        Assert.Contains(problem, node.Output);
+        Assert.Contains(remedy, node.Output);
+        Assert.DoesNotContain("increment", node.Output);
         Assert.DoesNotContain("Ready to accept connections", node.Output);
     }
 

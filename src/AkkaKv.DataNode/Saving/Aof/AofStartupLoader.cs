@@ -36,7 +36,7 @@ internal sealed class AofStartupLoader(
     private long _loadedBytes;
     private long _totalBytes;
     private long _filesLoaded;
-    private bool _isDamaged;
+    private DataFileFault? _fault;
     private IReadOnlyList<byte[]> _functions = [];
 
     /// <inheritdoc/>
@@ -78,7 +78,7 @@ internal sealed class AofStartupLoader(
     public (ReplicationId Id, long Offset, int StreamDatabase)? History { get; private set; }
 
     /// <inheritdoc/>
-    public bool IsDamaged => _isDamaged || rdb is { IsDamaged: true };
+    public DataFileFault? Fault => _fault ?? rdb?.Fault;
 
     /// <summary>Whether the append-only files are being loaded by a running node that is still writing to them. The loader must then not modify them.</summary>
     public bool IsLive { get; init; }
@@ -143,7 +143,7 @@ internal sealed class AofStartupLoader(
         }
         catch (Exception e) when (e is AofFormatException or RdbFormatException or IOException or UnauthorizedAccessException or NotSupportedException)
         {
-            _isDamaged = e is AofFormatException or RdbFormatException;
+            _fault = e is RdbFormatException error ? DataFileFault.Of(error) : e is AofFormatException ? DataFileFault.DamagedCommands : null;
             return $"{path}: {e.Message}";
         }
     }

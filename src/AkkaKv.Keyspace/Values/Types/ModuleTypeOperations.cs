@@ -19,6 +19,9 @@ internal abstract class ModuleTypeOperations(string moduleName, int version) : V
     /// <summary>The newest version of this module type's RDB format that <see cref="Load"/> can read. Values saved in a newer version are refused.</summary>
     public virtual int Version => RdbModuleTypeId.VersionOf(_id);
 
+    /// <summary>The oldest version of the format that <see cref="Load"/> can read. Values saved in an older one are refused.</summary>
+    public virtual int OldestVersion => 0;
+
     /// <summary>The name that TYPE returns, which is the module type's name in RDB files.</summary>
     public override ReadOnlySpan<byte> Name => _name;
 

@@ -4,6 +4,7 @@ namespace AkkaKv.Persistence.Rdb.Compression;
 internal static class CompressionEnvelope
 {
     public const int Length = 7;
+    public const string Remedy = "Save the file without compression.";
 
     private const byte Lz4 = 1;
     private const byte Zstandard = 2;
@@ -11,15 +12,16 @@ internal static class CompressionEnvelope
 
     public static ReadOnlySpan<byte> Magic => "VCS"u8;
 
-    /// <summary>Returns the decoder for the frame that follows a header.</summary>
+    /// <summary>Returns the decoder for the frames that follow a header.</summary>
     public static IFrameDecoder Open(ReadOnlySpan<byte> header) => header[Magic.Length..] switch
     {
         [1, Lz4, 0, RdbKind] => new Lz4FrameDecoder(),
         [1, Zstandard, 0, RdbKind] => new ZstandardFrameDecoder(),
         var unknown => throw new RdbRefusedException(
-            $"an unknown form of compression (version {unknown[0]}, codec {unknown[1]}, flags {unknown[2]}, kind {unknown[3]}): save the file without it")
+            $"an unknown form of compression (version {unknown[0]}, codec {unknown[1]}, flags {unknown[2]}, kind {unknown[3]})")
         {
             IsUnsupported = true,
+            Remedy = Remedy,
         },
     };
 }

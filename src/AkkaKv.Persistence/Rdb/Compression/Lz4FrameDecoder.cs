@@ -4,11 +4,14 @@ using K4os.Compression.LZ4;
 
 namespace AkkaKv.Persistence.Rdb.Compression;
 
-/// <summary>Splits an LZ4 frame into its blocks, has the library decompress them, and verifies the checksums. A block has at most 4 MB.</summary>
+/// <summary>Splits LZ4 frames into their blocks, has the library decompress them, and verifies the checksums. A block has at most 4 MB.</summary>
 /// <remarks>The library's own reader of frames pulls its input from a stream, but a snapshot's chunks are pushed to us as they arrive.</remarks>
 internal sealed class Lz4FrameDecoder : IFrameDecoder
 {
     private const uint Magic = 0x184D2204;
+
+    /// <summary>A frame without content, which decoders skip. The lowest four bits are free.</summary>
+    private const uint SkippableMagic = 0x184D2A50;
     private const int HeadLength = sizeof(uint) + 2;
     private const uint StoredBit = 1u << 31;
 
@@ -29,6 +32,7 @@ internal sealed class Lz4FrameDecoder : IFrameDecoder
     private ulong _contentLength;
     private byte[] _window = [];
     private int _windowLength;
+    private uint _bytesToSkip;
 
     private enum Stage
     {
@@ -37,12 +41,14 @@ internal sealed class Lz4FrameDecoder : IFrameDecoder
         BlockLength,
         Block,
         ContentChecksum,
-        Finished,
+        SkippedLength,
+        Skipped,
     }
 
     [Flags]
     private enum FrameFlags
     {
+        Dictionary = 1 << 0,
         ContentChecksum = 1 << 2,
         ContentLength = 1 << 3,
         BlockChecksums = 1 << 4,
@@ -51,11 +57,18 @@ internal sealed class Lz4FrameDecoder : IFrameDecoder
         Options = ContentChecksum | ContentLength | BlockChecksums | IndependentBlocks,
     }
 
-    public bool IsFinished => _stage == Stage.Finished;
+    public bool IsAtFrameEnd => _stage == Stage.Head && _collected == 0;
 
     public int Decode(ReadOnlySpan<byte> input, out ReadOnlySpan<byte> output)
     {
         output = default;
+        if (_stage == Stage.Skipped)
+        {
+            var skipped = (int)Math.Min((uint)input.Length, _bytesToSkip);
+            Skip(_bytesToSkip - (uint)skipped);
+            return skipped;
+        }
+
         var taken = Math.Min(input.Length, _partLength - _collected);
         input[..taken].CopyTo(_part.AsSpan(_collected));
         _collected += taken;
@@ -79,9 +92,12 @@ internal sealed class Lz4FrameDecoder : IFrameDecoder
             case Stage.Block:
                 output = ReadBlock(part);
                 break;
+            case Stage.SkippedLength:
+                Skip(BinaryPrimitives.ReadUInt32LittleEndian(part[sizeof(uint)..]));
+                break;
             default:
                 Require(BinaryPrimitives.ReadUInt32LittleEndian(part) == _contentHash.GetCurrentHashAsUInt32(), "a wrong checksum");
-                _stage = Stage.Finished;
+                Expect(Stage.Head, HeadLength);
                 break;
         }
 
@@ -100,11 +116,28 @@ internal sealed class Lz4FrameDecoder : IFrameDecoder
 
     private void Expect(Stage stage, int length) => (_stage, _partLength, _collected) = (stage, length, 0);
 
+    private void Skip(uint length)
+    {
+        _bytesToSkip = length;
+        Expect(length == 0 ? Stage.Head : Stage.Skipped, HeadLength);
+    }
+
     private void ReadHead(ReadOnlySpan<byte> head)
     {
+        if ((BinaryPrimitives.ReadUInt32LittleEndian(head) & ~0xFu) == SkippableMagic)
+        {
+            (_stage, _partLength) = (Stage.SkippedLength, 2 * sizeof(uint));
+            return;
+        }
+
         (_flags, var sizeCode) = ((FrameFlags)head[^2], head[^1]);
         Require(BinaryPrimitives.ReadUInt32LittleEndian(head) == Magic, "a wrong signature");
-        Require((_flags & ~FrameFlags.Options) == FrameFlags.Version1 && sizeCode is 0x40 or 0x50 or 0x60 or 0x70, "a dictionary or unknown options");
+        if (Has(FrameFlags.Dictionary))
+        {
+            throw new RdbRefusedException("an LZ4 frame that needs a dictionary") { IsUnsupported = true, Remedy = CompressionEnvelope.Remedy };
+        }
+
+        Require((_flags & ~FrameFlags.Options) == FrameFlags.Version1 && sizeCode is 0x40 or 0x50 or 0x60 or 0x70, "unknown options");
         _blockLengthMax = 1 << (8 + (2 * (sizeCode >> 4)));
 
         // The head stays in the buffer, because the descriptor's checksum covers its options.
@@ -115,10 +148,16 @@ internal sealed class Lz4FrameDecoder : IFrameDecoder
     {
         Require(descriptor[^1] == (byte)(XxHash32.HashToUInt32(descriptor[..^1]) >> 8), "a wrong checksum of its header");
         _declaredLength = Has(FrameFlags.ContentLength) ? BinaryPrimitives.ReadUInt64LittleEndian(descriptor[2..]) : 0;
-        _part = new byte[_blockLengthMax + sizeof(uint)];
+        if (_part.Length < _blockLengthMax)
+        {
+            _part = new byte[_blockLengthMax + sizeof(uint)];
 
-        // With twice the history, a run of tiny blocks does not move it once for each.
-        _window = new byte[(2 * HistoryLength) + _blockLengthMax];
+            // With twice the history, a run of tiny blocks does not move it once for each.
+            _window = new byte[(2 * HistoryLength) + _blockLengthMax];
+        }
+
+        (_windowLength, _contentLength) = (0, 0);
+        _contentHash.Reset();
         Expect(Stage.BlockLength, sizeof(uint));
     }
 
@@ -127,7 +166,7 @@ internal sealed class Lz4FrameDecoder : IFrameDecoder
         if (word == 0)
         {
             Require(_declaredLength == 0 || _declaredLength == _contentLength, "another length than it declares");
-            Expect(Has(FrameFlags.ContentChecksum) ? Stage.ContentChecksum : Stage.Finished, sizeof(uint));
+            Expect(Has(FrameFlags.ContentChecksum) ? Stage.ContentChecksum : Stage.Head, Has(FrameFlags.ContentChecksum) ? sizeof(uint) : HeadLength);
             return;
         }
 

@@ -4,9 +4,9 @@ using ZstdSharp.Unsafe;
 
 namespace AkkaKv.Persistence.Rdb.Compression;
 
-/// <summary>Decompresses a Zstandard frame.</summary>
-/// <remarks>The library's native memory is freed at the frame's end or first damage. If the reader is abandoned earlier, a finalizer frees it.</remarks>
-internal sealed class ZstandardFrameDecoder : IFrameDecoder
+/// <summary>Decompresses Zstandard frames. The library goes on after a frame's end, so it takes other bytes after the last frame for damage.</summary>
+/// <remarks>The library's native memory is freed on disposal or at the first damage. If the reader is abandoned earlier, a finalizer frees it.</remarks>
+internal sealed class ZstandardFrameDecoder : IFrameDecoder, IDisposable
 {
     /// <summary>A window of 128 MB, which the highest compression level uses. The library checks a frame's header against it before it allocates.</summary>
     private const int WindowBitsMax = 27;
@@ -16,20 +16,21 @@ internal sealed class ZstandardFrameDecoder : IFrameDecoder
 
     public ZstandardFrameDecoder() => _library.SetParameter(ZSTD_dParameter.ZSTD_d_windowLogMax, WindowBitsMax);
 
-    public bool IsFinished { get; private set; }
+    public bool IsAtFrameEnd { get; private set; }
 
     public int Decode(ReadOnlySpan<byte> input, out ReadOnlySpan<byte> output)
     {
         var status = _library.UnwrapStream(input, _output, out var consumed, out var written);
-        IsFinished = status == OperationStatus.Done;
-        if (status is OperationStatus.Done or OperationStatus.InvalidData)
+        if (status == OperationStatus.InvalidData)
         {
-            _library.Dispose();
+            Dispose();
+            throw new RdbRefusedException("a Zstandard frame that is damaged, or has a window above 128 MB");
         }
 
-        output = status != OperationStatus.InvalidData
-            ? _output.AsSpan(0, written)
-            : throw new RdbRefusedException("a Zstandard frame that is damaged, or has a window above 128 MB");
+        IsAtFrameEnd = status == OperationStatus.Done;
+        output = _output.AsSpan(0, written);
         return consumed;
     }
+
+    public void Dispose() => _library.Dispose();
 }

@@ -41,6 +41,20 @@ public sealed class NewerRdbParserTests
         { "the key \"k\" is a count-min sketch in the newer format 1", FileOf("REDIS0017", Key(7, "k", Hex("8108C4A4F9360F1001"))) },
     };
 
+    public static TheoryData<string, string, byte[]> Sound => new()
+    {
+        { "the key \"k\" is a set with expiring members", "convert such keys", FileOf("REDIS0017", Key(35, "k")) },
+        { "the key \"k\" has a value of the module type", "convert such keys", FileOf("REDIS0012", Key(7, "k", Hex("810102030405060708"))) },
+        { "the key \"k\" of value type 6", "convert such keys", FileOf("REDIS0008", Key(6, "k")) },
+        { "the key \"k\" of value type 99", "If a newer server wrote the file", FileOf("REDIS0099", Key(99, "k")) },
+        { "\"TSDB-TYPE\" in version 1", "a newer version of that module", FileOf("REDIS0009", Key(7, "k", Hex("814D20C1F9360F1001"))) },
+        { "database 9, but this server has 1", "Set databases", FileOf("REDIS0010", [254, 9]) },
+        { "previews of Redis 7", "FUNCTION LOAD", FileOf("REDIS0010", [246]) },
+        { "slots were being moved", "after the move", FileOf("VALKEY080", [243]) },
+        { "an unknown form of compression", "without compression", [.. "VCS"u8, 1, 3, 0, 1] },
+        { "an LZ4 frame that needs a dictionary", "without compression", [.. "VCS"u8, .. Hex("01010001 04224D18 5540")] },
+    };
+
     [Theory]
     [MemberData(nameof(Formats))]
     public void A_random_file_has_the_data_of_its_plain_form_in_chunks_of_any_size(string format)
@@ -65,6 +79,29 @@ public sealed class NewerRdbParserTests
             var length = round % 2 == 0 ? random.Next(file.Length) : file.Length - random.Next(1, 10);
             Assert.Throws<RdbFormatException>(() => Digest(file[..length], int.MaxValue));
         }
+    }
+
+    [Fact]
+    public void The_bytes_after_the_last_LZ4_frame_are_left_to_the_caller()
+    {
+        var random = new Random(Seed);
+        foreach (var file in Enumerable.Range(0, 100).Select(_ => Compressed(random, keysMax: 50).File).Where(file => file is [_, _, _, _, 1, ..]))
+        {
+            using var store = new KeyValueStore(1, hashSeed: 1);
+            var reader = new RdbReader(new RdbKeyspaceLoader(store));
+
+            Assert.Equal((file.Length, true), (reader.Feed([.. file, .. "*1\r\n$4\r\nPING\r\n"u8]), reader.IsFinished));
+            Assert.Equal(file.Length, reader.Position);
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Sound))]
+    public void A_file_that_may_be_sound_is_refused_with_its_remedy(string problem, string remedy, byte[] file)
+    {
+        var error = Assert.Throws<RdbFormatException>(() => Digest(file, int.MaxValue));
+        Assert.Contains(problem, error.Problem);
+        Assert.Contains(remedy, error.Remedy);
     }
 
     [Theory]

@@ -72,7 +72,16 @@ internal sealed record RandomNewerRdb(byte[] File, byte[] Plain)
         var values = Enumerable.Range(0, 50).Select(_ => Word(random) + Word(random)).ToArray();
         var plain = FileOf("VALKEY081", Enumerable.Range(0, random.Next(keysMax)).Select(index => Key(0, $"k{index}", Text(values[random.Next(50)]))));
         var isLz4 = random.Next(2) == 0;
-        return new([.. "VCS"u8, 1, (byte)(isLz4 ? 1 : 2), 0, 1, .. isLz4 ? Lz4Frame(random, plain) : ZstandardFrame(random, plain)], plain);
+        int[] ends = [.. Enumerable.Range(0, random.Next(4)).Select(_ => random.Next(plain.Length)).Order(), plain.Length];
+        List<byte> file = [.. "VCS"u8, 1, (byte)(isLz4 ? 1 : 2), 0, 1];
+        foreach (var (start, end) in ends.Prepend(0).Zip(ends))
+        {
+            var skippedLength = random.Next(5);
+            file.AddRange(random.Next(4) == 0 ? [(byte)(0x50 + random.Next(16)), 0x2A, 0x4D, 0x18, .. Int64(skippedLength)[..(4 + skippedLength)]] : []);
+            file.AddRange(isLz4 ? Lz4Frame(random, plain[start..end]) : ZstandardFrame(random, plain[start..end]));
+        }
+
+        return new([.. file], plain);
     }
 
     private static string Word(Random random) => random.Next(3) == 0
