@@ -33,6 +33,10 @@ internal struct BucketState
     /// <summary>Whether an aggregator gives 0 for a bucket without samples. The others give NaN.</summary>
     public static bool StartsAtZero(Aggregator aggregator) => aggregator is Aggregator.Sum or Aggregator.Count or Aggregator.CountNaN or Aggregator.CountAll;
 
+    /// <summary>Whether an aggregator takes a value into account.</summary>
+    public static bool Counts(Aggregator aggregator, double value) =>
+        aggregator == Aggregator.CountAll || double.IsNaN(value) == (aggregator == Aggregator.CountNaN);
+
     /// <summary>The value at a time on the line through two samples.</summary>
     public static double Interpolate(Sample one, Sample other, long time) =>
         one.Value + ((time - one.Time) * (other.Value - one.Value) / (other.Time - one.Time));
@@ -41,7 +45,7 @@ internal struct BucketState
     public void Add(Aggregator aggregator, Sample sample, long edge)
     {
         var value = sample.Value;
-        if (aggregator != Aggregator.CountAll && double.IsNaN(value) != (aggregator == Aggregator.CountNaN))
+        if (!Counts(aggregator, value))
         {
             return;
         }
@@ -67,6 +71,17 @@ internal struct BucketState
         }
 
         Count++;
+    }
+
+    /// <summary>Takes a value out of the count and the sums again. The extremes stay. Not for aggregators that depend on the order.</summary>
+    public void Subtract(Aggregator aggregator, double value)
+    {
+        if (Count > 0 && Counts(aggregator, value))
+        {
+            Count--;
+            Value = Count == 0 ? 0 : IsAverage ? Value + ((Value / Count) - (value / Count)) : Value - value;
+            Squares = Count == 0 ? 0 : Squares - (value * value);
+        }
     }
 
     /// <summary>The bucket's value. With a sample that follows the bucket, a time-weighted average extends to <paramref name="edge"/>.</summary>

@@ -43,6 +43,18 @@ internal readonly unsafe struct SeriesView(KeyValueEntry entry)
     /// <summary>The stored samples between two times, which are both included.</summary>
     public SampleReader Read(long from, long to) => new(&_header->Chunks, from, to);
 
+    /// <summary>The stored value at a time, if there is one.</summary>
+    public double? ValueAt(long time)
+    {
+        if (IsEmpty || time >= Last.Time)
+        {
+            return !IsEmpty && time == Last.Time ? Last.Value : null;
+        }
+
+        var samples = Read(time, time);
+        return samples.MoveNext() ? samples.Current.Value : null;
+    }
+
     public long CountVisible()
     {
         var (from, count) = (VisibleFrom, Chunks.SampleCount);

@@ -23,7 +23,8 @@ internal readonly ref struct RuleRunner(CommandContext context, SeriesEditor sou
             {
                 if (rule.State.Count > 0)
                 {
-                    Close(rule, rule.OpenBucket, rule.State, double.IsNaN(sample.Value) ? null : sample);
+                    Sample? successor = double.IsNaN(sample.Value) ? null : sample;
+                    Store(rule, rule.OpenBucket, rule.State.Result(rule.Aggregator, successor, rule.Grid.EndOf(rule.OpenBucket)));
                 }
 
                 (rule.OpenBucket, rule.State) = (start, new BucketState(rule.State.Newest));
@@ -36,8 +37,8 @@ internal readonly ref struct RuleRunner(CommandContext context, SeriesEditor sou
     /// <summary>Corrects the buckets after the sample at one time was written, or all samples between two times were deleted.</summary>
     /// <param name="first">The earliest time that changed.</param>
     /// <param name="last">The latest time that changed.</param>
-    /// <param name="inserted">The sample that was written, unless it replaced one.</param>
-    public void Correct(long first, long last, Sample? inserted = null)
+    /// <param name="late">The write; null after a deletion.</param>
+    public void Correct(long first, long last, LateSample? late = null)
     {
         foreach (ref CompactionRule rule in source.Rules)
         {
@@ -50,7 +51,7 @@ internal readonly ref struct RuleRunner(CommandContext context, SeriesEditor sou
                 (rule.OpenBucket, rule.State) = (open, Source.IsEmpty ? default : Aggregate(rule, open));
             }
 
-            Recompute(ref rule, first, open, inserted);
+            Recompute(ref rule, first, open, late);
             if (grid.LastOf(first) < last)
             {
                 Remove(rule, grid.EndOf(first), grid.StartOf(last) - 1);
@@ -78,25 +79,22 @@ internal readonly ref struct RuleRunner(CommandContext context, SeriesEditor sou
         }
     }
 
-    private void Recompute(ref CompactionRule rule, long time, long open, Sample? inserted = null)
+    private void Recompute(ref CompactionRule rule, long time, long open, LateSample? late = null)
     {
         long start = rule.Grid.StartOf(time);
-        BucketState state = Aggregate(rule, start);
-        if (MayBeTrimmed(rule, start) && (start != open || state.Count < rule.State.Count + (inserted is null ? 0 : 1)))
+        if (MayBeTrimmed(rule, start) && TryCorrectTrimmed(ref rule, start, start == open, late))
         {
-            // The bucket's value includes samples that are gone, so it is closer to the truth than a new count.
-            if (start == open && inserted is { } sample && rule.Aggregator is not (Aggregator.First or Aggregator.TimeWeightedAverage))
-            {
-                rule.State.Add(rule.Aggregator, sample, start);
-            }
+            return;
         }
-        else if (start == open)
+
+        BucketState state = Aggregate(rule, start);
+        if (start == open)
         {
             (rule.OpenBucket, rule.State) = (open, state);
         }
         else if (state.Count > 0)
         {
-            Close(rule, start, state, rule.Aggregator == Aggregator.TimeWeightedAverage ? Source.NumberAfter(rule.Grid.LastOf(start)) : null);
+            Store(rule, start, ResultOf(rule, start, state));
         }
         else
         {
@@ -108,23 +106,64 @@ internal readonly ref struct RuleRunner(CommandContext context, SeriesEditor sou
     private bool MayBeTrimmed(in CompactionRule rule, long start) =>
         rule.Aggregator != Aggregator.Last && start < Source.VisibleFrom && start < Source.Chunks.All[0].FirstTime;
 
-    private BucketState Aggregate(in CompactionRule rule, long start)
+    /// <summary>
+    /// Corrects a bucket whose value includes samples that are gone. Redis computes it from the rest, which makes a sum shrink. Returns false if the stored
+    /// samples explain the value, so that it can be computed again.
+    /// </summary>
+    private bool TryCorrectTrimmed(ref CompactionRule rule, long start, bool isOpen, LateSample? late)
+    {
+        BucketState before = Aggregate(rule, start, undone: late);
+        if (isOpen)
+        {
+            bool isTrimmed = before.Count < rule.State.Count;
+            if (isTrimmed)
+            {
+                late?.ApplyTo(ref rule.State, rule.Aggregator, start);
+            }
+
+            return isTrimmed;
+        }
+
+        if (late is not { } write)
+        {
+            return true;
+        }
+
+        if (!RuleLinks.TryFindDestination(context, Source.Key, rule.Destination.Span, out KeyValueEntry entry)
+            || new SeriesView(entry).ValueAt(start) is not { } stored || stored == ResultOf(rule, start, before))
+        {
+            return false;
+        }
+
+        // An unchanged value is written too, because a replica may have other chunks, and decide otherwise.
+        Store(rule, start, write.ApplyTo(stored, rule.Aggregator));
+        return true;
+    }
+
+    /// <summary>Aggregates the stored samples of a bucket, as they are or as they were before a write.</summary>
+    private BucketState Aggregate(in CompactionRule rule, long start, LateSample? undone = null)
     {
         var state = new BucketState(rule.Aggregator == Aggregator.TimeWeightedAverage ? Source.NumberBefore(start) : null);
         foreach (Sample sample in Source.Read(start, rule.Grid.LastOf(start)))
         {
-            state.Add(rule.Aggregator, sample, start);
+            if ((undone is { } write && write.Written.Time == sample.Time ? write.Replaced : sample.Value) is { } value)
+            {
+                state.Add(rule.Aggregator, sample with { Value = value }, start);
+            }
         }
 
         return state;
     }
 
-    private void Close(in CompactionRule rule, long start, in BucketState state, Sample? successor)
+    private double ResultOf(in CompactionRule rule, long start, in BucketState state) => state.Result(
+        rule.Aggregator, rule.Aggregator == Aggregator.TimeWeightedAverage ? Source.NumberAfter(rule.Grid.LastOf(start)) : null, rule.Grid.EndOf(start));
+
+    private void Store(in CompactionRule rule, long start, double value)
     {
         ReadOnlySpan<byte> key = rule.Destination.Span;
         if (RuleLinks.TryFindDestination(context, Source.Key, key, out KeyValueEntry entry) && start >= new SeriesView(entry).VisibleFrom)
         {
-            var sample = new Sample(start, state.Result(rule.Aggregator, successor, rule.Grid.EndOf(start)));
+            var sample = new Sample(start, value);
             new SeriesEditor(context.Database, entry).Put(sample, DuplicatePolicy.Last);
             context.CountUse(entry);
             context.SignalModified(key);

@@ -160,7 +160,7 @@ internal static class SampleWriteCommands
         }
 
         var series = new SeriesEditor(context.Database, entry);
-        long countBefore = view.Chunks.SampleCount;
+        double? replaced = view.Rules.IsEmpty ? null : view.ValueAt(sample.Time);
         PutOutcome outcome = series.Put(sample, policy);
         if (!context.Require(outcome != PutOutcome.Refused, Duplicate))
         {
@@ -181,9 +181,10 @@ internal static class SampleWriteCommands
         {
             new RuleRunner(context, series).Append(sample);
         }
-        else
+        else if (!view.Rules.IsEmpty)
         {
-            new RuleRunner(context, series).Correct(sample.Time, sample.Time, series.View.Chunks.SampleCount > countBefore ? sample : null);
+            Sample stored = replaced is null ? sample : sample with { Value = view.ValueAt(sample.Time)!.Value };
+            new RuleRunner(context, series).Correct(sample.Time, sample.Time, new LateSample(stored, replaced));
         }
 
         Announce(context, view.Key, kind);

@@ -185,7 +185,37 @@ public sealed class SeriesCommandTests : IDisposable
         Run(string.Join('|', Enumerable.Range(0, 500).Select(index => $"TS.ADD s {index * 2} 1")));
 
         Assert.Equal("[0 501]", Run("TS.ADD s 995 1|TS.ADD s 996 2 ON_DUPLICATE LAST|TS.GET d LATEST"));
-        Assert.Equal("[[0 501]]", Run("TS.ADD s 1000 1|TS.ADD s 997 1|TS.RANGE d - +"));
+        Assert.Equal("[[0 502]]", Run("TS.ADD s 1000 1|TS.ADD s 997 1|TS.RANGE d - +"));
+    }
+
+    [Theory]
+    [InlineData("sum", "", "TS.ADD s 995 7|TS.ADD s 996 3 ON_DUPLICATE SUM|TS.ADD s 994 nan ON_DUPLICATE LAST", "1008")]
+    [InlineData("sum", "TS.ADD s 1000 1|", "TS.ADD s 995 7|TS.ADD s 996 3 ON_DUPLICATE SUM|TS.ADD s 994 nan ON_DUPLICATE LAST", "1008")]
+    [InlineData("sum", "", "TS.INCRBY s 5 TIMESTAMP 998", "1005")]
+    [InlineData("avg", "", "TS.ADD s 996 502 ON_DUPLICATE LAST", "3")]
+    [InlineData("count", "TS.ADD s 1000 1|", "TS.ADD s 995 7|TS.ADD s 997 7|TS.ADD s 994 nan ON_DUPLICATE LAST", "501")]
+    [InlineData("countall", "TS.ADD s 1000 1|", "TS.ADD s 995 nan|TS.ADD s 994 nan ON_DUPLICATE LAST", "501")]
+    [InlineData("max", "TS.ADD s 1000 1|", "TS.ADD s 995 7", "100")]
+    [InlineData("max", "TS.ADD s 1000 1|", "TS.ADD s 995 700|TS.ADD s 997 nan", "700")]
+    [InlineData("min", "TS.ADD s 1000 1|", "TS.ADD s 995 -700", "-700")]
+    [InlineData("first", "TS.ADD s 1000 1|", "TS.ADD s 995 7", "100")]
+    public void A_late_sample_corrects_a_bucket_that_retention_has_trimmed(string aggregator, string closing, string late, string result)
+    {
+        Run($"TS.CREATE s RETENTION 100 CHUNK_SIZE 48 ENCODING UNCOMPRESSED|TS.CREATE d|TS.CREATERULE s d AGGREGATION {aggregator} 1000");
+        Run("TS.MADD s 0 100 s 2 -96|" + string.Join('|', Enumerable.Range(2, 498).Select(index => $"TS.ADD s {index * 2} 2")));
+
+        Assert.Equal($"[[0 {result}]]", Run($"{closing}{late}|TS.RANGE d 0 0 LATEST"));
+    }
+
+    [Theory]
+    [InlineData("avg", "4")]
+    [InlineData("range", "8")]
+    [InlineData("first", "9")]
+    public void A_late_sample_corrects_a_bucket_that_begins_before_the_retention_but_has_all_its_samples(string aggregator, string result)
+    {
+        Run($"TS.CREATE s RETENTION 100|TS.CREATE d|TS.CREATERULE s d AGGREGATION {aggregator} 1000|TS.MADD s 960 1 s 970 2 s 1000 5");
+
+        Assert.Equal($"[[0 {result}]]", Run("TS.ADD s 950 9|TS.RANGE d - +"));
     }
 
     /// <summary>Runs commands, of which none may fail, and returns the last reply.</summary>
