@@ -5,7 +5,7 @@ import { arrowKeys, ask, button, fill, form, grid, input, submit } from './forms
 import { pager } from './pager.js';
 import { pairs } from './resp.js';
 import { Scan } from './scan.js';
-import { check } from './types.js';
+import { addEntry, check } from './types.js';
 import { quiet } from './widgets.js';
 
 const editableBytesMax = 128 * 1024;
@@ -19,7 +19,7 @@ export function entries({ database, key, body, attempt, signal }, type, onChange
   if (!type) return fill(body, make('p', { class: 'quiet empty' }, 'The page cannot show values of this type. Use the console.'));
   const names = type.columns.map(name => name.replace('>', ''));
   const filter = input(type.filter, { type: 'search' });
-  const list = arrowKeys(make('div', { class: 'scroller', id: 'entries', tabindex: type.remove ? -1 : 0 }), '.link');
+  const list = arrowKeys(make('div', { class: type.hasShortCells ? 'scroller unwrapped' : 'scroller', id: 'entries', tabindex: type.remove ? -1 : 0 }), '.link');
   const pages = pager(type.length?.[1] ?? type.noun, showRows, attempt);
 
   function search() {
@@ -54,7 +54,7 @@ export function entries({ database, key, body, attempt, signal }, type, onChange
       async action(value) {
         changed = await type.edit(database, key, row, value) ?? value;
       },
-    }, () => pages.update(row[0], [row[0], changed]));
+    }, () => pages.update(row[0], [row[0], changed, ...row.slice(2)]));
   }
 
   const remove = row => change(
@@ -63,7 +63,7 @@ export function entries({ database, key, body, attempt, signal }, type, onChange
 
   const add = () => change({
     title: `Add to ${label(key, 60)}`, fields: type.add.fields, verb: 'Add',
-    action: async (...values) => check(await database.call(...type.add.command(key, ...values)), `This ${names[0].toLowerCase()} exists.`),
+    action: async (...values) => check(await addEntry(database, type.add, key, values), `This ${names[0].toLowerCase()} exists.`),
   }, search);
 
   signal.addEventListener('abort', pages.stop);

@@ -5,7 +5,7 @@ import { bytes, number, timeToLive } from './format.js';
 import { arrowKeys, ask, button, errorLine, field, fill, form, grid, input, submit } from './forms.js';
 import { pager } from './pager.js';
 import { Scan } from './scan.js';
-import { check, describeKeys, typeName, types } from './types.js';
+import { addEntry, check, describeKeys, typeName, types } from './types.js';
 import { valuePanel } from './value.js';
 import { quiet } from './widgets.js';
 
@@ -82,7 +82,7 @@ export function keysView(database) {
     const { name, add } = types[kind.value];
     const isCreated = isNamed && await ask({
       title: `New ${name} ${label(key)}`, fields: add.fields, verb: 'Create',
-      action: async (...values) => check(await database.call(...add.command(key, ...values)), 'A key of this name exists.'),
+      action: async (...values) => check(await addEntry(database, add, key, values), 'A key of this name exists.'),
     });
     if (isCreated) await Promise.all([open(key), onChanged(key, key)]);
   }

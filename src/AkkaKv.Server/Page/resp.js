@@ -8,11 +8,11 @@ export const encode = commands =>
 
 export const isError = reply => reply.type === '-' || reply.type === '!';
 
-/** A reply without its types: a number, bytes, an array, null, or an Error. */
+/** A reply without its types: a number, bytes, an array, null, or an Error. An integer that a number would round stays in digits. */
 export function simplify(reply) {
   if (isError(reply)) return new Error(reply.value);
   if (Array.isArray(reply.value)) return reply.value.map(simplify);
-  return reply.type === ':' ? Number(reply.value) : reply.value;
+  return reply.type === ':' && Number.isSafeInteger(Number(reply.value)) ? Number(reply.value) : reply.value;
 }
 
 /** Splits a flat list of names and values into pairs. */

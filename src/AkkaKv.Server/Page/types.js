@@ -1,10 +1,13 @@
 // What the key browser knows about each type of value: one entry for each name that TYPE returns.
 //   length      the command that counts a value's entries, and their noun
+//   describe    instead of `length`: the figures of a value, as pairs of name and text
 //   columns     the cells of a row; its first one identifies it
 //   read        one step of a Scan, given the text of the `filter` field and the number of rows that the user has changed since the last step
-//   add         the fields for a new entry, and its command. It also creates a key
+//   add         the fields for a new entry, and its `command`, or a function `write`. Both give a false value if the entry exists. It also creates a key
 //   edit        changes a row's second cell, and returns it if the server spells it differently
 //   remove      deletes a row
+import { label } from './bytes.js';
+import { count as countOf, duration, some } from './format.js';
 import { pairs } from './resp.js';
 
 const changedMeanwhile = 'It has changed since it was read, so nothing was written. Reload it.';
@@ -30,6 +33,21 @@ const readByIndex = range => async (database, key, first, cursor, count) => {
 };
 
 const readRanks = readByIndex(async (database, key, start, end) => pairs(await database.call('ZRANGE', key, start, end, 'WITHSCORES')));
+
+/** Reads up to `count` rows from a position on. The last possible position ends the scan, because the server would refuse the next. */
+const readFrom = (hint, last, range) => async (database, key, first, cursor, count) => {
+  check(/^\d*$/.test(first), hint);
+  const rows = await range(database, key, cursor === '0' ? first || '0' : cursor, last, count);
+  return [rows.length < count || rows.at(-1)[0] === last ? '0' : `${BigInt(rows.at(-1)[0]) + 1n}`, rows];
+};
+
+/** A sample as a row. The server spells 0.1 as 1E-1. */
+function sampleRow([time, text]) {
+  const date = new Date(Number(time));
+  return [`${time}`, Number.isFinite(Number(text)) ? `${Number(text)}` : text, date.getTime() >= 0 ? date.toISOString().slice(0, -1).replace('T', ' ') : '–'];
+}
+
+const readSample = async (database, key, time) => (await database.call('TS.RANGE', key, time, time)).map(sampleRow)[0]?.[1];
 
 /** A type that only describes itself. */
 const summary = (name, command) => ({
@@ -114,11 +132,17 @@ export const types = {
     length: ['ARCOUNT', 'element'],
     columns: ['Index', 'Value'],
     filter: 'Start at index',
-    async read(database, key, first, cursor, count) {
-      const elements = await database.call('ARSCAN', key, cursor === '0' ? first || '0' : cursor, '18446744073709551614', 'LIMIT', count);
-      const rows = elements.map(([index, text]) => [`${index}`, text]);
-      return [rows.length < count ? '0' : `${BigInt(rows.at(-1)[0]) + 1n}`, rows];
+    read: readFrom('Expected the index to start at, such as 500000.', '18446744073709551614', async (database, key, start, end, count) =>
+      (await database.call('ARSCAN', key, start, end, 'LIMIT', count)).map(([index, text]) => [`${index}`, text])),
+    add: {
+      fields: [{ name: 'Index', value: '0' }, value],
+      write: (database, key, index, text) => database.writeIf(key, ['ARGET', key, index], null, [['ARSET', key, index, text]]),
     },
+    async edit(database, key, [index, old], text) {
+      check(await database.call('ARGET', key, index) === old);
+      await database.call('ARSET', key, index, text);
+    },
+    remove: (database, key, [index]) => database.call('ARDEL', key, index),
   },
   vectorset: {
     name: 'vector set',
@@ -136,18 +160,36 @@ export const types = {
   },
   'TSDB-TYPE': {
     name: 'time series',
-    columns: ['Time (ms)', 'Value>'],
+    async describe(database, key) {
+      const { totalSamples, retentionTime, labels, sourceKey, rules } = Object.fromEntries(pairs(await database.call('TS.INFO', key)));
+      return [
+        ['Length', countOf(totalSamples, 'sample')],
+        ['Retention', retentionTime === 0 ? 'for ever' : retentionTime < 1000 ? `${retentionTime} ms` : duration(retentionTime / 1000)],
+        ['Labels', some(labels.map(([name, text]) => `${label(name, 40)}=${label(text, 40)}`), 10)],
+        ['Source', sourceKey === null ? '' : label(sourceKey, 60)],
+        ['Rules', some(rules.map(([destination, ms, kind]) => `${kind.toLowerCase()} of ${ms} ms to ${label(destination, 60)}`), 5)],
+      ].filter(([, text]) => text);
+    },
+    columns: ['Time (ms)', 'Value>', 'Date (UTC)'],
+    hasShortCells: true,
     noun: 'sample',
-    filter: 'Start at time',
-    async read(database, key, first, cursor, count) {
-      const samples = await database.call('TS.RANGE', key, cursor === '0' ? first || '-' : cursor, '+', 'COUNT', count);
-      const rows = samples.map(sample => sample.map(String));
-      return [rows.length < count ? '0' : `${BigInt(rows.at(-1)[0]) + 1n}`, rows];
+    filter: 'Start at time (ms)',
+    read: readFrom('Expected a time in milliseconds, such as 1700000000000.', '9223372036854775807', async (database, key, start, end, count) =>
+      (await database.call('TS.RANGE', key, start, end, 'COUNT', count)).map(sampleRow)),
+    add: {
+      fields: [{ name: 'Time (ms, or * for now)', value: '*' }, { name: 'Value' }],
+      async write(database, key, time, text) {
+        // The reply is the time, which may be 0.
+        await database.call('TS.ADD', key, time, text, 'ON_DUPLICATE', 'BLOCK');
+        return true;
+      },
     },
-    remove(database, key, [time]) {
-      check(Number.isSafeInteger(Number(time)), 'The page has rounded this time. Use the console.');
-      return database.call('TS.DEL', key, time, time);
+    async edit(database, key, [time, old], text) {
+      check(await readSample(database, key, time) === old);
+      await database.call('TS.ADD', key, time, text, 'ON_DUPLICATE', 'LAST');
+      return readSample(database, key, time);
     },
+    remove: (database, key, [time]) => database.call('TS.DEL', key, time, time),
   },
   trietype0: {
     name: 'suggestions',
@@ -166,6 +208,8 @@ export const types = {
   'TopK-TYPE': summary('top-k', 'TOPK.INFO'),
   'TDIS-TYPE': summary('t-digest', 'TDIGEST.INFO'),
 };
+
+export const addEntry = (database, { command, write }, key, values) => (write ? write(database, key, ...values) : database.call(...command(key, ...values)));
 
 export const typeName = type => types[type]?.name ?? type;
 

@@ -27,12 +27,12 @@ export function valuePanel(database, onChanged) {
     if (facts.refusal) throw facts.refusal;
     const [command, noun] = types[facts.type]?.length ?? [];
     const [length] = await database.pipeline(command ? [[command, key]] : []);
-    return { ...facts, length, lengthText: Number.isFinite(length) && count(length, noun) };
+    // A user who may not run the command still sees the rest.
+    const details = await types[facts.type]?.describe?.(database, key).catch(() => null);
+    return { ...facts, length, details: details ?? (Number.isFinite(length) ? [['Length', count(length, noun)]] : []) };
   }
 
-  const summary = ({ type, ttlMs, size, lengthText }) => figures([
-    ['Type', typeName(type)], ['TTL', timeToLive(ttlMs)], ['Size', bytes(size)], ...lengthText ? [['Length', lengthText]] : [],
-  ]);
+  const summary = ({ type, ttlMs, size, details }) => figures([['Type', typeName(type)], ['TTL', timeToLive(ttlMs)], ['Size', bytes(size)], ...details]);
 
   const show = key => attempt(async () => {
     shown.abort();

@@ -206,6 +206,48 @@ test('a key is created, gets a TTL and another name, and is deleted', async () =
   assert.equal(await server('EXISTS {new}a {new}b'), ':0');
 });
 
+test('an array shows and changes the exact elements at any index', async () => {
+  await server(
+    `ARSET seats 10 ${times(97, index => `guest${index}`).join(' ')}`, 'ARMSET seats 9007199254740992 bob 9007199254740993 cy 18446744073709551614 dan');
+  await open('seats');
+  await see('100 elements', value.locator('dl'));
+  await button('Edit 9007199254740993').click();
+  await confirm('cyd');
+  await button('Delete 9007199254740992').click();
+  await confirm();
+  await button('Add', value).click();
+  await answer('10', 'ada');
+  await see('This index exists', dialog);
+  await confirm('3', 'ada');
+  await button('Edit 3').waitFor();
+  await screenshot(page, 'array');
+  assert.equal(await value.getByRole('alert').textContent(), '');
+  assert.equal(await server('ARMGET seats 3 10 9007199254740992 9007199254740993', 'DEL seats'), '*4 $3 ada $6 guest0 $-1 $3 cyd :1');
+});
+
+test('a time series shows its settings and dates, is paged, and its samples are changed', async () => {
+  await server(
+    'TS.CREATE heat LABELS room <u>hall</u>', 'TS.CREATE {heat}max RETENTION 86400000', 'TS.CREATERULE heat {heat}max AGGREGATION max 60000',
+    ...times(150, index => `TS.ADD heat ${1_700_000_000_000 + 1000 * index} 0.1`), 'TS.ADD heat 9007199254740993 5');
+  await open('{heat}max');
+  await see(/Retention\s*24 h\s*Source\s*heat/, value);
+  await open('heat');
+  for (const text of ['151 samples', 'room=<u>hall</u>', 'max of 60000 ms to {heat}max', '2023-11-14 22:13:20.000', /^0\.1$/]) await see(text, value);
+  await screenshot(page, 'time-series');
+  await button('Edit 1700000000000').click();
+  await confirm('2.50');
+  await see(/^2\.5$/, value);
+  await see('2023-11-14 22:13:20.000', value);
+  await button('Next', value).click();
+  await button('Delete 9007199254740993').click();
+  await confirm();
+  await see('150 samples', value.locator('dl'));
+  await button('Add', value).click();
+  await confirm('0', '7');
+  await button('Edit 0').waitFor();
+  assert.equal(await server('TS.RANGE heat 0 1700000000000', 'DEL heat {heat}max'), '*2 *2 :0 +7 *2 :1700000000000 +2.5 :2');
+});
+
 test('values that are too large for a page are read in smaller steps', async () => {
   await server('EVAL "for i = 1, 12 do redis.call(\'RPUSH\', KEYS[1], string.rep(\'x\', 750000)) end" 1 wide');
   await open('wide');
