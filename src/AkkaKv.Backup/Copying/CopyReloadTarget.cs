@@ -1,12 +1,13 @@
 using AkkaKv.Backup.Targets;
 using AkkaKv.Commands.Search;
+using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Copying;
 
 /// <summary>
 /// Marks the target cluster of a copy as incomplete before any of its hash slots are cleared for reloading. A later promotion of that cluster can then detect
-/// that the reload was interrupted.
+/// that the reload was interrupted. Also watches the writes for rules of time series that stop.
 /// </summary>
 internal sealed class CopyReloadTarget(ClusterRestoreTarget target, JobProgress progress) : IReplayTarget
 {
@@ -15,7 +16,15 @@ internal sealed class CopyReloadTarget(ClusterRestoreTarget target, JobProgress 
 
     public bool IsFull => target.IsFull;
 
-    public void Write(int database, in RequestArguments command) => target.Write(database, command);
+    public StoppedRuleTracker StoppedRules { get; } = new(target.PlacementIfSharded);
+
+    public void NoteValue(int database, KeyValueEntry entry) => StoppedRules.NoteValue(database, entry);
+
+    public void Write(int database, in RequestArguments command)
+    {
+        StoppedRules.NoteCommand(database, command);
+        target.Write(database, command);
+    }
 
     public void WriteString(int database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => target.WriteString(database, key, value);
 
@@ -30,6 +39,7 @@ internal sealed class CopyReloadTarget(ClusterRestoreTarget target, JobProgress 
     public async Task ClearAsync(SlotSet slots, int? database, CancellationToken stop)
     {
         Clears++;
+        StoppedRules.NoteCleared(slots, database);
         progress.CompleteUntilMs = null;
         if (progress.Phase != "loading")
         {

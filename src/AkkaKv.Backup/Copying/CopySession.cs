@@ -130,6 +130,7 @@ internal sealed class CopySession(
         var (expected, found) = await new Cutover(loop, work, standby, pause, progress).CompareAsync(source, target, abort);
 
         // The new snapshots decide, not the warnings so far: the operator may have removed such data from the source since.
+        expected.LeaveOutRulesSplitBy(standby.PlacementIfSharded);
         string[] leftOut = [.. expected.LeftOut.Union(standby.LeftOutUsers)];
         if (leftOut.Length > 0 && !options.AcceptsDataLoss)
         {

@@ -32,13 +32,7 @@ internal sealed class LiveCopyClusterReader(JobEventLoop loop, ServerConnectionO
     public Task<ClusterLayout> FindFirstAsync(CancellationToken stop) => ClusterLayoutMonitor.FindFirstAsync(loop, Finder, access, long.MaxValue, stop);
 
     /// <summary>The masters that have slots, in the order of their slots.</summary>
-    public async Task<List<ShardMaster>> FindMastersAsync(CancellationToken stop)
-    {
-        var masters = (await Finder.FindAsync(stop)).Masters.Where(master => !master.Slots.IsEmpty).OrderBy(master => master.Slots.Ranges[0].First).ToList();
-        return masters.Sum(master => master.Slots.Count) == new SlotSet(masters.SelectMany(master => master.Slots.Ranges)).Count
-            ? masters
-            : throw new BackupException(BackupFailureKind.Unreachable, $"Two masters of {access.Address} claim the same slot");
-    }
+    public async Task<List<ShardMaster>> FindMastersAsync(CancellationToken stop) => MastersOf(await Finder.FindAsync(stop));
 
     public Task<ServerConnection> ConnectAsync(HostPort address, CancellationToken stop) => ServerConnection.OpenAsync(loop, access, address, stop);
 
@@ -55,19 +49,30 @@ internal sealed class LiveCopyClusterReader(JobEventLoop loop, ServerConnectionO
     public async Task<SlotDigests> DigestAsync(KeyPlacement countedBy, long expiredAtMs, CancellationToken stop)
     {
         var digests = new SlotDigests(countedBy);
-        var masters = await FindMastersAsync(stop);
+        var layout = await Finder.FindAsync(stop);
+        var masters = MastersOf(layout);
         await Task.WhenAll(masters.Select(async master =>
         {
             using var connection = await ConnectAsync(master.Address, stop);
             var info = await AskMasterAsync(connection, stop);
-            using var sink = new SnapshotDigestSink(digests, master.Slots.In(KeyPlacement.Parse(info["placement_rules"])), expiredAtMs);
+            var placement = KeyPlacement.Parse(info["placement_rules"]);
+            using var sink = new SnapshotDigestSink(digests, master.Slots.In(placement), expiredAtMs);
             await ReadSnapshotAsync(connection, (long)info.Number("master_repl_offset"), new RdbReader(sink, SnapshotDigestSink.Limits), stop);
             digests.AddDefinitions(sink.DigestDefinitions());
             digests.LeftOut.AddRange(IndexDefinitionSet.Of(sink.Indexes).SkipErrors);
+            digests.SeriesRules.UnionWith(sink.SeriesRules.Rules.Where(rule => !rule.IsSplitBy(layout.IsSharded ? placement : null)));
         }));
         return masters.SequenceEqual(await FindMastersAsync(stop))
             ? digests
             : throw new BackupException(BackupFailureKind.Unreachable, $"The masters or slots of {access.Address} have changed");
+    }
+
+    private List<ShardMaster> MastersOf(ClusterLayout layout)
+    {
+        var masters = layout.Masters.Where(master => !master.Slots.IsEmpty).OrderBy(master => master.Slots.Ranges[0].First).ToList();
+        return masters.Sum(master => master.Slots.Count) == new SlotSet(masters.SelectMany(master => master.Slots.Ranges)).Count
+            ? masters
+            : throw new BackupException(BackupFailureKind.Unreachable, $"Two masters of {access.Address} claim the same slot");
     }
 
     private async Task ReadSnapshotAsync(ServerConnection connection, long offset, RdbReader reader, CancellationToken stop)

@@ -2,6 +2,7 @@ using AkkaKv.Backup.Archives;
 using AkkaKv.Backup.Replay;
 using AkkaKv.Backup.Targets;
 using AkkaKv.Protocol;
+using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Copying;
 
@@ -28,6 +29,7 @@ internal sealed class LiveCopyTargetCluster(JobEventLoop loop, ClusterRestoreTar
     private readonly AclUserCopier _users = new(loop, target);
     private IReadOnlyList<string> _sentUsers = [];
     private IReadOnlyList<string> _sentSettings = [];
+    private IReadOnlyList<string> _reportedRules = [];
     private TargetClusterState? _state;
     private RestorePointReplayer? _replayer;
     private long _completedClears = -1;
@@ -53,6 +55,9 @@ internal sealed class LiveCopyTargetCluster(JobEventLoop loop, ClusterRestoreTar
 
     /// <inheritdoc cref="AclUserCopier.FindUnsupported"/>
     public IReadOnlyList<string> LeftOutUsers { get; private set; } = [];
+
+    /// <inheritdoc cref="ClusterRestoreTarget.PlacementIfSharded"/>
+    public KeyPlacement? PlacementIfSharded => target.PlacementIfSharded;
 
     public async Task<long> CountKeysAsync(CancellationToken stop) => (await target.InspectAsync(stop)).Keys;
 
@@ -197,7 +202,13 @@ internal sealed class LiveCopyTargetCluster(JobEventLoop loop, ClusterRestoreTar
             _sentSettings = point.Settings;
         }
 
-        string[] losses = [.. _replayer!.LeftOut, .. LeftOutUsers];
+        foreach (var warning in _marking.StoppedRules.Losses.Except(_reportedRules))
+        {
+            loop.Log.Warning("{0}", warning);
+        }
+
+        _reportedRules = _marking.StoppedRules.Losses;
+        string[] losses = [.. _reportedRules, .. _replayer!.LeftOut, .. LeftOutUsers];
         var leftOut = string.Join(". ", losses.Take(MarkedLossesMax)) + (losses.Length > MarkedLossesMax ? ". The log of the copy names more" : "");
         if (sendsUsers || leftOut != target.LeftOut)
         {

@@ -15,6 +15,9 @@ internal sealed class SlotDigests(KeyPlacement placement)
     /// <summary>What the snapshots hold that AkkaKv cannot, and that no digest therefore covers.</summary>
     public List<string> LeftOut { get; } = [];
 
+    /// <summary>The rules of time series that are in force. The keys' digests leave them out, because a target may be unable to apply some.</summary>
+    public HashSet<SeriesRule> SeriesRules { get; } = [];
+
     public KeyPlacement Placement => placement;
 
     public long Keys => _keys.Sum();
@@ -32,11 +35,20 @@ internal sealed class SlotDigests(KeyPlacement placement)
 
     public void AddDefinitions(IReadOnlySet<ulong> ofOneMaster) => _definitions.Add(ofOneMaster);
 
+    /// <summary>Counts the rules that a target cannot apply as left out, so that they are not expected there.</summary>
+    public void LeaveOutRulesSplitBy(KeyPlacement? target)
+    {
+        List<SeriesRule> split = [.. SeriesRules.Where(rule => rule.IsSplitBy(target))];
+        SeriesRules.ExceptWith(split);
+        LeftOut.AddRange(SeriesRule.DescribeStopped(split));
+    }
+
     public long KeysIn(SlotSet slots) => _keys.Where((_, slot) => slots.Has(slot)).Sum();
 
     public SlotSet SlotsDifferentFrom(SlotDigests other) =>
         new SlotSet(Enumerable.Range(0, KeySlot.Count).Where(slot => _sums[slot] != other._sums[slot] || _keys[slot] != other._keys[slot])
-            .Select(slot => new SlotRange(slot, slot))).In(placement);
+            .Concat(SeriesRules.Except(other.SeriesRules).Concat(other.SeriesRules.Except(SeriesRules)).SelectMany(rule => rule.SlotsIn(placement)))
+            .Distinct().Order().Select(slot => new SlotRange(slot, slot))).In(placement);
 
     /// <summary>
     /// Whether each master of this cluster has exactly the function libraries and search indexes that the source cluster's masters have between them.

@@ -50,6 +50,8 @@ internal sealed class SnapshotDigestSink(SlotDigests digests, SlotSet slots, lon
 
     public SavedIndexes Indexes { get; } = new();
 
+    public SnapshotSeriesRules SeriesRules { get; } = new();
+
     /// <summary>Returns the digests of the snapshot's function libraries, and of those search indexes and aliases that can be copied.</summary>
     public HashSet<ulong> DigestDefinitions() =>
         [.. Libraries, .. IndexDefinitionSet.Of(Indexes).Requests.Select(request => OrderSensitiveHash.Of(IndexDefinitionsPayload.Create([request])).Value)];
@@ -185,6 +187,7 @@ internal sealed class SnapshotDigestSink(SlotDigests digests, SlotSet slots, lon
         ((IModuleValueSink)new ValueLoader(database)).OnModuleValue(type, key, fields, RdbKeyMetadata.Plain);
         var digest = default(ValueDigest);
         type.DigestReplicated(database.Find(key), ref digest);
+        SeriesRules.Add(_database, database.Find(key));
         database.Remove(key);
         _scratch.ReclaimSome(int.MaxValue);
         Add(_key.With(digest));

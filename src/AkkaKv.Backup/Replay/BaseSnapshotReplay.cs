@@ -88,6 +88,7 @@ internal sealed class BaseSnapshotReplay : RdbKeyReader
 
     protected override void OnValue(KeyValueEntry entry)
     {
+        _writer.Target.NoteValue(DatabaseIndex, entry);
         if (!Admits(entry.Key))
         {
             return;

@@ -44,6 +44,9 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
     /// <inheritdoc cref="TargetMasters.Placement"/>
     public KeyPlacement Placement => _masters.Placement;
 
+    /// <summary>Null if the target has no slots, so that any two keys are together.</summary>
+    public KeyPlacement? PlacementIfSharded => _masters.HasSlots ? Placement : null;
+
     public bool IsFull => _filling.IsFull;
 
     /// <summary>Connects to the masters of the restore's target cluster, without writing anything to them.</summary>

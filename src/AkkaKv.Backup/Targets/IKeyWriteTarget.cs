@@ -1,3 +1,4 @@
+using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Targets;
@@ -7,6 +8,11 @@ internal interface IKeyWriteTarget
 {
     /// <summary>Whether the caller should await <see cref="MakeRoomAsync"/> before it writes more.</summary>
     bool IsFull { get; }
+
+    /// <summary>Shows the target a value of a snapshot that is no string, whether it is written or not.</summary>
+    void NoteValue(int database, KeyValueEntry entry)
+    {
+    }
 
     /// <summary>Buffers a copy of a write command, whose keys may belong to any slots.</summary>
     void Write(int database, in RequestArguments command);

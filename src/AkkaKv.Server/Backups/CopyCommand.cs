@@ -35,7 +35,7 @@ internal sealed class CopyCommand
     };
     private readonly Option<bool> _acceptDataLoss = new("--accept-data-loss")
     {
-        Description = "Cut over or promote although keys, indexes or users that AkkaKv cannot hold were left out. Without it, they are listed.",
+        Description = "Cut over or promote although keys, indexes, rules or users that the target cannot hold were left out. Without it, they are listed.",
     };
     private readonly Option<bool> _withSettings = new("--with-settings") { Description = "Also copy the settings that are set through the source's routers." };
     private readonly Command _command;

@@ -74,6 +74,18 @@ internal static class RuleLinks
         return isShown ? new Sample(rule.OpenBucket, rule.State.Result(rule.Aggregator)) : null;
     }
 
+    /// <summary>The keys that a value names as the source and the destinations of its rules, whether these are in force or not.</summary>
+    public static (byte[]? Source, byte[][] Destinations) StoredNamesOf(KeyValueEntry entry)
+    {
+        if (entry.Type != ModuleTypes.TimeSeries)
+        {
+            return (null, []);
+        }
+
+        var series = new SeriesView(entry);
+        return (series.HasSource ? series.Source.ToArray() : null, Array.ConvertAll(series.Rules.ToArray(), rule => rule.Destination.Span.ToArray()));
+    }
+
     /// <summary>Whether a key is the source of a rule whose destination would be in another slot.</summary>
     public static bool HasRuleAcrossSlots(KeyValueEntry entry, KeyPlacement placement)
     {
