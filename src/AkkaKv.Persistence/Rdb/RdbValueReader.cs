@@ -225,7 +225,11 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
         var (name, version) = (RdbModuleTypeId.NameOf(id), RdbModuleTypeId.VersionOf(id));
         if (sink is not IModuleValueSink modules || modules.FindModule(name) is not { } type)
         {
-            throw new RdbRefusedException($"{Describe(key, name)}, which cannot be loaded") { IsUnsupported = true, Remedy = RdbMissingFeatureException.ConvertKey };
+            throw new RdbRefusedException($"{Describe(key, name)}, which cannot be loaded")
+            {
+                IsUnsupported = true,
+                Remedy = RdbMissingFeatureException.ConvertKey,
+            };
         }
 
         if (version > type.Version && name == NewerRdbFormats.CountMinModuleType)

@@ -19,7 +19,8 @@ export function entries({ database, key, body, attempt, signal }, type, onChange
   if (!type) return fill(body, make('p', { class: 'quiet empty' }, 'The page cannot show values of this type. Use the console.'));
   const names = type.columns.map(name => name.replace('>', ''));
   const filter = input(type.filter, { type: 'search' });
-  const list = arrowKeys(make('div', { class: type.hasShortCells ? 'scroller unwrapped' : 'scroller', id: 'entries', tabindex: type.remove ? -1 : 0 }), '.link');
+  const list = arrowKeys(
+    make('div', { class: type.hasShortCells ? 'scroller unwrapped' : 'scroller', id: 'entries', tabindex: type.remove ? -1 : 0 }), '.link');
   const pages = pager(type.length?.[1] ?? type.noun, showRows, attempt);
 
   function search() {
