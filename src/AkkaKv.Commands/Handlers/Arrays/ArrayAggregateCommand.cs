@@ -110,31 +110,21 @@ internal static class ArrayAggregateCommand
     {
         // The 64 numbers of a leaf cannot overflow a sum below this limit, and Redis adds them without rounding.
         const long Limit = 100_000_000_000_000_000;
-        (long sum, long min, long max) = (0, long.MaxValue, long.MinValue);
+        var numbers = new IntegerSummary();
         while (elements.MoveNextLeaf(out ReadOnlySpan<ArrayElement> leaf))
         {
-            foreach (ArrayElement element in leaf)
-            {
-                if (!element.TryReadInteger(out long number))
-                {
-                    return false;
-                }
-
-                (sum, min, max) = (sum + number, Math.Min(min, number), Math.Max(max, number));
-            }
-
-            if (min <= -Limit || max >= Limit || (operation == Operation.Sum && Math.Abs(sum) >= Limit))
+            if (!numbers.TryAdd(leaf) || numbers.Min <= -Limit || numbers.Max >= Limit || (operation == Operation.Sum && Math.Abs(numbers.Sum) >= Limit))
             {
                 return false;
             }
         }
 
-        if (min <= max)
+        if (numbers.Min <= numbers.Max)
         {
-            reply.BulkInteger(operation == Operation.Sum ? sum : operation == Operation.Min ? min : max);
+            reply.BulkInteger(operation == Operation.Sum ? numbers.Sum : operation == Operation.Min ? numbers.Min : numbers.Max);
         }
 
-        return min <= max;
+        return numbers.Min <= numbers.Max;
     }
 
     private static void CombineNumbers(ReplyWriter reply, ArrayEnumerator elements, Operation operation)

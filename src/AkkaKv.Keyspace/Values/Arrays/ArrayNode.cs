@@ -1,4 +1,6 @@
 using System.Numerics;
+using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics;
 
 namespace AkkaKv.Keyspace.Values.Arrays;
 
@@ -84,6 +86,17 @@ internal unsafe struct ArrayValue
     public byte SizeClass;
 
     public static bool IsInline(ulong slot) => (slot & 1) != 0;
+
+    public static bool AreInline(ReadOnlySpan<ulong> slots)
+    {
+        var common = Vector128.Create(slots[^1]);
+        foreach (var pair in MemoryMarshal.Cast<ulong, Vector128<ulong>>(slots))
+        {
+            common &= pair;
+        }
+
+        return IsInline(common[0] & common[1]);
+    }
 
     public static ReadOnlySpan<byte> In(ulong* slot) => IsInline(*slot)
         ? new ReadOnlySpan<byte>((byte*)slot + 1, (byte)*slot >> 1)

@@ -96,23 +96,23 @@ internal readonly unsafe struct ArrayTree(ArrayHeader* root, NativeHeap heap)
         }
     }
 
-    /// <summary>Long values follow in a second pass. Their slots are empty strings until then, so that the leaf can be freed if memory runs out.</summary>
     private void CopyLeaf(ArrayNode* source, ArrayNode* copy)
     {
-        var from = ArrayNode.SlotsOf(source);
-        var to = ArrayNode.SlotsOf(copy);
-        var (count, commonBits) = (BitOperations.PopCount(source->Mask), ulong.MaxValue);
-        for (var at = 0; at < count; at++)
+        var from = new ReadOnlySpan<ulong>(ArrayNode.SlotsOf(source), BitOperations.PopCount(source->Mask));
+        var to = new Span<ulong>(ArrayNode.SlotsOf(copy), from.Length);
+        copy->Mask = source->Mask;
+        root->Count += from.Length;
+        if (ArrayValue.AreInline(from))
         {
-            commonBits &= from[at];
-            to[at] = ArrayValue.IsInline(from[at]) ? from[at] : ArrayValue.Empty;
+            from.CopyTo(to);
+            return;
         }
 
-        copy->Mask = source->Mask;
-        root->Count += count;
-        for (var at = 0; at < count && !ArrayValue.IsInline(commonBits); at++)
+        // With empty strings in the remaining slots, the leaf can be freed if memory runs out.
+        to.Fill(ArrayValue.Empty);
+        for (var at = 0; at < from.Length; at++)
         {
-            to[at] = ArrayValue.IsInline(from[at]) ? from[at] : Encode(ArrayValue.In(from + at));
+            to[at] = ArrayValue.IsInline(from[at]) ? from[at] : Encode(ArrayValue.LongValueOf(from[at]));
         }
     }
 
@@ -231,7 +231,7 @@ internal readonly unsafe struct ArrayTree(ArrayHeader* root, NativeHeap heap)
         }
 
         var slots = new ReadOnlySpan<ulong>(ArrayNode.SlotOf(leaf, BitOperations.TrailingZeroCount(mask)), BitOperations.PopCount(mask));
-        foreach (var slot in slots)
+        foreach (var slot in ArrayValue.AreInline(slots) ? [] : slots)
         {
             FreeValue(slot);
         }

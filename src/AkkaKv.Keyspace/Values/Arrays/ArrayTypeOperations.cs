@@ -36,7 +36,9 @@ internal sealed unsafe class ArrayTypeOperations : ValueTypeOperations, IFlatStr
         var header = ArrayHeader.Of(entry);
         do
         {
-            budget -= (int)new ArrayTree(header, heap).Remove((new ArrayView(*header).Length - 1) & ~(ArrayNode.Width - 1UL), ulong.MaxValue);
+            var last = new ArrayView(*header).Length - 1;
+            var first = last - Math.Min(last, (ulong)(Math.Max(budget, ArrayNode.Width) - ArrayNode.Width));
+            budget -= (int)new ArrayTree(header, heap).Remove(first & ~(ArrayNode.Width - 1UL), ulong.MaxValue);
         }
         while (header->Count > 0 && budget > 0);
         return header->Count == 0;

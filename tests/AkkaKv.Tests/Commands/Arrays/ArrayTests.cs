@@ -65,12 +65,19 @@ public sealed class ArrayTests : IDisposable
     {
         var (random, array) = (new Random(1), new ArrayEditor(_node.Store[0], "k"u8, default));
         byte[] symbols = [.. "--00001234567899/:+. "u8, 0, 0xB0, 0xFF];
-        for (var round = 0; round < 200_000; round++)
+        for (var round = 0; round < 50_000; round++)
         {
             var text = random.GetItems(symbols, random.Next(10));
-            array.Set(0, text);
-            Assert.True(array.View.Between(0, 0).MoveNextLeaf(out var leaf));
-            Assert.Equal(DecimalNumber.TryParse(text, out var expected) ? expected : (long?)null, leaf[0].TryReadInteger(out var actual) ? actual : null);
+            var place = random.Next(9);
+            for (var index = 0; index < 9; index++)
+            {
+                array.Set((ulong)index, index == place ? text : "50"u8);
+            }
+
+            var (summary, isInteger) = (new IntegerSummary(), DecimalNumber.TryParse(text, out var number));
+            Assert.True(array.View.Between(0, 8).MoveNextLeaf(out var leaf));
+            Assert.Equal(isInteger, summary.TryAdd(leaf));
+            Assert.True(!isInteger || (summary.Sum, summary.Min, summary.Max) == (400 + number, Math.Min(50, number), Math.Max(50, number)));
         }
     }
 
