@@ -46,7 +46,10 @@ public sealed class TextFeatureTests : IDisposable
     [Fact]
     public void Every_stemmer_takes_any_word()
     {
-        string[] alphabets = ["aeinrstuyäé'", "aeıiuüklmnrsdğ", "аеиоякнлмстья", "التونيةهم", "कािीेोंनत", "աեիներում", "αάεηιΐοόυωςσμντκ", "abdeikmnpsu", "ab😀"];
+        string[] alphabets =
+        [
+            "aeinrstuyäé'", "aeıiuüklmnrsdğ", "аеиоякнлмстья", "التونيةهم", "कािीेोंनत", "աեիներում", "αάεηιΐοόυωςσμντκ", "abdeikmnpsu", "ab😀",
+        ];
         var (random, buffer) = (new Random(1), new byte[Tokenizer.WordLengthMax]);
         foreach (SearchLanguage language in Enum.GetValues<SearchLanguage>())
         {
