@@ -7,7 +7,7 @@ namespace AkkaKv.Commands.Handlers.SortedSets;
 /// <summary>ZUNION, ZINTER, ZDIFF, ZUNIONSTORE, ZINTERSTORE, ZDIFFSTORE and ZINTERCARD, which combine sorted sets and sets.</summary>
 internal static class SortedSetCombineCommands
 {
-    private delegate void SortedSetAlgebraOperation(Database database, SortedSetCombineArguments request, SortedSetEditor result);
+    private delegate void SortedSetAlgebraOperation(Database database, SortedSetCombineArguments request, SortedSetBuilder result);
 
     /// <summary>ZUNION numkeys key [key ...] [WEIGHTS weight ...] [AGGREGATE SUM|MIN|MAX|COUNT] [WITHSCORES].</summary>
     public static void Union(CommandContext context) => Answer(context, AggregateOptionFlags.Scores | AggregateOptionFlags.WithScores, Union);
@@ -58,7 +58,7 @@ internal static class SortedSetCombineCommands
         }
 
         using SortedSetBuilder result = context.Database.BuildSortedSet();
-        operation(context.Database, request, result.Editor);
+        operation(context.Database, request, result);
         context.WriteMembers(result.View, new RankRange(0, result.View.Count), downwards: false, request.WithScores);
     }
 
@@ -70,7 +70,7 @@ internal static class SortedSetCombineCommands
         }
 
         using SortedSetBuilder result = context.Database.BuildSortedSet();
-        operation(context.Database, request, result.Editor);
+        operation(context.Database, request, result);
         context.StoreSortedSet(context.Args[1], result, name);
         if (request.HasAggregateCount)
         {
@@ -78,10 +78,11 @@ internal static class SortedSetCombineCommands
         }
     }
 
-    private static void Union(Database database, SortedSetCombineArguments request, SortedSetEditor result)
+    private static void Union(Database database, SortedSetCombineArguments request, SortedSetBuilder result)
     {
         request.SortByCount(database);
         Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
+        using UnorderedSortedSet union = result.BeginUnordered(request.Sources[^1].Count(database));
         foreach (SortedSetOperationInput source in request.Sources)
         {
             SetOperationInputEnumerator walk = source.GetMembers(database);
@@ -89,23 +90,17 @@ internal static class SortedSetCombineCommands
             {
                 ReadOnlySpan<byte> member = walk.Member.AsBytes(scratch);
                 double score = ZeroIfNaN(request.Weigh(source.Weight, walk.Score));
-                SortedSetElement present = result.Find(member);
-                if (!present.Exists)
+                if (union.AddOrFind(member, score) is { Exists: true } present)
                 {
-                    result.Add(member, score);
-                    continue;
-                }
-
-                score = request.Combine(present.Score, score);
-                if (BitConverter.DoubleToInt64Bits(score) != BitConverter.DoubleToInt64Bits(present.Score))
-                {
-                    result.ChangeScore(present, member, score);
+                    UnorderedSortedSet.ChangeScore(present, request.Combine(present.Score, score));
                 }
             }
         }
+
+        union.Order();
     }
 
-    private static void Intersect(Database database, SortedSetCombineArguments request, SortedSetEditor result)
+    private static void Intersect(Database database, SortedSetCombineArguments request, SortedSetBuilder result)
     {
         request.SortByCount(database);
         Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
@@ -115,12 +110,12 @@ internal static class SortedSetCombineCommands
             ReadOnlySpan<byte> member = walk.Member.AsBytes(scratch);
             if (TryIntersect(database, request, member, walk.Score, out double score))
             {
-                result.Add(member, score);
+                result.Editor.Add(member, score);
             }
         }
     }
 
-    private static void Subtract(Database database, SortedSetCombineArguments request, SortedSetEditor result)
+    private static void Subtract(Database database, SortedSetCombineArguments request, SortedSetBuilder result)
     {
         Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
         SetOperationInputEnumerator walk = request.Sources[0].GetMembers(database);
@@ -135,7 +130,7 @@ internal static class SortedSetCombineCommands
 
             if (!isElsewhere)
             {
-                result.Add(member, walk.Score);
+                result.Editor.Add(member, walk.Score);
             }
         }
     }

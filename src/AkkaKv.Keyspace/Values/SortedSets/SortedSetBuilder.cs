@@ -42,6 +42,10 @@ public readonly unsafe ref struct SortedSetBuilder
 
     private bool IsStored => _bucket->Count == 0;
 
+    /// <summary>Begins to fill the empty set with at least <paramref name="countMin"/> members in any order.</summary>
+    public UnorderedSortedSet BeginUnordered(long countMin) =>
+        new((LargeSortedSetHeader*)Slot.Entry.ValueAddress, _contents.Heap, _contents.Hasher, countMin);
+
     /// <summary>Stores this sorted set under a key, replacing any value and expiry. The builder is empty afterwards.</summary>
     public void Store(ReadOnlySpan<byte> key)
     {
