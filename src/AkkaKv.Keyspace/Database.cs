@@ -449,8 +449,11 @@ public sealed class Database
     {
         if ((uint)length > MaxLength)
         {
-            throw new ArgumentOutOfRangeException(nameof(length), length, $"Keys and values have at most {MaxLength} bytes.");
+            Refuse(length);
         }
+
+        // The message would keep the check from being inlined.
+        static void Refuse(int length) => throw new ArgumentOutOfRangeException(nameof(length), length, $"Keys and values have at most {MaxLength} bytes.");
     }
 
     /// <summary>Inserts a new entry into the table, replacing any entry with the same key.</summary>

@@ -166,11 +166,14 @@ public sealed class CrossShardTransactions
     /// <summary>Wakes the waiters for locks and starts rounds. All requests that have arrived in one turn can then share a round.</summary>
     internal void EndTurn(long nowMs)
     {
-        if (!IsDue && !Locks.IsWakeDue && !(Coordinator.HasOrphans && !_engine.Replication.IsReplica))
+        if (IsDue || Locks.IsWakeDue || (Coordinator.HasOrphans && !_engine.Replication.IsReplica))
         {
-            return;
+            Advance(nowMs);
         }
+    }
 
+    private void Advance(long nowMs)
+    {
         IsDue = false;
         if (Locks.IsWakeDue)
         {
