@@ -55,6 +55,7 @@ internal sealed class DataNodeShutdownSequence(
         if (options.KillsScript)
         {
             engine.Propagation.DiscardFromNow();
+            engine.Closing.SilenceAll();
         }
 
         if (options.Now)

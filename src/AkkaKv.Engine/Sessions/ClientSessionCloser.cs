@@ -21,6 +21,23 @@ public sealed class ClientSessionCloser(CommandEngine engine)
         }
     }
 
+    /// <summary>
+    /// Lets no client get another reply, because the node stops and discards the running request's writes. The connections stay until then, since that request
+    /// still uses its buffers.
+    /// </summary>
+    public void SilenceAll()
+    {
+        foreach (ClientSession session in engine.Sessions.InAnyOrder)
+        {
+            if (session.Kind == SessionKind.Normal)
+            {
+                session.IsClosing = session.Reply.Muted = true;
+                engine.Waiting.Remove(session);
+                session.Output.Clear();
+            }
+        }
+    }
+
     /// <summary>Closes a connection after its output is sent. Further requests are not executed.</summary>
     internal void Close(ClientSession session, string reason)
     {

@@ -72,8 +72,16 @@ public sealed class BusyScriptTests
     {
         using DataNode node = await StartAsync("akkakv.persistence.appendonly=on");
         using RespConnection script = await node.ConnectAsync();
+        using RespConnection waiting = await node.ConnectAsync();
         await script.CallAsync("SET", "kept", "1");
-        await script.SendRawAsync($"MULTI\r\nSET earlier 1\r\nEVAL \"redis.call('set', 'x', 'y') {Endless}\" 0\r\nSET later 1\r\nEXEC\r\n");
+        await waiting.SendAsync("BLPOP", "x", "0");
+        await Eventually.TrueAsync("a blocked client", async () => await RespConnection.InfoAsync(node.Port, "clients", "blocked_clients") == "1");
+        foreach (string[] request in (string[][])[["MULTI"], ["SET", "a", "1"], ["EVAL", "redis.call('rpush', 'x', 'y') " + Endless, "0"], ["SET", "b", "1"]])
+        {
+            await script.CallAsync(request);
+        }
+
+        await script.SendAsync("EXEC");
 
         await WaitUntilBusyAsync(node);
         Assert.StartsWith("UNKILLABLE Sorry the script already executed write commands", (await node.CallAsync("SCRIPT", "KILL")).Text);
@@ -81,6 +89,8 @@ public sealed class BusyScriptTests
         await last.SendAsync("SHUTDOWN", "NOSAVE");
         Assert.Equal(0, await node.Process.EndAsync());
 
+        Assert.NotNull(await Record.ExceptionAsync(() => script.ReceiveAsync()));
+        Assert.NotNull(await Record.ExceptionAsync(() => waiting.ReceiveAsync()));
         await node.RestartAsync();
         Assert.Equal(["kept"], (await node.CallAsync("KEYS", "*")).Items.Select(key => key.Text));
     }
