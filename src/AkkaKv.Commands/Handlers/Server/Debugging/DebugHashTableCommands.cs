@@ -74,7 +74,7 @@ internal static class DebugHashTableCommands
         Write(context, shape.ToString());
     }
 
-    /// <summary>DEBUG JMAP: reports the memory usage of the store and of each database.</summary>
+    /// <summary>DEBUG JMAP: reports the memory usage of the store, and the keys of each database.</summary>
     public static void DescribeHeaps(CommandContext context)
     {
         KeyValueStore store = context.Store;
