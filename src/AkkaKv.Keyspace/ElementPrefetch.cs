@@ -34,20 +34,17 @@ public sealed unsafe class ElementPrefetch
     }
 
     /// <summary>
-    /// Adds a collection element, which need not exist, to the prefetch batch and prefetches its hash bucket. Returns false and does nothing if the batch
-    /// already has <see cref="ElementsMax"/> elements.
+    /// Adds a collection element, which need not exist, to the prefetch batch. Returns false and does nothing if the batch already has
+    /// <see cref="ElementsMax"/> elements.
     /// </summary>
-    public bool TryAdd(Database database, KeyValueEntry entry, ReadOnlySpan<byte> element)
+    public bool TryAdd(Database database, ReadOnlySpan<byte> element)
     {
         if (_count == _hashes.Length)
         {
             return false;
         }
 
-        var table = TableOf(database, entry);
-        var hash = table.Hash(element);
-        _hashes[_count++] = hash;
-        table.PrefetchBucket(hash);
+        _hashes[_count++] = database.Contents.Hasher.Hash(element);
         return true;
     }
 

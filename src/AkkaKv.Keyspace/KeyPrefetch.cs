@@ -20,9 +20,7 @@ public sealed class KeyPrefetch
     /// <summary>Whether the database has enough keys for prefetching to pay off.</summary>
     public static bool IsWorthwhile(Database database) => database.Count >= PrefetchThreshold;
 
-    /// <summary>
-    /// Prefetches a key's hash table bucket into the CPU cache. Returns false and does nothing if the batch already has <see cref="KeysMax"/> keys.
-    /// </summary>
+    /// <summary>Adds a key, which need not exist. Returns false and does nothing if the batch already has <see cref="KeysMax"/> keys.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryAdd(Database database, ReadOnlySpan<byte> key)
     {
@@ -31,10 +29,7 @@ public sealed class KeyPrefetch
             return false;
         }
 
-        var table = database.Contents.Table;
-        var hash = table.Hash(key);
-        _hashes[_count++] = hash;
-        table.PrefetchBucket(hash);
+        _hashes[_count++] = database.Contents.Table.Hash(key);
         return true;
     }
 

@@ -171,7 +171,7 @@ internal sealed class RequestPrefetcher(CommandEngine engine)
             default:
                 foreach (ref readonly RequestArguments request in requests)
                 {
-                    _elements.TryAdd(database, entry, request[touched == TouchedElements.Named ? Math.Min(2, request.Count - 1) : request.Count - 1]);
+                    _elements.TryAdd(database, request[touched == TouchedElements.Named ? Math.Min(2, request.Count - 1) : request.Count - 1]);
                 }
 
                 _elements.Load(database, entry);

@@ -55,8 +55,7 @@ internal readonly unsafe struct HashTable(HashTableHeader* root, NativeHeap heap
     }
 
     /// <summary>
-    /// Prefetches the header, the key and the start of the value of the entries with these hashes. Their buckets should have been prefetched already. The span
-    /// of hashes is overwritten.
+    /// Prefetches the buckets of these hashes, then the header, the key and the start of the value of their entries. The span of hashes is overwritten.
     /// </summary>
     public void PrefetchEntries(Span<ulong> hashes) => Prefetch(hashes, EntryEnd);
 
@@ -185,6 +184,11 @@ internal readonly unsafe struct HashTable(HashTableHeader* root, NativeHeap heap
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private BucketArray* ArrayOf(ulong hash) => &root->Main + Unsafe.BitCast<bool, byte>((hash & root->Main.Mask) < root->MovedBuckets);
 
+    /// <remarks>
+    /// A prefetch waits until its address is translated, which in a large table misses the TLB. The processor overlaps those misses only if few instructions
+    /// lie between them, so addresses are computed in one loop and prefetched in another.
+    /// </remarks>
+    [SkipLocalsInit]
     private void Prefetch(Span<ulong> hashes, int lastByte)
     {
         if (!Sse.IsSupported)
@@ -192,39 +196,51 @@ internal readonly unsafe struct HashTable(HashTableHeader* root, NativeHeap heap
             return;
         }
 
-        var chained = 0;
+        var buckets = stackalloc HashTableBucket*[hashes.Length];
+        var entries = stackalloc byte*[hashes.Length];
+        var count = 0;
         foreach (var hash in hashes)
         {
             var bucket = FirstBucket(hash);
-            if (bucket == null || TryPrefetchMatch(bucket, hash, lastByte) || bucket->Next == null)
+            buckets[count] = bucket;
+            hashes[count] = hash;
+            count += bucket == null ? 0 : 1;
+        }
+
+        var found = 0;
+        while (count > 0)
+        {
+            for (var i = 0; i < count; i++)
             {
-                continue;
+                Sse.Prefetch0(buckets[i]);
             }
 
-            Sse.Prefetch0(bucket->Next);
-            hashes[chained++] = hash;
+            // A hash without a match in its bucket stays for another round, with the next bucket of its chain.
+            var chained = 0;
+            for (var i = 0; i < count; i++)
+            {
+                var bucket = buckets[i];
+                var matches = bucket->MatchTag(HashTableBucket.TagOf(hashes[i]));
+                if (matches != 0)
+                {
+                    entries[found++] = bucket->AddressAt(BitOperations.TrailingZeroCount(matches));
+                }
+                else if (bucket->Next != null)
+                {
+                    buckets[chained] = bucket->Next;
+                    hashes[chained++] = hashes[i];
+                }
+            }
+
+            count = chained;
         }
 
-        foreach (var hash in hashes[..chained])
+        for (var i = 0; i < found; i++)
         {
-            TryPrefetchMatch(FirstBucket(hash)->Next, hash, lastByte);
+            Sse.Prefetch0(entries[i]);
+            Sse.Prefetch0(entries[i] + (lastByte >> 1));
+            Sse.Prefetch0(entries[i] + lastByte);
         }
-    }
-
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static bool TryPrefetchMatch(HashTableBucket* bucket, ulong hash, int lastByte)
-    {
-        var matches = bucket->MatchTag(HashTableBucket.TagOf(hash));
-        if (matches == 0)
-        {
-            return false;
-        }
-
-        var entry = bucket->AddressAt(BitOperations.TrailingZeroCount(matches));
-        Sse.Prefetch0(entry);
-        Sse.Prefetch0(entry + (lastByte >> 1));
-        Sse.Prefetch0(entry + lastByte);
-        return true;
     }
 
     private void FreeNextBuckets(EntryFreer free, ref int budget)

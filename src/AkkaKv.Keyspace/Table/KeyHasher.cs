@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics.X86;
 
 namespace AkkaKv.Keyspace.Table;
 
@@ -79,6 +80,12 @@ internal sealed class KeyHasher
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static ulong Fold(ulong left, ulong right)
     {
+        if (Bmi2.X64.IsSupported)
+        {
+            // Math.BigMul passes the low half through memory, which takes longer than a second multiplication.
+            return Bmi2.X64.MultiplyNoFlags(left, right) ^ (left * right);
+        }
+
         var high = Math.BigMul(left, right, out var low);
         return high ^ low;
     }

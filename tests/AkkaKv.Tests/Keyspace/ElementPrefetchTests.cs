@@ -64,8 +64,8 @@ public sealed class ElementPrefetchTests : IDisposable
                 return;
             }
 
-            Assert.True(prefetch.TryAdd(_database, entry, Name(i)));
-            Assert.True(prefetch.TryAdd(_database, entry, Name(-i - 1)));
+            Assert.True(prefetch.TryAdd(_database, Name(i)));
+            Assert.True(prefetch.TryAdd(_database, Name(-i - 1)));
             prefetch.Load(_database, entry);
             ElementPrefetch.LoadRandom(_database, entry, [(ulong)i, ulong.MaxValue - (ulong)i]);
         }
@@ -105,12 +105,12 @@ public sealed class ElementPrefetchTests : IDisposable
         var prefetch = new ElementPrefetch();
         for (var i = 0; i < ElementPrefetch.ElementsMax; i++)
         {
-            Assert.True(prefetch.TryAdd(_database, entry, Name(i)));
+            Assert.True(prefetch.TryAdd(_database, Name(i)));
         }
 
-        Assert.False(prefetch.TryAdd(_database, entry, Name(0)));
+        Assert.False(prefetch.TryAdd(_database, Name(0)));
         prefetch.Load(_database, entry);
-        Assert.True(prefetch.TryAdd(_database, entry, Name(0)));
+        Assert.True(prefetch.TryAdd(_database, Name(0)));
     }
 
     private static byte[] Name(int number) => Encoding.ASCII.GetBytes($"element:{number:D8}");
