@@ -95,7 +95,11 @@ internal struct ConnectionInput()
     /// <summary>Moves the unread input to the front of an array, which becomes the buffer.</summary>
     private void MoveTo(byte[] target)
     {
-        Buffer.BlockCopy(Bytes, Start, target, 0, Unread);
+        if (Unread > 0)
+        {
+            Buffer.BlockCopy(Bytes, Start, target, 0, Unread);
+        }
+
         (Bytes, Start, End) = (target, 0, Unread);
     }
 }

@@ -1,10 +1,11 @@
+using AkkaKv.Network.Io;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Network;
 
 /// <summary>
-/// A pool of receive buffers. Idle connections hold none, so each thread needs only one, which stays in the CPU cache. If another thread finishes a batch of
-/// requests, the buffer comes back through a shared pool.
+/// A pool of receive buffers. Idle connections hold none, so a thread needs only those of the requests that it has in hand, and they stay in the CPU cache. If
+/// another thread finishes a batch of requests, the buffer comes back through a shared pool.
 /// </summary>
 internal static class ReceiveBuffers
 {
@@ -13,18 +14,20 @@ internal static class ReceiveBuffers
 
     private const int PoolSizeMax = 64;
 
+    /// <summary>An epoll thread reads from this many sockets before their requests run together.</summary>
+    private const int SparesOfLoopMax = 32;
+
     private static readonly Lock Gate = new();
     private static readonly Stack<byte[]> Pool = new(PoolSizeMax);
 
     [ThreadStatic]
-    private static byte[]? _spare;
+    private static Stack<byte[]>? _spares;
 
     /// <summary>Takes a buffer of <see cref="Size"/> bytes with any content.</summary>
     public static byte[] Take()
     {
-        if (_spare is { } spare)
+        if (_spares is { } spares && spares.TryPop(out var spare))
         {
-            _spare = null;
             return spare;
         }
 
@@ -51,9 +54,10 @@ internal static class ReceiveBuffers
             return;
         }
 
-        if (_spare is null)
+        var spares = _spares ??= new(EpollLoop.IsThisThread ? SparesOfLoopMax : 1);
+        if (spares.Count < spares.Capacity)
         {
-            _spare = buffer;
+            spares.Push(buffer);
             return;
         }
 

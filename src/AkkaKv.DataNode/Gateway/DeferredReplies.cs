@@ -10,7 +10,7 @@ internal sealed class DeferredReplies
     public const int BytesMax = 16 * 1024;
 
     private readonly Queue<(ReplyingConnection Connection, bool NeedsLease)> _unsent = new();
-    private readonly Queue<ReplyingConnection> _sent = new();
+    private readonly Queue<(ReplyingConnection Connection, bool NeedsLease)> _sent = new();
 
     /// <summary>Whether replies may be deferred until the current group of request batches has been executed.</summary>
     public bool IsEnabled { get; set; }
@@ -36,7 +36,7 @@ internal sealed class DeferredReplies
                 throw;
             }
 
-            _sent.Enqueue(next.Connection);
+            _sent.Enqueue(next);
         }
     }
 
@@ -45,15 +45,15 @@ internal sealed class DeferredReplies
     {
         IsEnabled = false;
         Send();
-        while (_sent.TryDequeue(out var connection))
+        while (_sent.TryDequeue(out var sent))
         {
             try
             {
-                connection.FinishBatch();
+                sent.Connection.FinishBatch();
             }
             catch
             {
-                connection.Close();
+                sent.Connection.Close();
                 throw;
             }
         }
