@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AkkaKv.DataNode.Durability;
 using AkkaKv.DataNode.Gateway;
 using AkkaKv.DataNode.Saving;
@@ -65,6 +66,7 @@ internal sealed class KeyspaceWorkContext(CommandEngine engine, ReplyDurabilityG
     /// Refreshes <see cref="NowMs"/> between two requests of a batch if slow commands have made it stale. With a stale time, a key with a short TTL, such as a
     /// lock, could be expired as soon as it is set.
     /// </summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void RefreshTime()
     {
         if (Engine.CommandEndedAtNanoseconds - _timeReadAtNanoseconds >= TimeAgeMaxNanoseconds)

@@ -429,16 +429,17 @@ public sealed class CommandContext
     /// </summary>
     public void CountUse(KeyValueEntry entry)
     {
-        if ((Session.IsNoTouch && Row.Name != "touch") || Settings.MaxMemoryPolicy.IsLrm)
+        EvictionPolicy policy = Settings.MaxMemoryPolicy;
+        if (!policy.IsLrm && (!Session.IsNoTouch || IsTouchCommand))
         {
-            return;
+            entry.AccessClock = policy.IsLfu ? CountFrequency(entry.AccessClock) : KeyLastAccessClock.At(NowMs);
         }
-
-        ServerSettings settings = Settings;
-        entry.AccessClock = settings.MaxMemoryPolicy.IsLfu
-            ? LfuCounter.Used(entry.AccessClock, NowMs, settings.LfuDecayMinutes, settings.LfuLogFactor, _engine.Random.Next())
-            : KeyLastAccessClock.At(NowMs);
     }
+
+    private bool IsTouchCommand => Row.Name == "touch";
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private uint CountFrequency(uint counter) => LfuCounter.Used(counter, NowMs, Settings.LfuDecayMinutes, Settings.LfuLogFactor, _engine.Random.Next());
 
     /// <summary>
     /// Whether the running command removes an expired key, or expired hash fields, that it finds. A write command must do so, even while the key's slot is

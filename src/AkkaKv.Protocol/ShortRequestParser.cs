@@ -22,6 +22,8 @@ internal static class ShortRequestParser
     /// <summary>
     /// Adds the short, complete requests from <paramref name="start"/> on to the batch. Returns the offset of the first byte that was not parsed.
     /// </summary>
+    /// <remarks>Inlined into its large caller, the loop would keep its variables in memory.</remarks>
+    [MethodImpl(MethodImplOptions.NoInlining)]
     public static int Parse(ReadOnlySpan<byte> bytes, int start, RequestBatch batch)
     {
         while (true)

@@ -14,7 +14,7 @@ public sealed class CommandTable
     /// A hash table for looking up commands by the name that clients send, which differs from the original name after <c>rename-command</c>; see
     /// <see cref="Renamed"/>.
     /// </summary>
-    private readonly (ulong Word, byte[] Name, CommandRow Row)[] _slots = new (ulong, byte[], CommandRow)[SlotCount];
+    private readonly (ulong Word, int Length, byte[] Name, CommandRow Row)[] _slots = new (ulong, int, byte[], CommandRow)[SlotCount];
     private bool _hasRedisCategories;
     private (CommandRow, AclCategories)[]? _categorizedRows;
 
@@ -48,7 +48,7 @@ public sealed class CommandTable
     {
         IdCount = source.IdCount;
         Rows = name.Length > 0 ? source.Rows : [.. source.Rows.Where(row => row != renamed)];
-        foreach ((_, byte[] known, CommandRow row) in source._slots)
+        foreach ((_, _, byte[] known, CommandRow row) in source._slots)
         {
             if (row is not null && row != renamed)
             {
@@ -146,8 +146,8 @@ public sealed class CommandTable
         uint slot = Hash(word);
         while (true)
         {
-            ref readonly (ulong Word, byte[] Name, CommandRow Row) named = ref _slots[slot % SlotCount];
-            if (named.Row is null || (named.Word == word && named.Name.Length == name.Length
+            ref readonly (ulong Word, int Length, byte[] Name, CommandRow Row) named = ref _slots[slot % SlotCount];
+            if (named.Row is null || (named.Word == word && named.Length == name.Length
                 && (name.Length <= CommandNamePacking.LosslessLengthMax || Ascii.EqualsIgnoreCase(named.Name, name))))
             {
                 return named.Row;
@@ -193,7 +193,7 @@ public sealed class CommandTable
             slot++;
         }
 
-        _slots[slot % SlotCount] = (word, name, row);
+        _slots[slot % SlotCount] = (word, name.Length, name, row);
     }
 
     private static uint Hash(ulong word) => (uint)((word * 0x9E3779B97F4A7C15) >> (64 - SlotBits));

@@ -68,7 +68,7 @@ public sealed class CrossShardTransactions
     internal bool IsOn => Peers is not null && _engine.Replication.FeatureLevel >= FeatureLevels.CrossShardTransactions;
 
     /// <summary>Whether the dispatcher must call <see cref="Dispatch"/>.</summary>
-    internal bool NeedsAttention => MaySpanShards || Locks.Any || Resumed is not null;
+    internal bool NeedsAttention => MaySpanShards || Resumed is not null || (Peers is not null && Locks.Any);
 
     /// <summary>Set by the check of a request's slots in place of a redirection.</summary>
     internal bool MaySpanShards { get; set; }

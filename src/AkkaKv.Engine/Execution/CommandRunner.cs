@@ -362,7 +362,11 @@ internal sealed class CommandRunner
         long changesBefore = context.Changes;
         long replied = reply.Output.Length;
         _errorsSeen = reply.ErrorCount;
-        context.Row = row;
+        if (context.Row != row)
+        {
+            context.Row = row;
+        }
+
         session.HasTouchedData |= row.MayRevealData;
         session.HasRunDataCommand |= row.IsDataCommand;
         session.Effects |= RetrySafeCommands.EffectsOf(row, request, context.IsInTransaction);

@@ -34,7 +34,12 @@ internal sealed class RequestDispatcher(CommandEngine engine, CommandRunner runn
             }
         }
 
-        session.LastCommand = row;
+        // Storing a reference calls the garbage collector's write barrier, which a comparison avoids.
+        if (session.LastCommand != row)
+        {
+            session.LastCommand = row;
+        }
+
         if (row is null)
         {
             return DispatchUnknown(session, request, nowMs);

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AkkaKv.Engine.Host;
 
 namespace AkkaKv.Engine.Sessions;
@@ -9,11 +10,21 @@ public sealed class SessionRegistry
     private long _lastId;
     private long _stateBytes;
 
+    /// <summary>The session whose state may have changed since its memory was counted.</summary>
+    private ClientSession? _uncounted;
+
     /// <summary>How many connections are open, those of replicas and of the master included.</summary>
     public int Count => _sessions.Count;
 
     /// <summary>The memory of all sessions, excluding connection buffers.</summary>
-    internal long Bytes => (_sessions.Count * SessionMemoryEstimator.SessionBytes) + _stateBytes;
+    internal long Bytes
+    {
+        get
+        {
+            CountPending();
+            return (_sessions.Count * SessionMemoryEstimator.SessionBytes) + _stateBytes;
+        }
+    }
 
     /// <summary>The numbers of connections by class.</summary>
     internal SessionCensus Census { get; } = new();
@@ -78,20 +89,31 @@ public sealed class SessionRegistry
 
     internal bool Remove(ClientSession session)
     {
+        CountPending();
         _stateBytes -= session.CountedStateBytes;
         session.CountedStateBytes = 0;
         Census.Remove(session);
         return _sessions.Remove(session.Id);
     }
 
-    /// <summary>Updates the memory counted for a session's state.</summary>
+    /// <summary>Notes that the memory of a session's state may have changed. It is counted when needed, so a pipeline pays only once.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal void Recount(ClientSession session)
     {
-        long bytes = SessionMemoryEstimator.OfState(session);
-        if (bytes != session.CountedStateBytes)
+        if (_uncounted != session)
         {
+            CountPending();
+            _uncounted = session;
+        }
+    }
+
+    private void CountPending()
+    {
+        if (_uncounted is { } session)
+        {
+            long bytes = SessionMemoryEstimator.OfState(session);
             _stateBytes += bytes - session.CountedStateBytes;
-            session.CountedStateBytes = bytes;
+            (session.CountedStateBytes, _uncounted) = (bytes, null);
         }
     }
 

@@ -187,10 +187,12 @@ public sealed class Redis810CommandTests : IDisposable
     [Fact]
     public void Fieldsets_count_as_their_clients_memory()
     {
+        Run(_node, "PING");
+        long before = _node.Engine.Sessions.Bytes;
         Run(_node, $"HIMPORT PREPARE f a | HIMPORT PREPARE f {new string('x', 100_000)}");
-        Assert.InRange(_node.Client.Session.CountedStateBytes, 100_000, 101_000);
+        Assert.InRange(_node.Engine.Sessions.Bytes - before, 100_000, 101_000);
         Run(_node, "HIMPORT DISCARD f");
-        Assert.Equal(0, _node.Client.Session.CountedStateBytes);
+        Assert.Equal(before, _node.Engine.Sessions.Bytes);
     }
 
     [Theory]
