@@ -87,7 +87,7 @@ Task("Upgrade")
 });
 
 Task("Bench")
-    .Description("Checks that no command allocates or stalls, and writes docs/benchmarks.md. --quick: tiny sizes, into artifacts/benchmarks. --filter=NAME: BenchmarkDotNet instead.")
+    .Description("Checks that no command allocates or stalls, and writes a report into artifacts/benchmarks. --quick: tiny sizes. --filter=NAME: BenchmarkDotNet instead.")
     .IsDependentOn("Build")
     .IsDependentOn("Publish")
     .Does(() =>

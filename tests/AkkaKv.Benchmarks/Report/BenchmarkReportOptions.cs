@@ -9,7 +9,7 @@ internal sealed record BenchmarkReportOptions(string AkkaKvProgram, string Outpu
         """
         report [--akkakv PATH] [--output FILE] [--sections LIST] [--again] [--quick]
           --akkakv PATH      a published akkakv program (artifacts/akkakv/akkakv)
-          --output FILE      the page, written after each section (docs/benchmarks.md)
+          --output FILE      the page, written after each section (artifacts/benchmarks/report.md)
           --sections LIST    measure only these; a wrong name lists them all
           --again            also measure sections that artifacts/benchmarks has kept for this build
           --quick            tiny sizes that only show that the sections work, into artifacts/benchmarks/quick.md
@@ -27,7 +27,7 @@ internal sealed record BenchmarkReportOptions(string AkkaKvProgram, string Outpu
         var options = new BenchmarkReportOptions(
             ComparedServerExecutables.Find(program) ?? throw arguments.Wrong(
                 $"{program} is not there; run `dotnet cake --target=Publish`, or name the program."),
-            arguments.Text("--output", quick ? $"{KeptDirectory}/quick.md" : "docs/benchmarks.md"),
+            arguments.Text("--output", $"{KeptDirectory}/{(quick ? "quick" : "report")}.md"),
             [.. names.Select(name => ReportSection.All.Single(section => section.Name == name))], arguments.Flag("--again"), quick);
         arguments.End();
         return options;
