@@ -268,7 +268,7 @@ internal sealed class AofStartupLoader(
             var used = reader.Feed(chunk.AsSpan(0, length));
             at += used;
             Interlocked.Add(ref _loadedBytes, used);
-            if (used < length || reader.IsFinished)
+            if (used < length)
             {
                 break;
             }

@@ -59,6 +59,8 @@ internal sealed class Lz4FrameDecoder : IFrameDecoder
 
     public bool IsAtFrameEnd => _stage == Stage.Head && _collected == 0;
 
+    public byte FirstByte => (byte)(Magic & 0xFF);
+
     public int Decode(ReadOnlySpan<byte> input, out ReadOnlySpan<byte> output)
     {
         output = default;

@@ -11,15 +11,23 @@ internal sealed class ZstandardFrameDecoder : IFrameDecoder, IDisposable
     /// <summary>A window of 128 MB, which the highest compression level uses. The library checks a frame's header against it before it allocates.</summary>
     private const int WindowBitsMax = 27;
 
-    private readonly Decompressor _library = new();
     private readonly byte[] _output = new byte[128 * 1024];
 
-    public ZstandardFrameDecoder() => _library.SetParameter(ZSTD_dParameter.ZSTD_d_windowLogMax, WindowBitsMax);
+    /// <summary>Created on demand, because another frame may arrive after the disposal at the RDB's end.</summary>
+    private Decompressor? _library;
 
     public bool IsAtFrameEnd { get; private set; }
 
+    public byte FirstByte => 0x28;
+
     public int Decode(ReadOnlySpan<byte> input, out ReadOnlySpan<byte> output)
     {
+        if (_library is null)
+        {
+            _library = new Decompressor();
+            _library.SetParameter(ZSTD_dParameter.ZSTD_d_windowLogMax, WindowBitsMax);
+        }
+
         var status = _library.UnwrapStream(input, _output, out var consumed, out var written);
         if (status == OperationStatus.InvalidData)
         {
@@ -32,5 +40,9 @@ internal sealed class ZstandardFrameDecoder : IFrameDecoder, IDisposable
         return consumed;
     }
 
-    public void Dispose() => _library.Dispose();
+    public void Dispose()
+    {
+        _library?.Dispose();
+        _library = null;
+    }
 }

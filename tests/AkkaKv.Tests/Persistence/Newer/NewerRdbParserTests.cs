@@ -82,6 +82,26 @@ public sealed class NewerRdbParserTests
     }
 
     [Fact]
+    public void Frames_without_content_may_follow_the_end_of_the_data()
+    {
+        var random = new Random(Seed);
+        for (var round = 0; round < 100; round++)
+        {
+            var sample = Compressed(random, keysMax: 20);
+            var isLz4 = sample.File is [_, _, _, _, 1, ..];
+            var tail = Enumerable.Range(0, random.Next(1, 4)).SelectMany(_ => random.Next(2) == 0 ? SkippableFrame(random) : Frame(random, isLz4, []));
+            byte[] file = [.. sample.File, .. tail];
+            var expected = Digest(sample.Plain, int.MaxValue);
+            foreach (var chunkLength in (int[])[1, sample.File.Length, int.MaxValue])
+            {
+                Assert.Equal(expected, Digest(file, chunkLength));
+                Assert.Throws<RdbFormatException>(() => Digest(file[..^1], chunkLength));
+                Assert.Contains("extra bytes", Assert.Throws<RdbFormatException>(() => Digest([.. file, .. Frame(random, isLz4, [0])], chunkLength)).Problem);
+            }
+        }
+    }
+
+    [Fact]
     public void The_bytes_after_the_last_LZ4_frame_are_left_to_the_caller()
     {
         var random = new Random(Seed);

@@ -76,12 +76,19 @@ internal sealed record RandomNewerRdb(byte[] File, byte[] Plain)
         List<byte> file = [.. "VCS"u8, 1, (byte)(isLz4 ? 1 : 2), 0, 1];
         foreach (var (start, end) in ends.Prepend(0).Zip(ends))
         {
-            var skippedLength = random.Next(5);
-            file.AddRange(random.Next(4) == 0 ? [(byte)(0x50 + random.Next(16)), 0x2A, 0x4D, 0x18, .. Int64(skippedLength)[..(4 + skippedLength)]] : []);
-            file.AddRange(isLz4 ? Lz4Frame(random, plain[start..end]) : ZstandardFrame(random, plain[start..end]));
+            file.AddRange(random.Next(4) == 0 ? SkippableFrame(random) : []);
+            file.AddRange(Frame(random, isLz4, plain[start..end]));
         }
 
         return new([.. file], plain);
+    }
+
+    public static byte[] Frame(Random random, bool isLz4, byte[] content) => isLz4 ? Lz4Frame(random, content) : ZstandardFrame(random, content);
+
+    public static byte[] SkippableFrame(Random random)
+    {
+        var length = random.Next(5);
+        return [(byte)(0x50 + random.Next(16)), 0x2A, 0x4D, 0x18, .. Int64(length)[..(4 + length)]];
     }
 
     private static string Word(Random random) => random.Next(3) == 0
