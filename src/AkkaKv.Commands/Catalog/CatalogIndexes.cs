@@ -29,7 +29,7 @@ public sealed class CatalogIndexes(CommandEngine engine)
     /// <summary>The names without an entry: from before the cluster had a catalog, or from a file or master of another server.</summary>
     private readonly SortedSet<string> _unnamed = new(StringComparer.Ordinal);
 
-    /// <summary>The names that a script has changed. A script cannot wait for the sentinels.</summary>
+    /// <summary>The names that a script has changed, or that have expired. Neither waits for the sentinels.</summary>
     private readonly SortedSet<string> _scripted = new(StringComparer.Ordinal);
 
     private readonly SortedSet<string> _refused = new(StringComparer.Ordinal);
@@ -124,6 +124,15 @@ public sealed class CatalogIndexes(CommandEngine engine)
         }
 
         MarkStale(name);
+    }
+
+    /// <summary>Called when this master has dropped a temporary index or its alias. The master proposes the deletion afterwards.</summary>
+    internal void OnExpired(string name)
+    {
+        if (_isMaster)
+        {
+            _scripted.Add(name);
+        }
     }
 
     /// <summary>Whether the catalog says what a name stands for at this shard.</summary>

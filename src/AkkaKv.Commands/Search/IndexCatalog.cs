@@ -55,6 +55,9 @@ public sealed class IndexCatalog : IDisposable
     /// <summary>The definitions in the cluster's catalog.</summary>
     internal CatalogIndexes Agreed => _engine.Catalog.Indexes;
 
+    /// <summary>Whether other shards have a part of each index.</summary>
+    internal bool IsPartial => _engine.Cluster is { OwnsAll: false };
+
     internal int AliasCount => _byAlias.Count;
 
     internal int DictionaryCount => _dictionaries.Count;

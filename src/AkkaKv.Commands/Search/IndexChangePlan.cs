@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Commands.Catalog;
 using AkkaKv.Commands.Handlers.Search;
+using AkkaKv.Commands.Search.Shards;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Table;
@@ -13,7 +14,7 @@ using AkkaKv.Search.Schema;
 namespace AkkaKv.Commands.Search;
 
 /// <summary>
-/// Works out what commands make of the indexes and aliases, without changing the server. The handlers and the catalog's planner both use it, so they cannot
+/// Works out what commands make of the indexes and aliases, without changing them. The handlers and the catalog's planner both use it, so they cannot
 /// disagree about whether a command fails.
 /// </summary>
 /// <param name="indexes">The server's indexes.</param>
@@ -98,6 +99,9 @@ internal sealed class IndexChangePlan(IndexCatalog indexes, ClientSession sessio
             ? found.Definition
             : throw new SearchException(unknown);
         SearchIndexPermissionCheck.Require(session, row, index, KeyPermissions.Read);
+
+        // A temporary index must not expire while the sentinels agree on its change.
+        indexes.Find(index.Name)?.NoteUse();
         return index;
     }
 
@@ -119,6 +123,11 @@ internal sealed class IndexChangePlan(IndexCatalog indexes, ClientSession sessio
         if (Find(index.Name) is not null && !Completes(index))
         {
             throw new SearchException("Index already exists");
+        }
+
+        if (index.Definition.IdleSecondsMax is not null && indexes.IsPartial && !ShardedIndexDefinitionCommands.IsInternal(session))
+        {
+            throw new SearchException(TemporaryIndexes.OnlyWithOneShard);
         }
 
         if (Find(index.Name) is null && CountOf<NamedIndex>(indexes.All.Count) >= IndexCatalog.CountMax)

@@ -111,6 +111,9 @@ internal sealed class QueryScheduler(CommandEngine engine)
         }
     }
 
+    /// <summary>Whether a query of an index is running or waits for its turn.</summary>
+    public bool Uses(SearchIndexCatalogEntry entry) => _running.Concat(_queued).Any(session => QueryOf(session).Entry == entry);
+
     /// <summary>Whether any waiting search query has been answered since this method was last called.</summary>
     public bool TakeHasFinished()
     {

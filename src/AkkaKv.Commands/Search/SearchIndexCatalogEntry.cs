@@ -1,5 +1,9 @@
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
+using AkkaKv.Search.Execution;
 using AkkaKv.Search.Indexes;
+using AkkaKv.Search.Matching;
+using AkkaKv.Search.Queries;
 using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Commands.Search;
@@ -41,11 +45,17 @@ public sealed class SearchIndexCatalogEntry
     /// <summary>The number of queries that have run on the index.</summary>
     internal long Queries { get; set; }
 
+    /// <summary>For how long a temporary index has been unused; null if it was used since <see cref="TemporaryIndexes"/> last looked.</summary>
+    internal long? IdleMs { get; set; }
+
     /// <summary>Whether the index is queued for background work.</summary>
     internal bool IsQueued { get; set; }
 
     /// <summary>Whether the index has been dropped from the catalog.</summary>
     internal bool IsDropped { get; private set; }
+
+    /// <summary>Restarts the timer of a temporary index.</summary>
+    internal void NoteUse() => IdleMs = null;
 
     /// <summary>Starts the scan that adds all existing keys to the index. The database is not read yet, so its contents may still be replaced.</summary>
     internal void BeginScan()
@@ -85,6 +95,29 @@ public sealed class SearchIndexCatalogEntry
         {
             _cursor = _store[0].Scan(_cursor, ref self, static (ref SearchIndexCatalogEntry it, KeyValueEntry entry) => it.Found(entry));
             _isScanning = _cursor != 0;
+        }
+    }
+
+    /// <summary>Lists the keys of the documents, first finishing the build if necessary. It does not yield, because a drop is atomic.</summary>
+    internal List<byte[]> ListKeys(QueryExecutionContext scope)
+    {
+        while (!IsBuilt)
+        {
+            BuildSome(scope.NowMs);
+        }
+
+        var keys = new List<byte[]>();
+        using var matcher = new QueryMatcher(Index, new Query(new MatchAllQueryNode(), Nearest: null), scope, Scorer.None);
+        foreach (WorkYieldPoint _ in matcher.Run(Add))
+        {
+        }
+
+        return keys;
+
+        bool Add(ScoredDocumentMatch match)
+        {
+            keys.Add(Index.Documents.KeyOf(match.Document).ToArray());
+            return true;
         }
     }
 

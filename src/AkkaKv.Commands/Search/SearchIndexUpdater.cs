@@ -181,6 +181,10 @@ internal sealed class SearchIndexUpdater(CommandEngine engine) : IKeyObserver
         try
         {
             entry.Index.Refresh(key, nowMs, changed);
+            if (entry.IdleMs is not null && entry.Index.Documents.Has(key))
+            {
+                entry.NoteUse();
+            }
         }
         catch (OutOfMemoryException)
         {

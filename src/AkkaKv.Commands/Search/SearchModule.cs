@@ -9,6 +9,7 @@ namespace AkkaKv.Commands.Search;
 internal sealed class SearchModule(CommandEngine engine, ulong randomSeed) : EngineModule
 {
     private readonly ReplicatedSearchCommands _replicated = new(engine);
+    private readonly TemporaryIndexes _temporary = new(engine);
 
     public IndexCatalog Indexes { get; } = new(engine, randomSeed);
 
@@ -24,6 +25,7 @@ internal sealed class SearchModule(CommandEngine engine, ulong randomSeed) : Eng
     {
         Indexes.Cron(nowMs);
         Queries.Cron(nowMs);
+        _temporary.Cron(nowMs);
     }
 
     public override void EndSlice(long nowMs)

@@ -70,13 +70,16 @@ public sealed record IndexDefinition
     /// <summary>SKIPINITIALSCAN: the keys that exist at FT.CREATE are left out.</summary>
     public bool SkipsInitialScan { get; init; }
 
+    /// <summary>TEMPORARY: the seconds without use after which the index is dropped with its documents; null for a permanent index.</summary>
+    public long? IdleSecondsMax { get; init; }
+
     /// <summary>The schema's fields, ordered by <see cref="FieldDefinition.Number"/>.</summary>
     public required IReadOnlyList<FieldDefinition> Fields { get; init; }
 
     /// <summary>Whether the definition has something that programs of feature level 1 refuse.</summary>
     public bool HasExtensions =>
         Language != SearchLanguage.English || (LanguageField ?? PayloadField) is not null || Synonyms.Count > 0 || IndexesAll || IsAsync
-        || Fields.Any(one => one is GeoShapeField or TextField { IsPhonetic: true })
+        || IdleSecondsMax is not null || Fields.Any(one => one is GeoShapeField or TextField { IsPhonetic: true })
         || Fields.Any(one => one is VectorField { IsWidened: true } or VectorField { Vamana: not null } or VectorField { HasSeveral: true });
 
     /// <summary>The field that queries call by this name, or null.</summary>

@@ -92,13 +92,13 @@ public static class IndexDefinitionParser
             "LANGUAGE_FIELD" => index with { LanguageField = cursor.ReadText(option) },
             "PAYLOAD_FIELD" => index with { PayloadField = cursor.ReadText(option) },
             "ASYNC" => index with { IsAsync = true },
+            "TEMPORARY" => index with { IdleSecondsMax = cursor.ReadInteger(option, 0, uint.MaxValue) },
             "INDEXALL" => index with
             {
                 IndexesAll = (cursor.AcceptAny("ENABLE", "DISABLE") ?? throw ArgumentCursor.Bad(option, "Expected ENABLE or DISABLE")) == "ENABLE",
             },
             SynonymTable.Option => index with { Synonyms = SynonymTable.Read(cursor) },
-            null => throw new SearchException($"Unknown argument `{cursor.Shown}`"),
-            _ => throw SearchErrors.NotSupported(option),
+            _ => throw new SearchException($"Unknown argument `{cursor.Shown}`"),
         };
     }
 

@@ -56,6 +56,7 @@ public static class IndexDefinitionWriter
         .. If(index.PayloadField is not null, "PAYLOAD_FIELD", index.PayloadField!),
         .. If(index.IndexesAll, "INDEXALL", "ENABLE"),
         .. If(index.IsAsync, "ASYNC"),
+        .. If(index.IdleSecondsMax is not null, "TEMPORARY", Text(index.IdleSecondsMax ?? 0)),
         .. If(index.Synonyms.Count > 0, SynonymTable.Option, Text(2 * index.Synonyms.Count)),
         .. index.Synonyms.Pairs.SelectMany(pair => new[] { pair.Word, pair.Group }),
     ];

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using AkkaKv.Protocol;
 using AkkaKv.Search.Indexes;
@@ -70,6 +71,7 @@ public static class IndexInfoReply
         ("score_field", index.ScoreField),
         ("payload_field", index.PayloadField),
         ("indexes_all", index.IndexesAll ? "true" : "false"),
+        ("temporary", index.IdleSecondsMax?.ToString(CultureInfo.InvariantCulture)),
     ]);
 
     private static IndexInfoMap Describe(FieldDefinition field) =>

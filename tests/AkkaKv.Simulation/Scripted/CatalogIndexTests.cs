@@ -10,6 +10,7 @@ namespace AkkaKv.Simulation.Scripted;
 public sealed class CatalogIndexTests(ITestOutputHelper output) : CatalogTestBase(output)
 {
     private const string Create = "FT.CREATE idx SCHEMA color TAG";
+    private const string Temporary = "FT.CREATE idx TEMPORARY 10 SCHEMA color TAG";
     private static readonly string[] Documents = ["HSET a color red size 1", "HSET b color red size 1"];
 
     [Fact]
@@ -317,6 +318,48 @@ public sealed class CatalogIndexTests(ITestOutputHelper output) : CatalogTestBas
     }
 
     [Fact]
+    public void A_temporary_index_gets_its_whole_time_after_a_failover_and_then_leaves_the_catalog()
+    {
+        StartWithCatalog(TwoShards with { Shards = 1 });
+        Order(Router, [.. Documents, Temporary, "FT.ALIASADD current idx"]);
+        World.Run(8_000);
+        var master = MasterOf("shard1");
+        Kill(master);
+        AwaitReply("red", Router, "HGET", "a", "color");
+        World.Run(8_000);
+        Assert.Equal("2", Count("current"));
+
+        Restart(master);
+        AwaitOrder();
+        AwaitNames("");
+        World.Run(500);
+        RestartAll();
+
+        AwaitReply("0", Router, "DBSIZE");
+        Order(Router, Create, "FT.CREATE current SCHEMA f TAG");
+        AwaitNames("current idx");
+    }
+
+    [Fact]
+    public void A_temporary_index_expires_only_while_one_shard_has_all_slots()
+    {
+        StartWithCatalog(TwoShards);
+        var (first, second) = (MasterOf("shard1"), MasterOf("shard2"));
+        Assert.StartsWith("TEMPORARY is not supported with several shards", Ask(Router, Temporary.Split(' ')));
+        MoveFirstHalf(first, second);
+        Order(Router, [.. Documents, Temporary]);
+
+        MoveFirstHalf(second, first);
+        World.Run(30_000);
+        AwaitLog(second, "do not expire while the cluster has several shards");
+        Assert.Equal("2", Count("idx"));
+
+        MoveFirstHalf(first, second);
+        AwaitNames("");
+        Assert.Equal("0", Ask(Router, "DBSIZE"));
+    }
+
+    [Fact]
     public void An_import_tool_may_send_the_same_definitions_to_each_shard()
     {
         StartWithCatalog(TwoShards);
@@ -352,6 +395,12 @@ public sealed class CatalogIndexTests(ITestOutputHelper output) : CatalogTestBas
         Assert.StartsWith("TRYAGAIN", Count("idx"));
         World.Fabric.Remove(rules);
         Await("both documents", () => Count("idx") == "2");
+    }
+
+    private void MoveFirstHalf(SimulatedHost source, SimulatedHost target)
+    {
+        AwaitReply("OK", source, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "0", "8191", "NODE", Ask(target, "CLUSTER", "MYID"));
+        AwaitReply("0", target, "EXISTS", "hello");
     }
 
     private string Names(SimulatedHost node) => string.Join(' ', Call(node, "FT._LIST").Items.Select(name => name.Text));

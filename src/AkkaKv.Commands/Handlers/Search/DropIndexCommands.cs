@@ -7,8 +7,6 @@ using AkkaKv.Definitions.Parameters;
 using AkkaKv.Protocol;
 using AkkaKv.Search;
 using AkkaKv.Search.Execution;
-using AkkaKv.Search.Matching;
-using AkkaKv.Search.Queries;
 using AkkaKv.Search.Schema;
 using AkkaKv.Slots;
 
@@ -80,36 +78,11 @@ internal static class DropIndexCommands
         }
     }
 
-    /// <summary>
-    /// Lists this shard's keys that the search index covers, first finishing the index's build if necessary. It does not yield to other clients, because
-    /// FT.DROPINDEX is atomic.
-    /// </summary>
-    private static List<byte[]> FindKeys(CommandContext context, SearchIndexCatalogEntry entry)
+    private static List<byte[]> FindKeys(CommandContext context, SearchIndexCatalogEntry entry) => entry.ListKeys(new QueryExecutionContext
     {
-        while (!entry.IsBuilt)
-        {
-            entry.BuildSome(context.NowMs);
-        }
-
-        var keys = new List<byte[]>();
-        var scope = new QueryExecutionContext
-        {
-            NowMs = context.NowMs,
-            Reply = context.Reply,
-            Slots = context.Cluster is { } cluster ? cluster.Owns : null,
-            Placement = context.Cluster?.Placement ?? KeyPlacement.None,
-        };
-        using var matcher = new QueryMatcher(entry.Index, new Query(new MatchAllQueryNode(), Nearest: null), scope, Scorer.None);
-        foreach (WorkYieldPoint _ in matcher.Run(Add))
-        {
-        }
-
-        return keys;
-
-        bool Add(ScoredDocumentMatch match)
-        {
-            keys.Add(entry.Index.Documents.KeyOf(match.Document).ToArray());
-            return true;
-        }
-    }
+        NowMs = context.NowMs,
+        Reply = context.Reply,
+        Slots = context.Cluster is { } cluster ? cluster.Owns : null,
+        Placement = context.Cluster?.Placement ?? KeyPlacement.None,
+    });
 }

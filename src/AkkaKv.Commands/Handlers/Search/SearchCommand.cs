@@ -31,12 +31,20 @@ internal static class SearchCommand
     public static string Name(this CommandContext context, int position) => Encoding.Latin1.GetString(context.Args[position]);
 
     /// <summary>
-    /// Finds the search index named by a command argument. Throws if there is no such index, or if the user may not read the keys that it covers.
+    /// Finds the search index named by a command argument, which counts as its use. Throws if there is no such index, if the user may not read the keys that
+    /// it covers, or if it is temporary and its master would not learn of the use.
     /// </summary>
     public static SearchIndexCatalogEntry FindIndex(this CommandContext context, int position, string unknown)
     {
         SearchIndexCatalogEntry entry = context.Indexes.Find(context.Name(position)) ?? throw new SearchException(unknown);
         SearchIndexPermissionCheck.Require(context.Session, context.Row, entry.Definition, KeyPermissions.Read);
+        if (entry.Definition.IdleSecondsMax is not null && context is { IsOnReplica: true, IsFromMaster: false }
+            && (context.Session.IsRouted || context.Row.Name != "ft.info"))
+        {
+            throw new SearchException(TemporaryIndexes.OnlyAtMaster);
+        }
+
+        entry.NoteUse();
         return entry;
     }
 

@@ -54,10 +54,10 @@ internal static class ShardedIndexDefinitionCommands
         : hasCatalog ? IndexChangeReceipt.FindRefusal(row, request)
         : null;
 
+    /// <summary>Whether a session replays a replication stream or a file, imports a slot move, or belongs to a restore.</summary>
+    public static bool IsInternal(ClientSession session) =>
+        session is { Kind: SessionKind.Master } or { Import: not null } or { IsBackupTool: true } or { IsImportSource: true };
+
     private static string? FindRefusal(CommandContext context) =>
         FindRefusal(context.Cluster, context.Indexes.Agreed.IsOn, context.Session, context.Row, context.Args, context.IsInTransaction || context.IsInScript);
-
-    /// <summary>Whether a session replays a replication stream or a file, imports a slot move, or belongs to a restore.</summary>
-    private static bool IsInternal(ClientSession session) =>
-        session is { Kind: SessionKind.Master } or { Import: not null } or { IsBackupTool: true } or { IsImportSource: true };
 }

@@ -55,6 +55,13 @@ public sealed class SavedIndexesTests : IDisposable
         }
     }
 
+    [Fact]
+    public void A_temporary_index_of_Redis_keeps_its_time()
+    {
+        var saved = Load(File(SavedAs(25, ["i", 0x253, 1, Price, Rule(25), 90_000, 0])));
+        Assert.Contains(" TEMPORARY 90 ", Assert.Single(Lines(IndexDefinitionSet.Of(saved).Requests)));
+    }
+
     [Theory]
     [InlineData(19, new object[] { 0, 0, 3, 2, 1024, 1024 }, "FLAT 6 TYPE FLOAT32 DIM 3 DISTANCE_METRIC COSINE")]
     [InlineData(

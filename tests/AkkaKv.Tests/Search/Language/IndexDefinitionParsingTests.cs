@@ -52,7 +52,7 @@ public sealed class IndexDefinitionParsingTests
     [InlineData($"SCHEMA v VECTOR FLAT 8 {Vector}", "Expected 8 parameters but got 6")]
     [InlineData($"SCHEMA v VECTOR FLAT 8 {Vector} M 4", "Bad arguments for algorithm FLAT: M")]
     [InlineData("SCHEMA v VECTOR FLAT 2 DIM 32769", "Bad arguments for vector similarity FLAT index `DIM`: Value is outside acceptable bounds (at most 32768)")]
-    [InlineData("TEMPORARY 5 SCHEMA f TAG", "TEMPORARY is not supported")]
+    [InlineData("TEMPORARY -5 SCHEMA f TAG", "Bad arguments for TEMPORARY: Value is outside acceptable bounds")]
     [InlineData("LANGUAGE klingon SCHEMA f TAG", "Invalid language")]
     [InlineData("LANGUAGE tamil SCHEMA f TAG", "LANGUAGE tamil is not supported")]
     [InlineData("SCHEMA f TEXT PHONETIC", "PHONETIC requires an argument")]

@@ -93,6 +93,7 @@ public sealed class SuggestionTests : IDisposable
     [InlineData("FT.CREATE i PAYLOAD_FIELD p SCHEMA t TEXT")]
     [InlineData("FT.CREATE i SCHEMA t TEXT PHONETIC dm:en")]
     [InlineData("FT.CREATE i ASYNC SCHEMA t TEXT")]
+    [InlineData("FT.CREATE i TEMPORARY 60 SCHEMA t TEXT")]
     [InlineData("FT.CREATE i INDEXALL ENABLE SCHEMA t TEXT")]
     [InlineData("FT.CREATE i SCHEMA v VECTOR FLAT 6 TYPE INT8 DIM 1 DISTANCE_METRIC L2")]
     [InlineData("FT.CREATE i SCHEMA v VECTOR SVS-VAMANA 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2")]

@@ -1,0 +1,130 @@
+using AkkaKv.Commands;
+using AkkaKv.Engine.Sessions;
+using AkkaKv.Tests.Commands.Harness;
+using AkkaKv.Tests.Router.Harness;
+
+namespace AkkaKv.Tests.Commands.Search;
+
+/// <summary>An index with TEMPORARY is dropped with its documents when it has been unused for its time, and never earlier.</summary>
+public sealed class TemporaryIndexTests : IDisposable
+{
+    private const int TickMs = 100;
+
+    private readonly TestNode _node = new();
+
+    public TemporaryIndexTests()
+    {
+        Run("FT.CREATE i PREFIX 1 d: TEMPORARY 10 SCHEMA n NUMERIC;FT.ALIASADD a i;HSET d:1 n 1;HSET d:bad n x;HSET other n 2");
+        _ = _node.Propagated;
+    }
+
+    private bool Exists => _node.Engine.Indexes.Find("i") is not null;
+
+    public void Dispose() => _node.Dispose();
+
+    [Fact]
+    public void An_unused_index_is_dropped_with_its_documents_in_one_transaction()
+    {
+        Assert.Contains("temporary, 10", _node.Line("FT.INFO i"));
+        TestClient watcher = _node.Connect();
+        watcher.Line("WATCH d:1");
+        Pass(10_000);
+        Assert.True(Exists);
+
+        Pass(TickMs);
+        Assert.Equal(["MULTI", "FT.DROPINDEX i", "UNLINK d:1", "EXEC"], _node.Propagated);
+        Assert.Empty(_node.Engine.Indexes.GetDefinitionRequests());
+        Assert.Equal((0, 2), (_node.Do("EXISTS", "d:1").Integer, _node.Do("EXISTS", "d:bad", "other").Integer));
+        Assert.True(watcher.Session.Watched.IsDirty);
+    }
+
+    [Theory]
+    [InlineData("FT.SEARCH i *", true)]
+    [InlineData("FT.AGGREGATE a *", true)]
+    [InlineData("FT.INFO i", true)]
+    [InlineData("FT.ALTER i SCHEMA ADD t TAG", true)]
+    [InlineData("FT.SYNUPDATE i g car auto", true)]
+    [InlineData("HSET d:2 n 2", true)]
+    [InlineData("HSET d:1 unindexed 2", true)]
+    [InlineData("HSET other n 3;SET d:text x;FT._LIST;HGETALL d:1", false)]
+    public void A_use_restarts_the_timer(string requests, bool isUse)
+    {
+        Pass(9_000);
+        Run(requests);
+        Pass(10_000);
+        Assert.Equal(isUse, Exists);
+        Pass(1_000);
+        Assert.False(Exists);
+    }
+
+    [Theory]
+    [InlineData("replica")]
+    [InlineData("fenced")]
+    [InlineData("importing")]
+    [InlineData("paused")]
+    public void The_timer_starts_anew_after_a_time_in_which_the_node_may_not_decide(string state)
+    {
+        Pass(9_000);
+        (_node.Replication.IsReplica, _node.Replication.IsFenced) = (state == "replica", state == "fenced");
+        Run(state == "importing" ? "CONFIG SET import-mode yes" : state == "paused" ? "CLIENT PAUSE 100000 WRITE" : "PING");
+        Pass(30_000);
+        (_node.Replication.IsReplica, _node.Replication.IsFenced) = (false, false);
+        Run("CLIENT UNPAUSE;CONFIG SET import-mode no");
+        Pass(10_000);
+        Assert.True(Exists);
+        Pass(TickMs);
+        Assert.False(Exists);
+    }
+
+    [Fact]
+    public void Neither_a_stall_nor_a_change_of_the_time_of_day_counts()
+    {
+        Pass(9_000);
+        _node.Advance(3_600_000);
+        _node.Server.TimestampNanoseconds += 60_000_000_000;
+        Pass(10_000);
+        Assert.True(Exists);
+    }
+
+    [Fact]
+    public void A_replica_refuses_queries_that_its_master_would_not_count()
+    {
+        _node.Replication.IsReplica = true;
+        Assert.StartsWith("READONLY", _node.Do("FT.SEARCH", "i", "*").Text);
+        Assert.Contains("temporary, 10", _node.Line("FT.INFO i"));
+
+        TestClient master = _node.Connect();
+        master.Session.Kind = SessionKind.Master;
+        master.DoMany(["FT.DROPINDEX", "i"]);
+        Assert.False(Exists);
+    }
+
+    [Fact]
+    public void The_saved_definition_has_the_time()
+    {
+        using var loaded = new TestNode();
+        Assert.Empty(loaded.Engine.Indexes.ReplaceDefinitions(_node.Engine.Indexes.GetDefinitionRequests()));
+        Assert.Equal(10, loaded.Engine.Indexes.Find("a")!.Definition.IdleSecondsMax);
+    }
+
+    [Fact]
+    public void Several_shards_refuse_it_with_the_remedy()
+    {
+        using var world = new RouterSimulation(shards: 3);
+        var client = world.Connect();
+        client.Send("FT.CREATE i TEMPORARY 10 SCHEMA n NUMERIC");
+        Assert.Contains("several shards. Let the keys expire", client.ReadValues().Single().Text);
+        Assert.Equal("[]", client.Ask("FT._LIST"));
+    }
+
+    private void Run(string requests) => Assert.All(requests.Split(';'), request => Assert.False(_node.Do(request.Split(' ')).IsError, request));
+
+    private void Pass(int milliseconds)
+    {
+        for (; milliseconds > 0; milliseconds -= TickMs)
+        {
+            _node.Server.TimestampNanoseconds += TickMs * 1_000_000L;
+            _node.Advance(TickMs);
+        }
+    }
+}
