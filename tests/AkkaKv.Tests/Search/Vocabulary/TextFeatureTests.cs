@@ -31,6 +31,16 @@ public sealed class TextFeatureTests : IDisposable
     }
 
     [Theory]
+    [InlineData("ΟΔΟΣ", "[1 upper]")]
+    [InlineData("οδοσ", "[1 upper]")]
+    [InlineData("οδος", "[1 lower]")]
+    public void A_capital_sigma_never_becomes_the_final_form_as_in_RediSearch(string word, string found)
+    {
+        _both.Ask("FT.CREATE i SCHEMA t TEXT g TAG", "HSET upper t ΟΔΟΣ g ΟΔΟΣ", "HSET lower t οδος g οδος");
+        Assert.Equal((found, found), (_both.Ask($"FT.SEARCH i {word} NOCONTENT"), _both.Ask($"FT.SEARCH i @g:{{{word}}} NOCONTENT")));
+    }
+
+    [Theory]
     [InlineData("HASH LANGUAGE_FIELD l SCHEMA t TEXT", "HSET a t chevaux", "HSET a l French")]
     [InlineData("JSON LANGUAGE_FIELD $.l SCHEMA $.t AS t TEXT", """JSON.SET a $ {"t":"chevaux"}""", "JSON.SET a $.l \"french\"")]
     public void A_document_is_stemmed_again_when_only_its_language_changes(string index, string write, string change)
