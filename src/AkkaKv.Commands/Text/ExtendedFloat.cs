@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Runtime.CompilerServices;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Text;
@@ -14,6 +15,7 @@ public readonly struct ExtendedFloat
     public const int MaxTextLength = 5 * 1024 - 1;
 
     private const int MantissaBits = 64;
+    private const ulong TopBit = 1UL << (MantissaBits - 1);
     private const int MinExponent = -16445;
     private const int MaxExponent = 16320;
 
@@ -42,6 +44,8 @@ public readonly struct ExtendedFloat
     /// <summary>The magnitude is the mantissa times two to the power of the exponent.</summary>
     internal (ulong Mantissa, int Exponent) Parts => (_mantissa, _exponent);
 
+    private int Rank => _mantissa != 0 ? _exponent : IsInfinite ? int.MaxValue : int.MinValue;
+
     /// <summary>Drops the fraction. Returns false if the result does not fit in 64 bits.</summary>
     internal bool TryTruncate(out long value)
     {
@@ -50,6 +54,16 @@ public readonly struct ExtendedFloat
         value = (long)whole;
         return !IsInfinite && whole == value;
     }
+
+    /// <summary>The exact value of magnitude * 2^exponent, which must be far from the limits of the range.</summary>
+    internal static ExtendedFloat Of(bool negative, ulong magnitude, int exponent = 0)
+    {
+        int room = BitOperations.LeadingZeroCount(magnitude);
+        return new ExtendedFloat(negative, magnitude << room, magnitude == 0 ? 0 : exponent - room);
+    }
+
+    /// <summary>A finite number with the same sign and exponent. The mantissa must have its top bit.</summary>
+    internal ExtendedFloat WithMantissa(ulong mantissa) => new(_negative, mantissa, _exponent);
 
     internal static ExtendedFloat Infinity(bool negative) => new(negative, 0, 0, isInfinite: true);
 
@@ -121,6 +135,11 @@ public readonly struct ExtendedFloat
                 : new ExtendedFloat(left._negative && right._negative, 0, 0);
         }
 
+        if (AddSmaller(left._mantissa, right._mantissa, left._exponent - right._exponent, left._negative != right._negative) is not 0 and var mantissa)
+        {
+            return new ExtendedFloat(left._negative, mantissa, left._exponent);
+        }
+
         int exponent = Math.Min(left._exponent, right._exponent);
         return Math.Abs(left._exponent - right._exponent) < MantissaBits ? Add<UInt128>(left, right, exponent) : Add<BigInteger>(left, right, exponent);
     }
@@ -131,13 +150,14 @@ public readonly struct ExtendedFloat
     /// <summary>Whether this number is less than <paramref name="other"/>; either may be infinite.</summary>
     public bool IsBelow(ExtendedFloat other)
     {
-        if (IsInfinite && other.IsInfinite)
+        if (_negative != other._negative)
         {
-            return _negative && !other._negative;
+            return _negative && !(IsZero && other.IsZero);
         }
 
-        // Comparing by subtraction is exact, because the difference of two unequal numbers never rounds to zero.
-        return this + -other is { IsNegative: true, IsZero: false };
+        // Mantissas are normalised, so the greater exponent has the greater magnitude.
+        int order = Rank != other.Rank ? Rank.CompareTo(other.Rank) : _mantissa.CompareTo(other._mantissa);
+        return _negative ? order > 0 : order < 0;
     }
 
     /// <summary>
@@ -185,6 +205,20 @@ public readonly struct ExtendedFloat
         bool hasFraction = shift < MantissaBits ? whole << shift != product._mantissa : product._mantissa != 0;
         value = _negative ? -(long)whole : (long)(whole + (hasFraction ? 1UL : 0));
         return _negative || value >= 0;
+    }
+
+    /// <summary>
+    /// Adds to a mantissa, or subtracts, that of a number whose exponent is lower by <paramref name="shift"/>. That needs only 64 bits as long as the exponent
+    /// stays, as that of a running total mostly does. Returns 0 otherwise.
+    /// </summary>
+    private static ulong AddSmaller(ulong total, ulong other, int shift, bool subtracts)
+    {
+        (ulong whole, ulong fraction) = (other >> shift, other << (MantissaBits - shift));
+        ulong step = whole + Unsafe.BitCast<bool, byte>((fraction | ((total ^ whole) & 1)) > TopBit);
+        ulong sum = subtracts ? total - step : total + step;
+
+        // A step is at most the top bit, so a sum that has wrapped around fails this test too.
+        return shift is > 0 and < MantissaBits && total > TopBit && sum > TopBit ? sum : 0;
     }
 
     private static ExtendedFloat Add<T>(ExtendedFloat left, ExtendedFloat right, int exponent)

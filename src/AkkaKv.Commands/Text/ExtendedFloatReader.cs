@@ -38,6 +38,11 @@ public static class ExtendedFloatReader
             return true;
         }
 
+        if (number is not [(>= (byte)'0' and <= (byte)'9') or (byte)'.', ..])
+        {
+            return false;
+        }
+
         bool hexadecimal = number.Length > 2 && number[0] == '0' && (number[1] | 0x20) == 'x';
         if (hexadecimal)
         {
@@ -59,6 +64,14 @@ public static class ExtendedFloatReader
         return hexadecimal
             ? TryScaleBinary(negative, digits, exponent - 4L * fractionDigits, out value)
             : TryScaleDecimal(negative, digits, exponent - (long)fractionDigits, out value);
+    }
+
+    /// <summary>Divides digits by ten to the power of at most 18 decimals.</summary>
+    internal static ExtendedFloat Scale(bool negative, UInt128 digits, int decimals)
+    {
+        int shift = (int)UInt128.LeadingZeroCount(digits);
+        (UInt128 quotient, UInt128 remainder) = UInt128.DivRem(digits << shift, FixedPointFormatter.PowersOfTen[decimals]);
+        return ExtendedFloat.Round(negative, quotient, -shift, remainder != 0);
     }
 
     /// <summary>Reads a short decimal number without an exponent, as the commands store it, without big integers.</summary>
@@ -86,9 +99,7 @@ public static class ExtendedFloatReader
             }
         }
 
-        int shift = (int)UInt128.LeadingZeroCount(digits);
-        (UInt128 quotient, UInt128 remainder) = UInt128.DivRem(digits << shift, FixedPointFormatter.PowersOfTen[decimals]);
-        value = ExtendedFloat.Round(negative, quotient, -shift, remainder != 0);
+        value = Scale(negative, digits, decimals);
         return true;
     }
 

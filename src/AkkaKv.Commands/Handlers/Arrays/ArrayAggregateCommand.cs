@@ -1,9 +1,7 @@
-using System.Buffers.Text;
 using System.Text;
 using AkkaKv.Commands.Handlers.Sketches;
 using AkkaKv.Commands.Text;
 using AkkaKv.Keyspace.Values.Arrays;
-using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Arrays;
@@ -46,22 +44,15 @@ internal static class ArrayAggregateCommand
         }
         else if (operation == Operation.Match)
         {
-            long count = 0;
-            ReadOnlySpan<byte> wanted = context.Args[context.Args.Count - 1];
-            while (elements.MoveNext())
-            {
-                count += elements.Value.SequenceEqual(wanted) ? 1 : 0;
-            }
-
-            context.Reply.Integer(count);
+            context.Reply.Integer(ArrayElement.Count(elements, context.Args[^1]));
         }
         else if (operation >= Operation.And)
         {
             CombineBits(context.Reply, elements, operation);
         }
-        else if (!TryCombineIntegers(context.Reply, elements, operation))
+        else
         {
-            CombineNumbers(context.Reply, elements, operation);
+            CombineNumbers(context.Reply, elements, operation, isReverse: start > end);
         }
     }
 
@@ -84,12 +75,9 @@ internal static class ArrayAggregateCommand
         (long and, long or, long xor, bool hasResult) = (-1, 0, 0, false);
         while (elements.MoveNextLeaf(out ReadOnlySpan<ArrayElement> leaf))
         {
-            foreach (ref readonly ArrayElement element in leaf)
+            if (IntegerSummary.TryOf(leaf, out IntegerSummary integers) || TrySummariseBits(leaf, out integers))
             {
-                if ((element.TryReadInteger(out long integer) ? integer : Truncate(element.Value)) is { } bits)
-                {
-                    (and, or, xor, hasResult) = (and & bits, or | bits, xor ^ bits, true);
-                }
+                (and, or, xor, hasResult) = (and & integers.And, or | integers.Or, xor ^ integers.Xor, true);
             }
         }
 
@@ -103,52 +91,40 @@ internal static class ArrayAggregateCommand
         }
     }
 
-    private static long? Truncate(ReadOnlySpan<byte> text) => TryParse(text, out ExtendedFloat number) && number.TryTruncate(out long bits) ? bits : null;
-
-    /// <summary>The fast way for a range of integers whose result has at most 17 digits after each leaf. Returns false, without a reply, for others.</summary>
-    private static bool TryCombineIntegers(ReplyWriter reply, ArrayEnumerator elements, Operation operation)
+    private static bool TrySummariseBits(ReadOnlySpan<ArrayElement> leaf, out IntegerSummary summary)
     {
-        // The 64 numbers of a leaf cannot overflow a sum below this limit, and Redis adds them without rounding.
-        const long Limit = 100_000_000_000_000_000;
-        var numbers = new IntegerSummary();
-        while (elements.MoveNextLeaf(out ReadOnlySpan<ArrayElement> leaf))
+        (long and, long or, long xor, bool hasResult) = (-1, 0, 0, false);
+        foreach (ArrayElement element in leaf)
         {
-            if (!numbers.TryAdd(leaf) || numbers.Min <= -Limit || numbers.Max >= Limit || (operation == Operation.Sum && Math.Abs(numbers.Sum) >= Limit))
+            if (ArrayNumbers.Truncate(element) is { } bits)
             {
-                return false;
+                (and, or, xor, hasResult) = (and & bits, or | bits, xor ^ bits, true);
             }
         }
 
-        if (numbers.Min <= numbers.Max)
-        {
-            reply.BulkInteger(operation == Operation.Sum ? numbers.Sum : operation == Operation.Min ? numbers.Min : numbers.Max);
-        }
-
-        return numbers.Min <= numbers.Max;
+        summary = new IntegerSummary { And = and, Or = or, Xor = xor };
+        return hasResult;
     }
 
-    private static void CombineNumbers(ReplyWriter reply, ArrayEnumerator elements, Operation operation)
+    private static void CombineNumbers(ReplyWriter reply, ArrayEnumerator elements, Operation operation, bool isReverse)
     {
-        ExtendedFloat? result = null;
-        while (elements.MoveNext())
+        // Redis writes a number with more digits in scientific notation.
+        const long PlainLimit = 100_000_000_000_000_000;
+        long? integer = CombineIntegers(ref elements, operation, out ReadOnlySpan<ArrayElement> leaf);
+        if (leaf.IsEmpty && integer is > -PlainLimit and < PlainLimit)
         {
-            if (!TryParse(elements.Value, out ExtendedFloat number))
-            {
-                continue;
-            }
+            reply.BulkInteger(integer.Value);
+            return;
+        }
 
-            if (operation == Operation.Sum && result is { IsInfinite: true } sum && number.IsInfinite && sum.IsNegative != number.IsNegative)
+        ExtendedFloat? result = integer is null ? null : ArrayNumbers.Of(integer.Value);
+        for (bool hasLeaf = !leaf.IsEmpty; hasLeaf; hasLeaf = elements.MoveNextLeaf(out leaf))
+        {
+            if (!TryCombineLeaf(ref result, leaf, operation, isReverse))
             {
                 reply.Bulk("nan"u8);
                 return;
             }
-
-            result = result is not { } before ? number : operation switch
-            {
-                Operation.Sum => before.IsInfinite ? before : number.IsInfinite ? number : before + number,
-                Operation.Min => IsLess(number, before) ? number : before,
-                _ => IsLess(before, number) ? number : before,
-            };
         }
 
         if (result is { } total)
@@ -161,24 +137,56 @@ internal static class ArrayAggregateCommand
         }
     }
 
-    private static bool IsLess(ExtendedFloat one, ExtendedFloat other) => one.IsInfinite || other.IsInfinite
-        ? (one.IsInfinite ? one.IsNegative ? -1 : 1 : 0) < (other.IsInfinite ? other.IsNegative ? -1 : 1 : 0)
-        : one.IsBelow(other);
-
-    /// <summary>Redis stores some texts as doubles, and then calculates with the double instead of the more exact value of the text.</summary>
-    private static bool TryParse(ReadOnlySpan<byte> text, out ExtendedFloat number)
+    /// <summary>Combines the first leaves, as long as they have only integers that Redis adds without rounding.</summary>
+    /// <param name="elements">The range.</param>
+    /// <param name="operation">SUM, MIN or MAX.</param>
+    /// <param name="leaf">The first leaf that is left; empty if there is none.</param>
+    private static long? CombineIntegers(ref ArrayEnumerator elements, Operation operation, out ReadOnlySpan<ArrayElement> leaf)
     {
-        const long TagBits = 3;
-        Span<byte> stored = stackalloc byte[ArrayFloatText.LengthMax];
-        if (text.Contains((byte)'.') && !text.ContainsAny((byte)'e', (byte)'E') && Utf8Parser.TryParse(text, out double value, out _)
-            && double.IsNormal(value) && (BitConverter.DoubleToInt64Bits(value) & TagBits) == 0
-            && text.SequenceEqual(stored[..ArrayFloatText.Format(value, stored)]))
+        // The 64 numbers of a leaf cannot overflow a sum within these limits.
+        const long SumLimit = 1L << 62, NumberLimit = SumLimit / 64;
+        long? result = null;
+        while (elements.MoveNextLeaf(out leaf) && IntegerSummary.TryOf(leaf, out IntegerSummary integers)
+            && (operation != Operation.Sum || (integers is { Min: > -NumberLimit, Max: < NumberLimit } && Math.Abs(result ?? 0) < SumLimit)))
         {
-            int exponent = Math.ILogB(value) - 52;
-            number = ExtendedFloat.Round(value < 0, (UInt128)(ulong)Math.ScaleB(Math.Abs(value), -exponent), exponent, more: false);
-            return true;
+            result = operation == Operation.Sum ? (result ?? 0) + integers.Sum
+                : operation == Operation.Min ? Math.Min(result ?? long.MaxValue, integers.Min)
+                : Math.Max(result ?? long.MinValue, integers.Max);
         }
 
-        return ExtendedFloatReader.TryParse(text, out number);
+        return result;
+    }
+
+    /// <summary>Takes the elements in the order of the range, on which a rounded sum depends. Returns false if opposite infinities are added.</summary>
+    private static bool TryCombineLeaf(ref ExtendedFloat? result, ReadOnlySpan<ArrayElement> leaf, Operation operation, bool isReverse)
+    {
+        leaf = operation == Operation.Sum ? leaf : ArrayNumbers.NarrowToExtreme(leaf, isMin: operation == Operation.Min);
+        (int at, int step) = isReverse ? (leaf.Length - 1, -1) : (0, 1);
+        for (; (uint)at < leaf.Length; at += step)
+        {
+            if (operation == Operation.Sum && result is { } start && leaf[at] is { IsInteger: true } or { IsBinaryFraction: true })
+            {
+                result = ArrayNumbers.AddExact(start, leaf, ref at, step);
+            }
+
+            if ((uint)at >= leaf.Length || ArrayNumbers.Read(leaf[at]) is not { } number)
+            {
+                continue;
+            }
+
+            if (operation == Operation.Sum && result is { IsInfinite: true } sum && number.IsInfinite && sum.IsNegative != number.IsNegative)
+            {
+                return false;
+            }
+
+            result = result is not { } before ? number : operation switch
+            {
+                Operation.Sum => before + number,
+                Operation.Min => number.IsBelow(before) ? number : before,
+                _ => before.IsBelow(number) ? number : before,
+            };
+        }
+
+        return true;
     }
 }

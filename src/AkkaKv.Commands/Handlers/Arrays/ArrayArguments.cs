@@ -56,15 +56,17 @@ internal static class ArrayArguments
 
     public static void ValueAt(this ReplyWriter reply, in ArrayView array, ulong index)
     {
-        if (array.TryGet(index, out ReadOnlySpan<byte> value))
+        if (array.TryGet(index, out ArrayElement element))
         {
-            reply.Bulk(value);
+            reply.Value(element);
         }
         else
         {
             reply.NullBulk();
         }
     }
+
+    public static void Value(this ReplyWriter reply, ArrayElement element) => reply.Bulk(element.ToText(stackalloc byte[ArrayElement.BufferLength]));
 
     /// <summary>As in Redis, an index may have blanks, a sign and zeros before it.</summary>
     private static bool TryParse(ReadOnlySpan<byte> text, out ulong index)

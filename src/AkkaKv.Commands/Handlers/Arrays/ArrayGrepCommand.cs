@@ -46,10 +46,11 @@ internal sealed class ArrayGrepCommand
 
         (ReplyWriter reply, long count, ulong last) = (context.Reply, 0, Math.Max(array.Length, 1) - 1);
         DeferredLengthReply open = reply.BeginArray();
+        Span<byte> buffer = stackalloc byte[ArrayElement.BufferLength];
         _budget.Begin(document: default, isLimited: false);
         for (ArrayEnumerator elements = array.Between(start ?? last, end ?? last); count < _limit && elements.MoveNext();)
         {
-            if (!Passes(context.Args, elements.Value))
+            if (!Passes(context.Args, elements.Element.ToText(buffer)))
             {
                 continue;
             }
@@ -59,7 +60,7 @@ internal sealed class ArrayGrepCommand
             {
                 reply.Array(2);
                 reply.Index(elements.Index);
-                reply.Bulk(elements.Value);
+                reply.Value(elements.Element);
             }
             else
             {

@@ -72,7 +72,7 @@ internal static class ArrayReadCommands
         {
             reply.Array(2);
             reply.Index(elements.Index);
-            reply.Bulk(elements.Value);
+            reply.Value(elements.Element);
         }
 
         reply.EndArray(open, count);

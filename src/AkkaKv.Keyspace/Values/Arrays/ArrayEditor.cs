@@ -50,12 +50,13 @@ public readonly unsafe struct ArrayEditor
 
         var kept = new ArrayHeader { Next = count };
         var tree = new ArrayTree(&kept, _heap);
+        Span<byte> buffer = stackalloc byte[ArrayElement.BufferLength];
         try
         {
             for (var (from, to) = (oldest, 0UL); to < count; (from, to) = ((from + 1) % length, to + 1))
             {
-                old.TryGet(from, out var value);
-                tree.Set(to, value);
+                old.TryGet(from, out var element);
+                tree.Set(to, element.ToText(buffer));
             }
         }
         catch (OutOfMemoryException)

@@ -1,6 +1,4 @@
 using System.Numerics;
-using System.Runtime.InteropServices;
-using System.Runtime.Intrinsics;
 
 namespace AkkaKv.Keyspace.Values.Arrays;
 
@@ -27,7 +25,7 @@ internal unsafe struct ArrayHeader
 
 /// <summary>
 /// A node of the radix tree of an array. It decides six bits of an index, and is followed by one slot for each bit of its mask, so holes take no memory.
-/// A slot holds a child, or in a leaf an <see cref="ArrayValue"/>.
+/// A slot holds a child, or in a leaf an <see cref="ArrayElement"/>.
 /// </summary>
 internal unsafe struct ArrayNode
 {
@@ -74,33 +72,10 @@ internal unsafe struct ArrayNode
 }
 
 /// <summary>A value that is too long for its slot. Its bytes follow.</summary>
-/// <remarks>A slot holds up to seven bytes itself, after a byte with their number and a lowest bit of 1. Otherwise it has the even address of this.</remarks>
 internal unsafe struct ArrayValue
 {
-    public const int InlineBytesMax = sizeof(ulong) - 1;
-
-    /// <summary>The slot of an empty string.</summary>
-    public const ulong Empty = 1;
-
     public int Length;
     public byte SizeClass;
-
-    public static bool IsInline(ulong slot) => (slot & 1) != 0;
-
-    public static bool AreInline(ReadOnlySpan<ulong> slots)
-    {
-        var common = Vector128.Create(slots[^1]);
-        foreach (var pair in MemoryMarshal.Cast<ulong, Vector128<ulong>>(slots))
-        {
-            common &= pair;
-        }
-
-        return IsInline(common[0] & common[1]);
-    }
-
-    public static ReadOnlySpan<byte> In(ulong* slot) => IsInline(*slot)
-        ? new ReadOnlySpan<byte>((byte*)slot + 1, (byte)*slot >> 1)
-        : LongValueOf(*slot);
 
     public static ReadOnlySpan<byte> LongValueOf(ulong slot) => new((ArrayValue*)slot + 1, ((ArrayValue*)slot)->Length);
 }

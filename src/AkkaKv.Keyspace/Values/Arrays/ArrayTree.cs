@@ -64,7 +64,7 @@ internal readonly unsafe struct ArrayTree(ArrayHeader* root, NativeHeap heap)
         *link = (ArrayNode*)heap.Compact(*link, (*link)->SizeClass);
         foreach (ref var slot in new Span<ulong>(ArrayNode.SlotsOf(*link), BitOperations.PopCount((*link)->Mask)))
         {
-            slot = ArrayValue.IsInline(slot) ? slot : (ulong)heap.Compact((void*)slot, ((ArrayValue*)slot)->SizeClass);
+            slot = ArrayElement.IsInline(slot) ? slot : (ulong)heap.Compact((void*)slot, ((ArrayValue*)slot)->SizeClass);
         }
     }
 
@@ -102,17 +102,17 @@ internal readonly unsafe struct ArrayTree(ArrayHeader* root, NativeHeap heap)
         var to = new Span<ulong>(ArrayNode.SlotsOf(copy), from.Length);
         copy->Mask = source->Mask;
         root->Count += from.Length;
-        if (ArrayValue.AreInline(from))
+        if (ArrayElement.AreInline(from))
         {
             from.CopyTo(to);
             return;
         }
 
         // With empty strings in the remaining slots, the leaf can be freed if memory runs out.
-        to.Fill(ArrayValue.Empty);
+        to.Fill(ArrayElement.Empty);
         for (var at = 0; at < from.Length; at++)
         {
-            to[at] = ArrayValue.IsInline(from[at]) ? from[at] : Encode(ArrayValue.LongValueOf(from[at]));
+            to[at] = ArrayElement.IsInline(from[at]) ? from[at] : CreateValue(ArrayValue.LongValueOf(from[at]));
         }
     }
 
@@ -231,7 +231,7 @@ internal readonly unsafe struct ArrayTree(ArrayHeader* root, NativeHeap heap)
         }
 
         var slots = new ReadOnlySpan<ulong>(ArrayNode.SlotOf(leaf, BitOperations.TrailingZeroCount(mask)), BitOperations.PopCount(mask));
-        foreach (var slot in ArrayValue.AreInline(slots) ? [] : slots)
+        foreach (var slot in ArrayElement.AreInline(slots) ? [] : slots)
         {
             FreeValue(slot);
         }
@@ -249,15 +249,10 @@ internal readonly unsafe struct ArrayTree(ArrayHeader* root, NativeHeap heap)
         }
     }
 
-    private ulong Encode(ReadOnlySpan<byte> value)
-    {
-        if (value.Length <= ArrayValue.InlineBytesMax)
-        {
-            var slot = (ulong)((value.Length << 1) | 1);
-            value.CopyTo(new Span<byte>((byte*)&slot + 1, value.Length));
-            return slot;
-        }
+    private ulong Encode(ReadOnlySpan<byte> value) => ArrayElement.TryPack(value, out var element) ? element.Slot : CreateValue(value);
 
+    private ulong CreateValue(ReadOnlySpan<byte> value)
+    {
         var block = (ArrayValue*)Allocate((long)sizeof(ArrayValue) + value.Length, out var sizeClass);
         *block = new ArrayValue { Length = value.Length, SizeClass = sizeClass };
         value.CopyTo(new Span<byte>(block + 1, value.Length));
@@ -266,7 +261,7 @@ internal readonly unsafe struct ArrayTree(ArrayHeader* root, NativeHeap heap)
 
     private void FreeValue(ulong slot)
     {
-        if (!ArrayValue.IsInline(slot))
+        if (!ArrayElement.IsInline(slot))
         {
             Free((void*)slot, ((ArrayValue*)slot)->SizeClass);
         }

@@ -16,7 +16,7 @@ internal sealed unsafe class ArrayTypeOperations : ValueTypeOperations, IFlatStr
     /// <summary>A larger array is moved by ARMSET commands. RESTORE cannot carry the largest arrays, and blocks its server while it loads one.</summary>
     private const long RestoredBytesMax = 1024 * 1024;
 
-    /// <summary>What an element counts for a slice beside its value.</summary>
+    /// <summary>What an element counts for a slice beside a long value.</summary>
     private const int ElementBytes = 32;
 
     public override DataType Type => DataType.Array;
@@ -89,11 +89,12 @@ internal sealed unsafe class ArrayTypeOperations : ValueTypeOperations, IFlatStr
     internal override void Digest(KeyValueEntry entry, ref ValueDigest digest)
     {
         var array = new ArrayView(entry);
+        Span<byte> buffer = stackalloc byte[ArrayElement.BufferLength];
         digest.Mix(MemoryMarshal.AsBytes<ulong>([array.Next]));
         for (var elements = array.Between(0, ArrayView.IndexMax); elements.MoveNext();)
         {
             digest.Xor(MemoryMarshal.AsBytes<ulong>([elements.Index]));
-            digest.Mix(elements.Value);
+            digest.Mix(elements.Element.ToText(buffer));
         }
     }
 
@@ -144,11 +145,12 @@ internal sealed unsafe class ArrayTypeOperations : ValueTypeOperations, IFlatStr
 
         var array = new ArrayView(entry);
         var count = CountSlice(array, (ulong)position, out var next);
+        Span<byte> buffer = stackalloc byte[ArrayElement.BufferLength];
         Begin(commands, 2 + (2 * count), "ARMSET"u8, entry);
         for (var elements = array.Between((ulong)position, ArrayView.IndexMax); count-- > 0 && elements.MoveNext();)
         {
             WriteIndex(commands, elements.Index);
-            commands.Argument(elements.Value);
+            commands.Argument(elements.Element.ToText(buffer));
         }
 
         position = (long)next;
@@ -174,7 +176,7 @@ internal sealed unsafe class ArrayTypeOperations : ValueTypeOperations, IFlatStr
         var (count, bytes) = (0, 0L);
         for (var elements = array.Between(start, ArrayView.IndexMax); elements.MoveNext(); count++)
         {
-            bytes += ElementBytes + elements.Value.Length;
+            bytes += ElementBytes + elements.Element.LongLength;
             if (count > 0 && bytes > FlatValueSnapshot.SliceBytes)
             {
                 next = elements.Index;
@@ -200,12 +202,13 @@ internal sealed unsafe class ArrayTypeOperations : ValueTypeOperations, IFlatStr
             }
         }
 
+        Span<byte> buffer = stackalloc byte[ArrayElement.BufferLength];
         var elements = array.Between(index, ArrayView.IndexMax);
         for (var count = CountSlice(array, index, out index); count > 0 && elements.MoveNext(); count--)
         {
             output.Number(elements.Index);
             output.Number(TextTag);
-            output.String(elements.Value);
+            output.String(elements.Element.ToText(buffer));
         }
 
         return index != 0;

@@ -31,8 +31,8 @@ public readonly unsafe struct ArrayView
         }
     }
 
-    /// <summary>Finds the value at an index; false for a hole.</summary>
-    public bool TryGet(ulong index, out ReadOnlySpan<byte> value)
+    /// <summary>Finds the element at an index; false for a hole.</summary>
+    public bool TryGet(ulong index, out ArrayElement element)
     {
         var node = index <= _header.IndexMax ? _header.Root : null;
         for (var shift = _header.Shift; node != null && ((node->Mask >> ArrayNode.BitOf(index, shift)) & 1) != 0; shift -= ArrayNode.Bits)
@@ -40,14 +40,14 @@ public readonly unsafe struct ArrayView
             var slot = ArrayNode.SlotOf(node, ArrayNode.BitOf(index, shift));
             if (shift == 0)
             {
-                value = ArrayValue.In(slot);
+                element = new ArrayElement(*slot);
                 return true;
             }
 
             node = (ArrayNode*)*slot;
         }
 
-        value = default;
+        element = default;
         return false;
     }
 
@@ -75,8 +75,8 @@ public unsafe struct ArrayEnumerator
     /// <summary>The index of the current element.</summary>
     public ulong Index { get; private set; }
 
-    /// <summary>The value of the current element.</summary>
-    public readonly ReadOnlySpan<byte> Value => ArrayValue.In(_slot);
+    /// <summary>The current element.</summary>
+    public readonly ArrayElement Element => new(*_slot);
 
     /// <summary>Moves to the next element. Do not call it again after it has returned false.</summary>
     public bool MoveNext()

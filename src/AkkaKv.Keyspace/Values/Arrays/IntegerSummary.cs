@@ -1,79 +1,49 @@
+using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using System.Runtime.Intrinsics;
-using System.Runtime.Intrinsics.X86;
 
 namespace AkkaKv.Keyspace.Values.Arrays;
 
-/// <summary>The sum and the extremes of an array's integers. The sum wraps around.</summary>
-public struct IntegerSummary()
+/// <summary>What AROP needs of a leaf that has only integers. The sum wraps around.</summary>
+public readonly record struct IntegerSummary(long Sum, long Min, long Max, long And, long Or, long Xor)
 {
-    /// <summary>The sum so far.</summary>
-    public long Sum { get; private set; }
-
-    /// <summary>The least number; above <see cref="Max"/> if there is none.</summary>
-    public long Min { get; private set; } = long.MaxValue;
-
-    /// <summary>The greatest number.</summary>
-    public long Max { get; private set; } = long.MinValue;
-
-    /// <summary>Adds the elements of a leaf. Returns false at the first one that is no integer.</summary>
-    public bool TryAdd(ReadOnlySpan<ArrayElement> elements)
-    {
-        foreach (var element in elements[AddShortNumbers(elements)..])
-        {
-            if (!element.TryReadInteger(out var number))
-            {
-                return false;
-            }
-
-            Add(number, number, number);
-        }
-
-        return true;
-    }
-
-    /// <summary>
-    /// Does what <see cref="ArrayElement.TryReadInteger"/> does for four slots at a time, while all hold digits without a sign. Returns how many it took.
-    /// </summary>
-    /// <remarks>Precompiled code cannot use AVX2, and the first tier of the compiler would make this slower than the plain loop.</remarks>
+    /// <summary>Returns false unless every element <see cref="ArrayElement.IsInteger"/>. There must be at least one.</summary>
+    /// <remarks>
+    /// The slots are combined with their tags, which are equal and so keep the order. The first tier of the compiler would make vectors slower than a loop.
+    /// </remarks>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private int AddShortNumbers(ReadOnlySpan<ArrayElement> elements)
+    public static bool TryOf(ReadOnlySpan<ArrayElement> elements, out IntegerSummary summary)
     {
-        if (!Avx2.IsSupported)
+        summary = default;
+        if (!elements[0].IsInteger)
         {
-            return 0;
+            return false;
         }
 
-        var (sum, min, max, count) = (Vector256<ulong>.Zero, Vector256<uint>.AllBitsSet, Vector256<uint>.Zero, 0);
-        foreach (var slots in MemoryMarshal.Cast<ArrayElement, Vector256<ulong>>(elements))
+        var slots = MemoryMarshal.Cast<ArrayElement, long>(elements);
+        var first = new Vector<long>(slots[0]);
+        var (sums, mins, maxes, ands, ors, xors) = (Vector<long>.Zero, first, first, first, first, Vector<long>.Zero);
+        foreach (var some in MemoryMarshal.Cast<long, Vector<long>>(slots))
         {
-            // The head is twice the length plus one.
-            var head = slots & Vector256.Create(0xFFUL);
-            var text = slots ^ head ^ Vector256.Create(0x3030_3030_3030_3000UL);
-            var digits = Avx2.ShiftLeftLogicalVariable(text, Vector256.Create(60UL) - (head << 2));
-            var isLongOrEmpty = Vector256.AndNot(Vector256<ulong>.One, slots) | Vector256.Equals(head, Vector256.Create(ArrayValue.Empty));
-            var beginsWithZero = Vector256.Equals(text & Vector256.Create(0xFF00UL), Vector256<ulong>.Zero);
-            var hasOtherBytes = Avx2.SubtractSaturate(digits.AsByte(), Vector256.Create((byte)9)).AsUInt64();
-            if ((isLongOrEmpty | hasOtherBytes | Vector256.AndNot(beginsWithZero, Vector256.Equals(head, Vector256.Create(3UL)))) != Vector256<ulong>.Zero)
-            {
-                break;
-            }
-
-            var pairs = Avx2.MultiplyAddAdjacent(digits.AsByte(), Vector256.Create((short)0x01_0A).AsSByte());
-            var halves = Avx2.MultiplyAddAdjacent(pairs, Vector256.Create(0x0001_0064).AsInt16());
-            var numbers = Avx2.Multiply(halves.AsUInt32(), Vector256.Create(10_000U)) + (halves.AsUInt64() >> 32);
-            (sum, min, max) = (sum + numbers, Vector256.Min(min, numbers.AsUInt32()), Vector256.Max(max, numbers.AsUInt32()));
-            count += Vector256<ulong>.Count;
+            sums += some >> ArrayElement.TagBits;
+            (mins, maxes) = (Vector.Min(mins, some), Vector.Max(maxes, some));
+            (ands, ors, xors) = (ands & some, ors | some, xors ^ some);
         }
 
-        for (var lane = 0; lane < Vector256<ulong>.Count && count > 0; lane++)
+        var (sum, min, max, and, or, xor) = (Vector.Sum(sums), slots[0], slots[0], slots[0], slots[0], 0L);
+        for (var lane = 0; lane < Vector<long>.Count; lane++)
         {
-            Add((long)sum[lane], min[2 * lane], max[2 * lane]);
+            (min, max, and, or, xor) = (Math.Min(min, mins[lane]), Math.Max(max, maxes[lane]), and & ands[lane], or | ors[lane], xor ^ xors[lane]);
         }
 
-        return count;
+        foreach (var slot in slots[^(slots.Length % Vector<long>.Count)..])
+        {
+            (sum, min, max, and, or, xor) = (sum + NumberOf(slot), Math.Min(min, slot), Math.Max(max, slot), and & slot, or | slot, xor ^ slot);
+        }
+
+        summary = new IntegerSummary(sum, NumberOf(min), NumberOf(max), NumberOf(and), NumberOf(or), NumberOf(xor));
+        return new ArrayElement((ulong)and).IsInteger && new ArrayElement((ulong)or).IsInteger;
     }
 
-    private void Add(long sum, long min, long max) => (Sum, Min, Max) = (Sum + sum, Math.Min(Min, min), Math.Max(Max, max));
+    private static long NumberOf(long slot) => slot >> ArrayElement.TagBits;
 }

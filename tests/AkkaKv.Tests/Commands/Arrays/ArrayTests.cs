@@ -1,3 +1,4 @@
+using System.Text;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Arrays;
 using AkkaKv.Persistence;
@@ -14,6 +15,8 @@ namespace AkkaKv.Tests.Commands.Arrays;
 /// <summary>What the comparison with Redis 8.8 leaves out: the tree, large arrays, the greatest indexes, events and the feature level.</summary>
 public sealed class ArrayTests : IDisposable
 {
+    private const int Kinds = 5;
+
     private readonly TestNode _node = new();
 
     public void Dispose() => _node.Dispose();
@@ -35,14 +38,14 @@ public sealed class ArrayTests : IDisposable
             List<ulong> visited = [];
             for (var elements = array.View.Between(start, end); elements.MoveNext(); visited.Add(elements.Index))
             {
-                Assert.True(elements.Value.SequenceEqual(model[elements.Index]));
+                Assert.Equal(model[elements.Index], TextOf(elements.Element));
             }
 
             Assert.Equal(start <= end ? inside : Enumerable.Reverse(inside), visited);
             List<string> inLeaves = [];
             for (var elements = array.View.Between(start, end); elements.MoveNextLeaf(out var leaf);)
             {
-                inLeaves.InsertRange(start <= end ? inLeaves.Count : 0, leaf.ToArray().Select(element => Convert.ToHexString(element.Value)));
+                inLeaves.InsertRange(start <= end ? inLeaves.Count : 0, leaf.ToArray().Select(element => Convert.ToHexString(TextOf(element))));
             }
 
             Assert.Equal(inside.Select(index => Convert.ToHexString(model[index])), inLeaves);
@@ -61,23 +64,40 @@ public sealed class ArrayTests : IDisposable
     }
 
     [Fact]
-    public void An_element_is_an_integer_exactly_if_its_text_is_one()
+    public void An_element_gives_back_its_bytes_however_much_they_look_like_a_number()
     {
         var (random, array) = (new Random(1), new ArrayEditor(_node.Store[0], "k"u8, default));
-        byte[] symbols = [.. "--00001234567899/:+. "u8, 0, 0xB0, 0xFF];
-        for (var round = 0; round < 50_000; round++)
+        byte[] symbols = [.. "--00001234567899/:+... "u8, 0, 0xB0, 0xFF];
+        for (var round = 0; round < 100_000; round++)
         {
-            var text = random.GetItems(symbols, random.Next(10));
-            var place = random.Next(9);
-            for (var index = 0; index < 9; index++)
-            {
-                array.Set((ulong)index, index == place ? text : "50"u8);
-            }
+            var text = round % 2 == 0 ? random.GetItems(symbols, random.Next(10)) : Encoding.ASCII.GetBytes(RandomNumber(random, random.Next(Kinds)));
+            array.Set(0, text);
 
-            var (summary, isInteger) = (new IntegerSummary(), DecimalNumber.TryParse(text, out var number));
-            Assert.True(array.View.Between(0, 8).MoveNextLeaf(out var leaf));
-            Assert.Equal(isInteger, summary.TryAdd(leaf));
-            Assert.True(!isInteger || (summary.Sum, summary.Min, summary.Max) == (400 + number, Math.Min(50, number), Math.Max(50, number)));
+            Assert.True(array.View.TryGet(0, out var element));
+            Assert.Equal(text, TextOf(element));
+            Assert.Equal(DecimalNumber.TryParse(text, out var number) && number is >= -(1L << 61) and < 1L << 61, element.IsInteger);
+            Assert.Equal(1, ArrayElement.Count(array.View.Between(0, 0), text));
+        }
+    }
+
+    [Fact]
+    public void Numbers_in_their_slots_are_combined_as_their_texts_are()
+    {
+        var random = new Random(1);
+        for (var round = 0; round < 400; round++)
+        {
+            var (kinds, count) = (random.GetItems([.. Enumerable.Range(0, Kinds)], random.Next(1, 3)), random.Next(1, 300));
+            string[] texts = [.. Enumerable.Range(0, count).Select(_ => RandomNumber(random, kinds[random.Next(kinds.Length)]))];
+
+            // With an exponent, a number stays a text. A decimal that needs rounding may count as a double in its plain form, so it keeps that.
+            _node.Line("DEL packed texts");
+            _node.Do(["ARSET", "packed", "5", .. texts]);
+            _node.Do(["ARSET", "texts", "5", .. texts.Select(text => kinds.Contains(Kinds - 1) && text.Contains('.') ? text : text + "e0")]);
+            foreach (var operation in (string[])["SUM", "MIN", "MAX", "AND", "OR", "XOR"])
+            {
+                var range = round % 2 == 0 ? "0 400" : "400 0";
+                Assert.Equal(_node.Line($"AROP texts {range} {operation}"), _node.Line($"AROP packed {range} {operation}"));
+            }
         }
     }
 
@@ -162,4 +182,15 @@ public sealed class ArrayTests : IDisposable
         _node.Replication.FeatureLevel = FeatureLevels.Arrays;
         Assert.Equal("(integer) 1", _node.Line("ARSET k 0 a"));
     }
+
+    private static byte[] TextOf(ArrayElement element) => element.ToText(new byte[ArrayElement.BufferLength]).ToArray();
+
+    private static string RandomNumber(Random random, int kind) => (random.Next(4) == 0 ? "-" : "") + kind switch
+    {
+        0 => $"{random.Next(1000)}",
+        1 => $"{random.NextInt64() >> random.Next(12)}",
+        2 => $"{random.NextInt64(1L << 56)}",
+        3 => $"{random.NextInt64() >> random.Next(24, 64)}.{random.Next(16) * 625:D4}",
+        _ => $"{random.NextInt64() >> random.Next(64)}.{random.GetString("00123456789", random.Next(1, 19))}",
+    };
 }
