@@ -400,7 +400,8 @@ public sealed class CatalogIndexTests(ITestOutputHelper output) : CatalogTestBas
     private void MoveFirstHalf(SimulatedHost source, SimulatedHost target)
     {
         AwaitReply("OK", source, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "0", "8191", "NODE", Ask(target, "CLUSTER", "MYID"));
-        AwaitReply("0", target, "EXISTS", "hello");
+        Await("the end of the move", () => Ask(target, "EXISTS", "hello") == "0");
+        World.Run(500);
     }
 
     private string Names(SimulatedHost node) => string.Join(' ', Call(node, "FT._LIST").Items.Select(name => name.Text));
