@@ -217,7 +217,7 @@ public interface IServerControl
 public sealed record ServerProcessInfo
 {
     /// <summary>AkkaKv's own version, as opposed to the Redis version that it reports.</summary>
-    public string ProductVersion { get; init; } = "0.1.0";
+    public string ProductVersion { get; init; } = "";
 
     /// <summary>The run id: 40 hexadecimal digits, new at each start.</summary>
     public required string RunId { get; init; }

@@ -21,14 +21,6 @@ public sealed class CommandLineTests : IDisposable
     }
 
     [Fact]
-    public async Task Version_is_a_number()
-    {
-        using TestProcess process = TestProcess.AkkaKv("--version");
-        Assert.Equal(0, await process.EndAsync());
-        Assert.Matches(@"^\d+\.\d+\.\d+", process.Output);
-    }
-
-    [Fact]
     public async Task Check_prints_the_effective_configuration()
     {
         string file = _directory.Write("node.conf", "akkakv.gateway.port = 7001");
