@@ -7,7 +7,7 @@ internal sealed class AkkaKvHealthCheck(AkkaKvServer server) : IHealthCheck
 {
     /// <inheritdoc/>
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
-        await server.FindProblemAsync().WaitAsync(cancellationToken).ConfigureAwait(false) is { } problem
-            ? new HealthCheckResult(context.Registration.FailureStatus, $"The node {problem}.")
+        await server.CheckHealthAsync(cancellationToken).ConfigureAwait(false) is { Status: not HealthStatus.Healthy } failure
+            ? new HealthCheckResult(context.Registration.FailureStatus, failure.Description)
             : HealthCheckResult.Healthy();
 }

@@ -1,6 +1,7 @@
 using System.Net;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Node.Operations;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -49,6 +50,13 @@ public sealed class AkkaKvServer : IAsyncDisposable, IDisposable
     /// <exception cref="AkkaKvException">The node refuses, for example because it is a replica or a client has changed its password.</exception>
     public Task ResetAsync(CancellationToken cancellationToken = default) =>
         _node.CallAsync([["FLUSHALL", "SYNC"], ["SCRIPT", "FLUSH", "SYNC"], ["FUNCTION", "FLUSH", "SYNC"]], cancellationToken);
+
+    /// <summary>Reports healthy while the node answers, has loaded its data and, as a replica, is linked to its master; otherwise the reason.</summary>
+    /// <param name="cancellationToken">Stops waiting for the node.</param>
+    public async Task<HealthCheckResult> CheckHealthAsync(CancellationToken cancellationToken = default) =>
+        await FindProblemAsync().WaitAsync(cancellationToken).ConfigureAwait(false) is { } problem
+            ? HealthCheckResult.Unhealthy($"The node {problem}.")
+            : HealthCheckResult.Healthy();
 
     /// <summary>
     /// Stops the node, after saving its data if it has a data directory; completes when its port and files are released. The socket threads, one for every two

@@ -22,7 +22,7 @@ public sealed class ProjectDiagramTests
         ["Commands", "Modules", "Search"],
         ["Cluster", "Settings", "Node"],
         ["DataNode", "Sentinel", "Router"],
-        ["Backup", "Actors", "Configuration", "Hosting", "Server"],
+        ["Backup", "Actors", "Configuration", "Hosting", "Aspire", "Server"],
     ];
 
     [Fact]
