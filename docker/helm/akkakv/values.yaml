@@ -98,7 +98,20 @@ service:
   clusterIP: ""
   annotations: {}
 
-# From Kubernetes 1.35 on, pods learn their zone automatically. In older versions a pod's zone is its node's name, unless lookup or nodes is set.
+# Limits who can connect to the pods, if your network plugin enforces such policies. Both lists have the form of a NetworkPolicy's "from".
+networkPolicy:
+  enabled: false
+  # Who may connect to port 6379. Empty: all pods of this namespace. Behind a LoadBalancer or NodePort, add an ipBlock.
+  clients: []
+  # Who may read the page and the metrics on port 8080. Empty: only the release's own pods. For a Prometheus in the namespace "monitoring":
+  #   [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]
+  monitoring: []
+
+# The sentinels spread each shard over the pods' zones. A pod's zone is the first of these, and stays until the pod restarts:
+# 1. its label topology.kubernetes.io/zone, which Kubernetes copies from the node since 1.35;
+# 2. its node's entry in nodes, or the label that lookup has found;
+# 3. the zone in which its volume was last used;
+# 4. its node's name.
 zones:
   # Helm reads the nodes' labels at each installation and upgrade. You need the right to list nodes.
   lookup: false

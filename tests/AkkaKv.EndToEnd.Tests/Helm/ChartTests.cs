@@ -69,6 +69,8 @@ public sealed class ChartTests
     [InlineData("backup.mode=scheduled,backup.archive=folder", "backup.existingClaim")]
     [InlineData("backup.mode=continuous,backup.archive=s3://a/b,restore.archive=s3://a/b/", "must differ")]
     [InlineData("restore.existingClaim=backups", "needs restore.archive")]
+    [InlineData("networkPolicy.enabled=true,metrics.serviceMonitor.enabled=true", "needs networkPolicy.monitoring")]
+    [InlineData("networkPolicy.clients[0].matchLabels.app=shop", "matchLabels")]
     public async Task Bad_values_are_refused(string values, string reason)
     {
         var (code, output) = await RenderedHelmChart.TryRenderAsync("kv", $"--set={values}");

@@ -22,6 +22,10 @@ data:
     nodeSelector: {disk: fast}
 sentinel: {replicas: 5, downAfter: 1500ms}
 service: {type: LoadBalancer, port: 6380, annotations: {internal: "true"}}
+networkPolicy:
+  enabled: true
+  clients: [{podSelector: {matchLabels: {app: shop}}}]
+  monitoring: [{namespaceSelector: {matchLabels: {team: operations}}}]
 zones: {lookup: true, nodes: {node1: a}}
 spread: {zones: required, hosts: required}
 backup:
