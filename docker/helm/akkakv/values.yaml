@@ -24,15 +24,25 @@ auth:
   # The default user's password. Empty: keep the current one, or generate one. After a change the old one works until you retire it.
   password: ""
   # Instead of password: a Secret with the key "password".
+  #   kubectl create secret generic kv-clients --from-literal=password=$(openssl rand -hex 16)
   existingSecret: ""
   # A Secret with the keys "password" and "cluster-secret", with which the pods log in to each other. Empty: generated.
   existingInternalSecret: ""
-  # More users, each with ACL rules and a Secret with the key "password":
+  # More users, each with ACL rules and a Secret with the key "password". A change rolls the data pods; ACL SETUSER does not.
   #   shop: {rules: "~shop:* +@all -@dangerous", existingSecret: shop-redis}
   users: {}
 
 tls:
-  # A Secret with tls.crt, tls.key and ca.crt. It turns TLS on for all ports but HTTP.
+  # A Secret with tls.crt, tls.key and ca.crt. It turns TLS on for all ports but HTTP. Pods load a renewed certificate by themselves. They use it
+  # as servers and as clients, and check each other's authority, but not names. A new authority takes several steps: docs/guides/rotation.md.
+  # The spec of a cert-manager Certificate for the release kv in the namespace shop:
+  #   secretName: kv-tls
+  #   issuerRef: {name: my-private-authority}
+  #   usages: [digital signature, key encipherment, server auth, client auth]
+  #   dnsNames:
+  #     - kv-akkakv.shop.svc.cluster.local             # and any shorter name that clients use
+  #     - kv-akkakv-data.shop.svc.cluster.local        # these two for libraries for Redis Cluster
+  #     - "*.kv-akkakv-nodes.shop.svc.cluster.local"
   existingSecret: ""
   # Whether clients must show a certificate.
   authClients: false
@@ -43,7 +53,9 @@ data:
   replicas:
   # 3 or 5. Cannot be changed after installation.
   nodesPerShard: 3
-  # A share of the memory limit, or a size. The rest is for the runtime, snapshots and buffers; read "Memory" in the manual before you raise it.
+  # A share of the memory limit, or a size. The rest is for the runtime (about 200 MB), the stream that a slow replica or backup has not read (up to 256 MB),
+  # slot moves, and values that change during a snapshot, which at worst are all of them. With the defaults and a slow replica, a pod has reached 1.7 GiB under
+  # `redis-benchmark -t set -r 100000000 -d 100000 -c 2`. Raise the share only for large limits and data that change slowly.
   maxMemory: 40%
   evictionPolicy: noeviction
   # With "always", a shard recovers automatically after a majority of its nodes lose power.
@@ -57,6 +69,7 @@ data:
     size: 8Gi
     # Empty: the default StorageClass.
     storageClass: ""
+  # The request covers a full node at rest: docs/reference/resources.md.
   resources:
     requests: {cpu: 100m, memory: 1280Mi}
     limits: {memory: 2Gi}
@@ -119,6 +132,7 @@ zones:
   nodes: {}
 
 # How each role's pods are spread over zones and hosts. preferred: where possible. required: a pod stays pending if it cannot be spread.
+# A volume usually ties its pod to the first zone for good. So with three zones, install with zones: required and a storage class with WaitForFirstConsumer.
 spread:
   zones: preferred
   hosts: preferred
@@ -127,12 +141,16 @@ disruptionBudgets:
   enabled: true
 
 backup:
-  # none, scheduled (a CronJob) or continuous (a follower that archives every write).
+  # none, scheduled (a CronJob) or continuous (a follower that archives every write). To start a scheduled one at once, and to list what a continuous one
+  # can restore (add --endpoint URL for a server other than Amazon's):
+  #   kubectl create job now --from cronjob/kv-akkakv-backup
+  #   kubectl exec deployment/kv-akkakv-backup -- akkakv backup list s3://backups/shop
   mode: none
   # s3://bucket/prefix, or a directory in the volume of existingClaim.
   archive: ""
   existingClaim: ""
   s3:
+    # For a server other than Amazon's.
     endpoint: ""
     region: ""
     # A Secret whose keys become environment variables: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY. For an IAM role, set pod.serviceAccountName instead.
