@@ -1,8 +1,10 @@
 """image.py ROOT PUBLISHED ARCHIVE TAG…: applies the last stage of docker/Dockerfile to the base image in the directory ROOT,
-and writes an archive in the format of `docker save`. The images differ in the file /etc/image-tag."""
+and writes an archive in the format of `docker save`. The images differ in the file /etc/image-tag.
+If RELEASED_PROGRAM is set, one more image, "released", has that program instead."""
 import hashlib
 import io
 import json
+import os
 import shlex
 import shutil
 import subprocess
@@ -77,13 +79,26 @@ def tag_layer(tag):
     return content.getvalue()
 
 
+def root_layer(root):
+    return subprocess.check_output(["tar", "-C", root, "-c", "."])
+
+
+def replace_program(root, program):
+    shutil.rmtree(f"{root}/app")
+    shutil.copytree(Path(program).resolve().parent, f"{root}/app")
+    subprocess.run(["chmod", "-R", "a+rX", f"{root}/app"], check=True)
+
+
 def main(root, published, path, *tags):
     config = build(root, published)
     with tarfile.open(path, "w") as archive:
-        files = add_blob(archive, subprocess.check_output(["tar", "-C", root, "-c", "."]))
+        files = add_blob(archive, root_layer(root))
         images = [add_image(archive, f"akkakv:{tag}", config, [files, add_blob(archive, tag_layer(tag))]) for tag in tags]
         # The pause image: each pod has a container that only keeps its namespaces alive.
         images.append(add_image(archive, "pause:1", {"Entrypoint": ["/usr/bin/sleep", "infinity"], "User": "65535"}, [files]))
+        if released := os.environ.get("RELEASED_PROGRAM"):
+            replace_program(root, released)
+            images.append(add_image(archive, "akkakv:released", config, [add_blob(archive, root_layer(root))]))
         add_file(archive, "manifest.json", json.dumps(images).encode())
 
 

@@ -1,4 +1,5 @@
-"""main.py quick|all: the scenarios. ../run starts this on the cluster's node."""
+"""main.py quick|all|released: the scenarios. ../run starts this on the cluster's node."""
+import os
 import signal
 import sys
 import time
@@ -8,7 +9,8 @@ import steps
 from authority import Authority
 from checks import expect
 from diagnostics import keep_logs, show_diagnostics
-from release import NAMESPACE, Release, kubectl
+from jobs import JobQueue
+from release import CHART, NAMESPACE, Release, kubectl
 from writer import Ledger, Writer
 
 
@@ -84,6 +86,28 @@ def restore(archive, ledger):
     return release
 
 
+def from_last_release():
+    release, ledger = Release("kv"), Ledger()
+    say("install the last release with its own chart")
+    release.chart = f"{os.environ['KUBE_TOOLS']}/released-chart"
+    release.install({"image.tag": "released"})
+    release.settle()
+    with under_load("upgrade to this chart and image, with a NetworkPolicy", release, ledger):
+        release.chart = CHART
+        release.values["networkPolicy.enabled"] = "true"
+        steps.upgrade(release)
+        steps.await_feature_level(release, 2)
+    with under_load("delete the master's pod and kill the next master, under a job queue", release, ledger), JobQueue(release) as queue:
+        steps.delete_master(release)
+        steps.kill_master(release)
+        release.settle()
+    say(f"  each of {len(queue.pushed)} jobs has run once")
+    with under_load("scale to 6 data pods: two shards", release, ledger):
+        steps.scale(release, 6)
+    with under_load("scale to 3 data pods: one shard", release, ledger):
+        steps.scale(release, 3)
+
+
 def main(scenario):
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     started = time.monotonic()
@@ -102,4 +126,4 @@ def main(scenario):
 
 
 if __name__ == "__main__":
-    main({"quick": quick, "all": everything}[sys.argv[1]])
+    main({"quick": quick, "all": everything, "released": from_last_release}[sys.argv[1]])

@@ -37,6 +37,7 @@ class Release:
         self.host = f"{self.prefix}.{NAMESPACE}.svc.cluster.local"
         self.domain = f"{self.prefix}-nodes.{NAMESPACE}.svc.cluster.local"
         self.values = {"image.repository": "local.test/akkakv", "image.tag": "first"}
+        self.chart = CHART
         self.password = None
         self.shards = 1
 
@@ -53,7 +54,7 @@ class Release:
 
     def _helm(self, verb, values):
         self.values |= values
-        run("helm", verb, self.name, CHART, "--namespace", NAMESPACE, *(f"--set={key}={value}" for key, value in self.values.items()))
+        run("helm", verb, self.name, self.chart, "--namespace", NAMESPACE, *(f"--set={key}={value}" for key, value in self.values.items()))
 
     def selector(self, components=SERVERS):
         return f"--selector=app.kubernetes.io/instance={self.name},app.kubernetes.io/component in ({components})"

@@ -60,6 +60,10 @@ def upgrade(release):
     switch_password(release, password)
 
 
+def await_feature_level(release, level):
+    eventually(lambda: expect((status := release.status())["feature_level"] == level, f"the feature level waits: {status['feature_level_obstacle']}"))
+
+
 def rotate_in_place(release):
     before = {pod.uid for pod in release.pods()}
     password = secrets.token_hex(16)
