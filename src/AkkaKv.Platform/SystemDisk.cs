@@ -19,27 +19,17 @@ public sealed class SystemDisk : IDisk
     public static SystemDisk Instance { get; } = new();
 
     /// <inheritdoc/>
-    /// <remarks>The boot id is available only on Linux; on other systems it is empty.</remarks>
-    public string BootId
-    {
-        get
-        {
-            try
-            {
-                return File.Exists(BootIdPath) ? File.ReadAllText(BootIdPath).Trim() : "";
-            }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-            {
-                return "";
-            }
-        }
-    }
+    public string BootId => OperatingSystem.IsWindows() ? WindowsBoot.ReadId() : OperatingSystem.IsMacOS() ? MacBoot.ReadId() : ReadLinuxBootId();
 
     /// <inheritdoc/>
     public int ProcessId => Environment.ProcessId;
 
     /// <inheritdoc/>
-    public string GetMountId(string directory) => OperatingSystem.IsLinux() ? LinuxMountId.Of(directory) : "";
+    public string GetMountId(string directory) =>
+        OperatingSystem.IsLinux() ? LinuxMountId.Of(directory)
+        : OperatingSystem.IsWindows() ? WindowsBoot.ReadMountId(directory)
+        : OperatingSystem.IsMacOS() ? MacBoot.ReadMountId(directory)
+        : "";
 
     /// <inheritdoc/>
     public string? GetDirectoryId(string path) => !DirectoryExists(path) ? null : OperatingSystem.IsLinux() ? LinuxMountId.DeviceAndInodeOf(path) : "";
@@ -54,7 +44,11 @@ public sealed class SystemDisk : IDisk
     {
         // Use a FileStream instead of File.OpenHandle, which cannot set the permissions of a new file.
         var settings = new FileStreamOptions { Mode = mode, Access = access, Share = share, Options = options, BufferSize = 0 };
-        if (!OperatingSystem.IsWindows())
+        if (OperatingSystem.IsWindows())
+        {
+            settings.Share = WindowsFiles.Widen(share);
+        }
+        else
         {
             settings.UnixCreateMode = permissions;
         }
@@ -94,7 +88,17 @@ public sealed class SystemDisk : IDisk
     public string[] ListDirectories(string directory) => Directory.GetDirectories(directory);
 
     /// <inheritdoc/>
-    public void Move(string source, string target, bool overwrite = false) => File.Move(source, target, overwrite);
+    public void Move(string source, string target, bool overwrite = false) => ChangeName(() =>
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            WindowsFiles.Move(source, target, overwrite);
+        }
+        else
+        {
+            File.Move(source, target, overwrite);
+        }
+    });
 
     /// <inheritdoc/>
     public void Copy(string source, string target, bool overwrite = false)
@@ -110,26 +114,54 @@ public sealed class SystemDisk : IDisk
     }
 
     /// <inheritdoc/>
-    public bool TryLink(string source, string target) => !OperatingSystem.IsWindows() && UnixFiles.TryLink(source, target);
+    public bool TryLink(string source, string target) => OperatingSystem.IsWindows() ? WindowsFiles.TryLink(source, target) : UnixFiles.TryLink(source, target);
 
     /// <inheritdoc/>
-    public void Delete(string path) => File.Delete(path);
+    public void Delete(string path) => ChangeName(() => File.Delete(path));
 
     /// <inheritdoc/>
     public void CreateDirectory(string path) => Directory.CreateDirectory(path);
 
     /// <inheritdoc/>
-    public void MoveDirectory(string source, string target) => Directory.Move(source, target);
+    public void MoveDirectory(string source, string target) => ChangeName(() => Directory.Move(source, target));
 
     /// <inheritdoc/>
-    public void DeleteDirectory(string path, bool recursive = false) => Directory.Delete(path, recursive);
+    public void DeleteDirectory(string path, bool recursive = false) => ChangeName(() => Directory.Delete(path, recursive));
 
     /// <inheritdoc/>
     public void SyncDirectory(string path)
     {
-        if (!OperatingSystem.IsWindows())
+        if (OperatingSystem.IsWindows())
+        {
+            WindowsFiles.SyncDirectory(path);
+        }
+        else
         {
             UnixFiles.SyncDirectory(path);
+        }
+    }
+
+    private static string ReadLinuxBootId()
+    {
+        try
+        {
+            return File.Exists(BootIdPath) ? File.ReadAllText(BootIdPath).Trim() : "";
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return "";
+        }
+    }
+
+    private static void ChangeName(Action change)
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            WindowsFiles.Retry(change);
+        }
+        else
+        {
+            change();
         }
     }
 

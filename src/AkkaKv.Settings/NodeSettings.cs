@@ -201,6 +201,10 @@ public sealed record NodeSettings
         {
             reader.Report("akkakv.name", $"expected letters, digits, . - and _, found '{name}'");
         }
+        else if (OperatingSystem.IsWindows() && name.Length > 0 && !WindowsNames.IsAllowed(name))
+        {
+            reader.Report("akkakv.name", $"expected a name that Windows allows for a directory, found '{name}'");
+        }
 
         var settings = new NodeSettings
         {

@@ -261,6 +261,6 @@ internal sealed class StateDirectory : IDisposable
 
     private static void Pause(MachineServices machine, TimeSpan time) => machine.Workers.WaitUntil(static () => false, time);
 
-    /// <summary>.NET reports a lock that another process holds as EWOULDBLOCK (11), or as a sharing violation on Windows.</summary>
-    private static bool IsHeld(IOException e) => e.HResult is 11 or unchecked((int)0x80070020);
+    /// <summary>.NET reports a lock that another process holds as EWOULDBLOCK (11, on macOS 35), or as a sharing violation on Windows.</summary>
+    private static bool IsHeld(IOException e) => e.HResult == (OperatingSystem.IsMacOS() ? 35 : 11) || e.HResult == unchecked((int)0x80070020);
 }

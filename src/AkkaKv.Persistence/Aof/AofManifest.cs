@@ -227,7 +227,8 @@ public sealed record AofManifest
             switch (words[index].ToLowerInvariant())
             {
                 case "file":
-                    if (value.Contains('/') || value.Contains('\\') || value.Contains('\0') || value is "." or "..")
+                    if (value.Contains('/') || value.Contains('\\') || value.Contains('\0') || value is "." or ".."
+                        || (OperatingSystem.IsWindows() && !Platform.WindowsNames.IsAllowed(value)))
                     {
                         throw FormatError(number, "a file is named without a path");
                     }
