@@ -6,6 +6,8 @@ namespace AkkaKv.Hocon;
 /// <summary>Reads the tokens of a HOCON text (blanks, comments, and quoted and unquoted strings), and reports its position as a line and column.</summary>
 internal sealed class HoconReader(string text)
 {
+    private const string BackslashAdvice = @"in a path, write / or \\ for each backslash";
+
     private static readonly string NotInBareText = "$\"{}[]:=,#`^?!@*&\\";
     private int _position;
 
@@ -84,7 +86,7 @@ internal sealed class HoconReader(string text)
 
         if (_position == start)
         {
-            Fail($"unexpected {Name(Current)}; a text that contains it must be in double quotes");
+            Fail($"unexpected {Name(Current)}; a text that contains it must be in double quotes{(Current == '\\' ? $"; {BackslashAdvice}" : "")}");
         }
 
         return text[start.._position];
@@ -171,7 +173,7 @@ internal sealed class HoconReader(string text)
                 _position += 4;
                 return (char)code;
             default:
-                Fail($"'\\{c}' is not an escape", _position - 2);
+                Fail($"'\\{c}' is not an escape; {BackslashAdvice}", _position - 2);
                 return c;
         }
     }

@@ -101,6 +101,10 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
         {
             Expected(path, "one value", entry);
         }
+        else if (OperatingSystem.IsWindows() && entry is not null && NamesFile(path) && WindowsNames.HasControlCharacter(entry.Text))
+        {
+            Report(path, $@"has a control character, because double quotes make escapes of \t, \n and the like; {WindowsNames.BackslashAdvice}");
+        }
 
         return entry?.Text ?? "";
     }
@@ -288,6 +292,8 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
             .Select(key => key[(path.Length + 1)..])
             .Where(rest => !rest.Contains('.'))
             .Order(StringComparer.Ordinal)];
+
+    private static bool NamesFile(string path) => path.Split('.', '-')[^1] is "dir" or "file" or "socket";
 
     private delegate bool TryRead<T>(string text, out T value);
 

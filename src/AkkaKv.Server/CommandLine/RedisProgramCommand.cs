@@ -100,7 +100,9 @@ internal static class RedisProgramCommand
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or System.Security.SecurityException)
         {
-            new RedisConfException(directive, e is UnauthorizedAccessException ? "Permission denied" : "No such file or directory").Write(Console.Error);
+            string reason = e is UnauthorizedAccessException ? "Permission denied" : "No such file or directory";
+            bool hasLostBackslashes = OperatingSystem.IsWindows() && directive.Text.Count('\\') > directive.Words[0].Count('\\');
+            new RedisConfException(directive, hasLostBackslashes ? $"{reason}; {WindowsNames.BackslashAdvice}" : reason).Write(Console.Error);
             return false;
         }
     }

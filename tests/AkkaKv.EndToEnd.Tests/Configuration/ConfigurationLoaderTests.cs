@@ -165,6 +165,8 @@ public sealed class ConfigurationLoaderTests : IDisposable
     [InlineData("akkakv.gateway.password = a,b\n",
         "FILE:1:30: expected '=', ':' or '{' after a key, found end of the line; a value with a comma must be in double quotes")]
     [InlineData("akkakv.gateway.acl-file = \"/nowhere/users.acl\"", "FILE:1: akkakv.gateway.acl-file: expected a file of users that can be read")]
+    [InlineData(@"akkakv.data-dir = ""C:\Users""", @"FILE:1:22: '\U' is not an escape; in a path, write / or \\ for each backslash")]
+    [InlineData(@"akkakv.data-dir = a\b", @"FILE:1:20: unexpected '\'; a text that contains it must be in double quotes; in a path, write /")]
     [InlineData("akkakv.gateway = 7", "FILE:1: akkakv.gateway: is not a setting")]
     [InlineData("akkkv.gateway.port = 7", "FILE:1: akkkv: is not a known section; a file holds akkakv, akka and define")]
     [InlineData("akkakv.name = \"a/b\"", "FILE:1: akkakv.name: expected letters, digits, . - and _, found 'a/b'")]
