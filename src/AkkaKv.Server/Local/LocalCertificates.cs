@@ -33,8 +33,8 @@ internal sealed class LocalCertificates
     /// <summary>The TLS settings in HOCON, for every process of the local topology.</summary>
     public string Hocon => $"tls {{ ca-file = {HoconText.Quote(CaFile)}, cert-file = {HoconText.Quote(CertFile)}, key-file = {HoconText.Quote(KeyFile)} }}";
 
-    /// <summary>The options that redis-cli needs to connect.</summary>
-    public string RedisCliOptions => $"--tls --cacert {CaFile} --cert {CertFile} --key {KeyFile}";
+    /// <summary>The options that redis-cli and <c>akkakv cli</c> need to connect.</summary>
+    public string[] RedisCliOptions => ["--tls", "--cacert", CaFile, "--cert", CertFile, "--key", KeyFile];
 
     /// <summary>Creates the certificate files, or reuses existing ones.</summary>
     public static LocalCertificates In(string directory)

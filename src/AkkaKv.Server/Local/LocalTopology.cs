@@ -190,20 +190,28 @@ internal sealed class LocalTopology(LocalClusterOptions options, LocalConsole sc
             child.Plan.Role.ToString().ToLowerInvariant(), child.Plan.Address.ToString(), child.Plan.Name, $"{child.Id}", child.LogFile,
         })]);
         ChildProcess master = _children.First(child => child.Plan.Role == LocalProcessRole.Master);
-        string cli = "redis-cli" + (plan.Certificates is { } certificates ? " " + certificates.RedisCliOptions : "");
+        string[] tls = plan.Certificates?.RedisCliOptions ?? [];
+
+        // Windows has no redis-cli, and cmd has no comments at the end of a line.
+        (string cli, string kill) = OperatingSystem.IsWindows()
+            ? (SelfLaunchCommandBuilder.ShellLine([Cli.CliCommand.Name, .. tls]),
+                $"To kill the master, while writing through {plan.Router.Port} goes on:\n  taskkill /f /pid {master.Id}")
+            : (string.Join(' ', ["redis-cli", .. tls]), $"  kill -9 {master.Id}     # the master; writing through {plan.Router.Port} goes on");
         screen.Say($"""
             Ready after {_clock.ElapsedMilliseconds} ms. Configuration files are in {directory}. What to type next, in another terminal:
               {cli} -p {plan.Router.Port} set greeting hello
               {cli} -p {plan.Router.Port} get greeting
               {cli} -p {plan.Sentinels.First().Port} sentinel get-master-addr-by-name {plan.MasterNames[0]}{ClusterHint(cli, master)}
-              kill -9 {master.Id}     # the master; writing through {plan.Router.Port} goes on
+            {kill}
             Status page: http://{plan.Page}/
             Ctrl-C ends all of it.
             """);
     }
 
     private string ClusterHint(string cli, ChildProcess master) =>
-        options.Shards > 1 ? $"\n  {cli} -c -p {master.Plan.Address.Port} cluster shards     # libraries that know Redis Cluster connect here" : "";
+        options.Shards == 1 ? ""
+        : OperatingSystem.IsWindows() ? $"\nLibraries that know Redis Cluster connect here:\n  {cli} -p {master.Plan.Address.Port} cluster shards"
+        : $"\n  {cli} -c -p {master.Plan.Address.Port} cluster shards     # libraries that know Redis Cluster connect here";
 
     private void Observe(string channel, string payload)
     {

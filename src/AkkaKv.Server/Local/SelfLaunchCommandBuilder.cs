@@ -12,7 +12,8 @@ internal static class SelfLaunchCommandBuilder
     public static ProcessStartInfo StartInfo(IEnumerable<string> arguments) => new(Command[0], Command.Skip(1).Concat(arguments));
 
     /// <summary>Formats the shell command that runs this executable with the given arguments.</summary>
-    public static string ShellLine(IEnumerable<string> arguments) => string.Join(' ', Command.Concat(arguments).Select(Quote));
+    public static string ShellLine(IEnumerable<string> arguments) =>
+        OperatingSystem.IsWindows() ? WindowsShell.Line([.. Command, .. arguments]) : string.Join(' ', Command.Concat(arguments).Select(Quote));
 
     private static string[] Find()
     {
