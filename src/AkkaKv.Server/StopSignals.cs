@@ -8,6 +8,9 @@ namespace AkkaKv.Server;
 /// </summary>
 internal sealed class StopSignals : IDisposable
 {
+    private static readonly CancellationTokenSource Requested = new();
+
+    private readonly CancellationTokenRegistration _request;
     private readonly CancellationTokenSource _stop = new();
     private readonly CancellationTokenSource _forceStop = new();
     private readonly List<PosixSignalRegistration> _registrations = [];
@@ -21,6 +24,7 @@ internal sealed class StopSignals : IDisposable
     /// <param name="ignoreHangUp">Whether to ignore SIGHUP, so that a server outlives its terminal, as redis-server does.</param>
     public StopSignals(bool ignoreInterrupt = false, bool ignoreHangUp = false)
     {
+        _request = Requested.Token.Register(_stop.Cancel);
         if (!OperatingSystem.IsWindows())
         {
             // By default SIGXFSZ kills a process that reaches its limit on file sizes. If it is ignored, the write fails as on a full disk.
@@ -61,6 +65,9 @@ internal sealed class StopSignals : IDisposable
     /// </summary>
     public CancellationToken Forced => _forceStop.Token;
 
+    /// <summary>Acts as a first SIGTERM, also on a command that has yet to listen. A Windows service is stopped without a signal.</summary>
+    public static void RequestStop() => Requested.Cancel();
+
     /// <summary>Records that a stop was refused because it would lose data, so the next signal forces it.</summary>
     public void OnStopRefused() => _wasStopRefused = true;
 
@@ -75,6 +82,7 @@ internal sealed class StopSignals : IDisposable
             registration.Dispose();
         }
 
+        _request.Dispose();
         _stop.Dispose();
         _forceStop.Dispose();
     }
