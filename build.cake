@@ -1,6 +1,9 @@
 // dotnet tool restore && dotnet cake --target=Test
 // Each target runs the same commands that a developer would type.
 
+using System.Formats.Tar;
+using System.IO.Compression;
+
 var target = Argument("target", "Test");
 var configuration = Argument("configuration", "Release");
 var solution = "AkkaKv.sln";
@@ -111,6 +114,27 @@ Task("Publish")
     DotNetPublish("src/AkkaKv.Server", new DotNetPublishSettings { Configuration = configuration, OutputDirectory = artifacts + Directory("akkakv") });
 });
 
+Task("Archives")
+    .Description("Self-contained archives for Linux, Windows and macOS, and their checksums, into artifacts/archives; --runtimes=A,B chooses some, --precompile=false is quicker.")
+    .Does(() =>
+{
+    var runtimes = Argument("runtimes", "linux-x64,linux-arm64,linux-musl-x64,linux-musl-arm64,win-x64,osx-x64,osx-arm64").Split(',');
+    var query = new ProcessSettings { Arguments = "msbuild src/AkkaKv.Server -getProperty:Version", RedirectStandardOutput = true };
+    var code = StartProcess("dotnet", query, out var lines);
+    if (code != 0) throw new CakeException($"The version could not be read (exit code {code}).");
+    var version = lines.Last().Trim();
+    var output = artifacts + Directory("archives");
+    CleanDirectory(output);
+
+    // A registry may lack one runtime, which should not cost the other archives.
+    var failed = runtimes.Where(runtime => !TryBuildArchive(runtime, MakeAbsolute(output + Directory($"akkakv-{version}-{runtime}")))).ToList();
+    if (failed.Count > 0) throw new CakeException($"No archive was built for {string.Join(", ", failed)}; the reason stands above. The others are in {output}.");
+});
+
+Task("Platforms")
+    .Description("A smoke test of the builds for musl, for arm64 under qemu, and for Windows under Wine.")
+    .Does(() => RunScript("tests/try-platforms"));
+
 Task("Packages")
     .Description("Uses the library and the tool from their packages, and the library from a clone inside another repository.")
     .Does(() => RunScript("tests/try-packages"));
@@ -122,6 +146,42 @@ Task("Docker")
 Task("Kubernetes")
     .Description("The Helm chart on a real Kubernetes, under a client that checks its writes: deleted pods, scaling, upgrades, a restore.")
     .Does(() => RunScript("tests/kubernetes/run all"));
+
+bool TryBuildArchive(string runtime, DirectoryPath folder)
+{
+    var arguments = $"publish src/AkkaKv.Server -c {configuration} --self-contained -r {runtime} -o \"{folder}\" -v quiet"
+        + $" -p:RunAnalyzers=false -p:PublishReadyToRun={Argument("precompile", "true")}";
+    if (StartProcess("dotnet", arguments) != 0) return false;
+    CopyFileToDirectory("LICENSE", folder);
+    var archive = runtime.StartsWith("win-") ? WriteZip(folder) : WriteTar(folder);
+    System.IO.File.AppendAllText($"{archive.GetDirectory()}/SHA256SUMS", $"{CalculateFileHash(archive).ToHex()}  {archive.GetFilename()}\n");
+    DeleteDirectory(folder, new DeleteDirectorySettings { Recursive = true });
+    Information(archive.FullPath);
+    return true;
+}
+
+FilePath WriteZip(DirectoryPath folder)
+{
+    ZipFile.CreateFromDirectory(folder.FullPath, $"{folder}.zip", CompressionLevel.Optimal, includeBaseDirectory: true);
+    return $"{folder}.zip";
+}
+
+// The modes are set here, because files that were built on Windows have none, and an archive should not name the user who built it.
+FilePath WriteTar(DirectoryPath folder)
+{
+    using var tar = new TarWriter(new GZipStream(System.IO.File.Create($"{folder}.tar.gz"), CompressionLevel.Optimal));
+    foreach (var file in GetFiles($"{folder}/**/*").OrderBy(file => file.FullPath, StringComparer.Ordinal))
+    {
+        using var content = System.IO.File.OpenRead(file.FullPath);
+        var mode = file.GetFilename().FullPath is "akkakv" or "createdump" ? "755" : "644";
+        tar.WriteEntry(new PaxTarEntry(TarEntryType.RegularFile, folder.GetDirectoryName() + file.FullPath[folder.FullPath.Length..])
+        {
+            DataStream = content,
+            Mode = (UnixFileMode)Convert.ToInt32(mode, 8),
+        });
+    }
+    return $"{folder}.tar.gz";
+}
 
 void RunScript(string command)
 {
