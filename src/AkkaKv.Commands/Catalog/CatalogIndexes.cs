@@ -38,6 +38,9 @@ public sealed class CatalogIndexes(CommandEngine engine)
     private bool _isMaster;
     private bool _isCatchingUp;
 
+    /// <summary>The replication offset before the last change that was added to <see cref="_scripted"/>.</summary>
+    private long _scriptedAfterOffset;
+
     /// <summary>The definitions that this master could not take.</summary>
     public IEnumerable<CatalogKey> Refused => _isMaster ? _refused.Select(KeyOf) : [];
 
@@ -63,10 +66,13 @@ public sealed class CatalogIndexes(CommandEngine engine)
         _scripted.RemoveWhere(name => cluster.OwnsAll
             ? _entries.GetValueOrDefault(name) is { IsReleased: false } entry && IndexOrAlias.AreSame(entry.Value, engine.Indexes.Read(name))
             : _entries.GetValueOrDefault(name) is not { IsReleased: false, Value: not null });
+
+        // A master that is cut off from its replicas may still reach the sentinels. Its successor would then drop an index without its documents.
+        bool isConfirmed = engine.Replication.AnswerableOffset >= Math.Min(_scriptedAfterOffset + 1, engine.Replication.Offset);
         return
         [
             .. _unnamed.Except(_scripted).Select(name => WriteOf(name, engine.Indexes.Read(name)) with { IsImported = true }),
-            .. _scripted.Select(name => cluster.OwnsAll ? WriteOf(name, engine.Indexes.Read(name)) : ReleaseOf(_entries[name].Value!)),
+            .. _scripted.Where(_ => isConfirmed).Select(name => cluster.OwnsAll ? WriteOf(name, engine.Indexes.Read(name)) : ReleaseOf(_entries[name].Value!)),
         ];
     }
 
@@ -120,7 +126,7 @@ public sealed class CatalogIndexes(CommandEngine engine)
 
         if (_isMaster && engine.Scripts.Running.Caller is not null && engine.Cluster!.HasSlots)
         {
-            _scripted.Add(name);
+            AddScripted(name);
         }
 
         MarkStale(name);
@@ -131,7 +137,7 @@ public sealed class CatalogIndexes(CommandEngine engine)
     {
         if (_isMaster)
         {
-            _scripted.Add(name);
+            AddScripted(name);
         }
     }
 
@@ -180,6 +186,12 @@ public sealed class CatalogIndexes(CommandEngine engine)
         : throw new SearchException("It is not a definition");
 
     private bool Differs(string name) => Decides(name) && !IndexOrAlias.AreSame(_entries[name].Value, engine.Indexes.Read(name));
+
+    private void AddScripted(string name)
+    {
+        _scripted.Add(name);
+        _scriptedAfterOffset = engine.Replication.Offset;
+    }
 
     private void MarkStale(string name)
     {

@@ -47,7 +47,8 @@ internal sealed class IndexChangePlan(IndexCatalog indexes, ClientSession sessio
             case "ft._dropifx" or "ft._dropindexifx" when FindToDelete(name) is null:
                 break;
             case "ft.create" or "ft._createifnx":
-                Create(database == 0 ? new NamedIndex(IndexDefinitionParser.Parse(request)) : throw new SearchException("Cannot create index on db != 0"));
+                IndexDefinition created = database == 0 ? IndexDefinitionParser.Parse(request) : throw new SearchException("Cannot create index on db != 0");
+                Create(row, new NamedIndex(created));
                 break;
             case "ft.alter" or "ft._alterifnx":
                 Write(new NamedIndex(IndexDefinitionParser.Alter(FindIndex(row, name, SearchCommand.UnknownIndex), request) with { SkipsInitialScan = false }));
@@ -118,7 +119,16 @@ internal sealed class IndexChangePlan(IndexCatalog indexes, ClientSession sessio
     private int CountOf<T>(int present) =>
         present + Writes.Sum(write => (write.Value is T ? 1 : 0) - (indexes.Read(write.Key) is T ? 1 : 0));
 
-    private void Create(NamedIndex index)
+    /// <summary>A temporary index deletes its documents, so whoever defines it must be allowed to.</summary>
+    private void RequireRightToExpire(CommandRow row, NamedIndex index)
+    {
+        if (index.Definition.IdleSecondsMax is not null)
+        {
+            SearchIndexPermissionCheck.Require(session, row, index.Definition, KeyPermissions.Write);
+        }
+    }
+
+    private void Create(CommandRow row, NamedIndex index)
     {
         if (Find(index.Name) is not null && !Completes(index))
         {
@@ -130,6 +140,7 @@ internal sealed class IndexChangePlan(IndexCatalog indexes, ClientSession sessio
             throw new SearchException(TemporaryIndexes.OnlyWithOneShard);
         }
 
+        RequireRightToExpire(row, index);
         if (Find(index.Name) is null && CountOf<NamedIndex>(indexes.All.Count) >= IndexCatalog.CountMax)
         {
             throw new SearchException($"Maximum number of indexes ({IndexCatalog.CountMax}) reached");
@@ -238,6 +249,7 @@ internal sealed class IndexChangePlan(IndexCatalog indexes, ClientSession sessio
             SearchIndexPermissionCheck.Require(session, row, index.Definition, KeyPermissions.Read);
         }
 
+        given.OfType<NamedIndex>().ToList().ForEach(index => RequireRightToExpire(row, index));
         var all = given.Concat(policy == "FLUSH" ? [] : present).DistinctBy(one => one.Name).ToDictionary(one => one.Name, StringComparer.Ordinal);
         all.Values.OfType<NamedAlias>().Where(alias => all.GetValueOrDefault(alias.Index) is not NamedIndex).ToList().ForEach(alias => all.Remove(alias.Name));
         if (all.Values.CountBy(one => one.GetType()).Any(kind => kind.Value > IndexCatalog.CountMax))

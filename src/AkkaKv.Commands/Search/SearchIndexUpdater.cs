@@ -180,8 +180,9 @@ internal sealed class SearchIndexUpdater(CommandEngine engine) : IKeyObserver
     {
         try
         {
+            bool wasDocument = entry.IdleMs is not null && entry.Index.Documents.Has(key);
             entry.Index.Refresh(key, nowMs, changed);
-            if (entry.IdleMs is not null && entry.Index.Documents.Has(key))
+            if (wasDocument || (entry.IdleMs is not null && entry.Index.Documents.Has(key)))
             {
                 entry.NoteUse();
             }

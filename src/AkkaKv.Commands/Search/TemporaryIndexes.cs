@@ -27,6 +27,7 @@ internal sealed class TemporaryIndexes(CommandEngine engine)
     private const int WarningLevel = 3;
 
     private long _lookedAtMs;
+    private long _lookedAtOffset;
     private bool _hasWarnedOfShards;
 
     /// <summary>Called several times a second. The timers follow the monotonic clock, so that setting the time of day deletes nothing.</summary>
@@ -38,14 +39,24 @@ internal sealed class TemporaryIndexes(CommandEngine engine)
         }
 
         WarnOfShards(temporary[0]);
+
+        // A client whose reply waits for the quorum sends nothing more. A long wait thus becomes a stall.
+        if (engine.Replication.AnswerableOffset < Math.Min(_lookedAtOffset, engine.Replication.Offset))
+        {
+            return;
+        }
+
+        _lookedAtOffset = engine.Replication.Offset;
         engine.Indexes.Updates.CatchUp(nowMs);
         long lookedAtMs = engine.Server.TimestampNanoseconds / NanosecondsPerMs;
         (long passedMs, _lookedAtMs) = (lookedAtMs - _lookedAtMs, lookedAtMs);
         bool counts = passedMs <= StallMs && SeesEveryUse(nowMs);
         foreach (SearchIndexCatalogEntry entry in temporary)
         {
+            // The drop waits for another look, so that requests which came during a short stall have been read.
+            bool isOverdue = entry.IdleMs >= entry.Definition.IdleSecondsMax * 1000;
             entry.IdleMs = counts && entry.IsBuilt && !engine.Queries.Uses(entry) ? entry.IdleMs + passedMs ?? 0 : null;
-            if (entry.IdleMs >= entry.Definition.IdleSecondsMax * 1000)
+            if (isOverdue && entry.IdleMs is not null)
             {
                 Drop(entry, nowMs);
             }
@@ -54,9 +65,13 @@ internal sealed class TemporaryIndexes(CommandEngine engine)
 
     private bool SeesEveryUse(long nowMs) =>
         engine.MaySendToReplicas && engine.ExpiresKeys(nowMs) && engine.Shard is { Refusal: null, WriteRefusal: null }
+        && !engine.Server.CannotWrite && !engine.Throttle.IsOn && !LacksReplicas
         && !engine.Settings.ImportMode && !engine.Indexes.KeepsOnlyDefinitions && !engine.CrossShard.Locks.Any
         && engine.Catalog is { IsUnchecked: false, Indexes.AreStale: false }
         && engine.Cluster is null or { OwnsAll: true, OwnMove: null, HoldsAny: false, ClosedPrefix: null };
+
+    private bool LacksReplicas => engine.Settings is { MinReplicasToWrite: > 0, MinReplicasMaxLagSeconds: > 0 } settings
+        && engine.Replication.CountReplicasWithin(settings.MinReplicasMaxLagSeconds) < settings.MinReplicasToWrite;
 
     private void WarnOfShards(SearchIndexCatalogEntry entry)
     {

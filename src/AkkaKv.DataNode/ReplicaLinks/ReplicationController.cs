@@ -126,6 +126,9 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     public bool LeadsQuorum => Quorum is { ServesByLease: true, MayAppend: true };
 
     /// <inheritdoc/>
+    public long AnswerableOffset => Quorum.AnswerableOffset;
+
+    /// <inheritdoc/>
     public long Offset => _history.Offset;
 
     /// <inheritdoc/>

@@ -103,6 +103,9 @@ public interface IReplicationControl
     /// <summary>Whether this node serves as the master of a quorum, and has proved that it has every acknowledged write.</summary>
     bool LeadsQuorum => false;
 
+    /// <summary>The offset up to which a quorum has the stream, so that no failover undoes it. Unlimited on a replica, and without a quorum.</summary>
+    long AnswerableOffset => long.MaxValue;
+
     /// <summary>Whether a failover that FAILOVER began is under way.</summary>
     bool IsFailingOver { get; }
 

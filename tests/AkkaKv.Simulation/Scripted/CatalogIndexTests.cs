@@ -341,6 +341,22 @@ public sealed class CatalogIndexTests(ITestOutputHelper output) : CatalogTestBas
     }
 
     [Fact]
+    public void A_master_that_is_cut_off_from_its_replicas_drops_a_temporary_index_only_for_itself()
+    {
+        StartWithCatalog(TwoShards with { Shards = 1 });
+        Order(Router, [.. Documents, Temporary]);
+        var master = MasterOf("shard1");
+        World.Run(9_900);
+        Cut(master, World.DataHosts.Except([master]));
+        AwaitLog(master, "Dropped the TEMPORARY search index");
+        World.Run(1_500);
+        Kill(master);
+
+        AwaitReply("red", Router, "HGET", "a", "color");
+        Assert.Equal("2", Count("idx"));
+    }
+
+    [Fact]
     public void A_temporary_index_expires_only_while_one_shard_has_all_slots()
     {
         StartWithCatalog(TwoShards);

@@ -29,6 +29,8 @@ internal sealed class FakeReplication : IReplicationControl, IReplicationStream
 
     public long Offset { get; set; }
 
+    public long AnswerableOffset { get; set; } = long.MaxValue;
+
     /// <summary>The offsets that the replicas have acknowledged.</summary>
     public List<long> Acknowledged { get; } = [];
 

@@ -28,7 +28,7 @@ public sealed class TemporaryIndexTests : IDisposable
         Assert.Contains("temporary, 10", _node.Line("FT.INFO i"));
         TestClient watcher = _node.Connect();
         watcher.Line("WATCH d:1");
-        Pass(10_000);
+        Pass(10_000 + TickMs);
         Assert.True(Exists);
 
         Pass(TickMs);
@@ -46,6 +46,8 @@ public sealed class TemporaryIndexTests : IDisposable
     [InlineData("FT.SYNUPDATE i g car auto", true)]
     [InlineData("HSET d:2 n 2", true)]
     [InlineData("HSET d:1 unindexed 2", true)]
+    [InlineData("DEL d:1", true)]
+    [InlineData("RENAME d:1 elsewhere", true)]
     [InlineData("HSET other n 3;SET d:text x;FT._LIST;HGETALL d:1", false)]
     public void A_use_restarts_the_timer(string requests, bool isUse)
     {
@@ -62,17 +64,21 @@ public sealed class TemporaryIndexTests : IDisposable
     [InlineData("fenced")]
     [InlineData("importing")]
     [InlineData("paused")]
+    [InlineData("without a majority")]
+    [InlineData("without enough replicas")]
     public void The_timer_starts_anew_after_a_time_in_which_the_node_may_not_decide(string state)
     {
         Pass(9_000);
         (_node.Replication.IsReplica, _node.Replication.IsFenced) = (state == "replica", state == "fenced");
         Run(state == "importing" ? "CONFIG SET import-mode yes" : state == "paused" ? "CLIENT PAUSE 100000 WRITE" : "PING");
+        Run(state == "without enough replicas" ? "CONFIG SET min-replicas-to-write 1" : "PING");
+        _node.Replication.AnswerableOffset = state == "without a majority" ? _node.Replication.Offset++ : long.MaxValue;
         Pass(30_000);
-        (_node.Replication.IsReplica, _node.Replication.IsFenced) = (false, false);
-        Run("CLIENT UNPAUSE;CONFIG SET import-mode no");
-        Pass(10_000);
+        (_node.Replication.IsReplica, _node.Replication.IsFenced, _node.Replication.AnswerableOffset) = (false, false, long.MaxValue);
+        Run("CLIENT UNPAUSE;CONFIG SET import-mode no min-replicas-to-write 0");
+        Pass(10_000 + TickMs);
         Assert.True(Exists);
-        Pass(TickMs);
+        Pass(2 * TickMs);
         Assert.False(Exists);
     }
 
@@ -84,6 +90,27 @@ public sealed class TemporaryIndexTests : IDisposable
         _node.Server.TimestampNanoseconds += 60_000_000_000;
         Pass(10_000);
         Assert.True(Exists);
+    }
+
+    [Fact]
+    public void A_query_that_came_during_a_short_stall_finds_the_index()
+    {
+        Pass(9_000);
+        _node.Server.TimestampNanoseconds += 1_500_000_000;
+        Pass(TickMs);
+        Run("FT.SEARCH i *");
+        Pass(1_000);
+        Assert.True(Exists);
+    }
+
+    [Theory]
+    [InlineData("~mine:*", false)]
+    [InlineData("%R~*", false)]
+    [InlineData("~d:*", true)]
+    public void Only_a_user_who_may_delete_the_documents_creates_one(string keys, bool isAllowed)
+    {
+        Run($"ACL SETUSER u on nopass +@all {keys};AUTH u any");
+        Assert.StartsWith(isAllowed ? "OK" : "NOPERM", _node.Do("FT.CREATE j PREFIX 1 d: TEMPORARY 1 SCHEMA n NUMERIC".Split(' ')).Text);
     }
 
     [Fact]
