@@ -22,6 +22,9 @@ internal sealed class TemporaryIndexes(CommandEngine engine)
     /// <summary>After a longer gap between two looks the server has stalled, and requests for an index may be waiting unread.</summary>
     private const long StallMs = 2_000;
 
+    /// <summary>The ticks that pile up during a stall come without a pause, and must not count as looks between which requests were read.</summary>
+    private const long LookIntervalMinMs = 300;
+
     private const long NanosecondsPerMs = 1_000_000;
     private const int NoticeLevel = 2;
     private const int WarningLevel = 3;
@@ -41,14 +44,14 @@ internal sealed class TemporaryIndexes(CommandEngine engine)
         WarnOfShards(temporary[0]);
 
         // A client whose reply waits for the quorum sends nothing more. A long wait thus becomes a stall.
-        if (engine.Replication.AnswerableOffset < Math.Min(_lookedAtOffset, engine.Replication.Offset))
+        long lookedAtMs = engine.Server.TimestampNanoseconds / NanosecondsPerMs;
+        if (engine.Replication.AnswerableOffset < Math.Min(_lookedAtOffset, engine.Replication.Offset) || lookedAtMs - _lookedAtMs < LookIntervalMinMs)
         {
             return;
         }
 
         _lookedAtOffset = engine.Replication.Offset;
         engine.Indexes.Updates.CatchUp(nowMs);
-        long lookedAtMs = engine.Server.TimestampNanoseconds / NanosecondsPerMs;
         (long passedMs, _lookedAtMs) = (lookedAtMs - _lookedAtMs, lookedAtMs);
         bool counts = passedMs <= StallMs && SeesEveryUse(nowMs);
         foreach (SearchIndexCatalogEntry entry in temporary)

@@ -10,6 +10,9 @@ public sealed class TemporaryIndexTests : IDisposable
 {
     private const int TickMs = 100;
 
+    /// <summary>How much longer than its time an unused index may live.</summary>
+    private const int LateMs = 1_500;
+
     private readonly TestNode _node = new();
 
     public TemporaryIndexTests()
@@ -28,10 +31,10 @@ public sealed class TemporaryIndexTests : IDisposable
         Assert.Contains("temporary, 10", _node.Line("FT.INFO i"));
         TestClient watcher = _node.Connect();
         watcher.Line("WATCH d:1");
-        Pass(10_000 + TickMs);
+        Pass(10_000);
         Assert.True(Exists);
 
-        Pass(TickMs);
+        Pass(LateMs);
         Assert.Equal(["MULTI", "FT.DROPINDEX i", "UNLINK d:1", "EXEC"], _node.Propagated);
         Assert.Empty(_node.Engine.Indexes.GetDefinitionRequests());
         Assert.Equal((0, 2), (_node.Do("EXISTS", "d:1").Integer, _node.Do("EXISTS", "d:bad", "other").Integer));
@@ -55,7 +58,7 @@ public sealed class TemporaryIndexTests : IDisposable
         Run(requests);
         Pass(10_000);
         Assert.Equal(isUse, Exists);
-        Pass(1_000);
+        Pass(LateMs);
         Assert.False(Exists);
     }
 
@@ -76,9 +79,9 @@ public sealed class TemporaryIndexTests : IDisposable
         Pass(30_000);
         (_node.Replication.IsReplica, _node.Replication.IsFenced, _node.Replication.AnswerableOffset) = (false, false, long.MaxValue);
         Run("CLIENT UNPAUSE;CONFIG SET import-mode no min-replicas-to-write 0");
-        Pass(10_000 + TickMs);
+        Pass(10_000);
         Assert.True(Exists);
-        Pass(2 * TickMs);
+        Pass(LateMs);
         Assert.False(Exists);
     }
 
@@ -96,8 +99,12 @@ public sealed class TemporaryIndexTests : IDisposable
     public void A_query_that_came_during_a_short_stall_finds_the_index()
     {
         Pass(9_000);
-        _node.Server.TimestampNanoseconds += 1_500_000_000;
-        Pass(TickMs);
+        _node.Server.TimestampNanoseconds += 1_600_000_000;
+        for (int piledUp = 0; piledUp < 16; piledUp++)
+        {
+            _node.Advance(TickMs);
+        }
+
         Run("FT.SEARCH i *");
         Pass(1_000);
         Assert.True(Exists);
