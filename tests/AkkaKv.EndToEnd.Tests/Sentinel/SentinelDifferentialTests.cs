@@ -112,7 +112,9 @@ public sealed class SentinelDifferentialTests
             Assert.Equal(Shape(await redis.CallAsync("SENTINEL", "info-cache", "mymaster")), Shape(await ours.CallAsync("SENTINEL", "info-cache", "mymaster")));
         }
         var help = (await ours.CallAsync("SENTINEL", "HELP")).Items.Select(line => line.Text).ToList();
-        Assert.Empty((await redis.CallAsync("SENTINEL", "HELP")).Items.Select(line => line.Text).Except(help));
+
+        // Each subcommand has Redis's syntax. The indented descriptions are in our own words.
+        Assert.Empty((await redis.CallAsync("SENTINEL", "HELP")).Items.Select(line => line.Text).Where(line => !line.StartsWith(' ')).Except(help));
     }
 
     private static async Task<string> SentinelSectionAsync(RespConnection sentinel) => (await sentinel.CallAsync("INFO", "sentinel")).Text;
