@@ -67,6 +67,7 @@ internal sealed class ClientTransactionState(RoutedClient client)
         request.Details?.Slots?.ForEach(open.AddSlot);
         open.Effects |= request.Command.MayWrite ? request.Command.Repeat.EffectsOf(arguments) : RequestRetrySafety.Reads;
         open.HasUnrecordedEffects |= request.Command.HasUnrecordedEffects;
+        open.NeedsAllSlots |= IsForAllShards(request);
         open.HasUnknownCommand |= request.Command == RoutedCommand.Unknown;
         if (request.Command.ChangesState)
         {
@@ -169,13 +170,14 @@ internal sealed class ClientTransactionState(RoutedClient client)
     }
 
     /// <summary>
-    /// Answers EXEC in the router if the transaction must not run, because a queued command failed or its WATCH was lost. Returns false if EXEC can be sent to
-    /// the master.
+    /// Answers EXEC in the router if the transaction must not run, because a queued command failed, its WATCH was lost, or it needs all slots and the cluster
+    /// has got a second shard. Returns false if EXEC can be sent to the master.
     /// </summary>
     public bool TryFailExec(RoutedRequest exec, DedicatedConnection connection)
     {
         var transaction = exec.Transaction!;
-        var isBroken = transaction.IsBrokenElsewhere || (transaction.IsBroken && !Continues(exec, connection));
+        var isBroken = transaction.IsBrokenElsewhere || (transaction.IsBroken && !Continues(exec, connection))
+            || (transaction.NeedsAllSlots && client.Loop.Shards.Only != connection.Shard);
         if (!isBroken && (transaction.Watch is not { } watch || (watch.IsInForce && watch.Connection == connection)))
         {
             return false;
@@ -233,6 +235,10 @@ internal sealed class ClientTransactionState(RoutedClient client)
     private bool IsCrossSlot(int slot, int next) =>
         (next == RoutedRequest.SeveralSlots || (slot >= 0 && next >= 0 && slot != next)) && !client.Loop.Shards.HasTransactions;
 
+    private bool IsForAllShards(RoutedRequest request) => client.Loop.Shards.HasSlots
+        && request.Command.Rule.To is RoutingTarget.AllShards or RoutingTarget.LiveShards or RoutingTarget.Cursor or RoutingTarget.Owners
+        or RoutingTarget.Query or RoutingTarget.IndexDefinitions;
+
     private static void Add(RoutedRequest request, RoutedTransaction transaction)
     {
         request.Transaction = transaction;
@@ -250,9 +256,8 @@ internal sealed class ClientTransactionState(RoutedClient client)
             return RouterErrors.NotInTransaction;
         }
 
-        if (client.Loop.Shards.HasSlots
-            && request.Command.Rule.To is RoutingTarget.AllShards or RoutingTarget.LiveShards or RoutingTarget.Cursor or RoutingTarget.Owners
-            or RoutingTarget.Query or RoutingTarget.IndexDefinitions)
+        // Even with one shard, the router rewrites the cursors of SCAN, which it cannot do inside the reply to EXEC.
+        if (IsForAllShards(request) && (client.Loop.Shards.Only is null || request.Command.Rule.To == RoutingTarget.Cursor))
         {
             return RouterErrors.SeveralShardsInTransaction;
         }

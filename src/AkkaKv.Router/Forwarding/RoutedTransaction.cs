@@ -50,6 +50,9 @@ internal sealed class RoutedTransaction(RoutedWatch? watch)
     /// <summary>Whether one of the commands is <see cref="RoutedCommand.Unknown"/>.</summary>
     public bool HasUnknownCommand { get; set; }
 
+    /// <summary>Whether one of the commands is meant for all shards, so that the transaction may run only while there is one.</summary>
+    public bool NeedsAllSlots { get; set; }
+
     /// <summary>Whether the client has read an error for one of the transaction's commands, so that EXEC must not run the transaction.</summary>
     public bool IsBroken { get; set; }
 

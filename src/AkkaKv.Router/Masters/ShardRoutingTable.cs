@@ -31,6 +31,9 @@ internal sealed class ShardRoutingTable(RouterLoop loop, bool hasSlots)
     /// <summary>The shards, by their index in the slot map. Empty until a master or a map is known.</summary>
     public IReadOnlyList<RoutedShard> All => _shards;
 
+    /// <summary>The shard that has all slots; null if there are several, or if slots are moving to a second one.</summary>
+    public RoutedShard? Only => _shards.FindAll(shard => shard.IsInUse) is [var only] ? only : null;
+
     public bool IsAnyReachable => _shards.Exists(shard => shard is { HasSlots: true, IsUp: true, Control.IsUsable: true });
 
     /// <summary>Whether all masters that own hash slots allow access without authentication, according to their latest reports.</summary>

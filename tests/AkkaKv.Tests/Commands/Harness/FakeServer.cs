@@ -64,6 +64,8 @@ internal sealed class FakeServer : IServerControl
 
     public bool RefusesWrites { get; set; }
 
+    public bool CannotWrite { get; set; }
+
     public string? AofWriteError { get; set; }
 
     public AofStatusInfo Aof { get; set; } = new();

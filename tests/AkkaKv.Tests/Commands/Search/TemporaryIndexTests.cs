@@ -67,6 +67,8 @@ public sealed class TemporaryIndexTests : IDisposable
     [InlineData("fenced")]
     [InlineData("importing")]
     [InlineData("paused")]
+    [InlineData("with a stalled disk")]
+    [InlineData("holding writers back")]
     [InlineData("without a majority")]
     [InlineData("without enough replicas")]
     public void The_timer_starts_anew_after_a_time_in_which_the_node_may_not_decide(string state)
@@ -76,7 +78,9 @@ public sealed class TemporaryIndexTests : IDisposable
         Run(state == "importing" ? "CONFIG SET import-mode yes" : state == "paused" ? "CLIENT PAUSE 100000 WRITE" : "PING");
         Run(state == "without enough replicas" ? "CONFIG SET min-replicas-to-write 1" : "PING");
         _node.Replication.AnswerableOffset = state == "without a majority" ? _node.Replication.Offset++ : long.MaxValue;
+        (_node.Server.CannotWrite, _node.Engine.Throttle.RoomBytes) = (state == "with a stalled disk", state == "holding writers back" ? 0 : long.MaxValue);
         Pass(30_000);
+        (_node.Server.CannotWrite, _node.Engine.Throttle.RoomBytes) = (false, long.MaxValue);
         (_node.Replication.IsReplica, _node.Replication.IsFenced, _node.Replication.AnswerableOffset) = (false, false, long.MaxValue);
         Run("CLIENT UNPAUSE;CONFIG SET import-mode no min-replicas-to-write 0");
         Pass(10_000);

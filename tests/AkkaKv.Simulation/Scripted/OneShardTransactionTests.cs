@@ -1,0 +1,54 @@
+using AkkaKv.Simulation.Clusters;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Scripted;
+
+/// <summary>Commands for all shards inside MULTI, which many client libraries put around every pipeline.</summary>
+public sealed class OneShardTransactionTests(ITestOutputHelper output) : ExactlyOnceTestBase(output)
+{
+    private static readonly ClusterOptions OneShard = new() { Layout = DataNodeLayout.DeclaredShards, Shards = 1 };
+
+    [Fact]
+    public void With_one_shard_a_transaction_searches_counts_and_flushes()
+    {
+        StartWithPatientRouter(OneShard);
+        var client = Connect(Router);
+        Assert.Equal("OK QUEUED QUEUED QUEUED OK 1 1", Send(client, "MULTI | FLUSHALL | HSET doc f x | DBSIZE | EXEC"));
+        Assert.Equal("OK QUEUED QUEUED OK 1", Send(client, "MULTI | FT.CREATE idx SCHEMA f TAG | HSET other f y | EXEC"));
+        World.Run(1_000);
+        Assert.Equal("OK QUEUED QUEUED 1 doc other", Send(client, "MULTI | FT.SEARCH idx @f:{x} NOCONTENT | KEYS o* | EXEC"));
+        Assert.Equal("OK QUEUED QUEUED OK OK", Send(client, "MULTI | CONFIG SET lfu-log-factor 7 | ACL SETUSER app on >secret | EXEC"));
+        Assert.Equal("OK ERR EXECABORT", Send(client, "MULTI | SCAN 0 | EXEC"));
+
+        Kill(MasterOf("shard1"));
+
+        Assert.Equal("1 other lfu-log-factor 7 OK", Send(client, "FT.SEARCH idx @f:{y} NOCONTENT | CONFIG GET lfu-log-factor | AUTH app secret"));
+    }
+
+    [Theory]
+    [InlineData("DBSIZE")]
+    [InlineData("FLUSHALL")]
+    [InlineData("FT.SEARCH idx *")]
+    public void With_two_shards_they_are_refused(string command)
+    {
+        StartWithPatientRouter(OneShard with { Shards = 2 });
+        Assert.Equal("OK ERR EXECABORT", Send(Connect(Router), $"MULTI | {command} | EXEC"));
+    }
+
+    [Fact]
+    public void A_queued_flush_does_not_run_on_half_of_a_cluster_that_has_grown()
+    {
+        Launch(new() { Layout = DataNodeLayout.FoundShards, Shards = 2, NodesPerShard = 3, HasQuorum = true });
+        SimulatedHost[] later = [.. World.DataHosts.Skip(3)];
+        Kill(later);
+        AwaitReply("OK", Router, "MSET", "{a}", "1", "{b}", "1");
+        var client = Connect(Router);
+        Assert.Equal("OK QUEUED", Send(client, "MULTI | FLUSHALL"));
+
+        Restart(later);
+        Await("a key at the second shard", () => later.Any(node => Ask(node, "DBSIZE") == "1"));
+        World.Run(5_000);
+
+        Assert.Equal("EXECABORT 2", Send(client, "EXEC | DBSIZE"));
+    }
+}
