@@ -15,6 +15,10 @@ namespace AkkaKv.DataNode.ReplicaLinks;
 /// The replicas attached to this node: their handshakes, the decisions on their PSYNCs, and the actors that feed them. Everything runs inside the keyspace
 /// actor.
 /// </summary>
+/// <remarks>
+/// A connection that sends REPLCONF capa observer before PSYNC gets a snapshot and the stream, but counts as no replica, so that no client waits for a backup.
+/// INFO shows these as connected_observers.
+/// </remarks>
 internal sealed class AttachedReplicas
 {
     private const long ObserverBatchBytes = 256 * 1024;

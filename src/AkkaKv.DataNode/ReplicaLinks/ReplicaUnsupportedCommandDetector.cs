@@ -9,6 +9,7 @@ namespace AkkaKv.DataNode.ReplicaLinks;
 /// never generates those itself. But a node that replicates from such a server forwards that server's replication stream, and cannot rewrite it because the
 /// offsets must stay the same.
 /// </summary>
+/// <remarks>Only Redis 8.8, Valkey 9 and this release count as knowing any command newer than Redis 7.4, apart from those of vector sets.</remarks>
 internal sealed class ReplicaUnsupportedCommandDetector(ReceiverFormatSupport dialect)
 {
     /// <summary>

@@ -8,6 +8,9 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Engine.Channels;
 
 /// <summary>Tracks pub/sub subscriptions and writes messages to the subscribers' output buffers.</summary>
+/// <remarks>
+/// A message that a transaction causes for its own client follows the reply to EXEC. Redis 7.0 writes it into that reply, which is then not valid RESP.
+/// </remarks>
 public sealed class PubSubHub
 {
     private readonly Dictionary<byte[], HashSet<ClientSession>> _channels = new(ByteKeyComparer.Instance);

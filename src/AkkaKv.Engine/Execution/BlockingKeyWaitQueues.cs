@@ -26,6 +26,7 @@ internal sealed class AwaitedKey(int databaseIndex, byte[] key)
 /// <remarks>
 /// A key is ready when it holds the type that a session waits for. It is served after the command or transaction that made it ready. Keys that become ready
 /// during serving join the end of the queue.
+/// When SWAPDB makes several keys ready at once, sessions are served in their order of arrival. Redis uses the order of its hash table.
 /// </remarks>
 internal sealed class BlockingKeyWaitQueues
 {

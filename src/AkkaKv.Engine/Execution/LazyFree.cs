@@ -8,6 +8,7 @@ namespace AkkaKv.Engine.Execution;
 /// Frees large values and whole databases, at once or in the host's background, and counts pending work. The host may free on any thread, so these counters are
 /// the engine's only state shared between threads.
 /// </summary>
+/// <remarks>Long strings that were unlinked are freed in the background too, so lazyfreed_objects counts them.</remarks>
 internal sealed class LazyFree(IServerControl server, KeyValueStore store)
 {
     private long _unlinkedValues;

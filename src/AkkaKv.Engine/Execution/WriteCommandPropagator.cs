@@ -11,7 +11,11 @@ namespace AkkaKv.Engine.Execution;
 /// Turns executed writes into the replication stream. A command is written verbatim unless its handler supplies a replacement, and SELECT is added when the
 /// database changes. If one request propagates several commands, they are wrapped in MULTI/EXEC, so that a replica never shows half of them.
 /// </summary>
-/// <remarks>Corresponds to Redis 7.0's propagatePendingCommands. A plain SET is propagated without any extra copy or allocation.</remarks>
+/// <remarks>
+/// Corresponds to Redis 7.0's propagatePendingCommands. A plain SET is propagated without any extra copy or allocation. Newer commands are propagated as
+/// commands of Redis 7.0, plus HPEXPIREAT and HPERSIST, so that older replicas can follow. Only XCFGSET, XIDMPRECORD, XNACK and the commands of the built-in
+/// modules have no older form.
+/// </remarks>
 public sealed class WriteCommandPropagator
 {
     /// <summary>Arguments of at least this length are appended to the stream directly, without an intermediate copy.</summary>

@@ -3,6 +3,7 @@ namespace AkkaKv.Engine.Sessions;
 /// <summary>
 /// Closes client connections when the command engine decides to. The code that owns the socket then calls <see cref="CommandEngine.Disconnect"/>.
 /// </summary>
+/// <remarks>A client that closes its sending side before it has read a long reply still gets all of it. Redis drops what it has not sent.</remarks>
 public sealed class ClientSessionCloser(CommandEngine engine)
 {
     /// <summary>

@@ -8,6 +8,10 @@ using AkkaKv.Keyspace.Values.Types;
 namespace AkkaKv.Persistence.Rdb;
 
 /// <summary>Writes the values of keys into an RDB, each in the format of its data type.</summary>
+/// <remarks>
+/// Lists, hashes, sets and sorted sets are written in an encoding that every server reads, also with an element of the three lengths on which listpacks
+/// disagree. Streams have no such encoding.
+/// </remarks>
 /// <param name="output">The RDB output that receives the values.</param>
 /// <param name="plainLength">
 /// The size threshold for storing a list element in a quicklist node of its own; see <see cref="EncodingLimits.ListPlainLength"/>.

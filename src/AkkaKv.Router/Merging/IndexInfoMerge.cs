@@ -10,6 +10,7 @@ namespace AkkaKv.Router.Merging;
 /// Merges the FT.INFO replies of several masters, using the first reply as a template and combining the statistics of all. Entries keep their order and types,
 /// because some clients read them by position.
 /// </summary>
+/// <remarks>Counts and sizes are added up, so a word counts once for each shard that has it. The progress is that of the slowest shard.</remarks>
 internal static class IndexInfoMerge
 {
     /// <summary>

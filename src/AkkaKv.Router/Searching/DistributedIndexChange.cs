@@ -12,6 +12,9 @@ namespace AkkaKv.Router.Searching;
 /// Sends a change of an index or alias to one live master, which makes it for all shards through the catalog. If the command deletes documents, every shard
 /// deletes its own first; see <see cref="IndexDropRequest"/>.
 /// </summary>
+/// <remarks>
+/// After a failover the change is sent again. If that fails, as it does when the first attempt has taken effect, the client gets UNKNOWNOUTCOME.
+/// </remarks>
 internal sealed class DistributedIndexChange : MultiRoundRequest
 {
     private readonly bool _deletesDocuments;

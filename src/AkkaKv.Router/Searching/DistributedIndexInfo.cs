@@ -6,6 +6,7 @@ using AkkaKv.Router.Requests;
 namespace AkkaKv.Router.Searching;
 
 /// <summary>Runs FT.INFO or FT._LIST over all shards. Like a query, FT.INFO fails if the shards keep reporting different index definitions.</summary>
+/// <remarks>FT._LIST names only the indexes that all shards have.</remarks>
 internal sealed class DistributedIndexInfo(RoutedClient client, RoutedRequest request) : MultiRoundRequest(client, request)
 {
     public override void OnAnswered(List<RoutedRequest> parts)

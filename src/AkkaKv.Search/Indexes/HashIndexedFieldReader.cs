@@ -10,6 +10,9 @@ namespace AkkaKv.Search.Indexes;
 /// <summary>
 /// Reads the indexed fields of a hash. An expired field counts as missing. A field that will expire is indexed with its expiry time, which queries check.
 /// </summary>
+/// <remarks>
+/// A hash that a field keeps out of the index, by its value or by the FILTER, is indexed only when that field is removed, shortly after it expires.
+/// </remarks>
 internal sealed class HashIndexedFieldReader(IndexDefinition definition) : IndexedFieldReader(definition)
 {
     private readonly byte[][] _names = [.. definition.Fields.Select(field => Encoding.Latin1.GetBytes(field.Identifier))];

@@ -12,6 +12,10 @@ namespace AkkaKv.Search.Indexes;
 /// Reads the indexed fields of a JSON document. A field has several values if its path matches several times or matches an array. A JSON null adds no value,
 /// but the field does not count as missing.
 /// </summary>
+/// <remarks>
+/// The first value is the one to sort by. Texts are 100 positions apart, so that no phrase spans two of them. A write copies the indexed values again, but
+/// converts only a vector that it may have changed.
+/// </remarks>
 internal sealed class JsonIndexedFieldReader(IndexDefinition definition) : IndexedFieldReader(definition)
 {
     private const int NodeBytes = 400;

@@ -6,6 +6,9 @@ using Snowball = Lucene.Net.Tartarus.Snowball;
 namespace AkkaKv.Search.Text;
 
 /// <summary>The stemmers of Lucene.NET. They have state, so each thread has its own.</summary>
+/// <remarks>
+/// Most come from an earlier Snowball than Redis's. Those for Arabic, Greek, Hindi and Indonesian are Lucene's own. As in Redis, Malay uses the Indonesian one.
+/// </remarks>
 internal sealed class LibraryStemmers
 {
     // No real word is longer, and some stemmers take time in proportion to the square of the length.

@@ -9,6 +9,9 @@ namespace AkkaKv.Sentinel.Failover;
 /// The state machine of the failover that this sentinel runs, if any. <see cref="ElectionCampaign"/>, <see cref="ReplicaPromotion"/> and
 /// <see cref="ReplicaReconfigurator"/> handle the states; this class drives them.
 /// </summary>
+/// <remarks>
+/// If the master answers again before a replica was ordered to replace it, the failover ends with -failover-abort-master-back. Redis Sentinel goes on.
+/// </remarks>
 internal sealed class FailoverStateMachine
 {
     private readonly MasterMonitorState _monitor;

@@ -6,6 +6,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Handlers.Arrays;
 
 /// <summary>The commands that read the elements and the size of an array.</summary>
+/// <remarks>An index or length of 2^63 or more is no RESP integer, because those are signed.</remarks>
 internal static class ArrayReadCommands
 {
     /// <summary>ARGETRANGE also answers for holes, so a short request could otherwise ask for an endless reply.</summary>

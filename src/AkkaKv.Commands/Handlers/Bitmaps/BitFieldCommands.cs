@@ -5,6 +5,7 @@ using AkkaKv.Keyspace;
 namespace AkkaKv.Commands.Handlers.Bitmaps;
 
 /// <summary>BITFIELD and BITFIELD_RO: integers of any width at any bit of a value.</summary>
+/// <remarks>A write across the end of a value of the maximum length is an error. In Redis the value grows by up to 7 bytes.</remarks>
 internal static class BitFieldCommands
 {
     /// <summary>BITFIELD key (GET type offset | SET type offset value | INCRBY type offset increment | OVERFLOW WRAP|SAT|FAIL)….</summary>

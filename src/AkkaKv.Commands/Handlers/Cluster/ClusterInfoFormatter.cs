@@ -6,6 +6,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Commands.Handlers.Cluster;
 
 /// <summary>Formats the replies of CLUSTER INFO and CLUSTER NODES, which client libraries parse.</summary>
+/// <remarks>The port of the cluster bus is 0, because nodes hear of each other from the sentinels.</remarks>
 internal sealed class ClusterInfoFormatter(IServerControl server, ForeignSlotKeys foreignKeys)
 {
     /// <summary>CLUSTER INFO. There is no cluster bus, so its counters are zero.</summary>

@@ -8,6 +8,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Handlers.Hashes;
 
 /// <summary>HINCRBY and HINCRBYFLOAT. A missing field counts as 0.</summary>
+/// <remarks>After HINCRBYFLOAT of a field that expires, replicas get the expiry too. In Redis 7.4 the field no longer expires on replicas.</remarks>
 internal static class FieldCounterCommands
 {
     /// <summary>HINCRBY key field increment.</summary>

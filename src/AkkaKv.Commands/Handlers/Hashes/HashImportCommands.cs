@@ -5,6 +5,10 @@ using AkkaKv.Keyspace.Values.Hashes;
 namespace AkkaKv.Commands.Handlers.Hashes;
 
 /// <summary>HIMPORT: a connection declares field names once, and then sends only the values of each hash. The hashes are ordinary ones.</summary>
+/// <remarks>
+/// SET is propagated as DEL and HSET, but publishes no del event. Fieldsets last until RESET. A router repeats a client's fieldsets at every shard and after a
+/// failover, and gives that client connections of its own while it has any.
+/// </remarks>
 internal static class HashImportCommands
 {
     private const int FirstField = 3;

@@ -5,6 +5,7 @@ using AkkaKv.Keyspace;
 namespace AkkaKv.Commands.Handlers.HyperLogLogs;
 
 /// <summary>PFADD, PFCOUNT and PFMERGE.</summary>
+/// <remarks>PFMERGE without sources needs permission for its key, which Redis 7.0 does not check.</remarks>
 internal static class HyperLogLogCommands
 {
     /// <summary>PFADD key [element…]: 1 if a register changed or the key is new.</summary>

@@ -4,6 +4,7 @@ namespace AkkaKv.Commands.Handlers.HyperLogLogs;
 /// The sparse encoding of a HyperLogLog with few elements, which stores its registers as runs of equal values (<see cref="SparseRegisterRun"/>). Runs are split
 /// and merged exactly as in Redis, so the same elements give the same bytes. The methods work on the bytes after the header.
 /// </summary>
+/// <remarks>A value whose last run is cut off gets INVALIDOBJ. Redis reads past its end.</remarks>
 internal static class SparseRegisters
 {
     /// <summary>The size in bytes of an empty HyperLogLog's sparse registers.</summary>

@@ -5,6 +5,11 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Handlers.Information;
 
 /// <summary>Implements INFO: writes the requested sections in the same order as Redis.</summary>
+/// <remarks>
+/// Fields about forks, copy-on-write, the main thread, single I/O threads, prefetching and Valkey's scripting engines are left out, because they have no
+/// meaning here. So are those that are not measured, such as active_clients, slowlog_commands_*, expired_*_active, rdb_saves_consecutive_failures,
+/// replicas_waiting_psync and eventloop_duration_cmd_sum.
+/// </remarks>
 internal sealed class InfoCommand(
     Func<IClusterStatusSource?> getStatus, ReplicationInfoSection replicationInfoSection, PortAndTlsInfoFields portAndTlsInfoFields,
     ServerInfoSections serverInfoSections, StatisticsInfoSections statisticsInfoSections, MemoryInfoSection memoryInfoSection)

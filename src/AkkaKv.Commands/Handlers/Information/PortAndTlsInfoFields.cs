@@ -5,6 +5,7 @@ using AkkaKv.Engine.Host;
 namespace AkkaKv.Commands.Handlers.Information;
 
 /// <summary>Writes the INFO fields that describe the node's listening ports and TLS certificates.</summary>
+/// <remarks>A port that the system has chosen is left out. The tls_ca_cert_* fields describe the CA certificate that expires first.</remarks>
 internal sealed class PortAndTlsInfoFields(IServerControl server)
 {
     /// <summary>

@@ -5,6 +5,7 @@ using AkkaKv.Search.Indexes;
 namespace AkkaKv.Commands.Handlers.Information;
 
 /// <summary>Writes INFO search: those fields of Redis's search module that are measured here.</summary>
+/// <remarks>They appear in INFO search and INFO everything. A router adds up the used memory, cursors and failures of its shards.</remarks>
 internal static class SearchInfoSections
 {
     public const string Name = "search";

@@ -6,6 +6,11 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Handlers.Keys;
 
 /// <summary>OBJECT ENCODING, REFCOUNT, IDLETIME and FREQ, which report a value's internals.</summary>
+/// <remarks>
+/// ENCODING gives the name that the reported version would show, although small lists and sets are always compact here. A small hash is listpackex only while a
+/// field expires. At 8.8, a list is a listpack again once it has shrunk to half a listpack's limit, a small set is one again after a slot move, and embstr
+/// depends on the key's current name.
+/// </remarks>
 internal static class ObjectCommands
 {
     // Redis 7.0 shares one object for each non-negative integer below this bound, and reports a special reference count for those.

@@ -11,6 +11,9 @@ using AkkaKv.Platform;
 namespace AkkaKv.Commands.Handlers.Lists;
 
 /// <summary>LMOVEM and BLMOVEM, which move several elements between lists. They are propagated as a pop and pushes.</summary>
+/// <remarks>
+/// The reply has the elements in the destination's order, or is a null array. While BLMOVEM waits for EXACTLY n elements, clients that need fewer are served.
+/// </remarks>
 internal static class ListBatchMoveCommands
 {
     /// <summary>The most elements in one propagated push, so that a replica need not parse a whole list as one request.</summary>

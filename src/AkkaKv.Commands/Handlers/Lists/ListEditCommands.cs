@@ -7,6 +7,7 @@ using AkkaKv.Keyspace.Values.Lists;
 namespace AkkaKv.Commands.Handlers.Lists;
 
 /// <summary>LSET, LINSERT, LREM and LTRIM.</summary>
+/// <remarks>For LSET, an index beyond 32 bits is out of range. Redis 8 overwrites another element.</remarks>
 internal static class ListEditCommands
 {
     /// <summary>Redis 8's error for the smallest 64-bit integer in an argument whose sign selects a direction.</summary>

@@ -7,6 +7,7 @@ using AkkaKv.Engine.Host;
 namespace AkkaKv.Commands.Handlers.Server;
 
 /// <summary>CHECKPOINT, with which a backup finds mutually consistent offsets in the replication streams of all shards.</summary>
+/// <remarks>SETTLE holds new transactions across shards back for at most 2.5 s, and MARK holds replies about later writes for at most 1 s.</remarks>
 internal sealed class CheckpointCommands(IServerControl server, CatalogGate catalog, BackupFence fence)
 {
     private const int HoldMaxMs = 1000;

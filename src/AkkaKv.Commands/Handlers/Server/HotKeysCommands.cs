@@ -5,6 +5,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Commands.Handlers.Server;
 
 /// <summary>HOTKEYS STOP, RESET and GET.</summary>
+/// <remarks>A report shows the first 1,024 bytes of a key.</remarks>
 internal sealed class HotKeysCommands(CommandCallRecorder calls)
 {
     private const int NanosecondsPerMicrosecond = 1000;

@@ -5,6 +5,10 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Handlers.SortedSets;
 
 /// <summary>Parses sorted set scores and range bounds. Each TryRead method writes the error reply when it returns false.</summary>
+/// <remarks>
+/// Redis 8.8 or Valkey would drop a command with a number that is hexadecimal or empty, or has leading blanks or a zero byte. Such a command is propagated with
+/// that number in decimal.
+/// </remarks>
 internal static class ScoreArguments
 {
     private static ReadOnlySpan<byte> InvalidScoreRange => "ERR min or max is not a float"u8;

@@ -9,6 +9,10 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Handlers.Sorting;
 
 /// <summary>SORT and SORT_RO: sort the elements of a list, set or sorted set, and return them or the values that GET patterns find.</summary>
+/// <remarks>
+/// A compact sorted set stays compact, whereas Redis converts it even for SORT_RO. A number beyond a double's range does not make later calls fail, as it does
+/// in Redis 7.0.15.
+/// </remarks>
 internal static class SortCommands
 {
     /// <summary>SORT; see <see cref="SortRequest"/>.</summary>

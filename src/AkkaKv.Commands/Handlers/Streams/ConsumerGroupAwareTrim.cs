@@ -5,6 +5,7 @@ namespace AkkaKv.Commands.Handlers.Streams;
 /// <summary>
 /// Trims a stream using consumer group options that Redis 7.0 does not have, and propagates the trim as equivalent XACK, XDEL and XTRIM commands.
 /// </summary>
+/// <remarks>A trim with ACKED that leaves a gap turns a max-deleted-entry-id of 0-0 into 0-1, because replicas get it as XDEL.</remarks>
 internal ref struct ConsumerGroupAwareTrim : ITrimFilter
 {
     private readonly CommandContext _context;

@@ -7,6 +7,7 @@ using AkkaKv.Definitions.Table;
 namespace AkkaKv.Commands.Handlers.Strings;
 
 /// <summary>IFEQ, IFNE, IFDEQ and IFDNE of SET and DELEX: comparisons with a string's value or with its digest.</summary>
+/// <remarks>SET with GET and a digest of the wrong length gets one error. Redis sends two replies.</remarks>
 internal static class StringComparisonCondition
 {
     /// <summary>The length of a digest: the 64 bits of XXH3 in hexadecimal.</summary>

@@ -54,6 +54,7 @@ public readonly ref struct LexRangeLimit
 }
 
 /// <summary>A lexicographic range of sorted set members. It is meaningful only if all members have the same score.</summary>
+/// <remarks>If the scores differ, the answer is still defined. Redis's answer for a large set then depends on the random levels of its skiplist.</remarks>
 public readonly ref struct LexMemberRange(LexRangeLimit min, LexRangeLimit max)
 {
     private readonly LexRangeLimit _min = min;

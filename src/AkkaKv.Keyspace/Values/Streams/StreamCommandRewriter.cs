@@ -7,6 +7,10 @@ namespace AkkaKv.Keyspace.Values.Streams;
 /// Converts a large stream, which a snapshot delivers piece by piece, into commands that recreate it on another server. None of these commands takes long to
 /// execute.
 /// </summary>
+/// <remarks>
+/// The commands cannot express everything. A max-deleted-entry-id above the last id becomes the last id, and iids-added, iids-duplicates and a consumer's
+/// active-time are not kept exactly.
+/// </remarks>
 /// <param name="commands">Receives the commands that recreate the stream.</param>
 internal sealed class StreamCommandRewriter(ICommandWriter commands) : IIncrementalCommandRewriter
 {

@@ -8,6 +8,10 @@ namespace AkkaKv.Keyspace.Values.Streams;
 /// Writes streams in Redis's RDB format: the listpacks unchanged, the metadata, and then each consumer group with its pending entries and consumers. RDB type
 /// 26 adds the consumers' active times and, at the end, the idempotent producers; type 27 also adds each group's entries released by XNACK.
 /// </summary>
+/// <remarks>
+/// A stream gets the oldest type that holds it, so that older servers can load it: 26 only with idempotent ids or limits other than 100 and 100, and 27 only
+/// with released entries. Files and payloads with these two types have RDB version 14 instead of 10.
+/// </remarks>
 internal static class StreamSaver
 {
     private const int IdSize = 2 * sizeof(ulong);

@@ -5,6 +5,10 @@ namespace AkkaKv.Persistence.Rdb.Indexes;
 /// <summary>
 /// The search index definitions found in an RDB file, either in AkkaKv's auxiliary field or in the data saved by Redis's or Valkey's search module.
 /// </summary>
+/// <remarks>
+/// The field akkakv-search-indexes has the FT.CREATE, FT.ALIASADD and FT.DICTADD requests, with the synonyms as the option _SYNONYMS of the first. A file
+/// without indexes has no such field. A definition in it that this release refuses stops the load.
+/// </remarks>
 public sealed class SavedIndexes
 {
     private const string IndexesType = "ft_index0";

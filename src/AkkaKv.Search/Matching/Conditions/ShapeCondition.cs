@@ -7,6 +7,7 @@ using NetTopologySuite.Operation.RelateNG;
 namespace AkkaKv.Search.Matching.Conditions;
 
 /// <summary>A query condition on a GEOSHAPE field. The western edges give the candidates, and the rectangles around the shapes decide most of them.</summary>
+/// <remarks>WITHIN reads the shapes whose western edge lies in the query's longitudes. The other relations read all shapes up to there, or all.</remarks>
 internal sealed class ShapeCondition(MatchContext context, GeoShapeQueryNode node) : QueryMatchCondition(context, node.Weight)
 {
     private const int UnitsPerComparison = 100;

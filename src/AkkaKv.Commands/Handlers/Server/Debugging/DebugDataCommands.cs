@@ -8,6 +8,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Handlers.Server.Debugging;
 
 /// <summary>The DEBUG subcommands that digest, reload or generate data.</summary>
+/// <remarks>RELOAD NOFLUSH with a key that already exists is an error and changes nothing, whereas Redis exits.</remarks>
 internal sealed class DebugDataCommands(IServerControl server)
 {
     /// <summary>DEBUG DIGEST: replies with a digest of the whole data set.</summary>

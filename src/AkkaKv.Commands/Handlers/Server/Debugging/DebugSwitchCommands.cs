@@ -6,6 +6,7 @@ using AkkaKv.Engine.Host;
 namespace AkkaKv.Commands.Handlers.Server.Debugging;
 
 /// <summary>The subcommands of DEBUG that change how the server behaves.</summary>
+/// <remarks>QUICKLIST-PACKED-THRESHOLD applies to all lists at once, and not only to the elements that are added later.</remarks>
 internal sealed class DebugSwitchCommands(IServerControl server, IReplicationControl replication)
 {
     /// <summary>Redis's maximum for QUICKLIST-PACKED-THRESHOLD: a little below the 32-bit length limit of a plain node.</summary>
