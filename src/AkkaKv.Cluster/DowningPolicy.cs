@@ -5,6 +5,10 @@ namespace AkkaKv.Cluster;
 /// Membership decides nothing about data, so both sides of a partition may keep running; <c>SplitClusterDetectorActor</c> merges them later. The side with the
 /// majority of sentinels acts first. By the time the other side acts, its gossip is ignored, so a partition that heals at that moment cannot down the members
 /// that serve clients.
+/// <para>
+/// A member is removed after stable-after (5 s). A side without most of the sentinels waits four times as long. Data nodes and routers keep their clients while
+/// they rejoin; a sentinel closes its clients' connections.
+/// </para>
 /// </remarks>
 /// <param name="stableAfterMs">How long a member must be unreachable before the side with the majority of sentinels removes it.</param>
 internal sealed class DowningPolicy(long stableAfterMs)

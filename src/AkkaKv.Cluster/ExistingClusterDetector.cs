@@ -24,7 +24,10 @@ public sealed record NodeBootstrapReport(string ShardName, int ShardSize, bool H
 /// Uses the data nodes' reports to decide whether the cluster is new or has existed before. Sentinels that have no saved state cannot tell this themselves,
 /// because they may have lost their disks.
 /// </summary>
-/// <remarks>All times passed to this class are monotonic milliseconds.</remarks>
+/// <remarks>
+/// All times passed to this class are monotonic milliseconds.
+/// <para>The newest slot map is restored only if half of the source shard's nodes had written it, which they do milliseconds after a move.</para>
+/// </remarks>
 public sealed class ExistingClusterDetector
 {
     /// <summary>A data node's report is discarded if the node has not announced itself for this long. Nodes announce themselves every second.</summary>

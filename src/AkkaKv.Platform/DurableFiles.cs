@@ -3,7 +3,10 @@ using System.Runtime.InteropServices;
 namespace AkkaKv.Platform;
 
 /// <summary>Changes to files and directories that survive a loss of power.</summary>
-/// <remarks>A failure is an <see cref="IOException"/> or an <see cref="UnauthorizedAccessException"/>.</remarks>
+/// <remarks>
+/// A failure is an <see cref="IOException"/> or an <see cref="UnauthorizedAccessException"/>.
+/// <para>If only the fsync of the directory fails, the error is reported although the new, complete file is already installed.</para>
+/// </remarks>
 public static class DurableFiles
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;

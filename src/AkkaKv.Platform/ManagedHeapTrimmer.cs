@@ -3,6 +3,9 @@ namespace AkkaKv.Platform;
 /// <summary>
 /// Collects the garbage that a burst of work has left, and returns its memory. The runtime collects only while the program allocates, which commands hardly do.
 /// </summary>
+/// <remarks>
+/// Shrinking the heap stops all threads, so it is left to the runtime while more than 64 MB of objects are alive, and in an application that embeds a node.
+/// </remarks>
 public static class ManagedHeapTrimmer
 {
     private const long IntervalMs = 1_500;

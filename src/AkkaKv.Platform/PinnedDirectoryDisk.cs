@@ -4,6 +4,7 @@ namespace AkkaKv.Platform;
 /// <remarks>
 /// A volume that drops out leaves nothing or an empty mount point, and may come back later with its old files. A process that took those files for deleted, or
 /// wrote new ones elsewhere, would act on records that its next start does not find. Files that are already open stay usable.
+/// <para>If only appendonlydir is removed or replaced, the node notices that at its next rewrite, and writes all its data to new files.</para>
 /// </remarks>
 public sealed class PinnedDirectoryDisk : IDisk
 {

@@ -4,6 +4,7 @@ namespace AkkaKv.Replication;
 /// How far a master's stream may be ahead of its majority: by about as much as the majority confirms in a second, so that replies do not time out, and by
 /// much less than the limits at which a replica is disconnected.
 /// </summary>
+/// <remarks>The window is at most a quarter of the replicas' hard output buffer limit, and three quarters of the soft one.</remarks>
 public sealed class UnconfirmedWindow
 {
     private const long BytesMin = 8 << 20;

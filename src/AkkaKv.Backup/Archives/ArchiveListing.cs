@@ -18,6 +18,10 @@ internal sealed record RestorableRange(long FromMs, long ToMs, bool IsContinuous
 internal sealed record RecordedFlushCommand(long TimeMs, string Command, int? Database, string Client);
 
 /// <summary>What an archive can restore, according to its manifests.</summary>
+/// <remarks>
+/// Ranges can share snapshots and logs, so their sizes do not add up. If a master's clock is changed between a flush and the follower's reading it, the flush's
+/// time is off by that change. It still lies between the points around the flush, so a restore to it ends just before the flush.
+/// </remarks>
 /// <param name="Ranges">The restorable time ranges, sorted by time.</param>
 /// <param name="Flushes">The recorded FLUSHALL and FLUSHDB commands, sorted by time.</param>
 /// <param name="Interrupted">The folders of backup runs that were interrupted, or are still running, and so have no restore point.</param>

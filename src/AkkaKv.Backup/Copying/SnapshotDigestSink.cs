@@ -20,6 +20,7 @@ namespace AkkaKv.Backup.Copying;
 /// The digest leaves out data that also differs between a master and its replicas: access times, a HyperLogLog's form and cached estimate, the sign of a zero
 /// score, and a stream's counters, delivery times, idle consumers and idempotent ids. A module's value is loaded first, because its saved form differs between
 /// servers.
+/// <para>Of a top-k list only the parameters count, and of a t-digest the compression, extremes and total weight.</para>
 /// </remarks>
 /// <param name="digests">Receives the digest of each key.</param>
 /// <param name="slots">The slots that the master owns. Keys in other slots belong to slot moves in progress.</param>

@@ -4,6 +4,7 @@ namespace AkkaKv.Backup.Recording;
 /// Decides when a continuous backup next requests a checkpoint from all masters, whether those checkpoints may become a restore point, and whether the masters
 /// must pause their client replies meanwhile.
 /// </summary>
+/// <remarks>A point without that pause is unordered: it still has every write that was acknowledged before its time.</remarks>
 internal sealed class CheckpointRoundScheduler(BackupRecorderContext run, ClusterLayoutMonitor cluster, RestorePointQueue points)
 {
     /// <summary>

@@ -11,6 +11,7 @@ namespace AkkaKv.Backup.Recording;
 /// A replication connection (PSYNC) through which a backup reads a master's data. It announces no port and acknowledges only offset 0, so that it is never
 /// promoted or counted for WAIT.
 /// </summary>
+/// <remarks>Redis Sentinel lists it as a dead replica with port 0, until SENTINEL RESET.</remarks>
 internal sealed class PassiveReplicaLink(JobEventLoop loop, ServerConnection connection)
 {
     private const int LineLengthMax = 1024;

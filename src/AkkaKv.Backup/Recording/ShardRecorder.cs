@@ -6,6 +6,7 @@ namespace AkkaKv.Backup.Recording;
 /// <summary>
 /// Takes one shard's checkpoints, and passes them to the shard's current backup chain (a snapshot and its log) and to any chain that is about to replace it.
 /// </summary>
+/// <remarks>A follower takes a new snapshot when the log exceeds both the last snapshot and 64 MB, or after half the retention.</remarks>
 internal sealed class ShardRecorder(BackupRecorderContext run, ClusterLayoutMonitor cluster, string name, CancellationToken stop) : IDisposable
 {
     private const long RetryMs = 200;

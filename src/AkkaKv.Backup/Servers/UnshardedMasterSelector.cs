@@ -5,6 +5,7 @@ namespace AkkaKv.Backup.Servers;
 /// <summary>
 /// Picks the master of a cluster without shards. Redis has no cluster id, so its servers are recognised by their replication history and their processes.
 /// </summary>
+/// <remarks>Without sentinels, a replica that becomes a master when its master dies is followed. One that was seen detached before is not.</remarks>
 /// <param name="given">The server address that the operator specified.</param>
 internal sealed class UnshardedMasterSelector(HostPort given)
 {

@@ -12,6 +12,7 @@ namespace AkkaKv.Backup.Staging;
 /// <remarks>
 /// To bound the memory, the writes are dealt into partitions by key, and each partition gets an engine of its own. Keys that a command uses together share
 /// a partition, and every partition gets the flushes.
+/// <para>The values of about 32 MB of snapshot and log are in memory at a time. Keys that the log's commands use together are held together.</para>
 /// </remarks>
 internal sealed class SpooledHistory : IKeyWriteTarget, IDisposable
 {

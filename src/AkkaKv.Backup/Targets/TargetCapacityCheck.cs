@@ -6,6 +6,10 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Backup.Targets;
 
 /// <summary>Refuses a restore whose keys a master cannot hold, even without the keys that are replaced or may be evicted.</summary>
+/// <remarks>
+/// The estimate includes the replication backlog. It allows up to about 12 bytes a key and 1 MB too much, and leaves out what clients write meanwhile. Search
+/// indexes count unless --match or --slots is given; of their distinct words and tags, only those in the first 32 MB of one shard count.
+/// </remarks>
 internal sealed class TargetCapacityCheck(RestoreFootprint footprint, SlotSet slots, byte[]? glob)
 {
     /// <summary>A key's share of the hash table's empty places, which MEMORY USAGE leaves out.</summary>

@@ -24,6 +24,10 @@ namespace AkkaKv.Commands.Catalog;
 /// <remarks>
 /// Users and settings belong to the catalog when they are changed through a router, and so do the function libraries of a cluster with shards. A library
 /// that is then changed at a master leaves the catalog, which would otherwise undo that change. The search indexes of such a cluster always belong to it.
+/// <para>
+/// ACL SETUSER builds on the catalog's user, or on a later edit of the configuration. Passwords that commands at data nodes have set stay, unless the command
+/// names passwords.
+/// </para>
 /// </remarks>
 internal sealed class CatalogChangePlanner(CommandEngine engine, ClientSession session)
 {

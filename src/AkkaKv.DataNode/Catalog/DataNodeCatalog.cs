@@ -21,6 +21,10 @@ namespace AkkaKv.DataNode.Catalog;
 /// Connects a data node's engine with the cluster's catalog. After its start and after a promotion, the node serves only when a <see cref="CatalogCheck"/> has
 /// shown that it has missed no change, or when the sentinels have not answered in time.
 /// </summary>
+/// <remarks>
+/// If a starting node learns that it has missed a user's revocation, it disconnects that user, and takes back and logs what the user has changed in its users
+/// and settings. Changes that the user has saved stay in the node's files until these are saved again.
+/// </remarks>
 internal sealed class DataNodeCatalog : ICatalogHost
 {
     /// <summary>How long clients wait for a check. A node that reaches no sentinels then serves with what it has.</summary>

@@ -11,6 +11,7 @@ namespace AkkaKv.DataNode.Durability;
 /// Such an acknowledgement proves that there was no successor when the request ran. A member's link is admitted only under this epoch's lease, when no
 /// successor can have one. A successor needs reports from a majority, made under its own lease, and a member leaves its link before it reports. So the two
 /// majorities cannot both exist. The times in this class play no part in that proof; they only keep a master that cannot commit from executing writes.
+/// <para>Meanwhile INFO replication has write_lease:lost and quorum_replaces_lease:1, and a running slot move is given up after 10 s.</para>
 /// </remarks>
 internal sealed class MemberConfirmation(ReplicationHistory history, IQuorumHost host, ILog log) : IKeyspaceWorkItem
 {

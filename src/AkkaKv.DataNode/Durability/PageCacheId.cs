@@ -3,6 +3,7 @@ using AkkaKv.Platform;
 namespace AkkaKv.DataNode.Durability;
 
 /// <summary>Identifies the page cache that holds a node's unsynced writes. It outlives the process, but neither a reboot nor the volume's mount.</summary>
+/// <remarks>A quorum.json of an earlier release names no mount, and is judged by the boot alone at the first start.</remarks>
 /// <param name="Boot">The machine's boot id; empty if unknown.</param>
 /// <param name="Mount">The mount ids of the node's directories; empty if one is unknown.</param>
 internal readonly record struct PageCacheId(string Boot, string Mount)

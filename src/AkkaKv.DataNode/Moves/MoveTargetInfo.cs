@@ -3,6 +3,10 @@ using System.Globalization;
 namespace AkkaKv.DataNode.Moves;
 
 /// <summary>The target's free memory and quorum mode, read from its INFO before a slot move copies anything.</summary>
+/// <remarks>
+/// Under an eviction policy the target makes room by evicting its own keys, because a cache is always full and could otherwise not be drained. For volatile
+/// policies the evictable memory is estimated by the share of keys with a TTL.
+/// </remarks>
 /// <param name="RoomBytes">How many more bytes the slot move's target can store before it refuses writes; null if it has no memory limit.</param>
 /// <param name="HasQuorum">Whether a reply from the target means that a majority of its shard has the write.</param>
 internal sealed record MoveTargetInfo(long? RoomBytes, bool HasQuorum)

@@ -5,7 +5,13 @@ using AkkaKv.Platform;
 namespace AkkaKv.DataNode.ReplicaLinks;
 
 /// <summary>Keeps a replica's <see cref="LostWriteList"/> in a file, so that it still reports the losses if it restarts while its master is away.</summary>
-/// <remarks>A disk error is only logged: incomplete data are saved without a replication position, so a handover needs a new snapshot anyway.</remarks>
+/// <remarks>
+/// A disk error is only logged: incomplete data are saved without a replication position, so a handover needs a new snapshot anyway.
+/// <para>
+/// WAIT counts such a replica, because Redis's FAILOVER would pause writes without end for a replica that confirms nothing. REPLCONF LOST-WRITES ACCEPT holds
+/// until the list grows, a new snapshot arrives or the replica restarts.
+/// </para>
+/// </remarks>
 internal sealed class LostWriteJournal(ReplicationContext context, string directory)
 {
     private readonly StateFile _file = new(context.Machine.Disk, directory, "lost-writes.txt");

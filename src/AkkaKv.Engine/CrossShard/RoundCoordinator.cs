@@ -7,6 +7,7 @@ namespace AkkaKv.Engine.CrossShard;
 /// <remarks>
 /// A lock lasts for several round trips, which would limit the rate of transactions on a hot key. So requests for the same shards wait in a lane while its
 /// round runs, and the next round takes all of them.
+/// <para>Requests do not share a round if they have WATCH or a script, or write depending on what they read.</para>
 /// </remarks>
 internal sealed class RoundCoordinator(CommandEngine engine, CrossShardTransactions parts)
 {

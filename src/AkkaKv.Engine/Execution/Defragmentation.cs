@@ -11,6 +11,7 @@ namespace AkkaKv.Engine.Execution;
 /// <remarks>
 /// For example, if 200,000 small keys are deleted at random until a tenth remain, the memory pages in use are 8.6 times the data's size without
 /// defragmentation, and 1.3 times with it.
+/// <para>An index is skipped while a query reads it. The small records of consumer groups, consumers and producers are never moved.</para>
 /// </remarks>
 internal sealed class Defragmentation(CommandEngine engine)
 {

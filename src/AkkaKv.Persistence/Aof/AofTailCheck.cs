@@ -6,6 +6,9 @@ namespace AkkaKv.Persistence.Aof;
 /// Finds out why the end of an incremental append-only file is unreadable. A killed process leaves a truncated file, whereas only a loss of power or damage
 /// leaves zeros.
 /// </summary>
+/// <remarks>
+/// A file that something else has shortened looks like an interrupted write. So do fsynced sectors of the last block that turn into zeros across a reboot.
+/// </remarks>
 public static class AofTailCheck
 {
     /// <summary>

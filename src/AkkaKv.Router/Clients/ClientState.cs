@@ -8,6 +8,10 @@ namespace AkkaKv.Router.Clients;
 /// <summary>
 /// A client's connection state. A master has accepted all of it, and the router replays it on every other connection that it opens for the client.
 /// </summary>
+/// <remarks>
+/// The router asks who a client is only when it connects or logs in. So if the default user's password is removed later, a client without a login is served,
+/// but keeps the request limits of one that has not logged in.
+/// </remarks>
 internal sealed class ClientState
 {
     private const string InvalidationChannel = "__redis__:invalidate";

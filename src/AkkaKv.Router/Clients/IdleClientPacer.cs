@@ -6,6 +6,10 @@ namespace AkkaKv.Router.Clients;
 /// Moves idle clients to a shard's new master a few at a time. Closing and opening thousands of connections takes seconds, for which clients with requests must
 /// not wait.
 /// </summary>
+/// <remarks>
+/// Clients with requests, and subscribers, do not wait for a turn. CLIENT LIST and CLIENT KILL through this router wait for the idle ones, for up to
+/// park-timeout. Other routers do not see them yet, but a client that CLIENT KILL or ACL DELUSER would have ended is disconnected before its next command.
+/// </remarks>
 internal sealed class IdleClientPacer(RoutedShard shard)
 {
     /// <summary>The most clients that start in one tick. Unfinished handshakes count too, so a slow master slows the pace.</summary>

@@ -8,6 +8,9 @@ using AkkaKv.Router.Requests;
 namespace AkkaKv.Router.Forwarding;
 
 /// <summary>Receives the masters' replies and push messages for one client, and writes them in the order of its requests.</summary>
+/// <remarks>
+/// A message that a client's command causes for that client follows the command's reply, because it could otherwise appear inside that reply.
+/// </remarks>
 internal sealed class OrderedClientReplyWriter(RoutedClient client)
 {
     /// <summary>

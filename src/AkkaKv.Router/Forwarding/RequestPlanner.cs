@@ -9,6 +9,10 @@ namespace AkkaKv.Router.Forwarding;
 /// Makes the router's decisions about a request that depend on the client's earlier requests: which transaction it belongs to, whether its reply is suppressed,
 /// and whether the router refuses it. Each request is planned once, in the order sent.
 /// </summary>
+/// <remarks>
+/// A request that is wrong in two ways may get the other of its two errors than in Redis. CLIENT REPLY, and a subscription command with other than one channel,
+/// are refused in a transaction, because Redis's reply to that EXEC is not valid RESP.
+/// </remarks>
 internal sealed class RequestPlanner(RoutedClient client, ClientTransactionState transactions)
 {
     /// <summary>Masters refuse a larger request with keys on several shards.</summary>

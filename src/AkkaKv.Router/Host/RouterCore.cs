@@ -17,6 +17,10 @@ namespace AkkaKv.Router.Host;
 /// Accepts a router's client connections, and passes the masters' addresses to the router's per-thread event loops. Its public members run on the router's
 /// actor.
 /// </summary>
+/// <remarks>
+/// A router that shares its process with a data node becomes unready at SIGTERM, but keeps its clients until that node has handed over and saved its data. It
+/// then waits for them for a second at most.
+/// </remarks>
 internal sealed class RouterCore
 {
     private const int Backlog = 511;

@@ -9,6 +9,10 @@ namespace AkkaKv.Sentinel.Assignments;
 /// Each instruction to move a node between shards is derived from the cluster's current layout, so any sentinel can continue a zone repair. While a shard
 /// member is down, the repair pauses and the normal assignment rules refill the shards. Write safety does not depend on this class: a master changes its quorum
 /// safely whatever it is told, and a quorum member refuses to leave.
+/// <para>
+/// A repair begins after 5 quiet seconds with a spare, and after 30 without one; lending needs nodes-per-shard of 3 or more. A step that takes 30 minutes is
+/// postponed. Clusters that redis-cli --cluster create made keep their placement.
+/// </para>
 /// </remarks>
 internal sealed class ZoneRepairCoordinator(NodeRoster roster, ShardAssignmentTimeouts times, IShardAssignerHost effects)
 {

@@ -15,6 +15,10 @@ namespace AkkaKv.Sentinel.Catalog;
 /// A sentinel's management of the catalog: proposes the masters' changes, stores the state of the consensus, and acknowledges a change when the data nodes have
 /// it. Used only inside the sentinel actor.
 /// </summary>
+/// <remarks>
+/// A new cluster has its catalog about 3 s after all voters have started, and a change waits up to 10 s for it. A change waits up to a second for replicas and
+/// disks, and up to 2.5 s for a master that has just died.
+/// </remarks>
 internal sealed class SentinelCatalog
 {
     /// <summary>How long a change is proposed or tracked after its master last asked for it.</summary>

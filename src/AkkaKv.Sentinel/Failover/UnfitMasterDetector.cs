@@ -11,6 +11,7 @@ namespace AkkaKv.Sentinel.Failover;
 /// <remarks>
 /// A sentinel cannot see whether the replicas can reach each other. If it replaces an isolated master and the new master is isolated too, further failover
 /// attempts back off exponentially.
+/// <para>Without a quorum, a master that gets no lease is replaced only if a replica is connected to both it and the sentinels.</para>
 /// </remarks>
 internal sealed class UnfitMasterDetector(MasterMonitorState monitor)
 {

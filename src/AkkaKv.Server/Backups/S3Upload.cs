@@ -10,6 +10,10 @@ using Amazon.S3.Model;
 namespace AkkaKv.Server.Backups;
 
 /// <summary>Uploads one file to S3: as a multipart upload, or with a single PUT if the file has only one part.</summary>
+/// <remarks>
+/// Parts are equal: 8 MB for a shard of up to 20 GB, and at most 128 MB. Two of them are in memory at a time. Every upload has Content-MD5, which a bucket with
+/// Object Lock requires.
+/// </remarks>
 internal sealed class S3Upload(S3RequestRunner calls, string key, long estimatedBytes) : IArchiveFileUpload
 {
     private const int PartsMax = 10_000;

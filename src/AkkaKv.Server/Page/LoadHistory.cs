@@ -14,6 +14,10 @@ internal sealed record LoadSample(long TimeMs, long? RequestsPerSecond, long? Me
 internal sealed record LoadHistoryDocument(long IntervalMs, bool IsRouterLatency, LoadSample[] Samples, CompletedMove[] Moves);
 
 /// <summary>The last hour of a cluster's load and slot moves, in memory. Safe from any thread.</summary>
+/// <remarks>
+/// A sample is taken every 10 s. A failover is marked where it began, and a slot move where it ended; a move is missed if its source stops before the next
+/// sample.
+/// </remarks>
 internal sealed class LoadHistory
 {
     /// <summary>The time between two samples.</summary>

@@ -11,6 +11,9 @@ namespace AkkaKv.Simulation.Clusters;
 /// Runs one simulation: the cluster starts and goes through rounds of faults and recovery while clients work. Then its data are compared with the replies that
 /// the clients got.
 /// </summary>
+/// <remarks>
+/// Some runs end with a restored backup, a failover, frozen sentinels, one permanent fault at a master, or a replica that is rolled back to an older copy.
+/// </remarks>
 internal sealed class ClusterSimulationRun
 {
     private const long StartMaxMs = 60_000;

@@ -6,6 +6,7 @@ namespace AkkaKv.Backup.Archives.Writing;
 /// Builds a backup's next manifest. It writes the new log segments, moves older manifest entries to separate files, and records which files are no longer
 /// needed.
 /// </summary>
+/// <remarks>A segment below 32 KB is replaced by one that also has the next commands. While nothing changes, about one point a second is kept.</remarks>
 internal sealed class ManifestBuilder(BackupFolder backup, ManifestPageWriter pages, CancellationToken stop)
 {
     /// <summary>

@@ -4,6 +4,7 @@ using AkkaKv.Platform;
 namespace AkkaKv.Backup.Archives.Writing;
 
 /// <summary>Deletes single backups that have expired or were interrupted. Damaged ones are left to the operator.</summary>
+/// <remarks>An unfinished backup is deleted when it began more than a day ago. One whose manifest is in cold storage is skipped with a warning.</remarks>
 internal static class OneOffBackupCleanup
 {
     /// <summary>The age at which an unfinished backup counts as interrupted. Nothing else distinguishes it from one that is still being written.</summary>

@@ -16,6 +16,7 @@ namespace AkkaKv.Commands.Handlers.Cluster;
 /// once its majority has the stream up to the end of the scan. A slot move cancels a change, and a target imports only when it has the source's rules. Routers
 /// learn the rules from the masters' reports (<c>PlacementRefresh</c>), and until then get <c>MOVED</c>.</para>
 /// <para>A <c>RestorePoint</c> has the source's rules, which select the keys of each chain. <c>TargetMasters</c> has the target's.</para>
+/// <para>akkakv cluster placement cancels a change after 45 s without progress. A running copy writes all keys again when the source's rules change.</para>
 /// </remarks>
 internal sealed class PlacementCommand(ShardPlacement placement, CatalogGate catalog, CrossShardTransactions crossShard)
 {

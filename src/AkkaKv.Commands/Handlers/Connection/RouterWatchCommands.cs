@@ -11,6 +11,11 @@ namespace AkkaKv.Commands.Handlers.Connection;
 /// <remarks>
 /// Comparing values would miss a key that was changed and changed back. The replication stream has every change that has survived, and costs nothing until
 /// it is searched. In doubt the keys count as changed.
+/// <para>
+/// The backlog cannot tell after more writes since the WATCH than repl-backlog-size or 4 MB, a second failover, a restart from the files, a full
+/// resynchronisation or an accepted loss. Any write that names a key counts as a change, in any database; so do flushes, SWAPDB, changes of functions or
+/// indexes, and redis.set_repl. A slot move waits 0.2 s for the transactions that watch its keys, and then ends their WATCH.
+/// </para>
 /// </remarks>
 internal sealed class RouterWatchCommands(IReplicationControl replication, WatchedKeys watchedKeys)
 {

@@ -8,6 +8,7 @@ namespace AkkaKv.Engine.CrossShard.Plans;
 /// The general way, for commands that combine whole values and for transactions whose commands depend on each other: the other shards' keys are copied to the
 /// coordinator, the commands run there, and the changed values are written back. Its cost grows with the size of those values.
 /// </summary>
+/// <remarks>A value is written back by RESTORE or DEL, and may get a more compact encoding by that.</remarks>
 internal class CopyPlan : CommandPlan
 {
     /// <summary>The most bytes of values that a request may fetch from other shards.</summary>

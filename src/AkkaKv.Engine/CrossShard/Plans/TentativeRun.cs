@@ -9,7 +9,10 @@ namespace AkkaKv.Engine.CrossShard.Plans;
 /// A run of scripts and commands that can be discarded at any point. The engine cannot undo a write, so the coordinator's own keys are copied too before they
 /// are written, and messages are published afterwards.
 /// </summary>
-/// <remarks>A run that misses a key is lost, but goes on for a while as if the key did not exist. So one further run is enough for many keys.</remarks>
+/// <remarks>
+/// A run that misses a key is lost, but goes on for a while as if the key did not exist. So one further run is enough for many keys.
+/// <para>MONITOR, the statistics and redis.log show a discarded run. A script on copies counts as out of memory if any of its shards is.</para>
+/// </remarks>
 /// <param name="engine">The coordinator's engine.</param>
 /// <param name="copies">The copies of the other shards' keys that the round has locked.</param>
 /// <param name="databases">The databases in which those exist.</param>

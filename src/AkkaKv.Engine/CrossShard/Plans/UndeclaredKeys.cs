@@ -1,6 +1,7 @@
 namespace AkkaKv.Engine.CrossShard.Plans;
 
 /// <summary>What the discarded runs of a request's scripts have needed beyond the request's own keys.</summary>
+/// <remarks>One further run finds up to 4,096 keys, unless their names are in other undeclared keys.</remarks>
 internal sealed class UndeclaredKeys
 {
     /// <summary>The keys of other shards, in the order in which they were missed.</summary>

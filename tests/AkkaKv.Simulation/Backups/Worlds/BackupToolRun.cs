@@ -14,6 +14,10 @@ namespace AkkaKv.Simulation.Backups.Worlds;
 /// exits.</para>
 /// <para>Two clients append unique numbers to lists in all shards, so a restored state shows which writes it has. With <c>flushes</c> another one flushes and
 /// swaps databases, and writes across slots.</para>
+/// <para>
+/// Not covered are S3, a Redis source, --match, plain RDB files, faults of the source during a cutover, and jumps of the tool's date. Users and functions are
+/// not compared.
+/// </para>
 /// </remarks>
 internal abstract class BackupToolRun
 {

@@ -5,6 +5,9 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Tests.Search.Recorded;
 
 /// <summary>Replays what RediSearch 8.0.2 answered to 64 commands in each protocol.</summary>
+/// <remarks>
+/// The replies are equal apart from the order of fields and of dumped suggestions, and the defaults and figures of the configuration and of INFO search.
+/// </remarks>
 public sealed class RecordedRediSearchTests
 {
     /// <summary>The commands whose replies differ. All others must be equal, apart from the order of a document's fields and of synonyms.</summary>

@@ -11,6 +11,12 @@ namespace AkkaKv.Tests.Search.Recorded;
 /// <c>setup</c> fills an empty server, and the following ones have a <c>command</c> with its <c>reply</c> or <c>error</c>. Bytes are <c>{"hex": …}</c>.
 /// If <c>SEARCH_MISMATCHES</c> names a file, all mismatches are written to it in full.
 /// </summary>
+/// <remarks>
+/// The contributors of valkey-search recorded the 4,416 replies (its integration/compatibility, BSD licence). They cover RESP2 and dialect 2, and have no
+/// scores, error texts, or RETURN that returns a value. A match may differ in the order of rows without SORTBY, of the fields in a row and of TOLIST's items,
+/// in the number at the start of FT.AGGREGATE's reply, and by 1e-6 in a distance. The recording's scorer is TFIDF, and a few orders differ with that scorer
+/// too.
+/// </remarks>
 public sealed class RecordedRedisStackReplyTests(ITestOutputHelper output)
 {
     private const string Variable = "SEARCH_ANSWERS";
