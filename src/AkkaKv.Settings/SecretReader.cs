@@ -5,6 +5,10 @@ namespace AkkaKv.Settings;
 /// <summary>
 /// Reads secret settings, each from <c>PATH</c> or from the file in <c>PATH-file</c>. All readers of one path share one <see cref="RotatingSecret"/>.
 /// </summary>
+/// <remarks>
+/// If both a secret and its file are set, the later source of configuration wins, and setting both in one source is an error. An empty secret does not
+/// replace a file.
+/// </remarks>
 internal sealed class SecretReader(SettingsReader reader)
 {
     private readonly Dictionary<string, RotatingSecret> _secrets = new(StringComparer.Ordinal);

@@ -51,6 +51,10 @@ internal enum StartupDataCheckResult
 /// A starting node's state as a quorum member, decided from its quorum.json and its data files. The replication position always comes from the data files,
 /// never from quorum.json.
 /// </summary>
+/// <remarks>
+/// A copy of a running or killed node's append-only directory is recognised by the directory's birth time, which Linux reports for ext4, XFS and Btrfs.
+/// A snapshot of the volume, single files that were put back, and an old copy of a stopped node cannot be recognised.
+/// </remarks>
 /// <param name="Kind">The result of comparing quorum.json with the data files.</param>
 /// <param name="MemberState">
 /// The node's quorum membership state as of the loaded data's replication id and offset, according to quorum.json; null if that file has no record for this

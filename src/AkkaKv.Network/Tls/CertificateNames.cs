@@ -20,6 +20,9 @@ public enum CertificateUserNameField
 /// <summary>
 /// Reads user names from a certificate. <see cref="X509Certificate2.GetNameInfo"/> will not do: it falls back to other fields, and returns only one URI.
 /// </summary>
+/// <remarks>
+/// Of several URIs, the first that names an enabled user logs the client in. An unknown or disabled user gives an ACL LOG entry with the reason tls-cert.
+/// </remarks>
 internal static class CertificateNames
 {
     private const string CommonName = "2.5.4.3";

@@ -3,6 +3,10 @@ using AkkaKv.Slots;
 namespace AkkaKv.Sentinel.Assignments;
 
 /// <summary>Assigns spare nodes to shards: back to the shard whose quorum lists them, to a shard that lacks a node, or to a new shard.</summary>
+/// <remarks>
+/// A member that returns with an empty disk is reserved for its shard. If another member still has its files, it rejoins at once when it is still recorded
+/// as the master or the shard lacks a majority, and otherwise after replace-after.
+/// </remarks>
 internal sealed class SpareNodeAssigner(
     NodeRoster roster, NodeStopPolicy leaving, UnneededNodeReleaser release, ZoneRepairCoordinator repair, ShardAssignmentTimeouts times,
     IShardAssignerHost effects)

@@ -4,6 +4,9 @@ using AkkaKv.Sentinel.Assignments;
 namespace AkkaKv.Sentinel.Machines;
 
 /// <summary>Works out the next version of a roster. Safety does not depend on which voters it chooses, only on how they take over.</summary>
+/// <remarks>
+/// A cluster has one voter below three machines, then three, and five from five machines on. A fourth and a fifth voter must have run for replace-after.
+/// </remarks>
 internal static class RosterPlanner
 {
     /// <summary>The fewest machines that survive the loss of one.</summary>
