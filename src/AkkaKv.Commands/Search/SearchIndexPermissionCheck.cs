@@ -24,7 +24,9 @@ internal static class SearchIndexPermissionCheck
 
         if (!user.Selectors.Prepend(user.Root).Any(selector => Allows(selector, row, index, needed)))
         {
-            throw new SearchException("NOPERM User does not have the required permissions to query the index");
+            throw new SearchException(needed == KeyPermissions.Write && row.Name == "ft.create"
+                ? "NOPERM A TEMPORARY index deletes its documents, and the user may not write their keys"
+                : "NOPERM User does not have the required permissions to query the index");
         }
     }
 

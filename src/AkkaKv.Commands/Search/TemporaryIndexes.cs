@@ -25,6 +25,9 @@ internal sealed class TemporaryIndexes(CommandEngine engine)
     /// <summary>The ticks that pile up during a stall come without a pause, and must not count as looks between which requests were read.</summary>
     private const long LookIntervalMinMs = 300;
 
+    /// <summary>Added to an index's time where a request can be held up unseen: in a router, or behind a reply that waits for the disk.</summary>
+    private const long GraceMs = 10_000;
+
     private const long NanosecondsPerMs = 1_000_000;
     private const int NoticeLevel = 2;
     private const int WarningLevel = 3;
@@ -57,7 +60,8 @@ internal sealed class TemporaryIndexes(CommandEngine engine)
         foreach (SearchIndexCatalogEntry entry in temporary)
         {
             // The drop waits for another look, so that requests which came during a short stall have been read.
-            bool isOverdue = entry.IdleMs >= entry.Definition.IdleSecondsMax * 1000;
+            long? overdueMs = entry.IdleMs - (entry.Definition.IdleSecondsMax * 1000);
+            bool isOverdue = overdueMs >= GraceMs || (overdueMs >= 0 && !MayHoldUpRequests());
             entry.IdleMs = counts && entry.IsBuilt && !engine.Queries.Uses(entry) ? entry.IdleMs + passedMs ?? 0 : null;
             if (isOverdue && entry.IdleMs is not null)
             {
@@ -72,6 +76,8 @@ internal sealed class TemporaryIndexes(CommandEngine engine)
         && !engine.Settings.ImportMode && !engine.Indexes.KeepsOnlyDefinitions && !engine.CrossShard.Locks.Any
         && engine.Catalog is { IsUnchecked: false, Indexes.AreStale: false }
         && engine.Cluster is null or { OwnsAll: true, OwnMove: null, HoldsAny: false, ClosedPrefix: null };
+
+    private bool MayHoldUpRequests() => engine.Settings.Get(Setting.AppendOnly) || engine.Sessions.FindAll(session => session.IsRouted).Count > 0;
 
     private bool LacksReplicas => engine.Settings is { MinReplicasToWrite: > 0, MinReplicasMaxLagSeconds: > 0 } settings
         && engine.Replication.CountReplicasWithin(settings.MinReplicasMaxLagSeconds) < settings.MinReplicasToWrite;

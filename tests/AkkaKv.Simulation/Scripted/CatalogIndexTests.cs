@@ -346,7 +346,7 @@ public sealed class CatalogIndexTests(ITestOutputHelper output) : CatalogTestBas
         StartWithCatalog(TwoShards with { Shards = 1 });
         Order(Router, [.. Documents, Temporary]);
         var master = MasterOf("shard1");
-        World.Run(10_000);
+        World.Run(20_000);
         Cut(master, World.DataHosts.Except([master]));
         AwaitLog(master, "Dropped the TEMPORARY search index");
         World.Run(1_500);

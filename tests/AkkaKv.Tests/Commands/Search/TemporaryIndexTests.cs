@@ -115,6 +115,19 @@ public sealed class TemporaryIndexTests : IDisposable
     }
 
     [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_query_that_a_router_or_the_disk_holds_up_for_seconds_finds_the_index(bool hasRouter)
+    {
+        _node.Connect().Session.IsRouted = hasRouter;
+        Run(hasRouter ? "PING" : "CONFIG SET appendonly yes");
+        Pass(20_000);
+        Assert.True(Exists);
+        Pass(LateMs);
+        Assert.False(Exists);
+    }
+
+    [Theory]
     [InlineData("~mine:*", false)]
     [InlineData("%R~*", false)]
     [InlineData("~d:*", true)]
