@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Akka.Actor;
 using Akka.Configuration;
 using Akka.Dispatch;
 using AkkaKv.Network.Io;
@@ -82,6 +83,14 @@ public sealed class InlineDispatcher : MessageDispatcher
                 _waiting.Enqueue(run);
                 return;
             }
+
+            // A guardian passes a new actor its first messages under a lock for which all other senders wait. After ten seconds Akka drops their messages.
+            if (ActorCell.GetCurrentSelfOrNoSender() is { Path.Depth: 1 })
+            {
+                ThreadPool.UnsafeQueueUserWorkItem(run, preferLocal: false);
+                return;
+            }
+
             _running = true;
             try
             {

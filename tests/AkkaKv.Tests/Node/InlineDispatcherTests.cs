@@ -34,6 +34,17 @@ public sealed class InlineDispatcherTests()
         await AwaitConditionAsync(async () => await actor.Ask<int>("how often?") > before);
     }
 
+    /// <summary>A starting keyspace waits for its disk's thread, which reports to it. Most of these messages arrive before the actor has started.</summary>
+    [Fact]
+    public async Task An_actor_may_wait_in_its_first_message_for_a_thread_that_sends_to_it()
+    {
+        for (var i = 0; i < 100; i++)
+        {
+            var actor = Sys.ActorOf(Props.Create(() => new SenderAwaitingActor()).WithDispatcher("inline"));
+            Assert.True(await actor.Ask<bool>("did the sender get through?", TimeSpan.FromSeconds(30)));
+        }
+    }
+
     private static async Task<(int Ran, int Teller)> TellFromThread(IActorRef actor, bool spared)
     {
         var ran = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -72,6 +83,20 @@ public sealed class InlineDispatcherTests()
             _count++;
             Thread.Sleep(1);
             Self.Tell(Again);
+        }
+    }
+
+    private sealed class SenderAwaitingActor : UntypedActor
+    {
+        protected override void OnReceive(object message)
+        {
+            if (message is string)
+            {
+                var self = Self;
+                var thread = new Thread(() => self.Tell(0, self));
+                thread.Start();
+                Sender.Tell(thread.Join(TimeSpan.FromSeconds(8)));
+            }
         }
     }
 
