@@ -14,7 +14,7 @@ public sealed class OneShardTransactionTests(ITestOutputHelper output) : Exactly
         StartWithPatientRouter(OneShard);
         var client = Connect(Router);
         Assert.Equal("OK QUEUED QUEUED QUEUED OK 1 1", Send(client, "MULTI | FLUSHALL | HSET doc f x | DBSIZE | EXEC"));
-        Assert.Equal("OK QUEUED QUEUED OK 1", Send(client, "MULTI | FT.CREATE idx SCHEMA f TAG | HSET other f y | EXEC"));
+        Assert.Equal("OK QUEUED QUEUED QUEUED OK 1 idx", Send(client, "MULTI | FT.CREATE idx SCHEMA f TAG | HSET other f y | FT._LIST | EXEC"));
         World.Run(1_000);
         Assert.Equal("OK QUEUED QUEUED 1 doc other", Send(client, "MULTI | FT.SEARCH idx @f:{x} NOCONTENT | KEYS o* | EXEC"));
         Assert.Equal("OK QUEUED QUEUED OK OK", Send(client, "MULTI | CONFIG SET lfu-log-factor 7 | ACL SETUSER app on >secret | EXEC"));

@@ -22,9 +22,10 @@ internal static class RoutedSearchRequests
         IsFromRouter(context.Session, context.Row, context.Args, context.IsInTransaction || context.IsInScript);
 
     /// <summary>Makes a router repeat a request while this master may not write, as during a handover, and so lacks an acknowledged change.</summary>
+    /// <remarks>A part of a transaction cannot be repeated, and between its commands the indexes differ from the catalog's on purpose.</remarks>
     public static void RequireCurrent(CommandContext context, string? name = null)
     {
-        if (context.Session.IsRouted && context.Indexes.Agreed is { AreStale: true } catalog
+        if (context.Session.IsRouted && !context.IsInTransaction && context.Indexes.Agreed is { AreStale: true } catalog
             && catalog.Lags(name ?? (context.Args.Count > 1 ? context.Name(1) : null)))
         {
             throw new SearchException("TRYAGAIN This master has not taken a change of the index yet; nothing was executed");
