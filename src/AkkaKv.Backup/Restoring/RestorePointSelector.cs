@@ -24,7 +24,9 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
     {
         if (atMs is not { } at)
         {
-            return await FindNewestAsync(stop);
+            var point = await FindNewestAsync(stop);
+            await WarnOfFlushAsync(point, stop);
+            return point;
         }
 
         var (before, after) = await archive.FindPointsAsync(at, stop);
@@ -58,6 +60,22 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
 
     private async Task<RestorePoint> FindNewestAsync(CancellationToken stop) => (await archive.FindPointsAsync(long.MaxValue, stop)).Before
         ?? throw new BackupException(BackupFailureKind.Damaged, "The archive has no complete backup. Check its name, and whether the backup has finished");
+
+    /// <summary>An operator who wants to undo a flush, and forgets to give its time, would get the flushed data without noticing.</summary>
+    private async Task WarnOfFlushAsync(RestorePoint point, CancellationToken stop)
+    {
+        var flushes = new List<FlushOrSwapEvent>();
+        foreach (var shard in point.Shards)
+        {
+            flushes.AddRange((await archive.FindChainAsync(shard.ChainId, stop)).Events.Where(it => it.Command != "SWAPDB" && it.Offset < shard.Offset));
+        }
+
+        if (flushes.MaxBy(it => it.TimeMs) is { } last)
+        {
+            Warnings.Add($"The newest point includes a {last.Command} at {UnixTime.Format(last.TimeMs)}. "
+                + "To undo it, give --at the time that akkakv backup list shows for it.");
+        }
+    }
 
     /// <summary>
     /// Whether a restore point later than the requested time may be used to restore that time. It may if each shard's replay would stop soon after the

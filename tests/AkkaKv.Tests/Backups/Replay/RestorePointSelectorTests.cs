@@ -37,6 +37,20 @@ public sealed class RestorePointSelectorTests : BackupReplayTestBase
         Assert.Contains("from 1970-01-01T00:00:01.000Z to 1970-01-01T00:00:02.000Z", failure.Message);
     }
 
+    [Fact]
+    public async Task The_newest_point_warns_of_a_flush_that_it_includes()
+    {
+        AddPoint(1_000, Source.At());
+        Source.Node.NowMs = 1_050;
+        Source.Do("SET before 1", "FLUSHALL");
+        AddPoint(1_100, Source.At());
+        var choice = new RestorePointSelector(Archive, atMs: null);
+
+        await choice.ChooseAsync(default);
+
+        Assert.Contains("includes a FLUSHALL at 1970-01-01T00:00:01.050Z", Assert.Single(choice.Warnings));
+    }
+
     [Theory]
     [InlineData(1_100, false)]
     [InlineData(1_100, true)]
