@@ -56,7 +56,7 @@ Task("EndToEnd")
     .Does(() => RunEndToEnd("AkkaKv.EndToEnd.Tests"));
 
 Task("Long")
-    .Description("The slow variations among the tests, which .ci/run leaves out.")
+    .Description("The slow variations among the tests and the pinned random worlds, which .ci/run leaves out.")
     .IsDependentOn("Build")
     .Does(() => DotNetTest("AkkaKv.sln", new DotNetTestSettings { Configuration = configuration, NoBuild = true, Filter = "Suite=Long" }));
 

@@ -4,9 +4,9 @@ on:
   push:
     branches: [main]
   pull_request:
-  # Vulnerabilities become known without a commit.
+  # For the long tests, and because vulnerabilities become known without a commit.
   schedule:
-    - cron: "17 4 * * 1"
+    - cron: "17 4 * * *"
 
 permissions:
   contents: read
@@ -18,7 +18,7 @@ concurrency:
 jobs:
   check:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 150
     steps:
       - uses: actions/checkout@v4
         with:
@@ -34,6 +34,11 @@ jobs:
           init-shell: none
       # As root, .ci/run installs the other programs that the tests run against.
       - run: sudo --preserve-env env "PATH=$PATH" HOME=/root bash .ci/run
+      - name: The long tests
+        if: github.event_name == 'schedule'
+        run: >-
+          sudo --preserve-env env "PATH=$PWD/artifacts/peers/bin:$PATH" HOME=/root "TESTED_PROGRAM=$PWD/artifacts/akkakv/akkakv"
+          dotnet test -c Release --no-build -m:1 AkkaKv.sln --filter Suite=Long
 
   # Builds leave the audit out, because a closed network cannot reach its data.
   audit:

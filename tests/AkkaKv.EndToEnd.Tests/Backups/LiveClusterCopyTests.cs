@@ -17,6 +17,7 @@ public sealed class LiveClusterCopyTests : IDisposable
     public Task A_redis_cluster_under_load_is_cut_over_with_equal_data() => CopyClusterAsync(ReferenceServer.Redis88);
 
     [RequiresProgram(ReferenceServer.ValkeyServer, ReferenceServer.ValkeyCli)]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public Task A_valkey_cluster_under_load_is_cut_over_with_equal_data() => CopyClusterAsync(ReferenceServer.Valkey);
 
     [RequiresProgram(ReferenceServer.Redis88Server, ReferenceServer.Redis88Cli)]

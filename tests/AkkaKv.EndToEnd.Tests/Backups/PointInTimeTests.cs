@@ -11,6 +11,7 @@ public sealed class PointInTimeTests
     private readonly int _metricsPort = FreePorts.One();
 
     [RequiresProgram(S3Server.Program)]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task A_backup_of_three_shards_through_failovers_and_moves_restores_the_state_before_a_FLUSHALL_into_two()
     {
         using var store = await S3Server.StartAsync();

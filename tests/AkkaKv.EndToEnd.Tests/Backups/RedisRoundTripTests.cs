@@ -23,6 +23,7 @@ public sealed class RedisRoundTripTests : IDisposable
     }
 
     [RequiresProgram(ReferenceServer.Redis88Server, S3Server.Program)]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task Redis_returns_equal_values_after_a_copy_a_failover_a_backup_a_restore_and_an_export()
     {
         using var store = await S3Server.StartAsync();

@@ -23,6 +23,7 @@ public sealed class CrossShardDifferentialTests
     }
 
     [RequiresProgram(ReferenceServer.Redis88Server)]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task Streams_and_scripts_answer_as_in_redis_8()
     {
         using ReferenceRedisServer redis = new(ReferenceServer.Redis88);

@@ -49,6 +49,7 @@ public sealed class SessionDifferentialTests(ITestOutputHelper output)
     }
 
     [RequiresProgram("redis-server")]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task A_router_of_one_master_does_what_redis_server_does()
     {
         using LocalCluster cluster = await LocalCluster.StartAsync(replicas: 1, sentinels: 1, WithoutFailovers);

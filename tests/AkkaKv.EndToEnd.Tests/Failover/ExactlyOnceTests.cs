@@ -29,6 +29,7 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task Kills_of_the_source_and_the_target_are_hidden_while_the_slots_of_the_keys_move()
     {
         using LocalCluster cluster = await LocalCluster.StartWithOneSentinelAsync(Tags.Length, replicas: 2, MasterKiller.PatientCluster);

@@ -9,6 +9,7 @@ public sealed class StatusPageBrowserTests
     private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(4);
 
     [BrowserFact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task The_page_shows_clusters_of_any_size_and_is_never_green_without_an_answer()
     {
         int port = FreePorts.One();
@@ -18,6 +19,7 @@ public sealed class StatusPageBrowserTests
     }
 
     [BrowserFact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task The_page_browses_and_edits_the_keys_of_all_shards_and_marks_a_move_at_its_time()
     {
         using LocalCluster cluster = await LocalCluster.StartWithOneSentinelAsync(2, 0, "--set", "akkakv.http.data=on", "--set", "akkakv.sentinel.balance=off");

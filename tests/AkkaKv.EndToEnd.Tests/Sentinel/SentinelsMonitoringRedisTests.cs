@@ -67,6 +67,7 @@ public sealed class SentinelsMonitoringRedisTests
     }
 
     [RequiresProgram("redis-server")]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task Five_failovers_by_hand_in_a_row_work()
     {
         await using var trio = await SentinelTrio.StartAsync();

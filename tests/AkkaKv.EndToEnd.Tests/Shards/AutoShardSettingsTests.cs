@@ -76,6 +76,7 @@ public sealed class AutoShardSettingsTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task Every_shard_takes_writes_and_loses_none_when_a_whole_zone_is_killed()
     {
         int[] numbers = [1, 2, 3, 4, 5, 6];

@@ -30,6 +30,7 @@ public sealed class RedisCliClusterCommandTests : IDisposable
     public Task Redis_cli_creates_checks_reshards_and_rebalances() => ManageAsync(ReferenceServer.Redis88Cli);
 
     [RequiresProgram(ReferenceServer.ValkeyCli)]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public Task Valkey_cli_does_the_same_with_atomic_migration() => ManageAsync(ReferenceServer.ValkeyCli, "--cluster-use-atomic-slot-migration");
 
     private static string At(int port) => $"127.0.0.1:{port}";

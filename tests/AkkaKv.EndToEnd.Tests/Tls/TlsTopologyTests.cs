@@ -13,6 +13,7 @@ public sealed class TlsTopologyTests
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
 
     [Fact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task A_killed_master_is_replaced_and_the_router_goes_on()
     {
         using var directory = new TestDirectory();

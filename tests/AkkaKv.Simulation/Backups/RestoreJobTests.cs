@@ -9,6 +9,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Backups;
 
+[Trait("Suite", "Core")]
 public sealed class RestoreJobTests(ITestOutputHelper output) : RestoreJobTestBase(output)
 {
     private static readonly RestoreOptions MatchingUsers = new() { Match = "user:*"u8.ToArray(), Replaces = true };

@@ -6,6 +6,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Simulation.Scripted;
 
 /// <summary>Behind a router, a shard with a quorum hides the loss of its master: each request runs once, and gets its reply.</summary>
+[Trait("Suite", "Core")]
 public sealed class ExactlyOnceTests(ITestOutputHelper output) : ExactlyOnceTestBase(output)
 {
     /// <summary>A hash tag of the first shard, and its slot.</summary>

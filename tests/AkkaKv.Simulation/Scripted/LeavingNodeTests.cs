@@ -6,6 +6,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Simulation.Scripted;
 
 /// <summary>Tests stopping data nodes in a cluster where the sentinels assign nodes to shards.</summary>
+[Trait("Suite", "Core")]
 public sealed class LeavingNodeTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     [Fact]

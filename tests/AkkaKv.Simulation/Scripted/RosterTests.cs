@@ -9,6 +9,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Simulation.Scripted;
 
 /// <summary>Clusters of <c>akkakv start</c>, whose machines and voters change.</summary>
+[Trait("Suite", "Core")]
 public sealed class RosterTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     private MachineOperator Operator => field ??= new MachineOperator(World);
@@ -183,7 +184,7 @@ public sealed class RosterTests(ITestOutputHelper output) : ScriptedTestBase(out
     }
 
     [Theory]
-    [Trait("Suite", "Seeds")]
+    [Trait("Suite", "Long")]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(44)]

@@ -20,6 +20,7 @@ public sealed class ServingWithoutLeaseTests(ITestOutputHelper output) : Scripte
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Suite", "Long")]
     public void Ten_minutes_without_sentinels_cause_no_error_and_no_long_pause(bool areFrozen)
     {
         var master = StartChecked((areFrozen ? new() : TwoShards) with { Workload = new() { RequestsPerSecond = 5 } });

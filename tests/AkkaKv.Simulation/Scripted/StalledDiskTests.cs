@@ -4,6 +4,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Simulation.Scripted;
 
 /// <summary>A disk that stops answering costs no more than a process that does, and fills no memory.</summary>
+[Trait("Suite", "Core")]
 public sealed class StalledDiskTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     private static readonly string Megabyte = new('v', 1 << 20);

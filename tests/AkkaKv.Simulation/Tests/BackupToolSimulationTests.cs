@@ -5,7 +5,7 @@ using AkkaKv.Simulation.Workloads;
 
 namespace AkkaKv.Simulation.Tests;
 
-[Trait("Suite", "Seeds")]
+[Trait("Suite", "Long")]
 public sealed class BackupToolSimulationTests
 {
     [Theory]

@@ -3,7 +3,7 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Tests;
 
-[Trait("Suite", "Seeds")]
+[Trait("Suite", "Long")]
 public sealed class ClusterTests
 {
     /// <summary>Seeds that once failed. Code changes can alter what a seed simulates, so each bug found also has its own test.</summary>

@@ -6,8 +6,12 @@ namespace AkkaKv.Simulation.Tests;
 public sealed class DeterminismTests
 {
     [Theory]
-    [InlineData(1)]
     [InlineData(2)]
+    [Trait("Suite", "Long")]
+    public void Another_seed_gives_the_same_trace_too(ulong seed) => The_same_seed_gives_the_same_trace(seed);
+
+    [Theory]
+    [InlineData(1)]
     public void The_same_seed_gives_the_same_trace(ulong seed)
     {
         var (first, second) = (ClusterSimulationRun.Run(seed, TraceLevel.Messages), ClusterSimulationRun.Run(seed, TraceLevel.Messages));

@@ -3,7 +3,7 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Tests;
 
-[Trait("Suite", "Seeds")]
+[Trait("Suite", "Long")]
 public sealed class SearchSimulationTests
 {
     [Theory]

@@ -52,6 +52,7 @@ public sealed class Redis810CommandTests : IDisposable
     [Theory]
     [InlineData(1, 6)]
     [InlineData(2, 1500)]
+    [Trait("Suite", "Slow")]
     public void Random_list_moves_equal_pops_and_pushes_of_a_model_also_at_a_replica(int seed, int lengthMax)
     {
         var (random, lists) = (new Random(seed), new Dictionary<string, List<string>> { ["a"] = [], ["b"] = [] });
@@ -82,6 +83,7 @@ public sealed class Redis810CommandTests : IDisposable
     [Theory]
     [InlineData(1, 6)]
     [InlineData(2, 2000)]
+    [Trait("Suite", "Slow")]
     public void Random_sorted_set_moves_take_what_a_read_selects_also_at_a_replica(int seed, int lengthMax)
     {
         var random = new Random(seed);

@@ -110,6 +110,7 @@ public sealed class SlotMoveStreamTests : IDisposable
     }
 
     [Fact]
+    [Trait("Suite", "Slow")]
     public void A_stream_without_entries_keeps_its_groups_and_last_id()
     {
         for (int i = 1; i <= 100_000; i++)

@@ -21,6 +21,7 @@ public sealed class LargeValueSnapshotTests
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]
+    [Trait("Suite", "Slow")]
     public void A_large_value_is_visited_as_it_was_whatever_happens_to_it_meanwhile(int seed)
     {
         using var store = new KeyValueStore(Databases, hashSeed: 5, guarded: true);

@@ -14,6 +14,7 @@ public sealed class SnapshotTests
     [InlineData(2, 500, 60_000)]
     [InlineData(3, 5_000, 120_000)]
     [InlineData(4, 20_000, 120_000)]
+    [Trait("Suite", "Slow")]
     public void Snapshots_read_during_random_operations_show_the_data_as_of_their_start(int seed, int keyCount, int operations)
     {
         using var model = new StoreWithReferenceModel(seed, keyCount);

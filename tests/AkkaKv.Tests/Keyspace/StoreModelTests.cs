@@ -11,6 +11,7 @@ public sealed class StoreModelTests
     [InlineData(2, 300, 40_000)]
     [InlineData(3, 5_000, 60_000)]
     [InlineData(4, 5_000, 60_000)]
+    [Trait("Suite", "Slow")]
     public void Random_operations_agree_with_a_plain_dictionary(int seed, int keyCount, int operations)
     {
         using var run = new StoreWithReferenceModel(seed, keyCount);

@@ -141,6 +141,7 @@ public sealed class ValueTypeTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Types))]
+    [Trait("Suite", "Slow")]
     public void Defragmenting_and_expanding_change_no_content(DataType type)
     {
         // Interleave the value's allocations with those of other keys, and then delete those keys, so that the memory pages are left fragmented.

@@ -29,6 +29,7 @@ public sealed class PublishRelayMemoryLimitTests
     }
 
     [Fact]
+    [Trait("Suite", "Slow")]
     public async Task A_node_that_keeps_up_gets_more_than_the_bound()
     {
         using var sender = new TestNodeActorSystem(settings: "akka.cluster.roles = [sentinel]");

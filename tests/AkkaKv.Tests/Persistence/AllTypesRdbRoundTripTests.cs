@@ -19,6 +19,7 @@ public sealed class AllTypesRdbRoundTripTests
     [InlineData(1, true, true)]
     [InlineData(2, false, true)]
     [InlineData(3, true, false)]
+    [Trait("Suite", "Slow")]
     public void A_store_of_every_type_is_the_same_after_a_dump_and_a_load(int seed, bool inParts, bool compress)
     {
         using var store = RandomStoreGenerator.Create(seed, 60, fieldsExpire: true);
@@ -162,6 +163,7 @@ public sealed class AllTypesRdbRoundTripTests
     }
 
     [RequiresProgram("redis-server")]
+    [Trait("Suite", "Slow")]
     public void We_load_redis_file_of_every_type_and_have_the_same_digest()
     {
         // Have Redis load and save our RDB file, so that the result has Redis's compression. Very low and very high size limits force different value

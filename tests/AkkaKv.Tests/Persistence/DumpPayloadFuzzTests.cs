@@ -12,6 +12,7 @@ public sealed class DumpPayloadFuzzTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
+    [Trait("Suite", "Slow")]
     public void A_damaged_payload_is_refused_without_a_trace_or_gives_a_value_that_can_be_used(int seed)
     {
         var random = new Random(seed);

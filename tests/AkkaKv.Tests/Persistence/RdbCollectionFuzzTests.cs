@@ -10,6 +10,7 @@ public sealed class RdbCollectionFuzzTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
+    [Trait("Suite", "Slow")]
     public void Mutated_collections_are_read_or_refused_but_never_crash_the_reader(int seed)
     {
         var random = new Random(seed);

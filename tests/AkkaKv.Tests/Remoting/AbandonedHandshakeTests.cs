@@ -18,6 +18,7 @@ public sealed class AbandonedHandshakeTests
     [InlineData(true, true)]
     [InlineData(true, false)]
     [InlineData(false, true)]
+    [Trait("Suite", "Slow")]
     public async Task A_peer_reaches_a_node_again_after_abandoning_a_second_connection(bool calledFirst, bool isClosed)
     {
         using var node = new TestNodeActorSystem();

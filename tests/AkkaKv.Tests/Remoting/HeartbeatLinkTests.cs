@@ -70,6 +70,7 @@ public sealed class HeartbeatLinkTests
     }
 
     [Fact]
+    [Trait("Suite", "Slow")]
     public async Task Batched_heartbeats_are_sent_when_the_batch_ends_and_bypass_remoting_only_if_the_peer_supports_it()
     {
         using var node = new TestNodeActorSystem();

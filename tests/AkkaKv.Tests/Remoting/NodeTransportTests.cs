@@ -171,6 +171,7 @@ public sealed class NodeTransportTests : IDisposable
     }
 
     [Fact]
+    [Trait("Suite", "Slow")]
     public async Task A_node_that_has_started_again_is_reached_at_its_old_address()
     {
         var a = Start();
@@ -196,6 +197,7 @@ public sealed class NodeTransportTests : IDisposable
     }
 
     [Fact]
+    [Trait("Suite", "Slow")]
     public async Task A_node_that_expects_heartbeats_keeps_its_idle_connection_to_one_that_sends_none()
     {
         var (older, newer) = (Start("akka.remote.transport-failure-detector { heartbeat-interval = 200ms, acceptable-heartbeat-pause = 4s }"), Start());

@@ -16,6 +16,7 @@ public sealed class ClusterBootstrapTests
     [InlineData(3, 1)]
     [InlineData(6, 2)]
     [InlineData(50, 1)]
+    [Trait("Suite", "Slow")]
     public void All_nodes_start_in_the_cluster_that_one_of_them_bootstraps(int masters, int replicasPerMaster)
     {
         for (var seed = 1; seed <= (masters < 10 ? 50 : 2); seed++)

@@ -59,6 +59,7 @@ public sealed class RebalanceSchedulerTests
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]
+    [Trait("Suite", "Slow")]
     public void Skewed_loads_become_even_by_few_moves_and_then_nothing_moves(int seed)
     {
         var random = new Random(seed);

@@ -70,6 +70,7 @@ public sealed class SlotBalanceTests
     [InlineData(3, 1)]
     [InlineData(8, 4)]
     [InlineData(100, 25)]
+    [Trait("Suite", "Slow")]
     public void The_load_becomes_even_and_stays_so(int shards, int newcomers)
     {
         var random = new Random(shards);

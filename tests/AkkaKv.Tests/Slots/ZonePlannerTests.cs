@@ -12,6 +12,7 @@ public sealed class ZonePlannerTests
 
     [Theory]
     [MemberData(nameof(Shapes))]
+    [Trait("Suite", "Slow")]
     public void A_repair_ends_where_no_exchange_of_replicas_helps(int size, bool hasQuorum)
     {
         var random = new Random(size);

@@ -45,6 +45,7 @@ public sealed class NodeMessageSerializerTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Messages))]
+    [Trait("Suite", "Slow")]
     public void A_message_comes_back_as_it_was(NodeMessage message) =>
         Assert.Equal(message, _serializer.FromBinary(_serializer.ToBinary(message), _serializer.Manifest(message)));
 

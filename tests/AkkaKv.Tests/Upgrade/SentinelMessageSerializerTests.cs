@@ -43,6 +43,7 @@ public sealed class SentinelMessageSerializerTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Messages))]
+    [Trait("Suite", "Slow")]
     public void A_message_that_was_cut_is_an_error(PeerMessage message)
     {
         var bytes = _serializer.ToBinary(message);

@@ -24,6 +24,7 @@ public sealed class RedisAndValkeyReplayTests : BackupReplayTestBase
     public Task The_stream_and_snapshot_of_Redis_7_give_equal_data() => CompareAsync("redis-server", shortestScores: false);
 
     [RequiresProgram("redis-server-8.8")]
+    [Trait("Suite", "Slow")]
     public Task The_stream_and_snapshot_of_Redis_8_give_equal_data() => CompareAsync("redis-server-8.8", shortestScores: true);
 
     [RequiresProgram("valkey-server")]

@@ -9,6 +9,7 @@ namespace AkkaKv.Tests.Backups.Replay;
 public sealed class ReplayerTests : BackupReplayTestBase
 {
     [Fact]
+    [Trait("Suite", "Slow")]
     public async Task The_result_of_every_command_arrives_by_log_and_by_base()
     {
         foreach (var sample in BasicTypeCommandSamples.All.Concat(StreamCommandSamples.All).Concat(ModuleCommandSamples.All))

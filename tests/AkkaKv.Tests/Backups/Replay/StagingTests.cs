@@ -12,6 +12,7 @@ namespace AkkaKv.Tests.Backups.Replay;
 public sealed class StagingTests : BackupReplayTestBase
 {
     [Fact]
+    [Trait("Suite", "Slow")]
     public async Task The_result_of_every_command_arrives_with_one_write_for_each_key()
     {
         foreach (var sample in BasicTypeCommandSamples.All.Concat(StreamCommandSamples.All).Concat(ModuleCommandSamples.All))
@@ -48,6 +49,7 @@ public sealed class StagingTests : BackupReplayTestBase
     }
 
     [Fact]
+    [Trait("Suite", "Slow")]
     public async Task A_large_value_has_its_name_only_when_it_is_whole()
     {
         Source.Do("SELECT 2", "BF.RESERVE filter 0.01 2000000", "BF.ADD filter a");

@@ -190,6 +190,7 @@ public sealed class HyperLogLogTests : IDisposable
     }
 
     [Fact]
+    [Trait("Suite", "Slow")]
     public void The_self_test_passes() => Assert.Equal("OK", _node.Line("PFSELFTEST"));
 
     public void Dispose() => _node.Dispose();

@@ -54,6 +54,7 @@ public class MovedKeyTests : IDisposable
     [InlineData(100, 100_000, false)]
     [InlineData(10, 10, true)]
     [InlineData(100_000, 1, true)]
+    [Trait("Suite", "Slow")]
     public void A_stream_keeps_its_ids_groups_consumers_and_pending_entries(int entries, int size, bool isEmptied)
     {
         string text = new('x', size);

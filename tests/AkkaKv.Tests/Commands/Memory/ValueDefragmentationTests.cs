@@ -28,6 +28,7 @@ public sealed class ValueDefragmentationTests : IDisposable
         "XPENDING KEY g - + 3 c;XREADGROUP GROUP g d COUNT 1 CLAIM 0 STREAMS KEY >;XNACK KEY g FAIL IDS 1 1#-1;XACK KEY g #-1;XDEL KEY #-1")]
     [InlineData("JSON.SET KEY $ {\"a\":{}}", "JSON.SET KEY $.a.long_name_# \"~\"", "JSON.DEL KEY $.a.long_name_#")]
     [InlineData("PING", "VADD KEY VALUES 2 # 100 #~ M 4 EF 4 SETATTR {\"a\":#}", "VSIM KEY VALUES 2 # 100 COUNT 1;VREM KEY #~")]
+    [Trait("Suite", "Slow")]
     public void The_blocks_of_large_values_are_moved_while_the_values_change(string create, string add, string change)
     {
         for (int i = 0; i < 12_000; i++)
@@ -46,6 +47,7 @@ public sealed class ValueDefragmentationTests : IDisposable
         "FT.CREATE index SCHEMA t TEXT SORTABLE n NUMERIC v VECTOR HNSW 8 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2 EF_CONSTRUCTION 4",
         "HSET key# t w#~ n # v VECTOR8",
         "FT.SEARCH index w#0* SORTBY n;FT.SEARCH index * FILTER n # #00 SORTBY n;DEL key#0")]
+    [Trait("Suite", "Slow")]
     public void The_blocks_of_small_values_and_of_indexes_are_moved(string create, string add, string change)
     {
         Run(create, 0);

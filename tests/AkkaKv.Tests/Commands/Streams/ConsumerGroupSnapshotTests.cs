@@ -20,6 +20,7 @@ public sealed class ConsumerGroupSnapshotTests
     [InlineData(4, 5, false)]
     [InlineData(5, 400, true)]
     [InlineData(6, 40, true)]
+    [Trait("Suite", "Slow")]
     public void Each_snapshot_has_the_groups_as_they_were_when_it_began(int seed, int length, bool usesNewer)
     {
         using var node = new TestNode(store: new KeyValueStore(1, hashSeed: 7, guarded: true));

@@ -49,6 +49,7 @@ public sealed class LoweredStreamIdTests : IDisposable
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(100)]
+    [Trait("Suite", "Slow")]
     public void Every_stream_that_random_commands_make_can_be_searched_and_loaded(int entriesPerNode)
     {
         var random = new Random(entriesPerNode);

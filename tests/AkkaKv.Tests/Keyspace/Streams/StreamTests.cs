@@ -96,6 +96,7 @@ public sealed class StreamTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
+    [Trait("Suite", "Slow")]
     public void Pending_entries_agree_with_plain_dictionaries(int seed)
     {
         using var store = new KeyValueStore(2, (ulong)seed, guarded: true);

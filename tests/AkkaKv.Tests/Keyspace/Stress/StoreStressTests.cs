@@ -15,6 +15,7 @@ public sealed class StoreStressTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
+    [Trait("Suite", "Slow")]
     public void Random_operations_on_all_types_agree_with_plain_collections_and_leave_nothing_behind(int seed)
     {
         using var run = new StoreStressRun(seed);

@@ -54,6 +54,7 @@ public sealed class ListpackTests
     [InlineData(2_097_146, 5, 4)]
     [InlineData(268_435_449, 5, 4)]
     [InlineData(268_435_450, 5, 5)]
+    [Trait("Suite", "Slow")]
     public void Texts_of_every_length_are_found_forwards_and_backwards(int length, int headSize, int backLengthSize)
     {
         var element = new byte[length];

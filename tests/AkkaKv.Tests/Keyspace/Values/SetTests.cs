@@ -17,6 +17,7 @@ public sealed class SetTests : IDisposable
     [InlineData(3, 3_000, 512, 6_000)]
     [InlineData(4, 3_000, 20, 6_000)]
     [InlineData(5, 200, 0, 6_000)]
+    [Trait("Suite", "Slow")]
     public void Random_operations_agree_with_plain_sets(int seed, int memberCount, long maxIntsetEntries, int operations)
     {
         using var run = new SetsWithReferenceModel(seed, memberCount, maxIntsetEntries);
@@ -34,6 +35,7 @@ public sealed class SetTests : IDisposable
     [InlineData(2, false)]
     [InlineData(3, true)]
     [InlineData(4, true)]
+    [Trait("Suite", "Slow")]
     public void A_snapshot_read_during_random_operations_shows_the_sets_as_of_its_start(int seed, bool inParts)
     {
         using var run = new SetsWithReferenceModel(seed, 500, 512);

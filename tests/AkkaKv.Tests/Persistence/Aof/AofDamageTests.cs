@@ -39,6 +39,7 @@ public sealed class AofDamageTests : IDisposable
     [Theory]
     [InlineData(1, false)]
     [InlineData(2, true)]
+    [Trait("Suite", "Slow")]
     public void Every_flipped_bit_is_detected_or_changes_nothing(int seed, bool withPositions)
     {
         var (file, states) = Write(withPositions, RandomBlocks(seed, count: 3));
@@ -57,6 +58,7 @@ public sealed class AofDamageTests : IDisposable
     [Theory]
     [InlineData(3, false)]
     [InlineData(4, true)]
+    [Trait("Suite", "Slow")]
     public void Every_truncation_gives_the_data_and_the_position_of_the_last_whole_block_also_when_zeros_follow(int seed, bool withPositions)
     {
         var (file, states) = Write(withPositions, RandomBlocks(seed, count: 4));

@@ -57,6 +57,7 @@ public sealed class NewerRdbParserTests
 
     [Theory]
     [MemberData(nameof(Formats))]
+    [Trait("Suite", "Slow")]
     public void A_random_file_has_the_data_of_its_plain_form_in_chunks_of_any_size(string format)
     {
         var random = new Random(Seed);
