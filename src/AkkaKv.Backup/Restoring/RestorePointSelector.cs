@@ -1,5 +1,6 @@
 using AkkaKv.Backup.Archives;
 using AkkaKv.Backup.Replay;
+using AkkaKv.Backup.Targets;
 
 namespace AkkaKv.Backup.Restoring;
 
@@ -70,7 +71,8 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
             flushes.AddRange((await archive.FindChainAsync(shard.ChainId, stop)).Events.Where(it => it.Command != "SWAPDB" && it.Offset < shard.Offset));
         }
 
-        if (flushes.MaxBy(it => it.TimeMs) is { } last)
+        // A restore flushes only to write the keys anew.
+        if (flushes.MaxBy(it => it.TimeMs) is { } last && !last.Client.Contains(TargetShard.ClientName, StringComparison.Ordinal))
         {
             Warnings.Add($"The newest point includes a {last.Command} at {UnixTime.Format(last.TimeMs)}. "
                 + "To undo it, give --at the time that akkakv backup list shows for it.");

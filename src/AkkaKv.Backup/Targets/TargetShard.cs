@@ -15,6 +15,8 @@ namespace AkkaKv.Backup.Targets;
 /// </summary>
 internal sealed class TargetShard(string name, ServerConnection connection, SlotSet slots, string replicationId, TargetMasterInfo facts) : IDisposable
 {
+    public const string ClientName = "akkakv-restore-or-copy";
+
     public string Name => name;
 
     public ServerConnection Connection => connection;
@@ -37,7 +39,7 @@ internal sealed class TargetShard(string name, ServerConnection connection, Slot
             await connection.RequireAsync(["CLIENT", "ROUTED", id.ToString(CultureInfo.InvariantCulture)], stop);
 
             // Name the connection, because the server's log and backups record which client ran a FLUSHALL or FLUSHDB.
-            await connection.CallAsync(["CLIENT", "SETNAME", "akkakv-restore-or-copy"], stop);
+            await connection.CallAsync(["CLIENT", "SETNAME", ClientName], stop);
             return connection;
         }
         catch
