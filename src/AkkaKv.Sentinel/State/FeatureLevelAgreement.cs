@@ -77,7 +77,8 @@ public sealed class FeatureLevelAgreement(IReadOnlyDictionary<string, string> ot
     public string? FindObstacle(IEnumerable<MasterSummary> masters, bool knowsCluster, long now) =>
         isHeld ? "held by sentinel.hold-feature-level"
         : masters.FirstOrDefault(master => master.OlderNode is not null) is { } shard ? $"waits for the data node {shard.OlderNode} to run this release"
-        : OlderProcesses is [var older, ..] ? $"waits for the process with the cluster address {older} to run this release"
+        : OlderProcesses is [var older, ..]
+            ? $"waits for the process with the cluster address {older} to run this release; if it was replaced, see SENTINEL FORGET-PROCESS"
         : otherVoters.FirstOrDefault(voter => !IsHeard(voter.Key, now)).Value is { } silent ? $"waits for the sentinel {silent}"
         : !knowsCluster || now - startedAt < AnnouncedWithinMs ? "waits for the cluster to form"
         : null;

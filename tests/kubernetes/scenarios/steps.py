@@ -1,4 +1,5 @@
 """An operator's actions on a running release. Each checks that it has taken effect."""
+import re
 import secrets
 import ssl
 
@@ -61,7 +62,16 @@ def upgrade(release):
 
 
 def await_feature_level(release, level):
-    eventually(lambda: expect((status := release.status())["feature_level"] == level, f"the feature level waits: {status['feature_level_obstacle']}"))
+    """Follows docs/guides/kubernetes.md: the sentinels forget each replaced router that the status names."""
+    def attempt():
+        status = release.status()
+        for address in re.findall(r"[\d.]+:\d+", status["feature_level_obstacle"] or ""):
+            forget = f"REDISCLI_AUTH=$(cat /secrets/internal/password) akkakv cli -p 26379 --user akkakv-internal SENTINEL FORGET-PROCESS {address}"
+            for pod in release.pods("sentinel"):
+                kubectl("exec", pod.name, "--", "sh", "-c", forget, may_fail=True)
+        expect(status["feature_level"] == level, f"the feature level waits: {status['feature_level_obstacle']}")
+
+    eventually(attempt)
 
 
 def rotate_in_place(release):
