@@ -12,6 +12,7 @@ using AkkaKv.Settings;
 namespace AkkaKv.Proof.Tests;
 
 /// <summary>The master's host is silently partitioned from all others. The master keeps running, with the clients on its side.</summary>
+[Trait("Suite", "Slow")]
 public sealed class CutOffMasterTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);

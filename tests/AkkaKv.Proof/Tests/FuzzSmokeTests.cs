@@ -3,6 +3,7 @@ using AkkaKv.Proof.Fuzz;
 namespace AkkaKv.Proof.Tests;
 
 /// <summary>A short, deterministic fuzzing run for the regular test suite. It runs the corpus and a fixed sequence of inputs.</summary>
+[Trait("Suite", "Slow")]
 public sealed class FuzzSmokeTests
 {
     private const int Seed = 20261121;
