@@ -200,8 +200,10 @@ internal sealed class RestoreTargetLock(JobEventLoop loop, TargetMasters masters
         if (found.Values.Select(JobMarkerKeyValue.Parse)
             .FirstOrDefault(mark => mark.Run != _identity.Run && _formerRuns?.Contains(mark.Run) != true) is { } newer)
         {
+            // A target that restarts from an old snapshot can have the marker keys of a run that ended long ago. Only an operator can tell.
             throw new BackupException(BackupFailureKind.InUse,
-                $"Another {newer.Job} has taken over the target, so this {options.Job} has stopped. The other is: {newer.Description}");
+                $"Another {newer.Job} has taken over the target, so this {options.Job} has stopped. The other is: {newer.Description}. "
+                    + "If that one had ended before, the target has lost data: start again with --replace.");
         }
     }
 

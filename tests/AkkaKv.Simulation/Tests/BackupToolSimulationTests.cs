@@ -10,6 +10,7 @@ public sealed class BackupToolSimulationTests
 {
     [Theory]
     [InlineData(BackupSimulationOptions.Follow, 3013359, true)]
+    [InlineData(BackupSimulationOptions.Follow, 76000020, false)]
     [InlineData(BackupSimulationOptions.Create, 3010442, false)]
     [InlineData(BackupSimulationOptions.Copy, 3012896, false)]
     public void A_tool_violates_no_invariant_under_random_faults(string job, ulong seed, bool isRepeated)

@@ -18,6 +18,7 @@ internal abstract class ArchiveSimulationRun(ClusterSimulation source, BackupSim
     private const int EarlierRestores = 5;
 
     private SimulatedBackupToolProcess? _verifier;
+    private TargetCluster? _target;
 
     /// <summary>The time of the newest restore point that an archive writer has reported as stored.</summary>
     protected long StoredUntilMs { get; set; }
@@ -31,7 +32,7 @@ internal abstract class ArchiveSimulationRun(ClusterSimulation source, BackupSim
         var listing = Tool.Start(async (loop, stop) => await (await ArchiveReader.OpenAsync(loop, StoreOf(loop), stop)).ListAsync(stop), "list");
         Await("end of the verification", () => listing.HasEnded && _verifier!.HasEnded);
 
-        var target = new TargetCluster(Source, Plan.Target, Random.Fork());
+        var target = _target = new TargetCluster(Source, Plan.Target, Random.Fork());
         target.ExpectOnlyFinalValues();
         Restore(target, atMs: null, hasFaults: true);
         ExpectEqualData("the restore of the last point", target, evictions);
@@ -85,6 +86,10 @@ internal abstract class ArchiveSimulationRun(ClusterSimulation source, BackupSim
         var (newest, _) = await (await ArchiveReader.OpenAsync(loop, StoreOf(loop), stop)).FindPointsAsync(long.MaxValue, stop);
         return (newest?.TimeMs ?? 0) < promisedMs ? $"the point of {TrueMsOf(promisedMs)} ms was reported as stored, and is gone" : null;
     }
+
+    /// <summary>A restore may ask to be started again if its target has lost data while it ran.</summary>
+    protected override bool IsExpected(BackupException failure, long startedAtMs) => base.IsExpected(failure, startedAtMs)
+        || (failure.Message.Contains("has lost data: start again", StringComparison.Ordinal) && _target?.World.Workload.MayHaveLostSince(startedAtMs) == true);
 
     private void Restore(TargetCluster target, long? atMs, bool hasFaults)
     {
