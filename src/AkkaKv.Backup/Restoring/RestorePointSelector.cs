@@ -62,7 +62,7 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
     private async Task<RestorePoint> FindNewestAsync(CancellationToken stop) => (await archive.FindPointsAsync(long.MaxValue, stop)).Before
         ?? throw new BackupException(BackupFailureKind.Damaged, "The archive has no complete backup. Check its name, and whether the backup has finished");
 
-    /// <summary>An operator who wants to undo a flush, and forgets to give its time, would get the flushed data without noticing.</summary>
+    /// <summary>An operator who wants to undo a flush, and forgets to give its time, would restore the empty database without noticing.</summary>
     private async Task WarnOfFlushAsync(RestorePoint point, CancellationToken stop)
     {
         var flushes = new List<FlushOrSwapEvent>();

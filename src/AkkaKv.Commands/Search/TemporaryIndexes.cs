@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Search;
 /// <summary>Drops the indexes that were created with TEMPORARY, and their documents, when they have been unused for their time.</summary>
 /// <remarks>
 /// Only a master that has all slots sees every use of an index, so only it decides. The timers are neither saved nor replicated, and start anew whenever
-/// clients may have been unable to use an index. An index may therefore live longer than its time, but never shorter.
+/// this node may have kept clients from using an index. An index may therefore live longer than its time, counted from the last use that arrived here.
 /// </remarks>
 internal sealed class TemporaryIndexes(CommandEngine engine)
 {
