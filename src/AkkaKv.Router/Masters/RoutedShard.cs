@@ -55,6 +55,9 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
 
     public IReadOnlyCollection<MasterConnection> Connections => _connections;
 
+    /// <summary>Whether a shared connection can carry a write whose result the master could record. It may outlast the control connection.</summary>
+    public bool HasSharedLink => _shared.Values.Any(connection => connection is { IsUsable: true, Link: not null });
+
     public string Name { get; set; } = "";
 
     public MasterAddress? Master { get; private set; }

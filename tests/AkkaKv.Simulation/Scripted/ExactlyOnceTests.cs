@@ -132,8 +132,10 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output) : ExactlyOnceTest
         Assert.Equal(("1", "2"), (AwaitLostReply().Text, Ask(writer, "INCR", "counter")));
     }
 
-    [Fact]
-    public void The_first_write_of_a_new_router_is_covered()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_first_write_of_a_new_router_is_covered(bool losesControlConnection)
     {
         Start(new());
         AwaitFeatureLevel();
@@ -145,8 +147,19 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output) : ExactlyOnceTest
             .ForEach(end => end.Stall(durationUs: 5_000_000));
         Restart(Router);
         Await("the router", () => Ask(Router, "PING") == "PONG");
-        string? reply = null;
-        Connect(Router).Call(["INCR", "counter"], PatienceMs, answer => reply = answer?.Text);
+        var (writer, reply) = (Connect(Router), (string?)null);
+        if (losesControlConnection)
+        {
+            // A read that a write follows opens the shared connection for writes.
+            Assert.Equal("PONG", Ask(writer, "PING"));
+            Connect(Router).Send(Parse("GET other | SET other 1"), PatienceMs, (_, _) => { });
+            World.Run(50);
+            var control = LinksOf(master)[0];
+            control.Reset();
+            control.Peer.Reset();
+        }
+
+        writer.Call(["INCR", "counter"], PatienceMs, answer => reply = answer?.Text);
         World.Run(50);
         Kill(master);
         Await("the reply", () => reply is not null);
