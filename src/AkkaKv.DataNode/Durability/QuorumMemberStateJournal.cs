@@ -45,6 +45,9 @@ internal sealed class QuorumMemberStateJournal(
     private long _settlesAt;
     private DurabilityLevel _durability;
     private long _durableOffset;
+
+    /// <summary>Whether the node has been without a complete append-only file since its start.</summary>
+    private bool _hasLackedFile;
     private (DurabilityLevel By, long At)? _upgrade;
     private (long Offset, int StreamDatabase)? _end;
     private long _retriedAt;
@@ -160,6 +163,7 @@ internal sealed class QuorumMemberStateJournal(
         }
 
         _durableOffset = offset ?? 0;
+        _hasLackedFile |= by == DurabilityLevel.Memory;
         if (offset >= _settlesAt && !_hasEnded)
         {
             _earlierStates.Clear();
@@ -186,8 +190,11 @@ internal sealed class QuorumMemberStateJournal(
         }
 
         var change = by < _durability ? QuorumFileChangeKind.Weakens : QuorumFileChangeKind.Strengthens;
+        var isFirst = _durability == DurabilityLevel.Memory && !_hasLackedFile;
         _durability = by;
-        Write(change);
+
+        // A new node confirms nothing before the file is written, or a kill just after its first reply would leave it waiting for an operator.
+        Write(change, mustWait: isFirst);
     }
 
     /// <summary>
@@ -264,7 +271,7 @@ internal sealed class QuorumMemberStateJournal(
         _current = new QuorumMemberStateAtEpoch(standing.Epoch, standing.Members, standing.HasAllConfirmedWrites, history.Id.ToString(), markedAt);
     }
 
-    private void Write(QuorumFileChangeKind change)
+    private void Write(QuorumFileChangeKind change, bool mustWait = false)
     {
         var (epoch, members, isWhole, id, markedAt) = _current!;
         var memory = new QuorumFileContent(
@@ -272,7 +279,8 @@ internal sealed class QuorumMemberStateJournal(
             _durableOffset, [.. _earlierStates], cache.Mount);
 
         // A file that promises nothing about confirmed writes may lag behind the epoch.
-        var isAwaited = change == QuorumFileChangeKind.Weakens || (change == QuorumFileChangeKind.Advances && _durability != DurabilityLevel.Memory);
+        var isAwaited = mustWait || change == QuorumFileChangeKind.Weakens
+            || (change == QuorumFileChangeKind.Advances && _durability != DurabilityLevel.Memory);
         (string? Problem, bool IsBlocked) outcome = ("an internal error occurred", true);
         _queuedWrites++;
         _awaitedWrites += isAwaited ? 1 : 0;

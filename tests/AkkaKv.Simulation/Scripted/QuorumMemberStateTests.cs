@@ -44,6 +44,27 @@ public sealed class QuorumMemberStateTests(ITestOutputHelper output) : ScriptedT
         Assert.Equal("0", Info(Master, "stats", "sync_partial_ok"));
     }
 
+    [Theory]
+    [InlineData(30_000)]
+    [InlineData(50_000)]
+    [InlineData(70_000)]
+    [InlineData(150_000)]
+    [InlineData(200_000)]
+    [InlineData(250_000)]
+    public void A_new_node_that_is_killed_at_its_first_reply_recovers_without_an_operator(long diskDelayMaxUs)
+    {
+        Launch(new() { NodesPerShard = 1, Sentinels = 1, DataTuning = ["replication.quorum.min-nodes=1"], BackgroundDelayMaxUs = diskDelayMaxUs });
+        void WriteAndKill() => Connect(Node(1)).Call(["SET", "key", "value"], PatienceMs,
+            reply => World.Queue.After(100, reply?.Text == "OK" ? () => Kill(Node(1)) : WriteAndKill));
+        AwaitLog(Node(1), "Ready to accept connections");
+        WriteAndKill();
+        Await("the kill", () => Node(1).Process is null);
+
+        Restart(Node(1));
+
+        AwaitReply("value", Node(1), "GET", "key");
+    }
+
     [Fact]
     public void Nodes_that_cannot_record_reduced_durability_acknowledge_nothing_until_they_can()
     {
