@@ -67,6 +67,7 @@ internal sealed class ClientTransactionState(RoutedClient client)
         request.Details?.Slots?.ForEach(open.AddSlot);
         open.Effects |= request.Command.MayWrite ? request.Command.Repeat.EffectsOf(arguments) : RequestRetrySafety.Reads;
         open.HasUnrecordedEffects |= request.Command.HasUnrecordedEffects;
+        open.ChangesCatalog |= request.Command.Row is { ChangesCatalog: true };
         open.NeedsAllSlots |= IsForAllShards(request);
         open.HasUnknownCommand |= request.Command == RoutedCommand.Unknown;
         if (request.Command.ChangesState)

@@ -242,7 +242,8 @@ internal sealed class RequestRetryHandler(RoutedClient client)
         {
             // PFCOUNT travels with the writes, but changes only a cache.
             var isInDoubt = mayHaveWritten && request.Command.Row is not { IsPlainRead: true };
-            Replies.Fail(request, isInDoubt ? RouterErrors.UnknownOutcome : request.HadNoEffect ? RouterErrors.NoMaster : RouterErrors.ReadUnanswered);
+            var unknown = request.Transaction is { ChangesCatalog: true } ? RouterErrors.UnknownOutcomeWithCatalog : RouterErrors.UnknownOutcome;
+            Replies.Fail(request, isInDoubt ? unknown : request.HadNoEffect ? RouterErrors.NoMaster : RouterErrors.ReadUnanswered);
         }
         else if (isOvertaken)
         {

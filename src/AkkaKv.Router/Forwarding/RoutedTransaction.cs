@@ -47,6 +47,9 @@ internal sealed class RoutedTransaction(RoutedWatch? watch)
     /// <summary>Whether one of the commands may have an effect that is not in the replication stream, such as CONFIG SET.</summary>
     public bool HasUnrecordedEffects { get; set; }
 
+    /// <summary>Whether one of the commands may change the cluster's catalog.</summary>
+    public bool ChangesCatalog { get; set; }
+
     /// <summary>Whether one of the commands is <see cref="RoutedCommand.Unknown"/>.</summary>
     public bool HasUnknownCommand { get; set; }
 

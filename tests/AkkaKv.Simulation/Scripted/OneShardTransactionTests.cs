@@ -25,6 +25,21 @@ public sealed class OneShardTransactionTests(ITestOutputHelper output) : Exactly
         Assert.Equal("1 other lfu-log-factor 7 OK", Send(client, "FT.SEARCH idx @f:{y} NOCONTENT | CONFIG GET lfu-log-factor | AUTH app secret"));
     }
 
+    [Fact]
+    public void The_error_for_a_lost_transaction_says_that_its_index_may_exist_without_its_writes()
+    {
+        StartWithPatientRouter(OneShard);
+        var (client, master, reply) = (Connect(Router), MasterOf("shard1"), (string?)null);
+        Assert.Equal("OK QUEUED QUEUED", Send(client, "MULTI | INCR counter | FT.CREATE idx SCHEMA f TAG"));
+        client.Call(["EXEC"], PatienceMs, answer => reply = answer?.Text);
+        World.Run(2);
+
+        Kill(master);
+
+        Await("the reply", () => reply is not null);
+        Assert.Matches("^UNKNOWNOUTCOME .* or only its changes of users, settings, functions and indexes$", reply);
+    }
+
     [Theory]
     [InlineData("DBSIZE")]
     [InlineData("FLUSHALL")]
