@@ -228,6 +228,11 @@ internal sealed class ClientRequestForwarder
             return CatalogWait.WaitOrGiveUp(_client, request);
         }
 
+        if (_loop.Common.AwaitsCatalog && CatalogWait.HoldsExec(_client, request))
+        {
+            return false;
+        }
+
         _hasSentKeys &= Routes.InFlight > 0;
         var isSent = request.Transaction is null && FanOut.Applies(request) ? TrySendParts(request) : TrySendWhole(request);
         if (isSent && request.State == RequestState.Sent && (runsAlone || Order.IsBarrier(request) || Order.MayRaceSlotMove(request)))

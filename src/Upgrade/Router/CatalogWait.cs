@@ -4,7 +4,7 @@ using AkkaKv.Router.Requests;
 
 namespace AkkaKv.Router.Upgrade;
 
-/// <summary>Holds a change of users, settings, functions or indexes back while the cluster's feature level is about to rise to that of the catalog.</summary>
+/// <summary>Holds the requests back that need the feature level of the catalog, while the cluster is about to reach it.</summary>
 internal static class CatalogWait
 {
     /// <summary>Twice the time for a majority to answer, because a new cluster must first find all its voters.</summary>
@@ -12,16 +12,30 @@ internal static class CatalogWait
 
     private static readonly RouterError NotAgreed = RouterErrors.Refused(CommonErrorReplies.CatalogNotAgreed);
 
-    /// <summary>Has the request checked again later, or fails it. Returns true if it is answered.</summary>
+    /// <summary>Has a change of users, settings, functions or indexes checked again later, or fails it. Returns true if it is answered.</summary>
     public static bool WaitOrGiveUp(RoutedClient client, RoutedRequest request)
     {
-        if (client.Loop.NowMs - (request.ArrivedAtNanoseconds / 1_000_000) < WaitMaxMs)
+        if (TryWait(client, request))
         {
-            client.Loop.ReviewAtTick(client);
             return false;
         }
 
         client.Replies.Fail(request, NotAgreed);
+        return true;
+    }
+
+    /// <summary>Below the level, a master refuses an EXEC with keys of other shards. That ends its WATCH, so a second attempt would be aborted.</summary>
+    public static bool HoldsExec(RoutedClient client, RoutedRequest request) =>
+        request is { IsQueued: false, Transaction: { Watch: not null, OtherSlots: not null } } && TryWait(client, request);
+
+    private static bool TryWait(RoutedClient client, RoutedRequest request)
+    {
+        if (client.Loop.NowMs - (request.ArrivedAtNanoseconds / 1_000_000) >= WaitMaxMs)
+        {
+            return false;
+        }
+
+        client.Loop.ReviewAtTick(client);
         return true;
     }
 }

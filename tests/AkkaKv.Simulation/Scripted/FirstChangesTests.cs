@@ -39,6 +39,19 @@ public sealed class FirstChangesTests(ITestOutputHelper output) : CatalogTestBas
     }
 
     [Fact]
+    public void The_first_transaction_with_a_WATCH_across_shards_is_not_aborted()
+    {
+        LaunchUntilRouted(TwoShards);
+        var client = Connect(Router);
+        Assert.Equal(["OK", "OK", "QUEUED", "QUEUED"], ((string[])["WATCH a b", "MULTI", "INCR a", "INCR b"]).Select(line => Ask(client, line.Split(' '))));
+        List<long>? counts = null;
+        client.Call(["EXEC"], PatienceMs, reply => counts = [.. reply!.Items.Select(item => item.Integer)]);
+        Await("the reply", () => counts is not null);
+
+        Assert.Equal([1, 1], counts);
+    }
+
+    [Fact]
     public void A_new_cluster_does_not_wait_for_a_data_node_that_has_never_run()
     {
         Launch(new());
