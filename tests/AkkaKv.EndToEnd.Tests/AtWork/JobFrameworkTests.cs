@@ -29,7 +29,11 @@ public sealed class JobFrameworkTests(ITestOutputHelper output)
     private static readonly TimeSpan StartDeadline = TimeSpan.FromSeconds(90);
 
     [JobFrameworkTheory]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     [InlineData(1)]
+    public Task No_framework_notices_a_kill_with_one_shard_either(int shards) => No_framework_notices_a_kill_and_each_job_runs_once(shards);
+
+    [JobFrameworkTheory]
     [InlineData(3)]
     public async Task No_framework_notices_a_kill_and_each_job_runs_once(int shards)
     {

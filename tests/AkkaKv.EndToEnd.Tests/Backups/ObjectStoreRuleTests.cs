@@ -15,6 +15,7 @@ public sealed class ObjectStoreRuleTests
     private readonly JobEventLoop _loop = new(MachineServices.Real, new SilentLog());
 
     [RequiresProgram(S3Server.Program)]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task A_follower_and_a_restore_work_over_a_slow_link_without_a_retry()
     {
         using var server = await S3Server.StartAsync();
@@ -98,6 +99,7 @@ public sealed class ObjectStoreRuleTests
     }
 
     [Fact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task A_backup_in_cold_storage_stops_only_the_commands_that_need_it()
     {
         using var bucket = new MockBucket();

@@ -9,6 +9,7 @@ namespace AkkaKv.EndToEnd.Tests.Clients;
 public sealed class NodeJsClientFailoverTests(FailoverClusterFixture shared)
 {
     [NodeTheory]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     [InlineData("ioredis-sentinel.mjs")]
     [InlineData("node-redis-sentinel.mjs")]
     public async Task A_client_in_sentinel_mode_goes_on_writing_to_each_new_master(string script)
@@ -33,6 +34,7 @@ public sealed class NodeJsClientFailoverTests(FailoverClusterFixture shared)
         NodeJsScripts.RunAsync("node-redis.mjs", shared.Cluster.RouterPort, $"node-redis-{resp}", resp);
 
     [RequiresNodeJsFact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public Task BullMQ_works_through_the_router() => NodeJsScripts.RunAsync("bullmq.mjs", shared.Cluster.RouterPort, "bull");
 
     [NodeTheory]

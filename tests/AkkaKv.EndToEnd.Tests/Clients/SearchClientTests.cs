@@ -68,6 +68,7 @@ public abstract class SearchClientTests(ISingleEndpointFixture server)
     [Collection(SharedDataNodeFixture.Collection)]
     public sealed class SingleNodeSearchClientTests(SharedDataNodeFixture node) : SearchClientTests(node);
 
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public sealed class EmbeddedNodeSearchClientTests(EmbeddedNode node) : SearchClientTests(node), IClassFixture<EmbeddedNode>;
 
     [Collection(ShardedClusterFixture.Collection)]

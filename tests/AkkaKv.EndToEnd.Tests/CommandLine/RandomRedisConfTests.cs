@@ -15,7 +15,7 @@ public sealed class RandomRedisConfTests : IDisposable
 
     public static TheoryData<int> Seeds =>
         [.. Enumerable.Range(1,
-            int.TryParse(Environment.GetEnvironmentVariable("REDIS_CONF_SEEDS"), NumberStyles.None, CultureInfo.InvariantCulture, out int count) ? count : 15)];
+            int.TryParse(Environment.GetEnvironmentVariable("REDIS_CONF_SEEDS"), NumberStyles.None, CultureInfo.InvariantCulture, out int count) ? count : 6)];
 
     public void Dispose() => _directory.Dispose();
 

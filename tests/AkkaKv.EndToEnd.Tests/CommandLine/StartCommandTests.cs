@@ -66,6 +66,7 @@ public sealed class StartCommandTests : IDisposable
     }
 
     [LinuxFact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task A_directory_can_be_moved()
     {
         TestProcess first = Start(7);

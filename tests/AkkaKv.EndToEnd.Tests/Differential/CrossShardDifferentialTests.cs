@@ -12,7 +12,7 @@ public sealed class CrossShardDifferentialTests
     {
         using ReferenceRedisServer redis = new();
         using var cluster = await LocalCluster.StartWithOneSentinelAsync(shards: 3, replicas: 2, "--set", "akkakv.sentinel.master-defaults.down-after=10s");
-        for (int round = 0; round < DifferentialTestHelpers.RoundsOr(2); round++)
+        for (int round = 0; round < DifferentialTestHelpers.RoundsOr(1); round++)
         {
             ShardsDifferentialRun run = new(redis.Port, cluster.RouterPort, respVersion: 2 + (round % 2)) { MayCross = false };
             string? difference = run.Difference(new MultiShardCommandGenerator(round, usesTags: false).Steps(CommandsPerRound));

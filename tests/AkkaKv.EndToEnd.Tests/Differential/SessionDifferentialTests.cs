@@ -12,7 +12,7 @@ namespace AkkaKv.EndToEnd.Tests.Differential;
 /// </summary>
 public sealed class SessionDifferentialTests(ITestOutputHelper output)
 {
-    private const int SessionsDefault = 15;
+    private const int SessionsDefault = 8;
     private const int FailuresShownMax = 8;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);

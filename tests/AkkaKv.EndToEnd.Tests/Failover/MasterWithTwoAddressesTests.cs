@@ -8,6 +8,7 @@ public sealed class MasterWithTwoAddressesTests
     private const int Failovers = 4;
 
     [Fact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task Every_master_takes_writes_though_one_node_has_two_addresses()
     {
         // Configure the master as 127.1, a spelling of the loopback address that no node reports. A host name is avoided because it could resolve to a

@@ -53,6 +53,7 @@ public sealed class PartitionedMembershipTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task A_dead_node_is_removed_but_the_nodes_at_both_ends_of_a_broken_link_are_not()
     {
         await AllAreMembersAsync();

@@ -53,6 +53,7 @@ public sealed class StoredResultExportTests
     }
 
     [Fact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task A_restore_brings_back_the_keys_of_a_backup_and_none_of_its_results()
     {
         using var directory = new TestDirectory();

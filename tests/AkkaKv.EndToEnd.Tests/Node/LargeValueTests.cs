@@ -11,9 +11,12 @@ public sealed class LargeValueTests
 {
     private static readonly int[] Lengths = [16_384, 32_768, 65_536, 1_000_001, 20_000_000];
 
+    [Fact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
+    public Task Portable_sockets_store_what_was_sent_too() => Every_command_stores_what_was_sent_and_so_does_the_append_only_file(isPortable: true);
+
     [Theory]
     [InlineData(false)]
-    [InlineData(true)]
     public async Task Every_command_stores_what_was_sent_and_so_does_the_append_only_file(bool isPortable)
     {
         Dictionary<string, string> environment = isPortable ? new() { ["DOTNET_AKKAKV_PORTABLE_SOCKETS"] = "1" } : [];

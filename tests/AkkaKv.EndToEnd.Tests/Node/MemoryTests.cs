@@ -120,6 +120,7 @@ public sealed class MemoryTests
     }
 
     [Fact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task What_values_scripts_and_transactions_leave_goes_back_to_the_system_unasked()
     {
         using DataNode node = await DataNode.StartAsync("akkakv.persistence.save=");

@@ -60,6 +60,7 @@ public sealed class OpenFileLimitTests : IDisposable
     }
 
     [RequiresProgram("prlimit")]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task A_node_that_cannot_start_threads_runs_new_code_and_long_scripts_and_saves_again_afterwards()
     {
         using DataNode node = await StartAsLocalDoesAsync();

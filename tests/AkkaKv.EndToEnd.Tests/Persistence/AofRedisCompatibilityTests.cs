@@ -108,6 +108,7 @@ public sealed class AofRedisCompatibilityTests
     }
 
     [Theory]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     [InlineData(true)]
     [InlineData(false)]
     public async Task The_single_file_of_an_older_Redis_becomes_the_base(bool withRdb)

@@ -75,6 +75,7 @@ public sealed class AofTests
     }
 
     [Fact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task It_is_turned_on_and_off_while_the_node_runs()
     {
         using var node = await DataNode.StartAsync("akkakv.persistence.save=");
@@ -202,6 +203,7 @@ public sealed class AofTests
     }
 
     [Fact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task An_unused_incremental_file_does_not_prevent_startup_after_an_interrupted_write()
     {
         using var node = await DataNode.StartAsync(Always);

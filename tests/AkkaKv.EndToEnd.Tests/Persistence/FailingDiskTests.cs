@@ -99,6 +99,7 @@ public sealed class FailingDiskTests
     }
 
     [FailingDiskFact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task A_rewrite_that_fails_at_the_base_the_manifest_or_the_directory_leaves_files_that_load()
     {
         using var disk = await FailingDisk.CreateAsync();

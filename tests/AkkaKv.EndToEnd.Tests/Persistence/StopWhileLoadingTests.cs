@@ -6,6 +6,7 @@ namespace AkkaKv.EndToEnd.Tests.Persistence;
 public sealed class StopWhileLoadingTests
 {
     [Theory]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     [InlineData("no", "SHUTDOWN")]
     [InlineData("yes", "TERM")]
     public async Task A_stop_during_loading_aborts_the_load_and_leaves_the_files_unchanged(string appendOnly, string stop)

@@ -20,6 +20,7 @@ public sealed class MixedRedisSentinelQuorumTests
         await AssertReplacedAsync(ours, redis, overOurNodes);
 
     [RequiresProgramTheory("redis-server", "redis-sentinel")]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_manual_failover_at_an_AkkaKv_or_Redis_sentinel_is_adopted_by_the_other_kind(bool askOurs)

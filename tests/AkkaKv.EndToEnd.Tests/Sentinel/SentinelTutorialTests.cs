@@ -53,6 +53,7 @@ public sealed class SentinelTutorialTests
     }
 
     [Theory]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     [InlineData("slaves")]
     [InlineData("replicas")]
     public async Task One_sentinel_replaces_a_master_that_was_shut_down_and_converts_it_when_it_returns(string list)

@@ -59,6 +59,7 @@ public sealed class UnclusteredSentinelTests
     }
 
     [RequiresProgramTheory("redis-server", "redis-sentinel")]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     [InlineData(2, 1)]
     [InlineData(1, 2)]
     public async Task AkkaKv_and_Redis_sentinels_discover_each_other_and_either_can_run_a_failover(int ours, int redis)

@@ -28,6 +28,7 @@ public sealed class ClusterIdentityTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task Nodes_reject_commands_and_data_from_another_cluster_unless_an_operator_allows_it()
     {
         string[] other = ["cluster.secret=the other cluster's secret"];

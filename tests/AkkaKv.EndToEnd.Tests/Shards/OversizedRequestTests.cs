@@ -9,6 +9,7 @@ public sealed class OversizedRequestTests
     private const int HttpOffset = 40;
 
     [Fact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task A_request_that_is_split_for_its_size_is_counted()
     {
         using var cluster = await LocalCluster.StartWithOneSentinelAsync(shards: 2, replicas: 2, "--set", "akkakv.sentinel.master-defaults.down-after=30s");

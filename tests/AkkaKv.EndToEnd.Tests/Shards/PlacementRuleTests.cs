@@ -8,6 +8,7 @@ public sealed class PlacementRuleTests
     private const string UsesUndeclaredKeys = "for i = 1, 20 do redis.call('SET', 'bull:' .. i, i) end return redis.call('GET', 'bull:20')";
 
     [Fact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task A_rule_is_added_and_removed_only_while_no_key_matches()
     {
         using LocalCluster cluster = await LocalCluster.StartShardsAsync(shards: 2, replicas: 2, "--set", "akkakv.sentinel.master-defaults.down-after=10s");

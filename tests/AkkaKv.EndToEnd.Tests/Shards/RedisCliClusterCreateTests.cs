@@ -28,6 +28,7 @@ public sealed class RedisCliClusterCreateTests : IDisposable
     }
 
     [RequiresProgram("redis-cli")]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task Redis_cli_creates_a_cluster_that_survives_its_masters_and_a_restart_and_grows()
     {
         await StartAsync(0, 1, 2, 3, 4, 5);

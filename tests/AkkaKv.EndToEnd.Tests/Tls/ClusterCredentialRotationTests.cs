@@ -16,6 +16,7 @@ public sealed class ClusterCredentialRotationTests
     private long _writes;
 
     [Fact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task The_authority_and_the_certificates_are_replaced_without_an_error_and_a_failover_follows()
     {
         using var next = new TestCertificateAuthority();

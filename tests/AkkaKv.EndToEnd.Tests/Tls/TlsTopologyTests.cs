@@ -48,6 +48,7 @@ public sealed class TlsTopologyTests
     }
 
     [Fact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task Busy_clients_of_two_shards_get_correct_counter_values()
     {
         using var directory = new TestDirectory();

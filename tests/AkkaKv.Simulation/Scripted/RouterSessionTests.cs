@@ -23,6 +23,7 @@ public sealed class RouterSessionTests(ITestOutputHelper output) : SessionCompar
         Compare(Shards, ClusterDisturbance.Moves, upheavals => upheavals.Repeat(100, upheavals.MoveSlot));
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void Clients_notice_nothing_of_a_cluster_that_grows_and_is_drained() => Compare(Shards, ClusterDisturbance.Moves, upheavals =>
     {
         upheavals.Repeat(300, upheavals.Grow);

@@ -31,6 +31,7 @@ public sealed class ZoneOutageTests(ITestOutputHelper output) : ZoneTestBase(out
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_zone_that_returns_after_its_node_was_replaced_gets_a_member_again()
     {
         StartInZones("abc", shards: 1);

@@ -7,6 +7,7 @@ namespace AkkaKv.Simulation.Scripted;
 public sealed class ZoneRepairTests(ITestOutputHelper output) : ZoneTestBase(output)
 {
     [Theory]
+    [Trait("Suite", "Long")]
     [InlineData("aab", "bcc", true, "abc abc")]
     [InlineData("aab bcc", "", true, "abc abc")]
     [InlineData("aa", "b", false, "ab")]

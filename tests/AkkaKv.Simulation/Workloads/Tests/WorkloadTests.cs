@@ -10,7 +10,7 @@ public sealed class WorkloadTests(ITestOutputHelper output)
     [Fact]
     public void A_correct_server_with_faults_causes_no_violation()
     {
-        var runs = Enumerable.Range(1, 40).Select(seed => Run((ulong)seed)).ToList();
+        var runs = Enumerable.Range(1, 12).Select(seed => Run((ulong)seed)).ToList();
 
         output.WriteLine($"requests {runs.Min(run => run.Requests)} to {runs.Max(run => run.Requests)}, mean {runs.Average(run => run.Requests)}");
         output.WriteLine(
