@@ -30,8 +30,8 @@ internal static class RouterErrors
     /// <summary>The catalog takes its part first, so a client must not conclude from a new index or user that the writes were made too.</summary>
     public static RouterError UnknownOutcomeWithCatalog { get; } =
         new(RouterErrorKind.UnknownOutcome,
-            "UNKNOWNOUTCOME The connection to the master was lost before it answered; the transaction may or may not have been executed, "
-            + "or only its changes of users, settings, functions and indexes");
+            "UNKNOWNOUTCOME The connection to the master was lost before it answered; the transaction may or may not have been executed. "
+            + "Its changes of users, settings, functions or indexes may have been made without its writes");
 
     /// <summary>
     /// The error for WAIT after a change of master. The new master would report its replicas as caught up with writes that it may never have received.

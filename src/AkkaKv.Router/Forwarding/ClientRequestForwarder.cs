@@ -228,7 +228,7 @@ internal sealed class ClientRequestForwarder
             return CatalogWait.WaitOrGiveUp(_client, request);
         }
 
-        if (_loop.Common.AwaitsCatalog && CatalogWait.HoldsExec(_client, request))
+        if (CatalogWait.HoldsExec(_client, request))
         {
             return false;
         }

@@ -234,7 +234,7 @@ internal sealed class ClientTransactionState(RoutedClient client)
     public void Review() => Watch?.Review(client.Loop.Shards);
 
     private bool IsCrossSlot(int slot, int next) =>
-        (next == RoutedRequest.SeveralSlots || (slot >= 0 && next >= 0 && slot != next)) && !client.Loop.Shards.HasTransactions;
+        (next == RoutedRequest.SeveralSlots || (slot >= 0 && next >= 0 && slot != next)) && client.Routes.WasAdmitted && !client.Loop.Shards.HasTransactions;
 
     private bool IsForAllShards(RoutedRequest request) => client.Loop.Shards.HasSlots
         && request.Command.Rule.To is RoutingTarget.AllShards or RoutingTarget.LiveShards or RoutingTarget.Cursor or RoutingTarget.Owners

@@ -131,7 +131,8 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactionState
             return FindDebugRefusal(request);
         }
 
-        if (request.Slot != RoutedRequest.SeveralSlots || TryPlanSeveralSlots(request))
+        // Only a master can tell whether keys must share a slot. A request that has waited for one in vain gets that error instead.
+        if (request.Slot != RoutedRequest.SeveralSlots || !client.Routes.WasAdmitted || TryPlanSeveralSlots(request))
         {
             return null;
         }

@@ -24,9 +24,13 @@ internal static class CatalogWait
         return true;
     }
 
-    /// <summary>Below the level, a master refuses an EXEC with keys of other shards. That ends its WATCH, so a second attempt would be aborted.</summary>
+    /// <summary>
+    /// Below the level, a master refuses an EXEC with keys of other shards. That ends its WATCH, so a second attempt would be aborted. A master that has
+    /// registered this router has the level.
+    /// </summary>
     public static bool HoldsExec(RoutedClient client, RoutedRequest request) =>
-        request is { IsQueued: false, Transaction: { Watch: not null, OtherSlots: not null } } && TryWait(client, request);
+        request is { Transaction: { OtherSlots: not null, Watch.Connection: { Link: not null, Shard.Registration.Id: 0 } }, IsQueued: false }
+        && client.Loop.Shards.HasTransactions && TryWait(client, request);
 
     private static bool TryWait(RoutedClient client, RoutedRequest request)
     {

@@ -38,10 +38,28 @@ public sealed class FirstChangesTests(ITestOutputHelper output) : CatalogTestBas
         AssertStored("books");
     }
 
-    [Fact]
-    public void The_first_transaction_with_a_WATCH_across_shards_is_not_aborted()
+    [Theory]
+    [InlineData("WATCH a b")]
+    [InlineData("RENAME a b")]
+    public void Keys_are_not_blamed_while_no_master_has_ever_answered(string command)
+    {
+        Launch(TwoShards);
+        Kill([.. World.DataHosts]);
+        World.Run(2_000);
+        string? error = null;
+        Connect(Router).Call(command.Split(' '), PatienceMs, reply => error = reply?.Text ?? NoAnswer);
+        Await("the reply", () => error is not null);
+
+        Assert.StartsWith("TRYAGAIN No master", error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(400)]
+    public void The_first_transaction_with_a_WATCH_across_shards_is_not_aborted(long dataNodeSaveMs)
     {
         LaunchUntilRouted(TwoShards);
+        World.DataHosts.ToList().ForEach(node => node.Hardware.PoolWorkMs = dataNodeSaveMs);
         var client = Connect(Router);
         Assert.Equal(["OK", "OK", "QUEUED", "QUEUED"], ((string[])["WATCH a b", "MULTI", "INCR a", "INCR b"]).Select(line => Ask(client, line.Split(' '))));
         List<long>? counts = null;

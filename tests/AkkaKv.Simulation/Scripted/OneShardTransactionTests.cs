@@ -37,7 +37,7 @@ public sealed class OneShardTransactionTests(ITestOutputHelper output) : Exactly
         Kill(master);
 
         Await("the reply", () => reply is not null);
-        Assert.Matches("^UNKNOWNOUTCOME .* or only its changes of users, settings, functions and indexes$", reply);
+        Assert.Matches("^UNKNOWNOUTCOME .* indexes may have been made without its writes$", reply);
     }
 
     [Theory]
