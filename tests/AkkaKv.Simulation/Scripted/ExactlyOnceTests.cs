@@ -132,10 +132,8 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output) : ExactlyOnceTest
         Assert.Equal(("1", "2"), (AwaitLostReply().Text, Ask(writer, "INCR", "counter")));
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void The_first_write_of_a_new_router_is_covered(bool losesControlConnection)
+    [Fact]
+    public void The_first_write_of_a_new_router_is_covered()
     {
         Start(new());
         AwaitFeatureLevel();
@@ -147,23 +145,48 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output) : ExactlyOnceTest
             .ForEach(end => end.Stall(durationUs: 5_000_000));
         Restart(Router);
         Await("the router", () => Ask(Router, "PING") == "PONG");
-        var (writer, reply) = (Connect(Router), (string?)null);
-        if (losesControlConnection)
-        {
-            // A read that a write follows opens the shared connection for writes.
-            Assert.Equal("PONG", Ask(writer, "PING"));
-            Connect(Router).Send(Parse("GET other | SET other 1"), PatienceMs, (_, _) => { });
-            World.Run(50);
-            var control = LinksOf(master)[0];
-            control.Reset();
-            control.Peer.Reset();
-        }
-
-        writer.Call(["INCR", "counter"], PatienceMs, answer => reply = answer?.Text);
+        string? reply = null;
+        Connect(Router).Call(["INCR", "counter"], PatienceMs, answer => reply = answer?.Text);
         World.Run(50);
         Kill(master);
         Await("the reply", () => reply is not null);
         Assert.Equal(("1", "1"), (reply, Ask(Router, "GET", "counter")));
+    }
+
+    [Fact]
+    public void The_first_write_on_a_shared_connection_is_covered_while_the_control_connection_is_down()
+    {
+        Start(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2 });
+        AwaitFeatureLevel();
+        Kill(Router);
+        SimulatedHost[] masters = [MasterOf("shard1"), MasterOf("shard2")];
+        World.Fabric.OpenEnds.Where(end => masters.Any(master => master.Address == end.Host) && World.DataHosts.Any(node => node.Address == end.Peer.Host))
+            .ToList().ForEach(end => end.Stall(durationUs: 5_000_000));
+        Restart(Router);
+        Await("the router", () => Ask(Router, "PING") == "PONG");
+
+        // A read that a write follows opens the shared connection for writes. Some of the writers have no connection of their own to their key's shard.
+        string[] keys = ["{a}1", "{a}2", "{b}1", "{b}2"];
+        var writers = Array.ConvertAll(keys, _ => Connect(Router));
+        Assert.All(writers, writer => Assert.Equal("PONG", Ask(writer, "PING")));
+        Array.ForEach(keys, key => Connect(Router).Send(Parse($"GET {key}x | SET {key}x 1"), PatienceMs, (_, _) => { }));
+        World.Run(50);
+        foreach (var control in masters.Select(master => LinksOf(master)[0]))
+        {
+            control.Reset();
+            control.Peer.Reset();
+        }
+
+        List<string?> replies = [];
+        foreach (var (writer, key) in writers.Zip(keys))
+        {
+            writer.Call(["INCR", key], PatienceMs, answer => replies.Add(answer?.Text));
+        }
+
+        World.Run(50);
+        Kill(masters);
+        Await("the replies", () => replies.Count == keys.Length);
+        Assert.Equal(["1", "1", "1", "1"], replies);
     }
 
     [Fact]
