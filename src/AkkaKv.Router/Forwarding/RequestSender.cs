@@ -18,7 +18,7 @@ internal sealed class RequestSender(RoutedClient client)
 
     /// <summary>
     /// A write also waits for reads whose replies the master does not keep, because they could be neither recovered nor repeated after it. It waits for the
-    /// router's registration too, and so does WAIT.
+    /// router's registration too, and so do WAIT and WATCH. Without it, a watch could not be restored after a refused EXEC.
     /// </summary>
     public bool MustDrain(RoutedRequest request, ClientShardRoute lane) =>
         lane.MustDrain(request, MayShare(request, lane)) || (lane is { InFlight: > 0, Current.Link.IsResting: true } && RecordedLink.Covers(request))
@@ -54,7 +54,8 @@ internal sealed class RequestSender(RoutedClient client)
         return true;
     }
 
-    private static bool NeedsRegistration(RoutedRequest request) => RecordedLink.Covers(request) || request.Command.Rule.To == RoutingTarget.WrittenShards;
+    private static bool NeedsRegistration(RoutedRequest request) => RecordedLink.Covers(request) || request.Command.Rule.To == RoutingTarget.WrittenShards
+        || request is { Command.Action: RouterAction.Watch, Transaction: null };
 
     private bool MayShare(RoutedRequest request, ClientShardRoute lane) =>
         request is { Command.IsPlain: true, Transaction: null, NeedsOwnConnection: false, Bytes.Length: <= ClientLimits.SharedBytesMax }

@@ -75,6 +75,12 @@ internal readonly struct RequestTimeouts(RoutedClient client, RequestPlanner pla
                 client.Replies.Fail(part, error);
             }
 
+            // A transaction that follows must not run unwatched.
+            if (request.Command.Action == RouterAction.Watch)
+            {
+                client.EndAt(request.Next);
+            }
+
             return;
         }
 

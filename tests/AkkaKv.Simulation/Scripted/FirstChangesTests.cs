@@ -69,6 +69,43 @@ public sealed class FirstChangesTests(ITestOutputHelper output) : CatalogTestBas
         Assert.Equal([1, 1], counts);
     }
 
+    [Theory]
+    [InlineData(1_000, 9_000)]
+    [InlineData(9_000, 1_000)]
+    public void A_WATCH_that_arrives_before_the_masters_lead_is_not_lost(long firstShardLateMs, long secondShardLateMs)
+    {
+        Launch(TwoShards);
+        Router.Tuning = ["router.park-timeout=1m"];
+        Kill(Node(2), Node(3), Node(5), Node(6));
+        World.Run(3_000);
+        World.Queue.AfterMs(firstShardLateMs, () => Restart(Node(2), Node(3)));
+        World.Queue.AfterMs(secondShardLateMs, () => Restart(Node(5), Node(6)));
+        var (client, replies) = (Connect(Router), new List<string?>());
+        foreach (var line in (string[])["WATCH a b", "MULTI", "ECHO done", "INCR a", "EXEC"])
+        {
+            var count = replies.Count;
+            client.Call(line.Split(' '), PatienceMs, reply => replies.Add(reply is { Items: [var first, _] } ? first.Text : reply?.Text));
+            Await("the reply", () => replies.Count > count);
+        }
+
+        Assert.Equal(["OK", "OK", "QUEUED", "QUEUED", "done"], replies);
+    }
+
+    [Fact]
+    public void A_WATCH_that_misses_one_of_its_shards_ends_the_connection()
+    {
+        Launch(TwoShards);
+        Kill(Node(4), Node(5), Node(6));
+        AwaitReply("PONG", Router, "PING");
+        World.Run(5_000);
+        string[]? answers = null;
+        Connect(Router).Send([["WATCH", "a", "b"], ["MULTI"]], PatienceMs, (replies, _) => answers = [.. replies.Select(reply => reply?.Text ?? NoAnswer)]);
+        Await("the replies", () => answers is not null);
+
+        Assert.StartsWith("TRYAGAIN ", answers![0], StringComparison.Ordinal);
+        Assert.Equal(NoAnswer, answers[1]);
+    }
+
     [Fact]
     public void A_new_cluster_does_not_wait_for_a_data_node_that_has_never_run()
     {
