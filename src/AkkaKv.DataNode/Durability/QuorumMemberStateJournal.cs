@@ -193,7 +193,7 @@ internal sealed class QuorumMemberStateJournal(
         var isFirst = _durability == DurabilityLevel.Memory && !_hasLackedFile;
         _durability = by;
 
-        // A new node confirms nothing before the file is written, or a kill just after its first reply would leave it waiting for an operator.
+        // A new node confirms no write until quorum.json is written. Otherwise a kill just after its first reply would leave it waiting for an operator.
         Write(change, mustWait: isFirst);
     }
 

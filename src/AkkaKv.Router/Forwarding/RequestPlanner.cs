@@ -131,7 +131,7 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactionState
             return FindDebugRefusal(request);
         }
 
-        // Only a master can tell whether keys must share a slot. A request that has waited for one in vain gets that error instead.
+        // Only a master can tell whether keys must share a slot. If the client has never reached one, its request gets TRYAGAIN, not CROSSSLOT.
         if (request.Slot != RoutedRequest.SeveralSlots || !client.Routes.WasAdmitted || TryPlanSeveralSlots(request))
         {
             return null;

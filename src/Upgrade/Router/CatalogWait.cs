@@ -4,7 +4,7 @@ using AkkaKv.Router.Requests;
 
 namespace AkkaKv.Router.Upgrade;
 
-/// <summary>Holds the requests back that need the feature level of the catalog, while the cluster is about to reach it.</summary>
+/// <summary>Delays requests that need the catalog's feature level while the cluster is about to reach it.</summary>
 internal static class CatalogWait
 {
     /// <summary>Twice the time for a majority to answer, because a new cluster must first find all its voters.</summary>
