@@ -89,8 +89,13 @@ internal sealed class ControlConnection(RoutedShard shard, MasterAddress address
         }
     }
 
+    /// <summary>Without a login, the master would refuse long reports. This one needs no password or permission, and works for a disabled user too.</summary>
     protected override void SendSetup()
     {
+        if (IsTrusted)
+        {
+            Ask(RouterRequestBuilder.LogIn("default", true, ageMs: 0).View);
+        }
     }
 
     protected override void OnReady()
