@@ -6,7 +6,7 @@ namespace AkkaKv.Protocol;
 /// </summary>
 public static class FeatureLevels
 {
-    /// <summary>The level of a new cluster, and of programs that announce none.</summary>
+    /// <summary>The level of a node that has not learned its cluster's yet, and of programs that announce none.</summary>
     public const int Initial = 1;
 
     /// <summary>A master without a lease serves while the members of its quorum confirm it.</summary>
@@ -40,5 +40,5 @@ public static class FeatureLevels
     public const int SearchExtensions = 2;
 
     /// <summary>The highest level that this program supports.</summary>
-    public const int Supported = ServingWithoutLease;
+    public const int Supported = 3;
 }

@@ -122,7 +122,8 @@ public sealed class ClusterCatalog
     public ulong Id => ChangeIds[0];
 
     /// <summary>The first version of a cluster's catalog, which is empty.</summary>
-    public static ClusterCatalog First(string clusterId, ulong id) => new(clusterId, 1, [id], null, []);
+    public static ClusterCatalog First(string clusterId, ulong id, int featureLevel = FeatureLevels.Catalog) =>
+        new(clusterId, 1, [id], null, []) { FeatureLevel = featureLevel };
 
     /// <summary>The version that a change makes of this one.</summary>
     public ClusterCatalog After(CatalogChange change)

@@ -19,6 +19,7 @@ internal sealed class PersistedClusterState
     private readonly NodeBootstrapReport? _bootstrapReport;
     private readonly ClusterIdSelector? _idSelector;
     private readonly bool _hasShards;
+    private readonly bool _hasRoster;
     private readonly IActorWorkScheduler _scheduler;
     private readonly ILog _log;
     private ClusterRecord _durable;
@@ -34,7 +35,7 @@ internal sealed class PersistedClusterState
         (_scheduler, _machine, _log) = (turns, machine, log);
         _file = new ClusterRecordFile(machine.Disk, settings.StateDirectory);
         _durable = Record = _file.Read(settings.Membership);
-        _hasShards = settings.HasShards;
+        (_hasShards, _hasRoster) = (settings.HasShards, settings.Cluster.HasRoster);
         if (settings.Has(RoleSet.Data))
         {
             _bootstrapReport = BootstrapReportOf(settings);
@@ -81,7 +82,7 @@ internal sealed class PersistedClusterState
     {
         ClusterId = Record.ClusterId,
         FeatureLevel = Record.FeatureLevel,
-        KeepsLevelBack = self.KeepsLevelBack && Record.FeatureLevel < FeatureLevels.Supported,
+        KeepsLevelBack = self.KeepsLevelBack && Record.FeatureLevel < FeatureLevels.Catalog,
         Witness = _bootstrapReport is null ? null : _bootstrapReport with { MapVersion = Record.Map?.Version ?? 0 },
     };
 
@@ -154,7 +155,8 @@ internal sealed class PersistedClusterState
             }
             else if (choice.MayCreate(now) && (knowsSlots || !_hasShards))
             {
-                Create(firstLevel);
+                // No machine could join below the roster's level, so even a held level begins there.
+                Create(_hasRoster ? Math.Max(firstLevel, FeatureLevels.Roster) : firstLevel);
             }
         }
 

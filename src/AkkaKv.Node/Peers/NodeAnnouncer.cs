@@ -218,7 +218,7 @@ internal sealed class NodeAnnouncer(
 
     /// <summary>A new cluster need not wait for nodes that have never run, because it has no older release to go back to.</summary>
     private void Tick() =>
-        memory?.Tick(rejoin.Shards.Map is not null, IsLevelDue == true ? FeatureLevels.Catalog : FeatureLevels.Initial, clock.MonotonicMs);
+        memory?.Tick(rejoin.Shards.Map is not null, IsLevelDue == true ? _forecast.CommonLevel : FeatureLevels.Initial, clock.MonotonicMs);
 
     private void LearnLevel(int level)
     {

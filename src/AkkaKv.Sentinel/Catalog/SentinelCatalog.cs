@@ -53,6 +53,7 @@ internal sealed class SentinelCatalog
 
     /// <summary>Until when this sentinel goes on proposing a roster.</summary>
     private long _rosterUntil = long.MinValue;
+    private int _agreedLevel;
     private long _explainAt;
     private long _writingSince;
     private volatile bool _isFileBusy;
@@ -85,9 +86,6 @@ internal sealed class SentinelCatalog
 
     /// <summary>The newest catalog that a majority has on its disks, as far as this sentinel knows.</summary>
     public ClusterCatalog? Chosen { get; private set; }
-
-    /// <summary>The feature level for which all sentinels are ready. If the catalog names a lower one, this sentinel proposes a version with it.</summary>
-    public int AgreedLevel { get; set; } = FeatureLevels.Catalog;
 
     /// <summary>The client addresses of the data nodes that lag behind <see cref="Chosen"/>.</summary>
     public IEnumerable<string> LaggingNodes => _followers.FindLagging(Now);
@@ -141,6 +139,16 @@ internal sealed class SentinelCatalog
             Invariant.Check((catalog.Roster?.Generation ?? 1) == Generation, "Only the present voters change the roster.");
             _rosterUntil = Now + ChangeLifetimeMs;
             consensus.Propose(catalog.After(new CatalogChange { Id = _machine.Random.NextUInt64() | 1, Roster = next }));
+            Step(null);
+        }
+    }
+
+    /// <summary>Takes the feature level for which all sentinels are ready, and proposes it if the catalog names a lower one.</summary>
+    public void OnLevelAgreed(int level)
+    {
+        _agreedLevel = level;
+        if (Chosen?.FeatureLevel < level)
+        {
             Step(null);
         }
     }
@@ -238,7 +246,7 @@ internal sealed class SentinelCatalog
         _todo.Perform(new PersistConsensusState<ClusterCatalog>(_state));
         _followers.KeepOnly(_profile.ClusterId);
         _explainAt = Now + ExplainEveryMs;
-        var first = ClusterCatalog.First(_profile.ClusterId, _machine.Random.NextUInt64() | 1);
+        var first = ClusterCatalog.First(_profile.ClusterId, _machine.Random.NextUInt64() | 1, _profile.FeatureLevel);
         return _consensus = new CatalogConsensus(_profile.MyId, _voters, _state, first, _followers, Now, _machine.Random.NextUInt64());
     }
 
@@ -285,9 +293,10 @@ internal sealed class SentinelCatalog
             }
         }
 
-        if (_consensus is { MayPropose: true, Chosen: { } catalog } consensus && catalog.FeatureLevel < AgreedLevel)
+        var level = Math.Max(_agreedLevel, _profile.FeatureLevel);
+        if (_consensus is { MayPropose: true, Chosen: { } catalog } consensus && catalog.FeatureLevel < level)
         {
-            consensus.Propose(catalog.After(new CatalogChange { Id = _machine.Random.NextUInt64() | 1, FeatureLevel = AgreedLevel }));
+            consensus.Propose(catalog.After(new CatalogChange { Id = _machine.Random.NextUInt64() | 1, FeatureLevel = level }));
         }
         else if (_changes.Count == 0 && Now >= _rosterUntil)
         {

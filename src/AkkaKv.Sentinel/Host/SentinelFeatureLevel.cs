@@ -58,7 +58,7 @@ internal sealed class SentinelFeatureLevel(
 
         // Only the level that brings the catalog cannot be raised through it.
         ownNode.Post(new FeatureLevelVote(ready, Math.Min(agreed, FeatureLevels.Catalog), keepsBack));
-        catalog?.AgreedLevel = Math.Max(agreed, FeatureLevels.Catalog);
+        catalog?.OnLevelAgreed(agreed);
     }
 
     /// <inheritdoc cref="FeatureLevelAgreement.Forget"/>

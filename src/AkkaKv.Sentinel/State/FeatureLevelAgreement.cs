@@ -8,7 +8,7 @@ namespace AkkaKv.Sentinel.State;
 /// A sentinel is ready when every process that it knows supports the level. The level rises when all sentinels are ready, because any one of them may be
 /// held, or be the only one that knows an older process. The level never falls, so every node adopts the highest that it hears or finds in a catalog.
 /// A replaced router cannot be told from a stopped one, so a silent router or spare is forgotten after an hour; otherwise the level would never rise.
-/// A new cluster begins at level 2, unless the level is held, an older program has joined, or a voter is more than 6 s late.
+/// A new cluster begins at the highest level, unless the level is held, an older program has joined, or a voter is more than 6 s late.
 /// Time is monotonic milliseconds.
 /// </remarks>
 /// <param name="otherVoters">The names of the other declared voters, by id, without Redis Sentinels.</param>

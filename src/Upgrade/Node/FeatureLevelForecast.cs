@@ -16,10 +16,14 @@ internal sealed class FeatureLevelForecast
     /// <summary>Whether nothing is known to keep the level back; null before any sentinel is heard, as in a cluster that has none.</summary>
     public bool? IsDue => _obstacles.Count > 0 ? false : _hasHeardSentinel ? true : null;
 
+    /// <summary>The level with which a new cluster can begin if <see cref="IsDue"/>: no program heard so far lacks it.</summary>
+    public int CommonLevel { get; private set; } = FeatureLevels.Supported;
+
     /// <summary>Records an announcement, which may be this node's own.</summary>
     public void Record(NodeAnnouncement announcement, HostPort node)
     {
         _hasHeardSentinel |= announcement.Roles.Contains(RoleNames.Sentinel);
+        CommonLevel = Math.Clamp(announcement.SupportedLevel, FeatureLevels.Catalog, CommonLevel);
         _ = announcement.KeepsLevelBack || announcement.SupportedLevel < FeatureLevels.Catalog ? _obstacles.Add(node) : _obstacles.Remove(node);
     }
 }

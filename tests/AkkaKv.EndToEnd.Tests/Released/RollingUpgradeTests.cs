@@ -44,7 +44,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
         await UpgradeShardAsync(1);
         await UpgradeRouterAsync();
         await ForgetOldRouterAsync();
-        await AwaitStatusAsync("level 2");
+        await AwaitStatusAsync("level 3");
         await AssertOldReleaseIsRefusedAsync();
         await AssertUpgradedClusterSurvivesAsync();
     }
@@ -110,7 +110,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
         {
             await StopAsync(port);
             var (code, output) = await TestProcess.RunAsync(ReleasedProgram!, "node", _cluster.ConfigurationFile(port));
-            Assert.True(code != 0 && output.Contains("it has format 2", StringComparison.Ordinal), output);
+            Assert.True(code != 0 && output.Contains("it has format ", StringComparison.Ordinal), output);
             Launch(port, "node", _cluster.ConfigurationFile(port));
             await WaitUntilReadyAsync(port + Server.Local.LocalClusterOptions.HttpOffset);
         }

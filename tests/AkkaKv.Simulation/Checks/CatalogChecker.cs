@@ -41,10 +41,10 @@ internal sealed class CatalogChecker
             Next(administrator);
         }
 
-        var level = $"{FeatureLevels.Catalog}";
+        var level = $"{FeatureLevels.Supported}";
         if (!_world.RunUntil(() => _world.DataHosts.All(node => _world.Monitoring.InfoOf(node)?["feature_level"] == level), 30_000))
         {
-            throw new InvariantViolation("catalog", "a healthy cluster does not reach the feature level of the catalog");
+            throw new InvariantViolation("catalog", "a healthy cluster does not reach the highest feature level");
         }
     }
 

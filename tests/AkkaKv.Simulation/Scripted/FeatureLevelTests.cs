@@ -8,6 +8,7 @@ namespace AkkaKv.Simulation.Scripted;
 /// <summary>When the feature level rises. Older programs cannot be simulated; <c>RollingUpgradeTests</c> run them.</summary>
 public sealed class FeatureLevelTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
+    private static readonly string Risen = $"\"format\": {FeatureLevels.Supported}";
     private static readonly ClusterOptions Held = new() { SentinelTuning = ["sentinel.hold-feature-level=on"] };
 
     [Fact]
@@ -41,7 +42,7 @@ public sealed class FeatureLevelTests(ITestOutputHelper output) : ScriptedTestBa
         foreach (var node in World.DataHosts)
         {
             var path = PathOf(node, "cluster.json");
-            WriteFile(node, path, ReadFile(node, path).Replace("\"format\": 2", "\"format\": 1", StringComparison.Ordinal));
+            WriteFile(node, path, ReadFile(node, path).Replace(Risen, "\"format\": 1", StringComparison.Ordinal));
         }
 
         Assert.DoesNotContain(all, HasRisen);
@@ -63,7 +64,33 @@ public sealed class FeatureLevelTests(ITestOutputHelper output) : ScriptedTestBa
         Restart(all);
         World.Run(10_000);
         Kill(all);
-        Assert.All(all.Select(host => ReadCatalog(host, out _)), catalog => Assert.Equal((3, FeatureLevels.Catalog), (catalog.Version, catalog.FeatureLevel)));
+        Assert.All(
+            all.Select(host => ReadCatalog(host, out _)), catalog => Assert.Equal((3, FeatureLevels.Supported), (catalog.Version, catalog.FeatureLevel)));
+    }
+
+    [Fact]
+    public void A_cluster_that_is_held_at_level_2_keeps_its_features_and_rises_while_idle()
+    {
+        var all = StartAndKillAll();
+        foreach (var host in all)
+        {
+            var (encoded, path) = (ReadCatalog(host, out var record), PathOf(host, "cluster.json"));
+            encoded.FeatureLevel = FeatureLevels.Catalog;
+            CatalogFileOf(host).Write(CatalogEncoding.Decode(encoded), record);
+            WriteFile(host, path, ReadFile(host, path).Replace(Risen, "\"format\": 2", StringComparison.Ordinal));
+        }
+
+        Kill(Router);
+        Sentinel.Tuning = Held.SentinelTuning;
+        Restart([.. all, Router]);
+        AwaitOrder();
+
+        Assert.Equal("OK", Ask(Router, "ACL", "SETUSER", "other"));
+        Assert.Equal("OK", Ask(Router, "TS.CREATE", "series"));
+        AssertLevelStays(FeatureLevels.Catalog);
+
+        Release([Sentinel]);
+        Await("the level on all disks", () => all.All(HasRisen), timeoutMs: 15_000);
     }
 
     [Fact]
@@ -105,7 +132,7 @@ public sealed class FeatureLevelTests(ITestOutputHelper output) : ScriptedTestBa
         Assert.StartsWith("READONLY", Ask(master, "SET", "key", "value"));
     }
 
-    private static bool HasRisen(SimulatedHost host) => ReadFile(host, PathOf(host, "cluster.json")).Contains("\"format\": 2", StringComparison.Ordinal);
+    private static bool HasRisen(SimulatedHost host) => ReadFile(host, PathOf(host, "cluster.json")).Contains(Risen, StringComparison.Ordinal);
 
     private static void Release(SimulatedHost[] sentinels)
     {
@@ -135,9 +162,9 @@ public sealed class FeatureLevelTests(ITestOutputHelper output) : ScriptedTestBa
         return all;
     }
 
-    private void AssertLevelStays()
+    private void AssertLevelStays(int level = FeatureLevels.Initial)
     {
         World.Run(15_000);
-        Assert.DoesNotContain(World.Hosts, HasRisen);
+        Assert.All(World.DataHosts.Union(World.SentinelHosts), host => Assert.Contains($"\"format\": {level}", ReadFile(host, PathOf(host, "cluster.json"))));
     }
 }

@@ -96,7 +96,7 @@ def from_last_release():
         release.chart = CHART
         release.values["networkPolicy.enabled"] = "true"
         steps.upgrade(release)
-        steps.await_feature_level(release, 2)
+        steps.await_feature_level(release, 3)
     with under_load("delete the master's pod and kill the next master, under a job queue", release, ledger), JobQueue(release) as queue:
         steps.delete_master(release)
         steps.kill_master(release)
