@@ -18,7 +18,7 @@ public static class Eventually
         ResultAsync(what, async () => await condition() ? "" : null, deadline);
 
     /// <summary>Polls a function until its result is not null, and returns that result.</summary>
-    public static async Task<T> ResultAsync<T>(string what, Func<Task<T?>> question, TimeSpan? deadline = null) where T : class
+    public static async Task<T> ResultAsync<T>(string what, Func<Task<T?>> question, TimeSpan? deadline = null, TimeSpan? interval = null) where T : class
     {
         TimeSpan limit = deadline ?? DefaultDeadline;
         long started = Stopwatch.GetTimestamp();
@@ -43,7 +43,7 @@ public static class Eventually
                 throw new TimeoutException($"{what}: not within {limit.TotalSeconds:0.#} s{(last is null ? "" : $"; last: {last.Message}")}", last);
             }
 
-            await Task.Delay(Interval);
+            await Task.Delay(interval ?? Interval);
         }
     }
 }

@@ -27,12 +27,15 @@ public sealed class RespConnection : IDisposable
     public static Task<RespConnection> OpenAsync(int port) => OpenAsync(port, null);
 
     /// <summary>Connects to a port of loopback, with TLS unless <paramref name="tls"/> is null.</summary>
-    public static async Task<RespConnection> OpenAsync(int port, SslClientAuthenticationOptions? tls)
+    public static Task<RespConnection> OpenAsync(int port, SslClientAuthenticationOptions? tls) => OpenAsync("127.0.0.1", port, tls);
+
+    /// <summary>Connects to a port of a host, with TLS unless <paramref name="tls"/> is null.</summary>
+    public static async Task<RespConnection> OpenAsync(string host, int port, SslClientAuthenticationOptions? tls)
     {
         var tcp = new TcpClient { NoDelay = true };
         try
         {
-            await tcp.ConnectAsync("127.0.0.1", port).WaitAsync(Deadline);
+            await tcp.ConnectAsync(host, port).WaitAsync(Deadline);
             if (tls is null)
             {
                 return new RespConnection(tcp, tcp.GetStream());

@@ -1,0 +1,175 @@
+using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.EndToEnd.Tests.Harness;
+
+/// <summary>One machine of a <see cref="StartedCluster"/>: an address, a directory, and the process of <c>akkakv start</c> that uses them.</summary>
+public sealed class ClusterMember : IDisposable
+{
+    /// <summary>The port for applications.</summary>
+    public const int ClientPort = 6379;
+
+    /// <summary>The port of the data node, which takes only the cluster's certificates.</summary>
+    public const int DataPort = 6380;
+
+    /// <summary>The port of the sentinel.</summary>
+    public const int SentinelPort = 26379;
+
+    private readonly StartedCluster _cluster;
+    private readonly List<TestProcess> _processes = [];
+    private string _program;
+
+    internal ClusterMember(StartedCluster cluster, string host, string directory)
+    {
+        _cluster = cluster;
+        _program = cluster.Options.Program;
+        Host = host;
+        Directory = directory;
+    }
+
+    /// <summary>The advertised address.</summary>
+    public string Host { get; }
+
+    /// <summary>The value of <c>--data-dir</c>.</summary>
+    public string Directory { get; }
+
+    /// <summary>The folder with the data node's files.</summary>
+    public string DataFolder => Path.Combine(Directory, "node", Host);
+
+    /// <summary>The name of the data node in the status.</summary>
+    public string DataAddress => $"{Host}:{DataPort}";
+
+    /// <summary>The latest process.</summary>
+    public TestProcess Process { get; private set; } = null!;
+
+    /// <summary>Whether the member should answer: the test has neither ended nor frozen it.</summary>
+    public bool IsRunning { get; private set; }
+
+    /// <summary>The lines that all its processes have written.</summary>
+    public string[] Log => [.. _processes.SelectMany(process => process.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries))];
+
+    /// <summary>Connects as an application does, and logs in.</summary>
+    public async Task<RespConnection> ConnectAsync(int port = ClientPort)
+    {
+        RespConnection connection = await RespConnection.OpenAsync(Host, port, port == DataPort ? ReadCertificate() : null);
+        try
+        {
+            // Sentinels do not have the users of applications.
+            RespValue reply = await connection.CallAsync(port == SentinelPort ? ["AUTH", _cluster.Password] : _cluster.LoginRequest);
+            return reply.IsError ? throw new IOException($"{Host}:{port} refuses the login: {reply.Text}") : connection;
+        }
+        catch
+        {
+            connection.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Sends one request as an application does, and returns its reply.</summary>
+    public Task<RespValue> CallAsync(params string[] request) => CallAsync(ClientPort, request);
+
+    /// <summary>Sends one request to one of the three ports, and returns its reply.</summary>
+    public async Task<RespValue> CallAsync(int port, params string[] request)
+    {
+        using RespConnection connection = await ConnectAsync(port);
+        return await connection.CallAsync(request);
+    }
+
+    /// <summary>A field of the data node's INFO, or null.</summary>
+    public async Task<string?> InfoAsync(string section, string field) => (await CallAsync(DataPort, "INFO", section)).Text.Split("\r\n")
+        .FirstOrDefault(line => line.StartsWith(field + ":", StringComparison.Ordinal))?[(field.Length + 1)..];
+
+    /// <summary>The options that make this member's cluster the source (<c>--from</c>) or the target (<c>--to</c>) of a backup, restore or copy.</summary>
+    public string[] ToolOptions(string side) => [side, DataAddress, .. CertificateOptions($"{side}-")];
+
+    /// <summary>The options that give a command the member's certificate.</summary>
+    public string[] CertificateOptions(string prefix = "--") =>
+        [$"{prefix}ca-file", PathOf("ca.crt"), $"{prefix}cert-file", PathOf("node.crt"), $"{prefix}key-file", PathOf("node.key")];
+
+    /// <summary>The path of a file in the member's directory.</summary>
+    public string PathOf(string name) => Path.Combine(Directory, name);
+
+    /// <summary>Sends SIGKILL before it returns its task, and waits for the end of the process.</summary>
+    public Task KillAsync()
+    {
+        BeginFault();
+        Process.Kill();
+        return Process.EndAsync();
+    }
+
+    /// <summary>Sends SIGTERM, and waits for an orderly end.</summary>
+    public async Task StopAsync()
+    {
+        BeginFault();
+        Process.Signal("TERM");
+        Assert.True(await Process.EndAsync(StartedCluster.Patience) == 0, Process.Output);
+    }
+
+    /// <summary>Suspends the process. Its connections stay open.</summary>
+    public void Freeze()
+    {
+        BeginFault();
+        Process.Signal("STOP");
+    }
+
+    /// <summary>Lets a frozen process go on.</summary>
+    public void Resume()
+    {
+        Process.Signal("CONT");
+        IsRunning = true;
+    }
+
+    /// <summary>Stops the member if it runs, starts it from its directory, and waits until it takes clients.</summary>
+    /// <param name="program">Another build of <c>akkakv</c>, for this start and later ones; null for the same.</param>
+    /// <param name="settings">Further values of <c>--set</c>, for this start only.</param>
+    public async Task RestartAsync(string? program = null, params string[] settings)
+    {
+        if (IsRunning)
+        {
+            await StopAsync();
+        }
+
+        _program = program ?? _program;
+        await StartAsync([], settings);
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => _processes.ForEach(process => process.Dispose());
+
+    /// <inheritdoc/>
+    public override string ToString() => Host;
+
+    internal async Task StartAsync(string[] arguments, string[] settings)
+    {
+        string[] entrance = _cluster.Options.UsesNamespaces ? ["ip", "netns", "exec", Host] : [];
+        IEnumerable<string> sets = _cluster.Options.Settings.Concat(settings).SelectMany(setting => (string[])["--set", setting]);
+        string[] command = [.. entrance, _program, "start", "--data-dir", Directory, .. arguments, .. sets];
+        Process = TestProcess.Start(command[0], command[1..]);
+        _processes.Add(Process);
+        await Process.LineAsync("takes clients", StartedCluster.Patience);
+        IsRunning = true;
+    }
+
+    private void BeginFault()
+    {
+        _cluster.ExpectFaults();
+        IsRunning = false;
+    }
+
+    private SslClientAuthenticationOptions ReadCertificate() => new()
+    {
+        TargetHost = Host,
+        ClientCertificateContext =
+            SslStreamCertificateContext.Create(X509Certificate2.CreateFromPemFile(PathOf("node.crt"), PathOf("node.key")), null, offline: true),
+        CertificateChainPolicy = new X509ChainPolicy
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            CustomTrustStore = { X509CertificateLoader.LoadCertificateFromFile(PathOf("ca.crt")) },
+            RevocationMode = X509RevocationMode.NoCheck,
+        },
+
+        // The members' certificates name no host.
+        RemoteCertificateValidationCallback = (_, _, _, errors) => errors is SslPolicyErrors.None or SslPolicyErrors.RemoteCertificateNameMismatch,
+    };
+}
