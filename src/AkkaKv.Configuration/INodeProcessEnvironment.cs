@@ -8,7 +8,7 @@ namespace AkkaKv.Configuration;
 /// <summary>The environment of a <see cref="NodeProcess"/>: the command line and the operating system, or the simulator. Calls come one at a time.</summary>
 internal interface INodeProcessEnvironment
 {
-    /// <summary>Reads the configuration, before each run of the node. Returns null if it is invalid, after reporting why.</summary>
+    /// <summary>Reads the configuration, before each start of the node or its data node. Returns null if it is invalid, after reporting why.</summary>
     LoadedConfiguration? LoadConfiguration();
 
     /// <summary>Opens the log for one run of the node, after which it is disposed.</summary>
@@ -24,7 +24,7 @@ internal interface INodeProcessEnvironment
     /// <exception cref="NodeStartException">The HTTP port cannot be opened.</exception>
     IDisposable? OpenOperationsPort(NodeSettings settings, RunningNode node);
 
-    /// <summary>Called once in each run of the node, when its ports are open and its data is loaded.</summary>
+    /// <summary>Called when the node's ports are open and its data is loaded, and again after each change of its shard assignment.</summary>
     void OnServing();
 
     /// <summary>Called when the node keeps serving after a stop signal, because stopping would lose data.</summary>

@@ -78,7 +78,7 @@ internal static partial class NodeLog
     public static partial void AddressReused(ILogger log, string file);
 
     /// <summary>A data node has a new shard assignment.</summary>
-    [LoggerMessage(13, LogLevel.Information, "{Name} belongs to {Shard} from now on. It restarts within this process to apply that",
+    [LoggerMessage(13, LogLevel.Information, "{Name} belongs to {Shard} from now on. Its data node restarts within this process to apply that",
         EventName = "HasPlace")]
     public static partial void ShardAssigned(ILogger log, string name, string shard);
 

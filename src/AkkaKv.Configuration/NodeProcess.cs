@@ -10,8 +10,8 @@ using Microsoft.Extensions.Logging;
 namespace AkkaKv.Configuration;
 
 /// <summary>
-/// The process of <c>akkakv node</c>. It runs a node, and restarts it with new settings whenever the node is assigned to another shard or joins a cluster. Its
-/// methods are thread-safe and do not block.
+/// The process of <c>akkakv node</c>. It runs a node, and prepares the directory for each data node that the node starts. It replaces the
+/// whole node only when that joins or leaves a manually created cluster. Its methods are thread-safe and do not block.
 /// </summary>
 internal sealed class NodeProcess : INodeLifeCycleListener
 {
@@ -42,6 +42,25 @@ internal sealed class NodeProcess : INodeLifeCycleListener
 
     void INodeLifeCycleListener.OnStarted() => _queue.Post(_environment.OnServing);
 
+    /// <remarks>This runs on the node's queue. The process's own queue changes the run's resources only before the node starts and after it stops.</remarks>
+    NodeSettings INodeLifeCycleListener.OnReassigned(ShardAssignmentChange change)
+    {
+        NodeRunResources life = _run!;
+        NodeSettings former = life.Settings;
+        new ShardAssignmentFile(life.Node!.Disk, former.StateDirectory).Change(change.Shard, former.Values, staysInCluster: true);
+        NodeLog.ShardAssigned(life.Log, former.Name, change.Shard?.Name ?? ShardReassignment.NoShard);
+
+        // The configuration is read again, because CONFIG REWRITE may have changed it. That finds an unnamed node's directory only if it is unlocked.
+        life.Directory!.Dispose();
+        life.Directory = null;
+        if (_environment.LoadConfiguration() is not { Settings: { } next } configuration || !IsSameNode(former, next) || !TryOpenDirectory(life, configuration))
+        {
+            throw new NodeStartException($"{former.Name} cannot apply its shard assignment, because its configuration has changed. Start it again.");
+        }
+
+        return life.Settings = next;
+    }
+
     void INodeLifeCycleListener.OnStopRefused(string reason) => Post(life =>
     {
         _environment.OnStopRefused();
@@ -49,6 +68,10 @@ internal sealed class NodeProcess : INodeLifeCycleListener
     });
 
     void INodeLifeCycleListener.OnStopped(NodeStopResult outcome) => Post(life => OnStopped(life, outcome));
+
+    private static bool IsSameNode(NodeSettings former, NodeSettings next) =>
+        next.AutoShards is not null && next.Roles == former.Roles && next.StateDirectory == former.StateDirectory
+        && (next.Gateway.ReachableHost, next.Gateway.ReachablePort) == (former.Gateway.ReachableHost, former.Gateway.ReachablePort);
 
     private void Post(Action<NodeRunResources> step) => _queue.Post(() =>
     {
@@ -91,6 +114,20 @@ internal sealed class NodeProcess : INodeLifeCycleListener
     {
         NodeSettings settings = life.Settings;
         StartupWarnings.Write(configuration, life.Log);
+        if (!TryOpenDirectory(life, configuration))
+        {
+            return false;
+        }
+
+        life.Node = new RunningNode(settings, _machine, _environment.CreateActorSystems(configuration, life.Loggers), this);
+        life.OperationsPort = _environment.OpenOperationsPort(settings, life.Node);
+        life.Node.Start();
+        return true;
+    }
+
+    private bool TryOpenDirectory(NodeRunResources life, LoadedConfiguration configuration)
+    {
+        NodeSettings settings = configuration.Settings!;
         life.Directory = StateDirectory.Open(_machine, settings);
         if (life.Directory is null)
         {
@@ -124,9 +161,6 @@ internal sealed class NodeProcess : INodeLifeCycleListener
 
         ConfigRewriteLayer.Drop(_machine.Disk, settings.StateDirectory, configuration.Overruled, life.Log);
         MisplacedDataFiles.AdoptOrReport(_machine.Disk, settings, life.Log);
-        life.Node = new RunningNode(settings, _machine, _environment.CreateActorSystems(configuration, life.Loggers), this);
-        life.OperationsPort = _environment.OpenOperationsPort(settings, life.Node);
-        life.Node.Start();
         return true;
     }
 
@@ -187,7 +221,7 @@ internal sealed class NodeProcess : INodeLifeCycleListener
     /// <summary>The resources that the node holds from one start to the next stop, listed in the order in which they are acquired.</summary>
     private sealed class NodeRunResources(NodeSettings settings, ILoggerFactory loggers) : IDisposable
     {
-        public NodeSettings Settings => settings;
+        public NodeSettings Settings { get; set; } = settings;
 
         public ILoggerFactory Loggers => loggers;
 

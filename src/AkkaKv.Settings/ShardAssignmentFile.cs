@@ -64,13 +64,14 @@ public sealed class ShardAssignmentFile(IDisk disk, string directory)
     /// <summary>Sets or removes the shard assignment. The node's data files are then out of date, and are moved aside.</summary>
     /// <param name="shard">The new shard assignment; null: none.</param>
     /// <param name="persistence">The settings that name the node's data files.</param>
+    /// <param name="staysInCluster">Whether the process keeps running in its cluster, and so still uses cluster.json.</param>
     /// <exception cref="IOException">The shard assignment could not be written, or the data files could not be moved.</exception>
     /// <exception cref="UnauthorizedAccessException">This user may not write the directory.</exception>
-    public void Change(DeclaredShard? shard, SettingValues persistence)
+    public void Change(DeclaredShard? shard, SettingValues persistence, bool staysInCluster = false)
     {
         if (_file.Exists || IsPuttingAside)
         {
-            PutAside(persistence);
+            PutAside(persistence, staysInCluster);
         }
 
         if (shard is not null)
@@ -79,7 +80,7 @@ public sealed class ShardAssignmentFile(IDisk disk, string directory)
         }
     }
 
-    private void PutAside(SettingValues persistence)
+    private void PutAside(SettingValues persistence, bool staysInCluster)
     {
         disk.CreateDirectory(_beingPutAside);
 
@@ -95,7 +96,7 @@ public sealed class ShardAssignmentFile(IDisk disk, string directory)
         // the cluster id, that file stays.
         List<string> names = [persistence.Get(Setting.DbFileName), persistence.Get(Setting.AppendDirName), persistence.Get(Setting.AppendFileName),
             "quorum.json", "catalog"];
-        if (!disk.FileExists(Path.Combine(directory, "sentinel.json")) && !disk.FileExists(Path.Combine(directory, "roster")))
+        if (!staysInCluster && !disk.FileExists(Path.Combine(directory, "sentinel.json")) && !disk.FileExists(Path.Combine(directory, "roster")))
         {
             names.Add("cluster.json");
         }

@@ -34,12 +34,17 @@ internal sealed class ClusterActors : IClusterActorSystem
     private volatile IActorRef _assignment = ActorRefs.Nobody;
     private volatile IActorRef _sentinel = ActorRefs.Nobody;
     private IActorRef _lease = ActorRefs.Nobody;
+    private IActorRef _pulse = ActorRefs.Nobody;
+
+    /// <summary>The settings of the present data node, or of the last one while it is being replaced.</summary>
+    private NodeSettings _dataSettings;
+    private bool _hasDataNode;
 
     /// <summary>Opens the cluster port and begins to join the cluster.</summary>
     /// <exception cref="NodeStartException">The cluster port cannot be opened.</exception>
     public ClusterActors(NodeContext context, TlsContext tls, ActorSystem local)
     {
-        (_context, _tls, _local) = (context, tls, local);
+        (_context, _tls, _local, _dataSettings) = (context, tls, local, context.Settings);
         _rejoining = new RejoinLoop(this, context.Queue, new ActorLog(local.EventStream, nameof(ClusterActors), typeof(ClusterActors)).AsLog());
         _system = CreateSystem();
         local.ActorOf(RelayActor.Props(() => _node), "node");
@@ -58,6 +63,10 @@ internal sealed class ClusterActors : IClusterActorSystem
 
     private NodeSettings Settings => _context.Settings;
 
+    /// <summary>A machine that joins starts with one seed. The settings of a later data node have those of the roster.</summary>
+    private NodeSettings MembershipSettings =>
+        Settings with { Cluster = Settings.Cluster with { Seeds = _dataSettings.Cluster.Seeds, SeedRank = _dataSettings.Cluster.SeedRank } };
+
     private LifeCycleActorRequestSender Requests => new(_system, _context.Queue);
 
     /// <summary>Starts the cluster actors and keeps them running until <see cref="Stop"/>.</summary>
@@ -66,10 +75,7 @@ internal sealed class ClusterActors : IClusterActorSystem
     /// <param name="failed">Called if the sentinel cannot run as configured.</param>
     public void Start(LocalActors localActors, Action<IPEndPoint?> started, Action<Exception> failed)
     {
-        _localActors = localActors;
-
-        // Read the cluster id from disk, because the first lease request needs it before the node actor has supplied it.
-        localActors.Fence?.ClusterId = new ClusterRecordFile(_context.Machine.Disk, Settings.StateDirectory).Read(Settings.Membership).ClusterId;
+        UseLocalActors(localActors);
         StartActors(
             endPoint =>
             {
@@ -77,6 +83,36 @@ internal sealed class ClusterActors : IClusterActorSystem
                 started(endPoint);
             },
             failed);
+    }
+
+    /// <summary>Stops the actors that serve only the data node. The node stays a member of the cluster.</summary>
+    public void DetachDataNode(Action stopped)
+    {
+        IActorRef[] actors = [_lease, _assignment, _pulse];
+        _lease = _assignment = _pulse = ActorRefs.Nobody;
+        _hasDataNode = false;
+        Requests.Stop(actors, stopped);
+    }
+
+    /// <summary>Connects the data node that replaces a detached one. During a rejoin, that is left to the next actor system.</summary>
+    public void AttachDataNode(NodeSettings settings, LocalActors localActors)
+    {
+        _dataSettings = settings;
+        UseLocalActors(localActors);
+        if (_node.IsNobody())
+        {
+            return;
+        }
+
+        _node.Tell(new DataNodeReplaced(localActors.Keyspace, settings), ActorRefs.NoSender);
+        try
+        {
+            StartDataNodeActors(_system);
+        }
+        catch (InvalidOperationException)
+        {
+            // Akka refuses new actors in a system that is terminating, which begins a rejoin.
+        }
     }
 
     /// <inheritdoc cref="INodeActors.AskToLeave"/>
@@ -100,6 +136,7 @@ internal sealed class ClusterActors : IClusterActorSystem
 
     void IClusterActorSystem.Recreate(Action<Exception> failed)
     {
+        _node = ActorRefs.Nobody;
         _system = CreateSystem();
         StartActors(_ => SendLeaveRequest(), failed);
     }
@@ -131,9 +168,17 @@ internal sealed class ClusterActors : IClusterActorSystem
         });
     }
 
+    private void UseLocalActors(LocalActors localActors)
+    {
+        (_localActors, _hasDataNode) = (localActors, !localActors.Keyspace.IsNobody());
+
+        // Read the cluster id from disk, because the first lease request needs it before the node actor has supplied it.
+        localActors.Fence?.ClusterId = new ClusterRecordFile(_context.Machine.Disk, Settings.StateDirectory).Read(Settings.Membership).ClusterId;
+    }
+
     private ActorSystem CreateSystem()
     {
-        var system = _context.Systems.CreateCluster(Settings, _tls, _memory);
+        var system = _context.Systems.CreateCluster(MembershipSettings, _tls, _memory);
         RequiredFeatureLevel.Of(system).Follow(_memory);
         Upgrade.PreviousMessageLayouts.Follow((ExtendedActorSystem)system, _memory);
         system.RunOn(_context.Machine, _context.Control);
@@ -145,11 +190,6 @@ internal sealed class ClusterActors : IClusterActorSystem
     private void StartActors(Action<IPEndPoint?> started, Action<Exception> failed)
     {
         var system = _system;
-        if (_localActors.Fence is { } fence)
-        {
-            _lease = system.ActorOf(LeaseActor.Props(Settings, fence), "lease");
-        }
-
         if (!Settings.Has(RoleSet.Sentinel))
         {
             Finish(null);
@@ -172,18 +212,29 @@ internal sealed class ClusterActors : IClusterActorSystem
     private void StartMember(ActorSystem system)
     {
         var (keyspace, _, router) = _localActors;
-        _context.Systems.StartMembershipActors(system, Settings, _memory);
-        if (Settings.AutoShards is { } found && Settings.Has(RoleSet.Data))
+        _context.Systems.StartMembershipActors(system, MembershipSettings, _memory);
+        var self = Announcement(_dataSettings) with { Zone = Settings.Zone };
+        _node = system.ActorOf(NodeActor.Props(_context.Machine, self, keyspace, _sentinel, router, _dataSettings, _memory), "node");
+        if (_hasDataNode)
         {
-            _assignment = system.ActorOf(ShardAssignmentActor.Props(Settings, found, keyspace, _context.Control.Reassign), "place");
+            StartDataNodeActors(system);
+        }
+    }
+
+    private void StartDataNodeActors(ActorSystem system)
+    {
+        var (keyspace, fence, _) = _localActors;
+        if (fence is not null)
+        {
+            _lease = system.ActorOf(LeaseActor.Props(_dataSettings, fence), "lease");
         }
 
-        _node = system.ActorOf(
-            NodeActor.Props(_context.Machine, Announcement(Settings) with { Zone = Settings.Zone }, keyspace, _sentinel, router, Settings, _memory), "node");
-        if (Settings.Has(RoleSet.Data))
+        if (_dataSettings.AutoShards is { } found)
         {
-            system.ActorOf(BusyNodeHeartbeatActor.Props(Settings, keyspace), "pulse");
+            _assignment = system.ActorOf(ShardAssignmentActor.Props(_dataSettings, found, keyspace, _context.Control.Reassign), "place");
         }
+
+        _pulse = system.ActorOf(BusyNodeHeartbeatActor.Props(_dataSettings, keyspace), "pulse");
     }
 
     private static NodeAnnouncement Announcement(NodeSettings settings)

@@ -13,9 +13,32 @@ internal sealed class LifeCycleActorRequestSender(ActorSystem system, SerialQueu
     /// <summary>The timeout for opening a port. It is long because the process may wait a long time for a CPU when many nodes start at once.</summary>
     private static readonly TimeSpan ListenTimeout = TimeSpan.FromMinutes(2);
 
+    private static readonly TimeSpan StopPollInterval = TimeSpan.FromMilliseconds(5);
+
     /// <summary>Sends a request to an actor, and passes the answer to a callback. No answer comes if the actor has stopped.</summary>
     public void Send<TAnswer>(IActorRef actor, object request, Action<TAnswer> answered) =>
         actor.Tell(request, new CallbackActorRef(system, answer => queue.Post(() => answered((TAnswer)answer))));
+
+    /// <summary>Stops top-level actors, and calls back when their names can be used again.</summary>
+    /// <remarks>This polls, because a watcher may hear of an actor's end before the guardian has released the name.</remarks>
+    public void Stop(IEnumerable<IActorRef> actors, Action stopped)
+    {
+        List<IActorRef> running = [.. actors.Where(actor => !actor.IsNobody())];
+        running.ForEach(system.Stop);
+        Poll();
+
+        void Poll()
+        {
+            if (running.TrueForAll(actor => ((ExtendedActorSystem)system).Guardian.GetChild([actor.Path.Name]).IsNobody()))
+            {
+                stopped();
+            }
+            else
+            {
+                queue.PostAfter(StopPollInterval, Poll);
+            }
+        }
+    }
 
     /// <summary>Asks an actor to open its port.</summary>
     /// <param name="actor">The actor that is to open its port.</param>

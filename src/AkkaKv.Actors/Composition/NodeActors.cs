@@ -31,6 +31,9 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
     private IActorRef _sentinel = ActorRefs.Nobody;
     private WriteFence? _fence;
 
+    /// <summary>The settings of the present data node. The other roles keep those with which the node has started.</summary>
+    public NodeSettings Settings { get; private set; } = context.Settings;
+
     /// <summary>
     /// The address at which the node listens for clients. A node with several roles reports the address of its first role. Null until the node listens.
     /// </summary>
@@ -44,7 +47,7 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
     }
 
     /// <summary>Reaches a data node while it runs a long script.</summary>
-    public BusyScriptResponder BusyScripts { get; } = new(context.Machine.Clock);
+    public BusyScriptResponder BusyScripts { get; private set; } = new(context.Machine.Clock);
 
     /// <summary>The node's certificates; null before the start.</summary>
     public TlsContext? Tls { get; private set; }
@@ -55,7 +58,7 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
     /// <summary>Reloads the secrets that come from files, once the actors have started.</summary>
     public SecretReloader? Secrets { get; private set; }
 
-    /// <summary>The keyspace actor, if the node has the data role.</summary>
+    /// <summary>The keyspace actor, while a data node runs.</summary>
     public IActorRef Keyspace { get; private set; } = ActorRefs.Nobody;
 
     /// <summary>The router actor, if the node has the router role.</summary>
@@ -106,6 +109,29 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
                 tls, [.. _settings.SecretFiles.Where(file => file is { IsKeyPassword: true, IsPipe: false })], context.Files, context.Machine, Log);
             Certificates.Start();
             AreStarted = true;
+            listening();
+        }
+    }
+
+    /// <inheritdoc/>
+    public void StopDataNode(Action stopped)
+    {
+        IActorRef[] local = [_gateway!, Keyspace];
+        Keyspace = ActorRefs.Nobody;
+        _cluster!.DetachDataNode(() => Requests.Stop(local, stopped));
+    }
+
+    /// <inheritdoc/>
+    public void StartDataNode(NodeSettings settings, Action listening, Action<Exception> failed)
+    {
+        (Settings, BusyScripts) = (settings, new BusyScriptResponder(context.Machine.Clock));
+        Secrets!.Stop();
+        Secrets = new SecretReloader([.. _settings.SecretFiles, .. settings.SecretFiles], context.Files, Log);
+        StartData(Tls!, Attach, failed);
+
+        void Attach()
+        {
+            _cluster!.AttachDataNode(settings, new LocalActors(Keyspace, _fence, Router));
             listening();
         }
     }
@@ -189,15 +215,15 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
             return;
         }
 
-        _fence = _settings.Cluster.Enabled && _settings.Replication.Fencing ? new WriteFence(context.Machine.Clock) : null;
+        _fence = Settings.Cluster.Enabled && Settings.Replication.Fencing ? new WriteFence(context.Machine.Clock) : null;
         var traffic = new TrafficCounters();
-        var inForce = EngineConfiguration.Of(_settings);
+        var inForce = EngineConfiguration.Of(Settings);
         inForce.MaxClients = OpenFileLimit.FitAtStart(context.Machine.Process, inForce.MaxClients, Log);
         inForce.ReservedConnections = OpenFileLimit.FitReserve(context.Machine.Process, inForce.MaxClients);
         Keyspace = Local.ActorOf(
-            KeyspaceActor.Props(_settings, inForce, tls, traffic, BusyScripts, _fence, context.Control.Stop, context.Control.Join)
+            KeyspaceActor.Props(Settings, inForce, tls, traffic, BusyScripts, _fence, context.Control.Stop, context.Control.Join)
                 .WithDispatcher(ActorSystemConfiguration.KeyspaceDispatcher), "keyspace");
-        var gateway = _gateway = Local.ActorOf(GatewayActor.Props(_settings.Gateway, inForce, tls, Keyspace, traffic, BusyScripts), "gateway");
+        var gateway = _gateway = Local.ActorOf(GatewayActor.Props(Settings.Gateway, inForce, tls, Keyspace, traffic, BusyScripts), "gateway");
         Requests.OpenPort(gateway, "akkakv.gateway", NoteEndPoint(next), failed);
     }
 

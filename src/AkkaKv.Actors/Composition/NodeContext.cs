@@ -8,7 +8,7 @@ using AkkaKv.Settings;
 namespace AkkaKv.Actors.Composition;
 
 /// <summary>The dependencies from which the actors of both of a node's actor systems are built.</summary>
-/// <param name="Settings">The node's settings.</param>
+/// <param name="Settings">The settings with which the node has started. A later data node has its own.</param>
 /// <param name="Machine">The node's clock, disk and network.</param>
 /// <param name="Systems">Creates and terminates the node's actor systems.</param>
 /// <param name="Queue">The serial queue of the node's life cycle, on which all code that starts and stops actors runs.</param>

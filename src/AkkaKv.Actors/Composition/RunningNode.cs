@@ -19,7 +19,6 @@ public sealed class RunningNode : INodeControl
     /// <summary>Creates a node that has not started yet.</summary>
     public RunningNode(NodeSettings settings, MachineServices machine, IActorSystemFactory systems, INodeLifeCycleListener listener)
     {
-        Settings = settings;
         Disk = PinnedDirectoryDisk.Pin(settings.OwnsDataDir ? PinnedDirectoryDisk.Pin(machine.Disk, settings.DataDir) : machine.Disk, settings.StateDirectory);
         machine = machine with { Disk = Disk };
         _queue = new SerialQueue(machine.Workers, Fail);
@@ -28,8 +27,8 @@ public sealed class RunningNode : INodeControl
         _lifeCycle = new NodeLifeCycle(Actors, _queue, listener);
     }
 
-    /// <summary>The node's settings.</summary>
-    public NodeSettings Settings { get; }
+    /// <summary>The node's settings, with its present shard assignment.</summary>
+    public NodeSettings Settings => Actors.Settings;
 
     /// <summary>The disk as the node uses it, on which the node's directory is pinned.</summary>
     public IDisk Disk { get; }

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using AkkaKv.Actors.Cluster;
 using AkkaKv.Actors.Composition;
@@ -31,8 +32,7 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
     private readonly IMembership _membership = Context.GetMembership();
     private readonly ClusterNodes _members = new();
     private readonly HyperionWarmUp _hyperion = new(Context.System, Context.GetMachine().Workers, Context.GetActorLog().AsLog());
-    private readonly NodeAnnouncement _self;
-    private readonly IActorRef _keyspace;
+    private readonly RejoinState _rejoin;
     private readonly IActorRef _sentinel;
     private readonly IActorRef _router;
     private readonly ActorWorkScheduler _workScheduler;
@@ -40,11 +40,14 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
     private readonly PersistedClusterState? _memory;
     private readonly NodeMessenger _messenger;
     private readonly NodeAnnouncer _announcer;
-    private readonly ClusterSettingsExchange? _settings;
-    private readonly CatalogRelay _catalog;
-    private readonly TopologyUpdater _topology;
-    private readonly FailoverDnsPrefetcher _addresses;
     private readonly PublishRelay _published;
+    private NodeAnnouncement _self;
+    private IActorRef _keyspace;
+    private ClusterSettingsExchange? _settings;
+    private CatalogRelay _catalog;
+    private TopologyUpdater _topology;
+    private FailoverDnsPrefetcher _addresses;
+    private DataNodeReplaced? _replacement;
     private IDisposable? _subscription;
 
     /// <summary>Creates the node actor. Pass <see cref="ActorRefs.Nobody"/> for the actor of a role that the node does not have.</summary>
@@ -58,21 +61,14 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
     {
         var machine = Context.GetMachine();
         var local = new LocalRoleMailboxes(MailboxOf(keyspace), MailboxOf(sentinel), MailboxOf(router));
-        (_self, _keyspace, _sentinel, _router) = (self, keyspace, sentinel, router);
+        (_self, _keyspace, _sentinel, _router, _rejoin) = (self, keyspace, sentinel, router, rejoin);
         _workScheduler = new ActorWorkScheduler(Self, Timers);
         _links = new ActorClusterLinks(Context, Self);
         _memory = PersistedClusterState.IsKeptBy(settings) ? new PersistedClusterState(settings, _workScheduler, machine, _log) : null;
         _messenger = new NodeMessenger(_links, _members, _memory);
         var holdsLevel = local.Sentinel is not null && settings?.Sentinel.HoldsFeatureLevel == true;
         _announcer = new NodeAnnouncer(self with { KeepsLevelBack = holdsLevel }, local, _members, _messenger, _memory, rejoin, machine.Clock);
-        _catalog = new CatalogRelay(local, _announcer);
-        _settings = local.Keyspace is null
-            ? null
-            : new ClusterSettingsExchange(local.Keyspace, _announcer, _members, _messenger, rejoin, _workScheduler, machine);
-        _topology = new TopologyUpdater(
-            self, local, _memory, rejoin, _settings is null ? null : _settings.Fetch, machine.Network,
-            new ForgottenFailoverDetector(CountSentinels, machine.Clock));
-        _addresses = new FailoverDnsPrefetcher(self, local, _members, rejoin, machine);
+        ConnectRoles(local);
 
         // Akka's Identify serves as the acknowledgement request, because every actor answers it, also on nodes of earlier versions.
         _published = new PublishRelay(_links, _members, _messenger, position => new Identify(position), WarnOfDrops);
@@ -83,6 +79,7 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
 
         Receive<ActorWorkScheduler.ScheduledActorWork>(_workScheduler.Run);
         Receive<MessagePublished>(OnPublished);
+        Receive<DataNodeReplaced>(OnDataNodeReplaced);
         Receive<ClusterMember>(OnMember);
         Receive<NodeAnnouncement>(OnAnnouncement);
         Receive<FeatureLevelVote>(_announcer.OnVote);
@@ -141,6 +138,17 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
         }
     }
 
+    /// <summary>Akka restarts the actor with the arguments of its first start, which may name a former data node.</summary>
+    protected override void PreRestart(Exception reason, object message)
+    {
+        if (_replacement is not null)
+        {
+            Self.Tell(_replacement);
+        }
+
+        base.PreRestart(reason, message);
+    }
+
     /// <inheritdoc/>
     protected override void PostStop()
     {
@@ -155,6 +163,33 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
     private IMailbox? MailboxOf(IActorRef actor) => actor.IsNobody() ? null : actor.AsMailbox(Self);
 
     private int CountSentinels() => _members.With(RoleNames.Sentinel).Count() + (_sentinel.IsNobody() ? 0 : 1);
+
+    [MemberNotNull(nameof(_catalog), nameof(_topology), nameof(_addresses))]
+    private void ConnectRoles(LocalRoleMailboxes local)
+    {
+        var machine = Context.GetMachine();
+        _catalog = new CatalogRelay(local, _announcer);
+        _settings = local.Keyspace is null
+            ? null
+            : new ClusterSettingsExchange(local.Keyspace, _announcer, _members, _messenger, _rejoin, _workScheduler, machine);
+        _topology = new TopologyUpdater(
+            _self, local, _memory, _rejoin, _settings is null ? null : _settings.Fetch, machine.Network,
+            new ForgottenFailoverDetector(CountSentinels, machine.Clock));
+        _addresses = new FailoverDnsPrefetcher(_self, local, _members, _rejoin, machine);
+    }
+
+    private void OnDataNodeReplaced(DataNodeReplaced next)
+    {
+        (_replacement, _keyspace, _self) = (next, next.Keyspace, _self with { MasterName = next.Settings.Replication.MasterName });
+        var local = new LocalRoleMailboxes(MailboxOf(_keyspace), MailboxOf(_sentinel), MailboxOf(_router));
+        ConnectRoles(local);
+        _memory?.OnReassigned(next.Settings);
+        _announcer.OnReassigned(_self.MasterName, local, _links.Self);
+
+        // The sentinels send only what has changed since the view that this node announces.
+        _keyspace.Tell(_rejoin.Shards, Self);
+        _settings?.Fetch();
+    }
 
     private void Repeat()
     {
@@ -178,9 +213,7 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
             // A leaving node gets a removal event for every peer; do not log those.
             if (_members.Remove(node, member.Uid) && !_announcer.IsLeaving)
             {
-                _log.Info(
-                    "Node {0} has left the cluster: it has stopped, is restarting or cannot be reached{1}", member.Address,
-                    member.Roles.Contains(RoleNames.Data) ? ". A data node also leaves and joins again when it is assigned to a shard" : "");
+                _log.Info("Node {0} has left the cluster: it has stopped, is restarting or cannot be reached", member.Address);
             }
         }
         else if (member.Status is not (ClusterMemberStatus.Down or ClusterMemberStatus.Exiting) && _members.Add(node, member.Uid, member.Roles))

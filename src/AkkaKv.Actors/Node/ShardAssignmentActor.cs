@@ -25,7 +25,7 @@ internal sealed class ShardAssignmentActor : LightweightReceiveActor, IWithTimer
         var sentinels = new SentinelMailboxes(links);
         _departure = new LeavePermissionRequester(
             settings, shards.LeaveTimeout, sentinels, links, keyspace.AsMailbox(Self), turns, Context.GetMachine(), Context.GetActorLog().AsLog());
-        var assignment = new ShardAssignment(settings.IsSpare, _departure, keyspace.AsMailbox(Self), turns, changed);
+        var assignment = new ShardAssignment(settings, _departure, keyspace.AsMailbox(Self), turns, changed);
         Receive<ActorWorkScheduler.ScheduledActorWork>(turns.Run);
         Receive<ClusterMember>(member => sentinels.Observe(member.Address.ToHostPort(), member.Roles, member.Status));
 
@@ -47,7 +47,7 @@ internal sealed class ShardAssignmentActor : LightweightReceiveActor, IWithTimer
     /// <param name="settings">The node's settings.</param>
     /// <param name="shards">The settings for automatically assigned shards.</param>
     /// <param name="keyspace">The node's keyspace.</param>
-    /// <param name="changed">Restarts the node with its new shard assignment.</param>
+    /// <param name="changed">Restarts the data node with its new shard assignment.</param>
     public static Props Props(NodeSettings settings, AutoShardSettings shards, IActorRef keyspace, Action<ShardAssignmentChange> changed) =>
         Akka.Actor.Props.Create(() => new ShardAssignmentActor(settings, shards, keyspace, changed));
 

@@ -4,6 +4,7 @@ using AkkaKv.Network.Tls;
 using AkkaKv.Node.Health;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Node.Operations;
+using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Operations;
 
@@ -26,6 +27,7 @@ public sealed class NodeStatusQueries(RunningNode node)
         var report = await new NodeInspector(actors.Keyspace, actors.Sentinel, actors.Router).InspectAsync().ConfigureAwait(false);
         return report with
         {
+            Silent = report.Silent | (report.Data is null ? node.Settings.Roles & RoleSet.Data : RoleSet.None),
             IsStopping = node.State > NodeLifeCycleState.Serving,
             HasSecretReloadFailed = actors.Secrets is { HasFailed: true },
             Tls = actors.Certificates?.Describe(),

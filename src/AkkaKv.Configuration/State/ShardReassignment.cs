@@ -4,15 +4,15 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Configuration.State;
 
-/// <summary>
-/// Saves a node's new shard assignment or cluster membership to disk. It runs after the node has stopped and before it restarts, when no actor is using the
-/// node's directory.
-/// </summary>
+/// <summary>Saves a node's new shard assignment or cluster membership to disk, while no data node is using the node's directory.</summary>
 internal static class ShardReassignment
 {
+    /// <summary>Stands for the shard of a spare in the log.</summary>
+    public const string NoShard = "no shard";
+
     /// <summary>
-    /// If the node stopped in order to join a cluster or change its shard, saves that change to disk and returns the node's and the shard's names for the log.
-    /// Otherwise returns null.
+    /// Saves the change with which a node has stopped. If the node joins or leaves a manually created cluster, and so must start again with other roles and
+    /// ports, returns the node's and the shard's names for the log. Otherwise returns null.
     /// </summary>
     public static (string Node, string Shard)? Record(IDisk disk, NodeStopResult outcome, NodeSettings settings)
     {
@@ -28,15 +28,13 @@ internal static class ShardReassignment
         }
 
         new ShardAssignmentFile(disk, settings.StateDirectory).Change(change.Shard, settings.Values);
-
-        // When an operator removes a node from its shard, the node also leaves the cluster, like a Redis node after redis-cli sends CLUSTER RESET. A node that
-        // votes in failovers stays in the cluster, because its sentinels are still needed.
-        if (change is { Shard: null, IsByOperator: true } && settings.Membership is { IsVoter: false } left)
+        if (!change.LeavesCluster)
         {
-            disk.Delete(left.Path);
+            return null;
         }
 
-        return (settings.Name, change.Shard?.Name ?? "no shard");
+        disk.Delete(settings.Membership!.Path);
+        return (settings.Name, NoShard);
     }
 
     /// <summary>

@@ -6,17 +6,17 @@ using AkkaKv.Settings;
 namespace AkkaKv.DataNode.Placement;
 
 /// <summary>Carries out a data node's assignment to a shard, or its release from one.</summary>
-/// <param name="isSpare">Whether the node has no shard now.</param>
+/// <param name="settings">The data node's settings.</param>
 /// <param name="departure">Shows whether the node is stopping; a stopping node accepts no assignment from the sentinels.</param>
 /// <param name="keyspace">
 /// The keyspace actor's mailbox. Only the keyspace can confirm that leaving the shard loses no data, because a slot import may be in progress.
 /// </param>
 /// <param name="turns">Schedules timers that run inside the owning actor.</param>
-/// <param name="changed">Called when the node's shard assignment has changed, to restart the node with the new one.</param>
+/// <param name="changed">Called when the node's shard assignment has changed, to restart the data node with the new one.</param>
 internal sealed class ShardAssignment(
-    bool isSpare, LeavePermissionRequester departure, IMailbox keyspace, IActorWorkScheduler turns, Action<ShardAssignmentChange> changed)
+    NodeSettings settings, LeavePermissionRequester departure, IMailbox keyspace, IActorWorkScheduler turns, Action<ShardAssignmentChange> changed)
 {
-    /// <summary>The delay before a node restarts with a manually chosen shard assignment, so that the operator first gets the command's reply.</summary>
+    /// <summary>The delay before a data node restarts with a manually chosen shard assignment, so that the operator first gets the command's reply.</summary>
     private static readonly TimeSpan ReplyTime = TimeSpan.FromMilliseconds(200);
 
     private ShardAssignmentNotice? _assignment;
@@ -25,7 +25,7 @@ internal sealed class ShardAssignment(
     /// <summary>Handles a sentinel's notice that gives a spare node a shard, or releases a node from its shard.</summary>
     public void OnNotice(ShardAssignmentNotice told)
     {
-        if (!departure.IsWaiting && (told.ShardName.Length > 0) == isSpare)
+        if (!departure.IsWaiting && (told.ShardName.Length > 0) == settings.IsSpare)
         {
             Take(told, isWanted: false);
         }
@@ -60,7 +60,7 @@ internal sealed class ShardAssignment(
         }
 
         (_assignment, _isByOperator) = (told, isWanted);
-        if (isSpare)
+        if (settings.IsSpare)
         {
             Change(told);
         }
@@ -73,6 +73,7 @@ internal sealed class ShardAssignment(
     private void Change(ShardAssignmentNotice told) =>
         changed(new ShardAssignmentChange(told.ShardName.Length == 0 ? null : new DeclaredShard(told.ShardName, [.. told.Nodes.Select(node => node.Address)]))
         {
-            IsByOperator = _isByOperator,
+            // A node that votes in failovers stays in the cluster, because its sentinel is still needed.
+            LeavesCluster = _isByOperator && told.ShardName.Length == 0 && settings.Membership is { IsVoter: false },
         });
 }

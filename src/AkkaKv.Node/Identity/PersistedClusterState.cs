@@ -16,12 +16,12 @@ internal sealed class PersistedClusterState
 {
     private readonly MachineServices _machine;
     private readonly ClusterRecordFile _file;
-    private readonly NodeBootstrapReport? _bootstrapReport;
     private readonly ClusterIdSelector? _idSelector;
     private readonly bool _hasShards;
     private readonly bool _hasRoster;
     private readonly IActorWorkScheduler _scheduler;
     private readonly ILog _log;
+    private NodeBootstrapReport? _bootstrapReport;
     private ClusterRecord _durable;
     private bool _isWriting;
     private volatile bool _isFileBusy;
@@ -76,6 +76,9 @@ internal sealed class PersistedClusterState
 
     /// <summary>Waits for a running write of cluster.json, because the directory may be moved aside or reopened next.</summary>
     public void Close() => _machine.Workers.WaitUntil(() => !_isFileBusy, Timeout.InfiniteTimeSpan);
+
+    /// <summary>Takes the settings of a data node with another shard assignment.</summary>
+    public void OnReassigned(NodeSettings settings) => _bootstrapReport = BootstrapReportOf(settings);
 
     /// <summary>Adds the recorded cluster id, feature level and slot map version to an announcement.</summary>
     public NodeAnnouncement Describe(NodeAnnouncement self) => self with

@@ -1,5 +1,6 @@
 using AkkaKv.Cluster;
 using AkkaKv.Platform;
+using AkkaKv.Settings;
 
 namespace AkkaKv.Node.LifeCycle;
 
@@ -9,7 +10,7 @@ internal interface INodeActors
     /// <summary>The node's log, which exists from <see cref="Start"/> on.</summary>
     ILog Log { get; }
 
-    /// <summary>Whether a keyspace has been started.</summary>
+    /// <summary>Whether a keyspace runs.</summary>
     bool HasData { get; }
 
     /// <summary>Whether the node uses a lease from the sentinels to act as master, and so can hand its master role over to a replica.</summary>
@@ -20,6 +21,12 @@ internal interface INodeActors
 
     /// <summary>Starts the actors and opens their ports. It may throw instead of calling <paramref name="failed"/>.</summary>
     void Start(Action listening, Action<Exception> failed);
+
+    /// <summary>Ends the data node's actors, and calls back when they have closed their ports and files.</summary>
+    void StopDataNode(Action stopped);
+
+    /// <summary>Starts a data node after <see cref="StopDataNode"/>. It may throw instead of calling <paramref name="failed"/>.</summary>
+    void StartDataNode(NodeSettings settings, Action listening, Action<Exception> failed);
 
     /// <summary>Waits until the node's data are loaded, if the node has the data role.</summary>
     void AwaitData(Action loaded, Action<Exception> failed);

@@ -27,6 +27,10 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
     private volatile NodeLifeCycleState _state;
     private NodeStopResult _outcome = new();
     private IDisposable? _timer;
+    private bool _hasServed;
+
+    /// <summary>Whether a stop waits for the replacement of the data node, which must not be interrupted halfway.</summary>
+    private bool _isStopDeferred;
 
     /// <summary>
     /// A counter that is incremented whenever the node enters a life cycle state or starts a wait, so that stale callbacks and timeouts can be recognised and
@@ -68,29 +72,38 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
     /// <summary>Stops the node, even if its data cannot be saved.</summary>
     public void Stop()
     {
-        if (IsStopping)
+        if (_state == NodeLifeCycleState.Reassigning && _outcome.Failure is null)
         {
-            return;
+            _isStopDeferred = true;
         }
-
-        if (_state < NodeLifeCycleState.Serving || _outcome.Failure is not null || parts.DrainTimeout is not { } timeout)
+        else if (!IsStopping)
         {
-            StopData();
-            return;
+            Drain();
         }
-
-        // Draining the router's client connections cannot be undone, so it does not begin while the node may still refuse to stop.
-        var isCutShort = _state == NodeLifeCycleState.Saving && timeout > DrainAfterSaveMax;
-        Enter(NodeLifeCycleState.Draining);
-        Wait(isCutShort ? DrainAfterSaveMax : timeout, StopData);
-        parts.Drain(InThisStep(StopData));
     }
 
-    /// <summary>Stops the node because its shard assignment has changed.</summary>
+    /// <summary>Replaces the data node because its shard assignment has changed. A node that is stopping only reports the change.</summary>
     public void Reassign(ShardAssignmentChange change)
     {
+        if (_state == NodeLifeCycleState.Reassigning)
+        {
+            return;
+        }
+
         _outcome = _outcome with { AssignmentChange = change };
-        Stop();
+        if (change.LeavesCluster || _state is not (NodeLifeCycleState.Loading or NodeLifeCycleState.Serving))
+        {
+            Stop();
+            return;
+        }
+
+        // A failed save loses nothing, because a data node gives up its shard only when no other node needs its data.
+        Enter(NodeLifeCycleState.Reassigning);
+        Save(PrepareStop.Forced, _ =>
+        {
+            BeginStep();
+            parts.StopDataNode(InThisStep(() => StartNextDataNode(change)));
+        });
     }
 
     /// <summary>Stops the node because it was added to a manually created cluster.</summary>
@@ -133,16 +146,37 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
         Terminate();
     }
 
+    private void StartNextDataNode(ShardAssignmentChange change)
+    {
+        if (_isStopDeferred)
+        {
+            Drain();
+            return;
+        }
+
+        _outcome = _outcome with { AssignmentChange = null };
+        parts.StartDataNode(listener.OnReassigned(change), InThisStep(Load), InThisStep<Exception>(Fail));
+    }
+
     private void Load()
     {
         Enter(NodeLifeCycleState.Loading);
         parts.AwaitData(InThisStep(Serve), InThisStep<Exception>(Fail));
+        if (_isStopDeferred)
+        {
+            Stop();
+        }
     }
 
     private void Serve()
     {
         Enter(NodeLifeCycleState.Serving);
-        parts.WarmUp();
+        if (!_hasServed)
+        {
+            _hasServed = true;
+            parts.WarmUp();
+        }
+
         listener.OnStarted();
     }
 
@@ -207,6 +241,21 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
             Enter(NodeLifeCycleState.Serving);
             listener.OnStopRefused(unsaved);
         });
+    }
+
+    private void Drain()
+    {
+        if (!_hasServed || _outcome.Failure is not null || parts.DrainTimeout is not { } timeout)
+        {
+            StopData();
+            return;
+        }
+
+        // Draining the router's client connections cannot be undone, so it does not begin while the node may still refuse to stop.
+        var isCutShort = _state == NodeLifeCycleState.Saving && timeout > DrainAfterSaveMax;
+        Enter(NodeLifeCycleState.Draining);
+        Wait(isCutShort ? DrainAfterSaveMax : timeout, StopData);
+        parts.Drain(InThisStep(StopData));
     }
 
     private void StopData()

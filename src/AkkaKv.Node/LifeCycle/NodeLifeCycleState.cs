@@ -1,9 +1,10 @@
 namespace AkkaKv.Node.LifeCycle;
 
-/// <summary>The states of a node from start to stop. A node that gets another shard or joins a cluster stops, and its process starts a new one.</summary>
+/// <summary>The states of a node from start to stop. When it gets another shard, only its data node is replaced.</summary>
 /// <remarks>
 /// <code>
-///                                    signal
+///                         ┌─ Reassigning
+///                         ↓          ↑  signal
 /// Created → Starting → Loading → Serving → Leaving → HandingOver → Saving
 ///                                   ↑                                │
 ///                                   └──────── data would be lost ────┤
@@ -21,6 +22,9 @@ public enum NodeLifeCycleState
 
     /// <summary>The node's actors start and open their ports.</summary>
     Starting,
+
+    /// <summary>The data node stops, and another one starts with the new shard assignment. The router and the sentinel keep running.</summary>
+    Reassigning,
 
     /// <summary>The data are being loaded. Clients are answered LOADING.</summary>
     Loading,
@@ -67,12 +71,13 @@ internal static class NodeStateTransitions
     public static bool MayBecome(this NodeLifeCycleState from, NodeLifeCycleState to) => to switch
     {
         NodeLifeCycleState.Starting => from is NodeLifeCycleState.Created,
-        NodeLifeCycleState.Loading => from is NodeLifeCycleState.Starting,
+        NodeLifeCycleState.Reassigning => from is NodeLifeCycleState.Loading or NodeLifeCycleState.Serving,
+        NodeLifeCycleState.Loading => from is NodeLifeCycleState.Starting or NodeLifeCycleState.Reassigning,
         NodeLifeCycleState.Serving => from is NodeLifeCycleState.Loading or NodeLifeCycleState.Saving,
         NodeLifeCycleState.Leaving => from is NodeLifeCycleState.Serving,
         NodeLifeCycleState.HandingOver => from is NodeLifeCycleState.Leaving,
         NodeLifeCycleState.Saving => from is NodeLifeCycleState.HandingOver,
-        NodeLifeCycleState.Draining => from is >= NodeLifeCycleState.Serving and < NodeLifeCycleState.Draining,
+        NodeLifeCycleState.Draining => from is >= NodeLifeCycleState.Reassigning and < NodeLifeCycleState.Draining,
         NodeLifeCycleState.FinalHandover => from < NodeLifeCycleState.FinalHandover,
         NodeLifeCycleState.FinalSave => from is NodeLifeCycleState.FinalHandover,
         NodeLifeCycleState.Terminating => from < NodeLifeCycleState.Terminating,

@@ -5,7 +5,7 @@ namespace AkkaKv.Node.LifeCycle;
 /// <summary>Why a node stopped, and whether it lost data. If no property is set, the stop was requested and nothing was lost.</summary>
 public sealed record NodeStopResult
 {
-    /// <summary>The new shard assignment with which the node must restart.</summary>
+    /// <summary>A change of the shard assignment that the host has yet to store.</summary>
     public ShardAssignmentChange? AssignmentChange { get; init; }
 
     /// <summary>The manually created cluster that the node was added to, if the node must restart to join it; otherwise null.</summary>

@@ -10,7 +10,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Node.Peers;
 
 /// <summary>Announces this node to the sentinels, and learns the cluster id and the other nodes' shards from their announcements.</summary>
-/// <param name="self">The part of this node's announcement that never changes.</param>
+/// <param name="self">The part of this node's announcement that follows from its settings.</param>
 /// <param name="local">The actors of this node.</param>
 /// <param name="members">The other nodes of the cluster.</param>
 /// <param name="messenger">Sends messages to the other nodes.</param>
@@ -24,11 +24,15 @@ internal sealed class NodeAnnouncer(
     /// <summary>How often a node repeats its announcement and its status, in case a message was lost.</summary>
     public static readonly TimeSpan RepeatInterval = TimeSpan.FromSeconds(1);
 
+    /// <summary>How often the other data nodes are told that this one has left its shard. A link that loses all of these also ends a membership.</summary>
+    private const int DepartureRepeats = 30;
+
     private readonly FeatureLevelForecast _forecast = new();
     private ClusterRecordUpdate? _remembered;
     private FeatureLevelReached? _toldRouter;
     private DataNodeStatus? _status;
     private CatalogReport? _catalog;
+    private int _departureRepeatsLeft;
     private (int Ready, bool KeepsBack) _vote = (FeatureLevels.Initial, self.KeepsLevelBack);
 
     /// <summary>Whether this node has begun to leave the cluster.</summary>
@@ -57,6 +61,19 @@ internal sealed class NodeAnnouncer(
     {
         HearSelf(ownAddress);
         TellSeeds(Announcement);
+    }
+
+    /// <summary>Forgets the reports of the former data node, and announces the one that has replaced it.</summary>
+    public void OnReassigned(string shardName, LocalRoleMailboxes roles, HostPort ownAddress)
+    {
+        if (self.MasterName.Length > 0)
+        {
+            _departureRepeatsLeft = DepartureRepeats;
+        }
+
+        (self, local) = (self with { MasterName = shardName }, roles);
+        (_status, _catalog, _remembered) = (null, null, null);
+        Repeat(ownAddress);
     }
 
     /// <summary>Handles a change of this node's own cluster membership status.</summary>
@@ -171,6 +188,12 @@ internal sealed class NodeAnnouncer(
         var announcement = Announcement;
         messenger.TellRole(RoleNames.Sentinel, announcement);
         TellSeeds(announcement);
+        if (_departureRepeatsLeft > 0)
+        {
+            // A master forwards no published messages to a node that it takes for its replica.
+            _departureRepeatsLeft--;
+            messenger.TellRole(RoleNames.Data, announcement);
+        }
 
         // Announce this node also to a sentinel in the same process, which must know the node's shard too. The sentinel replies with the slot map, which this
         // node may have missed if it was first sent before the node's actor existed.

@@ -105,10 +105,53 @@ public sealed class NodeLifeCycleTests
     }
 
     [Fact]
-    public void A_reassigned_node_stops_without_a_handover_and_reports_its_new_shard()
+    public void A_reassignment_replaces_only_the_data_node()
+    {
+        Reassign();
+        _parts.Answer("stop data node");
+        _parts.Answer("start data node");
+        _parts.Answer("load");
+        Assert.Equal(["final save", "stop data node", "store second", "start data node", "load", "started"], _parts.Calls);
+        Assert.Equal((NodeLifeCycleState.Serving, 0), (_life.State, _workers.TimerCount));
+    }
+
+    [Fact]
+    public void A_signal_while_the_former_data_node_stops_drains_the_router_and_reports_the_new_shard()
+    {
+        Reassign();
+        _life.Signal(isInterrupt: false);
+        _parts.Answer("stop data node");
+        _parts.Answer("drain");
+        _parts.Answer("terminate");
+        Assert.Equal("second", _parts.Outcome?.AssignmentChange?.Shard?.Name);
+    }
+
+    [Fact]
+    public void A_signal_while_the_next_data_node_starts_does_not_store_the_assignment_twice()
+    {
+        Reassign();
+        _parts.Answer("stop data node");
+        _life.Signal(isInterrupt: false);
+        _parts.Answer("start data node");
+        _parts.Answer("drain");
+        Assert.Equal(new NodeStopResult(), Finish());
+    }
+
+    [Fact]
+    public void A_node_ends_if_its_next_data_node_cannot_start()
+    {
+        var error = new NodeStartException("the port is in use");
+        Reassign();
+        _parts.Answer("stop data node");
+        _parts.Answer("start data node", error);
+        Assert.Same(error, Finish().Failure);
+    }
+
+    [Fact]
+    public void A_node_that_leaves_its_cluster_stops_without_a_handover()
     {
         Serve(hasLease: true);
-        var change = new ShardAssignmentChange(new DeclaredShard("second", []));
+        var change = new ShardAssignmentChange(null) { LeavesCluster = true };
         _life.Reassign(change);
         Assert.Same(change, Finish().AssignmentChange);
         Assert.Equal(["final save", "terminate"], _parts.Calls);
@@ -211,6 +254,14 @@ public sealed class NodeLifeCycleTests
     {
         Serve();
         Assert.Throws<InvalidOperationException>(_life.Start);
+    }
+
+    private void Reassign()
+    {
+        _parts.DrainTimeout = TimeSpan.FromSeconds(10);
+        Serve();
+        _life.Reassign(new ShardAssignmentChange(new DeclaredShard("second", [])));
+        _parts.Answer("final save");
     }
 
     private void Serve(bool hasLease = false)

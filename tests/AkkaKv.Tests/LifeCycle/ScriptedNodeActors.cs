@@ -2,6 +2,7 @@ using System.Globalization;
 using AkkaKv.Cluster;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Platform;
+using AkkaKv.Settings;
 
 namespace AkkaKv.Tests.LifeCycle;
 
@@ -38,6 +39,18 @@ internal sealed class ScriptedNodeActors : INodeActors, IClusterActorSystem, INo
 
     public void AwaitData(Action loaded, Action<Exception> failed) => Open("load", loaded, failed);
 
+    public void StopDataNode(Action stopped)
+    {
+        HasData = false;
+        Open("stop data node", _ => stopped());
+    }
+
+    public void StartDataNode(NodeSettings settings, Action listening, Action<Exception> failed)
+    {
+        HasData = true;
+        Open("start data node", listening, failed);
+    }
+
     public void WarmUp() => Calls.Add("warm up");
 
     public void AskToLeave(Action<NodeStopDecision> answered) => Open("leave", verdict => answered((NodeStopDecision)verdict!));
@@ -58,6 +71,14 @@ internal sealed class ScriptedNodeActors : INodeActors, IClusterActorSystem, INo
     public void Watch(Action ended) => Open("watch", _ => ended());
 
     public void OnStarted() => Calls.Add("started");
+
+    public NodeSettings OnReassigned(ShardAssignmentChange change)
+    {
+        Calls.Add($"store {change.Shard?.Name}");
+
+        // The life cycle only passes the settings on.
+        return null!;
+    }
 
     public void OnStopRefused(string reason) => Calls.Add($"refused: {reason}");
 
