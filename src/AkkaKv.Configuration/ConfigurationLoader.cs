@@ -98,6 +98,7 @@ internal static partial class ConfigurationLoader
     {
         (ManualClusterMembership? member, PendingManualClusterMembership? awaited) = ClusterMembershipSettingsLayer.Apply(disk, effective, problems);
         AutoAnnounceAddress.Fill(effective);
+        RosterDefaults.Fill(effective);
         NodeSettings settings = ReadSettings(disk, effective, problems);
         settings = WithMembership(settings, member, awaited);
         IReadOnlyList<string> overruled = [];
