@@ -30,6 +30,9 @@ public static class FeatureLevels
     /// <summary>The machines of <c>akkakv start</c> exchange the messages of <c>roster.proto</c>.</summary>
     public const int Roster = 2;
 
+    /// <summary>Machines tell each other which machines they have lost, and former voters say when their leases end.</summary>
+    public const int VoterReports = 3;
+
     /// <summary>Clients may create time series.</summary>
     public const int TimeSeries = 2;
 

@@ -103,6 +103,13 @@ public sealed class MasterMonitor
         init => State.Beacons = value;
     }
 
+    /// <summary>How long a lease of the former voters may last from the monitor's start; null unless it has just taken over from them.</summary>
+    public long? InheritedLeaseMs
+    {
+        get => State.InheritedLeaseMs;
+        init => State.InheritedLeaseMs = value;
+    }
+
     /// <summary>The master's current settings.</summary>
     public MasterSettings Settings => State.Settings;
 

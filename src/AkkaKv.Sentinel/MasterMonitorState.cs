@@ -58,6 +58,15 @@ internal sealed class MasterMonitorState
 
     public long StartedAt { get; }
 
+    /// <inheritdoc cref="MasterMonitor.InheritedLeaseMs"/>
+    public long? InheritedLeaseMs { get; set; }
+
+    /// <summary>Whether the monitor continues the work of former voters, so that a silent master is not one that is still starting.</summary>
+    public bool HasTakenOver => InheritedLeaseMs is not null;
+
+    /// <summary>Whether the monitor has started only recently, and has had no answer from the master yet.</summary>
+    public bool AwaitsFirstContact => Master.Link.LastOkReplyAt is null && Now - StartedAt < Timings.FirstContactMs;
+
     public SentinelOutbox Outbox { get; set; }
 
     /// <summary>How long an instance may be silent before it counts as down: down-after-milliseconds, or longer while replies are usually late.</summary>

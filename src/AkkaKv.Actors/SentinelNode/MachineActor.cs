@@ -10,6 +10,7 @@ using AkkaKv.Network.Tls;
 using AkkaKv.Node.Identity;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Platform;
+using AkkaKv.Sentinel.Host;
 using AkkaKv.Sentinel.Machines;
 using AkkaKv.Settings;
 
@@ -17,7 +18,7 @@ namespace AkkaKv.Actors.SentinelNode;
 
 /// <summary>
 /// <c>/user/sentinel</c> in a cluster with a roster: runs the <see cref="MachineCore"/>, and passes all other messages to the <see cref="SentinelActor"/> of
-/// the present generation, which is its child.
+/// the present generation, which is its child. The <see cref="SentinelPort"/> and its clients outlast the generations.
 /// </summary>
 /// <remarks>
 /// <para>In a cluster of <c>akkakv start</c>, the machines and voters are a part of the catalog: the <c>Roster</c>. Each set of voters is a generation, and
@@ -41,6 +42,10 @@ internal sealed class MachineActor : LightweightReceiveActor, IWithTimers, IMach
     private readonly INodeControl _node;
     private readonly ActorClusterLinks _links;
     private readonly MachineCore _core;
+    private readonly SentinelPort _port;
+
+    /// <summary>What clients have asked between two seats. Other nodes repeat their messages, so those are not kept.</summary>
+    private readonly Queue<(object Message, IActorRef Sender)> _held = new();
     private IActorRef _sentinel = ActorRefs.Nobody;
     private IActorRef _portAsker = ActorRefs.Nobody;
     private bool _isStopExpected;
@@ -51,6 +56,7 @@ internal sealed class MachineActor : LightweightReceiveActor, IWithTimers, IMach
     {
         var turns = new ActorWorkScheduler(Self, Timers);
         (_tls, _node, _links) = (tls, node, new ActorClusterLinks(Context, Self));
+        _port = new SentinelPort(settings, Self.AsMailbox(), tls, _traffic, Context.GetMachine(), _log);
         _core = new MachineCore(settings, this, _links, turns, Context.GetMachine(), _log);
         Receive<ActorWorkScheduler.ScheduledActorWork>(turns.Run);
         Receive<MachineMessage>(message => _core.OnMessage(message.Body, _membership.At(Sender).AsMailbox(Self)));
@@ -69,7 +75,10 @@ internal sealed class MachineActor : LightweightReceiveActor, IWithTimers, IMach
             _portAsker = ActorRefs.Nobody;
         });
         Receive<Status.Failure>(failure => _node.Abort(PortBindErrors.NameSetting(failure.Cause, "akkakv.sentinel")));
-        Receive<DescribeSentinel>(question => _sentinel.Forward(question));
+        Receive<DescribeSentinel>(PassOnOrHold);
+        Receive<ClientAccepted>(PassOnOrHold);
+        Receive<RequestsArrived>(PassOnOrHold);
+        Receive<ClientDisconnected>(PassOnOrHold);
         Receive<object>(PassOn);
     }
 
@@ -92,21 +101,27 @@ internal sealed class MachineActor : LightweightReceiveActor, IWithTimers, IMach
         return Akka.Actor.Props.Create(() => new MachineActor(settings, tls, node)).WithDispatcher(ActorSystemConfiguration.MonitorDispatcher);
     }
 
-    void IMachineHost.StartSentinel(VoterSeat seat)
+    void IMachineHost.TakeSeat(VoterSeat seat)
     {
-        var (tls, traffic, stop) = (_tls, _traffic, (Action)_node.Stop);
-        var props = Akka.Actor.Props.Create(() => new SentinelActor(seat.Settings, tls, traffic, stop, seat));
+        var (tls, traffic, stop, port) = (_tls, _traffic, (Action)_node.Stop, _port);
+        var props = Akka.Actor.Props.Create(() => new SentinelActor(seat.Settings, tls, traffic, stop, seat, port));
         _sentinel = Context.Watch(Context.ActorOf(props.WithDispatcher(ActorSystemConfiguration.SentinelDispatcher), $"generation-{seat.Generation}"));
         if (_isPortWanted)
         {
             _sentinel.Tell(OpenPortsRequest.Instance, Self);
         }
+
+        while (_held.TryDequeue(out var held))
+        {
+            _sentinel.Tell(held.Message, held.Sender);
+        }
     }
 
-    void IMachineHost.StopSentinel()
+    void IMachineHost.LeaveSeat()
     {
-        _isStopExpected = true;
-        Context.Stop(_sentinel);
+        // The child still handles the clients' requests that are in its mailbox.
+        _sentinel.Tell(PoisonPill.Instance, Self);
+        (_sentinel, _isStopExpected) = (ActorRefs.Nobody, true);
     }
 
     void IMachineHost.TellSentinel(object message) => _sentinel.Tell(message, Self);
@@ -134,7 +149,11 @@ internal sealed class MachineActor : LightweightReceiveActor, IWithTimers, IMach
     }
 
     /// <inheritdoc/>
-    protected override void PostStop() => _core.Close();
+    protected override void PostStop()
+    {
+        _port.Close();
+        _core.Close();
+    }
 
     private void OnSentinelEnded()
     {
@@ -142,11 +161,23 @@ internal sealed class MachineActor : LightweightReceiveActor, IWithTimers, IMach
         if (_isStopExpected)
         {
             _isStopExpected = false;
-            _core.OnSentinelStopped();
+            _core.OnSeatLeft();
         }
         else
         {
             _node.Abort(new NodeStartException("The sentinel could not be started. The log says why."));
+        }
+    }
+
+    private void PassOnOrHold(object message)
+    {
+        if (_sentinel.IsNobody())
+        {
+            _held.Enqueue((message, Sender));
+        }
+        else
+        {
+            _sentinel.Forward(message);
         }
     }
 

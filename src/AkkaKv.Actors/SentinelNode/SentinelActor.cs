@@ -8,8 +8,6 @@ using AkkaKv.Cluster;
 using AkkaKv.Cluster.Catalog;
 using AkkaKv.Cluster.Consensus;
 using AkkaKv.Cluster.Machines;
-using AkkaKv.Definitions.Access;
-using AkkaKv.Definitions.Table;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Node.Identity;
@@ -56,8 +54,9 @@ internal sealed class SentinelActor : LightweightReceiveActor, IWithTimers
     private NodesOfOtherClusters _foreign = NodesOfOtherClusters.None;
 
     /// <summary>Creates a sentinel that opens its port and starts monitoring when it receives <see cref="OpenPortsRequest"/>.</summary>
+    /// <remarks>A <see cref="MachineActor"/> passes the seat, and the port that it keeps open between the seats.</remarks>
     /// <exception cref="FormatException">The sentinel's state file is damaged.</exception>
-    public SentinelActor(NodeSettings settings, TlsContext tls, TrafficCounters traffic, Action shutdown, VoterSeat? seat)
+    public SentinelActor(NodeSettings settings, TlsContext tls, TrafficCounters traffic, Action shutdown, VoterSeat? seat, SentinelPort? port)
     {
         var machine = Context.GetMachine();
         var turns = new ActorWorkScheduler(Self, Timers);
@@ -80,18 +79,15 @@ internal sealed class SentinelActor : LightweightReceiveActor, IWithTimers
         _catalog = settings.Cluster.Enabled ? new SentinelCatalog(settings, _profile, _peers, _shards, turns, machine, _log) : null;
         _roster = seat is null ? null : TakeSeat(seat, links, turns, machine);
         _level = new SentinelFeatureLevel(settings, _profile, _masters, _shards, _journal, _writer, _catalog, ownNode, machine.Clock);
-        _events = new SentinelEvents(machine.Clock, _log);
+        _port = port ?? new SentinelPort(settings, Self.AsMailbox(), tls, traffic, machine, _log);
+        _events = _port.Events;
         var scripts = new SentinelScriptRunner(Self, turns, OnEvent, machine.Clock);
         var directory = new SentinelGlobalState(_profile, _masters, _journal, scripts, _shards, _level, machine) { Roster = _roster };
-        var statistics = new SentinelStatistics(_profile, directory, scripts, _events, traffic, machine);
-        var users = new LocalCommandAccessControl(SentinelPortCommandTable.Value, settings.Sentinel.Password.Current, settings.Sentinel.UserLines,
-            machine.Random)
-        { RedisVersion = _profile.RedisVersion, Zone = _profile.Zone };
+        var statistics = new SentinelStatistics(_profile, directory, scripts, _port, traffic, machine);
         _passwordFiles = new SentinelPasswordFiles(_profile, _masters, _journal, turns, _log);
-        _passwordFiles.Start(settings, users);
-        _clients = new SentinelClients(_masters, directory, statistics, shutdown, users, machine.Clock) { Status = StatusCollector.Of(Context) };
+        _passwordFiles.Start(settings, _port.Users);
+        _clients = new SentinelClients(_masters, directory, statistics, shutdown, _port.Users, machine.Clock) { Status = StatusCollector.Of(Context) };
         _description = new SentinelViewBuilder(settings, _profile, _shards, _level, _catalog, _journal) { Roster = _roster };
-        _port = new SentinelPort(settings.Sentinel, _clients, Self.AsMailbox(), tls, traffic, machine.Network);
         var reports = new NodeReportRouter(_masters, _peers, _shards, ownNode);
 
         Receive<ActorWorkScheduler.ScheduledActorWork>(turns.Run);
@@ -124,7 +120,7 @@ internal sealed class SentinelActor : LightweightReceiveActor, IWithTimers
             throw new NodeStartException($"akkakv.data-dir: the sentinel's state cannot be read or written: {problem.Message}", problem);
         }
 
-        return Akka.Actor.Props.Create(() => new SentinelActor(settings, tls, traffic, shutdown, null))
+        return Akka.Actor.Props.Create(() => new SentinelActor(settings, tls, traffic, shutdown, null, null))
             .WithDispatcher(ActorSystemConfiguration.SentinelDispatcher);
     }
 
@@ -138,6 +134,13 @@ internal sealed class SentinelActor : LightweightReceiveActor, IWithTimers
         return Directive.Stop;
     });
 
+    /// <summary>A crash may have left a client's request half done, so the clients are disconnected.</summary>
+    protected override void PreRestart(Exception reason, object message)
+    {
+        _port.Close();
+        base.PreRestart(reason, message);
+    }
+
     /// <summary>After a crash restarts the sentinel actor, it reloads its state file and reopens its client port.</summary>
     protected override void PostRestart(Exception reason)
     {
@@ -149,7 +152,11 @@ internal sealed class SentinelActor : LightweightReceiveActor, IWithTimers
     protected override void PostStop()
     {
         _passwordFiles.Dispose();
-        _port.Close();
+        if (_seat is null)
+        {
+            _port.Close();
+        }
+
         _journal.Close();
         _catalog?.Close();
     }
@@ -222,7 +229,7 @@ internal sealed class SentinelActor : LightweightReceiveActor, IWithTimers
 
     private void ReceiveFromClients()
     {
-        Receive<ClientAccepted>(_port.OnAccepted);
+        Receive<ClientAccepted>(accepted => _clients.Add(_port.Connect(accepted)));
         Receive<RequestsArrived>(_clients.OnRequests);
         Receive<ClientDisconnected>(gone => _clients.Remove(gone.Connection));
         Receive<MonitorCommandReply>(_clients.OnAnswer);
@@ -246,10 +253,10 @@ internal sealed class SentinelActor : LightweightReceiveActor, IWithTimers
         _log.Info("Sentinel ID is {0}", _profile.MyId);
         foreach (var master in SentinelConfiguration.WatchedAtStart(_settings, _journal.State))
         {
-            _masters.WatchDeclared(master);
+            _masters.WatchDeclared(master, _seat is { HasTakenOver: true } ? _seat.Leases.RemainingMs : null);
         }
 
-        _port.Start();
+        _port.Serve(_clients);
         _shards?.Step(null);
         Sender.Tell(new PortsOpened(endPoint));
     }

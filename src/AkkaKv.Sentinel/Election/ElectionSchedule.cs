@@ -120,7 +120,7 @@ internal sealed class ElectionSchedule(MasterMonitorState monitor, VoterState vo
     /// started, the election waits for a grace period, and also until one of its replicas has answered.
     /// </summary>
     private bool IsMasterStarting() => monitor.Master.Link.LastOkReplyAt is null
-        && (monitor.Now - monitor.StartedAt < monitor.Timings.FirstContactMs || monitor.Replicas.TrueForAll(replica => replica.Link.LastOkReplyAt is null));
+        && (monitor is { AwaitsFirstContact: true, HasTakenOver: false } || monitor.Replicas.TrueForAll(replica => replica.Link.LastOkReplyAt is null));
 
     /// <summary>Whether the master is blocked by a script and is being sent SCRIPT KILL. It either recovers within the grace time or is replaced.</summary>
     private bool IsScriptBeingKilled() => monitor.Master is { Link.IsInScript: true } master

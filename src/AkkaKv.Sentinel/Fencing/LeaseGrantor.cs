@@ -127,7 +127,7 @@ internal sealed class LeaseGrantor
             Release();
         }
 
-        if (_monitor.Now - _monitor.StartedAt >= _monitor.Timings.LeaseMaxMs)
+        if (_monitor.Now - _monitor.StartedAt >= (_monitor.InheritedLeaseMs ?? _monitor.Timings.LeaseMaxMs))
         {
             ForgetFormerHolder();
         }

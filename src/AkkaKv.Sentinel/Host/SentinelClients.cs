@@ -60,6 +60,31 @@ internal sealed class SentinelClients(
         connection.StartReceiving();
     }
 
+    /// <summary>Takes the clients of the previous generation of voters. Of the requests that its monitors have left open, only queries are repeated.</summary>
+    public void TakeOver(SentinelClients former)
+    {
+        (ConnectionsReceived, RequestsReceived) = (former.ConnectionsReceived, former.RequestsReceived);
+        foreach (var (connection, client) in former._clients)
+        {
+            _clients.Add(connection, client);
+        }
+
+        foreach (var (client, route, request) in former._tickets.Values.Where(ticket => _clients.ContainsKey(ticket.Client.Connection)))
+        {
+            client.IsAwaiting = false;
+            if (route.IsJoined || route.Subcommand.Name is "master" or "replicas" or "slaves" or "sentinels" or "ckquorum")
+            {
+                Route(client, request);
+            }
+            else
+            {
+                client.Session.Reply.Error("ERR The voters have changed; the command may not have been executed");
+            }
+
+            Continue(client);
+        }
+    }
+
     /// <summary>Removes a client that has disconnected from the sentinel.</summary>
     public void Remove(SentinelClientConnection connection) => _clients.Remove(connection);
 
@@ -260,7 +285,7 @@ internal sealed class SentinelClients(
         }
         var number = ++_lastTicket;
         client.IsAwaiting = true;
-        var ticket = _tickets[number] = new PendingMonitorRequest(client, route);
+        var ticket = _tickets[number] = new PendingMonitorRequest(client, route, request);
         foreach (var name in route.MasterNames)
         {
             var monitor = masters.Find(name)!;
@@ -353,7 +378,7 @@ internal sealed class SentinelClients(
         public bool IsAwaiting { get; set; }
     }
 
-    private sealed record PendingMonitorRequest(ConnectedClient Client, SentinelSubcommandRoute Route)
+    private sealed record PendingMonitorRequest(ConnectedClient Client, SentinelSubcommandRoute Route, SentinelArguments Request)
     {
         /// <summary>
         /// The monitor actors to which the client's request was sent, each with the name of the master that it watches. Some of these actors may have been

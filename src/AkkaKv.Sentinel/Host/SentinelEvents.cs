@@ -46,6 +46,9 @@ internal sealed class SentinelEvents(IClock clock, ILog log)
         return true;
     }
 
+    /// <summary>Ends TILT mode, because the monitors that were in it have been replaced.</summary>
+    public void ForgetTilt() => _tiltSinceMs = null;
+
     /// <summary>Logs how long the steps of a failover took.</summary>
     public void Log(FailoverTimeline timeline)
     {

@@ -1,4 +1,7 @@
 using System.Net;
+using AkkaKv.Definitions.Access;
+using AkkaKv.Definitions.Parameters;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Platform;
@@ -6,33 +9,69 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Sentinel.Host;
 
-/// <summary>The sentinel's RESP port. Accepted connections go to the <see cref="SentinelClients"/>.</summary>
-internal sealed class SentinelPort(
-    SentinelSettings settings, SentinelClients clients, IMailbox sentinel, TlsContext tls, TrafficCounters traffic, INetwork network)
+/// <summary>
+/// The sentinel's RESP port, with the state that its clients see. It outlasts a change of the voters: the actor of each generation uses it in turn, and never
+/// two at once.
+/// </summary>
+internal sealed class SentinelPort(NodeSettings settings, IMailbox sentinel, TlsContext tls, TrafficCounters traffic, MachineServices machine, ILog log)
 {
     /// <summary>Redis's default tcp-backlog.</summary>
     private const int Backlog = 511;
 
-    private IListener? _listener;
+    private const int RunIdDigits = 40;
 
-    /// <summary>Opens the sentinel's port, but does not accept connections yet.</summary>
+    private IListener? _listener;
+    private SentinelClients? _clients;
+
+    /// <summary>The run id in INFO.</summary>
+    public string RunId { get; } = machine.Random.NextHex(RunIdDigits);
+
+    /// <summary>When the sentinel started.</summary>
+    public long StartedAtMs { get; } = machine.Clock.SentinelMs();
+
+    /// <summary>The sentinel's latest events.</summary>
+    public SentinelEvents Events { get; } = new(machine.Clock, log);
+
+    /// <summary>The users that may log in.</summary>
+    public LocalCommandAccessControl Users { get; } =
+        new(SentinelPortCommandTable.Value, settings.Sentinel.Password.Current, settings.Sentinel.UserLines, machine.Random)
+        {
+            RedisVersion = settings.Get(Setting.ReportedVersion),
+            Zone = settings.Zone,
+        };
+
+    /// <summary>Opens the sentinel's port unless it is open, but does not accept connections yet.</summary>
     /// <exception cref="PortOpenFailedException">The port cannot be opened.</exception>
     public IPEndPoint Open()
     {
-        _listener = network.Listen(settings.Host, settings.Port, settings.TlsPort, Backlog, tls, socket => sentinel.Post(new ClientAccepted(socket)));
+        var own = settings.Sentinel;
+        _listener ??= machine.Network.Listen(own.Host, own.Port, own.TlsPort, Backlog, tls, socket => sentinel.Post(new ClientAccepted(socket)));
         return _listener.EndPoints[0];
     }
 
-    /// <summary>Starts accepting connections.</summary>
-    public void Start() => _listener?.Start();
+    /// <summary>Starts accepting connections, or passes on those of the previous generation.</summary>
+    public void Serve(SentinelClients clients)
+    {
+        (var former, _clients) = (_clients, clients);
+        if (former is null)
+        {
+            _listener?.Start();
+        }
+        else if (former != clients)
+        {
+            Events.ForgetTilt();
+            clients.TakeOver(former);
+        }
+    }
 
-    /// <summary>Handles a client that has connected to the sentinel's port.</summary>
-    public void OnAccepted(ClientAccepted accepted) => clients.Add(new SentinelClientConnection(accepted.Socket, traffic, sentinel));
+    /// <summary>Creates the connection of a client that the port has accepted.</summary>
+    public SentinelClientConnection Connect(ClientAccepted accepted) => new(accepted.Socket, traffic, sentinel);
 
     /// <summary>Closes the sentinel's port and all its client connections.</summary>
     public void Close()
     {
         _listener?.Dispose();
-        clients.Close();
+        _clients?.Close();
+        (_listener, _clients) = (null, null);
     }
 }

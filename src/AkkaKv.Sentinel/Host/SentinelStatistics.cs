@@ -6,23 +6,18 @@ namespace AkkaKv.Sentinel.Host;
 
 /// <summary>Collects a sentinel's INFO figures.</summary>
 internal sealed class SentinelStatistics(
-    SentinelIdentityAndSettings profile, SentinelGlobalState directory, IScriptRunner scripts, SentinelEvents events, TrafficCounters traffic,
+    SentinelIdentityAndSettings profile, SentinelGlobalState directory, IScriptRunner scripts, SentinelPort port, TrafficCounters traffic,
     MachineServices machine)
 {
-    private const int RunIdDigits = 40;
-
-    private readonly string _runId = machine.Random.NextHex(RunIdDigits);
-    private readonly long _startedAtMs = machine.Clock.SentinelMs();
-
     /// <summary>Collects the current values for the sentinel's INFO.</summary>
     public SentinelProcessStatistics Collect(SentinelClients clients)
     {
         var usage = machine.Process.MeasureUsage();
         return new SentinelProcessStatistics(
-            _runId,
+            port.RunId,
             machine.Process.Identity.Id,
             profile.Identity.Address.Port,
-            (machine.Clock.SentinelMs() - _startedAtMs) / 1000,
+            (machine.Clock.SentinelMs() - port.StartedAtMs) / 1000,
             machine.Process.Identity.Executable,
             clients.Count,
             clients.ConnectionsReceived,
@@ -32,7 +27,7 @@ internal sealed class SentinelStatistics(
             clients.ListenerCount,
             usage.SystemTime.TotalSeconds,
             usage.UserTime.TotalSeconds,
-            events.TiltSeconds,
+            port.Events.TiltSeconds,
             directory.SimulatedFailures,
             scripts.RunningCount,
             scripts.Jobs.Count)

@@ -51,10 +51,14 @@ internal sealed class WatchedMasters(
     public bool IsRemoved(string masterName) => journal.State.IsRemovedByOperator(masterName);
 
     /// <summary>Begins to watch a master that is declared in the configuration or is already in the sentinel's saved state.</summary>
-    public void WatchDeclared(MasterSettings settings)
+    /// <param name="settings">The master's settings.</param>
+    /// <param name="inheritedLeaseMs">See <see cref="MasterMonitor.InheritedLeaseMs"/>.</param>
+    public void WatchDeclared(MasterSettings settings, long? inheritedLeaseMs = null)
     {
-        var summary = new MasterSummary(settings.Name, "ok", settings.Address, 0, 1, 0, false);
-        _entries[settings.Name] = new WatchedMasterEntry(settings, Start(settings), summary, null);
+        // Clients may ask for the master before its monitor has reported.
+        var address = journal.State.Find(settings.Name) is { ConfigEpoch: > 0 } elected ? elected.Address : settings.Address;
+        var summary = new MasterSummary(settings.Name, "ok", address, 0, 1, 0, false);
+        _entries[settings.Name] = new WatchedMasterEntry(settings, Start(settings, inheritedLeaseMs), summary, null);
         _namesByNode = null;
     }
 
@@ -181,7 +185,7 @@ internal sealed class WatchedMasters(
             return false;
         }
 
-        _entries[entry.Settings.Name] = entry with { Monitor = Start(entry.Settings) };
+        _entries[entry.Settings.Name] = entry with { Monitor = Start(entry.Settings, inheritedLeaseMs: null) };
         return true;
     }
 
@@ -226,7 +230,7 @@ internal sealed class WatchedMasters(
         journal.Change(remainingState(masterName));
     }
 
-    private IMailbox Start(MasterSettings master)
+    private IMailbox Start(MasterSettings master, long? inheritedLeaseMs)
     {
         // The master's monitor is constructed on another thread, so copy all the mutable state that it needs now.
         var (identity, timings) = (profile.Identity, profile.Timings);
@@ -241,7 +245,11 @@ internal sealed class WatchedMasters(
         var seed = (ulong)machine.Random.Next(int.MaxValue);
         var monitor = host.Start(
             master.Name,
-            () => new MasterMonitor(identity, master, timings, profile.Voters, remembered, machine.Clock.SentinelMs(), seed) { Beacons = machine.Beacons });
+            () => new MasterMonitor(identity, master, timings, profile.Voters, remembered, machine.Clock.SentinelMs(), seed)
+            {
+                Beacons = machine.Beacons,
+                InheritedLeaseMs = inheritedLeaseMs,
+            });
         foreach (var peer in peers.Found)
         {
             monitor.Post(peer);

@@ -2,15 +2,15 @@ using AkkaKv.Cluster.Machines;
 
 namespace AkkaKv.Sentinel.Machines;
 
-/// <summary>When a voter has heard from each machine. Time is monotonic milliseconds.</summary>
+/// <summary>When this machine has heard from each machine, and what those have heard. Time is monotonic milliseconds.</summary>
 /// <param name="lostAfterMs">How long a machine must be silent before it loses its vote.</param>
-/// <param name="startedAt">When this voter started.</param>
+/// <param name="startedAt">When the listening began.</param>
 internal sealed class MachineContacts(long lostAfterMs, long startedAt)
 {
     /// <summary>A running machine says hello every second.</summary>
     public const long SilenceMaxMs = 3_000;
 
-    /// <summary>How long a machine must have been heard before it gets a vote. A new one first restarts for its shard.</summary>
+    /// <summary>How long a machine must have been heard before it gets a vote. A new one first takes its shard.</summary>
     private const long SteadyMs = 2_000;
 
     private readonly Dictionary<string, (MachineHello Hello, long Since, long At)> _heard = new(StringComparer.Ordinal);
@@ -44,8 +44,18 @@ internal sealed class MachineContacts(long lostAfterMs, long startedAt)
     /// <summary>Whether a machine has been running for as long as it would take to lose a vote.</summary>
     public bool IsSettled(string id, long now) => IsSteady(id, now) && _heard[id].At - _heard[id].Since >= lostAfterMs;
 
-    /// <summary>Whether a machine has been silent for so long that another should vote in its place.</summary>
+    /// <summary>Whether a machine has been silent here for so long that another could vote in its place.</summary>
     public bool IsLost(string id, long now) => !IsUp(id, now) && now - (_heard.TryGetValue(id, out var heard) ? heard.At : startedAt) >= lostAfterMs;
+
+    /// <summary>
+    /// Whether most of the other running machines have lost a machine; null if none reports that. One broken link is no reason to change the voters: its two
+    /// ends would take each other's votes, and the rest would give them back.
+    /// </summary>
+    public bool? IsLostByMost(string id, long now)
+    {
+        var reports = _heard.Where(other => other.Key != id && IsUp(other.Key, now)).Select(other => other.Value.Hello.Lost).OfType<LostMachines>().ToList();
+        return reports.Count == 0 ? null : reports.Count(lost => lost.Ids.Contains(id)) > reports.Count / 2;
+    }
 
     /// <summary>The zone that a machine has last named.</summary>
     public string ZoneOf(Machine machine) => _heard.TryGetValue(machine.Id, out var heard) ? heard.Hello.Machine.Zone : machine.Zone;

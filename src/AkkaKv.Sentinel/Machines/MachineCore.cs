@@ -12,11 +12,11 @@ namespace AkkaKv.Sentinel.Machines;
 /// <summary>What a <see cref="MachineCore"/> needs from its actor.</summary>
 internal interface IMachineHost
 {
-    /// <summary>Starts the sentinel. None is running.</summary>
-    void StartSentinel(VoterSeat seat);
+    /// <summary>Gives the sentinel a seat. It has none.</summary>
+    void TakeSeat(VoterSeat seat);
 
-    /// <summary>Stops the sentinel, and calls <see cref="MachineCore.OnSentinelStopped"/> when it has ended with all its writes.</summary>
-    void StopSentinel();
+    /// <summary>Ends the sentinel's seat, and calls <see cref="MachineCore.OnSeatLeft"/> after its last write. Its clients wait for the next seat.</summary>
+    void LeaveSeat();
 
     /// <summary>Passes a message to the running sentinel.</summary>
     void TellSentinel(object message);
@@ -29,11 +29,14 @@ internal interface IMachineHost
 }
 
 /// <summary>
-/// A machine's part in a cluster with a roster: it asks to be admitted, exchanges rosters and handovers with the others, and runs the sentinel that its
+/// A machine's part in a cluster with a roster: it asks to be admitted, exchanges rosters and handovers with the others, and gives its sentinel the seat that its
 /// <see cref="VoterSuccession"/> allows.
 /// </summary>
 internal sealed class MachineCore
 {
+    /// <summary>How long the sentinel's clients wait for a handover. After that the sentinel stands by, so that they are answered.</summary>
+    private const long HandoverWaitMs = 750;
+
     private static readonly TimeSpan HelloInterval = TimeSpan.FromSeconds(1);
 
     private readonly NodeSettings _settings;
@@ -44,6 +47,9 @@ internal sealed class MachineCore
     private readonly VoterSuccession _succession;
     private readonly Machine _self;
     private readonly long _startedAt;
+    private readonly long _generationAtStart;
+    private readonly MachineContacts _contacts;
+    private long _standsByFrom = long.MinValue;
     private ClusterRecordUpdate? _cluster;
     private VoterHandover? _offered;
     private bool _isStopping;
@@ -53,6 +59,8 @@ internal sealed class MachineCore
         (_settings, _host, _links, _clock, _log, _startedAt) = (settings, host, links, machine.Clock, log, machine.Clock.MonotonicMs);
         var record = new RosterFile(machine.Disk, settings.StateDirectory).Read() ?? throw new FormatException($"The file {RosterFile.Name} has vanished");
         _self = MachineDirectory.Describe(settings, record.Id);
+        _generationAtStart = record.VotingGeneration;
+        _contacts = new MachineContacts((long)settings.Sentinel.ReplaceAfter.TotalMilliseconds, _startedAt);
         _succession = new VoterSuccession(settings, record, turns, machine, log);
         _succession.Advanced += Advance;
         turns.StartPeriodicTimer(nameof(MachineCore), HelloInterval, HelloInterval, () =>
@@ -62,7 +70,7 @@ internal sealed class MachineCore
         });
     }
 
-    /// <summary>The seat of the sentinel that runs or is being stopped; null if there is none.</summary>
+    /// <summary>The seat that the sentinel has or is leaving; null if there is none.</summary>
     public VoterSeat? Seat { get; private set; }
 
     /// <summary>The cluster address of a voter, for requests that any voter can handle; null if none is known.</summary>
@@ -81,6 +89,7 @@ internal sealed class MachineCore
     {
         var isNews = (_cluster?.ClusterId, _cluster?.FeatureLevel) != (cluster.ClusterId, cluster.FeatureLevel);
         _cluster = cluster;
+        _succession.ReportsLeases = cluster.FeatureLevel >= FeatureLevels.VoterReports;
         TellVoter(cluster);
         if (isNews)
         {
@@ -138,15 +147,17 @@ internal sealed class MachineCore
         Advance();
     }
 
-    /// <summary>Goes on after the sentinel has ended.</summary>
-    public void OnSentinelStopped()
+    /// <summary>Goes on after the sentinel has left its seat.</summary>
+    public void OnSeatLeft()
     {
+        _standsByFrom = _clock.MonotonicMs + HandoverWaitMs;
         (Seat, _isStopping, _succession.IsVoting) = (null, false, false);
         Advance();
     }
 
     private void OnHello(MachineHello hello, IMailbox sender)
     {
+        _contacts.Record(hello, _clock.MonotonicMs);
         TellVoter(hello);
         if (_succession.Roster is not { } roster)
         {
@@ -170,19 +181,20 @@ internal sealed class MachineCore
         }
 
         var generation = _succession.MayVote ? roster!.Generation : 0;
-        if (Seat is null)
+        if (Seat is null && (generation > 0 || roster?.HasVoter(_self.Id) != true || _clock.MonotonicMs >= _standsByFrom))
         {
             _succession.IsVoting = generation > 0;
-            _host.StartSentinel(Seat = new VoterSeat(_settings, roster, _succession.MayVote));
+            Seat = new VoterSeat(_settings, roster, _succession.MayVote) { Leases = _succession.Leases, HasTakenOver = generation > _generationAtStart };
+            _host.TakeSeat(Seat);
             if (_cluster is not null)
             {
                 TellVoter(_cluster);
             }
         }
-        else if (Seat.Generation != generation && !_isStopping)
+        else if (Seat is not null && Seat.Generation != generation && !_isStopping)
         {
             _isStopping = true;
-            _host.StopSentinel();
+            _host.LeaveSeat();
         }
 
         _succession.Advance();
@@ -194,14 +206,22 @@ internal sealed class MachineCore
 
     private void SayHello()
     {
-        var roster = _succession.Roster;
+        var (roster, now) = (_succession.Roster, _clock.MonotonicMs);
         var hello = new MachineHello
         {
             Machine = _self,
             RosterVersion = roster?.Version ?? 0,
-            UptimeMs = _clock.MonotonicMs - _startedAt,
+            UptimeMs = now - _startedAt,
             AwaitsHandover = _succession.AwaitsHandover,
         };
+        _contacts.Record(hello, now);
+        if (roster is not null)
+        {
+            _contacts.KeepOnly(roster, now);
+            var lost = roster.Machines.Select(machine => machine.Id).Where(id => _contacts.IsLost(id, now));
+            hello.Lost = _cluster?.FeatureLevel >= FeatureLevels.VoterReports ? new LostMachines { Ids = { lost } } : null;
+        }
+
         TellVoter(hello);
 
         // The cluster's membership finds machines that an old roster lacks.

@@ -64,17 +64,17 @@ internal static class RosterPlanner
     {
         var staying = roster.Machines.Where(machine => !machine.IsLeaving).ToList();
 
-        // A founder shares its vote only with the members of its quorum. They have already restarted for their shard, which two of three voters must not do.
+        // A founder shares its vote only with the members of its quorum. Until then, more voters would only add ways to fail.
         var fit = staying.FindAll(machine => roster.HasVoter(machine.Id)
-            ? !contacts.IsLost(machine.Id, now)
-            : contacts.IsSteady(machine.Id, now) && (roster.Voters.Count > 1 || hasData(machine)));
+            ? !contacts.IsLost(machine.Id, now) || contacts.IsLostByMost(machine.Id, now) == false
+            : contacts.IsSteady(machine.Id, now) && contacts.IsLostByMost(machine.Id, now) != true && (roster.Voters.Count > 1 || hasData(machine)));
         if (fit.Count < RedundantMin)
         {
             // A second voter would only add a machine whose loss stops the cluster.
             return staying.FindAll(machine => roster.HasVoter(machine.Id));
         }
 
-        // A change restarts the sentinels. Unless a voter must be replaced, that waits until the cluster has recovered from a start or from a zone's return.
+        // Unless a voter must be replaced, a change waits until the cluster has recovered from a start or from a zone's return.
         if (roster.Voters.Count >= RedundantMin && fit.Count(machine => roster.HasVoter(machine.Id)) == roster.Voters.Count)
         {
             fit.RemoveAll(machine => !roster.HasVoter(machine.Id) && !contacts.IsSettled(machine.Id, now));

@@ -10,7 +10,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Sentinel.Machines;
 
 /// <summary>
-/// What a machine's sentinel is started with. For as long as it runs, it is an ordinary sentinel with a fixed list of voters. Its id depends on the generation,
+/// The part of a machine's sentinel in one generation, during which it is an ordinary sentinel with a fixed list of voters. Its id depends on the generation,
 /// so no vote of one generation counts in another.
 /// </summary>
 internal sealed class VoterSeat
@@ -49,6 +49,12 @@ internal sealed class VoterSeat
     /// <summary>The generation in which the sentinel votes; 0 if it stands by.</summary>
     public long Generation { get; }
 
+    /// <summary>Records the sentinel's grants.</summary>
+    public required GrantedLeases Leases { get; init; }
+
+    /// <summary>Whether the sentinel has just taken over from former voters, and so does not start together with its masters.</summary>
+    public bool HasTakenOver { get; init; }
+
     /// <summary>The sentinel's settings.</summary>
     public NodeSettings Settings { get; }
 
@@ -70,11 +76,16 @@ internal sealed class VoterSeat
         _ => message,
     };
 
-    /// <summary>Wraps a master's mailbox so that the grants in it name the generation.</summary>
-    public IMailbox ForGrants(IMailbox master) => new GrantMailbox(master, Generation);
+    /// <summary>Wraps a master's mailbox so that the grants in it are recorded, and name the generation.</summary>
+    public IMailbox ForGrants(IMailbox master) => new GrantMailbox(master, this);
 
-    private sealed class GrantMailbox(IMailbox master, long generation) : IMailbox
+    private sealed class GrantMailbox(IMailbox master, VoterSeat seat) : IMailbox
     {
-        public void Post(object message) => master.Post((LeaseGrant)message with { Generation = generation });
+        public void Post(object message)
+        {
+            var grant = (LeaseGrant)message;
+            seat.Leases.Record(grant);
+            master.Post(grant with { Generation = seat.Generation });
+        }
     }
 }

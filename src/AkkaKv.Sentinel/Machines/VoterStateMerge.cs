@@ -35,13 +35,19 @@ internal static class VoterStateMerge
         List<CatalogFileRecord> catalogs = [.. shares.Select(share => CatalogFileRecord.Parser.ParseFrom(share.CatalogState))];
         var catalog = catalogs.MaxBy(record => CatalogEncoding.Decode(record.AcceptedIn))!;
         catalog.Promised = CatalogEncoding.Encode(catalogs.Max(record => CatalogEncoding.Decode(record.Promised)));
-        return new VoterHandover
+        var merged = new VoterHandover
         {
             Generation = roster.Generation,
             IsMerged = true,
             SentinelState = ByteString.CopyFrom(SentinelStateCodec.Encode(Merge(states, quorum: (roster.Voters.Count / 2) + 1))),
             CatalogState = catalog.ToByteString(),
         };
+        if (shares.All(share => share.HasLeaseRemainingMs))
+        {
+            merged.LeaseRemainingMs = shares.Max(share => share.LeaseRemainingMs);
+        }
+
+        return merged;
     }
 
     /// <summary>Merges the states of sentinels.</summary>

@@ -11,10 +11,10 @@ namespace AkkaKv.Sentinel.Machines;
 /// The voters of one generation agree on those of the next, as a change of the catalog. Two generations never decide at the same time:
 /// </para>
 /// <list type="number">
-/// <item>A former voter stops its sentinel and stores the new roster, after which it never votes in its old generation again.</item>
+/// <item>A former voter stops voting and stores the new roster, after which it never votes in its old generation again.</item>
 /// <item>Only then does it offer its files as its share of the handover.</item>
 /// <item>A new voter merges the shares of a majority (<see cref="VoterStateMerge"/>), or takes another voter's merge.</item>
-/// <item>It stores the merge, replaces its own files with it, records that, and starts its sentinel.</item>
+/// <item>It stores the merge, replaces its own files with it, records that, and begins to vote.</item>
 /// </list>
 /// <para>
 /// Masters keep serving meanwhile, by the rest of their leases and then by their quorums. Each step follows from the record, so a restart repeats it.
@@ -39,6 +39,12 @@ internal sealed class VoterSuccession(NodeSettings settings, MachineRecord recor
 
     /// <summary>The newest roster, which may not be stored yet; null until the machine is admitted.</summary>
     public Roster? Roster { get; private set; } = record.Roster;
+
+    /// <summary>The leases that the next voters must wait for.</summary>
+    public GrantedLeases Leases { get; } = new(machine.Clock);
+
+    /// <summary>Whether the cluster has the feature level at which a share says when its leases end.</summary>
+    public bool ReportsLeases { get; set; }
 
     /// <summary>Whether a sentinel may be using the voter's files.</summary>
     public bool IsVoting { get; set; }
@@ -108,7 +114,11 @@ internal sealed class VoterSuccession(NodeSettings settings, MachineRecord recor
         else if (!IsVoting && !MayVote && merged is not null)
         {
             next.VotingGeneration = roster.Generation;
-            Run(Install, () => Stored = next);
+            Run(Install, () =>
+            {
+                Stored = next;
+                Leases.Inherit(merged.HasLeaseRemainingMs ? merged.LeaseRemainingMs : null);
+            });
         }
         else if (!IsVoting && Offer is null && roster.FormerVoters.Contains(Stored.Id))
         {
@@ -134,6 +144,11 @@ internal sealed class VoterSuccession(NodeSettings settings, MachineRecord recor
             () =>
             {
                 (share.Generation, share.SenderId) = (generation, Stored.Id);
+                if (ReportsLeases)
+                {
+                    share.LeaseRemainingMs = Leases.RemainingMs;
+                }
+
                 Take(_ownShare = share);
             });
     }

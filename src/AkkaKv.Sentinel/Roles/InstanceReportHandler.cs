@@ -66,6 +66,12 @@ internal sealed class InstanceReportHandler(MasterMonitorState monitor, Failover
     /// </summary>
     public void OnLeaseRequest(LeaseRequest request)
     {
+        // All new voters connect at once, which can take a busy master longer than down-after. Meanwhile its requests show that it is alive.
+        if (monitor is { HasTakenOver: true, AwaitsFirstContact: true } && request.Address == monitor.Master.Address)
+        {
+            monitor.Master.Link.OnBusyNotice();
+        }
+
         if (failover.Promoted is { } chosen && chosen.RunId == request.RunId && !monitor.InTilt)
         {
             failover.OnReplicaBecameMaster(chosen);
