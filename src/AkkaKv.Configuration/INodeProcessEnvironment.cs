@@ -27,6 +27,9 @@ internal interface INodeProcessEnvironment
     /// <summary>Called when the node's ports are open and its data is loaded, and again after each change of its shard assignment.</summary>
     void OnServing();
 
+    /// <summary>Called when a service manager may go on to the next process. It may be called again later.</summary>
+    void OnReady();
+
     /// <summary>Called when the node keeps serving after a stop signal, because stopping would lose data.</summary>
     void OnStopRefused();
 

@@ -40,7 +40,16 @@ internal sealed class NodeProcess : INodeLifeCycleListener
     /// <summary>Ends the process, even if data cannot be saved.</summary>
     public void Stop() => AskToStop(node => node.Stop());
 
-    void INodeLifeCycleListener.OnStarted() => _queue.Post(_environment.OnServing);
+    void INodeLifeCycleListener.OnStarted() => Post(life =>
+    {
+        _environment.OnServing();
+        if (!life.Settings.Cluster.HasRoster)
+        {
+            _environment.OnReady();
+        }
+    });
+
+    void INodeLifeCycleListener.OnMachineReady() => _queue.Post(_environment.OnReady);
 
     /// <remarks>This runs on the node's queue. The process's own queue changes the run's resources only before the node starts and after it stops.</remarks>
     NodeSettings INodeLifeCycleListener.OnReassigned(ShardAssignmentChange change)

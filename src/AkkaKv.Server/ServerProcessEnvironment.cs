@@ -50,8 +50,10 @@ internal sealed class ServerProcessEnvironment(Func<LoadedConfiguration?> load, 
         StartupGarbageCollection.Collect();
         GCSettings.LatencyMode = GCLatencyMode.SustainedLowLatency;
         ManagedHeapTrimmer.Start();
-        SystemdNotifier.Notify(SystemdNotifier.Ready);
     }
+
+    /// <inheritdoc/>
+    public void OnReady() => SystemdNotifier.Notify(SystemdNotifier.Ready);
 
     /// <inheritdoc/>
     public void OnStopRefused() => signals.OnStopRefused();

@@ -9,7 +9,7 @@ namespace AkkaKv.Server;
 /// </summary>
 internal static class SystemdNotifier
 {
-    /// <summary>The systemd message for a node that has loaded its data and serves clients.</summary>
+    /// <summary>The systemd message for a node that has loaded its data and serves clients. A machine of a cluster first returns to its quorum.</summary>
     public const string Ready = "STATUS=Ready to accept connections\nREADY=1\n";
 
     /// <summary>The systemd message for a process that is about to exit. It is not sent when the node restarts inside the process.</summary>

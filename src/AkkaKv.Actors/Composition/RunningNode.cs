@@ -61,6 +61,8 @@ public sealed class RunningNode : INodeControl
 
     void INodeControl.Join(ManualClusterMembership membership) => _queue.Post(() => _lifeCycle.Join(membership));
 
+    void INodeControl.OnMachineReady() => _queue.Post(_lifeCycle.OnMachineReady);
+
     void INodeControl.OnActorsEnded() => _queue.Post(_lifeCycle.OnActorsEnded);
 
     void INodeControl.Abort(Exception defect) => _queue.Post(() => _lifeCycle.Abort(defect));

@@ -79,6 +79,11 @@ internal sealed class MachineActor : LightweightReceiveActor, IWithTimers, IMach
         Receive<ClientAccepted>(PassOnOrHold);
         Receive<RequestsArrived>(PassOnOrHold);
         Receive<ClientDisconnected>(PassOnOrHold);
+        Receive<DataNodeStatus>(status =>
+        {
+            _core.OnStatus(status);
+            PassOn(status);
+        });
         Receive<object>(PassOn);
     }
 
@@ -125,6 +130,8 @@ internal sealed class MachineActor : LightweightReceiveActor, IWithTimers, IMach
     }
 
     void IMachineHost.TellSentinel(object message) => _sentinel.Tell(message, Self);
+
+    void IMachineHost.ReportReady() => _node.OnMachineReady();
 
     void IMachineHost.Leave()
     {

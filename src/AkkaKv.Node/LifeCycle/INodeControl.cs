@@ -14,6 +14,9 @@ internal interface INodeControl
     /// <inheritdoc cref="NodeLifeCycle.Join"/>
     void Join(ManualClusterMembership membership);
 
+    /// <inheritdoc cref="NodeLifeCycle.OnMachineReady"/>
+    void OnMachineReady();
+
     /// <inheritdoc cref="NodeLifeCycle.OnActorsEnded"/>
     void OnActorsEnded();
 

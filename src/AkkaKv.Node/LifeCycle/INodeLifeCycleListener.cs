@@ -8,6 +8,12 @@ public interface INodeLifeCycleListener
     /// <summary>The ports are open and the data are loaded, also after a reassignment. Not called if the start fails or the node is stopped first.</summary>
     void OnStarted();
 
+    /// <summary>A machine of a roster is back in its cluster, or can do no more until other machines start. Called again after a rejoin.</summary>
+    void OnMachineReady()
+    {
+        // Only a host with a service manager needs to know.
+    }
+
     /// <summary>The data node has stopped for a new shard assignment. Stores that, and returns the next data node's settings.</summary>
     /// <remarks>An exception ends the node.</remarks>
     NodeSettings OnReassigned(ShardAssignmentChange change) => throw new NotSupportedException("This host does not support automatic shard assignment.");

@@ -131,6 +131,15 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
         }
     }
 
+    /// <summary>Passes on that a machine of a roster is ready, unless it is stopping.</summary>
+    public void OnMachineReady()
+    {
+        if (!IsStopping)
+        {
+            listener.OnMachineReady();
+        }
+    }
+
     /// <summary>Handles the end of the local actor system. Unless the node requested it, this is a bug, and no actor is left to save the data.</summary>
     public void OnActorsEnded() => Abort(new InvalidOperationException("The node's actor system has stopped unexpectedly."));
 

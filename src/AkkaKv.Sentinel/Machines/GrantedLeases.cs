@@ -15,6 +15,7 @@ internal sealed class GrantedLeases(IClock clock)
     private static readonly long LongestMs = new SentinelTimings().LeaseMaxMs;
 
     private readonly Lock _gate = new();
+    private readonly Dictionary<string, string> _holdersByShard = new(StringComparer.Ordinal);
     private long _endsAt = clock.SentinelMs() + LongestMs;
 
     /// <summary>How long one of the leases may still last.</summary>
@@ -38,12 +39,25 @@ internal sealed class GrantedLeases(IClock clock)
         }
     }
 
+    /// <summary>Whether the last grant of some shard went to the master with this run id.</summary>
+    public bool WasGrantedTo(string runId)
+    {
+        lock (_gate)
+        {
+            return _holdersByShard.ContainsValue(runId);
+        }
+    }
+
     /// <summary>Records a grant before it is sent.</summary>
     public void Record(LeaseGrant grant)
     {
         lock (_gate)
         {
             _endsAt = Math.Max(_endsAt, clock.SentinelMs() + grant.LengthMs);
+            if (grant.LengthMs > 0)
+            {
+                _holdersByShard[grant.MasterName] = grant.RunId;
+            }
         }
     }
 }

@@ -21,6 +21,9 @@ internal interface IMachineHost
     /// <summary>Passes a message to the running sentinel.</summary>
     void TellSentinel(object message);
 
+    /// <summary>Reports that the machine is ready; see <see cref="MachineReadiness"/>.</summary>
+    void ReportReady();
+
     /// <summary>Stops the node, which is not part of the cluster any more.</summary>
     void Leave();
 
@@ -54,6 +57,9 @@ internal sealed class MachineCore
     private VoterHandover? _offered;
     private bool _isStopping;
 
+    /// <summary>Null once the machine is ready.</summary>
+    private MachineReadiness? _readiness;
+
     public MachineCore(NodeSettings settings, IMachineHost host, IClusterLinks links, IActorWorkScheduler turns, MachineServices machine, ILog log)
     {
         (_settings, _host, _links, _clock, _log, _startedAt) = (settings, host, links, machine.Clock, log, machine.Clock.MonotonicMs);
@@ -63,10 +69,12 @@ internal sealed class MachineCore
         _contacts = new MachineContacts((long)settings.Sentinel.ReplaceAfter.TotalMilliseconds, _startedAt);
         _succession = new VoterSuccession(settings, record, turns, machine, log);
         _succession.Advanced += Advance;
+        _readiness = new MachineReadiness(_self, _contacts, _succession.Leases);
         turns.StartPeriodicTimer(nameof(MachineCore), HelloInterval, HelloInterval, () =>
         {
             SayHello();
             Advance();
+            CheckReadiness();
         });
     }
 
@@ -96,6 +104,9 @@ internal sealed class MachineCore
             SayHello();
         }
     }
+
+    /// <inheritdoc cref="MachineReadiness.Record"/>
+    public void OnStatus(DataNodeStatus status) => _readiness?.Record(status, _clock.MonotonicMs);
 
     /// <summary>Handles another machine's message.</summary>
     public void OnMessage(MachineEnvelope message, IMailbox sender)
@@ -201,6 +212,27 @@ internal sealed class MachineCore
         if (_succession.Offer is { IsMerged: false } share && !ReferenceEquals(share, _offered))
         {
             Send(roster!.Voters, new MachineEnvelope { Roster = roster, Handover = _offered = share });
+        }
+    }
+
+    private void CheckReadiness()
+    {
+        if (_readiness is not { } readiness)
+        {
+            return;
+        }
+
+        var before = readiness.Missing;
+        if (readiness.Check(_succession.Roster, _clock.MonotonicMs))
+        {
+            _readiness = null;
+            _log.Info(
+                "This machine is ready{0}", readiness.Missing is { } missing ? $", although {missing}. Start the other machines, and stop none" : "");
+            _host.ReportReady();
+        }
+        else if (readiness.Missing is { } missing && missing != before)
+        {
+            _log.Info("This machine is not ready yet, because {0}", missing);
         }
     }
 

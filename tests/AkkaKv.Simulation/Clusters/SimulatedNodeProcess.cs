@@ -58,6 +58,9 @@ internal sealed class SimulatedNodeProcess : INodeProcessEnvironment
     /// <summary>Whether the process has loaded its data and opened its ports.</summary>
     public bool IsServing { get; private set; }
 
+    /// <summary>Whether the process has sent READY=1 to its service manager.</summary>
+    public bool IsReady { get; private set; }
+
     public SimulatedActorThreads Threads => _threads;
 
     /// <summary>Whether the process has received SIGTERM.</summary>
@@ -149,6 +152,8 @@ internal sealed class SimulatedNodeProcess : INodeProcessEnvironment
     public IDisposable? OpenOperationsPort(NodeSettings settings, RunningNode node) => null;
 
     public void OnServing() => IsServing = true;
+
+    public void OnReady() => IsReady = true;
 
     public void OnStopRefused() => Log("refuses to stop", null);
 
