@@ -61,6 +61,9 @@ internal sealed class SimulatedNodeProcess : INodeProcessEnvironment
     /// <summary>Whether the process has sent READY=1 to its service manager.</summary>
     public bool IsReady { get; private set; }
 
+    /// <summary>The warnings and errors that the process's actors have logged.</summary>
+    public List<string> Warnings { get; } = [];
+
     public SimulatedActorThreads Threads => _threads;
 
     /// <summary>Whether the process has received SIGTERM.</summary>
@@ -205,7 +208,16 @@ internal sealed class SimulatedNodeProcess : INodeProcessEnvironment
         }
     }
 
-    private void OnActorLog(LogEvent logged) => Log(logged.Message?.ToString() ?? "", logged.Cause);
+    private void OnActorLog(LogEvent logged)
+    {
+        var text = logged.Message?.ToString() ?? "";
+        if (logged is Warning or Error)
+        {
+            Warnings.Add(text);
+        }
+
+        Log(text, logged.Cause);
+    }
 
     /// <summary>
     /// Records a log line of the simulated node. A logged exception fails the simulation unless it was injected, because the server logs exceptions only for
