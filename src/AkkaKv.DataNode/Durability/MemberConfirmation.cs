@@ -35,7 +35,8 @@ internal sealed class MemberConfirmation(ReplicationHistory history, IQuorumHost
             && leadership.CountPresent(IsActive ? long.MinValue : overdueFrom) >= leadership.Majority;
         if (isConfirmed && !IsActive)
         {
-            log.Warning("This master serves without a lease, as long as a majority of its data nodes stays connected. Check the sentinels");
+            // A slow change of the voters causes this too. The lease's renewer warns if it lasts for a second.
+            log.Info("This master serves without a lease, as long as a majority of its data nodes stays connected");
         }
         else if (!isConfirmed && IsActive)
         {

@@ -13,6 +13,9 @@ internal sealed class SentinelEvents(IClock clock, ILog log)
     private readonly Queue<SentinelEvent> _latest = new();
     private long? _tiltSinceMs;
 
+    /// <summary>Whether the cluster has a roster. Its voters and shards change by themselves, which is no reason for a warning.</summary>
+    public bool HasRoster { get; init; }
+
     /// <summary>The sentinel's latest events, oldest first.</summary>
     public IReadOnlyList<SentinelEvent> Latest => [.. _latest];
 
@@ -22,7 +25,8 @@ internal sealed class SentinelEvents(IClock clock, ILog log)
     /// <summary>Logs and records a sentinel event. Returns whether the event should be published to clients, which debug events are not.</summary>
     public bool Record(PublishEvent happened)
     {
-        Log(happened.Level, $"{happened.Channel} {happened.Message}");
+        var isRoutine = HasRoster && happened.Channel is "+monitor" or "-monitor";
+        Log(isRoutine ? SentinelEventSeverity.Notice : happened.Level, $"{happened.Channel} {happened.Message}");
         if (happened.Channel == "+tilt")
         {
             _tiltSinceMs = clock.SentinelMs();

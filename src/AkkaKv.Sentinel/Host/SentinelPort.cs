@@ -30,7 +30,7 @@ internal sealed class SentinelPort(NodeSettings settings, IMailbox sentinel, Tls
     public long StartedAtMs { get; } = machine.Clock.SentinelMs();
 
     /// <summary>The sentinel's latest events.</summary>
-    public SentinelEvents Events { get; } = new(machine.Clock, log);
+    public SentinelEvents Events { get; } = new(machine.Clock, log) { HasRoster = settings.Cluster.HasRoster };
 
     /// <summary>The users that may log in.</summary>
     public LocalCommandAccessControl Users { get; } =

@@ -209,9 +209,11 @@ internal sealed class MachineCore
         }
 
         _succession.Advance();
-        if (_succession.Offer is { IsMerged: false } share && !ReferenceEquals(share, _offered))
+
+        // A share that completes a majority is merged at once, so the first offer may be a merge.
+        if (_succession.Offer is { } offer && offer.Generation != _offered?.Generation && roster!.FormerVoters.Contains(_self.Id))
         {
-            Send(roster!.Voters, new MachineEnvelope { Roster = roster, Handover = _offered = share });
+            Send(roster.Voters, new MachineEnvelope { Roster = roster, Handover = _offered = offer });
         }
     }
 
@@ -222,8 +224,9 @@ internal sealed class MachineCore
             return;
         }
 
-        var before = readiness.Missing;
-        if (readiness.Check(_succession.Roster, _clock.MonotonicMs))
+        // A founder has its roster from the start, but no machine can join it before the cluster has an id.
+        var (before, roster) = (readiness.Missing, ClusterIds.IsId(_cluster?.ClusterId ?? "") ? _succession.Roster : null);
+        if (readiness.Check(roster, _clock.MonotonicMs))
         {
             _readiness = null;
             _log.Info(

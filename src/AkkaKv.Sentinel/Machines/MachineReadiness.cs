@@ -51,7 +51,7 @@ internal sealed class MachineReadiness(Machine self, MachineContacts contacts, G
         var master = masters.Find(one => one.Quorum!.Members.Contains(own.Address) || one.Address == own.Upstream);
         var hasMajority = roster is not null && HasMajority(roster, (master ?? own).Quorum, now);
         var isBehind = master is not null && master != own && !HasCaughtUp(own, master);
-        Missing = roster is null ? "it is not admitted to the cluster"
+        Missing = roster is null ? "it is not part of a cluster"
             : !hasMajority ? "too few of the other machines run"
             : isBehind ? "it is catching up with its master"
             : master is null && (own.Quorum is not null || masters.Count == 0) ? "it knows of no master that serves"

@@ -19,8 +19,23 @@ public sealed class MachineContinuityTests(ITestOutputHelper output) : ScriptedT
         Form(6);
         AwaitFiveVoters();
         World.Run(5_000);
-        Assert.All(Operator.Machines, host => Assert.Equal("", string.Join('\n', host.Process!.Warnings)));
+        Assert.All(Operator.Machines, host => Assert.True(host.Process!.Warnings.Count == 0, string.Join('\n', host.Process.Warnings)));
         Assert.All(Operator.Machines, host => Assert.True(host.Process!.IsReady));
+    }
+
+    [Fact]
+    public void The_founder_keeps_its_lease_while_it_shares_its_vote()
+    {
+        Start(RosterWorld.Plain);
+        var hasLapsed = false;
+        World.Logged += (_, line) => hasLapsed |= line.Contains("without a lease", StringComparison.Ordinal);
+        Operator.Join(Node(2));
+        Operator.Join(Node(3));
+        Await("three voters", () => MachineOperator.RosterOf(Node(1))!.Voters.Count == 3);
+        World.Run(200);
+        Assert.All([Node(2), Node(3)], host => Assert.Contains("master0:", Ask(ConnectSentinel(host), "INFO", "sentinel"), StringComparison.Ordinal));
+        World.Run(2_000);
+        Assert.False(hasLapsed);
     }
 
     [Fact]
@@ -108,6 +123,17 @@ public sealed class MachineContinuityTests(ITestOutputHelper output) : ScriptedT
         Operator.Destroy(Node(1));
         AssertServed(client, waitMaxMs: 12_000);
         Assert.InRange(client.LongestWaitMs, 9_000, long.MaxValue);
+    }
+
+    [Fact]
+    public void The_router_outlasts_a_master_that_is_cut_off_only_from_its_replicas()
+    {
+        Form(5);
+        AwaitFiveVoters();
+        var client = CountAt(Node(4));
+        World.Run(3_000);
+        World.Fabric.Add([Drop(Node(2), Node(1), SimulatedClusterTopology.DataPort), Drop(Node(3), Node(1), SimulatedClusterTopology.DataPort)]);
+        AssertServed(client, waitMaxMs: 12_000);
     }
 
     [Fact]

@@ -53,6 +53,16 @@ public sealed class VoterStateMergeTests
     }
 
     [Fact]
+    public void New_voters_inherit_the_longest_lease_only_if_every_share_names_one()
+    {
+        var (shorter, longer) = (Share(catalogBallot: 1), Share(catalogBallot: 1));
+        shorter.LeaseRemainingMs = 0;
+        Assert.False(VoterStateMerge.TryMerge([shorter, longer], Next)!.HasLeaseRemainingMs);
+        longer.LeaseRemainingMs = 700;
+        Assert.Equal(700, VoterStateMerge.TryMerge([shorter, longer], Next)!.LeaseRemainingMs);
+    }
+
+    [Fact]
     public void Voters_that_agree_on_the_master_let_it_renew_its_lease_at_once() => Assert.False(Merge(Master, Master).HasPromisedElsewhere);
 
     [Fact]
