@@ -32,8 +32,8 @@ internal interface IMachineHost
 }
 
 /// <summary>
-/// A machine's part in a cluster with a roster: it asks to be admitted, exchanges rosters and handovers with the others, and gives its sentinel the seat that its
-/// <see cref="VoterSuccession"/> allows.
+/// A machine's part in a cluster with a roster: it asks to be admitted, exchanges rosters and handovers with the others, and gives its sentinel the seat
+/// that its <see cref="VoterSuccession"/> allows.
 /// </summary>
 internal sealed class MachineCore
 {

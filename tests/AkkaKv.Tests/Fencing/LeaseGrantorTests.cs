@@ -208,6 +208,23 @@ public class LeaseGrantorTests
     }
 
     [Fact]
+    public void A_new_voter_grants_a_successor_no_lease_until_those_of_the_former_voters_have_expired()
+    {
+        var probe = new MonitorTestDriver(voters: DeclaredVoters.Of("s1", "s2", "s3"), restored: Remembered());
+        probe.Monitor.State.InheritedLeaseMs = 800;
+        probe.Connect();
+        probe.Pass(500).Pong();
+        Lead(probe, "s2", epoch: 1, successor: Replica);
+        Ask(probe, "b", Replica);
+        Assert.Empty(Grants(probe));
+
+        probe.Pass(500).Pong();
+        Lead(probe, "s2", epoch: 1, successor: Replica);
+        Ask(probe, "b", Replica);
+        Assert.Contains(Grants(probe), grant => grant.RunId == "b");
+    }
+
+    [Fact]
     public void State_persisted_while_another_node_has_the_lease_records_that_lease()
     {
         var probe = new MonitorTestDriver(voters: DeclaredVoters.Of("s1", "s2", "s3"), restored: Remembered());
