@@ -21,8 +21,15 @@ public sealed record QuorumReport(string Name, long Epoch, bool IsWhole, IReadOn
     /// <summary>Whether the data node is a master that cannot reach a majority of its quorum's members.</summary>
     public bool IsCutOff { get; init; }
 
+    /// <summary>Whether the node has its files, and a loss of power is the only reason why it may lack writes.</summary>
+    public bool HasLostPower { get; init; }
+
+    /// <summary>Whether the node has lost power, and lets its shard go on without an operator.</summary>
+    public bool MayResume { get; init; }
+
     /// <summary>The flags of the quorum report in INFO, each written only while it is set. Older versions ignore them.</summary>
-    private string Flags => (IsLoading ? "loading=1," : "") + (HasUnmarkedKeys ? "unmarked_keys=1," : "") + (IsCutOff ? "cut_off=1," : "");
+    private string Flags => (IsLoading ? "loading=1," : "") + (HasUnmarkedKeys ? "unmarked_keys=1," : "") + (IsCutOff ? "cut_off=1," : "")
+        + (HasLostPower ? "lost_power=1," : "") + (MayResume ? "may_resume=1," : "");
 
     /// <summary>
     /// Parses the INFO field quorum_standing (<c>epoch=…,whole=…,name=…,members=… …</c>). Returns null if it lists no members, which means that the node has no
@@ -32,12 +39,15 @@ public sealed record QuorumReport(string Name, long Epoch, bool IsWhole, IReadOn
     {
         var (name, epoch, isWhole, members) = ("", 0L, false, Array.Empty<string>());
         var (isLoading, hasUnmarkedKeys, isCutOff) = (false, false, false);
+        var (hasLostPower, mayResume) = (false, false);
         foreach (var range in text.Split(','))
         {
             var part = text[range];
             isLoading |= part is "loading=1";
             hasUnmarkedKeys |= part is "unmarked_keys=1";
             isCutOff |= part is "cut_off=1";
+            hasLostPower |= part is "lost_power=1";
+            mayResume |= part is "may_resume=1";
             if (part.StartsWith("name="))
             {
                 name = part[5..].ToString();
@@ -58,7 +68,14 @@ public sealed record QuorumReport(string Name, long Epoch, bool IsWhole, IReadOn
 
         return members.Length == 0
             ? null
-            : new QuorumReport(name, epoch, isWhole, members) { IsLoading = isLoading, HasUnmarkedKeys = hasUnmarkedKeys, IsCutOff = isCutOff };
+            : new QuorumReport(name, epoch, isWhole, members)
+            {
+                IsLoading = isLoading,
+                HasUnmarkedKeys = hasUnmarkedKeys,
+                IsCutOff = isCutOff,
+                HasLostPower = hasLostPower,
+                MayResume = mayResume,
+            };
     }
 
     /// <summary>The value of INFO's field quorum_standing.</summary>

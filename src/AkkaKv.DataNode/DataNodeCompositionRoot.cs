@@ -39,7 +39,10 @@ internal sealed class DataNodeCompositionRoot : ISaveAndLoadHost, IReplicationLi
         Replication = new ReplicationController(settings, setup.InForce, setup.Tls, context.Traffic, setup.Fence,
             new ReplicationContext(GetEngine, context.Shell.ReplicationActors, machine, log) { Reserved = context.Reserved, DiskQueue = DiskQueue }, this);
         Persistence = new NodePersistence(saving, settings.Values, settings.DataFileDirectory);
-        Aof = new NodeAof(saving, settings.Values, settings.DataFileDirectory, new ReplyDurabilityGate(machine.Clock, Replication.Quorum));
+        Aof = new NodeAof(saving, settings.Values, settings.DataFileDirectory, new ReplyDurabilityGate(machine.Clock, Replication.Quorum))
+        {
+            ResumesAfterPowerLoss = Replication.Quorum.MemberState.ResumesAfterPowerLoss,
+        };
         Streams = new WritePropagationTargets(Replication, Aof);
         var server = new DataNodeServerControl(context, Persistence, Aof, Replication, setup.Desk, setup.Tls, this);
 

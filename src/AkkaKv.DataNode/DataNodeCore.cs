@@ -136,6 +136,11 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
             _aof.EndTurn(_replication.Offset);
             _replication.SetDurable(_aof.Durable);
             _replication.SetFsynced(_aof.IsEnabled ? _aof.FsyncedReplicationOffset : null);
+            if (_replication.Quorum.NeedsFsync)
+            {
+                _aof.FsyncSoon();
+            }
+
             _parts.Backpressure.EndTurn();
             _turn.End();
         }

@@ -108,6 +108,19 @@ internal sealed class DataNodeServerControl(DataNodeContext context, NodePersist
     public void AwaitFsync() => aof.AwaitFsync();
 
     /// <inheritdoc/>
+    public bool TryFsyncImport()
+    {
+        if (aof is not { ResumesAfterPowerLoss: true, IsEnabled: true })
+        {
+            return false;
+        }
+
+        aof.AwaitFsync();
+        aof.FsyncSoon();
+        return true;
+    }
+
+    /// <inheritdoc/>
     public string? LoadAof()
     {
         parts.DiskQueue.Drain();

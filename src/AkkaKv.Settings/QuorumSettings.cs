@@ -21,9 +21,13 @@ public sealed record QuorumSettings
     /// <summary>How long the reply to a client waits for a majority of the shard's data nodes to confirm.</summary>
     public TimeSpan ReplyTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
+    /// <summary>Whether the shard may go on without an operator, although a loss of power may have cut off the end of this node's log.</summary>
+    public bool ResumesAfterPowerLoss { get; init; }
+
     /// <inheritdoc/>
     public bool Equals(QuorumSettings? other) =>
-        other is not null && Nodes.SequenceEqual(other.Nodes) && (NodesMin, ReplyTimeout) == (other.NodesMin, other.ReplyTimeout);
+        other is not null && Nodes.SequenceEqual(other.Nodes) && (NodesMin, ReplyTimeout) == (other.NodesMin, other.ReplyTimeout)
+        && ResumesAfterPowerLoss == other.ResumesAfterPowerLoss;
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Nodes.Count, NodesMin, ReplyTimeout);
@@ -40,6 +44,7 @@ public sealed record QuorumSettings
         Nodes = reader.ListText($"{At}.nodes") == "*" ? [] : reader.Endpoints($"{At}.nodes"),
         NodesMin = reader.Whole($"{At}.min-nodes", 1, 99),
         ReplyTimeout = reader.Get(Setting.QuorumReplyTimeout),
+        ResumesAfterPowerLoss = reader.Get(Setting.QuorumResumeAfterPowerLoss),
     };
 
     /// <summary>

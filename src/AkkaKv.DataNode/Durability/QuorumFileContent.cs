@@ -1,3 +1,5 @@
+using AkkaKv.Replication;
+
 namespace AkkaKv.DataNode.Durability;
 
 /// <summary>
@@ -5,8 +7,7 @@ namespace AkkaKv.DataNode.Durability;
 /// still has every write it acknowledged.
 /// </summary>
 /// <remarks>
-/// <see cref="Earlier"/>, <see cref="KeptUntil"/>, <see cref="Mount"/> and <see cref="AofBirthTime"/> are optional fields that older releases neither write nor
-/// read, so they need no new format version.
+/// The fields from <see cref="KeptUntil"/> on are optional. Older releases neither write nor read them, so they need no new format version.
 /// </remarks>
 /// <param name="Format">The version of the file format.</param>
 /// <param name="Epoch">The last epoch that a master announced in the replication stream.</param>
@@ -25,6 +26,8 @@ namespace AkkaKv.DataNode.Durability;
 /// </param>
 /// <param name="Mount">The mount id of the node's volume when the file was written; empty if unknown.</param>
 /// <param name="AofBirthTime">The birth time of the directory in which the node appends; null if unknown, or if it has no append-only file.</param>
+/// <param name="CompleteUntil">See <see cref="QuorumMemberState.CompleteUntil"/>.</param>
+/// <param name="LastPowerLoss">See <see cref="QuorumMemberState.LastPowerLoss"/>.</param>
 internal sealed record QuorumFileContent(
     int Format,
     long Epoch,
@@ -39,7 +42,9 @@ internal sealed record QuorumFileContent(
     long? KeptUntil = null,
     IReadOnlyList<QuorumMemberStateAtEpoch>? Earlier = null,
     string? Mount = null,
-    string? AofBirthTime = null)
+    string? AofBirthTime = null,
+    long? CompleteUntil = null,
+    PowerLoss? LastPowerLoss = null)
 {
     public const int CurrentFormat = 1;
 
@@ -47,7 +52,7 @@ internal sealed record QuorumFileContent(
     /// Finds the node's newest saved quorum member state that applies to data with the given replication id and offset; null if none applies.
     /// </summary>
     public QuorumMemberStateAtEpoch? Find(string history, long offset) => (Earlier ?? [])
-        .Append(new QuorumMemberStateAtEpoch(Epoch, Members, IsWhole, History, MarkedAt))
+        .Append(new QuorumMemberStateAtEpoch(Epoch, Members, IsWhole, History, MarkedAt, CompleteUntil))
         .LastOrDefault(standing => standing is { Members: not null } && standing.History == history && offset >= standing.MarkedAt);
 }
 
@@ -57,7 +62,9 @@ internal sealed record QuorumFileContent(
 /// <param name="IsWhole">Whether the node still had every write that it had confirmed to a master.</param>
 /// <param name="History">The replication id of the node's data when the master announced its epoch.</param>
 /// <param name="MarkedAt">The replication offset just after the master's epoch announcement.</param>
-internal sealed record QuorumMemberStateAtEpoch(long Epoch, IReadOnlyList<string> Members, bool IsWhole, string History, long MarkedAt);
+/// <param name="CompleteUntil">See <see cref="QuorumMemberState.CompleteUntil"/>.</param>
+internal sealed record QuorumMemberStateAtEpoch(
+    long Epoch, IReadOnlyList<string> Members, bool IsWhole, string History, long MarkedAt, long? CompleteUntil = null);
 
 /// <summary>The durability level of the writes that a node confirms, from the weakest to the strongest.</summary>
 internal enum DurabilityLevel

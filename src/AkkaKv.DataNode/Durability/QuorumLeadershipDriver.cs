@@ -26,8 +26,12 @@ internal sealed class QuorumLeadershipDriver
         leadership?.Tick(now);
         if (leadership is { EpochNeeded: > 0 and var needed } && fence?.Current is { IsMaster: true } term && term.Epoch < needed)
         {
-            log.Warning(
-                "The sentinels granted epoch {0}, which the data nodes may have used already. This master asks for epoch {1}", leadership.Epoch, needed);
+            if (leadership.WritesMissingFrom is null)
+            {
+                log.Warning(
+                    "The sentinels granted epoch {0}, which the data nodes may have used already. This master asks for epoch {1}", leadership.Epoch, needed);
+            }
+
             fence.BeginTerm(term.RunId, isMaster: true, needed);
         }
 

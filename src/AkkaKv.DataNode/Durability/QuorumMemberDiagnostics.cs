@@ -22,7 +22,7 @@ internal sealed class QuorumMemberDiagnostics
     public long? RecordRequest(QuorumMemberHello statement, long nowMs)
     {
         var confirmed = _byName.GetValueOrDefault(statement.Name)?.Confirmed;
-        _byName[statement.Name] = new QuorumMemberRecord(statement.IsWhole, nowMs);
+        _byName[statement.Name] = new QuorumMemberRecord(statement.IsWhole, nowMs) { MayResume = statement.CompleteUntil is not null };
         return statement.IsWhole && statement.Position.Offset < confirmed ? confirmed : null;
     }
 
@@ -70,6 +70,13 @@ internal sealed class QuorumMemberDiagnostics
             return string.Create(CultureInfo.InvariantCulture, $"{count}, and {majority} are needed. Start the others");
         }
 
+        if (inDoubt.TrueForAll(name => name == self.Name ? self is { ResumesAfterPowerLoss: true, CompleteUntil: not null } : _byName[name].MayResume))
+        {
+            return connected.Count == members.Count
+                ? null
+                : $"{count}, and after a loss of power all are needed. Start the others; if their data is gone, send a sentinel {acceptLoss}";
+        }
+
         var advice = connected.Count < members.Count ? "Start the others; if their data is gone, send" : "Send";
         return string.Create(
             CultureInfo.InvariantCulture,
@@ -83,6 +90,8 @@ internal sealed class QuorumMemberDiagnostics
     private sealed class QuorumMemberRecord(bool isWhole, long heardAt)
     {
         public bool IsWhole { get; } = isWhole;
+
+        public bool MayResume { get; init; }
 
         public long HeardAt { get; } = heardAt;
 

@@ -46,6 +46,9 @@ internal sealed class QuorumMemberStateJournal(
     private DurabilityLevel _durability;
     private long _durableOffset;
 
+    /// <summary>The end of the last marker that changed the members or readmitted this node.</summary>
+    private long _admissionChangedAt;
+
     /// <summary>Whether the node has been without a complete append-only file since its start.</summary>
     private bool _hasLackedFile;
     private (DurabilityLevel By, long At)? _upgrade;
@@ -93,6 +96,12 @@ internal sealed class QuorumMemberStateJournal(
     /// <summary>Whether quorum.json was written since this machine started and mounted the volume.</summary>
     public bool IsSameCache => _savedState is { } saved && cache.FindLoss(saved) is null;
 
+    /// <summary>The replication offset up to which the append-only file is fsynced.</summary>
+    public long FsyncedOffset { get; set; }
+
+    /// <summary>Whether the node could not resume if a loss of power took the last marker from its log, which should therefore be fsynced at once.</summary>
+    public bool NeedsFsync => standing.ResumesAfterPowerLoss && FsyncedOffset < _admissionChangedAt;
+
     /// <summary>A message that explains why the node has stopped confirming writes; null if it has not stopped.</summary>
     public string? Problem => _isBlocked ? $"confirms no writes, because quorum.json cannot be written: {_problem}" : null;
 
@@ -124,6 +133,8 @@ internal sealed class QuorumMemberStateJournal(
         var verdict = Examine(_files);
         standing.Restore(
             verdict.MemberState?.Epoch ?? 0, verdict.MemberState?.Members ?? _savedState?.Members ?? [], verdict.Kind == StartupDataCheckResult.Whole);
+        standing.CompleteUntil = verdict.CompleteUntil;
+        standing.LastPowerLoss = verdict.KeepsHistory ? _savedState!.LastPowerLoss : null;
         standing.Loaded(history.Offset);
         if (_files.IsAppendOnly && verdict.KeepsHistory)
         {
@@ -131,7 +142,9 @@ internal sealed class QuorumMemberStateJournal(
             _aofBirthTime = _aofBirthTimeAtStart;
         }
 
-        var line = text.Start(verdict.Kind, standing.Epoch, history.Offset);
+        var line = standing is { ResumesAfterPowerLoss: true, CompleteUntil: { } time }
+            ? QuorumStateLogMessages.AfterPowerLoss(time)
+            : text.Start(verdict.Kind, standing.Epoch, history.Offset);
         if (verdict.Kind is StartupDataCheckResult.FirstStart or StartupDataCheckResult.Whole)
         {
             log.Info("{0}", line);
@@ -164,7 +177,10 @@ internal sealed class QuorumMemberStateJournal(
 
         _durableOffset = offset ?? 0;
         _hasLackedFile |= by == DurabilityLevel.Memory;
-        if (offset >= _settlesAt && !_hasEnded)
+
+        // To resume, the node must know its state at every offset at which a loss of power can end its log.
+        var mayNeedEarlier = standing.ResumesAfterPowerLoss && FsyncedOffset < _settlesAt;
+        if (offset >= _settlesAt && !_hasEnded && !mayNeedEarlier)
         {
             _earlierStates.Clear();
         }
@@ -216,6 +232,7 @@ internal sealed class QuorumMemberStateJournal(
     public void DataReplaced()
     {
         _earlierStates.Clear();
+        _admissionChangedAt = 0;
         (_durability, _durableOffset, _upgrade, _end) = (DurabilityLevel.Memory, 0, null, null);
         CaptureMemberState(history.Offset);
         Write(QuorumFileChangeKind.Weakens);
@@ -259,6 +276,11 @@ internal sealed class QuorumMemberStateJournal(
             _earlierStates.RemoveAt(0);
         }
 
+        if (former.IsWhole != standing.HasAllConfirmedWrites || !former.Members.SequenceEqual(standing.Members))
+        {
+            _admissionChangedAt = markedAt;
+        }
+
         _earlierStates.Add(former);
         _settlesAt = settlesAt;
         CaptureMemberState(markedAt);
@@ -268,15 +290,16 @@ internal sealed class QuorumMemberStateJournal(
     private void CaptureMemberState(long markedAt)
     {
         _currentId = history.Id;
-        _current = new QuorumMemberStateAtEpoch(standing.Epoch, standing.Members, standing.HasAllConfirmedWrites, history.Id.ToString(), markedAt);
+        _current = new QuorumMemberStateAtEpoch(
+            standing.Epoch, standing.Members, standing.HasAllConfirmedWrites, history.Id.ToString(), markedAt, standing.CompleteUntil);
     }
 
     private void Write(QuorumFileChangeKind change, bool mustWait = false)
     {
-        var (epoch, members, isWhole, id, markedAt) = _current!;
+        var (epoch, members, isWhole, id, markedAt, completeUntil) = _current!;
         var memory = new QuorumFileContent(
             QuorumFileContent.CurrentFormat, epoch, members, isWhole, id, markedAt, _end?.Offset, _end?.StreamDatabase ?? 0, _durability, cache.Boot,
-            _durableOffset, [.. _earlierStates], cache.Mount);
+            _durableOffset, [.. _earlierStates], cache.Mount, CompleteUntil: completeUntil, LastPowerLoss: standing.LastPowerLoss);
 
         // A file that promises nothing about confirmed writes may lag behind the epoch.
         var isAwaited = mustWait || change == QuorumFileChangeKind.Weakens
@@ -300,9 +323,9 @@ internal sealed class QuorumMemberStateJournal(
     private (string? Problem, bool IsBlocked) WriteFile(QuorumFileContent memory, QuorumFileChangeKind change)
     {
         // Skip the fsync if only the epoch or replication id has changed and quorum.json does not claim that writes survive a power loss. A failover then does
-        // not wait for the disk.
+        // not wait for the disk. A node that is to resume after a loss of power cannot do without the file.
         var isDurable = change != QuorumFileChangeKind.Advances || memory.KeptBy == DurabilityLevel.Disk || memory.EndedAt is not null
-            || _written.Problem is not null;
+            || _written.Problem is not null || standing.ResumesAfterPowerLoss;
         try
         {
             _aofBirthTime = memory.KeptBy == DurabilityLevel.Memory ? null : _aofBirthTime ?? readAofBirthTime();

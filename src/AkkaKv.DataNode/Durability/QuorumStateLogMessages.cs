@@ -59,6 +59,18 @@ internal sealed class QuorumStateLogMessages(string shardName, string path)
             + $"Its directory was probably restored from an older copy. "
         + $"It catches up now, but with this master down acknowledged writes could have been lost. Always delete quorum.json after restoring a snapshot.");
 
+    /// <summary>The startup log message of a node that may resume after a loss of power.</summary>
+    public static string AfterPowerLoss(long completeUntil) =>
+        $"This node may not have every write that it confirmed from {Format(completeUntil)} on, because its machine or volume has lost power. "
+        + "If a majority of the shard's data nodes is in this state, the shard goes on by itself once all of them are back with their files.";
+
+    /// <summary>The warning that each member logs when its shard has gone on after a loss of power.</summary>
+    public string Resumed(long writesMissingFrom) =>
+        $"After a loss of power, {shardName} has resumed from the best log. Writes from {Format(writesMissingFrom)} until the loss of power may be missing, "
+        + "and transactions across shards of that time may be torn. With appendfsync always, nothing would be missing.";
+
+    private static string Format(long unixSeconds) => DateTimeOffset.FromUnixTimeSeconds(unixSeconds).ToString("u", CultureInfo.InvariantCulture);
+
     private string DescribePossibleLoss(string reason) =>
         $"This node may not have every write that it ever confirmed: {reason}. It counts in the quorum again once it has caught up with a master. "
         + $"If a majority of the shard's data nodes is in this state, nothing is served until a sentinel is sent {AcceptLoss}.";

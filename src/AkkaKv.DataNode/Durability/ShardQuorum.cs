@@ -63,7 +63,10 @@ internal sealed class ShardQuorum : IWriteQuorumState
         _replacement = new MasterReplacementMonitor(fence, log);
         _confirmation = new MemberConfirmation(history, host, log);
         ReplyTimeout = _settings.ReplyTimeout;
-        MemberState = new QuorumMemberState(new HostPort(settings.Gateway.ReachableHost, settings.Gateway.ReachablePort).ToString());
+        MemberState = new QuorumMemberState(new HostPort(settings.Gateway.ReachableHost, settings.Gateway.ReachablePort).ToString())
+        {
+            ResumesAfterPowerLoss = IsOn && _settings.ResumesAfterPowerLoss,
+        };
         if (!IsOn)
         {
             return;
@@ -149,6 +152,8 @@ internal sealed class ShardQuorum : IWriteQuorumState
             IsLoading = !_isLoaded,
             HasUnmarkedKeys = MemberState.Epoch == 0 && HasKeys,
             IsCutOff = _leadership is { IsCutOff: true },
+            HasLostPower = MemberState.CompleteUntil is not null,
+            MayResume = MemberState is { ResumesAfterPowerLoss: true, CompleteUntil: not null },
         };
 
     /// <summary>The quorum's state for INFO; null if the shard has no quorum.</summary>
@@ -161,7 +166,11 @@ internal sealed class ShardQuorum : IWriteQuorumState
         ServesWithoutLease = ServesWithoutLease,
         Problem = Problem,
         CommittedOffset = _leadership?.CommittedOffset,
+        LastPowerLoss = MemberState.LastPowerLoss is { } loss ? (loss.WritesMissingFrom, loss.ResumedAt) : null,
     };
+
+    /// <inheritdoc cref="QuorumMemberStateJournal.NeedsFsync"/>
+    public bool NeedsFsync => _journal is { NeedsFsync: true };
 
     private long Now => _machine.Clock.MonotonicMs;
 
@@ -257,6 +266,9 @@ internal sealed class ShardQuorum : IWriteQuorumState
         _durableOffset = offset;
         _journal?.SetDurable(offset, by);
     }
+
+    /// <summary>Records the replication offset up to which the append-only file is fsynced.</summary>
+    public void SetFsynced(long offset) => _journal?.FsyncedOffset = offset;
 
     /// <summary>Called when the node has become a master or a replica.</summary>
     public void RoleChanged(bool isMaster)
@@ -436,6 +448,7 @@ internal sealed class ShardQuorum : IWriteQuorumState
             return;
         }
 
+        LogPowerLoss(mark);
         MemberState.ApplyMark(mark);
         journal.Marked();
     }
@@ -522,9 +535,21 @@ internal sealed class ShardQuorum : IWriteQuorumState
     /// <summary>Records a clean shutdown. All data up to the current offset are on the disk.</summary>
     public void Ended(int streamDatabase) => _journal?.Ended(streamDatabase);
 
+    /// <summary>A node that joins the shard later does not warn, because it was not there when the power failed.</summary>
+    private void LogPowerLoss(QuorumEpochMarker mark)
+    {
+        if (mark.PowerLoss is { } loss && loss != MemberState.LastPowerLoss && MemberState is { HasAllConfirmedWrites: true } or { CompleteUntil: not null })
+        {
+            _log.Warning("{0}", _logMessages.Resumed(loss.WritesMissingFrom));
+        }
+    }
+
     private void Append(QuorumLeadership leadership, QuorumEpochMarker mark)
     {
         var isFirst = !leadership.IsMarked;
+        var loss = leadership.WritesMissingFrom is { } from ? new PowerLoss(from, _machine.Clock.UnixMs() / 1000) : MemberState.LastPowerLoss;
+        mark = mark with { PowerLoss = loss };
+        LogPowerLoss(mark);
         _history.StartBacklog(_machine.Random.NextReplicationId());
         _history.Buffer.Append(mark.Encode(FeatureLevel));
         leadership.Marked(mark, _history.Offset);

@@ -6,7 +6,8 @@ namespace AkkaKv.DataNode.Durability;
 /// <param name="IsAppendOnly">Whether the replication position comes from an append-only file, not from an RDB file.</param>
 /// <param name="HasKeys">Whether any key was loaded.</param>
 /// <param name="Age">How long ago the loaded files were last written.</param>
-internal readonly record struct LoadedDataSummary(string? History, long Offset, bool IsAppendOnly, bool HasKeys, TimeSpan Age = default);
+/// <param name="EndTime">A Unix time in seconds. Any write that the files lack came later.</param>
+internal readonly record struct LoadedDataSummary(string? History, long Offset, bool IsAppendOnly, bool HasKeys, TimeSpan Age = default, long EndTime = 0);
 
 /// <summary>The result of checking a starting node's data files against its quorum state file, quorum.json.</summary>
 internal enum StartupDataCheckResult
@@ -68,6 +69,9 @@ internal sealed record StartupQuorumStateDecision(StartupDataCheckResult Kind, Q
     /// </summary>
     public bool KeepsHistory => MemberState is not null && Kind is not (StartupDataCheckResult.OtherFiles or StartupDataCheckResult.Replaced);
 
+    /// <inheritdoc cref="Replication.QuorumMemberState.CompleteUntil"/>
+    public long? CompleteUntil { get; private init; }
+
     /// <summary>Compares quorum.json with the loaded files.</summary>
     /// <param name="memory">The content of quorum.json; null if the file is missing.</param>
     /// <param name="files">Describes the data files loaded at startup.</param>
@@ -102,7 +106,30 @@ internal sealed record StartupQuorumStateDecision(StartupDataCheckResult Kind, Q
             kind = StartupDataCheckResult.NotReadmitted;
         }
 
-        return new(kind, standing);
+        var hasOwnLog = files.IsAppendOnly && memory.AofBirthTime == aofBirthTime;
+        return new(kind, standing) { CompleteUntil = hasOwnLog && standing is not null ? FindCompleteUntil(kind, memory, standing, files.EndTime) : null };
+    }
+
+    private static long? FindCompleteUntil(StartupDataCheckResult kind, QuorumFileContent memory, QuorumMemberStateAtEpoch standing, long endTime)
+    {
+        if (kind is not (StartupDataCheckResult.MachineRestarted or StartupDataCheckResult.VolumeRemounted or StartupDataCheckResult.NotReadmitted))
+        {
+            return null;
+        }
+
+        if (memory is { IsWhole: false, CompleteUntil: null } || standing is { IsWhole: false, CompleteUntil: null })
+        {
+            return null;
+        }
+
+        // A log that has lost a change of the members does not tell which nodes the shard must wait for.
+        if (!standing.Members.SequenceEqual(memory.Members))
+        {
+            return null;
+        }
+
+        // The node may have restarted again since it lost power. Its log then has later times, which say nothing about the lost writes.
+        return standing.CompleteUntil ?? endTime;
     }
 
     private static StartupDataCheckResult Compare(QuorumFileContent memory, LoadedDataSummary files, PageCacheId cache)

@@ -296,7 +296,11 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     /// <summary>
     /// Records the replication offset up to which the append-only file is fsynced; null without such a file. Called after each keyspace message.
     /// </summary>
-    public void SetFsynced(long? offset) => _master.SetFsynced(offset);
+    public void SetFsynced(long? offset)
+    {
+        Quorum.SetFsynced(offset ?? 0);
+        _master.SetFsynced(offset);
+    }
 
     /// <summary>Runs replication's periodic work; call several times a second.</summary>
     public void Cron()

@@ -26,6 +26,9 @@ namespace AkkaKv.DataNode.Saving;
 internal sealed class StartupDataLoader(
     SaveAndLoadServices context, NodePersistence persistence, NodeAof aof, NodeSettings settings, ReplicationController replication, Action ended)
 {
+    /// <summary>How much a log without timestamps is taken to have lost before its last change. Linux writes dirty pages back after half a minute.</summary>
+    private static readonly TimeSpan WriteBackTime = TimeSpan.FromMinutes(1);
+
     private readonly IClock _clock = context.Machine.Clock;
     private readonly IDisk _disk = context.Machine.Disk;
     private readonly ILog _log = context.Log;
@@ -199,8 +202,9 @@ internal sealed class StartupDataLoader(
         // With quorum writes, an append-only file that was just created from the RDB file has no replication position of its own, so use the RDB file's.
         // Data of which a part was left out have no position: a partial resynchronisation would hide the loss.
         var position = load.Indexes.SkipErrors.Count > 0 ? null : load.History ?? (replication.Quorum.IsOn ? rdb?.History : null);
+        var endTime = (load as AofStartupLoader)?.LastTimestamp ?? (_clock.UtcNow - elapsed - _filesAge - WriteBackTime).ToUnixTimeSeconds();
         var files = new LoadedDataSummary(
-            position?.Id.ToString(), position?.Offset ?? 0, load is AofStartupLoader { History: not null }, load.KeyCount > 0, _filesAge);
+            position?.Id.ToString(), position?.Offset ?? 0, load is AofStartupLoader { History: not null }, load.KeyCount > 0, _filesAge, endTime);
         var keepsHistory = true;
         error ??= context.Engine.Definitions.ReplaceFunctionLibraries(load.FunctionLibraries) ?? replication.Quorum.Examine(files, out keepsHistory);
         if (error is not null)

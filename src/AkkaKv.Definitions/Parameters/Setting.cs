@@ -282,6 +282,8 @@ public static class Setting
     public static readonly Setting<string> QuorumNodes = Row("quorum-nodes", NodeList, "", "akkakv.replication.quorum.nodes", PerShard);
     public static readonly Setting<TimeSpan> QuorumReplyTimeout =
         Row("quorum-reply-timeout", Milliseconds(100, 3_600_000), TimeSpan.FromSeconds(10), "akkakv.replication.quorum.reply-timeout");
+    public static readonly Setting<bool> QuorumResumeAfterPowerLoss =
+        Row("quorum-resume-after-power-loss", YesNo, false, "akkakv.replication.quorum.resume-after-power-loss", Fixed);
 
     // Settings for logging and monitoring.
     public static readonly Setting<string> LogLevel = Row("loglevel", LogLevels, "notice", "akkakv.log.level");

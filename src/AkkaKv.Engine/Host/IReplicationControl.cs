@@ -215,6 +215,9 @@ public sealed record QuorumStatusInfo(string MemberState)
     /// <summary>On a master: the offset that a majority has confirmed.</summary>
     public long? CommittedOffset { get; init; }
 
+    /// <summary>The Unix times in seconds of the last loss of power after which the shard went on by itself; null if there was none.</summary>
+    public (long WritesMissingFrom, long ResumedAt)? LastPowerLoss { get; init; }
+
     /// <summary>Why the node does not serve clients or confirm writes, and what to do about it; null if there is no problem.</summary>
     public string? Problem { get; init; }
 }

@@ -51,6 +51,9 @@ public interface IServerControl
     {
     }
 
+    /// <summary>Like <see cref="AwaitFsync"/>, and begins the fsync at once, if imported slots must be on the disk. Returns false if they need not.</summary>
+    bool TryFsyncImport() => false;
+
     /// <summary>DEBUG LOADAOF: replaces the data with the contents of the append-only file. Returns an error, or null.</summary>
     string? LoadAof() => "ERR there is no append-only file to load";
 

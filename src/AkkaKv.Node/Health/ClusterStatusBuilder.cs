@@ -16,6 +16,7 @@ internal static class ClusterStatusBuilder
         List<HealthFinding> findings = [.. check.Run(), .. cluster.Shards.SelectMany(shard => Check(shard, cluster)), .. zones.Run()];
         findings = findings.ConvertAll(check.Reconcile);
         findings.AddRange(check.CheckOwn(isDown: HealthOf(findings) == HealthLevel.Down));
+        findings.AddRange(PowerLossHealthCheck.Run(cluster, facts.NowUnixMs));
         findings = RosterHealthCheck.Adapt(findings, cluster);
 
         var (problems, byShard) = (HealthFinding.Group(findings), findings.ToLookup(finding => finding.Shard));

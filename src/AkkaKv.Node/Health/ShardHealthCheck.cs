@@ -96,6 +96,11 @@ internal sealed class ShardHealthCheck(ObservedShard shard, ObservedCluster clus
             return null;
         }
 
+        if (PowerLossHealthCheck.DescribeWait(shard, running, LossPlan) is { } wait)
+        {
+            return wait;
+        }
+
         return new("data_loss", ProblemSeverity.Down, "A majority may have lost writes, so the shard waits for your decision",
             $"First start every node that still has its files. {LossAdvice}")
         {

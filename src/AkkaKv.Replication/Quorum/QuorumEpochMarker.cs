@@ -16,16 +16,23 @@ namespace AkkaKv.Replication;
 /// </param>
 public sealed record QuorumEpochMarker(long Epoch, IReadOnlyList<string> Members, string Readmitted = "")
 {
+    /// <summary>The shard's last loss of power. Every marker repeats it, so that members that join later report it too.</summary>
+    public PowerLoss? PowerLoss { get; init; }
+
     /// <summary>Encodes this announcement of the master's epoch as a command for the replication stream.</summary>
     public byte[] Encode(int featureLevel)
     {
         var output = new ArrayBufferWriter<byte>();
         var record = new StreamRecord { QuorumMark = new() { Epoch = Epoch, Members = { Members }, Readmitted = Readmitted } };
+        record.QuorumMark.WritesMissingFrom = PowerLoss?.WritesMissingFrom ?? 0;
+        record.QuorumMark.ResumedAt = PowerLoss?.ResumedAt ?? 0;
         RequestWriter.Write(output, StreamRecords.Encode(record, featureLevel).View);
         return output.WrittenSpan.ToArray();
     }
 
     /// <summary>Parses a master's epoch announcement from a REPLCONF capability; null if the capability is something else.</summary>
     public static QuorumEpochMarker? TryRead(ReadOnlySpan<byte> ability) =>
-        StreamRecords.TryDecode(ability, out var record) && record?.QuorumMark is { } mark ? new(mark.Epoch, [.. mark.Members], mark.Readmitted) : null;
+        StreamRecords.TryDecode(ability, out var record) && record?.QuorumMark is { } mark
+            ? new(mark.Epoch, [.. mark.Members], mark.Readmitted) { PowerLoss = mark.ResumedAt > 0 ? new(mark.WritesMissingFrom, mark.ResumedAt) : null }
+            : null;
 }

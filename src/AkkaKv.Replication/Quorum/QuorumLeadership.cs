@@ -51,6 +51,8 @@ public sealed class QuorumLeadership(QuorumMemberState self, IReadOnlyList<strin
     /// <summary>The nodes that had no more data than the master in this epoch, and whether each has lost no writes. It changes only while electing.</summary>
     private readonly Dictionary<string, bool> _votes = new(StringComparer.Ordinal);
 
+    private readonly PowerLossVotes _powerLossVotes = new();
+
     /// <summary>The end of this epoch's first marker; -1 until the election ends, and then fixed.</summary>
     private long _markedAt = -1;
 
@@ -125,6 +127,13 @@ public sealed class QuorumLeadership(QuorumMemberState self, IReadOnlyList<strin
     /// </summary>
     public long EpochNeeded => State == LeadershipState.Electing && Epoch < EpochMin && IsElected() ? EpochMin : 0;
 
+    /// <summary>
+    /// If this master can win its election only by <see cref="PowerLossVotes"/>: the Unix time in seconds from which it may lack acknowledged writes.
+    /// </summary>
+    public long? WritesMissingFrom => State == LeadershipState.Electing && !IsBootstrapping && CountVotes(needsWhole: true) < Majority
+        ? _powerLossVotes.FindWritesMissingFrom(Members)
+        : null;
+
     /// <summary>Whether the previous quorum members are kept, instead of the configured ones, when the shard's quorum is initialised again.</summary>
     /// <remarks>
     /// When the sentinels choose a quorum's members, the list that they send is only the desired membership. Until the master has made that change, the
@@ -159,7 +168,10 @@ public sealed class QuorumLeadership(QuorumMemberState self, IReadOnlyList<strin
 
     private long NewestEpoch => Math.Max(self.Epoch, _newestReportedEpoch);
 
-    private long EpochMin => NewestEpoch + (IsQuorumRecordLost ? EpochSkipAfterStateLoss : 1);
+    /// <summary>After a loss of power, the new generation tells routers that a request without a stored result may still have been executed.</summary>
+    private long EpochMin => WritesMissingFrom is not null && _hadQuorum
+        ? EpochGeneration.Next(NewestEpoch)
+        : NewestEpoch + (IsQuorumRecordLost ? EpochSkipAfterStateLoss : 1);
 
     /// <summary>Updates which quorum members are reachable. Call it several times a second.</summary>
     /// <param name="now">The current time in monotonic milliseconds.</param>
@@ -211,6 +223,7 @@ public sealed class QuorumLeadership(QuorumMemberState self, IReadOnlyList<strin
         _followers.Clear();
         _votes.Clear();
         _votes[self.Name] = self.HasAllConfirmedWrites;
+        _powerLossVotes.Begin(self);
         return true;
     }
 
@@ -247,11 +260,13 @@ public sealed class QuorumLeadership(QuorumMemberState self, IReadOnlyList<strin
         if (decision.IsContinue || !HasMore(member, self.At(offset)))
         {
             _votes[member.Name] = member.IsWhole;
+            _powerLossVotes.Record(member.Name, member.IsWhole, member.CompleteUntil);
             _membersAhead.Remove(member.Name);
         }
         else
         {
             _membersAhead.Add(member.Name);
+            _powerLossVotes.Withdraw(member.Name);
         }
     }
 
@@ -451,6 +466,11 @@ public sealed class QuorumLeadership(QuorumMemberState self, IReadOnlyList<strin
     private bool IsElected()
     {
         if (!IsBootstrapping && CountVotes(needsWhole: true) >= Majority)
+        {
+            return true;
+        }
+
+        if (WritesMissingFrom is not null)
         {
             return true;
         }

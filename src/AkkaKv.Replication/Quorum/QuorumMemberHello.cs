@@ -20,7 +20,17 @@ public sealed record QuorumMemberHello(string Name, EpochAndOffset Position, boo
     /// </summary>
     public bool HasKeys { get; init; }
 
-    private int State => IsWhole ? 1 : HasKeys && Position.Epoch == 0 ? 2 : 0;
+    /// <summary>
+    /// The node's <see cref="QuorumMemberState.CompleteUntil"/>, if it may resume after a loss of power. It is sent in the <see cref="IsWhole"/> field, after
+    /// the letter t.
+    /// </summary>
+    public long? CompleteUntil { get; init; }
+
+    private string State =>
+        IsWhole ? "1"
+        : CompleteUntil is { } time ? string.Create(CultureInfo.InvariantCulture, $"t{time}")
+        : HasKeys && Position.Epoch == 0 ? "2"
+        : "0";
 
     /// <summary>Encodes the quorum member's state as a REPLCONF capability.</summary>
     public string Encode() => string.Create(CultureInfo.InvariantCulture, $"{Prefix}{Position.Epoch}:{Position.Offset}:{State}:{Token}:{Name}");
@@ -35,7 +45,11 @@ public sealed record QuorumMemberHello(string Name, EpochAndOffset Position, boo
 
         var words = Encoding.UTF8.GetString(ability[Prefix.Length..]).Split(':', 5);
         return words.Length == 5 && TryNumber(words[0], out var epoch) && TryNumber(words[1], out var offset)
-            ? new QuorumMemberHello(words[4], new EpochAndOffset(epoch, offset), words[2] == "1", words[3]) { HasKeys = words[2] == "2" }
+            ? new QuorumMemberHello(words[4], new EpochAndOffset(epoch, offset), words[2] == "1", words[3])
+            {
+                HasKeys = words[2] == "2",
+                CompleteUntil = words[2] is ['t', .. var digits] && TryNumber(digits, out var time) ? time : null,
+            }
             : null;
     }
 

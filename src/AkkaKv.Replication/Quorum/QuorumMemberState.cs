@@ -27,6 +27,17 @@ public sealed class QuorumMemberState(string name)
     public bool HasAllConfirmedWrites { get; private set; }
 
     /// <summary>
+    /// If a loss of power is the only reason why the node may lack writes: the Unix time in seconds before which it has all that it confirmed. Otherwise null.
+    /// </summary>
+    public long? CompleteUntil { get => HasAllConfirmedWrites ? null : field; set; }
+
+    /// <summary>Whether the shard may go on without an operator while this node has a <see cref="CompleteUntil"/>.</summary>
+    public bool ResumesAfterPowerLoss { get; init; }
+
+    /// <summary>The last loss of power after which the shard went on by itself; null if the node knows of none.</summary>
+    public PowerLoss? LastPowerLoss { get; set; }
+
+    /// <summary>
     /// A random id of the node's current link to a master. A record in the replication stream that contains this id must have been written after the link was
     /// made.
     /// </summary>
@@ -75,13 +86,14 @@ public sealed class QuorumMemberState(string name)
     public QuorumMemberHello CreateHello(string token, long offset)
     {
         Token = token;
-        return new QuorumMemberHello(Name, At(offset), HasAllConfirmedWrites, token);
+        return new QuorumMemberHello(Name, At(offset), HasAllConfirmedWrites, token) { CompleteUntil = ResumesAfterPowerLoss ? CompleteUntil : null };
     }
 
     /// <summary>Applies a master's announcement of its epoch and the quorum's members, received in the replication stream.</summary>
     public void ApplyMark(QuorumEpochMarker mark)
     {
         (Epoch, Members) = (mark.Epoch, mark.Members);
+        LastPowerLoss = mark.PowerLoss ?? LastPowerLoss;
         HasAllConfirmedWrites |= mark.Readmitted.Length > 0 && mark.Readmitted == Token;
     }
 
@@ -92,6 +104,7 @@ public sealed class QuorumMemberState(string name)
     public void ApplyOwnMark(QuorumEpochMarker mark)
     {
         (Epoch, Members, HasAllConfirmedWrites) = (mark.Epoch, mark.Members, true);
+        LastPowerLoss = mark.PowerLoss;
         Continue();
     }
 
@@ -107,6 +120,7 @@ public sealed class QuorumMemberState(string name)
             Members = members;
         }
 
+        CompleteUntil = masterEpoch > 0 ? CompleteUntil : null;
         (Epoch, HasAllConfirmedWrites) = (masterEpoch, HasAllConfirmedWrites && masterEpoch > 0);
         Continue();
     }

@@ -59,6 +59,12 @@ internal static class QuorumReplicaSelection
             .DistinctBy(instance => instance.Quorum!.Name)
             .ToList();
         var needed = isEstablished ? newest?.Majority ?? 1 : 1;
+        if (heard.Count < needed && ChooseAfterPowerLoss(monitor, members, since) is { } best)
+        {
+            problem = "";
+            return best;
+        }
+
         if (newest is null || heard.Count < needed)
         {
             problem = newest is null
@@ -110,6 +116,16 @@ internal static class QuorumReplicaSelection
         return whole >= newest.Majority ? null
             : $"replicas that are up and have lost no writes: {whole}; a shard of {Plural.Of(newest.Members.Count, "data node")} needs {newest.Majority}. "
                 + $"{AcceptDataLossPlan.Advice(monitor)}";
+    }
+
+    /// <summary>The member with the best log, if all are back and may resume after a loss of power. It checks that again itself (PowerLossVotes).</summary>
+    private static WatchedInstance? ChooseAfterPowerLoss(MasterMonitorState monitor, IReadOnlyList<string> members, long since)
+    {
+        var back = monitor.Instances
+            .Where(node => HasAnsweredInfo(node, since) && node.Quorum is { IsWhole: true } or { MayResume: true } && members.Contains(node.Quorum.Name))
+            .DistinctBy(node => node.Quorum!.Name)
+            .ToList();
+        return back.Count == members.Count && back.Exists(node => node.Quorum!.MayResume) ? MostUpToDate(monitor, back) : null;
     }
 
     private static string RemovalAdvice(MasterMonitorState monitor) =>

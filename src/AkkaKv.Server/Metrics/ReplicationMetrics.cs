@@ -20,6 +20,14 @@ internal static class ReplicationMetrics
             text.Gauge("akkakv_quorum_serving", "Whether the master has every acknowledged write and serves clients", info.Number("quorum_serving"));
         }
 
+        if (info["quorum_standing"] is { Length: > 0 })
+        {
+            text.Gauge(
+                "akkakv_power_loss_writes_missing_from_timestamp_seconds",
+                "Time from which writes may be missing and transactions torn after the shard's last loss of power; 0 if it had none",
+                info.Number("quorum_writes_missing_from"));
+        }
+
         if (info["cross_shard_requests"] is { Length: > 0 })
         {
             text.Counter("akkakv_cross_shard_requests_total", "Requests across shards that this node has coordinated", info.Number("cross_shard_requests"));

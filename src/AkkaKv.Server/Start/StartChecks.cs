@@ -92,8 +92,8 @@ internal static class StartChecks
         }
     }
 
-    /// <summary>Proves the token to a machine of the cluster, and returns the cluster's present password.</summary>
-    public static async Task<string> FetchPasswordAsync(HostPort member, TlsContext tls)
+    /// <summary>Proves the token to a machine of the cluster, and returns its present password and whether it resumes after a loss of power.</summary>
+    public static async Task<(string Password, bool Resumes)> FetchSettingsAsync(HostPort member, TlsContext tls)
     {
         using var deadline = new CancellationTokenSource(JoinTimeout);
         string problem = $"{member} does not answer. Check --join, and that the firewall lets this machine through.";
@@ -105,7 +105,8 @@ internal static class StartChecks
                 RespValue reply = await client.CallAsync(deadline.Token, "CONFIG", "GET", "requirepass").ConfigureAwait(false);
                 if (reply is { IsError: false, Items: [_, { Text.Length: > 0 } password] })
                 {
-                    return password.Text;
+                    RespValue resumes = await client.CallAsync(deadline.Token, "CONFIG", "GET", "quorum-resume-after-power-loss").ConfigureAwait(false);
+                    return (password.Text, resumes.Items is [_, { Text: "yes" }]);
                 }
 
                 problem = $"{member.Host} does not give out the cluster's password: {(reply.IsError ? reply.Text : "it has none")}";

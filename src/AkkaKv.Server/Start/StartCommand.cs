@@ -134,6 +134,9 @@ internal sealed class StartCommand
             directory.WriteDraft(advertise, parsed.GetValue(_zone) ?? "", join ?? advertise, token, RandomNumberGenerator.GetHexString(PasswordDigits, true));
             NodeSettings settings = Require(Load(parsed, directory));
             StartChecks.CheckPorts(settings);
+
+            // A founder that holds the feature level must remain able to run the last release.
+            bool resumes = !settings.Sentinel.HoldsFeatureLevel;
             if (join is null)
             {
                 MachineDirectory.Found(SystemDisk.Instance, settings, Network.MachineServices.Real.Random);
@@ -142,7 +145,13 @@ internal sealed class StartCommand
             else
             {
                 var member = new HostPort(join, settings.Gateway.ReachablePort);
-                StartDirectory.Write(directory.Password, await StartChecks.FetchPasswordAsync(member, new TlsContext(settings.Tls)).ConfigureAwait(false));
+                (string password, resumes) = await StartChecks.FetchSettingsAsync(member, new TlsContext(settings.Tls)).ConfigureAwait(false);
+                StartDirectory.Write(directory.Password, password);
+            }
+
+            if (resumes)
+            {
+                directory.ResumeAfterPowerLoss();
             }
         }
         catch

@@ -108,6 +108,15 @@ internal sealed class StartDirectory(string path) : IDisposable
     /// <summary>Durably writes a line into a file that only its owner may read.</summary>
     public static void Write(string file, string text) => DurableFiles.Write(SystemDisk.Instance, file, Encoding.UTF8.GetBytes(text + "\n"));
 
+    /// <summary>Adds the setting to the draft, before any option that overrides it. The last release refuses it, so not every new directory gets it.</summary>
+    public void ResumeAfterPowerLoss()
+    {
+        List<string> lines = [.. File.ReadAllLines(Draft)];
+        int persistence = lines.FindIndex(line => line.StartsWith("  persistence {", StringComparison.Ordinal));
+        lines.Insert(persistence + 1, "  replication.quorum.resume-after-power-loss = on");
+        Write(Draft, string.Join('\n', lines));
+    }
+
     /// <summary>Makes the draft the configuration. From then on the directory belongs to its cluster.</summary>
     public void Commit()
     {

@@ -29,7 +29,8 @@ public sealed class ConfigDifferentialTests
     public void The_parameters_are_those_of_the_three_servers_and_our_own()
     {
         using TestNode node = new();
-        HashSet<string> listed = ["acl-categories", "quorum-nodes", "quorum-reply-timeout", "redis-version", "repl-assume-newest-redis"];
+        HashSet<string> listed =
+            ["acl-categories", "quorum-nodes", "quorum-reply-timeout", "quorum-resume-after-power-loss", "redis-version", "repl-assume-newest-redis"];
 
         // Add the module parameters that the installed Redis servers lack.
         listed.UnionWith([

@@ -140,6 +140,12 @@ internal sealed class SlotMoveCommands(
         {
             RestoreIndexDefinitionsCommand.DropStale(context);
         }
+        else if (server.TryFsyncImport() && server.GetAof() is var aof && (!aof.IsComplete || aof.FsyncedOffset < aof.EndOffset))
+        {
+            // The source is about to delete the keys, however old they are. One fsynced copy is enough, because a shard resumes from the best of all its logs.
+            context.Block(new BlockedForFsync(Local: true, Replicas: 0, aof.EndOffset, context.Session.WriteOffset) { DeadlineMs = long.MaxValue });
+            return;
+        }
 
         context.Reply.Ok();
     }

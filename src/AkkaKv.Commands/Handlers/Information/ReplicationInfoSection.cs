@@ -132,6 +132,12 @@ internal sealed class ReplicationInfoSection(
             text.Field("quorum_committed_offset", quorum.CommittedOffset ?? -1);
         }
 
+        if (quorum.LastPowerLoss is { } loss)
+        {
+            text.Field("quorum_writes_missing_from", loss.WritesMissingFrom);
+            text.Field("quorum_resumed_at", loss.ResumedAt);
+        }
+
         if (quorum.Problem is { } problem)
         {
             text.Field("quorum_problem", problem);

@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Globalization;
 using System.Text;
 using AkkaKv.Commands;
@@ -51,6 +52,9 @@ internal sealed class AofReplay : IDisposable
 
     /// <summary>The replication position of the data loaded from the append-only file; null if the file records no position after its last command.</summary>
     public AofPosition? Position => _hasCommandsAfterPosition ? null : _position;
+
+    /// <summary>The last timestamp in the files, as Unix time in seconds; null if they have none.</summary>
+    public long? LastTimestamp { get; private set; }
 
     /// <summary>The number of replayed commands that returned an error. Redis ignores such errors too.</summary>
     public long FailedCount { get; private set; }
@@ -171,6 +175,11 @@ internal sealed class AofReplay : IDisposable
             if (session.Transaction is null && AofPosition.TryRead(bytes.Slice(position, (int)length), _position, out var recorded))
             {
                 (_position, _hasCommandsAfterPosition) = (recorded, false);
+            }
+
+            if (bytes[position..].StartsWith("#TS:"u8) && Utf8Parser.TryParse(bytes[(position + "#TS:".Length)..], out uint second, out _))
+            {
+                LastTimestamp = second;
             }
 
             start = position += (int)length;

@@ -80,6 +80,9 @@ internal sealed class AofStartupLoader(
     /// <inheritdoc/>
     public DataFileFault? Fault => _fault ?? rdb?.Fault;
 
+    /// <inheritdoc cref="AofReplay.LastTimestamp"/>
+    public long? LastTimestamp { get; private set; }
+
     /// <summary>Whether the append-only files are being loaded by a running node that is still writing to them. The loader must then not modify them.</summary>
     public bool IsLive { get; init; }
 
@@ -130,6 +133,7 @@ internal sealed class AofStartupLoader(
                     History = (id, position.Offset, position.Database);
                 }
 
+                LastTimestamp = replay.LastTimestamp;
                 (_functions, Indexes, Records) = (replay.FunctionLibraries, replay.Indexes, replay.Records);
                 if (replay.FailedCount > 0)
                 {

@@ -76,6 +76,9 @@ internal sealed class AofStream
     /// <summary>Whether timestamp annotations are written to the append-only file (<c>aof-timestamp-enabled</c>).</summary>
     public bool HasTimestamps { get; set; }
 
+    /// <summary>Whether the first position of each second has a timestamp, which tells after a loss of power from when writes may be missing.</summary>
+    public bool HasTimedPositions { get; set; }
+
     /// <summary>Whether writes must be fsynced before any reply is sent.</summary>
     public bool IsAlways => _writer is { Policy: FsyncPolicy.Always, IsFsyncSuspended: false };
 
@@ -138,6 +141,11 @@ internal sealed class AofStream
         if (position == _position && _notedAt == _queue.EndOffset)
         {
             return;
+        }
+
+        if (HasTimedPositions && _clock.UnixMs() / 1000 is var second && second != _annotatedSecond)
+        {
+            Annotate(second);
         }
 
         Span<byte> line = stackalloc byte[AofPosition.LineLengthMax];

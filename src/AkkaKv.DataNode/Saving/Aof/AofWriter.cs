@@ -246,6 +246,15 @@ internal sealed class AofWriter
         _worker.Wake();
     }
 
+    /// <summary>Has the file fsynced up to an offset of the command stream without delay, whatever the <c>appendfsync</c> setting.</summary>
+    public void FsyncSoon(long offset)
+    {
+        if (Interlocked.Exchange(ref _urgentUntil, offset) != offset)
+        {
+            _worker.Wake();
+        }
+    }
+
     /// <summary>
     /// Blocks until the append-only file is fsynced up to the given offset of the command stream, so use it only for rare events such as a shutdown. Returns an
     /// error message, or null on success.

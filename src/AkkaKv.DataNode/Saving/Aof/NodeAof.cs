@@ -42,6 +42,9 @@ internal sealed class NodeAof
         _firstBase = new DiskStallDetector(_log, "the beginning of the append-only file");
     }
 
+    /// <summary>Whether the shard relies on this file to go on by itself after a loss of power.</summary>
+    public bool ResumesAfterPowerLoss { get; init; }
+
     /// <summary>Holds replies until their writes are in the append-only file.</summary>
     public ReplyDurabilityGate Commits { get; }
 
@@ -202,6 +205,15 @@ internal sealed class NodeAof
 
     /// <summary>Asks the append-only file's writer to report its progress, because a client is waiting for an fsync.</summary>
     public void AwaitFsync() => Stream?.Writer.Await();
+
+    /// <summary>Has the commands so far fsynced without delay, whatever the <c>appendfsync</c> setting.</summary>
+    public void FsyncSoon()
+    {
+        if (IsComplete)
+        {
+            Stream?.Writer.FsyncSoon(Stream.EndOffset);
+        }
+    }
 
     /// <inheritdoc cref="AofCommitCoordinator.Flush"/>
     public string? Flush() => _feed.Flush();
@@ -424,6 +436,7 @@ internal sealed class NodeAof
     private void Open(IAofFile file)
     {
         _feed.Open(file);
+        Stream!.HasTimedPositions = ResumesAfterPowerLoss;
         if (_state == AofState.On)
         {
             Commits.Use(Stream);
