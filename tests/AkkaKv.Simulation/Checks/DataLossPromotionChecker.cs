@@ -57,7 +57,7 @@ internal sealed class DataLossPromotionChecker(ClusterSimulation world)
     /// </summary>
     public void Check()
     {
-        var router = world.Hosts.First(host => host.HasRouter);
+        var router = world.Hosts.First(host => host is { HasRouter: true, IsWanted: true });
         foreach (var (node, keys) in _expected.Where(expected => expected.Keys.Count > 0))
         {
             world.Count("accepted losses that were checked");

@@ -198,7 +198,7 @@ internal sealed record ClusterOptions
         options = PinnedSeeds.WithoutSearch.Contains(seed) ? options : DrawSearch(options, random.Fork());
         options = PinnedSeeds.WithoutSharedTransactions.Contains(seed) ? options : DrawSharedTransactions(options, random.Fork());
         options = PinnedSeeds.WithoutPlacementRules.Contains(seed) ? options : DrawPlacementRules(options, random.Fork());
-        return seed >= RosterWorld.FirstSeed ? RosterWorld.Adapt(options) : options;
+        return RosterWorld.Has(seed) ? RosterWorld.Adapt(options, random.Fork()) : options;
     }
 
     public override string ToString() =>

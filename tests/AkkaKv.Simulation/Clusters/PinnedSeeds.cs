@@ -34,4 +34,8 @@ internal static class PinnedSeeds
 
     /// <summary>Regression seeds whose simulations never change placement rules.</summary>
     public static IReadOnlyList<ulong> WithoutPlacementRules { get; } = [.. WithoutSharedTransactions, 59001009, 60000002, 60000060, 60000074];
+
+    /// <summary>Regression seeds whose simulations are never of <c>akkakv start</c>.</summary>
+    public static IReadOnlyList<ulong> WithoutMachines { get; } =
+        [.. WithoutPlacementRules, 653450643729, 1093966299496, 67000005, 69000019, 69000034, 76000020];
 }

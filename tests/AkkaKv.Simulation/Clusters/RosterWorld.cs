@@ -10,43 +10,54 @@ namespace AkkaKv.Simulation.Clusters;
 /// </summary>
 internal static class RosterWorld
 {
-    /// <summary>These worlds have seeds of their own, so that all others stay as they are.</summary>
+    /// <summary>From this seed on, all worlds are of machines. Below it, every third is.</summary>
     public const ulong FirstSeed = 1_000_000_000_000_000;
 
     private const int MachinesMax = 6;
 
-    /// <summary>The faults that destroy no data, given <c>appendfsync always</c>. Lost machines are the operator's part.</summary>
+    /// <summary>The faults that apply to machines. Lost machines and disks are the operator's part.</summary>
     private static readonly string[] Faults =
     [
         "kill", "kill-group", "kill-all", "power-cut", "power-cut-group", "crash-at-disk", "crash-at-rename", "terminate", "terminate-all", "pause", "suspend",
         "slow-processor", "slow-disk", "isolate", "split", "cut-from-peers", "cut-some", "firewall", "reset-connections", "stall-connections", "bad-weather",
+        "remount", "crash-in-write", "full-disk", "failing-writes", "failing-fsyncs", "failing-renames", "date-jump", "rewrite",
     ];
 
     /// <summary>Each action returns false if it does not apply now.</summary>
     private static readonly Func<ClusterSimulation, MachineOperator, bool>[] Actions = [Grow, Grow, Remove, Remove, LoseMachine, LoseDisk];
 
+    /// <summary>Whether a seed's world is one of machines.</summary>
+    public static bool Has(ulong seed) => seed >= FirstSeed || (seed % 3 == 0 && !PinnedSeeds.WithoutMachines.Contains(seed));
+
     /// <summary>The options of a scripted cluster with a roster.</summary>
     public static ClusterOptions Plain => new() { HasRoster = true, Layout = DataNodeLayout.FoundShards, SentinelsShareHosts = true };
 
-    /// <summary>Makes drawn options those of a cluster with a roster.</summary>
-    public static ClusterOptions Adapt(ClusterOptions drawn) => Plain with
+    /// <summary>
+    /// Makes drawn options those of a cluster with a roster. Half of the worlds keep the settings of <c>akkakv start</c>, apart from the memory of a cache.
+    /// </summary>
+    public static ClusterOptions Adapt(ClusterOptions drawn, SimulationRandom random)
     {
-        AppendFsync = "always",
-        DownAfterMs = drawn.DownAfterMs,
-        DataTuning = drawn.DataTuning,
-        SentinelTuning = drawn.SentinelTuning,
-        ClockDriftMax = drawn.ClockDriftMax,
-        DateErrorMaxMs = drawn.DateErrorMaxMs,
-        BackgroundDelayMaxUs = drawn.BackgroundDelayMaxUs,
-        Weather = drawn.Weather,
-        JoiningNeedsConvergence = drawn.JoiningNeedsConvergence,
-        HasPassword = drawn.HasPassword,
-        Workload = drawn.Workload with
+        var shipped = Plain with
         {
-            Kinds = [.. drawn.Workload.Kinds.Where(kind => kind != Workloads.WorkloadKind.Cache).DefaultIfEmpty()],
-            HasSearch = false,
-        },
-    };
+            HasPassword = true,
+            MaxMemoryBytes = drawn.HasBulkWriter ? 0 : drawn.MaxMemoryBytes,
+            Eviction = drawn.Eviction,
+            EvictsByModification = drawn.EvictsByModification,
+            ClockDriftMax = drawn.ClockDriftMax,
+            DateErrorMaxMs = drawn.DateErrorMaxMs,
+            BackgroundDelayMaxUs = drawn.BackgroundDelayMaxUs,
+            Weather = drawn.Weather,
+            JoiningNeedsConvergence = drawn.JoiningNeedsConvergence,
+            Workload = drawn.Workload with { RedisVersion = Definitions.RedisVersion.Redis88, HasSearch = false },
+        };
+        return random.Chance(0.5) ? shipped : shipped with
+        {
+            AppendFsync = random.Pick("everysec", "always"),
+            DownAfterMs = drawn.DownAfterMs,
+            DataTuning = drawn.DataTuning,
+            SentinelTuning = drawn.SentinelTuning,
+        };
+    }
 
     /// <summary>Draws the kinds of fault of one world.</summary>
     public static string[] DrawFaults(SimulationRandom random) => [.. Faults.Where(name => name == "kill" || random.Chance(0.2))];
@@ -55,7 +66,9 @@ internal static class RosterWorld
     public static void Play(ClusterSimulation world, FaultSchedule faults, CatalogChecker? catalog)
     {
         var machines = new MachineOperator(world);
-        for (var rounds = world.Random.Between(3, 6); rounds > 0; rounds--)
+        var power = new PowerLossChecker(world);
+        var recovery = new MachineRecoveryCheck(world, machines, faults.Budget, power);
+        for (var rounds = world.Random.Between(3, 5); rounds > 0; rounds--)
         {
             while (!world.Random.Pick(Actions)(world, machines))
             {
@@ -64,13 +77,40 @@ internal static class RosterWorld
             faults.Begin();
             world.Run(world.Random.Between(5_000, 15_000));
             faults.Heal();
-            if (machines.Await(RecoveryCheck.DurationMaxMs) is { } missing)
+            if (machines.Machines.Count >= 3 && world.Random.Chance(0.5))
             {
-                throw new InvariantViolation("convergence", missing);
+                new StatusPromiseCheck(world, machines).Check();
             }
 
+            if (world.Random.Chance(0.25))
+            {
+                CutAllPower(world, faults.Budget);
+            }
+
+            recovery.Await();
+            power.Check();
             catalog?.Check();
         }
+
+        power.Finish();
+    }
+
+    /// <summary>All machines lose power, at once or as their batteries run out, and return one by one.</summary>
+    private static void CutAllPower(ClusterSimulation world, DataLossBudget budget)
+    {
+        world.Run(world.Random.Between(0, 5_000));
+        world.Count("power-cut-all");
+        var hosts = world.Hosts.Where(host => host.IsWanted).OrderBy(_ => world.Random.Next()).ToList();
+        var gapMaxMs = world.Random.Pick(0, 20, 2_000);
+        foreach (var host in hosts)
+        {
+            budget.NotePowerCut(host);
+            host.HoldDown();
+            host.CutPower();
+            world.Run(world.Random.Between(0, gapMaxMs));
+        }
+
+        hosts.ForEach(host => world.Queue.AfterMs(world.Random.Between(500, 4_000), host.Release));
     }
 
     private static bool Grow(ClusterSimulation world, MachineOperator machines)
@@ -115,6 +155,7 @@ internal static class RosterWorld
             return false;
         }
 
+        world.Count("lost disks");
         victim.Kill();
         machines.Join(victim);
         return true;
@@ -122,7 +163,7 @@ internal static class RosterWorld
 
     /// <summary>Picks a machine, if the cluster promises to survive the loss of any one.</summary>
     private static SimulatedHost? PickVictim(ClusterSimulation world, MachineOperator machines) =>
-        machines.Machines.Count >= 3 && world.Monitoring.Masters.All(master => world.Monitoring.InfoOf(master)!["quorum_nodes_present"] == "3")
+        machines.Machines.Count >= 3 && new StatusPromiseCheck(world, machines).IsPromised()
             ? world.Random.Pick([.. machines.Machines])
             : null;
 }

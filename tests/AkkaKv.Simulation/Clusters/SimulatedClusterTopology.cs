@@ -93,7 +93,7 @@ internal sealed class SimulatedClusterTopology
     private static string[] OfMachine(SimulatedHost host) =>
     [
         "cluster.roster=on", $"cluster.seeds={host.Seed ?? host.Address}:{ClusterPort}", "sentinel.voters=[]", "replication.quorum.min-nodes=1",
-        "leave-timeout=0s",
+        "leave-timeout=0s", "gateway.acl-categories=redis", "replication.quorum.resume-after-power-loss=on",
     ];
 
     private static string List(IEnumerable<string> items) => $"[{string.Join(", ", items.Select(item => $"\"{item}\""))}]";

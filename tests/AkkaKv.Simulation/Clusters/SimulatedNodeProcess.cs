@@ -55,6 +55,9 @@ internal sealed class SimulatedNodeProcess : INodeProcessEnvironment
 
     public NodeProcess Node { get; }
 
+    /// <summary>The node that the operations port would ask; null before its start.</summary>
+    public RunningNode? Running { get; private set; }
+
     /// <summary>Whether the process has loaded its data and opened its ports.</summary>
     public bool IsServing { get; private set; }
 
@@ -152,7 +155,11 @@ internal sealed class SimulatedNodeProcess : INodeProcessEnvironment
 
     public IActorSystemFactory CreateActorSystems(LoadedConfiguration configuration, ILoggerFactory loggers) => _systems;
 
-    public IDisposable? OpenOperationsPort(NodeSettings settings, RunningNode node) => null;
+    public IDisposable? OpenOperationsPort(NodeSettings settings, RunningNode node)
+    {
+        Running = node;
+        return null;
+    }
 
     public void OnServing() => IsServing = true;
 

@@ -86,6 +86,12 @@ internal sealed class FileInode(UnixFileMode permissions, DateTime createdUtc) :
             WriteBackPartly(random);
         }
 
+        DropUnsynced();
+    }
+
+    /// <summary>Forgets all changes since the last fsync.</summary>
+    public void DropUnsynced()
+    {
         _cached.Clear();
         _cached.AddRange(_durable);
         MarkClean();

@@ -149,6 +149,9 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
     /// <summary>Removes all files and directories for good.</summary>
     public void Wipe() => _tree.Clear();
 
+    /// <summary>Makes the power cut that follows the worst one: no file keeps a byte that was not fsynced.</summary>
+    public void DropUnsynced() => _tree.WalkFiles().ToList().ForEach(found => found.File.DropUnsynced());
+
     public DiskSnapshot Snapshot() => new(
         [.. _tree.Walk().Where(found => found.Inode is DirectoryInode).Select(found => found.Path)],
         [.. _tree.WalkFiles()

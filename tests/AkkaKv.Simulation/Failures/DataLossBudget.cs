@@ -82,6 +82,15 @@ internal sealed class DataLossBudget
     /// </summary>
     public void NoteRemoval() => MayNeedOperator |= _suspectUntilMs.Any(suspect => suspect.Value > _world.Queue.NowMs && LacksMember(suspect.Key));
 
+    /// <summary>Records a loss of power that happens whatever the budget allows.</summary>
+    public void NotePowerCut(SimulatedHost node)
+    {
+        if (_world.Options.AppendFsync != "always")
+        {
+            Suspect(node, 0);
+        }
+    }
+
     /// <summary>Records that the cluster has recovered, with an operator's help if it needed any.</summary>
     public void Settle()
     {
@@ -91,7 +100,7 @@ internal sealed class DataLossBudget
 
     private bool HasSuspectPeer(SimulatedHost node) =>
         _suspectUntilMs.Keys.Any(other => other != node && other.Plan.Shard == node.Plan.Shard) || LacksMember(node) || AwaitsMember(node)
-            || IsLending(MembersAround(node));
+            || IsLending(MembersAround(node)) || (_world.Options.HasRoster && MembersAround(node).Count is 1 or 2);
 
     /// <summary>
     /// Whether a shard is one node short because the sentinels are moving replicas to spread each shard across zones. The shard then needs all its remaining
@@ -159,7 +168,7 @@ internal sealed class DataLossBudget
             _members[node] = info.Quorum is { Epoch: > 0 } quorum ? quorum.Members : [];
         }
 
-        if (info.Quorum?.Members is { } members && IsLending(members))
+        if (info.Quorum?.Members is { } members && (IsLending(members) || (_world.Options.HasRoster && members.Count < 3)))
         {
             MayNeedOperator |= _suspectUntilMs.Keys.Any(suspect => members.Contains(suspect.Plan.DataAddress));
         }

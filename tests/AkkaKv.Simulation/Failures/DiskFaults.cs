@@ -43,7 +43,7 @@ internal static class DiskFaults
     private static bool Break(FaultContext scene, SimulatedHost host, Action<SimulatedDisk> damage)
     {
         var durationMs = scene.DrawDurationMs();
-        if (host.HasRouter || !scene.Budget.TrySpend(host, durationMs))
+        if (host is { HasRouter: true, HasData: false } || !scene.Budget.TrySpend(host, durationMs))
         {
             return false;
         }
@@ -111,7 +111,7 @@ internal static class DiskFaults
     /// </summary>
     private static bool CrashAt(CrashPoint point, FaultContext scene, SimulatedHost host)
     {
-        if (host.HasRouter || host.Process is null)
+        if (host is { HasRouter: true, HasData: false } || host.Process is null)
         {
             return false;
         }

@@ -69,7 +69,7 @@ internal sealed class DataLossRecoveryProcedure(ClusterSimulation world, Converg
 
     private void AcceptLosses()
     {
-        var sentinel = world.Random.Pick([.. world.SentinelHosts]);
+        var sentinel = world.Random.Pick([.. world.SentinelHosts.Where(host => !world.Options.HasRoster || host.IsWanted)]);
         world.Cli.Ask(sentinel, SimulatedClusterTopology.SentinelPort, ["SENTINEL", "MASTERS"], masters =>
         {
             foreach (var master in masters?.Items ?? [])

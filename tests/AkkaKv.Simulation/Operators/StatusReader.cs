@@ -1,0 +1,69 @@
+using Akka.Actor;
+using AkkaKv.Actors.Composition;
+using AkkaKv.Actors.Operations;
+using AkkaKv.Node.Health;
+using AkkaKv.Node.Operations;
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Machines;
+
+namespace AkkaKv.Simulation.Operators;
+
+/// <summary>
+/// <c>akkakv status</c>. The reports and the verdict are the product's. Only their collection is not, because <see cref="StatusCollector"/> uses tasks.
+/// </summary>
+internal sealed class StatusReader(ClusterSimulation world)
+{
+    private const long AnswerMaxMs = 500;
+    private const long RefreshMs = 100;
+
+    /// <summary>The status at a host with a router; null if that does not answer.</summary>
+    public ClusterStatus? Read(SimulatedHost host)
+    {
+        // The first questions make the sentinels and the router ask the data nodes.
+        ReadViews();
+        ReadRouter(host);
+        world.Run(RefreshMs);
+        var views = ReadViews();
+        return ReadRouter(host) is { } router
+            ? ClusterStatusBuilder.Of(new(host.Name, NowAt(host).ToUnixTimeMilliseconds(), new() { Router = router }, views) { ExpectsSentinels = true })
+            : null;
+    }
+
+    private static NodeActors? ActorsOf(SimulatedHost host) => host.IsServing ? host.Process!.Running?.Actors : null;
+
+    private DateTimeOffset NowAt(SimulatedHost host) => MachineClocksAndSpeed.Origin.AddMilliseconds(world.Queue.NowMs + host.Hardware.DateErrorMs);
+
+    private RouterReport? ReadRouter(SimulatedHost host) => Ask<RouterReport>(ActorsOf(host)?.Router, DescribeRouter.Instance);
+
+    private List<SentinelOutlook> ReadViews() => [.. world.SentinelHosts.Select(ReadView).OfType<SentinelOutlook>().Where(view => !view.IsStandingBy)];
+
+    private SentinelOutlook? ReadView(SimulatedHost host)
+    {
+        if (Ask<SentinelOverview>(ActorsOf(host)?.Sentinel, DescribeSentinel.Instance) is not { } overview)
+        {
+            return null;
+        }
+
+        MasterReport[] masters = [.. overview.Monitors.Select(monitor => Ask<MasterReport>(monitor, DescribeMaster.Refreshed)).OfType<MasterReport>()];
+        var report = new SentinelReport(overview.Info, masters, overview.Events) { Slots = overview.Slots, Process = overview.Process };
+        return masters.Length == overview.Monitors.Count ? SentinelOutlook.Of(report, NowAt(host)) : null;
+    }
+
+    private T? Ask<T>(IActorRef? actor, object question)
+        where T : class
+    {
+        if (actor is not ActorRefWithCell local)
+        {
+            return null;
+        }
+
+        T? answer = null;
+        actor.Tell(question, new CallbackActorRef(local.Underlying.System, reply => answer = reply as T));
+        for (var endMs = world.Queue.NowMs + AnswerMaxMs; answer is null && world.Queue.NowMs < endMs;)
+        {
+            world.Run(1);
+        }
+
+        return answer;
+    }
+}

@@ -1,0 +1,216 @@
+using System.Globalization;
+using AkkaKv.Node.Health;
+using AkkaKv.Replication;
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Machines;
+using AkkaKv.Simulation.Operators;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Scripted;
+
+/// <summary>All machines of <c>akkakv start</c> lose power.</summary>
+public sealed class PowerLossTests(ITestOutputHelper output) : ScriptedTestBase(output)
+{
+    private const int Keys = 20;
+
+    private MachineOperator Operator => field ??= new MachineOperator(World);
+
+    private SimulatedHost[] All => [.. World.DataHosts];
+
+    private long UnixSeconds => MachineClocksAndSpeed.Origin.AddMilliseconds(World.Queue.NowMs).ToUnixTimeSeconds();
+
+    [Theory]
+    [Trait("Suite", "Core")]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void The_cluster_resumes_and_says_from_when_writes_may_be_missing(int machines)
+    {
+        Form(machines);
+        Write("recent");
+        var cutAt = UnixSeconds;
+        Write("last");
+        CutPower(All);
+        Restart(All);
+        AwaitMachines();
+        Assert.Equal(Keys, Count("old"));
+        Assert.NotEqual(Keys, Count("last"));
+        Assert.InRange(WritesMissingFrom(), cutAt - 3, cutAt);
+        Assert.True(World.Monitoring.InfoOf(Node(1))!.Quorum!.Epoch >= EpochGeneration.Length);
+        var time = DateTimeOffset.FromUnixTimeSeconds(WritesMissingFrom()).ToString("u", CultureInfo.InvariantCulture);
+        Assert.All(All, host => AwaitLog(host, $"Writes from {time} until the loss of power may be missing, and transactions"));
+
+        Kill(All);
+        Restart(All);
+        AwaitMachines();
+        var problem = AwaitProblem("power_loss");
+        Assert.Equal(ProblemSeverity.Warning, problem.Severity);
+        Assert.Contains($"may be torn: shard1 (from {time})", problem.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void With_appendfsync_always_nothing_is_missing_and_a_majority_is_enough()
+    {
+        Form(3, "always");
+        Write("last");
+        CutPower(All);
+        Restart(Node(1), Node(2));
+        AwaitService();
+        Assert.Equal(Keys, Count("last"));
+        Assert.Empty(Info(Node(1), "replication", "quorum_writes_missing_from"));
+    }
+
+    [Fact]
+    public void The_shard_waits_for_its_last_member_and_takes_the_best_log()
+    {
+        Form(3);
+        Write("last");
+        CutPower(Node(1), Node(2));
+        World.Run(2_000);
+        CutPower(Node(3));
+        Restart(Node(1), Node(2));
+        Assert.Contains("waits for its other data nodes", AssertWaits().Text, StringComparison.Ordinal);
+
+        // The power fails again meanwhile.
+        CutPower(Node(1), Node(2));
+        Restart(All);
+        AwaitMachines();
+        Assert.Equal(Keys, Count("last"));
+    }
+
+    [Fact]
+    public void A_cut_just_after_a_failover_needs_no_operator_and_is_dated_by_the_majority()
+    {
+        Form(3);
+        CutPower(Node(1));
+        World.Run(15_000);
+        Kill(Node(2), Node(3));
+        Restart(Node(2), Node(3));
+        AwaitService(at: 2);
+        var cutAt = UnixSeconds;
+        CutPower(Node(2), Node(3));
+        Restart(All);
+        AwaitMachines();
+        Assert.Equal(Keys, Count("old"));
+        Assert.InRange(WritesMissingFrom(), cutAt - 15, cutAt);
+    }
+
+    [Fact]
+    public void A_cut_just_after_a_slot_move_loses_no_older_key()
+    {
+        Form(3);
+        var isCut = false;
+        World.Membership.Sent += (_, message) =>
+        {
+            if (!isCut && message is Cluster.ShardLayoutUpdate { Map: { } map } && map.RangesOf("shard2").Count > 0)
+            {
+                isCut = true;
+                World.Queue.After(0, () => CutPower(All));
+            }
+        };
+        Array.ForEach([4, 5, 6], number => Operator.Join(Node(number)));
+        Await("the move", () => All.All(host => host.IsHeldDown));
+        Restart(All);
+        AwaitMachines();
+        Assert.Equal(Keys, Count("old"));
+    }
+
+    [Theory]
+    [InlineData("/quorum.json")]
+    [InlineData("/appendonlydir/")]
+    [InlineData(".incr.aof")]
+    public void A_missing_file_needs_an_operator(string name)
+    {
+        Form(3);
+        CutPower(All);
+        Node(3).Disk.Restore(new([], []), path => path.Contains(name, StringComparison.Ordinal));
+        AssertNeedsOperator();
+    }
+
+    [Fact]
+    public void A_damaged_log_needs_an_operator()
+    {
+        Form(3);
+        CutPower(All);
+        var path = Node(3).Disk.Files.Last(file => file.Path.EndsWith(".incr.aof", StringComparison.Ordinal)).Path;
+        WriteFile(Node(3), path, ReadFile(Node(3), path).Replace("old 1", "odd 1", StringComparison.Ordinal));
+        AssertNeedsOperator();
+    }
+
+    [Fact]
+    public void Without_the_setting_the_shard_waits_and_the_status_names_it()
+    {
+        Form(3);
+        CutPower(All);
+        Array.ForEach(All, host => host.Tuning = ["replication.quorum.resume-after-power-loss=off"]);
+        Restart(All);
+        Assert.Contains("akkakv.replication.quorum.resume-after-power-loss = on", AssertWaits().Advice, StringComparison.Ordinal);
+
+        Stop(All);
+        Array.ForEach(All, host => host.Tuning = []);
+        Restart(All);
+        AwaitMachines();
+        Assert.Equal(Keys, Count("old"));
+    }
+
+    /// <summary>Cuts the power so that nothing survives that was not fsynced. The hosts stay down until they are restarted.</summary>
+    private static void CutPower(params SimulatedHost[] hosts)
+    {
+        foreach (var host in hosts)
+        {
+            host.HoldDown();
+            host.Disk.DropUnsynced();
+            host.CutPower();
+        }
+    }
+
+    private void Form(int machines, string appendFsync = "everysec")
+    {
+        Start(RosterWorld.Plain with { AppendFsync = appendFsync });
+        World.Hosts.Take(1..machines).ToList().ForEach(Operator.Join);
+        AwaitMachines();
+        Write("old");
+        World.Run(2_000);
+    }
+
+    private void AssertNeedsOperator()
+    {
+        Restart(All);
+        AssertWaits();
+        Kill(Node(3));
+        Assert.Equal("OK", Ask(World.Cli.Connect(Node(1), SimulatedClusterTopology.SentinelPort), "SENTINEL", "ACCEPT-DATA-LOSS", "shard1"));
+        AwaitService();
+        Assert.Equal(Keys, Count("old"));
+    }
+
+    private HealthProblem AssertWaits()
+    {
+        World.Run(20_000);
+        Assert.Empty(World.Monitoring.Masters);
+        return AwaitProblem("data_loss");
+    }
+
+    private HealthProblem AwaitProblem(string kind)
+    {
+        HealthProblem? found = null;
+        Await(kind, () => (found = new StatusReader(World).Read(Node(1))?.Problems.FirstOrDefault(problem => problem.Kind == kind)) is not null);
+        return found!;
+    }
+
+    private long WritesMissingFrom() => long.Parse(Info(Node(1), "replication", "quorum_writes_missing_from"), CultureInfo.InvariantCulture);
+
+    private void AwaitMachines() => Assert.Null(Operator.Await(PatienceMs));
+
+    private void AwaitService(int at = 1) => Await("service", () => Route(Node(at), "SET", "probe", "1") == "OK");
+
+    private void Write(string name) => Assert.All(Enumerable.Range(0, Keys), number => Assert.Equal("OK", Route(Node(1), "SET", $"{name} {number}", name)));
+
+    private int Count(string name) => Enumerable.Range(0, Keys).Count(number => Route(Node(1), "GET", $"{name} {number}") == name);
+
+    private string Route(SimulatedHost host, params string[] command)
+    {
+        var link = World.Cli.Connect(host, SimulatedClusterTopology.RouterPort);
+        var reply = Ask(link, command);
+        link.Close();
+        return reply;
+    }
+}
