@@ -133,6 +133,8 @@ internal sealed class RespCall : IReplyListener
             first = TakeNextOutput();
         }
 
+        connection.Introduce(_request.Proof);
+
         // Send the request before starting the timeout timer and the receive. If the peer has already closed the connection, or a short timeout expires on a
         // busy machine, the error is then reported as a receive failure and not as a send failure.
         connection.Send(first);

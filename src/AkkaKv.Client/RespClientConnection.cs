@@ -18,6 +18,7 @@ public abstract class RespClientConnection(ConnectedSocket socket, TrafficCounte
     /// <summary>How many bytes of the unfinished reply have been scanned. They stay in the buffer until the reply is complete.</summary>
     private int _scanned;
     private bool _hasStarted;
+    private MemberIntroduction? _introduction;
 
     /// <summary>What was wrong with the server's bytes, if the connection was closed for that; otherwise null.</summary>
     public string? ProtocolError { get; private set; }
@@ -32,6 +33,22 @@ public abstract class RespClientConnection(ConnectedSocket socket, TrafficCounte
 
     /// <summary>The received bytes that have not been taken yet.</summary>
     protected ArraySegment<byte> Unread => new(Buffer, InputStart, InputEnd - InputStart);
+
+    /// <summary>Offers the server a proof of membership, if there is one. Call it before anything is sent or received.</summary>
+    public void Introduce(MemberProof? proof)
+    {
+        _introduction = proof is null ? null : new MemberIntroduction(proof, RemoteEndPoint.ToString(), base.Send);
+        _introduction?.Begin(IsTls);
+    }
+
+    /// <inheritdoc/>
+    public override void Send(OutputBuffer output)
+    {
+        if (_introduction?.TryHold(output) != true)
+        {
+            base.Send(output);
+        }
+    }
 
     /// <summary>Sends commands in one write. Safe from any thread.</summary>
     public void SendCommands(params ReadOnlySpan<string[]> commands)
@@ -61,6 +78,12 @@ public abstract class RespClientConnection(ConnectedSocket socket, TrafficCounte
     /// <summary>Takes the next reply, if it is complete.</summary>
     protected bool TryReadReply(out RespValue reply)
     {
+        if (!TryCompleteIntroduction())
+        {
+            reply = default!;
+            return false;
+        }
+
         var used = 0;
         var status = _reader.Read(Unread, ref used, out reply);
         InputStart += used;
@@ -68,13 +91,35 @@ public abstract class RespClientConnection(ConnectedSocket socket, TrafficCounte
     }
 
     /// <summary>Takes the bytes of the next reply, if it is complete, without allocating. They are valid until the next receive.</summary>
-    protected bool TryReadRawReply(out ReadOnlySpan<byte> reply) => TryTakeScanned(_scanner.Scan(Unread, ref _scanned), out reply);
+    protected bool TryReadRawReply(out ReadOnlySpan<byte> reply)
+    {
+        reply = default;
+        return TryCompleteIntroduction() && TryTakeScanned(_scanner.Scan(Unread, ref _scanned), out reply);
+    }
 
     /// <summary>Takes the next line with its line end, whether it is RESP or not.</summary>
     protected bool TryReadLine(int lengthMax, out ReadOnlySpan<byte> line)
     {
         _scanned = Unread.AsSpan(0, Math.Min(Unread.Count, lengthMax)).IndexOf((byte)'\n') + 1;
         return TryTakeScanned(_scanned > 0 ? ParseStatus.Ok : Unread.Count < lengthMax ? ParseStatus.NeedMore : ParseStatus.Error, out line);
+    }
+
+    private bool TryCompleteIntroduction()
+    {
+        while (_introduction is { IsComplete: false })
+        {
+            if (!TryTakeScanned(_scanner.Scan(Unread, ref _scanned), out var reply))
+            {
+                return false;
+            }
+
+            if (!_introduction.Take(reply))
+            {
+                InputStart -= reply.Length;
+            }
+        }
+
+        return true;
     }
 
     private bool TryTakeScanned(ParseStatus status, out ReadOnlySpan<byte> bytes)

@@ -10,6 +10,9 @@ namespace AkkaKv.Client;
 /// <param name="Timeout">The call's time limit; <see cref="TimeoutKind"/> says which period it covers.</param>
 internal sealed record RespRequest(ConnectRequest Target, OutputBuffer Commands, int ReplyCount, TimeSpan Timeout)
 {
+    /// <summary>The proof of membership to offer first; null for none. It cannot be combined with <see cref="LineLengthMax"/>.</summary>
+    public MemberProof? Proof { get; init; }
+
     /// <summary>The AUTH commands to try in order until the server accepts one. If the server rejects them all, the call is reported as refused.</summary>
     public IReadOnlyList<string[]> Logins { get; init; } = [];
 

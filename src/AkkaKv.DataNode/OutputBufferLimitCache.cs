@@ -17,7 +17,7 @@ internal sealed class OutputBufferLimitCache
 
     /// <summary>The output buffer limit for a client. A router's shared connection has none, because the router enforces the limits.</summary>
     public ClientOutputLimit Of(ClientSession session) =>
-        session.Router is { Role: RouterConnectionRole.Shared } ? default : session.IsSubscribed ? PubSub : Normal;
+        session.Router is { Role: RouterConnectionRole.Shared } ? default : session.IsSubscribed ? PubSub : session.IsMember ? default : Normal;
 
     /// <summary>Reads the output buffer limits again after the setting has changed.</summary>
     public void Read(ServerSettings settings)

@@ -22,6 +22,8 @@ internal static class PostHandoverRequestForwarder
     {
         var request = new RespRequest(new ConnectRequest(master.Host, master.Port, tls), late.Request, late.PrecedingReplyCount + 1, Timeout)
         {
+            // Only requests of direct clients with all permissions are forwarded, so they gain nothing from the proof.
+            Proof = credentials.ProofFor(master.Host, master.Port),
             Logins = credentials.ToCommands(),
             Preamble = [.. late.SetupCommands],
         };

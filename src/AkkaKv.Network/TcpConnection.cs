@@ -223,7 +223,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     }
 
     /// <summary>Moves everything in <paramref name="output"/> to the send queue, in O(1), and starts sending if nothing is under way.</summary>
-    public void Send(OutputBuffer output)
+    public virtual void Send(OutputBuffer output)
     {
         if (output.Length > 0 && Enqueue(output))
         {

@@ -42,6 +42,9 @@ public static class FeatureLevels
     /// <summary>Clients may create suggestions, synonyms and dictionaries, and indexes with options that the last release refuses.</summary>
     public const int SearchExtensions = 2;
 
+    /// <summary>Every process offers and accepts a <see cref="MemberProof"/>, so none depends on <c>masterauth</c>.</summary>
+    public const int MemberIdentity = 3;
+
     /// <summary>The highest level that this program supports.</summary>
     public const int Supported = 3;
 }

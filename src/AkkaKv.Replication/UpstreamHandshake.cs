@@ -22,20 +22,28 @@ internal sealed class UpstreamHandshake(UpstreamSettings settings)
     private readonly ArrayBufferWriter<byte> _ack = new();
     private int _loginsNotRefused;
 
-    public static ReadOnlyMemory<byte> Ping { get; } = ReplicationStreamCommands.Ping.ToArray();
-
     /// <summary>The epoch of the master's lease, if it leads a shard with a quorum; else 0.</summary>
     public long MasterEpoch { get; private set; }
 
     /// <summary>Whether the master has answered every handshake request.</summary>
     public bool IsComplete => _awaited.Count == 0;
 
+    /// <summary>Builds the first requests: PING, and for a member of a cluster the request for a challenge.</summary>
+    public static ReadOnlyMemory<byte> Greeting(bool asksChallenge) =>
+        (byte[])[.. ReplicationStreamCommands.Ping, .. asksChallenge ? Encode(MemberProof.ChallengeRequest).Span : []];
+
     /// <summary>Builds the AUTH and REPLCONF requests as one pipeline.</summary>
     /// <param name="member">The node's state as a quorum member; null if it is not one.</param>
-    public ReadOnlyMemory<byte> BuildRequests(QuorumMemberHello? member)
+    /// <param name="proof">The request that answers the master's challenge; null for none.</param>
+    public ReadOnlyMemory<byte> BuildRequests(QuorumMemberHello? member, string[]? proof)
     {
         var output = new ArrayBufferWriter<byte>();
         _awaited.Clear();
+        if (proof is not null)
+        {
+            Add(output, proof);
+        }
+
         var logins = new Credentials(settings.User, new CurrentAndPreviousSecret(settings.Password, settings.PreviousPassword)).ToCommands();
         _loginsNotRefused = logins.Length;
         foreach (var login in logins)

@@ -27,6 +27,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
     private bool _asksFailover = settings.Takeover != TakeoverRequest.None;
     private bool _failoverOutcomeUnknown;
     private bool _sawUnsupportedData;
+    private bool _awaitsChallenge;
     private UpstreamLinkInput.ReplicationPositionReported? _position;
     private SnapshotEndDetector? _payload;
     private long _attemptAt;
@@ -38,6 +39,9 @@ public sealed class UpstreamLink(UpstreamSettings settings)
 
     /// <summary>The link's settings. A new address or handshake option applies from the next attempt; timeouts and intervals apply at once.</summary>
     public UpstreamSettings Settings { get; set; } = settings;
+
+    /// <summary>Answers a challenge on the current connection with a request, or with null. It is null if this node has no cluster secret.</summary>
+    public Func<string, string[]?>? AnswerChallenge { get; set; }
 
     public UpstreamState State { get; private set; }
 
@@ -92,8 +96,8 @@ public sealed class UpstreamLink(UpstreamSettings settings)
                 break;
             case UpstreamLinkInput.ConnectedToMaster when State == UpstreamState.Connecting:
                 _ioAt = now;
-                State = UpstreamState.AwaitsPong;
-                Send(now, UpstreamHandshake.Ping, outbox);
+                (State, _awaitsChallenge) = (UpstreamState.AwaitsPong, false);
+                Send(now, UpstreamHandshake.Greeting(asksChallenge: AnswerChallenge is not null), outbox);
                 break;
             case UpstreamLinkInput.DisconnectedFromMaster lost when IsConnected:
                 Fail(now, lost.Reason, outbox);
@@ -188,6 +192,14 @@ public sealed class UpstreamLink(UpstreamSettings settings)
     {
         switch (State)
         {
+            case UpstreamState.AwaitsPong when _awaitsChallenge:
+                // The challenge follows a line with its length. Other servers send one line with an error.
+                if (!line.StartsWith('$'))
+                {
+                    Introduce(now, AnswerChallenge!(line), outbox);
+                }
+
+                break;
             case UpstreamState.AwaitsPong:
                 if (UpstreamHandshake.RefusesPing(line) is { } refusal)
                 {
@@ -195,8 +207,12 @@ public sealed class UpstreamLink(UpstreamSettings settings)
                     return;
                 }
 
-                State = UpstreamState.AwaitsAnswers;
-                Send(now, _handshake.BuildRequests(_position!.Member), outbox);
+                _awaitsChallenge = AnswerChallenge is not null;
+                if (!_awaitsChallenge)
+                {
+                    Introduce(now, proof: null, outbox);
+                }
+
                 break;
             case UpstreamState.AwaitsAnswers:
                 if (_handshake.Answer(line) is { } error)
@@ -231,6 +247,12 @@ public sealed class UpstreamLink(UpstreamSettings settings)
             default:
                 throw new InvalidOperationException($"a line in state {State}");
         }
+    }
+
+    private void Introduce(long now, string[]? proof, List<UpstreamLinkEffect> outbox)
+    {
+        State = UpstreamState.AwaitsAnswers;
+        Send(now, _handshake.BuildRequests(_position!.Member, proof), outbox);
     }
 
     private void AskSync(long now, List<UpstreamLinkEffect> outbox)

@@ -19,7 +19,8 @@ public static class PasswordWarnings
                 + "Set your own";
         }
 
-        var needsPassword = settings.Gateway.Password.Value.IsSet && settings.Tls.AuthClientsUser == CertificateUserNameField.Off;
+        var needsPassword = settings.Gateway.Password.Value.IsSet && settings.Tls.AuthClientsUser == CertificateUserNameField.Off
+            && !settings.Cluster.Secret.Value.IsSet;
         if (needsPassword && MayReplicate(settings) && !settings.Replication.MasterPassword.Value.IsSet)
         {
             yield return "akkakv.gateway.password (requirepass) is set, and akkakv.replication.master-password (masterauth) is not: "

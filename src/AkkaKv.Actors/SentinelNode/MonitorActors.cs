@@ -11,9 +11,11 @@ namespace AkkaKv.Actors.SentinelNode;
 /// <summary>Runs a sentinel's monitors (one per monitored master) as child actors of the sentinel's actor, which watches them for termination.</summary>
 /// <param name="context">The context of the sentinel's actor, which is the parent of the monitor actors.</param>
 /// <param name="tls">The TLS certificates for connections to the monitored data nodes; null if TLS is not used.</param>
+/// <param name="secret">The cluster's secret.</param>
 /// <param name="traffic">Counts the bytes on the connections to the monitored instances.</param>
 /// <param name="slotMap">The version of the slot map for a shard's lease grants. Called on the monitors' threads.</param>
-internal sealed class MonitorActors(IActorContext context, TlsContext? tls, TrafficCounters traffic, Func<string, long> slotMap) : IMasterMonitorHost
+internal sealed class MonitorActors(IActorContext context, TlsContext? tls, RotatingSecret secret, TrafficCounters traffic, Func<string, long> slotMap)
+    : IMasterMonitorHost
 {
     /// <summary>Wraps a monitor actor as a mailbox. The result compares equal to the mailbox that <see cref="Start"/> returned for the same actor.</summary>
     public static IMailbox MailboxOf(IActorRef monitor) => new MonitorActorMailbox(monitor);
@@ -24,7 +26,7 @@ internal sealed class MonitorActors(IActorContext context, TlsContext? tls, Traf
     /// <inheritdoc/>
     public IMailbox Start(string masterName, Func<MasterMonitor> create) => new MonitorActorMailbox(context.Watch(
         context.ActorOf(
-            MonitorActor.Props(create, tls, traffic, () => slotMap(masterName)).WithDispatcher(ActorSystemConfiguration.MonitorDispatcher),
+            MonitorActor.Props(create, tls, secret, traffic, () => slotMap(masterName)).WithDispatcher(ActorSystemConfiguration.MonitorDispatcher),
             ChildName(masterName))));
 
     /// <inheritdoc/>

@@ -67,7 +67,8 @@ internal sealed class SentinelActor : LightweightReceiveActor, IWithTimers
         _profile = new SentinelIdentityAndSettings(settings, _journal.State);
         _peers = new SentinelPeers(_profile.MyId, links);
         _masters = new WatchedMasters(
-            _profile, _peers, _journal, new MonitorActors(Context, settings.Sentinel.TlsLinks ? tls : null, traffic, SlotMapVersion), machine);
+            _profile, _peers, _journal,
+            new MonitorActors(Context, settings.Sentinel.TlsLinks ? tls : null, settings.Cluster.Secret, traffic, SlotMapVersion), machine);
         _writer = new SentinelJournalWriteScheduler(_journal, turns, problem => _masters.TellAll(new StateNotPersisted(problem)));
         if (SentinelConfiguration.CreateConsensus(settings, _profile, _journal.State, machine) is { } agreement)
         {

@@ -73,8 +73,8 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
             return false;
         }
 
-        _parser.BulkLengthMax = session.IsShardPeer ? int.MaxValue : engine.Settings.ProtoMaxBulkLength;
-        _parser.MultibulkMax = engine.Settings.QueryBufferLimit / RequestLimits.ItemBytesMin;
+        _parser.BulkLengthMax = session.IsMember ? int.MaxValue : engine.Settings.ProtoMaxBulkLength;
+        _parser.MultibulkMax = session.IsMember ? int.MaxValue : engine.Settings.QueryBufferLimit / RequestLimits.ItemBytesMin;
         Batch.Clear();
         NextRequest = 0;
         BatchStart = InputStart;
@@ -116,11 +116,11 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
 
     /// <summary>
     /// Whether the client's input is within the query buffer limit. If it is not, counts a disconnection in the statistics, because the caller then disconnects
-    /// the client. Another shard's master has no limit: it would repeat a committed round for ever, and the round's keys would stay locked.
+    /// the client. A member has no limit, because it would repeat its request for ever.
     /// </summary>
     private static bool IsWithinQueryLimit(CommandEngine engine, ClientSession session, long bytes)
     {
-        if (bytes <= engine.Settings.QueryBufferLimit || session.IsShardPeer)
+        if (bytes <= engine.Settings.QueryBufferLimit || session.IsMember)
         {
             return true;
         }

@@ -18,7 +18,7 @@ internal static class ReplicaPromotionRequest
         var request = RespRequest.Of(
             new ConnectRequest(master.Host, master.Port, host.Tls()), AnswerMax,
             [.. host.Login(), ["FAILOVER", "TO", self.Host, $"{self.Port}", "TIMEOUT", $"{HandoverMaxMs}"]]);
-        RespCall.Start(host.Machine.Network, host.Machine.Workers, request with { Traffic = host.Traffic }, outcome =>
+        RespCall.Start(host.Machine.Network, host.Machine.Workers, request with { Proof = host.ProofFor(master), Traffic = host.Traffic }, outcome =>
         {
             if (outcome.Error is { } error)
             {

@@ -98,7 +98,7 @@ internal sealed class SlotImportTask
         _isCalling = true;
         var request = RespRequest.Of(new ConnectRequest(source.Host, source.Port, _host.Tls()), AnswerMax,
             commands) with
-        { Logins = _host.Login(), Traffic = _host.Traffic };
+        { Proof = _host.ProofFor(source), Logins = _host.Login(), Traffic = _host.Traffic };
         RespCall.Start(_host.Machine.Network, _host.Machine.Workers, request, outcome => _host.Keyspace.Post(new SourceReplyReceived(this, answered, outcome)));
     }
 

@@ -60,6 +60,9 @@ internal sealed class SlotMoveServices(DataNodeContext context, CommandEngine en
     /// <inheritdoc cref="Credentials.ToCommands"/>
     public string[][] Login() => replication.Credentials.ToCommands();
 
+    /// <inheritdoc cref="Credentials.ProofFor"/>
+    public MemberProof? ProofFor(ShardNode node) => replication.Credentials.ProofFor(node.Host, node.Port);
+
     /// <summary>Asks one sentinel to change the slot map. Each retry asks a different sentinel, in turn.</summary>
     public void Ask(SlotMapChangeRequest change, int attempt) => context.Shell.Announcer.Post(new SlotChangeRequest(change, attempt));
 

@@ -235,7 +235,7 @@ internal sealed class SlotTransfer
         if (_host.Cluster.View.Find(Move.To)?.Master is { } master)
         {
             _host.Machine.Network.Connect(
-                new ConnectRequest(master.Host, master.Port, _host.Tls()), result => _host.Keyspace.Post(new TargetConnectResult(this, result)));
+                new ConnectRequest(master.Host, master.Port, _host.Tls()), result => _host.Keyspace.Post(new TargetConnectResult(this, master, result)));
         }
         else
         {
@@ -243,7 +243,7 @@ internal sealed class SlotTransfer
         }
     }
 
-    private void OnConnected(ConnectResult result)
+    private void OnConnected(ShardNode target, ConnectResult result)
     {
         if (Stage != Connecting)
         {
@@ -251,7 +251,9 @@ internal sealed class SlotTransfer
         }
         else if (result.IsConnected)
         {
-            _attempt = new SlotTransferAttempt(_host, Move, new MoveLink(result.Socket, _host.Traffic, _pacer.RequestTurn), _state, _history, _pacer);
+            var link = new MoveLink(result.Socket, _host.Traffic, _pacer.RequestTurn);
+            link.Introduce(_host.ProofFor(target));
+            _attempt = new SlotTransferAttempt(_host, Move, link, _state, _history, _pacer);
         }
         else
         {
@@ -360,8 +362,8 @@ internal sealed class SlotTransfer
         _attempt = null;
     }
 
-    private sealed record TargetConnectResult(SlotTransfer Transfer, ConnectResult Result) : IKeyspaceWorkItem
+    private sealed record TargetConnectResult(SlotTransfer Transfer, ShardNode Target, ConnectResult Result) : IKeyspaceWorkItem
     {
-        public void Execute(KeyspaceWorkContext turn) => Transfer.OnConnected(Result);
+        public void Execute(KeyspaceWorkContext turn) => Transfer.OnConnected(Target, Result);
     }
 }

@@ -30,11 +30,14 @@ internal sealed class MasterConnectOptions(NodeSettings settings, ServerSettings
     /// <summary>The certificates for a connection to a port that is known to have TLS.</summary>
     public TlsContext Tls => tls;
 
-    /// <summary>The user and password with which this node logs in to other nodes; empty if none is set.</summary>
+    /// <summary>How this node logs in to other nodes.</summary>
     public Credentials Credentials => new(
         inForce.Get(Setting.MasterUser), settings.IsFromFile(settings.Replication.MasterPassword)
             ? settings.Replication.MasterPassword.Value
-            : new CurrentAndPreviousSecret(inForce.Get(Setting.MasterPassword)));
+            : new CurrentAndPreviousSecret(inForce.Get(Setting.MasterPassword)))
+    {
+        ClusterSecret = inForce.ClusterSecret.Value,
+    };
 
     /// <summary>Turns TLS on or off for new connections. Returns why it cannot, or null.</summary>
     public string? UseTls(bool isOn)

@@ -148,6 +148,8 @@ internal sealed class UpstreamClient(
 
         _connection = new MasterConnection(ended.Socket, traffic, actor.Mailbox, _machine);
         _commands = new MasterCommandBatch(master, _generation, _connection);
+        var (proof, reached) = (access.Credentials.ProofFor(_link.Settings.Host, _link.Settings.Port), _connection.RemoteEndPoint.ToString());
+        _link.AnswerChallenge = proof is null ? null : challenge => proof.Answer(challenge, reached);
         Step(UpstreamLinkInput.ConnectedToMaster.Instance);
         _isReceiving = _connection is not null;
         _connection?.StartReceiving();

@@ -27,6 +27,7 @@ internal sealed class PeerReplicationInfoClient(MachineServices machine, Credent
         // Send AUTH as an ordinary command, whose failure does not end the call: a node without a password refuses AUTH, and still answers INFO.
         var request = RespRequest.Of(
             new ConnectRequest(address.Host, address.Port, tls), AnswerTimeMax, [.. credentials.ToCommands(), ["INFO", "replication"]]);
+        request = request with { Proof = credentials.ProofFor(address.Host, address.Port) };
         RespCall.Start(machine.Network, machine.Workers, request, outcome => answered(outcome.Answer is { IsError: false } info ? info.Text : ""));
     }
 }

@@ -1,5 +1,6 @@
 using AkkaKv.Definitions.Table;
 using AkkaKv.Platform;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Definitions.Parameters;
 
@@ -251,6 +252,9 @@ public sealed class ServerSettings : ISettingValues
 
     /// <summary>The secret with which routers authenticate; if it is empty, no router can. No command shows the secret.</summary>
     public RotatingSecret ClusterSecret { get; init; } = new(CurrentAndPreviousSecret.None);
+
+    /// <summary>The configured address at which the cluster's other processes call this node.</summary>
+    public HostPort AnnouncedAddress { get; set; } = new("", 0);
 
     /// <inheritdoc/>
     public T Get<T>(Setting<T> setting)

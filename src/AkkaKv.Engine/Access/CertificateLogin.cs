@@ -28,8 +28,9 @@ public static class CertificateLogin
         {
             (session.Account, session.IsAuthenticated) = (user, true);
         }
-        else
+        else if (first.Count < 2 || !IsFromRouter(first[1]))
         {
+            // A member that asks for a challenge after its PING needs no user.
             engine.Logins.LogDenial(session, CertifiedUsers.Refusal(names), nowMs);
         }
     }

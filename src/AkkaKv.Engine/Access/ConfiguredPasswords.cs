@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text;
 using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Parameters;
@@ -37,6 +38,22 @@ public sealed class ConfiguredPasswords(CommandEngine engine)
             return engine.Settings.Get(Setting.TlsAuthClientsUser) == "off"
                 && engine.Access.Authenticate(user, Encoding.UTF8.GetBytes(engine.Settings.Get(Setting.MasterPassword))) is null;
         }
+    }
+
+    /// <summary>
+    /// Fingerprints of the passwords that the catalog may not keep equal on all nodes: the default user's, and those from files. They are keyed, once with
+    /// each accepted cluster secret, so that their reader cannot try out passwords.
+    /// </summary>
+    internal string ComputeSharedMarks()
+    {
+        const int markBytes = 4;
+        AccessControl access = engine.Access;
+        byte[] passwords = Encoding.UTF8.GetBytes(string.Concat(
+            from user in access.Users
+            where user is { IsEnabled: true, NeedsNoPassword: false } && (user == access.Default || access.Files.Has(user.Name))
+            select $"{user.Name} {user.PasswordSummary}\n"));
+        return passwords.Length == 0 ? "none" : string.Join(',', engine.Settings.ClusterSecret.Value.Accepted.Select(
+            secret => Convert.ToHexStringLower(HMACSHA256.HashData(Encoding.UTF8.GetBytes(secret), passwords), 0, markBytes)));
     }
 
     /// <summary>Records the configured passwords, ignoring values saved by CONFIG REWRITE.</summary>

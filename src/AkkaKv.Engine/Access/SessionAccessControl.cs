@@ -12,9 +12,13 @@ namespace AkkaKv.Engine.Access;
 /// </summary>
 internal readonly struct SessionAccessControl(CommandEngine engine)
 {
+    /// <summary>Gives the members' identity to a connection that has proved the cluster's secret.</summary>
+    public static void LogInMember(ClientSession session) => (session.IsMember, session.IsAuthenticated, session.Account) = (true, true, null);
+
     /// <summary>Resets the connection to the default user. It counts as authenticated if that user needs no password.</summary>
     public void LogOut(ClientSession session)
     {
+        session.IsMember = false;
         session.Account = engine.Access.Default;
         session.IsAuthenticated = engine.Access.Default.IsOpen;
     }
@@ -26,6 +30,7 @@ internal readonly struct SessionAccessControl(CommandEngine engine)
         ClientSession session = context.Session;
         if (engine.Access.Authenticate(name, password) is { } account)
         {
+            session.IsMember = false;
             session.Account = account;
             session.IsAuthenticated = true;
             return true;

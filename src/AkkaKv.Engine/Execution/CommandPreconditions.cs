@@ -271,7 +271,7 @@ internal sealed class CommandPreconditions
             return false;
         }
 
-        return _engine.Pause.HoldsAllCommands(nowMs)
+        return (_engine.Pause.HoldsAllCommands(nowMs) && !IsSupervision(session, row, request))
             || MayChange(session, row, request)
             || (_engine.Shard.ReadsWait && (FlagsWithTransaction(session, row, request) & DataAccessFlags) != 0)
             || (_engine.Shard.ReadsWait && RouterResults.IsQuestion(session, request));
@@ -312,6 +312,11 @@ internal sealed class CommandPreconditions
     private bool IsForShard(CommandRow row) => _engine.ShardSettings.Has(row) || _engine.Scripts.Shared.Has(row);
 
     private static bool IsSentinel(ClientSession session) => session.Name.StartsWith("sentinel-", StringComparison.Ordinal);
+
+    /// <summary>Whether a member introduces itself or watches this node. If a pause held that back, the node would count as failed.</summary>
+    private bool IsSupervision(ClientSession session, CommandRow row, in RequestArguments request) => session.IsMember
+        ? !session.IsShardPeer && (FlagsWithTransaction(session, row, request) & DataAccessFlags) == 0
+        : session.Router is null && row.FullName == "client|routed";
 
     private bool MayChange(ClientSession session, CommandRow row, in RequestArguments request)
     {

@@ -65,8 +65,11 @@ public sealed class ClientSession
     /// <summary>Whether the requests come from another data node: this node's master, or the source of a slot move.</summary>
     internal bool IsOtherNode => Import is not null || Kind == SessionKind.Master;
 
-    /// <summary>Whether the master of another shard coordinates transactions over this connection. The limits for clients' requests do not apply.</summary>
-    public bool IsShardPeer { get; internal set; }
+    /// <summary>Whether the peer has proved the cluster's secret and acts for itself. It has no user, and the limits for clients do not apply.</summary>
+    public bool IsMember { get; internal set; }
+
+    /// <summary>Whether the master of another shard coordinates transactions over this connection.</summary>
+    public bool IsShardPeer => IsMember && Router is not null && !IsRouted;
 
     /// <summary>Whether the client is a backup tool: it has sent CHECKPOINT MARK, which needs administrator permissions.</summary>
     internal bool IsBackupTool { get; set; }

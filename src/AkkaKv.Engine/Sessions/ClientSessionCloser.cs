@@ -87,7 +87,7 @@ public sealed class ClientSessionCloser(CommandEngine engine)
         List<ClientSession>? idle = null;
         foreach (ClientSession session in engine.Sessions.InAnyOrder)
         {
-            if (session.Kind == SessionKind.Normal && session.Blocked is null && session.Router is null && !session.IsSubscribed
+            if (session.Kind == SessionKind.Normal && session.Blocked is null && session.Router is null && !session.IsSubscribed && !session.IsMember
                 && nowMs - session.LastInteractionMs > engine.Settings.IdleTimeoutSeconds * 1000L)
             {
                 (idle ??= []).Add(session);

@@ -22,7 +22,7 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
         from finding in new[]
         {
             node.IsResponding ? FindBadReplication() : DescribeSilence(),
-            FindLoginMismatch(),
+            FindLoginMismatch() ?? FindOtherPasswords(),
             FindDiskError(),
             FindFullMemory(),
             FindUnfinishedRestore(),
@@ -124,6 +124,17 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
         ? new("login_mismatch", ProblemSeverity.Degraded, "A data node's masterauth is not a password that it accepts itself, so replication may fail after a "
             + "failover", "Give all nodes the same users and replication.master-password.")
         : null;
+
+    /// <summary>Only masters check the logins of routers' clients, so a password file that one node has missed would show only after a failover.</summary>
+    private HealthFinding? FindOtherPasswords()
+    {
+        var model = (node.IsMaster ? cluster.Shards.FirstOrDefault(other => other.Slots is [_, ..]) ?? shard : shard).Master;
+        return node.State == ProcessState.Ok && Info["password_marks"] is { Length: > 0 } own && model.Info["password_marks"] is { Length: > 0 } expected
+            && !own.Split(',').Intersect(expected.Split(',')).Any()
+            ? new("password_mismatch", ProblemSeverity.Degraded, "The data nodes accept different passwords, so clients may be refused after a failover",
+                "Give all data nodes the same passwords, and finish a rotation on all machines.")
+            : null;
+    }
 
     private HealthFinding? FindDiskError()
     {

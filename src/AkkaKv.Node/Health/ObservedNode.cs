@@ -24,7 +24,7 @@ internal sealed class ObservedNode
 
     private static readonly FrozenSet<string> Fields = (
         "availability_zone role loading connected_clients maxclients used_memory maxmemory maxmemory_policy mem_not_counted_for_evict rdb_last_bgsave_status "
-            + "aof_last_write_status slave_cannot_write restore_incomplete "
+            + "password_marks aof_last_write_status slave_cannot_write restore_incomplete "
         + "aof_last_bgrewrite_status instantaneous_ops_per_sec instantaneous_eventloop_duration_usec acl_access_denied_auth master_link_status "
         + "master_sync_in_progress master_repl_offset "
         + "min_slaves_good_slaves min_replicas_to_write masterauth_mismatch write_lease errorstat_MISCONF cluster_stray_keys certificate_expires_soon "

@@ -25,6 +25,8 @@ internal sealed class ControlConnection(RoutedShard shard, MasterAddress address
 
     protected override long Id { get; } = shard.Loop.Host.NextClientId();
 
+    protected override bool CarriesClients => false;
+
     /// <summary>Adds a client to the router's next activity report to the master, so that the master's CLIENT LIST does not show that client as idle.</summary>
     public void NoteActivity(long clientId, string command)
     {
@@ -89,13 +91,8 @@ internal sealed class ControlConnection(RoutedShard shard, MasterAddress address
         }
     }
 
-    /// <summary>Without a login, the master would refuse long reports. This one needs no password or permission, and works for a disabled user too.</summary>
     protected override void SendSetup()
     {
-        if (IsTrusted)
-        {
-            Ask(RouterRequestBuilder.LogIn("default", true, ageMs: 0).View);
-        }
     }
 
     protected override void OnReady()

@@ -32,6 +32,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     private ConnectionWatchdog _watchdog;
     private bool _isScheduled;
     private bool _collectsFrame;
+    private bool _isMember;
     private int _ownCount;
     private int _ownFramesSeen;
 
@@ -96,6 +97,9 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     /// addresses mean that many clients share this connection.
     /// </summary>
     protected virtual string[] Origin => ["", "", "0"];
+
+    /// <summary>Whether clients' requests may use this connection. If not, it has the members' identity, and the limits for clients do not apply.</summary>
+    protected virtual bool CarriesClients => true;
 
     protected virtual bool OffersProof => !shard.RejectsProof;
 
@@ -464,8 +468,9 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         RunId = challenge.IsError ? null : "";
         if (!challenge.IsError)
         {
+            _isMember = !CarriesClients && MemberProof.IsInvitedBy(challenge.Text);
             var trust = RouterRequestBuilder.Routed(
-                ["TRUST", RouterChallengeResponse.Of(secret.Current, challenge.Text), RouterRequestBuilder.Number(Id), .. Origin]);
+                ["TRUST", RouterChallengeResponse.Of(secret.Current, challenge.Text), RouterRequestBuilder.Number(_isMember ? 0 : Id), .. Origin]);
             if (secret.Previous.Length > 0)
             {
                 Ask(trust.View, reply => OnFirstProofAnswered(reply, secret.Previous));
@@ -521,6 +526,12 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     private void BeginSetup()
     {
         State = ConnectionState.Introducing;
+        if (IsTrusted && !CarriesClients && !_isMember)
+        {
+            // An earlier release refuses long requests without a login. This one needs no password or permission, and works for a disabled user too.
+            Ask(RouterRequestBuilder.LogIn("default", hasPassword: true, ageMs: 0).View);
+        }
+
         SendSetup();
     }
 }

@@ -101,6 +101,8 @@ internal sealed class LostLinkResolver(RoutedShard shard)
     {
         protected override long Id { get; } = shard.Loop.Host.NextClientId();
 
+        protected override bool CarriesClients => false;
+
         protected override void SendSetup()
         {
         }

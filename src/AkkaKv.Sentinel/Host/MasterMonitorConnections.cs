@@ -23,6 +23,9 @@ internal sealed class MasterMonitorConnections(IMailbox monitor, INetwork networ
     private readonly HashSet<int> _connecting = [];
     private readonly ActorConnector _connects = new(network);
 
+    /// <summary>Gives the proof of membership to offer at an address, or null.</summary>
+    public Func<HostPort, MemberProof?>? ProofFor { get; init; }
+
     /// <summary>Converts a RESP reply from a monitored server into an input for the sentinel's master monitor.</summary>
     public static SentinelInput Translate(MonitorLinkReply reply)
     {
@@ -71,6 +74,7 @@ internal sealed class MasterMonitorConnections(IMailbox monitor, INetwork networ
         SentinelInput[] inputs = IPAddress.TryParse(host, out _) ? [opened] : [new HostNameResolved(host, socket.RemoteEndPoint.Address.ToString()), opened];
         var connection = new MonitoredNodeConnection(socket, traffic, link, monitor);
         _links.Add(link, connection);
+        connection.Introduce(ProofFor?.Invoke(ended.Open.Address));
         connection.StartReceiving();
         return inputs;
     }

@@ -27,6 +27,9 @@ internal sealed class AdminSession(TlsContext? tls, string[] login, bool isDryRu
 
     private readonly Dictionary<HostPort, RespClient> _clients = [];
 
+    /// <summary>The proof to offer on each connection, if the caller is a member of the cluster.</summary>
+    public MemberProof? Proof { get; init; }
+
     /// <summary>Prints a line for the operator.</summary>
     public void Say(string line) => output.WriteLine(line);
 
@@ -53,6 +56,7 @@ internal sealed class AdminSession(TlsContext? tls, string[] login, bool isDryRu
             if (!_clients.TryGetValue(address, out RespClient? client))
             {
                 _clients[address] = client = await RespClient.ConnectAsync(address, tls, deadline.Token).ConfigureAwait(false);
+                client.Introduce(Proof);
 
                 // Ignore ERR, which means that this node has no password. Sentinels often have none even if data nodes do.
                 if (login.Length > 0 && await client.CallAsync(deadline.Token, login).ConfigureAwait(false) is { IsError: true } refusal

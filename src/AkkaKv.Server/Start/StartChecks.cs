@@ -93,8 +93,9 @@ internal static class StartChecks
     }
 
     /// <summary>Proves the token to a machine of the cluster, and returns its present password and whether it resumes after a loss of power.</summary>
-    public static async Task<(string Password, bool Resumes)> FetchSettingsAsync(HostPort member, TlsContext tls)
+    public static async Task<(string Password, bool Resumes)> FetchSettingsAsync(HostPort member, NodeSettings settings)
     {
+        var tls = new TlsContext(settings.Tls);
         using var deadline = new CancellationTokenSource(JoinTimeout);
         string problem = $"{member} does not answer. Check --join, and that the firewall lets this machine through.";
         while (!deadline.IsCancellationRequested)
@@ -102,6 +103,7 @@ internal static class StartChecks
             try
             {
                 using RespClient client = await RespClient.ConnectAsync(member, tls, deadline.Token).ConfigureAwait(false);
+                client.Introduce(new MemberProof(settings.Cluster.Secret.Value, member, HasPassword: false));
                 RespValue reply = await client.CallAsync(deadline.Token, "CONFIG", "GET", "requirepass").ConfigureAwait(false);
                 if (reply is { IsError: false, Items: [_, { Text.Length: > 0 } password] })
                 {

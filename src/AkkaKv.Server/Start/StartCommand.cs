@@ -3,7 +3,6 @@ using System.Net;
 using System.Security.Cryptography;
 using AkkaKv.Cluster.Machines;
 using AkkaKv.Configuration;
-using AkkaKv.Network.Tls;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel.Machines;
@@ -145,7 +144,7 @@ internal sealed class StartCommand
             else
             {
                 var member = new HostPort(join, settings.Gateway.ReachablePort);
-                (string password, resumes) = await StartChecks.FetchSettingsAsync(member, new TlsContext(settings.Tls)).ConfigureAwait(false);
+                (string password, resumes) = await StartChecks.FetchSettingsAsync(member, settings).ConfigureAwait(false);
                 StartDirectory.Write(directory.Password, password);
             }
 

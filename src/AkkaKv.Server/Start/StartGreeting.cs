@@ -75,7 +75,10 @@ internal sealed class StartGreeting(StartDirectory directory, NodeSettings setti
     private async Task<bool> TryAddRulesAsync()
     {
         var node = new HostPort(settings.Gateway.ReachableHost, settings.Gateway.ReachablePort);
-        using var session = new AdminSession(new TlsContext(settings.Tls), ["AUTH", settings.Gateway.Password.Current], isDryRun: false, TextWriter.Null);
+        using var session = new AdminSession(new TlsContext(settings.Tls), login: [], isDryRun: false, TextWriter.Null)
+        {
+            Proof = new MemberProof(settings.Cluster.Secret.Value, node, HasPassword: false),
+        };
         try
         {
             foreach (string prefix in Rules)

@@ -63,23 +63,19 @@ public sealed class RefusedMoveTests(ShardedClusterFixture shared) : IAsyncLifet
         }
     }
 
-    [Theory]
-    [InlineData("right", "NOPERM")]
-    [InlineData("wrong", "WRONGPASS")]
-    public async Task A_resharding_tool_gets_an_error_when_the_target_refuses_the_source(string password, string error)
+    [Fact]
+    public async Task A_resharding_tool_gets_an_error_when_the_target_refuses_the_slot()
     {
-        await OkAsync(_target, "ACL", "SETUSER", "mover", "on", ">right", "+psync", "+replconf", "+ping");
-        await OkAsync(_source, "CONFIG", "SET", "masteruser", "mover", "masterauth", password);
+        await OkAsync(_target, "CONFIG", "SET", "maxmemory", "1mb");
         try
         {
             await OkAsync(_source, "CLUSTER", "SETSLOT", $"{Slot}", "MIGRATING", _targetId);
             RespValue reply = await RespConnection.OnceAsync(_source, "CLUSTER", "SETSLOT", $"{Slot}", "NODE", _targetId);
-            Assert.StartsWith($"ERR Slot {Slot} has not moved: the target says: {error}", reply.Text, StringComparison.Ordinal);
+            Assert.StartsWith($"ERR Slot {Slot} has not moved: the slots take", reply.Text, StringComparison.Ordinal);
         }
         finally
         {
-            await OkAsync(_source, "CONFIG", "SET", "masteruser", "", "masterauth", "");
-            await RespConnection.OnceAsync(_target, "ACL", "DELUSER", "mover");
+            await OkAsync(_target, "CONFIG", "SET", "maxmemory", "0");
         }
     }
 

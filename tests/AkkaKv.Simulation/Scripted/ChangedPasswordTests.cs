@@ -10,7 +10,7 @@ public sealed class ChangedPasswordTests(ITestOutputHelper output) : PasswordCha
     public void A_stale_masterauth_is_reported_in_INFO_before_the_next_failover()
     {
         Configure(Old);
-        StartWithOldPassword(new() { Sentinels = 1 });
+        StartWithOldPassword(new() { Sentinels = 1, SentinelTuning = ["sentinel.hold-feature-level=on"] });
         Assert.DoesNotContain("masterauth_mismatch", Ask(Node(2), "INFO", "replication"));
         Order(Node(2), $"CONFIG SET masterauth {Leaked}");
         Assert.Equal("1", Info(Node(2), "replication", "masterauth_mismatch"));
@@ -76,7 +76,7 @@ public sealed class ChangedPasswordTests(ITestOutputHelper output) : PasswordCha
         StartWithOldPassword(OneNode);
         Order(Sentinel, $"SENTINEL SET mymaster auth-pass {Leaked}", "SENTINEL MONITOR other 10.0.9.9 6379 1", "SENTINEL SET other auth-pass its-own");
         StartAgain(Sentinel);
-        AwaitLog(Sentinel, "+sdown master mymaster");
+        Assert.Contains(Leaked, ReadFile(Sentinel, PathOf(Sentinel, "sentinel.json")));
 
         Configure(New);
         StartAgain(Node(1), Sentinel);
@@ -85,6 +85,7 @@ public sealed class ChangedPasswordTests(ITestOutputHelper output) : PasswordCha
         AwaitLog(Sentinel, "replaces the remembered one");
         AwaitReply("name=sentinel-", Node(1), "CLIENT", "LIST");
         Order(Sentinel, "SENTINEL FLUSHCONFIG");
+        Assert.DoesNotContain(Leaked, ReadFile(Sentinel, PathOf(Sentinel, "sentinel.json")));
         Assert.Contains("its-own", ReadFile(Sentinel, PathOf(Sentinel, "sentinel.json")));
     }
 }

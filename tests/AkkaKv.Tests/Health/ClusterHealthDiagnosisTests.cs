@@ -23,6 +23,8 @@ public sealed class ClusterHealthDiagnosisTests
         ["a replica does not count yet"] = ("Degraded node_syncing no_failover", c => c.Standing(1, "whole=0")),
         ["a replica has no link"] = ("Degraded link_down no_failover", c => c.Info(1, "master_link_status:down")),
         ["a replica has a wrong masterauth"] = ("Degraded login_mismatch", c => c.Info(1, "masterauth_mismatch:1")),
+        ["a replica has missed a password"] = ("Degraded password_mismatch", c => c.Info(0, "password_marks:aa").Info(1, "password_marks:bb")),
+        ["the cluster secret is being rotated"] = ("Healthy", c => c.Info(0, "password_marks:aa").Info(1, "password_marks:bb,aa")),
         ["a replica lacks the newest catalog"] =
             ("Healthy catalog_lagging", c => c.Views(view => view with { CatalogLaggards = [new("", "", "n1:6379", "")] })),
         ["the sentinels' disks fail"] = ("Degraded sentinel_cannot_write", c => c.Views(view => view with { CannotWrite = true })),

@@ -18,6 +18,10 @@ internal sealed class AuthenticationCommands(AccessControl access, SessionAccess
     {
         switch (context.Args.Count)
         {
+            case 2 or 3 when context.Session.IsMember:
+                // A member sends its ordinary login without waiting to hear whether it needs one.
+                context.Reply.Ok();
+                return;
             case 2 when access.Default.NeedsNoPassword:
                 context.Reply.Error(
                     "ERR AUTH <password> called without any password configured for the default user. Are you sure your configuration is correct?"u8);

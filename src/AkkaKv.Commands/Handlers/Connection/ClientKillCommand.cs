@@ -57,7 +57,10 @@ internal sealed class ClientKillCommand(
             // shards too, because only the shard where the client is blocked knows that it is.
             bool counts = RouterReconnectHistory.IsListedFor(context.Session, session)
                 || (filter is { WantsBlocked: true } && session.Router is { Role: RouterConnectionRole.Extra });
-            if (session.IsClosing || !counts || !chosen(session))
+
+            // An application that disconnects "all other clients" does not mean the sentinels and the slot moves.
+            bool isSpared = context.Session.IsRouted && session is { IsMember: true, Kind: SessionKind.Normal };
+            if (session.IsClosing || !counts || isSpared || !chosen(session))
             {
                 continue;
             }

@@ -2,6 +2,8 @@ using System.Globalization;
 using System.Text;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Access;
+using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Access;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Results;
 using AkkaKv.Engine.Sessions;
@@ -11,7 +13,7 @@ namespace AkkaKv.Commands.Handlers.Connection;
 
 /// <summary>
 /// Implements CLIENT ROUTED, with which a router identifies a connection as its own. Once the router has authenticated with the CHALLENGE and TRUST
-/// subcommands, it may use <see cref="TrustedRouterCommands"/>.
+/// subcommands, it may use <see cref="TrustedRouterCommands"/>. The cluster's other processes use CHALLENGE and MEMBER.
 /// </summary>
 internal sealed class RoutedClientCommand(
     IServerControl server, IReplicationControl replication, SessionRegistry sessions, RouterReconnectHistory routers, ConnectionAdmission admission,
@@ -37,6 +39,10 @@ internal sealed class RoutedClientCommand(
         else if (context.Args.Count == 8 && context.IsWord(2, "TRUST"u8))
         {
             Trust(context);
+        }
+        else if (context.Args.Count > 3 && context.IsWord(2, "MEMBER"u8))
+        {
+            AdmitMember(context);
         }
         else if (!crossShard.TryProbe(context)
             && (context.Session.Router is not { } link || !(crossShard.TryRun(context) || trustedRouter.TryRun(context, link))))
@@ -91,14 +97,41 @@ internal sealed class RoutedClientCommand(
 
         Span<byte> random = stackalloc byte[ChallengeBytes];
         server.FillRandom(random);
-        context.Session.RouterChallenge = Convert.ToHexStringLower(random);
+        context.Session.RouterChallenge = Convert.ToHexStringLower(random) + MemberProof.ChallengeSuffix;
         context.Reply.Bulk(context.Session.RouterChallenge);
+    }
+
+    /// <summary>CLIENT ROUTED MEMBER proof…: checks a <see cref="MemberProof"/>. A connection of a router's client never gets the identity.</summary>
+    private void AdmitMember(CommandContext context)
+    {
+        (ClientSession session, ServerSettings settings) = (context.Session, context.Settings);
+        string? challenge = session.RouterChallenge;
+        session.RouterChallenge = null;
+        var asReplica = new HostPort(
+            settings.Get(Setting.ReplicaAnnounceHost) is { Length: > 0 } host ? host : settings.AnnouncedAddress.Host,
+            settings.Get(Setting.ReplicaAnnouncePort) is not 0 and var port ? port : settings.AnnouncedAddress.Port);
+        string[] addresses = [session.LocalAddress, settings.AnnouncedAddress.ToString(), asReplica.ToString()];
+        if (challenge is null || session.IsRouted || session.Router is not null
+            || !MemberProof.IsValid(context.Args.From(3), settings.ClusterSecret.Value, challenge, addresses))
+        {
+            context.Reply.Error("WRONGPASS The proof does not match this node's cluster secret and address"u8);
+            return;
+        }
+
+        SessionAccessControl.LogInMember(session);
+        if (session.Place == ConnectionPlace.Candidate)
+        {
+            admission.Recognize(session);
+        }
+
+        context.Reply.Ok();
     }
 
     /// <summary>
     /// CLIENT ROUTED TRUST proof id address local-address age-ms: authenticates a router's connection. The address is that of the router's client; it is empty
     /// if many clients share the connection. The reply contains the node's run id, whether the node had deliberately disconnected that client, and whether the
-    /// node is a replica. A member of a quorum adds the id of the <see cref="RouterLink"/>. The master of another shard sends the id 0.
+    /// node is a replica. A member of a quorum adds the id of the <see cref="RouterLink"/>.
+    /// The id 0 asks for the members' identity. The master of another shard sends it, and a router on a connection that carries no clients.
     /// </summary>
     private void Trust(CommandContext context)
     {
@@ -118,7 +151,7 @@ internal sealed class RoutedClientCommand(
 
         if (id == 0)
         {
-            (session.IsShardPeer, session.IsAuthenticated, session.Account, session.IsNoEvict) = (true, true, null, true);
+            SessionAccessControl.LogInMember(session);
         }
         else if (!sessions.TryRename(session, id))
         {

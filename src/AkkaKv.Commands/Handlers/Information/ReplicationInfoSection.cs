@@ -48,9 +48,15 @@ internal sealed class ReplicationInfoSection(
                     $"ip={replica.Host},port={replica.Port},state={replica.State},offset={replica.Offset},lag={replica.LagSeconds}"));
         }
 
-        if ((facts.Master is not null || facts.Replicas.Count > 0) && definitions.Passwords.RefusesOwnLogin)
+        if ((facts.Master is not null || facts.Replicas.Count > 0) && facts.FeatureLevel < FeatureLevels.MemberIdentity
+            && definitions.Passwords.RefusesOwnLogin)
         {
             text.Flag("masterauth_mismatch", true);
+        }
+
+        if (context.Session.IsMember)
+        {
+            text.Field("password_marks", definitions.Passwords.ComputeSharedMarks());
         }
 
         if (facts.Observers > 0)

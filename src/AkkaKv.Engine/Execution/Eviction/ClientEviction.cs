@@ -4,7 +4,7 @@ namespace AkkaKv.Engine.Execution.Eviction;
 
 /// <summary>
 /// Keeps the total memory of clients below <c>maxmemory-clients</c> by disconnecting the largest first. Replicas, the master and the source of a slot move are
-/// not counted. Clients with CLIENT NO-EVICT are counted but never disconnected.
+/// not counted. Other members, and clients with CLIENT NO-EVICT, are counted but never disconnected.
 /// </summary>
 internal sealed class ClientEviction(CommandEngine engine)
 {
@@ -49,7 +49,7 @@ internal sealed class ClientEviction(CommandEngine engine)
 
             long own = ClientMemoryUsage.Of(session);
             bytes += own;
-            if (!session.IsNoEvict && session.Router is not { Role: RouterConnectionRole.Shared })
+            if (!session.IsNoEvict && !session.IsMember && session.Router is not { Role: RouterConnectionRole.Shared })
             {
                 _clients.Add((own, session));
             }
