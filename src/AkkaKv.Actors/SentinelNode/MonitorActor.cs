@@ -45,7 +45,7 @@ internal sealed class MonitorActor : LightweightReceiveActor, IWithTimers
                 _driver.Step(new InfoRefreshRequested());
             }
 
-            Sender.Tell(MasterReportBuilder.Of(monitor, machine.Clock.SentinelMs()));
+            Sender.Tell(MasterReportBuilder.Of(monitor, machine.Clock.SentinelMs()) with { LostLinks = _driver.LostLinks });
         });
     }
 

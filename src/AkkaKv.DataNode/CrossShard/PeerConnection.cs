@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Client;
 using AkkaKv.Definitions.Access;
+using AkkaKv.Engine.Statistics;
 using AkkaKv.Network;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
@@ -12,7 +13,8 @@ namespace AkkaKv.DataNode.CrossShard;
 /// A connection to another shard's master, for one call at a time. It proves the cluster's secret as a router does. Its events are posted to the keyspace
 /// actor, which alone uses its state.
 /// </summary>
-internal sealed class PeerConnection(DataNodeContext context, string shard, ShardNode master, CurrentAndPreviousSecret secret) : IReplyListener
+internal sealed class PeerConnection(DataNodeContext context, string shard, ShardNode master, CurrentAndPreviousSecret secret, ServerStatistics statistics)
+    : IReplyListener
 {
     private readonly ActorConnector _connector = new(context.Machine.Network);
     private readonly Queue<string> _secrets = new(secret.Accepted);
@@ -54,6 +56,18 @@ internal sealed class PeerConnection(DataNodeContext context, string shard, Shar
         Answer(null);
     }
 
+    /// <summary>Closes the connection because it has failed. Only one that was established is counted and logged.</summary>
+    public void Lose(string cause)
+    {
+        if (!IsClosed && _socket is not null && _onHandshakeReply is null)
+        {
+            statistics.LostMasterLinks++;
+            context.Log.Warning("Lost the link to the master {0} of {1}: {2}", new HostPort(master.Host, master.Port), shard, cause);
+        }
+
+        Close();
+    }
+
     public void Drop()
     {
         IsClosed = true;
@@ -69,7 +83,7 @@ internal sealed class PeerConnection(DataNodeContext context, string shard, Shar
         Post(() => (_onHandshakeReply ?? Answer)(value));
     }
 
-    void IReplyListener.OnClosed() => Post(Close);
+    void IReplyListener.OnClosed() => Post(() => Lose("the connection was closed or has broken"));
 
     private void Answer(RespValue? reply)
     {

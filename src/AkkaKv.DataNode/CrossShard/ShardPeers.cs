@@ -36,7 +36,7 @@ internal sealed class ShardPeers(DataNodeContext context, CommandEngine engine, 
         var connection = _connections.Find(one => one.IsIdle && one.Shard == shard && one.Master.Id == master.Id);
         if (connection is null)
         {
-            _connections.Add(connection = new PeerConnection(context, shard, master, engine.Settings.ClusterSecret.Value));
+            _connections.Add(connection = new PeerConnection(context, shard, master, engine.Settings.ClusterSecret.Value, engine.Statistics));
             connection.Open(new ConnectRequest(master.Host, master.Port, replication.OutgoingTls) { IsLongLived = true, ServesKeyspace = true });
         }
 
@@ -68,9 +68,13 @@ internal sealed class ShardPeers(DataNodeContext context, CommandEngine engine, 
         foreach (var connection in _connections.ToArray())
         {
             if (engine.Cluster!.View.Find(connection.Shard)?.Master.Id != connection.Master.Id
-                || nowMs >= connection.DueAtMs + (connection.IsIdle ? IdleMaxMs : 0))
+                || nowMs >= connection.DueAtMs + IdleMaxMs)
             {
                 connection.Close();
+            }
+            else if (!connection.IsIdle && nowMs >= connection.DueAtMs)
+            {
+                connection.Lose("it has not answered a call in time");
             }
         }
 

@@ -83,9 +83,15 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
     public static long StreamBytesMax(long maxMemory, long systemMemory) =>
         Math.Clamp((maxMemory > 0 ? Math.Min(maxMemory, systemMemory) : systemMemory) / 4, StreamBytesFloor, StreamBytesCeiling);
 
-    /// <summary>Whether the connection to the slot move's target and the key copy are still usable; if not, gives the reason.</summary>
+    /// <summary>Whether the connection to the slot move's target and the key copy are still usable; if not, gives the reason. Counts a lost link.</summary>
     public bool IsUsable(out string reason)
     {
+        if (link.IsClosed && _answered > 0)
+        {
+            host.Engine.Statistics.LostMasterLinks++;
+            host.Log.Warning("Lost the link to the master of {0} during a slot move: the connection was closed or has broken", move.To);
+        }
+
         reason = link.IsClosed ? "the connection to the target has ended" : _stream is { IsBroken: true } ? "a database was flushed or swapped meanwhile" : "";
         return reason.Length == 0;
     }

@@ -309,6 +309,7 @@ internal sealed class FollowedMaster
             return;
         }
 
+        _context.Engine.Statistics.LostReplicaLinks += isUp ? 0 : 1;
         IsLinkUp = isUp;
         WasLinkUp |= isUp;
 

@@ -76,7 +76,7 @@ internal sealed class UpstreamClient(
                 OnConnectEnded(ended);
                 break;
             case UpstreamMessage.MasterConnectionClosed closed when closed.Connection == _connection:
-                Step(new UpstreamLinkInput.DisconnectedFromMaster("Connection with master lost."));
+                Step(new UpstreamLinkInput.DisconnectedFromMaster("the connection was closed or has broken"));
                 break;
             case UpstreamMessage.SnapshotInstalled adopted:
                 OnAdopted(adopted);
@@ -365,7 +365,7 @@ internal sealed class UpstreamClient(
                 _keyspace.Post(new MasterLinkKeyspaceWork.MasterLinkStateChanged(master, _generation, isUp: true));
                 break;
             case UpstreamLinkEffect.LinkDown down:
-                actor.Log.Warning("{0}", down.Reason);
+                LogLinkDown(down.Reason);
                 _keyspace.Post(new MasterLinkKeyspaceWork.MasterLinkStateChanged(master, _generation, isUp: false));
                 break;
             case UpstreamLinkEffect.LogUpstreamMessage { IsWarning: true } warning:
@@ -374,6 +374,18 @@ internal sealed class UpstreamClient(
             case UpstreamLinkEffect.LogUpstreamMessage announce:
                 actor.Log.Info("{0}", announce.Text);
                 break;
+        }
+    }
+
+    private void LogLinkDown(string reason)
+    {
+        if (_link!.State == UpstreamState.Stopped)
+        {
+            actor.Log.Info("{0}", reason);
+        }
+        else
+        {
+            actor.Log.Warning("Lost the link to the master {0}: {1}", _link.Settings.ToString(), reason);
         }
     }
 

@@ -53,6 +53,12 @@ public sealed class ServerStatistics
     /// <summary>Clients disconnected because all clients together took too much memory.</summary>
     public long EvictedClients { get; internal set; }
 
+    /// <summary>How often this node, as a replica, has lost its master's stream since its start.</summary>
+    public long LostReplicaLinks { get; set; }
+
+    /// <summary>The links to other shards' masters that this node has lost since its start.</summary>
+    public long LostMasterLinks { get; set; }
+
     /// <summary>Clients disconnected because of <c>client-query-buffer-limit</c>.</summary>
     public long QueryLimitDisconnections => Volatile.Read(ref _queryLimitDisconnections);
 

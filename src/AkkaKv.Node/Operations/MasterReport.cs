@@ -36,6 +36,9 @@ public sealed record MasterReport(
     /// Whether the shard may have acknowledged writes through its quorum that must still be preserved, because no operator has agreed to lose them.
     /// </summary>
     public bool HasPast { get; init; }
+
+    /// <summary>How many of the sentinel's working connections to the master and its replicas have failed.</summary>
+    public long LostLinks { get; init; }
 }
 
 /// <summary>A sentinel's report on one watched data node.</summary>

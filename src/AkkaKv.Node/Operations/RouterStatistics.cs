@@ -74,6 +74,9 @@ public sealed class RouterStatistics
     /// <summary>The requests that were split, and so were not atomic, because they were too large for a transaction across shards.</summary>
     public long OversizedSplits { get; internal set; }
 
+    /// <summary>How many of the router's own and shared connections to masters have failed.</summary>
+    public long LostLinks { get; internal set; }
+
     /// <summary>The upper bound of a latency bucket: from 33 µs, doubling, to 8.6 s.</summary>
     public static long BoundNanoseconds(int bucket) => 1L << (FirstBoundShift + bucket);
 
@@ -102,5 +105,6 @@ public sealed class RouterStatistics
 
         sum.LatencySumNanoseconds += LatencySumNanoseconds;
         sum.OversizedSplits += OversizedSplits;
+        sum.LostLinks += LostLinks;
     }
 }

@@ -160,7 +160,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     public void Abandon()
     {
         Socket?.DiscardOutputOnClose();
-        Close();
+        Lose($"it has been silent for {SilentMs} ms");
     }
 
     public void Close()
@@ -245,7 +245,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
             var status = _scanner.Scan(bytes, ref position);
             if (status == ParseStatus.Error)
             {
-                Close();
+                Lose("its reply is malformed");
                 break;
             }
 
@@ -264,9 +264,9 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         return State == ConnectionState.Closed ? end : position;
     }
 
-    public override void OnEndOfInput() => Close();
+    public override void OnEndOfInput() => Lose("it has closed the connection");
 
-    public override void OnClosed() => Close();
+    public override void OnClosed() => Lose("the connection has broken");
 
     public override void OnDrained()
     {
@@ -329,6 +329,18 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         client.Replies.OnGroupReplies(this, group, bytes[position..end], longest);
         position = end;
         return true;
+    }
+
+    /// <summary>Closes a connection that has failed. One client's own connection is not reported, because masters close those for ordinary reasons.</summary>
+    private void Lose(string cause)
+    {
+        if (IsUsable && (!CarriesClients || this is SharedConnection))
+        {
+            Loop.Statistics.LostLinks++;
+            Loop.Host.Warn($"Lost the link to the master {address.Host}:{address.Port} for {(CarriesClients ? "clients' requests" : "the router")}: {cause}");
+        }
+
+        Close();
     }
 
     private void LoseRequests()
@@ -418,7 +430,13 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         var position = 0;
         if (!_awaited.TryPeek(out var own) || new ReplyReader().Read(frame, ref position, out var reply) != ParseStatus.Ok)
         {
-            Close();
+            Lose("it has sent an unexpected reply");
+            return;
+        }
+
+        if (WasReady && !CarriesClients && reply.IsError && reply.Text.StartsWith("ERR Protocol error", StringComparison.Ordinal))
+        {
+            Lose($"it answers {reply.Text}");
             return;
         }
 

@@ -37,6 +37,9 @@ internal sealed class MasterMonitorDriver(
     private bool _isDiskLate;
     private LeaseGrant? _lastGrant;
 
+    /// <summary>How many working connections to data nodes have failed.</summary>
+    public long LostLinks { get; private set; }
+
     /// <summary>Passes an input to the master's monitor, and performs the resulting effects.</summary>
     public void Step(SentinelInput input)
     {
@@ -151,7 +154,7 @@ internal sealed class MasterMonitorDriver(
     /// </summary>
     private bool IsSafeBeforeSave(object effect) => effect switch
     {
-        OpenLink or CloseLink => true,
+        OpenLink or CloseLink or ReportLostLink => true,
         SendCommand send => send.Tag is SentCommandPurpose.Introduction or SentCommandPurpose.Ping or SentCommandPurpose.Info,
         GrantLease grant => IsRenewal(grant.Grant),
         QueuedCommandReply answer => !answer.IsChange && !answer.IsVote,
@@ -182,6 +185,10 @@ internal sealed class MasterMonitorDriver(
                 break;
             case CloseLink close:
                 links.Close(close.Link);
+                break;
+            case ReportLostLink lost:
+                LostLinks++;
+                sentinel.Post(new WriteLog(SentinelEventSeverity.Warning, $"Lost the link to the data node {lost.Address} of {monitor.Name}: {lost.Cause}"));
                 break;
             case SendCommand send:
                 links.Send(send);

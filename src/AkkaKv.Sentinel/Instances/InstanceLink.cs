@@ -121,6 +121,7 @@ internal sealed class InstanceLink
                 Failed(LinkFailure.Unreachable);
                 return;
             case LinkState.Up when IsHalfOpen(now):
+                ReportLoss(_lastError.Length > 0 ? $"it answers PING with {_lastError}" : $"it has not answered for {now - SilentSince} ms");
                 _monitor.Outbox.Add(new CloseLink(Number));
                 Drop();
                 _connectAt = now;
@@ -197,6 +198,7 @@ internal sealed class InstanceLink
 
     public void Failed(LinkFailure reason)
     {
+        ReportLoss("the connection was closed or has broken");
         var wasUp = _state == LinkState.Up;
         if (reason == LinkFailure.Refused && _wasUp)
         {
@@ -349,6 +351,15 @@ internal sealed class InstanceLink
     }
 
     private bool IsHalfOpen(long now) => now >= HalfOpenAt;
+
+    /// <summary>Leaves out a connection that has never worked, so that one outage is reported once.</summary>
+    private void ReportLoss(string cause)
+    {
+        if (IsUp && LastOkReplyAt >= _stateSince)
+        {
+            _monitor.Outbox.Add(new ReportLostLink(Address, cause));
+        }
+    }
 
     private void SendClientName()
     {

@@ -15,6 +15,9 @@ public sealed record OpenLink(int Link, HostPort Address) : SentinelEffect;
 /// <summary>Close a connection, and report no further events for it to the monitor.</summary>
 public sealed record CloseLink(int Link) : SentinelEffect;
 
+/// <summary>Tell the operator that a working connection to a data node has failed.</summary>
+public sealed record ReportLostLink(HostPort Address, string Cause) : SentinelEffect;
+
 /// <summary>The purpose of a command, which is passed back with its reply.</summary>
 public enum SentCommandPurpose
 {

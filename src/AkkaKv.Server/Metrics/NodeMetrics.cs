@@ -70,6 +70,7 @@ internal static class NodeMetrics
         InstanceReport[] replicas = [.. master.Instances.Where(instance => !instance.IsMaster)];
         text.Gauge(
             "redis_sentinel_master_status", "Whether the master's status is ok", master.Status == "ok" ? 1 : 0, [.. labels, ("master_status", master.Status)]);
+        text.Counter("akkakv_sentinel_lost_links_total", "Working connections to data nodes that have failed", master.LostLinks, name);
         text.Gauge("redis_sentinel_master_slaves", "Known replicas", replicas.Length, labels);
         text.Gauge("redis_sentinel_master_ok_slaves", "Replicas that are not down", replicas.Count(replica => !replica.IsDown), labels);
         text.Gauge("redis_sentinel_master_sentinels", "Known sentinels, this one included", master.Sentinels.Count, labels);

@@ -28,6 +28,12 @@ internal static class ReplicationMetrics
                 info.Number("quorum_writes_missing_from"));
         }
 
+        if (info["lost_links_replica"] is { Length: > 0 })
+        {
+            text.Counter("akkakv_replica_lost_links_total", "Times that this node has lost its master's stream", info.Number("lost_links_replica"));
+            text.Counter("akkakv_master_lost_links_total", "Connections to other shards' masters that have failed", info.Number("lost_links_master"));
+        }
+
         if (info["cross_shard_requests"] is { Length: > 0 })
         {
             text.Counter("akkakv_cross_shard_requests_total", "Requests across shards that this node has coordinated", info.Number("cross_shard_requests"));

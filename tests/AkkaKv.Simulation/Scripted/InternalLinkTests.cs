@@ -1,10 +1,13 @@
+using AkkaKv.Simulation.Clusters;
 using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>The limits for clients do not apply to the cluster's own links.</summary>
+/// <summary>The limits for clients do not apply to the cluster's own links, and a link that is lost is reported.</summary>
 public sealed class InternalLinkTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
+    private static readonly ClusterOptions TwoShards = new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2 };
+
     [Fact]
     public void A_router_keeps_its_control_connection_while_many_clients_work_and_after_they_have_left()
     {
@@ -30,5 +33,69 @@ public sealed class InternalLinkTests(ITestOutputHelper output) : ScriptedTestBa
         World.Run(3_000);
 
         Assert.Equal(before, CountConnections());
+    }
+
+    [Theory]
+    [InlineData("CLIENT PAUSE 20000 ALL")]
+    [InlineData("CLIENT KILL TYPE normal")]
+    [InlineData("CLIENT KILL USER default")]
+    [InlineData("CONFIG SET maxmemory-clients 1")]
+    [InlineData("CONFIG SET timeout 1")]
+    [InlineData("CONFIG SET client-output-buffer-limit", "normal 100 0 0")]
+    [InlineData("ACL SETUSER default off -@all")]
+    public void What_an_operator_does_to_clients_costs_no_link(string command, params string[] more)
+    {
+        Start(new() { HasPassword = true });
+        var (master, lost) = (Master, WatchLostLinks());
+
+        Assert.DoesNotContain("ERR", Ask(Connect(Router), [.. command.Split(' '), .. more]));
+        World.Run(22_000);
+
+        Assert.Empty(lost);
+        Assert.Equal(master, Master);
+    }
+
+    [Fact]
+    public void A_value_beyond_the_targets_limits_for_requests_is_moved()
+    {
+        Start(TwoShards);
+        AwaitReply("3000001", Node(1), "SETRANGE", "hello", "3000000", "x");
+        Assert.Equal("OK", Ask(Node(4), "CONFIG", "SET", "proto-max-bulk-len", "1mb", "client-query-buffer-limit", "1mb"));
+
+        Ask(Node(4), "CLUSTER", "MIGRATION", "IMPORT", "866", "866");
+
+        AwaitReply("3000001", Node(4), "STRLEN", "hello");
+    }
+
+    [Fact]
+    public void Each_role_reports_its_lost_link_to_a_killed_master()
+    {
+        Start(TwoShards);
+        var lost = WatchLostLinks();
+        AwaitReply("OK", Router, "MSET", "a", "1", "b", "2");
+        AwaitReply("OK", Router, "MSET", "b", "1", "a", "2");
+        var (caller, victim, replica) = Info(Node(1), "everything", "cross_shard_requests") != "0" ? (Node(1), Node(4), Node(5)) : (Node(4), Node(1), Node(2));
+        Assert.Empty(lost);
+
+        Kill(victim);
+        World.Run(5_000);
+
+        Assert.All([Router, caller, replica], host => Assert.Contains(lost, line => line.Host == host && line.Text.Contains(victim.Address)));
+        Assert.Single(lost, line => line.Host == Sentinel);
+        Assert.NotEqual("0", Info(replica, "replication", "lost_links_replica"));
+        Assert.NotEqual("0", Info(caller, "replication", "lost_links_master"));
+    }
+
+    private List<(SimulatedHost Host, string Text)> WatchLostLinks()
+    {
+        List<(SimulatedHost, string)> lost = [];
+        World.Logged += (host, line) =>
+        {
+            if (line.Contains("Lost the link to", StringComparison.Ordinal))
+            {
+                lost.Add((host, line));
+            }
+        };
+        return lost;
     }
 }

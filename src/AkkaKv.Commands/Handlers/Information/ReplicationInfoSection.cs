@@ -70,6 +70,8 @@ internal sealed class ReplicationInfoSection(
             text.Field("cluster_id", facts.ClusterId);
             text.Field("feature_level", facts.FeatureLevel);
             text.Field("feature_level_supported", FeatureLevels.Supported);
+            text.Field("lost_links_replica", context.Statistics.LostReplicaLinks);
+            text.Field("lost_links_master", context.Statistics.LostMasterLinks);
         }
 
         if (facts.Lease is { } lease)

@@ -190,7 +190,7 @@ internal sealed class FakeSentinel(SentinelGroupSimulation world, string id, Mas
             case RecordFailoverTimeline record:
                 Timelines.Add(record.Timeline);
                 break;
-            case AnnounceHandover or GrantLease:
+            case AnnounceHandover or GrantLease or ReportLostLink:
                 break;
             case AnnounceMaster announcement:
                 Announcements.Add(announcement);
