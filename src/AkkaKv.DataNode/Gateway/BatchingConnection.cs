@@ -66,7 +66,8 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     /// </summary>
     protected bool ReadBatch(CommandEngine engine, ClientSession session)
     {
-        _parser.Unauthenticated = engine.MustAuthenticate(session);
+        // A router of an earlier release proves the cluster's secret on its control connection, but never logs in there.
+        _parser.Unauthenticated = engine.MustAuthenticate(session) && session.Router is not { Role: RouterConnectionRole.Shared };
         if (_parser.Unauthenticated && UnsentBytes > RequestLimits.UnauthenticatedOutputMax)
         {
             OnUnreadBeforeLogin();

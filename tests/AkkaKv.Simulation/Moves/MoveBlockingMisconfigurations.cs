@@ -7,7 +7,7 @@ using AkkaKv.Simulation.Operators;
 
 namespace AkkaKv.Simulation.Moves;
 
-/// <summary>Simulated operator mistakes that keep a slot move from succeeding: too little memory, missing permissions, or a firewall.</summary>
+/// <summary>Simulated operator mistakes that keep a slot move from succeeding: too little memory, or a firewall.</summary>
 internal static class MoveBlockingMisconfigurations
 {
     private const long RetryMs = 200;
@@ -21,6 +21,8 @@ internal static class MoveBlockingMisconfigurations
     public static readonly SimulatedFault[] All =
     [
         new("little-memory", (scene, _) => LimitMemory(scene)) { ChanceMin = 0.2, LastsAllRound = true },
+
+        // A move uses the members' identity, so this one must not stop it.
         new("no-import-rights", (scene, _) => ForAWhile(scene, RevokeRights)) { Fits = options => options.Shards > 1, LastsAllRound = true },
 
         // Use this fault only if the shards are declared in the configuration. If the sentinels assign the shards, the cluster cannot become stable while the
