@@ -8,7 +8,8 @@ namespace AkkaKv.EndToEnd.Tests.Released;
 /// Clients that increment counters in many hash slots through a router. They never retry a request, and record every reply that is not the counter's expected
 /// next value.
 /// </summary>
-internal sealed class CounterIncrementClients : IAsyncDisposable
+/// <param name="prefix">Begins the names of the counters.</param>
+internal sealed class CounterIncrementClients(string prefix = "counter") : IAsyncDisposable
 {
     private const int ClientCount = 4;
     private const int KeysPerClient = 16;
@@ -19,13 +20,16 @@ internal sealed class CounterIncrementClients : IAsyncDisposable
     private volatile bool _isStopping;
 
     /// <summary>Switches all clients to another router, after each has received its last reply from the previous one.</summary>
-    public async Task UseAsync(int routerPort)
+    public Task UseAsync(int routerPort) => UseAsync(() => RespConnection.OpenAsync(routerPort));
+
+    /// <inheritdoc cref="UseAsync(int)"/>
+    public async Task UseAsync(Func<Task<RespConnection>> connect)
     {
         await StopAsync();
         _isStopping = false;
         for (var client = 0; client < ClientCount; client++)
         {
-            _clients[client] = CountAsync(client, routerPort);
+            _clients[client] = CountAsync(client, connect);
         }
     }
 
@@ -61,13 +65,13 @@ internal sealed class CounterIncrementClients : IAsyncDisposable
 
     public async ValueTask DisposeAsync() => await StopAsync();
 
-    private static string Name(int key) => $"counter:{key}";
+    private string Name(int key) => $"{prefix}:{key}";
 
-    private async Task CountAsync(int client, int routerPort)
+    private async Task CountAsync(int client, Func<Task<RespConnection>> connect)
     {
         try
         {
-            using var connection = await RespConnection.OpenAsync(routerPort);
+            using var connection = await connect();
             for (var round = 0; !_isStopping; round++)
             {
                 var key = (client * KeysPerClient) + (round % KeysPerClient);

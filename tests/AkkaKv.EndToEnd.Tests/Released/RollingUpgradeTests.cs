@@ -4,11 +4,11 @@ using AkkaKv.Slots;
 namespace AkkaKv.EndToEnd.Tests.Released;
 
 /// <summary>
-/// Upgrades a cluster that runs the last release (two shards with quorum writes) one process at a time, while clients increment counters through the router.
+/// Upgrades a cluster that runs f12ec17 (two shards with quorum writes) one process at a time, while clients increment counters through the router.
 /// </summary>
 public sealed class RollingUpgradeTests : IAsyncLifetime
 {
-    private static readonly string? ReleasedProgram = Environment.GetEnvironmentVariable("RELEASED_PROGRAM");
+    private static readonly string ReleasedProgram = RequiresReleasesFactAttribute.ReleaseOfLevel1;
 
     private readonly List<TestProcess> _upgraded = [];
     private readonly Dictionary<int, TestProcess> _running = [];
@@ -21,7 +21,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
     {
         // Use a long down-after, so that a busy test machine causes no unplanned failovers. Stopping a master does not depend on it, because the master hands
         // over its role first.
-        _cluster = await LocalCluster.StartShardsAsync(ReleasedProgram!, shards: 2, replicas: 2, "--set", "akkakv.sentinel.master-defaults.down-after=3s");
+        _cluster = await LocalCluster.StartShardsAsync(ReleasedProgram, shards: 2, replicas: 2, "--set", "akkakv.sentinel.master-defaults.down-after=3s");
         _routerPort = _cluster.RouterPort;
         await _clients.UseAsync(_routerPort);
         await _clients.AssertProgressAsync("the start");
@@ -34,7 +34,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
         _cluster.Dispose();
     }
 
-    [RequiresPreviousReleaseFact]
+    [RequiresReleasesFact]
     public async Task Sentinels_then_data_nodes_then_the_router_are_upgraded_without_an_error_or_a_lost_write()
     {
         await UpgradeSentinelsAsync();
@@ -49,7 +49,8 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
         await AssertUpgradedClusterSurvivesAsync();
     }
 
-    [RequiresPreviousReleaseFact]
+    [RequiresReleasesFact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task The_opposite_order_works_too()
     {
         await UpgradeRouterAsync();
@@ -60,7 +61,8 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
         await AssertUpgradedClusterSurvivesAsync();
     }
 
-    [RequiresPreviousReleaseFact]
+    [RequiresReleasesFact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task An_upgrade_is_rolled_back_while_the_feature_level_is_held()
     {
         await UpgradeRouterAsync();
@@ -100,7 +102,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
 
     private async Task AssertOldReleaseIsRefusedAsync()
     {
-        using (var router = TestProcess.Start(ReleasedProgram!, "node", _cluster.ConfigurationFile(_cluster.RouterPort)))
+        using (var router = TestProcess.Start(ReleasedProgram, "node", _cluster.ConfigurationFile(_cluster.RouterPort)))
         {
             await router.LineAsync("versions of AkkaKv that cannot be in one cluster");
         }
@@ -109,7 +111,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
         foreach (var port in (int[])[PortsOf(0).First(port => port != master), _cluster.SentinelPorts[2]])
         {
             await StopAsync(port);
-            var (code, output) = await TestProcess.RunAsync(ReleasedProgram!, "node", _cluster.ConfigurationFile(port));
+            var (code, output) = await TestProcess.RunAsync(ReleasedProgram, "node", _cluster.ConfigurationFile(port));
             Assert.True(code != 0 && output.Contains("it has format ", StringComparison.Ordinal), output);
             Launch(port, "node", _cluster.ConfigurationFile(port));
             await WaitUntilReadyAsync(port + Server.Local.LocalClusterOptions.HttpOffset);
@@ -125,7 +127,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
     });
 
     private void Launch(int port, params string[] arguments) =>
-        _upgraded.Add(_running[port] = _isRollingBack ? TestProcess.Start(ReleasedProgram!, arguments) : TestProcess.AkkaKv(arguments));
+        _upgraded.Add(_running[port] = _isRollingBack ? TestProcess.Start(ReleasedProgram, arguments) : TestProcess.AkkaKv(arguments));
 
     /// <summary>Upgrades one replica, then the master, then the other replica, so that each release is the other's master for a while.</summary>
     private async Task UpgradeShardAsync(int shard)
@@ -229,13 +231,5 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
             using var response = await http.GetAsync(new Uri($"http://127.0.0.1:{httpPort}/health/ready"));
             return response.IsSuccessStatusCode ? true : throw new IOException(await response.Content.ReadAsStringAsync());
         });
-    }
-
-    [AttributeUsage(AttributeTargets.Method)]
-    private sealed class RequiresPreviousReleaseFactAttribute : FactAttribute
-    {
-        public RequiresPreviousReleaseFactAttribute() => Skip = ReleasedProgram is null || !OperatingSystem.IsLinux()
-            ? "needs Linux and the last release: run tests/build-released, and set RELEASED_PROGRAM"
-            : null;
     }
 }
