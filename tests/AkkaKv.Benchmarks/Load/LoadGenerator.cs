@@ -31,11 +31,17 @@ internal sealed class LoadGenerator : IDisposable
     private long _nextRequest;
 
     public LoadGenerator(int port, int connections)
+        : this([new IPEndPoint(IPAddress.Loopback, port)], connections)
+    {
+    }
+
+    /// <summary>Spreads the connections evenly over several addresses.</summary>
+    public LoadGenerator(IPEndPoint[] addresses, int connections)
     {
         _clients = [.. Enumerable.Range(0, connections).Select(tag => new LoadClientConnection(tag))];
         foreach (var client in _clients)
         {
-            client.Socket.Connect(IPAddress.Loopback, port);
+            client.Socket.Connect(addresses[client.Tag % addresses.Length]);
             _epoll.Add(client.Socket, client.Tag);
         }
     }

@@ -12,12 +12,6 @@ internal sealed class LocalClusterProcesses : IDisposable
     /// <summary>How long to wait after resuming the processes that were stopped with SIGSTOP, so that the masters can regain their leases.</summary>
     private const int CatchUpMs = 500;
 
-    /// <summary>
-    /// Code that runs once in each round needs minutes of load to reach the program's threshold for its final compilation. With this one (in hexadecimal) it
-    /// needs seconds. A crowded local cluster would turn that compilation off.
-    /// </summary>
-    public static readonly List<(string, string)> EarlyCompilation = [("DOTNET_TC_CallCountThreshold", "200"), ("DOTNET_TieredCompilation", "1")];
-
     private readonly Process _parent;
     private readonly List<(string Role, int Id)> _children = [];
 
@@ -62,12 +56,8 @@ internal sealed class LocalClusterProcesses : IDisposable
     public TimeSpan ProcessorTime(string role) =>
         TimeSpan.FromSeconds(Average(role, process => ChildProcesses.ProcessorTime(process).TotalSeconds) * _children.Count(child => child.Role == role));
 
-    /// <summary>The part of <see cref="ProcessorTime"/> in which hot code was compiled.</summary>
-    public TimeSpan CompilerTime(string role) =>
-        TimeSpan.FromTicks(_children.Where(child => child.Role == role).Sum(child => ChildProcesses.CompilerTime(child.Id).Ticks));
-
-    /// <summary>The processor time of all processes that started in some roles, without the time in which hot code was compiled.</summary>
-    public TimeSpan WorkTime(params string[] roles) => TimeSpan.FromTicks(roles.Sum(role => (ProcessorTime(role) - CompilerTime(role)).Ticks));
+    /// <summary>The processor time of all processes that started in some roles.</summary>
+    public TimeSpan TotalProcessorTime(params string[] roles) => TimeSpan.FromTicks(roles.Sum(role => ProcessorTime(role).Ticks));
 
     /// <summary>The port of the node that starts as a shard's master; shards count from 0.</summary>
     public int MasterPort(int shard) => RouterPort + 1 + (shard * ShardOffset);

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using AkkaKv.Benchmarks.Conditions;
 using AkkaKv.Benchmarks.Load;
 using AkkaKv.Benchmarks.SideBySide;
@@ -33,7 +32,7 @@ internal sealed class CrossShardCostBenchmark(ShardingBenchmarkOptions options)
         }
 
         Console.WriteLine($"{Clients} clients, {options.Shards} shards of three nodes. Processor time of the router and all data nodes for a request, "
-            + $"less their time at rest and for compiling. Medians of {options.Rounds} turns; "
+            + $"their idle work included. Medians of {options.Rounds} turns; "
             + $"in brackets {MedianWithConfidenceInterval.Bounds(options.Rounds)}.");
         MarkdownTable.Header("", "control", "µs", "control, µs", "ratio", "thousand/s", "control, thousand/s");
         if (options.Rows.Contains("single") && options.Before.Length > 0)
@@ -63,11 +62,11 @@ internal sealed class CrossShardCostBenchmark(ShardingBenchmarkOptions options)
             MarkdownTable.Median(turns.Select(turn => turn.Ours.Rate / 1000)), MarkdownTable.Median(turns.Select(turn => turn.Control.Rate / 1000)));
     }
 
-    private static TimeSpan ProcessorTime(LocalClusterProcesses cluster) => cluster.WorkTime("router", "master", "replica");
+    private static TimeSpan ProcessorTime(LocalClusterProcesses cluster) => cluster.TotalProcessorTime("router", "master", "replica");
 
     private static LocalClusterProcesses Start(string program, int shards, int port, params string[] settings)
     {
-        var cluster = new LocalClusterProcesses(program, port, LocalClusterProcesses.EarlyCompilation, ["--shards", $"{shards}", .. settings]);
+        var cluster = new LocalClusterProcesses(program, port, ["--shards", $"{shards}", .. settings]);
         try
         {
             Polling.UntilAccepted(cluster.RouterPort, "MSET {b}ready 1 {a}ready 1");
@@ -116,24 +115,14 @@ internal sealed class CrossShardCostBenchmark(ShardingBenchmarkOptions options)
         using LoadGenerator ours = new(measured.Cluster.RouterPort, Clients), theirs = new(control.Cluster.RouterPort, Clients);
         ours.Run(measured.Batch, options.RoundTime);
         theirs.Run(control.Batch, options.RoundTime);
-        var (rest, controlRest) = (LoadAtRest(measured.Cluster), LoadAtRest(control.Cluster));
-        return [.. Enumerable.Range(0, options.Rounds).Select(_ => (Take(ours, measured, rest), Take(theirs, control, controlRest)))];
+        return [.. Enumerable.Range(0, options.Rounds).Select(_ => (Take(ours, measured), Take(theirs, control)))];
     }
 
-    /// <summary>The processors that a cluster keeps busy without clients.</summary>
-    private double LoadAtRest(LocalClusterProcesses cluster)
+    private TurnResult Take(LoadGenerator generator, RoutedLoad load)
     {
-        Thread.Sleep(Turn);
-        var (before, began) = (ProcessorTime(cluster), Stopwatch.GetTimestamp());
-        Thread.Sleep(options.RoundTime / 5);
-        return (ProcessorTime(cluster) - before) / Stopwatch.GetElapsedTime(began);
-    }
-
-    private TurnResult Take(LoadGenerator generator, RoutedLoad load, double atRest)
-    {
-        var (before, began) = (ProcessorTime(load.Cluster), Stopwatch.GetTimestamp());
+        var before = ProcessorTime(load.Cluster);
         var result = generator.Run(load.Batch, Turn);
-        var used = ProcessorTime(load.Cluster) - before - (Stopwatch.GetElapsedTime(began) * atRest);
+        var used = ProcessorTime(load.Cluster) - before;
         return new(result.Rate, used.TotalMicroseconds / result.Requests);
     }
 

@@ -10,6 +10,7 @@ internal static class ClusterCostBenchmark
 {
     private const int Clients = 50;
     private const int Keys = 100_000;
+    private const int PoolSize = 30;
 
     private static readonly TimeSpan Turn = TimeSpan.FromMilliseconds(500);
 
@@ -31,20 +32,24 @@ internal static class ClusterCostBenchmark
             }
         }
 
+        // No client leaves before the end, because a router would give its link to the master to the next one.
+        List<RespConnection> open = [];
+        Measure(options, servers, "connect, AUTH, EXISTS, stay open", (server, _) => OpenPool(server, open));
+        open.ForEach(connection => connection.Dispose());
         Array.ForEach([.. generators.Values], generator => generator.Dispose());
-        Measure(options with { WarmUp = Turn }, servers, "connect, AUTH, close", (server, time) => ConnectRepeatedly(server, time / 2));
     });
 
-    private static long ConnectRepeatedly(ReplicatedServer server, TimeSpan time)
+    private static long OpenPool(ReplicatedServer server, List<RespConnection> open)
     {
-        var count = 0;
-        for (var clock = Stopwatch.StartNew(); clock.Elapsed < time; count++)
+        for (var number = 0; number < PoolSize; number++)
         {
-            using var connection = new RespConnection(server.Port);
+            var connection = new RespConnection(server.Addresses[number % server.Addresses.Length]);
+            open.Add(connection);
             connection.Call(server.Login);
+            connection.Call("EXISTS key");
         }
 
-        return count;
+        return PoolSize;
     }
 
     /// <summary>Prints a row for each server. The load runs for a given time, and returns the number of its requests.</summary>

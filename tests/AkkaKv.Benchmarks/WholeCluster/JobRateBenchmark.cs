@@ -42,7 +42,7 @@ internal static class JobRateBenchmark
         using var process = Process.Start(new ProcessStartInfo(framework.Interpreter, [framework.Script, $"{server.Port}", $"{framework.Jobs}"])
         {
             RedirectStandardOutput = true,
-            Environment = { ["REDISCLI_AUTH"] = server.Password },
+            Environment = { ["REDISCLI_AUTH"] = server.Password, ["WORKER_HOST"] = $"{server.Addresses[1 % server.Addresses.Length].Address}" },
         })!;
         var output = process.StandardOutput.ReadToEndAsync();
         if (!process.WaitForExit(Patience) || process.ExitCode != 0)

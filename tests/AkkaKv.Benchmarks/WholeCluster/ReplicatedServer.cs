@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using AkkaKv.Benchmarks.Conditions;
 using AkkaKv.Benchmarks.Load;
 using AkkaKv.Benchmarks.Rates;
@@ -6,19 +7,22 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.WholeCluster;
 
-/// <summary>Three copies of the data with append-only files, behind one port: an AkkaKv cluster, or a peer's master with two replicas.</summary>
+/// <summary>Three copies of the data with append-only files: an AkkaKv cluster, or a peer's master with two replicas.</summary>
 internal sealed class ReplicatedServer(string name, int port, Func<TimeSpan> processorTime, Action end) : IDisposable
 {
     public string Name => name;
 
     public int Port => port;
 
+    /// <summary>The addresses over which clients are spread. The first is on 127.0.0.1.</summary>
+    public IPEndPoint[] Addresses { get; private init; } = [new(IPAddress.Loopback, port)];
+
     /// <summary>The password of the user <c>default</c>. A server that has none accepts any, so all clients log in alike.</summary>
     public string Password { get; private init; } = "none";
 
     public string Login => $"AUTH default {Password}";
 
-    /// <summary>The processor time of all processes so far, without that of .NET's optimising compiler.</summary>
+    /// <summary>The processor time of all processes so far, with nothing subtracted.</summary>
     public TimeSpan ProcessorTime => processorTime();
 
     /// <summary>Starts the installed peers, and then the clusters. Runs the measurement, and ends them all.</summary>
@@ -77,7 +81,7 @@ internal sealed class ReplicatedServer(string name, int port, Func<TimeSpan> pro
     public LoadGenerator Connect(int clients, int keys)
     {
         const int pipeline = 100;
-        var generator = new LoadGenerator(Port, clients);
+        var generator = new LoadGenerator(Addresses, clients);
         generator.Run(new RequestBatch(Login, pipeline: 1, keys: 0), TimeSpan.Zero);
 
         // The logins have taken the first numbers.
@@ -91,16 +95,20 @@ internal sealed class ReplicatedServer(string name, int port, Func<TimeSpan> pro
     private static ReplicatedServer StartMembers(string program, int port)
     {
         var members = new StartedMembers(program, port);
-        return new ReplicatedServer("`akkakv start`", port, () => members.WorkTime, members.Dispose) { Password = members.Password };
+        return new ReplicatedServer("`akkakv start`", port, () => members.ProcessorTime, members.Dispose)
+        {
+            Password = members.Password,
+            Addresses = [.. StartedMembers.Hosts.Select(host => new IPEndPoint(IPAddress.Parse(host), port))],
+        };
     }
 
     private static ReplicatedServer StartLocal(string program, int shards, int port)
     {
-        var cluster = new LocalClusterProcesses(program, port, LocalClusterProcesses.EarlyCompilation, ["--shards", $"{shards}"]);
+        var cluster = new LocalClusterProcesses(program, port, ["--shards", $"{shards}"]);
         Polling.UntilAccepted(port, "MSETNX {b}ready 1 {a}ready 1");
         return new ReplicatedServer(
             shards == 1 ? "`akkakv local`" : $"`akkakv local --shards {shards}`", port,
-            () => cluster.WorkTime("router", "master", "replica", "sentinel"), cluster.Dispose);
+            () => cluster.TotalProcessorTime("router", "master", "replica", "sentinel"), cluster.Dispose);
     }
 
     private static ReplicatedServer StartPeer(string program)

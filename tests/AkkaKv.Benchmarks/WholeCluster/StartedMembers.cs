@@ -1,11 +1,10 @@
 using System.Diagnostics;
 using System.Net.Sockets;
 using AkkaKv.Benchmarks.Conditions;
-using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.WholeCluster;
 
-/// <summary>Three members of <c>akkakv start</c> on loopback addresses. The one on 127.0.0.1 serves the clients, and is not the master.</summary>
+/// <summary>Three members of <c>akkakv start</c> on loopback addresses. Only the port for clients differs from the shipped settings.</summary>
 internal sealed class StartedMembers : IDisposable
 {
     private const string Founder = "127.0.0.2";
@@ -23,7 +22,7 @@ internal sealed class StartedMembers : IDisposable
         {
             Start(Founder, port);
             Polling.Until("the first member", () => IsListening(Founder, port));
-            foreach (var address in (string[])["127.0.0.1", "127.0.0.3"])
+            foreach (var address in Hosts.Except([Founder]))
             {
                 Start(address, port, "--join", Founder, "--token-file", Path.Combine(_directory, Founder, "join-token"));
             }
@@ -38,11 +37,13 @@ internal sealed class StartedMembers : IDisposable
         }
     }
 
+    /// <summary>The members' addresses. The master comes last.</summary>
+    public static string[] Hosts { get; } = ["127.0.0.1", "127.0.0.3", Founder];
+
     public string Password { get; }
 
     /// <inheritdoc cref="ReplicatedServer.ProcessorTime"/>
-    public TimeSpan WorkTime =>
-        TimeSpan.FromTicks(_members.Sum(member => (ChildProcesses.ProcessorTime(member) - ChildProcesses.CompilerTime(member.Id)).Ticks));
+    public TimeSpan ProcessorTime => TimeSpan.FromTicks(_members.Sum(member => ChildProcesses.ProcessorTime(member).Ticks));
 
     public void Dispose()
     {
@@ -58,7 +59,7 @@ internal sealed class StartedMembers : IDisposable
 
     private void Start(string address, int port, params string[] arguments) => _members.Add(Run(
         ["start", "--data-dir", Path.Combine(_directory, address), "--advertise", address, "--set", $"akkakv.router.port={port}", .. arguments],
-        LocalClusterProcesses.EarlyCompilation));
+        environment: []));
 
     private Process Run(string[] arguments, List<(string Name, string Value)> environment)
     {

@@ -12,7 +12,7 @@ internal sealed record WholeClusterOptions(string AkkaKvProgram, string[] Cluste
           --clusters LIST    start: three members of `akkakv start`; 1, 3: `akkakv local` with so many shards (all)
           --peers LIST       the ratios are over the first that is installed (redis,valkey)
           --rounds N         the turns that each server gets (9)
-          --seconds N        unmeasured load before the turns, in which .NET optimises the code (4)
+          --seconds N        unmeasured load before the turns, in which .NET optimises the code (20)
           --jobs N           the jobs of one turn (1000)
           --base-port N      the first cluster's port (7200)
           --quick            tiny sizes that only show that the benchmark works
@@ -29,7 +29,7 @@ internal sealed record WholeClusterOptions(string AkkaKvProgram, string[] Cluste
             [.. arguments.Choices("--peers", ["redis", "valkey"])
                 .Select(peer => peer == "redis" ? ComparedServerExecutables.Redis : ComparedServerExecutables.Valkey)],
             arguments.Number("--rounds", quick ? 1 : 9),
-            TimeSpan.FromSeconds(arguments.Number("--seconds", quick ? 1 : 4)),
+            TimeSpan.FromSeconds(arguments.Number("--seconds", quick ? 1 : 20)),
             arguments.Number("--jobs", quick ? 50 : 1000),
             arguments.Number("--base-port", 7200, max: 60_000));
         arguments.End();

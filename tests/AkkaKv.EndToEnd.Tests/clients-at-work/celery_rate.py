@@ -1,6 +1,6 @@
 """Enqueues Celery jobs while a worker completes them, and prints the seconds that this took, for the benchmark "jobs".
 
-Usage: REDISCLI_AUTH=PASSWORD python3 celery_rate.py PORT JOBS
+Usage: REDISCLI_AUTH=PASSWORD WORKER_HOST=HOST python3 celery_rate.py PORT JOBS
 """
 import multiprocessing
 import os
@@ -12,7 +12,9 @@ import celery
 
 warnings.simplefilter('ignore')
 port, jobs = map(int, sys.argv[1:])
-app = celery.Celery('rate', broker=f"redis://default:{os.environ['REDISCLI_AUTH']}@127.0.0.1:{port}")
+login = f"redis://default:{os.environ['REDISCLI_AUTH']}"
+app = celery.Celery('rate', broker=f'{login}@127.0.0.1:{port}')
+app.conf.broker_read_url = f"{login}@{os.environ['WORKER_HOST']}:{port}"
 
 # A killed worker can leave a job behind, which the next run must not count.
 app.conf.task_default_queue = f'rate-{os.getpid()}'

@@ -1,14 +1,15 @@
 // Adds BullMQ jobs while a worker completes them, and prints the seconds that this took, for the benchmark "jobs".
-// Usage: REDISCLI_AUTH=PASSWORD node bullmq-rate.mjs PORT JOBS
+// Usage: REDISCLI_AUTH=PASSWORD WORKER_HOST=HOST node bullmq-rate.mjs PORT JOBS
 import { Queue, Worker } from 'bullmq';
 
 const [port, jobs] = process.argv.slice(2).map(Number);
 const connection = { host: '127.0.0.1', port, username: 'default', password: process.env.REDISCLI_AUTH, maxRetriesPerRequest: null };
+const workerConnection = { ...connection, host: process.env.WORKER_HOST };
 const concurrency = 10;
 
 // The hash tag keeps the queue on one shard without a placement rule.
 const queue = new Queue('{rate}', { connection });
-const worker = new Worker('{rate}', async job => job.data.to.length, { connection, concurrency, removeOnComplete: { count: 0 } });
+const worker = new Worker('{rate}', async job => job.data.to.length, { connection: workerConnection, concurrency, removeOnComplete: { count: 0 } });
 await Promise.all([queue.waitUntilReady(), worker.waitUntilReady()]);
 
 let added = 0, completed = 0;
