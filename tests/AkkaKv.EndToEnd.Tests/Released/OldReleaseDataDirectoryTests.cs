@@ -25,6 +25,8 @@ public sealed class OldReleaseDataDirectoryTests : IDisposable
     [InlineData("ab3639c", "aof", "node", "akkakv.name=node")]
     [InlineData("f12ec17", "rdb", "node", "akkakv.name=node")]
     [InlineData("f12ec17", "aof", "node", "akkakv.name=node")]
+    [InlineData("e796840", "rdb", "node", "akkakv.name=node")]
+    [InlineData("e796840", "aof", "node", "akkakv.name=node")]
     public async Task A_data_directory_of_a_released_version_opens_whole(string version, string kind, string folder, string identity)
     {
         PastReleaseDataFiles.Copy(PastReleaseDataFiles.PathOf(version, kind, "node"), Path.Combine(_directory.FullName, folder));

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text.RegularExpressions;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Server.CommandLine;
 
@@ -17,6 +18,9 @@ public sealed class ReleasedSurfaceTests
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         var metrics = await Eventually.ResultAsync<string>("the metrics", async () => await http.GetStringAsync($"http://127.0.0.1:{httpPort}/metrics"));
 
+        // This verb parses its options itself, as redis-cli does.
+        var (_, cliHelp) = await TestProcess.RunAsync(TestProcess.Program, "cli", "--help");
+
         string[] present =
         [
             .. (await node.CallAsync("COMMAND", "LIST")).Items.Select(name => $"command {name.Text}"),
@@ -24,15 +28,17 @@ public sealed class ReleasedSurfaceTests
             .. (await node.CallAsync("INFO", "everything")).Text.Split('\n').Select(line => $"info {line.Split(':')[0]}"),
             .. metrics.Replace("# TYPE ", "", StringComparison.Ordinal).Split('\n').Select(line => $"metric {line.Split(' ', '{')[0]}"),
             .. Describe(CommandTree.Create(CommandTree.CreateJobs()), "", []),
+            .. Regex.Matches(cliHelp, "--[a-z-]+").Select(option => $"option cli {option.Value}"),
         ];
 
-        Assert.Empty((await File.ReadAllLinesAsync(PastReleaseDataFiles.PathOf("f12ec17", "surface.txt"))).Except(present));
+        Assert.Empty((await File.ReadAllLinesAsync(PastReleaseDataFiles.PathOf("e796840", "surface.txt"))).Except(present));
     }
 
     [Theory]
     [InlineData("3b82a03")]
     [InlineData("ab3639c")]
     [InlineData("f12ec17")]
+    [InlineData("e796840")]
     public async Task Every_setting_of_a_release_is_accepted(string release)
     {
         var (code, output) = await TestProcess.RunAsync(TestProcess.Program, "check", PastReleaseDataFiles.PathOf(release, "reference.conf"));
