@@ -1,6 +1,10 @@
+using AkkaKv.EndToEnd.Tests.Harness;
+
 namespace AkkaKv.EndToEnd.Tests.AtWork;
 
 /// <summary>Each library recovers by itself from any change of master, and a planned failover neither loses nor repeats a job.</summary>
+[Collection(WholeMachineCollection.Name)]
+[Trait(TestSuiteTraits.Name, TestSuiteTraits.Members)]
 public sealed class ClientLibraryFailoverTests(LibraryFailoverFixture work) : IClassFixture<LibraryFailoverFixture>
 {
     [ClientLibraryTheory("ioredis")]

@@ -31,8 +31,8 @@ internal sealed record JobFramework(string Name, string[] Producer, params strin
     public static string? WhyMissing() => InstalledPrograms.WhyMissing(Python, "ruby", "sidekiq") ?? NodeJsScripts.WhyMissing();
 
     /// <summary>Starts a producer or a worker.</summary>
-    public static TestProcess Start(string[] command, int port, string log) => TestProcess.Start("env", [
-        "--chdir", ClientLibrary.Folder!, $"REDIS_URL=redis://127.0.0.1:{port}", $"RQ_REDIS_URL=redis://127.0.0.1:{port}", $"JOB_LOG={log}",
+    public static TestProcess Start(string[] command, string url, string log) => TestProcess.Start("env", [
+        "--chdir", ClientLibrary.Folder!, $"REDIS_URL={url}", $"RQ_REDIS_URL={url}", $"JOB_LOG={log}",
         "PYTHONPATH=clients-at-work", "PYTHONDONTWRITEBYTECODE=1", "PYTHONUNBUFFERED=1", .. command,
     ]);
 }

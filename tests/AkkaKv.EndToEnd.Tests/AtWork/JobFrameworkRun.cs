@@ -13,15 +13,19 @@ internal sealed class JobFrameworkRun : IDisposable
 
     private readonly TestDirectory _directory = new();
     private readonly string _log;
-    private readonly WatchingProxy _proxy;
+    private readonly LoadBalancer _balancer;
     private readonly TestProcess _producer;
     private readonly TestProcess[] _workers;
 
-    public JobFrameworkRun(JobFramework framework, int routerPort)
+    /// <summary>Starts the programs, whose connections are spread over <paramref name="members"/>.</summary>
+    public JobFrameworkRun(JobFramework framework, StartedCluster cluster, ClusterMember[] members)
     {
-        (Name, _log, _proxy) = (framework.Name, _directory.Write("executions", ""), new WatchingProxy(routerPort));
-        _producer = JobFramework.Start(framework.Producer, _proxy.Port, _log);
-        _workers = [.. framework.Workers.Select(worker => JobFramework.Start(worker, _proxy.Port, _log))];
+        Name = framework.Name;
+        _log = _directory.Write("executions", "");
+        _balancer = new LoadBalancer(members, login: null);
+        string url = $"redis://{cluster.User?.Name}:{cluster.User?.Password ?? cluster.Password}@127.0.0.1:{_balancer.Port}";
+        _producer = JobFramework.Start(framework.Producer, url, _log);
+        _workers = [.. framework.Workers.Select(worker => JobFramework.Start(worker, url, _log))];
     }
 
     public string Name { get; }
@@ -37,7 +41,7 @@ internal sealed class JobFrameworkRun : IDisposable
     /// <summary>Fails if anything has gone wrong so far. Otherwise fills the backlog, up to a total of <paramref name="limit"/> jobs.</summary>
     public void Feed(int limit = int.MaxValue)
     {
-        Check(_proxy.Incidents.IsEmpty, $"saw this: {string.Join("; ", _proxy.Incidents)}");
+        Check(_balancer.Incidents.IsEmpty, $"saw this: {string.Join("; ", _balancer.Incidents)}");
         Check(!Programs.Any(program => program.HasEnded), "has lost a process");
         for (int last = Math.Min(limit, Executed + BacklogMax); Ordered < last;)
         {
@@ -64,7 +68,7 @@ internal sealed class JobFrameworkRun : IDisposable
     public void Dispose()
     {
         Array.ForEach(Programs, program => program.Dispose());
-        _proxy.Dispose();
+        _balancer.Dispose();
         _directory.Dispose();
     }
 

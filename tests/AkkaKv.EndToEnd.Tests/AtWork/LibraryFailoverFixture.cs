@@ -1,3 +1,4 @@
+using AkkaKv.EndToEnd.Tests.Failover;
 using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.AtWork;
@@ -6,13 +7,14 @@ namespace AkkaKv.EndToEnd.Tests.AtWork;
 /// A cluster whose master in turn hands over, is killed, is stopped and is frozen, while all installed client libraries run jobs against it. LIBRARIES_AT_WORK
 /// sets the number of rounds. A separate test checks each library's result.
 /// </summary>
+/// <remarks>Plain clients use members of <c>akkakv start</c>. Sentinel clients need open data nodes, so they get <c>akkakv local</c> afterwards.</remarks>
 public sealed class LibraryFailoverFixture : IAsyncLifetime
 {
     private static int Rounds => int.TryParse(Environment.GetEnvironmentVariable("LIBRARIES_AT_WORK"), out int rounds) ? rounds : 0;
 
     /// <summary>The reason to skip the client library tests; null if they are enabled.</summary>
     public static string? WhyOff { get; } =
-        Rounds > 0 ? null : "runs seventeen programs at once, for which the machine must have time; set LIBRARIES_AT_WORK=1";
+        Rounds > 0 ? null : "runs a dozen programs at once, for which the machine must have time; set LIBRARIES_AT_WORK=1";
 
     /// <summary>The time limit for a library to recover. It is long, because all libraries load the machine at once.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(40);
@@ -25,6 +27,7 @@ public sealed class LibraryFailoverFixture : IAsyncLifetime
 
     private readonly Dictionary<(string Library, string Way), TestProcess> _programs = [];
     private readonly Dictionary<(string Library, string Way), string> _failures = [];
+    private readonly Dictionary<(string Library, string Way), string> _outputs = [];
     private readonly List<TestProcess> _restarted = [];
     private readonly Dictionary<string, StackExchangeJobQueueClient> _stackExchange = [];
     private LocalCluster _cluster = null!;
@@ -41,32 +44,26 @@ public sealed class LibraryFailoverFixture : IAsyncLifetime
             return;
         }
 
-        ClientLibrary[] libraries = [.. ClientLibrary.All.Where(library => library.WhyMissing() is null)];
+        using (StartedCluster members = await StartedCluster.StartAsync())
+        {
+            MasterKiller killer = await MasterKiller.CreateAsync(members);
+            using var balancer = new LoadBalancer(killer.Survivors, members.LoginRequest);
+            Assert.Equal("OK", (await RespConnection.OnceAsync(balancer.Port, "ACL", "SETUSER", "app", "on", ">few", "~app:*", "+get")).Text);
+            using var end = new CancellationTokenSource();
+            Task peeping = PeepAsync(balancer.Port, end.Token);
+            try
+            {
+                await WorkAsync("router", [balancer.Port], change => ChangeMasterAsync(members, killer, change));
+            }
+            finally
+            {
+                await end.CancelAsync();
+                await peeping;
+            }
+        }
+
         _cluster = await LocalCluster.StartAsync();
-        foreach (int port in _cluster.DataPorts)
-        {
-            await RespConnection.OnceAsync(port, "ACL", "SETUSER", "app", "on", ">few", "~app:*", "+get");
-        }
-
-        foreach (ClientLibrary library in libraries)
-        {
-            _programs[(library.Name, "router")] = library.Start("router", [_cluster.RouterPort]);
-            _programs[(library.Name, "sentinel")] = library.Start("sentinel", _cluster.SentinelPorts);
-        }
-
-        _stackExchange["router"] = await StackExchangeJobQueueClient.StartAsync("router", [_cluster.RouterPort]);
-        _stackExchange["sentinel"] = await StackExchangeJobQueueClient.StartAsync("sentinel", _cluster.SentinelPorts);
-        using var end = new CancellationTokenSource();
-        Task peeping = PeepAsync(end.Token);
-        await AskAllAsync(0, "crash");
-        for (int change = 0; change < Changes.Length; change++)
-        {
-            await ChangeMasterAsync(Changes[change].Name);
-            await AskAllAsync(change + 1, Changes[change].IsPlanned ? "planned" : "crash");
-        }
-
-        await end.CancelAsync();
-        await peeping;
+        await WorkAsync("sentinel", _cluster.SentinelPorts, ChangeLocalMasterAsync);
     }
 
     /// <summary>
@@ -80,7 +77,7 @@ public sealed class LibraryFailoverFixture : IAsyncLifetime
             return;
         }
 
-        string output = _programs.GetValueOrDefault((library, way))?.Output ?? "";
+        string output = _outputs.GetValueOrDefault((library, way), "");
         Assert.Fail(
             $"{failure}\n"
                 + $"{string.Join('\n', output.Split('\n').Where(line => line.Contains("rror", StringComparison.Ordinal)
@@ -90,17 +87,67 @@ public sealed class LibraryFailoverFixture : IAsyncLifetime
     /// <inheritdoc/>
     public async Task DisposeAsync()
     {
-        foreach (StackExchangeJobQueueClient one in _stackExchange.Values)
+        await EndClientsAsync();
+        _restarted.ForEach(process => process.Dispose());
+        _cluster?.Dispose();
+    }
+
+    private static async Task ChangeMasterAsync(StartedCluster members, MasterKiller killer, string change)
+    {
+        ClusterMember master = await killer.PrepareAsync();
+        switch (change)
         {
-            await one.DisposeAsync();
+            case "killed":
+                await killer.KillAsync();
+                break;
+            case "stopped":
+                await master.RestartAsync();
+                break;
+            case "frozen":
+                master.Freeze();
+                await members.MasterAsync();
+                master.Resume();
+                await Eventually.TrueAsync("the old master as a replica", async () => await master.InfoAsync("replication", "role") == "slave");
+                break;
+            default:
+                await members.PromoteAsync(killer.Survivors[change == "asked to hand over" ? 0 : 1]);
+                break;
+        }
+    }
+
+    private async Task WorkAsync(string way, IReadOnlyList<int> ports, Func<string, Task> changeMaster)
+    {
+        foreach (ClientLibrary library in ClientLibrary.All.Where(library => library.WhyMissing() is null).ToList())
+        {
+            _programs[(library.Name, way)] = library.Start(way, ports);
         }
 
-        foreach (TestProcess program in _programs.Values.Concat(_restarted))
+        _stackExchange[way] = await StackExchangeJobQueueClient.StartAsync(way, ports);
+        await AskAllAsync(0, "crash");
+        for (int change = 0; change < Changes.Length; change++)
         {
+            await changeMaster(Changes[change].Name);
+            await AskAllAsync(change + 1, Changes[change].IsPlanned ? "planned" : "crash");
+        }
+
+        await EndClientsAsync();
+    }
+
+    private async Task EndClientsAsync()
+    {
+        foreach (StackExchangeJobQueueClient client in _stackExchange.Values)
+        {
+            await client.DisposeAsync();
+        }
+
+        foreach (var (name, program) in _programs)
+        {
+            _outputs[name] = program.Output;
             program.Dispose();
         }
 
-        _cluster?.Dispose();
+        _stackExchange.Clear();
+        _programs.Clear();
     }
 
     private Task AskAllAsync(int round, string kind) =>
@@ -145,7 +192,7 @@ public sealed class LibraryFailoverFixture : IAsyncLifetime
         }
     }
 
-    private async Task ChangeMasterAsync(string change)
+    private async Task ChangeLocalMasterAsync(string change)
     {
         int old = 0;
         await Eventually.TrueAsync(
@@ -197,14 +244,14 @@ public sealed class LibraryFailoverFixture : IAsyncLifetime
     }
 
     /// <summary>A restricted user keeps trying to read a forbidden key through all changes of master.</summary>
-    private async Task PeepAsync(CancellationToken end)
+    private async Task PeepAsync(int port, CancellationToken end)
     {
         using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(10));
         while (!end.IsCancellationRequested)
         {
             try
             {
-                using RespConnection client = await RespConnection.OpenAsync(_cluster.RouterPort);
+                using RespConnection client = await RespConnection.OpenAsync(port);
                 if ((await client.CallAsync("AUTH", "app", "few")).Text != "OK")
                 {
                     continue;

@@ -7,6 +7,7 @@ namespace AkkaKv.EndToEnd.Tests.AtWork;
 /// <summary>
 /// Client libraries run concurrently against three shards with a quorum while slots move, a master hands over, and masters are killed during moves.
 /// </summary>
+[Collection(WholeMachineCollection.Name)]
 public sealed class ShardedClientLibraryTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
@@ -91,6 +92,7 @@ public sealed class ShardedClientLibraryTests(ITestOutputHelper output) : IAsync
         {
             if (library.WhyMissing() is { } reason)
             {
+                Assert.False(Environment.GetEnvironmentVariable("CI") == "true", $"CI must not leave out {library.Name}, which {reason}");
                 output.WriteLine($"Without {library.Name}: {reason}");
             }
             else

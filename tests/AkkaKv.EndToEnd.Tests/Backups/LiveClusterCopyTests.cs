@@ -4,7 +4,9 @@ using AkkaKv.EndToEnd.Tests.Replication;
 
 namespace AkkaKv.EndToEnd.Tests.Backups;
 
-/// <summary><c>akkakv copy</c> from real servers under load into two shards.</summary>
+/// <summary><c>akkakv copy</c> from real servers under load into members of <c>akkakv start</c>.</summary>
+[Collection(WholeMachineCollection.Name)]
+[Trait(TestSuiteTraits.Name, TestSuiteTraits.Members)]
 public sealed class LiveClusterCopyTests : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
@@ -25,7 +27,7 @@ public sealed class LiveClusterCopyTests : IDisposable
     public Task A_copy_goes_on_through_failovers_on_both_sides() => CopyClusterAsync(ReferenceServer.Redis88, replicas: 1, async (source, target) =>
     {
         source.Kill(source.Ports[0]);
-        await LocalCluster.KillAsync((await MastersAsync(DataPortsOf(target)))[0]);
+        await (await target.MasterAsync()).KillAsync();
         await Eventually.TrueAsync("a new master of the source", async () => (await MastersAsync(source.Ports)).Count == 3);
     });
 
@@ -55,7 +57,7 @@ public sealed class LiveClusterCopyTests : IDisposable
     {
         using var source = new CopySource(ReferenceServer.Redis88);
         var sentinel = await source.StartWithSentinelAsync();
-        using var target = await StartTargetAsync(replicas: 0);
+        using var target = await StartedCluster.StartAsync(members: 6);
         using var load = new CopySourceWriteLoad(source.Ports, crossesSlots: true);
         using var copy = await FollowAsync(sentinel, target, load);
 
@@ -72,7 +74,7 @@ public sealed class LiveClusterCopyTests : IDisposable
         using var source = new CopySource(ReferenceServer.Redis88);
         var sentinel = await source.StartWithSentinelAsync();
         await RespConnection.OnceAsync(source.Ports[0], "CONFIG", "SET", "repl-diskless-sync-delay", "5");
-        using var target = await StartTargetAsync(replicas: 0);
+        using var target = await StartedCluster.StartAsync();
 
         using var copy = StartCopy(sentinel, target, "--cutover", "--pause", "10s");
 
@@ -80,11 +82,6 @@ public sealed class LiveClusterCopyTests : IDisposable
         Assert.Equal("OK", (await RespConnection.OnceAsync(source.Ports[0], "SET", "after", "the pause")).Text);
         Assert.DoesNotContain("+sdown master", source.OutputOf(sentinel), StringComparison.Ordinal);
     }
-
-    private static Task<LocalCluster> StartTargetAsync(int replicas) =>
-        LocalCluster.StartShardsAsync(2, replicas, "--set", $"akkakv.sentinel.master-defaults.down-after={(replicas > 0 ? 5 : 30)}s");
-
-    private static IEnumerable<int> DataPortsOf(LocalCluster target) => target.DataPorts.SelectMany(port => (int[])[port, port + LocalCluster.ShardOffset]);
 
     private static async Task<string> IdAsync(int port) => (await RespConnection.OnceAsync(port, "CLUSTER", "MYID")).Text;
 
@@ -117,7 +114,7 @@ public sealed class LiveClusterCopyTests : IDisposable
     private static async Task<List<string>> ContentAsync(IEnumerable<int> ports) =>
         [.. (await MastersAsync(ports)).SelectMany(port => ServerDataSetReader.Read(port, databases: 1)).Order(StringComparer.Ordinal)];
 
-    private static async Task CutOverAsync(TestProcess copy, CopySource source, LocalCluster target)
+    private static async Task CutOverAsync(TestProcess copy, CopySource source, StartedCluster target)
     {
         Assert.False(copy.HasEnded, copy.Output);
         await copy.Input.WriteLineAsync("cutover");
@@ -128,14 +125,15 @@ public sealed class LiveClusterCopyTests : IDisposable
         Assert.InRange(report.RootElement.GetProperty("keys").GetInt64(), 300, 600);
 
         // The load generator is still trying to write, so equal contents also show that the source cluster stays paused.
-        Assert.Equal(await ContentAsync(source.Ports), await ContentAsync(DataPortsOf(target)));
+        using var balancer = new LoadBalancer(target);
+        Assert.Equal(await ContentAsync(source.Ports), await ContentAsync([balancer.Port]));
     }
 
-    private async Task CopyClusterAsync(ReferenceServer peer, int replicas = 0, Func<CopySource, LocalCluster, Task>? disturb = null)
+    private async Task CopyClusterAsync(ReferenceServer peer, int replicas = 0, Func<CopySource, StartedCluster, Task>? disturb = null)
     {
         using var source = new CopySource(peer);
         var starting = source.StartClusterAsync(replicas);
-        using var target = await StartTargetAsync(2 * replicas);
+        using var target = await StartedCluster.StartAsync(members: 6);
         await starting;
         foreach (var port in source.Ports)
         {
@@ -154,11 +152,11 @@ public sealed class LiveClusterCopyTests : IDisposable
         await CutOverAsync(copy, source, target);
 
         Assert.Equal(0, await copy.EndAsync());
-        Assert.Equal(42, (await RespConnection.OnceAsync(target.RouterPort, "FCALL", "answer", "1", "key")).Integer);
-        Assert.Equal("OK", (await RespConnection.OnceAsync(target.RouterPort, "AUTH", "shop", "secret")).Text);
+        Assert.Equal(42, (await target.Running[^1].CallAsync("FCALL", "answer", "1", "key")).Integer);
+        Assert.Equal("OK", (await target.Running[^1].CallAsync("AUTH", "shop", "secret")).Text);
     }
 
-    private async Task<TestProcess> FollowAsync(int sourcePort, LocalCluster target, CopySourceWriteLoad load)
+    private async Task<TestProcess> FollowAsync(int sourcePort, StartedCluster target, CopySourceWriteLoad load)
     {
         await load.MoreWritesAsync();
         var copy = StartCopy(sourcePort, target, "--pause", "5m");
@@ -175,7 +173,7 @@ public sealed class LiveClusterCopyTests : IDisposable
         }
     }
 
-    private TestProcess StartCopy(int sourcePort, LocalCluster target, params string[] arguments) =>
+    private TestProcess StartCopy(int sourcePort, StartedCluster target, params string[] arguments) =>
         TestProcess.AkkaKv(
-            ["copy", "--from", $"127.0.0.1:{sourcePort}", "--to", $"127.0.0.1:{target.RouterPort}", "--work-dir", _work.FullName, "--json", .. arguments]);
+            ["copy", "--from", $"127.0.0.1:{sourcePort}", .. target.Members[^1].ToolOptions("--to"), "--work-dir", _work.FullName, "--json", .. arguments]);
 }

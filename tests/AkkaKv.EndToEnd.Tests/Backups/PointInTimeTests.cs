@@ -4,6 +4,8 @@ using AkkaKv.EndToEnd.Tests.Harness;
 namespace AkkaKv.EndToEnd.Tests.Backups;
 
 /// <summary>The manual's recipe for an accidental FLUSHALL, with real clusters and a real S3 server.</summary>
+[Collection(WholeMachineCollection.Name)]
+[Trait(TestSuiteTraits.Name, TestSuiteTraits.Members)]
 public sealed class PointInTimeTests
 {
     private const string Archive = $"s3://{S3Server.Bucket}/shop";
@@ -12,7 +14,7 @@ public sealed class PointInTimeTests
 
     [RequiresProgram(S3Server.Program)]
     [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
-    public async Task A_backup_of_three_shards_through_failovers_and_moves_restores_the_state_before_a_FLUSHALL_into_two()
+    public async Task A_backup_of_two_shards_through_failovers_and_moves_restores_the_state_before_a_FLUSHALL_into_one()
     {
         using var store = await S3Server.StartAsync();
         var clients = await FollowUntilFlushAsync(store);
@@ -22,36 +24,44 @@ public sealed class PointInTimeTests
         await BackupCommandRunner.ResultAsync(store.Variables, "backup", "verify", Archive);
 
         var time = DateTimeOffset.Parse((string)flush["time"]!, CultureInfo.InvariantCulture).AddSeconds(-1);
-        using var target = await LocalCluster.StartShardsAsync(2, replicas: 0);
-        var report = await BackupCommandRunner.ResultAsync(store.Variables, "restore", Archive, "--to", $"127.0.0.1:{target.RouterPort}", "--at", $"{time:O}");
+        using var target = await StartedCluster.StartAsync();
+        using var balancer = new LoadBalancer(target);
+        var report = await BackupCommandRunner.ResultAsync(
+            store.Variables, ["restore", Archive, .. target.Members[0].ToolOptions("--to"), "--at", $"{time:O}"]);
         foreach (var client in clients)
         {
-            await client.AssertRestoredAsync(target.RouterPort, time, (bool)report["is_ordered"]!);
+            await client.AssertRestoredAsync(balancer.Port, time, (bool)report["is_ordered"]!);
         }
 
-        Assert.Empty((await RespConnection.OnceAsync(target.RouterPort, "KEYS", "akkakv:*")).Items);
+        Assert.Empty((await RespConnection.OnceAsync(balancer.Port, "KEYS", "akkakv:*")).Items);
     }
 
     private async Task<AppendingClient[]> FollowUntilFlushAsync(S3Server store)
     {
-        using var source = await LocalCluster.StartShardsAsync(3, replicas: 2);
-        using AppendingClient first = new(source.RouterPort, "first"), second = new(source.RouterPort, "second");
+        using var source = await StartedCluster.StartAsync(members: 6);
+        ClusterMember[] victims = [await source.MasterAsync(0), await source.MasterAsync(1)];
+        ClusterMember[] survivors = [.. source.Members.Except(victims)];
+        using var balancer = new LoadBalancer(survivors, source.LoginRequest);
+        using AppendingClient first = new(balancer.Port, "first"), second = new(balancer.Port, "second");
         using var follower = TestProcess.AkkaKv(
-            store.Variables, "backup", "follow", Archive, "--from", $"127.0.0.1:{source.RouterPort}", "--metrics", $"127.0.0.1:{_metricsPort}");
-        int NodeOf(int shard, int index) => source.DataPorts[index] + (shard * LocalCluster.ShardOffset);
+            store.Variables, ["backup", "follow", Archive, .. survivors[0].ToolOptions("--from"), "--metrics", $"127.0.0.1:{_metricsPort}"]);
         await ArchivedAsync(follower, DateTimeOffset.UtcNow);
 
-        foreach (var (shard, slots) in new[] { (0, "0-2999"), (1, "6000-8999") })
+        var shards = (await source.StatusAsync()).Shards;
+        for (var shard = 0; shard < victims.Length; shard++)
         {
-            await LocalCluster.KillAsync(NodeOf(shard, 0));
+            await victims[shard].KillAsync();
             await first.ProgressAsync();
-            await BackupCommandRunner.RunAsync(0, "cluster", "move", $"127.0.0.1:{NodeOf(2, 1)}", slots);
+            var range = shards[shard].Slots[0];
+            var receiver = await source.MasterAsync(1 - shard);
+            await BackupCommandRunner.RunAsync(
+                0, ["cluster", "move", receiver.DataAddress, $"{range[0]}-{(range[0] + range[1]) / 2}", .. receiver.CertificateOptions()]);
         }
 
         await second.ProgressAsync();
         await ArchivedAsync(follower, DateTimeOffset.UtcNow);
         await ArchivedAsync(follower, DateTimeOffset.UtcNow.AddSeconds(1));
-        using var careless = await RespConnection.OpenAsync(source.RouterPort);
+        using var careless = await RespConnection.OpenAsync(balancer.Port);
         await careless.CallAsync("CLIENT", "SETNAME", "careless");
         Assert.Equal("OK", (await careless.CallAsync("FLUSHALL")).Text);
         await ArchivedAsync(follower, DateTimeOffset.UtcNow);

@@ -4,6 +4,8 @@ using AkkaKv.EndToEnd.Tests.Replication;
 namespace AkkaKv.EndToEnd.Tests.Backups;
 
 /// <summary>Takes the data of a real Redis through every tool and back. The tested build of Redis has no JSON, filters or search.</summary>
+[Collection(WholeMachineCollection.Name)]
+[Trait(TestSuiteTraits.Name, TestSuiteTraits.Members)]
 public sealed class RedisRoundTripTests : IDisposable
 {
     private const string Archive = $"s3://{S3Server.Bucket}/shop";
@@ -33,13 +35,15 @@ public sealed class RedisRoundTripTests : IDisposable
         await FillAsync(source);
 
         List<string> expected;
-        using (var first = await LocalCluster.StartWithOneSentinelAsync(shards: 3, replicas: 2, "--set", "akkakv.sentinel.master-defaults.down-after=5s"))
+        using (var first = await StartedCluster.StartAsync(members: 6))
         {
             expected = await CopyUnderWritesAsync(source, first);
-            await KillMasterAsync(first);
-            await BackupCommandRunner.ResultAsync(variables, "backup", "create", Archive, "--from", $"127.0.0.1:{first.RouterPort}", "--max-pause", "500ms");
+            await (await first.MasterAsync()).KillAsync();
+            var successor = await first.MasterAsync();
+            await BackupCommandRunner.ResultAsync(variables, ["backup", "create", Archive, .. successor.ToolOptions("--from"), "--max-pause", "500ms"]);
         }
 
+        // An archive does not depend on how its cluster was started.
         using var second = await LocalCluster.StartWithOneSentinelAsync(shards: 2, replicas: 0, "--set", "akkakv.sentinel.master-defaults.down-after=30s");
         await BackupCommandRunner.ResultAsync(variables, "restore", Archive, "--to", $"127.0.0.1:{second.RouterPort}");
         Assert.Equal("OK", (await RespConnection.OnceAsync(second.RouterPort, "AUTH", "shop", "secret")).Text);
@@ -102,23 +106,13 @@ public sealed class RedisRoundTripTests : IDisposable
         }
     }
 
-    private static async Task KillMasterAsync(LocalCluster cluster)
-    {
-        var killed = await FindMasterAsync();
-        await LocalCluster.KillAsync(killed);
-        await Eventually.TrueAsync("a new master", async () => await FindMasterAsync() != killed, Patience);
-
-        async Task<int> FindMasterAsync() =>
-            int.Parse((await RespConnection.OnceAsync(cluster.SentinelPorts[0], "SENTINEL", "GET-MASTER-ADDR-BY-NAME", "shard1"))[1].Text, null);
-    }
-
     /// <summary>Returns the source's data as of the cutover, after which its writes stay paused.</summary>
-    private async Task<List<string>> CopyUnderWritesAsync(int source, LocalCluster target)
+    private async Task<List<string>> CopyUnderWritesAsync(int source, StartedCluster target)
     {
         using var load = new CopySourceWriteLoad([source]);
         await load.MoreWritesAsync();
         using var copy = TestProcess.AkkaKv(
-            "copy", "--from", $"127.0.0.1:{source}", "--to", $"127.0.0.1:{target.RouterPort}", "--work-dir", _directory.FullName, "--json");
+            ["copy", "--from", $"127.0.0.1:{source}", .. target.Members[0].ToolOptions("--to"), "--work-dir", _directory.FullName, "--json"]);
         await copy.LineAsync("\"phase\":\"following\"", Patience);
         await load.MoreWritesAsync();
         await copy.Input.WriteLineAsync("cutover");

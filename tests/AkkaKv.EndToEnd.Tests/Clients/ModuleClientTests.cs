@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using AkkaKv.EndToEnd.Tests.Harness;
-using AkkaKv.EndToEnd.Tests.Shards;
+using AkkaKv.Protocol;
 using StackExchange.Redis;
 
 namespace AkkaKv.EndToEnd.Tests.Clients;
@@ -37,8 +37,8 @@ public abstract class ModuleClientTests(ISingleEndpointFixture server)
     public Task Redis_py_uses_every_command(int resp) =>
         AssertUsesEveryCommandAsync(() => PythonScripts.RunAsync(PythonScripts.RedisPy, "redis_py_modules.py", server.Port, $"redis-py-{resp}", resp));
 
-    /// <summary>Returns the ports of the masters, which are the nodes that execute the clients' commands.</summary>
-    protected abstract Task<int[]> MasterPortsAsync();
+    /// <summary>Sends a request to each of the masters, which are the nodes that execute the clients' commands.</summary>
+    protected abstract Task<RespValue[]> CallMastersAsync(params string[] request);
 
     private async Task AssertUsesEveryCommandAsync(Func<Task> use)
     {
@@ -58,10 +58,9 @@ public abstract class ModuleClientTests(ISingleEndpointFixture server)
     private async Task<Dictionary<string, long>> CountSuccessfulCallsAsync()
     {
         Dictionary<string, long> counts = new(StringComparer.OrdinalIgnoreCase);
-        foreach (int port in await MasterPortsAsync())
+        foreach (RespValue statistics in await CallMastersAsync("INFO", "commandstats"))
         {
-            string statistics = (await RespConnection.OnceAsync(port, "INFO", "commandstats")).Text;
-            foreach (Match line in Regex.Matches(statistics, @"cmdstat_(?<name>[^:]+):calls=(?<calls>\d+),.*failed_calls=(?<failed>\d+)"))
+            foreach (Match line in Regex.Matches(statistics.Text, @"cmdstat_(?<name>[^:]+):calls=(?<calls>\d+),.*failed_calls=(?<failed>\d+)"))
             {
                 long Number(string group) => long.Parse(line.Groups[group].Value, CultureInfo.InvariantCulture);
                 string name = line.Groups["name"].Value;
@@ -74,13 +73,15 @@ public abstract class ModuleClientTests(ISingleEndpointFixture server)
     [Collection(SharedDataNodeFixture.Collection)]
     public sealed class SingleNodeModuleClientTests(SharedDataNodeFixture node) : ModuleClientTests(node)
     {
-        protected override Task<int[]> MasterPortsAsync() => Task.FromResult<int[]>([node.Port]);
+        protected override Task<RespValue[]> CallMastersAsync(params string[] request) => Task.WhenAll(node.CallAsync(request));
     }
 
-    [Collection(ShardedClusterFixture.Collection)]
-    public sealed class ShardedModuleClientTests(ShardedClusterFixture shards) : ModuleClientTests(shards)
+    [Collection(SixMembersCollection.Name)]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Members)]
+    public sealed class ShardedModuleClientTests(SixMembersFixture shards) : ModuleClientTests(shards)
     {
-        protected override Task<int[]> MasterPortsAsync() =>
-            Task.WhenAll(Enumerable.Range(1, ShardedClusterFixture.Count).Select(number => shards.MasterPortAsync($"shard{number}")));
+        protected override Task<RespValue[]> CallMastersAsync(params string[] request) =>
+            Task.WhenAll(Enumerable.Range(0, 2)
+                .Select(async shard => await (await shards.Cluster.MasterAsync(shard)).CallAsync(ClusterMember.DataPort, request)));
     }
 }

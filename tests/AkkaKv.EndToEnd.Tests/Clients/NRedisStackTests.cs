@@ -1,5 +1,4 @@
 using AkkaKv.EndToEnd.Tests.Harness;
-using AkkaKv.EndToEnd.Tests.Shards;
 using NRedisStack;
 using NRedisStack.Core.DataTypes;
 using StackExchange.Redis;
@@ -70,6 +69,7 @@ public abstract class NRedisStackTests(ISingleEndpointFixture server)
     [Collection(SharedDataNodeFixture.Collection)]
     public sealed class SingleNodeNRedisStackTests(SharedDataNodeFixture node) : NRedisStackTests(node);
 
-    [Collection(ShardedClusterFixture.Collection)]
-    public sealed class ShardedNRedisStackTests(ShardedClusterFixture shards) : NRedisStackTests(shards);
+    [Collection(SixMembersCollection.Name)]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Members)]
+    public sealed class ShardedNRedisStackTests(SixMembersFixture shards) : NRedisStackTests(shards);
 }

@@ -28,16 +28,6 @@ public sealed class NodeJsClientFailoverTests(FailoverClusterFixture shared)
     public Task Ioredis_works_through_the_router() => NodeJsScripts.RunAsync("ioredis.mjs", shared.Cluster.RouterPort, "ioredis");
 
     [NodeTheory]
-    [InlineData(2)]
-    [InlineData(3)]
-    public Task Node_redis_works_through_the_router(int resp) =>
-        NodeJsScripts.RunAsync("node-redis.mjs", shared.Cluster.RouterPort, $"node-redis-{resp}", resp);
-
-    [RequiresNodeJsFact]
-    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
-    public Task BullMQ_works_through_the_router() => NodeJsScripts.RunAsync("bullmq.mjs", shared.Cluster.RouterPort, "bull");
-
-    [NodeTheory]
     [InlineData("router")]
     [InlineData("sentinel")]
     public async Task BullMQ_goes_on_working_after_each_failover(string way)

@@ -1,5 +1,4 @@
 using AkkaKv.EndToEnd.Tests.Harness;
-using AkkaKv.EndToEnd.Tests.Shards;
 using Redis.OM;
 using StackExchange.Redis;
 
@@ -71,6 +70,7 @@ public abstract class SearchClientTests(ISingleEndpointFixture server)
     [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public sealed class EmbeddedNodeSearchClientTests(EmbeddedNode node) : SearchClientTests(node), IClassFixture<EmbeddedNode>;
 
-    [Collection(ShardedClusterFixture.Collection)]
-    public sealed class ShardedSearchClientTests(ShardedClusterFixture shards) : SearchClientTests(shards);
+    [Collection(SixMembersCollection.Name)]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Members)]
+    public sealed class ShardedSearchClientTests(SixMembersFixture shards) : SearchClientTests(shards);
 }

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using AkkaKv.EndToEnd.Tests.Harness;
-using AkkaKv.EndToEnd.Tests.Shards;
 using StackExchange.Redis;
 
 namespace AkkaKv.EndToEnd.Tests.Clients;
@@ -30,7 +29,7 @@ public abstract class StackExchangeRedisTests(ISingleEndpointFixture server) : I
     {
         Assert.True(Connection.IsConnected);
         Assert.Equal(ServerType.Standalone, Server.ServerType);
-        Assert.Equal(new Version(7, 0, 15), Server.Version);
+        Assert.Equal(server is MembersFixture ? new Version(8, 8, 0) : new Version(7, 0, 15), Server.Version);
         Assert.True(await Database.PingAsync() > TimeSpan.Zero);
         Assert.True(await Server.PingAsync() > TimeSpan.Zero);
     }
@@ -145,6 +144,7 @@ public abstract class StackExchangeRedisTests(ISingleEndpointFixture server) : I
     [Collection(SharedDataNodeFixture.Collection)]
     public sealed class SingleNodeStackExchangeRedisTests(SharedDataNodeFixture node) : StackExchangeRedisTests(node);
 
-    [Collection(ShardedClusterFixture.Collection)]
-    public sealed class ShardedStackExchangeRedisTests(ShardedClusterFixture shards) : StackExchangeRedisTests(shards);
+    [Collection(SixMembersCollection.Name)]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Members)]
+    public sealed class ShardedStackExchangeRedisTests(SixMembersFixture shards) : StackExchangeRedisTests(shards);
 }

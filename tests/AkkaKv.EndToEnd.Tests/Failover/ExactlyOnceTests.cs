@@ -5,52 +5,43 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.EndToEnd.Tests.Failover;
 
-/// <summary>A router's clients get no error, no disconnect and no second execution when real masters are killed. MASTER_KILLS says how many.</summary>
+/// <summary>Clients of running members get no error, no disconnect and no second execution when masters are killed. MASTER_KILLS says how many.</summary>
+[Collection(WholeMachineCollection.Name)]
+[Trait(TestSuiteTraits.Name, TestSuiteTraits.Members)]
 public sealed class ExactlyOnceTests(ITestOutputHelper output)
 {
-    /// <summary>Hash tags whose slots begin at the first, the second and the third of three shards.</summary>
+    /// <summary>Hash tags whose slots are in the first, the second and the last quarter of all slots.</summary>
     private static readonly string[] Tags = ["b", "c", "a"];
 
-    [Fact]
-    public async Task Kills_of_the_master_are_hidden()
-    {
-        using LocalCluster cluster = await LocalCluster.StartAsync(sentinels: 1, arguments: MasterKiller.PatientCluster);
-        using var killer = new MasterKiller(cluster);
-        using var load = new CheckedWriteLoad(cluster.RouterPort);
-        await MasterKiller.AwaitRecordingAsync(cluster);
-        for (int kill = 0; kill < MasterKiller.Kills; kill++)
-        {
-            await killer.KillAsync(await killer.AwaitVictimAsync(shard: 0));
-            await load.AwaitProgressAsync();
-        }
+    [LinuxFact]
+    public Task Kills_of_the_master_are_hidden() => KillUnderLoadAsync(shards: 1);
 
-        await load.StopAsync();
-        output.WriteLine($"{MasterKiller.Kills} kills, {load.Rounds} pipelines");
-    }
-
-    [Fact]
+    [LinuxFact]
     [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
-    public async Task Kills_of_the_source_and_the_target_are_hidden_while_the_slots_of_the_keys_move()
+    public Task Kills_of_the_source_and_the_target_are_hidden_while_the_slots_of_the_keys_move() => KillUnderLoadAsync(shards: 2);
+
+    private async Task KillUnderLoadAsync(int shards)
     {
-        using LocalCluster cluster = await LocalCluster.StartWithOneSentinelAsync(Tags.Length, replicas: 2, MasterKiller.PatientCluster);
-        using var killer = new MasterKiller(cluster);
-        CheckedWriteLoad[] loads = [.. Tags.Select((tag, index) => new CheckedWriteLoad(cluster.RouterPort, tag, Tags[(index + 1) % Tags.Length]))];
+        using StartedCluster cluster = await StartedCluster.StartAsync(members: 3 * shards);
+        MasterKiller killer = await MasterKiller.CreateAsync(cluster);
+        using var balancer = new LoadBalancer(killer.Survivors, cluster.LoginRequest);
+        CheckedWriteLoad[] loads = [.. Tags.Select((tag, index) => new CheckedWriteLoad(balancer.Port, tag, Tags[(index + 1) % Tags.Length]))];
         try
         {
-            await MasterKiller.AwaitRecordingAsync(cluster);
-            using var rotation = new SlotRotation(cluster, [.. Tags.Select(tag => KeySlot.Of(Encoding.ASCII.GetBytes(tag)))]);
+            await Task.WhenAll(loads.Select(load => load.AwaitProgressAsync()));
+            using SlotRotation? rotation = shards > 1 ? new(cluster, [.. Tags.Select(tag => KeySlot.Of(Encoding.ASCII.GetBytes(tag)))]) : null;
             for (int kill = 0; kill < MasterKiller.Kills; kill++)
             {
-                // The moves go on while a restarted node catches up, so the kills hit them at different stages.
-                MasterKiller.Victim[] masters = await Task.WhenAll(Enumerable.Range(0, Tags.Length).Select(killer.AwaitVictimAsync));
-                SlotRotation.Move move = await rotation.AwaitMoveAsync();
-                await killer.KillAsync(masters[kill % 2 == 0 ? move.Source : move.Target]);
+                // The moves go on while a restarted member catches up, so the kills hit them at different stages.
+                await Task.WhenAll(Enumerable.Range(0, shards).Select(killer.PrepareAsync));
+                SlotRotation.Move? move = rotation is null ? null : await rotation.AwaitMoveAsync();
+                await killer.KillAsync((kill % 2 == 0 ? move?.Source : move?.Target) ?? 0);
                 await Task.WhenAll(loads.Select(load => load.AwaitProgressAsync()));
             }
 
-            await rotation.StopAsync();
+            await (rotation?.StopAsync() ?? Task.CompletedTask);
             await Task.WhenAll(loads.Select(load => load.StopAsync()));
-            output.WriteLine($"{MasterKiller.Kills} kills, {rotation.Finished} finished moves, {loads.Sum(load => load.Rounds)} pipelines");
+            output.WriteLine($"{MasterKiller.Kills} kills, {rotation?.Finished ?? 0} finished moves, {loads.Sum(load => load.Rounds)} pipelines");
         }
         finally
         {

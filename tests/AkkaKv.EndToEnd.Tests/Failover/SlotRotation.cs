@@ -1,4 +1,5 @@
 using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.Node.Health;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Failover;
@@ -7,13 +8,14 @@ namespace AkkaKv.EndToEnd.Tests.Failover;
 internal sealed class SlotRotation : IDisposable
 {
     private readonly CancellationTokenSource _end = new();
-    private readonly LocalCluster _cluster;
+    private readonly StartedCluster _cluster;
     private readonly Task _work;
     private volatile Move? _current;
 
-    public SlotRotation(LocalCluster cluster, int[] slots, TimeSpan pause = default)
+    public SlotRotation(StartedCluster cluster, int[] slots, TimeSpan pause = default)
     {
         _cluster = cluster;
+        cluster.ExpectFaults();
         _work = RotateAsync(slots, pause);
     }
 
@@ -52,11 +54,11 @@ internal sealed class SlotRotation : IDisposable
 
     private async Task<bool> MoveAsync(int slot)
     {
-        RespValue ranges = await RespConnection.OnceAsync(await _cluster.MasterPortAsync(), "CLUSTER", "SLOTS");
-        int from = _cluster.ShardOf((int)ranges.Items.Single(range => range[0].Integer <= slot && slot <= range[1].Integer)[2][1].Integer);
-        int to = (from + 1) % _cluster.ShardNames.Count;
-        RespValue target = await RespConnection.OnceAsync(await _cluster.MasterPortAsync(to), "CLUSTER", "MYID");
-        using RespConnection source = await RespConnection.OpenAsync(await _cluster.MasterPortAsync(from));
+        ShardStatus[] shards = (await _cluster.StatusAsync()).Shards;
+        int from = Array.FindIndex(shards, shard => shard.Slots.Any(range => range[0] <= slot && slot <= range[1]));
+        int to = (from + 1) % shards.Length;
+        RespValue target = await (await _cluster.MasterAsync(to)).CallAsync(ClusterMember.DataPort, "CLUSTER", "MYID");
+        using RespConnection source = await (await _cluster.MasterAsync(from)).ConnectAsync(ClusterMember.DataPort);
         if (await source.CallAsync("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", $"{slot}", $"{slot}", "NODE", target.Text) is { IsError: true } refusal)
         {
             throw new InvalidOperationException(refusal.Text);

@@ -13,14 +13,17 @@ public sealed class StoredResultExportTests
 {
     /// <summary>Without compression, a test can find the records in an RDB file.</summary>
     private static readonly string[] WithFiles =
-        [.. MasterKiller.PatientCluster, "--set", "akkakv.persistence.appendonly=on", "--set", "akkakv.persistence.rdbcompression=off"];
+    [
+        "--set", "akkakv.sentinel.master-defaults.down-after=5s", "--set", "akkakv.router.park-timeout=15s",
+        "--set", "akkakv.persistence.appendonly=on", "--set", "akkakv.persistence.rdbcompression=off",
+    ];
 
     [RequiresProgram(ReferenceServer.Redis70Server, ReferenceServer.Redis88Server, ReferenceServer.ValkeyServer)]
     public async Task Redis_and_Valkey_get_equal_data_from_a_stream_and_from_files_with_results()
     {
         using LocalCluster cluster = await LocalCluster.StartAsync(sentinels: 1, arguments: WithFiles);
         using var load = new CheckedWriteLoad(cluster.RouterPort);
-        await MasterKiller.AwaitRecordingAsync(cluster);
+        await AwaitRecordingAsync(cluster);
         int master = await cluster.MasterPortAsync();
         string[] following = ["--replicaof", "127.0.0.1", $"{master}", "--replica-priority", "0"];
         using ReferenceRedisServer redis70 = new(ReferenceServer.Redis70, following), redis88 = new(ReferenceServer.Redis88, following);
@@ -61,7 +64,7 @@ public sealed class StoredResultExportTests
         using (LocalCluster source = await LocalCluster.StartAsync(sentinels: 1, arguments: WithFiles))
         using (var load = new CheckedWriteLoad(source.RouterPort))
         {
-            await MasterKiller.AwaitRecordingAsync(source);
+            await AwaitRecordingAsync(source);
             await BackupCommandRunner.RunAsync(0, "backup", "create", archive, "--from", $"127.0.0.1:{source.RouterPort}");
             await load.StopAsync();
         }
@@ -80,6 +83,17 @@ public sealed class StoredResultExportTests
         string files = Read(folder, "dump.rdb") + Read(folder, "*.aof");
         Assert.DoesNotContain(registrations, registration => files.Contains(registration, StringComparison.Ordinal));
     }
+
+    /// <summary>
+    /// Waits until the router has registered at the master, which it must be sending writes to. The master then puts results into its stream, and its replicas
+    /// run REPLCONF far more often than anything else makes them.
+    /// </summary>
+    private static Task AwaitRecordingAsync(LocalCluster cluster) => Eventually.TrueAsync("the router's registration", async () =>
+    {
+        int replica = int.Parse((await RespConnection.OnceAsync(await cluster.MasterPortAsync(), "ROLE"))[2][0][1].Text, null);
+        string calls = (await RespConnection.InfoAsync(replica, "commandstats", "cmdstat_replconf"))!.Split('=', ',')[1];
+        return long.Parse(calls, null) > 200;
+    });
 
     private static async Task AssertLoadsAsync(ReferenceServer peer, string appendOnly, Action<string> fill, int equalServer)
     {

@@ -81,7 +81,7 @@ public sealed class ClusterMember : IDisposable
         .FirstOrDefault(line => line.StartsWith(field + ":", StringComparison.Ordinal))?[(field.Length + 1)..];
 
     /// <summary>The options that make this member's cluster the source (<c>--from</c>) or the target (<c>--to</c>) of a backup, restore or copy.</summary>
-    public string[] ToolOptions(string side) => [side, DataAddress, .. CertificateOptions($"{side}-")];
+    public string[] ToolOptions(string side) => [side, DataAddress, $"{side}-password-file", PathOf("password"), .. CertificateOptions($"{side}-")];
 
     /// <summary>The options that give a command the member's certificate.</summary>
     public string[] CertificateOptions(string prefix = "--") =>

@@ -4,6 +4,7 @@ namespace AkkaKv.EndToEnd.Tests.Tls;
 
 /// <summary>The members of <c>akkakv start</c> depend on neither the default user nor the clients' certificates.</summary>
 [Collection(WholeMachineCollection.Name)]
+[Trait(TestSuiteTraits.Name, TestSuiteTraits.Members)]
 public sealed class MemberIdentityTests
 {
     [LinuxFact]

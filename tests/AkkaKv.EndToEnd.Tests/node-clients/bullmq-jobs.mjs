@@ -4,8 +4,8 @@ import { appendFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { Queue, Worker } from 'bullmq';
 
-const { hostname, port } = new URL(process.env.REDIS_URL);
-const connection = { host: hostname, port: Number(port) };
+const { hostname, port, username, password } = new URL(process.env.REDIS_URL);
+const connection = { host: hostname, port: Number(port), username, password };
 const options = { connection };
 
 if (process.argv[2] === 'work') {

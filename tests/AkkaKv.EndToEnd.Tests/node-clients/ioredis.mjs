@@ -38,6 +38,6 @@ const found = new Set();
 for await (const keys of client.scanStream({ match: key('many:*'), count: 500 })) keys.forEach(one => found.add(one));
 assert.equal(found.size, 5000);
 
-assert.match(await client.info('server'), /redis_version:7\.0\.15/);
+assert.match(await client.info('server'), /redis_version:(7\.0\.15|8\.8\.\d+)/);
 for (const one of [client, other, subscriber]) one.disconnect();
 console.log('done');
