@@ -4,7 +4,7 @@ using AkkaKv.Proof.Soak.Stress;
 
 namespace AkkaKv.Proof.Soak;
 
-/// <summary><c>soak</c>: the local topology under load with random faults; the exit code is the verdict.</summary>
+/// <summary><c>soak</c>: a cluster under load with random faults; the exit code is the verdict.</summary>
 internal static class SoakCommand
 {
     public const string Name = "soak";
@@ -13,10 +13,13 @@ internal static class SoakCommand
     public static Command Create()
     {
         var command = new Command(Name,
-            "Run a master, replicas, sentinels and a router under load with random faults, check the clients' histories, and end with a verdict: "
+            "Run members of akkakv start under load with random faults, check the clients' histories, and end with a verdict: "
                 + "0 passed, 1 failed.");
         Option<double> minutes = With(command, "--minutes", "How long faults and load go on.", 10.0);
         Option<int> seed = With(command, "--seed", "Decides which faults come, to whom and when.", Environment.TickCount & 0xFFFFFF);
+        Option<int> members = With(command, "--members", "Number of members. Every three are a shard.", 3);
+        Option<bool> processes = With(
+            command, "--processes", "Separate processes in place of members. Implied by the options for their numbers, links, faults and quorum.", false);
         Option<int> replicas = With(command, "--replicas", "Number of replicas.", 2);
         Option<int> sentinels = With(command, "--sentinels", "Number of sentinels.", 3);
         Option<bool> direct = With(
@@ -45,6 +48,17 @@ internal static class SoakCommand
             {
                 IsAsynchronous = parsed.GetValue(asynchronous) || parsed.GetValue(replicas) < 2,
             };
+            Option[] ofProcesses = [processes, replicas, sentinels, direct, faults, asynchronous, stress];
+            if (!ofProcesses.Any(option => parsed.GetResult(option) is { Implicit: false }))
+            {
+                options = options with { Members = parsed.GetValue(members) };
+                if (options.Members < 3)
+                {
+                    await Console.Error.WriteLineAsync("--members: fewer than three survive no fault");
+                    return 2;
+                }
+            }
+
             if (parsed.GetValue(stress))
             {
                 options = options with { IsStress = true, Replicas = 2, Sentinels = 3, Links = false, Faults = [], IsAsynchronous = false };

@@ -17,6 +17,9 @@ namespace AkkaKv.Proof.Soak;
 internal sealed record SoakOptions(
     TimeSpan Duration, int Seed, int Replicas, int Sentinels, bool Links, IReadOnlyList<string> Faults, int PaceMs, int GapMaxMs, string Report, string Keep)
 {
+    /// <summary>The number of members of <c>akkakv start</c>; 0 for the separate processes of the local topology.</summary>
+    public int Members { get; init; }
+
     /// <summary>Writes are acknowledged without waiting for a majority, so a failover may lose acknowledged writes.</summary>
     public bool IsAsynchronous { get; init; }
 

@@ -18,7 +18,9 @@ internal static class SoakRun
     {
         bool isTemporary = options.Keep.Length == 0;
         string directory = isTemporary ? Directory.CreateTempSubdirectory("akkakv-soak-").FullName : Directory.CreateDirectory(options.Keep).FullName;
-        SoakResult result = await RunAsync(options, directory, output, stop);
+        SoakResult result = await (options.Members > 0
+            ? MemberSoakRun.RunAsync(options, directory, output, stop)
+            : RunAsync(options, directory, output, stop));
         string report = MarkdownReport.Write(options, result);
         await File.WriteAllTextAsync(Path.Combine(directory, "report.md"), report, CancellationToken.None);
         if (options.Report.Length > 0)
@@ -37,6 +39,25 @@ internal static class SoakRun
         }
 
         return result.Passed;
+    }
+
+    /// <summary>Adds a violation for each long outage, and for each promise that no client got to try. Returns the longest outages.</summary>
+    public static IReadOnlyList<WriteOutagePeriod> CheckService(
+        SoakOptions options, ClientOperationHistory history, long endUs, MachineStallDetector standstills, List<ConsistencyViolation> violations)
+    {
+        IReadOnlyList<WriteOutagePeriod> gaps = WriteOutageFinder.Longest(
+            history.AcknowledgedWrites(WorkloadPlan.RouterRoute), endUs, standstills.Found, GapsShown);
+        violations.AddRange(gaps.Where(gap => gap.Ms > options.GapMaxMs)
+            .Select(gap =>
+                new ConsistencyViolation("writes go on", "router", $"no write was acknowledged for {gap.Ms} ms from {RunClock.Show(gap.FromUs)} on")));
+        if (gaps.Count == 0)
+        {
+            violations.Add(new ConsistencyViolation("writes go on", "router", "no write was acknowledged at all"));
+        }
+
+        violations.AddRange(SessionGuarantees.All.Where(promise => !history.Kept.ContainsKey(promise))
+            .Select(promise => new ConsistencyViolation("every promise is tried", "", $"never: {promise}")));
+        return gaps;
     }
 
     private static async Task<SoakResult> RunAsync(SoakOptions options, string directory, TextWriter output, CancellationToken stop)
@@ -84,18 +105,7 @@ internal static class SoakRun
         await end.CancelAsync();
         await watching;
 
-        IReadOnlyList<WriteOutagePeriod> gaps = WriteOutageFinder.Longest(
-            history.AcknowledgedWrites(WorkloadPlan.RouterRoute), endUs, standstills.Found, GapsShown);
-        violations.AddRange(gaps.Where(gap => gap.Ms > options.GapMaxMs)
-            .Select(gap =>
-                new ConsistencyViolation("writes go on", "router", $"no write was acknowledged for {gap.Ms} ms from {RunClock.Show(gap.FromUs)} on")));
-        if (gaps.Count == 0)
-        {
-            violations.Add(new ConsistencyViolation("writes go on", "router", "no write was acknowledged at all"));
-        }
-
-        violations.AddRange(SessionGuarantees.All.Where(promise => !history.Kept.ContainsKey(promise))
-            .Select(promise => new ConsistencyViolation("every promise is tried", "", $"never: {promise}")));
+        IReadOnlyList<WriteOutagePeriod> gaps = CheckService(options, history, endUs, standstills, violations);
         IReadOnlyList<ProcessResourceGrowth> growth = ResourceGrowthCheck.Of(resources.Samples);
 
         // Under stress, thousands of connections move with the master, so a bound replaces the check for growth.

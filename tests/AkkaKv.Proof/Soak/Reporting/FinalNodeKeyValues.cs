@@ -26,6 +26,12 @@ internal sealed record FinalNodeKeyValues(
     {
         using var deadline = new CancellationTokenSource(Patience);
         using RespClient client = await RespClient.ConnectAsync(SoakHosts.AddressOf(node.Port), null, deadline.Token);
+        return await ReadAsync(request => client.CallAsync(deadline.Token, request));
+    }
+
+    /// <summary>Reads the final state with a function that sends a request to one node.</summary>
+    public static async Task<FinalNodeKeyValues> ReadAsync(Func<string[], Task<RespValue>> call)
+    {
         var collections = new Dictionary<string, string[]>();
         foreach (string key in (string[])[.. WorkloadPlan.Collections, WorkloadPlan.SafeList, WorkloadPlan.Queue])
         {
@@ -47,7 +53,7 @@ internal sealed record FinalNodeKeyValues(
         RespValue left = await Call("KEYS", WorkloadPlan.DeletePrefix + "*");
         return new FinalNodeKeyValues(collections, counters, registers, left.Items.Select(item => item.Text).ToHashSet());
 
-        Task<RespValue> Call(params string[] request) => client.CallAsync(deadline.Token, request);
+        Task<RespValue> Call(params string[] request) => call(request);
     }
 
     /// <summary>Describes how another node's final key values differ from this node's; null if they are the same.</summary>

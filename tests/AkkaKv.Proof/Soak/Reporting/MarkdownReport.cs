@@ -35,9 +35,11 @@ internal static class MarkdownReport
     {
         var text = new StringBuilder();
         text.Append($"# Soak: {(result.Passed ? "passed" : "FAILED")}\n\n");
-        text.Append(
-            $"{result.Length.TotalMinutes:0.0} minutes, seed {options.Seed}, {options.Replicas + 1} data nodes, {options.Sentinels} sentinels, a router, ")
-            .Append(options.IsStress ? "under stress in network namespaces" : options.Links ? "proxies between all of them" : "no proxies").Append(".\n\n");
+        string links = options.IsStress ? "under stress in network namespaces" : options.Links ? "proxies between all of them" : "no proxies";
+        string cluster = options.Members > 0
+            ? $"{options.Members} members of akkakv start"
+            : $"{options.Replicas + 1} data nodes, {options.Sentinels} sentinels, a router, {links}";
+        text.Append($"{result.Length.TotalMinutes:0.0} minutes, seed {options.Seed}, {cluster}.\n\n");
         (string Name, string Value)[] figures =
         [
             ("operations", $"{result.Operations.Count} ({Count(OperationOutcome.Acknowledged)} acknowledged, {Count(OperationOutcome.Refused)} refused, "
