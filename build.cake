@@ -41,7 +41,7 @@ Task("Mutants")
     .Does(() => RunProof($"mutants {PassOn("only", "worlds")}"));
 
 Task("Soak")
-    .Description("The local topology under load with random faults, and a verdict; --minutes=N, --seed=N.")
+    .Description("Members of akkakv start under load with random faults, and a verdict; --minutes=N, --seed=N.")
     .IsDependentOn("Build")
     .Does(() => RunProof($"soak --minutes {Argument("minutes", "10")}" + (HasArgument("seed") ? $" --seed {Argument<string>("seed")}" : "")));
 
@@ -56,9 +56,28 @@ Task("EndToEnd")
     .Does(() => RunEndToEnd("AkkaKv.EndToEnd.Tests"));
 
 Task("Long")
-    .Description("The slow variations among the tests and the pinned random worlds, which .ci/run leaves out.")
+    .Description("The slow variations among the tests and the pinned random worlds, of which .ci/run takes one share.")
     .IsDependentOn("Build")
-    .Does(() => DotNetTest("AkkaKv.sln", new DotNetTestSettings { Configuration = configuration, NoBuild = true, Filter = "Suite=Long" }));
+    .Does(() =>
+{
+    RunScript("tests/build-released");
+    var settings = new DotNetTestSettings { Configuration = configuration, NoBuild = true, Filter = "Suite=Long" };
+    settings.ArgumentCustomization = arguments => arguments.Append("-m:1");
+    settings.EnvironmentVariables["LIBRARIES_AT_WORK"] = "1";
+    settings.EnvironmentVariables["RELEASED_PROGRAM"] = MakeAbsolute(artifacts + File("released/akkakv")).FullPath;
+    DotNetTest("AkkaKv.sln", settings);
+});
+
+Task("Machines")
+    .Description("As root, in network namespaces: job queues through faults of machines, with --jobs=N, and machines that join and leave.")
+    .IsDependentOn("Build")
+    .IsDependentOn("Publish")
+    .Does(() =>
+{
+    RunScript($"tests/try-main-job {Argument("jobs", "10000")}");
+    var code = StartProcess("python3", "tests/try-machines artifacts/akkakv/akkakv");
+    if (code != 0) throw new CakeException($"tests/try-machines failed (exit code {code}).");
+});
 
 Task("Differential")
     .Description("Random commands, sessions and redis.conf files against redis-server; --seeds=N for each group of commands, --sessions=N, --files=N.")

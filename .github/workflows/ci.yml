@@ -18,7 +18,7 @@ concurrency:
 jobs:
   check:
     runs-on: ubuntu-24.04
-    timeout-minutes: 150
+    timeout-minutes: 240
     steps:
       - uses: actions/checkout@v4
         with:
@@ -34,11 +34,13 @@ jobs:
           init-shell: none
       # As root, .ci/run installs the other programs that the tests run against.
       - run: sudo --preserve-env env "PATH=$PATH" HOME=/root bash .ci/run
-      - name: The long tests
-        if: github.event_name == 'schedule'
-        run: >-
-          sudo --preserve-env env "PATH=$PWD/artifacts/peers/bin:$PATH" HOME=/root "TESTED_PROGRAM=$PWD/artifacts/akkakv/akkakv"
-          dotnet test -c Release --no-build -m:1 AkkaKv.sln --filter Suite=Long
+        env:
+          # Empty: the share that the commit chooses.
+          LONG_SHARE: ${{ github.event_name == 'schedule' && 'all' || '' }}
+          # The first needs cgroup v1, and the second Debian 12.
+          EXPECTED_SKIPS: |
+            the Helm chart on a real Kubernetes
+            the build for musl
 
   # Builds leave the audit out, because a closed network cannot reach its data.
   audit:
