@@ -23,6 +23,10 @@ def connect():
     return Sentinel(addresses, socket_timeout=10).master_for('mymaster', socket_timeout=None)
 
 
+# Behind a router a connection outlasts a failover, so the jobs share a pool.
+pool = connect() if way == 'router' else None
+
+
 def say(text):
     print(text, flush=True)
 
@@ -31,7 +35,7 @@ def finish(number):
     """The job itself: appends its number to the list of finished jobs, which all worker processes share."""
     while True:
         try:
-            connect().rpush(f'{prefix}:done', number)
+            (pool or connect()).rpush(f'{prefix}:done', number)
             return
         except redis.RedisError:
             time.sleep(0.02)
@@ -147,8 +151,8 @@ def main():
     added, reader, counter = set(), connect(), connect()
 
     def let_workers_follow():
-        """Waits for the workers to catch up, so that the queue does not keep growing. Jobs lost in a crash never finish, so it waits at most 1 s."""
-        until = time.monotonic() + 1
+        """Waits for the workers to catch up, so that the queue does not keep growing. Without a router a crash may lose jobs, so the wait is short."""
+        until = time.monotonic() + (10 if way == 'router' else 1)
         while time.monotonic() < until and not state['paused']:
             try:
                 if state['last'] - counter.llen(f'{prefix}:done') < waiting_max:
