@@ -44,6 +44,7 @@ public sealed class StartCommandTests : IDisposable
         await Start(2, "--join", Host(1), "--token-file", In(1, "join-token")).LineAsync("The cluster has two machines", Patience);
         Start(3, "--join", Host(2), "--token-file", In(2, "join-token"));
         await Eventually.TrueAsync("a healthy cluster", async () => await Run("status", $"{Host(3)}:6379").EndAsync(Patience) == 0, Patience);
+        Assert.Contains("resume-after-power-loss = on", File.ReadAllText(In(3, "akkakv.conf")), StringComparison.Ordinal);
         Assert.DoesNotContain(Password, founder.Output, StringComparison.Ordinal);
         Assert.Contains("Join another machine first", await RunAsync(1, "cluster", "remove", Host(1), "--at", Host(2), "--yes"), StringComparison.Ordinal);
 
@@ -79,6 +80,15 @@ public sealed class StartCommandTests : IDisposable
         Directory.Move(In(7, ""), In(8, ""));
         await Run("start", "--data-dir", In(8, "")).LineAsync("takes clients", Patience);
         await Eventually.TrueAsync("the key", async () => (await CallAsync(7, password, "GET", "greeting")).Text == "hello", Patience);
+    }
+
+    [LinuxFact]
+    public async Task A_cluster_that_may_go_back_to_the_last_release_does_not_resume_after_a_loss_of_power()
+    {
+        await Start(11, "--set", "akkakv.sentinel.hold-feature-level=on").LineAsync("listens on", Patience);
+        Start(12, "--join", Host(11), "--token-file", In(11, "join-token"));
+        await Eventually.TrueAsync("the configuration", () => Task.FromResult(File.Exists(In(12, "akkakv.conf"))), Patience);
+        Assert.All([11, 12], number => Assert.DoesNotContain("power-loss", File.ReadAllText(In(number, "akkakv.conf")), StringComparison.Ordinal));
     }
 
     [LinuxFact]

@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Text;
+using AkkaKv.DataNode.Durability;
 using AkkaKv.Node.Health;
 using AkkaKv.Replication;
 using AkkaKv.Simulation.Clusters;
@@ -107,11 +109,61 @@ public sealed class PowerLossTests(ITestOutputHelper output) : ScriptedTestBase(
                 World.Queue.After(0, () => CutPower(All));
             }
         };
+
+        // No periodic fsync at the target must save the keys by chance.
+        Array.ForEach([4, 5, 6], number => Node(number).Tuning = ["persistence.appendfsync=no"]);
         Array.ForEach([4, 5, 6], number => Operator.Join(Node(number)));
         Await("the move", () => All.All(host => host.IsHeldDown));
         Restart(All);
         AwaitMachines();
         Assert.Equal(Keys, Count("old"));
+    }
+
+    [Fact]
+    public void A_cut_just_after_the_members_have_changed_needs_no_operator()
+    {
+        Form(1);
+        Array.ForEach([2, 3], number => Operator.Join(Node(number)));
+        Await("three members", () => Info(Node(1), "replication", "quorum_nodes_present") == "3/3");
+        World.Run(100);
+        CutPower(All);
+        Restart(All);
+        AwaitMachines();
+        Assert.Equal(Keys, Count("old"));
+    }
+
+    [Fact]
+    public void A_founder_whose_log_has_lost_the_other_members_does_not_resume_alone()
+    {
+        QuorumMemberStateAtEpoch alone = new(1, ["a"], IsWhole: true, "history", MarkedAt: 10);
+        var saved = new QuorumFileContent(1, 1, ["a", "b"], IsWhole: true, "history", MarkedAt: 50, null, 0, DurabilityLevel.System, "boot", Earlier: [alone]);
+        Assert.Equal(7, CompleteUntil(offset: 50));
+        Assert.Null(CompleteUntil(offset: 49));
+
+        long? CompleteUntil(long offset) => StartupQuorumStateDecision
+            .Of(saved, new("history", offset, IsAppendOnly: true, HasKeys: true, EndTime: 7), new("next boot", "mount"), aofBirthTime: null).CompleteUntil;
+    }
+
+    [Theory]
+    [InlineData(100, 20L)]
+    [InlineData(101, null)]
+    public void A_master_resumes_only_if_no_member_has_a_longer_log(long offset, long? writesMissingFrom)
+    {
+        var self = new QuorumMemberState("a") { ResumesAfterPowerLoss = true, CompleteUntil = 30 };
+        self.Restore(epoch: 1, ["a", "b", "c"], isWhole: false);
+        var leadership = new QuorumLeadership(self, self.Members);
+        leadership.RecordLease(EpochGeneration.Length, hasPast: true, isEstablished: true);
+        Hear(new("b", new(1, 90), IsWhole: false, "token") { CompleteUntil = 10 });
+        Hear(new("c", new(1, offset), IsWhole: false, "token") { CompleteUntil = 20 });
+        Assert.Equal(writesMissingFrom, leadership.WritesMissingFrom);
+        Assert.Equal(writesMissingFrom is null, leadership.NextMark() is null);
+
+        void Hear(QuorumMemberHello hello)
+        {
+            var handshake = new ReplicaHandshake { LeaseEpochAtHandshake = leadership.Epoch };
+            Assert.Null(handshake.Apply("capa"u8, Encoding.ASCII.GetBytes(hello.Encode())));
+            leadership.RecordPosition(handshake, PsyncDecision.Full(FullSyncReason.OtherHistory), offset: 100);
+        }
     }
 
     [Theory]
