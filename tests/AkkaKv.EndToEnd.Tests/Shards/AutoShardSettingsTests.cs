@@ -141,6 +141,10 @@ public sealed class AutoShardSettingsTests : IDisposable
             "redis-cli", "--cluster", "add-node", $"127.0.0.1:{port}", $"127.0.0.1:{_basePort + Data + 1}", "--cluster-slave", "--cluster-master-id", master);
         Assert.True(code == 0, output);
         await Eventually.TrueAsync("four nodes in the shard", async () => (await NodesAsync()).Count(node => node.SlotCount == 0) == 3, Patience);
+
+        // The cluster lists the newcomer while it still answers LOADING.
+        await Eventually.TrueAsync(
+            "the newcomer's link", async () => await RespConnection.InfoAsync(port, "replication", "master_link_status") == "up", Patience);
         Assert.Equal("ERR I can only replicate a master, not a replica.", (await RespConnection.OnceAsync(
             _basePort + Data + (await NodesAsync()).Single(node => node.IsMaster).Number, "CLUSTER", "REPLICATE",
             (await RespConnection.OnceAsync(port, "CLUSTER", "MYID")).Text)).Text);
@@ -164,8 +168,6 @@ public sealed class AutoShardSettingsTests : IDisposable
                     .Any(line => line.StartsWith(id, StringComparison.Ordinal) && line.Split(' ') is [_, _, "slave", .., "connected"]), Patience);
         }
 
-        await Eventually.TrueAsync(
-            "the newcomer's link", async () => await RespConnection.InfoAsync(port, "replication", "master_link_status") == "up", Patience);
         (code, output) = await TestProcess.RunAsync("redis-cli", "--cluster", "del-node", $"127.0.0.1:{_basePort + Data + 1}", id);
         Assert.True(code == 0, output);
         await Eventually.TrueAsync("a node without a shard",
