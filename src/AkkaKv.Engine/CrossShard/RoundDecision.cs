@@ -18,6 +18,7 @@ internal sealed class RoundDecision(CommandEngine engine, CrossShardTransactions
     private const int Known = 0;
 
     private ClientSession? _session;
+    private long _sentBytes;
 
     public RoundDecided Record { get; } = new() { Round = round, Parts = { new RoundPart() } };
 
@@ -66,6 +67,16 @@ internal sealed class RoundDecision(CommandEngine engine, CrossShardTransactions
         return value;
     }
 
+    public static long BytesOf(ShardCommand command) => command.Words.Sum(word => (long)word.Length);
+
+    /// <summary>
+    /// Whether so many more bytes of stored values may go to other shards. They travel in <see cref="Record"/>, together with the request's own words.
+    /// </summary>
+    public bool HasRoomFor(long bytes) => bytes == 0 || _sentBytes + bytes <= CopyPlan.BytesMax;
+
+    /// <summary>The memory of one of this shard's keys; 0 if it does not exist.</summary>
+    public long MemoryOf(int database, byte[] key) => engine.Store[database].Find(key) is { Exists: true } entry ? entry.MemoryUsage : 0;
+
     /// <summary>Has a command run at its shard. Returns the part that has its reply, which <see cref="AddReply"/> must name.</summary>
     public int Run(ShardCommand command)
     {
@@ -80,6 +91,7 @@ internal sealed class RoundDecision(CommandEngine engine, CrossShardTransactions
             Record.Parts.Add(part = new RoundPart { Shard = command.Shard });
         }
 
+        _sentBytes += BytesOf(command);
         part.Commands.Add(command.ToMessage());
         return Enumerable.Range(0, Record.Parts.Count).First(index => ReferenceEquals(Record.Parts[index], part));
     }

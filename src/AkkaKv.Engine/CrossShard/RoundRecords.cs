@@ -32,7 +32,7 @@ internal sealed class RoundRecords(CommandEngine engine, KeyLocks locks)
     /// <summary>At a master, writes a record into the stream and applies it.</summary>
     public void Propagate(StreamRecord record)
     {
-        engine.Propagation.AddRecord(record);
+        engine.Propagation.AddRecord(RoundRecordTrimmer.Trim(record));
         TryApply(record);
     }
 
@@ -65,8 +65,9 @@ internal sealed class RoundRecords(CommandEngine engine, KeyLocks locks)
     }
 
     /// <summary>The records that rebuild all of this.</summary>
-    public IEnumerable<StreamRecord> GetRecords() =>
-        _parts.Values.Select(part => new StreamRecord { Part = part.State }).Concat(_decided.Values.Select(round => new StreamRecord { RoundDecided = round }));
+    public IEnumerable<StreamRecord> GetRecords() => _parts.Values.Select(part => new StreamRecord { Part = part.State })
+        .Concat(_decided.Values.Select(round => new StreamRecord { RoundDecided = round }))
+        .Select(RoundRecordTrimmer.Trim);
 
     public void Clear()
     {

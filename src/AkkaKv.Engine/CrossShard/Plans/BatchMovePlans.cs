@@ -78,7 +78,7 @@ internal abstract class BatchMovePlan(ClientCommand command) : CommandPlan
 
         byte[] elements = decision.Read(Probes[0]);
         return elements is [(byte)'-', ..] ? elements
-            : elements.Length > CopyPlan.BytesMax ? "-CROSSSLOT The elements to move exceed 256 MB; give the keys a common hash tag\r\n"u8.ToArray()
+            : !decision.HasRoomFor(elements.Length) ? "-CROSSSLOT The elements to move exceed 256 MB; give the keys a common hash tag\r\n"u8.ToArray()
             : HasWrongDestination(decision) ? WrongType.ToArray()
             : null;
     }

@@ -9,6 +9,8 @@ internal abstract class CommandPlan
 {
     protected static ReadOnlySpan<byte> WrongType => "-WRONGTYPE Operation against a key holding the wrong kind of value\r\n"u8;
 
+    protected static ReadOnlySpan<byte> TooLargeToSend => "-CROSSSLOT The values for other shards exceed 256 MB; give the keys a common hash tag\r\n"u8;
+
     /// <summary>The reads whose replies <see cref="Decide"/> needs.</summary>
     public List<ShardCommand> Probes { get; } = [];
 

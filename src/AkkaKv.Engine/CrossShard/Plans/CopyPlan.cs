@@ -11,7 +11,7 @@ namespace AkkaKv.Engine.CrossShard.Plans;
 /// <remarks>A value is written back by RESTORE or DEL, and may get a more compact encoding by that.</remarks>
 internal class CopyPlan : CommandPlan
 {
-    /// <summary>The most bytes of values that a request may fetch from other shards.</summary>
+    /// <summary>The most bytes of values that a request may fetch from other shards, and the most that it may send to them.</summary>
     public const long BytesMax = 256 * 1024 * 1024;
 
     private readonly string _self;
@@ -44,15 +44,25 @@ internal class CopyPlan : CommandPlan
             return;
         }
 
+        if (!decision.HasRoomFor(Commands.Sum(command => BytesSentWhole(decision, command))))
+        {
+            RefuseAsTooLarge(decision);
+            return;
+        }
+
         WithCopies(decision, names =>
         {
+            List<byte[]> replies = [];
             foreach (ClientCommand command in Commands)
             {
                 OwnedRequestArguments arguments = command.Arguments;
-                decision.AddKnownReply(command.Denial ?? names.TranslateBack(decision.RunInSession(names.Translate(command.Row, arguments.View) ?? arguments)));
+                replies.Add(command.Denial ?? names.TranslateBack(decision.RunInSession(names.Translate(command.Row, arguments.View) ?? arguments)).ToArray());
             }
 
-            WriteBack(decision, names);
+            if (TryWriteBack(decision, names, mayDiscard: Commands.TrueForAll(ChangesOnlyCopies)))
+            {
+                replies.ForEach(reply => decision.AddKnownReply(reply));
+            }
         });
     }
 
@@ -79,16 +89,43 @@ internal class CopyPlan : CommandPlan
         }
     }
 
-    /// <summary>Lets <see cref="WriteBack(RoundDecision, KeyCopies)"/> cover a key, in each database.</summary>
+    /// <summary>Lets <see cref="TryWriteBack"/> cover a key, in each database.</summary>
     protected void AddCopies(CommandKey key) => _copies.AddRange(Databases.Select(database =>
         new Copy(key, Make(key.Shard, database, "DUMP", key.Name), Make(key.Shard, database, "PEXPIRETIME", key.Name))));
 
-    protected void WriteBack(RoundDecision decision, KeyCopies names)
+    /// <summary>Makes the keys like their copies. If those have grown too large and the run may be discarded, refuses the commands instead.</summary>
+    protected bool TryWriteBack(RoundDecision decision, KeyCopies names, bool mayDiscard)
     {
-        foreach (ShardCommand write in _copies.Where(copy => copy.Key.IsWritten).SelectMany(copy => FindWrites(decision, copy, names)))
+        List<ShardCommand> writes = [.. _copies.Where(copy => copy.Key.IsWritten).SelectMany(copy => FindWrites(decision, copy, names))];
+        if (mayDiscard && !decision.HasRoomFor(writes.Sum(RoundDecision.BytesOf)))
         {
-            decision.AddReply(PieceKind.Ignored, decision.Run(write));
+            RefuseAsTooLarge(decision);
+            return false;
         }
+
+        writes.ForEach(write => decision.AddReply(PieceKind.Ignored, decision.Run(write)));
+        return true;
+    }
+
+    private void RefuseAsTooLarge(RoundDecision decision) => Commands.ForEach(_ => decision.AddKnownReply(TooLargeToSend));
+
+    private bool ChangesOnlyCopies(ClientCommand command) =>
+        command is { Keys.Count: > 0, Row.Publishes: false } && !command.Keys.Exists(key => key.IsWritten && key.Shard == _self);
+
+    /// <summary>
+    /// The memory of this shard's values that a command puts whole into a key of another shard. It is checked in advance, because a RENAME cannot be undone.
+    /// </summary>
+    private long BytesSentWhole(RoundDecision decision, ClientCommand command)
+    {
+        int destination = command.Row.Name switch
+        {
+            "rename" or "renamenx" or "copy" => 2,
+            "sunionstore" or "zunionstore" => 1,
+            _ => 0,
+        };
+        return command.Keys.Exists(key => key.Position == destination && key.Shard != _self)
+            ? command.Keys.Where(key => key.Shard == _self).Sum(key => decision.MemoryOf(command.Database, key.Name))
+            : 0;
     }
 
     private static byte[][] RestoreArguments(byte[] key, RespValue value, RespValue expiry) =>

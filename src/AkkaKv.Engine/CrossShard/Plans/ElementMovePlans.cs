@@ -47,6 +47,10 @@ internal sealed class ListMovePlan : CommandPlan
         {
             decision.AddKnownReply(WrongType);
         }
+        else if (!decision.HasRoomFor(element.Bytes.Length))
+        {
+            decision.AddKnownReply(TooLargeToSend);
+        }
         else
         {
             int pop = decision.Run(_command.On(_command.Keys[0], PopsLeft ? "LPOP" : "RPOP"));

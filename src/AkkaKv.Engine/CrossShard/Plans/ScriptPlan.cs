@@ -25,6 +25,7 @@ internal sealed class ScriptPlan(CommandEngine engine, List<ClientCommand> comma
 
         TentativeRun? run = null;
         List<byte[]?> replies = [];
+        bool isCommitted = false;
         WithCopies(decision, names =>
         {
             engine.CrossShard.Restarts.Tentative = run = new TentativeRun(engine, names, Databases, decision.NowMs) { LacksMemory = LacksMemory };
@@ -41,16 +42,16 @@ internal sealed class ScriptPlan(CommandEngine engine, List<ClientCommand> comma
             {
                 accept();
                 run.OwnKeys.ForEach(key => AddCopies(new CommandKey(Position: 0, key, decision.Shard, IsWritten: true)));
-                WriteBack(decision, names);
+                isCommitted = TryWriteBack(decision, names, mayDiscard: true);
             }
         });
 
-        if (run!.Missed is null)
+        if (isCommitted)
         {
-            Finish(decision, run, replies);
+            Finish(decision, run!, replies);
         }
 
-        return run.Missed;
+        return run!.Missed;
     }
 
     /// <summary>Returns null for a command whose effect could not be discarded, such as PUBLISH or SELECT. Its reply depends on no key.</summary>
