@@ -24,7 +24,7 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
             node.IsResponding ? FindBadReplication() : DescribeSilence(),
             FindLoginMismatch() ?? FindOtherPasswords(),
             FindDiskError(),
-            FindFullMemory(),
+            node.IsMaster ? FindFullMemory() : FindSmallReplica(),
             FindUnfinishedRestore(),
             FindClientLimit(),
             FindStrayKeys(),
@@ -173,16 +173,11 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
 
     private HealthFinding? FindFullMemory()
     {
-        var (used, limit, policy) = (Info.Number("used_memory") - Info.Number("mem_not_counted_for_evict"), Info.Number("maxmemory"), Info["maxmemory_policy"]);
+        var (used, limit, policy) = (ReplicaMemory.CountedBytes(Info), Info.Number("maxmemory"), Info["maxmemory_policy"]);
         var canEvict = policy.StartsWith("volatile", StringComparison.Ordinal) ? ObservedNode.Count(Info, "expires") > 0 : policy != "noeviction";
         if (limit == 0 || canEvict || used < NearlyFull * limit)
         {
             return null;
-        }
-
-        if (!node.IsMaster)
-        {
-            return used >= Full * limit ? FindSmallReplica(limit) : null;
         }
 
         var (kind, severity, headline) = used >= Full * limit
@@ -197,15 +192,11 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
         };
     }
 
-    /// <summary>
-    /// Reports a replica that holds more than its memory limit, which it ignores until it is promoted. Nothing is reported unless the master's limit is higher,
-    /// because otherwise the master's own check reports the problem.
-    /// </summary>
-    private HealthFinding? FindSmallReplica(double limit) =>
-        (shard.HasQuorum ? shard.IsMember(node) : node.Outlook.IsPromotable) && shard.Master.Info.Integer("maxmemory") is { } ofMaster
-            && (ofMaster == 0 || ofMaster > limit)
-            ? new("memory_full", ProblemSeverity.Degraded, "A replica holds more than its max-memory, and would refuse writes as the master",
-                "Give it as much memory as its master has.")
+    private HealthFinding? FindSmallReplica() =>
+        (shard.HasQuorum ? shard.IsMember(node) : node.Outlook.IsPromotable) && shard.Master.Info.Integer("maxmemory") is not null
+            && ReplicaMemory.IsTooSmall(Info, shard.Master.Info)
+            ? new("memory_full", ProblemSeverity.Degraded, "A replica holds more than its max-memory, and would evict keys or refuse writes as the master",
+                "Give it as much memory as its master has. Until then, a failover prefers another replica, unless that one lacks the latest writes.")
             : null;
 
     private HealthFinding? FindUnfinishedRestore() => node.IsMaster && Info["restore_incomplete"] == "1"

@@ -6,7 +6,8 @@ namespace AkkaKv.Sentinel.Failover;
 
 /// <summary>
 /// Chooses the replica to promote in a shard with a quorum. The reports of a majority of the members show which nodes have every acknowledged write. Among
-/// those it prefers one that has already taken over, then one that can write, then the smallest priority (0 last), the most data and the smallest run id.
+/// those it prefers one that has already taken over, then one that can write, then one with room for the data, then the smallest priority (0 last),
+/// the most data and the smallest run id.
 /// </summary>
 /// <remarks>
 /// The new master verifies for itself that it has every acknowledged write (QuorumLeadership). Checking at the sentinel as well avoids a promotion that must
@@ -140,6 +141,7 @@ internal static class QuorumReplicaSelection
         .ThenBy(instance => instance is WatchedMaster)
         .ThenBy(instance => instance is WatchedReplica { Priority: 0 })
         .ThenBy(instance => instance is WatchedReplica { CannotWrite: true })
+        .ThenBy(instance => ReplicaSelection.IsTooSmall(monitor.Master, instance))
         .ThenBy(instance => (instance as WatchedReplica)?.Priority)
         .ThenByDescending(LogPositionOf)
         .ThenBy(instance => instance.RunId, StringComparer.Ordinal)

@@ -1,3 +1,5 @@
+using AkkaKv.Client;
+using AkkaKv.Node.Health;
 using AkkaKv.Sentinel.Instances;
 using AkkaKv.Sentinel.Messages;
 
@@ -7,7 +9,7 @@ namespace AkkaKv.Sentinel.Failover;
 /// Chooses the replica to promote. A replica is excluded if it is down, disconnected or silent for five ping periods; has priority 0 or a stale report; lost
 /// its master link long before the master went down; has never synchronised (until failover-timeout); or became a master by itself (unless the configured
 /// master follows it). The rest are ranked: the one that the master handed over to, then one that a failed leader already promoted, then those that executed
-/// the whole stream, then those that can write, then by smallest priority, largest offset, smallest run id and address.
+/// the whole stream, then those that can write, then those with room for the data, then by smallest priority, largest offset, smallest run id and address.
 /// </summary>
 /// <remarks>
 /// Redis Sentinel compares replication offsets that may be 30 s old, so it may promote a replica that lacks writes which another replica has. This sentinel
@@ -92,6 +94,10 @@ internal static class ReplicaSelection
         return replica.MasterLinkDownMs <= linkDownMax;
     }
 
+    /// <summary>Whether a node would have to evict keys or refuse writes as the master, by its last INFO.</summary>
+    public static bool IsTooSmall(WatchedMaster master, WatchedInstance node) =>
+        ReplicaMemory.IsTooSmall(new ParsedInfoReply(node.InfoText ?? ""), new ParsedInfoReply(master.InfoText ?? ""));
+
     private static int Compare(WatchedMaster master, WatchedReplica left, WatchedReplica right)
     {
         var order = RankOfRole(master, right) - RankOfRole(master, left);
@@ -103,6 +109,11 @@ internal static class ReplicaSelection
         if (order == 0)
         {
             order = left.CannotWrite.CompareTo(right.CannotWrite);
+        }
+
+        if (order == 0)
+        {
+            order = IsTooSmall(master, left).CompareTo(IsTooSmall(master, right));
         }
 
         if (order == 0)

@@ -90,6 +90,9 @@ public sealed class ClusterHealthDiagnosisTests
         ["memory is full"] = ("Down memory_full", c => c.Info(0, "maxmemory:1000")),
         ["a replica is as full as its master"] = ("Down memory_full", c => c.Info(0, "maxmemory:1000").Info(1, "maxmemory:1000")),
         ["a replica is too small to take over"] = ("Degraded memory_full", c => c.Info(1, "maxmemory:900")),
+        ["a replica would evict keys"] = ("Degraded memory_full", c => c.Info(1, "maxmemory:600|maxmemory_policy:allkeys-lru")),
+        ["a full cache has slightly different limits"] =
+            ("Healthy", c => c.Info(0, "maxmemory:1000|maxmemory_policy:allkeys-lru").Info(1, "maxmemory:995|maxmemory_policy:allkeys-lru")),
         ["memory is nearly full"] = ("Healthy memory_low", c => c.Info(0, "maxmemory:1100")),
         ["a transaction waits for a lost shard"] = ("Degraded stuck_keys", c => c.Info(0, "cross_shard_stuck_keys:1")),
         ["a restore is unfinished"] = ("Degraded restore_incomplete", c => c.Info(0, "restore_incomplete:1")),
