@@ -14,6 +14,7 @@ internal static class ClusterStatusBuilder
         var cluster = new ObservedCluster(facts);
         var (check, zones) = (new ClusterHealthCheck(facts, cluster), new ZoneHealthCheck(cluster));
         List<HealthFinding> findings = [.. check.Run(), .. cluster.Shards.SelectMany(shard => Check(shard, cluster)), .. zones.Run()];
+        findings.AddRange(ClockHealthCheck.Run(facts.Views));
         findings = findings.ConvertAll(check.Reconcile);
         findings.AddRange(check.CheckOwn(isDown: HealthOf(findings) == HealthLevel.Down));
         findings.AddRange(PowerLossHealthCheck.Run(cluster, facts.NowUnixMs));

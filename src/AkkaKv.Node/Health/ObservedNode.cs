@@ -97,9 +97,10 @@ internal sealed class ObservedNode
         select new CompletedMove(NumberIn(parts, "ended_ms"), shard, parts["to"], (int)NumberIn(parts, "slots"));
 
     /// <summary>Reduces an INFO reply to the lines that the cluster health checks use.</summary>
-    public static string Excerpt(string info) => string.Join("\r\n", info.Split("\r\n").Where(line =>
+    public static string Excerpt(string info, bool withTime = true) => string.Join("\r\n", info.Split("\r\n").Where(line =>
         line.IndexOf(':') is > 0 and var colon
-            && (Fields.Contains(line[..colon]) || Array.Exists(FieldPrefixes, prefix => line.StartsWith(prefix, StringComparison.Ordinal)))));
+            && (Fields.Contains(line[..colon]) || (withTime && line[..colon] == ClockHealthCheck.TimeField)
+                || Array.Exists(FieldPrefixes, prefix => line.StartsWith(prefix, StringComparison.Ordinal)))));
 
     /// <summary>Reads the size and load figures from an INFO.</summary>
     public static SizeAndLoadFigures FiguresOf(ParsedInfoReply info) => info["used_memory"].Length == 0 ? SizeAndLoadFigures.Unknown : new(

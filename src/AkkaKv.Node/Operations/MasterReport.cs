@@ -59,7 +59,11 @@ public sealed record InstanceReport(HostPort Address, bool IsMaster, bool IsDown
 }
 
 /// <summary>A data node's last INFO, which is empty if it has never answered, and the state of the connection to it.</summary>
-public sealed record InstanceConnectionReport(string Info, long InfoAgeMs, bool IsConnected, bool RefusesLogin, bool AwaitsInfo);
+public sealed record InstanceConnectionReport(string Info, long InfoAgeMs, bool IsConnected, bool RefusesLogin, bool AwaitsInfo)
+{
+    /// <summary>How long the node took to answer that INFO, in milliseconds.</summary>
+    public long InfoRoundTripMs { get; init; }
+}
 
 /// <summary>A sentinel that watches the same master.</summary>
 /// <param name="Id">The sentinel's id.</param>

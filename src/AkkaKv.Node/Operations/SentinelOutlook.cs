@@ -121,7 +121,7 @@ public sealed record SentinelOutlook(MasterOutlook[] Masters, EventOutlook[] Eve
     private static InstanceOutlook Of(InstanceReport node, bool isMaster) =>
         new(node.Address.ToString(), isMaster, node.IsDown ? "down" : node.IsInStep ? "ok" : "behind", node.Offset)
         {
-            Info = ObservedNode.Excerpt(node.Contact.Info),
+            Info = ObservedNode.Excerpt(node.Contact.Info, withTime: node.Contact.InfoRoundTripMs <= ClockHealthCheck.RoundTripMaxMs),
             InfoAgeMs = node.Contact.InfoAgeMs,
             IsConnected = node.Contact.IsConnected,
             RefusesLogin = node.Contact.RefusesLogin,

@@ -42,7 +42,10 @@ public static class MasterReportBuilder
     {
         Contact = new InstanceConnectionReport(
             instance.InfoText ?? "", state.Now - instance.InfoAt, instance.Link.IsUp, RefusesLogin: instance.Link is { IsUp: true, IsLoginRefused: true },
-            AwaitsInfo: instance.Link.IsUp && instance.Link.InfoRequestedAt != instance.Link.InfoAnswerAskedAt),
+            AwaitsInfo: instance.Link.IsUp && instance.Link.InfoRequestedAt != instance.Link.InfoAnswerAskedAt)
+        {
+            InfoRoundTripMs = instance.InfoAt - instance.Link.InfoAnswerAskedAt ?? long.MaxValue,
+        },
         IsPromotable = instance is WatchedReplica replica && ReplicaSelection.IsEligible(state, replica),
     };
 

@@ -95,6 +95,9 @@ public sealed class ClusterHealthDiagnosisTests
             ("Healthy", c => c.Info(0, "maxmemory:1000|maxmemory_policy:allkeys-lru").Info(1, "maxmemory:995|maxmemory_policy:allkeys-lru")),
         ["memory is nearly full"] = ("Healthy memory_low", c => c.Info(0, "maxmemory:1100")),
         ["a transaction waits for a lost shard"] = ("Degraded stuck_keys", c => c.Info(0, "cross_shard_stuck_keys:1")),
+        ["a clock is 3 s ahead"] = ("Healthy clocks_differ", c => c.Info(0, "server_time_usec:5000000").Info(1, "server_time_usec:8000000")),
+        ["a clock was read 2 s earlier"] =
+            ("Healthy", c => c.Info(0, "server_time_usec:7000000").Info(1, "server_time_usec:5000000").Node(1, node => node with { InfoAgeMs = 2_000 })),
         ["a restore is unfinished"] = ("Degraded restore_incomplete", c => c.Info(0, "restore_incomplete:1")),
         ["a cache is full"] = ("Healthy", c => c.Info(0, "maxmemory:1000|maxmemory_policy:allkeys-lru")),
         ["a cache has no volatile keys"] = ("Down memory_full", c => c.Info(0, "maxmemory:1000|maxmemory_policy:volatile-lru")),
