@@ -136,6 +136,9 @@ public sealed class CommandContext
     internal T Module<T>()
         where T : EngineModule => _engine.Module<T>();
 
+    /// <summary>Whether a command may use keys that it does not name, because no other shard can have them.</summary>
+    internal bool HasAllKeys => Cluster is null or { OwnsAll: true, HoldsAny: false };
+
     /// <inheritdoc cref="IReplicationControl.IsBelowFeatureLevel"/>
     internal bool IsBelowFeatureLevel(int level) => _engine.Replication.IsBelowFeatureLevel(level);
 

@@ -36,6 +36,9 @@ public static class FeatureLevels
     /// <summary>Clients may create time series.</summary>
     public const int TimeSeries = 2;
 
+    /// <summary>In a cluster with one shard, a rule may link time series in different slots.</summary>
+    public const int RulesAcrossSlots = 3;
+
     /// <summary>Clients may create arrays.</summary>
     public const int Arrays = 2;
 

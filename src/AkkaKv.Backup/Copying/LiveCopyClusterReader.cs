@@ -60,7 +60,8 @@ internal sealed class LiveCopyClusterReader(JobEventLoop loop, ServerConnectionO
             await ReadSnapshotAsync(connection, (long)info.Number("master_repl_offset"), new RdbReader(sink, SnapshotDigestSink.Limits), stop);
             digests.AddDefinitions(sink.DigestDefinitions());
             digests.LeftOut.AddRange(IndexDefinitionSet.Of(sink.Indexes).SkipErrors);
-            digests.SeriesRules.UnionWith(sink.SeriesRules.Rules.Where(rule => !rule.IsSplitBy(layout.IsSharded ? placement : null)));
+            var linksAnySlots = !layout.IsSharded || (masters.Count == 1 && info.Number("feature_level") >= FeatureLevels.RulesAcrossSlots);
+            digests.SeriesRules.UnionWith(sink.SeriesRules.Rules.Where(rule => !rule.IsSplitBy(linksAnySlots ? null : placement)));
         }));
         return masters.SequenceEqual(await FindMastersAsync(stop))
             ? digests

@@ -121,7 +121,7 @@ internal static class RestoreJob
             warnings.Add("The backup has no keys of these slots. If their shard was lost, choose a time before the loss with --at.");
         }
 
-        if (state.HasSlots && keys.SeriesWithSplitRules is ( > 0 and var count, var example))
+        if (state.StopsRulesAcrossSlots && keys.SeriesWithSplitRules is ( > 0 and var count, var example))
         {
             warnings.Add($"Time series have rules that stop, because their destinations are in other slots ({count}, such as {example}). "
                 + "Add a placement rule to the target and restore again, or give the keys a common hash tag and create the rules again.");

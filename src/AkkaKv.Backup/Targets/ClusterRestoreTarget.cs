@@ -44,8 +44,8 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
     /// <inheritdoc cref="TargetMasters.Placement"/>
     public KeyPlacement Placement => _masters.Placement;
 
-    /// <summary>Null if the target has no slots, so that any two keys are together.</summary>
-    public KeyPlacement? PlacementIfSharded => _masters.HasSlots ? Placement : null;
+    /// <summary>Null if a rule of time series may link any two keys of the target, because it has no slots or only one shard.</summary>
+    public KeyPlacement? PlacementIfSharded => _masters is { HasSlots: true, Shards: not [{ MasterInfo.AllowsRulesAcrossSlots: true }] } ? Placement : null;
 
     public bool IsFull => _filling.IsFull;
 
@@ -310,7 +310,7 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
             [.. needed.Where(name => name.Length > 0).Select(AsLatin1).Distinct()])
         {
             HasRedisAclCategories = facts.All(master => master.HasRedisAclCategories),
-            HasSlots = _masters.HasSlots,
+            StopsRulesAcrossSlots = PlacementIfSharded is not null,
             EncodingLimits = [.. TargetMasterInfo.EncodingSettings.Select(setting => (setting, facts.Min(master => master.ValueOf(setting))))],
             UnixMs = facts.Min(master => master.UnixMs),
             EvictedKeys = facts.Sum(master => master.EvictedKeys),

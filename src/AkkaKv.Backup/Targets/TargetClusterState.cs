@@ -15,8 +15,8 @@ internal sealed record TargetClusterState(
     /// <summary>Whether all masters have <c>acl-categories redis</c>.</summary>
     public bool HasRedisAclCategories { get; init; }
 
-    /// <summary>Whether the target has a slot map, even with only one shard.</summary>
-    public bool HasSlots { get; init; }
+    /// <summary>Whether the target applies a rule of time series only within one slot.</summary>
+    public bool StopsRulesAcrossSlots { get; init; }
 
     /// <summary>The lowest limits of the compact encodings at any master of the target.</summary>
     public IReadOnlyList<(Setting<long> Setting, long Value)> EncodingLimits { get; init; } = [];

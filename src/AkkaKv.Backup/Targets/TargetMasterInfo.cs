@@ -28,6 +28,8 @@ internal sealed class TargetMasterInfo(ParsedInfoReply info, Dictionary<string, 
     /// <inheritdoc cref="IReplayTarget.HasCatalog"/>
     public bool HasCatalog => info.Number("feature_level") >= FeatureLevels.Catalog;
 
+    public bool AllowsRulesAcrossSlots => info.Number("feature_level") >= FeatureLevels.RulesAcrossSlots;
+
     public bool WasPromoted => info.Number("second_repl_offset") > 0;
 
     /// <summary>The replication id of the master that this one has succeeded.</summary>

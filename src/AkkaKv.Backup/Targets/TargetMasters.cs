@@ -28,7 +28,7 @@ internal sealed class TargetMasters(JobEventLoop loop, ServerConnectionOptions a
     /// <summary>The target's placement rules at the first connection. A change ends the job, whose prepared commands have their slots by these.</summary>
     public KeyPlacement Placement { get; private set; } = KeyPlacement.None;
 
-    /// <inheritdoc cref="TargetClusterState.HasSlots"/>
+    /// <summary>Whether the target has a slot map, even with only one shard.</summary>
     public bool HasSlots { get; private set; }
 
     public int IndexOfOwner(int slot) => _owners[slot];

@@ -1,3 +1,4 @@
+using AkkaKv.Commands.Handlers.TimeSeries;
 using AkkaKv.Engine.Cluster;
 using AkkaKv.Slots;
 using static AkkaKv.DataNode.Moves.SlotExportStage;
@@ -36,6 +37,7 @@ internal sealed class SlotTransferAttempt
     private readonly SlotMoveSender _feed;
     private MoveTargetInfo _target = new(RoomBytes: null, HasQuorum: false);
     private SlotMoveMemoryEstimator? _size;
+    private CrossSlotRuleScan? _rules;
     private long _catchUpSince;
     private long? _caughtUpAt;
     private long _resultsOffset;
@@ -89,6 +91,7 @@ internal sealed class SlotTransferAttempt
         return _state.Stage switch
         {
             Clearing when isAnswered && !_isStartRefused => RequestTargetInfo(),
+            Checking when _rules is { IsComplete: false } => CheckRules(),
             Checking when isAnswered => Check(),
             Measuring => Measure(),
             Copying => Copy(),
@@ -184,8 +187,23 @@ internal sealed class SlotTransferAttempt
     {
         _feed.SendProbe();
         _feed.Ask("INFO", "memory", "replication", "keyspace");
+        _rules = CrossSlotRuleScan.Begin(_host.Engine);
         Enter(Checking);
         return null;
+    }
+
+    private TransferAttemptResult.PermanentTransferFailure? CheckRules()
+    {
+        var until = _host.Machine.Clock.Nanoseconds + _pacer.EarnedNanoseconds;
+        do
+        {
+            _rules!.Continue();
+        }
+        while (!_rules.IsComplete && _host.Machine.Clock.Nanoseconds < until);
+
+        _state.Progress.NoteActivity(Now);
+        _pacer.RequestTurn();
+        return _rules.Refusal is { } refusal ? new TransferAttemptResult.PermanentTransferFailure(refusal) : null;
     }
 
     private TransferAttemptResult? Check()

@@ -75,6 +75,11 @@ internal sealed class ClientTransactionState(RoutedClient client)
             (open.StateChanges ??= []).Add((open.CommandCount, new OwnedRequestArguments(arguments)));
         }
 
+        if (request.Command.Rule.To == RoutingTarget.Cursor && client.Loop.Shards is { HasSlots: true, Map: { } map, Only: { } only })
+        {
+            (open.Scans ??= new QueuedScans()).Add(open.CommandCount, request, arguments[1], map, only.Index);
+        }
+
         open.CommandCount++;
         Add(request, open);
         return null;
@@ -257,8 +262,7 @@ internal sealed class ClientTransactionState(RoutedClient client)
             return RouterErrors.NotInTransaction;
         }
 
-        // Even with one shard, the router rewrites the cursors of SCAN, which it cannot do inside the reply to EXEC.
-        if (IsForAllShards(request) && (client.Loop.Shards.Only is null || request.Command.Rule.To == RoutingTarget.Cursor))
+        if (IsForAllShards(request) && client.Loop.Shards.Only is null)
         {
             return RouterErrors.SeveralShardsInTransaction;
         }

@@ -297,6 +297,13 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
             OnExecuted(connection, request, request.IsStreaming ? int.MaxValue : reply.Length);
         }
 
+        if (request is { Command.Action: RouterAction.Exec, Transaction.Scans: { } scans })
+        {
+            var translated = scans.Translate(reply, client.Loop.Shards.Map!);
+            Queue.ClearReply(request);
+            Queue.AddReply(request, translated.Span);
+        }
+
         // If the router is about to recover this client's connections to the masters, do not complete a request that is part of a transaction: recovery may
         // discard the reply and retry the request.
         if (client.Forwarder.NeedsRecovery && request.Transaction is not null)

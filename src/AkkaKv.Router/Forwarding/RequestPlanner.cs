@@ -209,7 +209,9 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactionState
         {
             case "OBJECT" or "SDSLEN" or "LISTPACK" or "QUICKLIST" or "HTSTATS-KEY" or "DIGEST-VALUE" when arguments.Count > 2:
                 request.Slot = client.Loop.Requests.Placement.SlotOf(arguments[2]);
-                return arguments.Is(1, "DIGEST-VALUE"u8) && arguments.Count > 3 ? RouterErrors.CrossSlot : null;
+                return arguments.Is(1, "DIGEST-VALUE"u8) && arguments.Count > 3 && client.Loop.Shards.Only is null ? RouterErrors.CrossSlot : null;
+            case "DIGEST" or "POPULATE" or "HTSTATS" when client.Loop.Shards.Only is not null:
+                return null;
             case "DIGEST" or "POPULATE" or "HTSTATS" or "SEGFAULT" or "PANIC" or "RESTART" or "CRASH-AND-RECOVER":
                 return RouterErrors.OneServerOnly;
             case "PROTOCOL" or "ERROR" or "STRINGMATCH-LEN" or "HELP":

@@ -21,6 +21,9 @@ internal sealed class RoutedTransaction(RoutedWatch? watch)
     /// <summary>The transaction's commands that change the client's session state, each with the index of its result in EXEC's reply.</summary>
     public List<(int Index, OwnedRequestArguments Request)>? StateChanges { get; set; }
 
+    /// <summary>Its SCAN commands; null if it has none, or if the cluster has no slots.</summary>
+    public QueuedScans? Scans { get; set; }
+
     /// <summary>The names of its scripts in the <see cref="ScriptReachTable"/>; null if it has none.</summary>
     public HashSet<int>? Scripts { get; set; }
 

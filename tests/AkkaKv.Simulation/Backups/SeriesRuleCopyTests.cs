@@ -67,11 +67,12 @@ public sealed class SeriesRuleCopyTests(ITestOutputHelper output) : ClusterCopyT
     }
 
     [Theory]
-    [InlineData(false, "b")]
-    [InlineData(true, "{a}x")]
-    public void A_rule_that_the_target_can_apply_is_no_loss(bool isSharded, string destination)
+    [InlineData(0, "b")]
+    [InlineData(1, "b")]
+    [InlineData(2, "{a}x")]
+    public void A_rule_that_the_target_can_apply_is_no_loss(int shards, string destination)
     {
-        StartWithRule(isSharded ? Sharded(2) : SingleServer, "a", destination);
+        StartWithRule(shards > 0 ? Sharded(shards) : SingleServer, "a", destination);
 
         Assert.Empty(CutOver(Follow()).LeftOut);
         Assert.DoesNotContain(Tool.Log, line => line.Contains(Stopped, StringComparison.Ordinal));

@@ -18,11 +18,30 @@ public sealed class OneShardTransactionTests(ITestOutputHelper output) : Exactly
         World.Run(1_000);
         Assert.Equal("OK QUEUED QUEUED 1 doc other", Send(client, "MULTI | FT.SEARCH idx @f:{x} NOCONTENT | KEYS o* | EXEC"));
         Assert.Equal("OK QUEUED QUEUED OK OK", Send(client, "MULTI | CONFIG SET lfu-log-factor 7 | ACL SETUSER app on >secret | EXEC"));
-        Assert.Equal("OK ERR EXECABORT", Send(client, "MULTI | SCAN 0 | EXEC"));
 
         Kill(MasterOf("shard1"));
 
         Assert.Equal("1 other lfu-log-factor 7 OK", Send(client, "FT.SEARCH idx @f:{y} NOCONTENT | CONFIG GET lfu-log-factor | AUTH app secret"));
+    }
+
+    [Fact]
+    public void A_scan_goes_on_inside_and_outside_of_transactions()
+    {
+        StartWithPatientRouter(OneShard);
+        var client = Connect(Router);
+        Ask(client, "EVAL", "for n = 1, 200 do redis.call('SET', 'key' .. n, n) end", "0");
+        List<string> keys = [];
+        var cursor = "0";
+        for (var step = 0; step == 0 || cursor != "0"; step++)
+        {
+            var scan = $"SCAN {cursor} MATCH key*";
+            var reply = step % 2 == 0 ? Send(client, $"MULTI | PING | {scan} | EXEC")["OK QUEUED QUEUED PONG ".Length..] : Send(client, scan);
+            cursor = reply.Split(' ')[0];
+            keys.AddRange(reply.Split(' ').Where(word => word.StartsWith("key", StringComparison.Ordinal)));
+            Assert.InRange(step, 0, 200);
+        }
+
+        Assert.Equal(Enumerable.Range(1, 200).Select(number => $"key{number}").Order(), keys.Order());
     }
 
     [Fact]
@@ -42,6 +61,7 @@ public sealed class OneShardTransactionTests(ITestOutputHelper output) : Exactly
 
     [Theory]
     [InlineData("DBSIZE")]
+    [InlineData("SCAN 0")]
     [InlineData("FLUSHALL")]
     [InlineData("FT.SEARCH idx *")]
     public void With_two_shards_they_are_refused(string command)

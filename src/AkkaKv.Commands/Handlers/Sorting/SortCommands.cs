@@ -61,6 +61,9 @@ internal static class SortCommands
         if (request.Target > 0)
         {
             bool sendsResult = hasOddWeight || SortPropagation.HasTie(request, items, window) || SortPropagation.MayReadExpiringField(context, request);
+
+            // The target of a slot move lacks the keys that the patterns name, and a replica may not know yet that its shard has them all.
+            sendsResult |= context.Cluster is not null && (request.WeightPattern > 0 || request.Gets.Count > 0);
             Store(context, request, wanted, buffer, sendsResult);
         }
         else

@@ -68,7 +68,7 @@ internal sealed class SortRequest
             {
                 request.WeightPattern = ++i;
                 request.IsUnsorted |= !SortPattern.HasAsterisk(context.Args[i]);
-                if (SortPattern.HasAsterisk(context.Args[i]) && context.Cluster is not null)
+                if (SortPattern.HasAsterisk(context.Args[i]) && !context.HasAllKeys)
                 {
                     context.Reply.Error("ERR BY option of SORT denied in Cluster mode."u8);
                     return null;
@@ -82,7 +82,7 @@ internal sealed class SortRequest
             }
             else if (left >= 1 && context.IsWord(i, "GET"u8))
             {
-                if (context.Cluster is not null)
+                if (SortPattern.HasAsterisk(context.Args[i + 1]) && !context.HasAllKeys)
                 {
                     context.Reply.Error("ERR GET option of SORT denied in Cluster mode."u8);
                     return null;

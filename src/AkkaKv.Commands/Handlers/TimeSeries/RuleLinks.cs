@@ -3,14 +3,16 @@ using AkkaKv.Engine.CrossShard.Plans;
 using AkkaKv.Keyspace;
 using AkkaKv.Modules;
 using AkkaKv.Modules.TimeSeries;
+using AkkaKv.Protocol;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Handlers.TimeSeries;
 
 /// <summary>Follows the links between the source and the destination of a rule.</summary>
 /// <remarks>
-/// A rule is in force while both series exist, name each other and, in a cluster, share a slot. So deleting, evicting or moving one key never has to visit
-/// the other, and keys may arrive in any order. A rule that is not in force is dead: it is hidden, and removed by the next TS.CREATERULE.
+/// A rule is in force while both series exist, name each other and, with several shards, share a slot. So deleting, evicting or moving one key never has to
+/// visit the other, and keys may arrive in any order. A rule that is not in force is dead: it is hidden, and removed by the next TS.CREATERULE.
+/// <para>A replica does not know which slot map its master had. It keeps the links between different slots, but leaves their samples to the master.</para>
 /// </remarks>
 internal static class RuleLinks
 {
@@ -20,6 +22,10 @@ internal static class RuleLinks
     /// <summary>Finds the destination of a stored rule, if the rule is in force.</summary>
     public static bool TryFindDestination(CommandContext context, ReadOnlySpan<byte> source, ReadOnlySpan<byte> destination, out KeyValueEntry entry) =>
         TryFindOther(context, source, destination, out entry) && new SeriesView(entry) is { HasSource: true } other && source.SequenceEqual(other.Source);
+
+    /// <summary>As <see cref="TryFindDestination"/>, if this node computes the destination's samples itself.</summary>
+    public static bool TryFindDestinationToWrite(CommandContext context, ReadOnlySpan<byte> source, ReadOnlySpan<byte> destination, out KeyValueEntry entry) =>
+        TryFindDestination(context, source, destination, out entry) && (!context.IsFromMaster || ShareSlot(context, source, destination));
 
     /// <summary>Finds the rule in force that writes to a series.</summary>
     public static bool TryFindRuleOf(CommandContext context, SeriesView destination, out CompactionRule rule)
@@ -103,7 +109,8 @@ internal static class RuleLinks
     /// <summary>Refuses to link two keys that a slot move could separate.</summary>
     public static bool RequireOneSlot(CommandContext context, ReadOnlySpan<byte> one, ReadOnlySpan<byte> other) =>
         context.Cluster is null || context.IsReplicated || context.Require(
-            ShareSlot(context, one, other) && !KeyCopies.IsCopy(one) && !KeyCopies.IsCopy(other),
+            (ShareSlot(context, one, other) || (LinksAnySlots(context) && context.Cluster.OwnMove is null))
+                && !KeyCopies.IsCopy(one) && !KeyCopies.IsCopy(other),
             "CROSSSLOT The keys of a compaction rule, and of a script that uses it, must be in one slot; give them a common hash tag or a placement rule"u8);
 
     /// <summary>Refuses to use the rules of the copy on which a request across shards works, because the other end of a rule does not know that name.</summary>
@@ -161,12 +168,17 @@ internal static class RuleLinks
 
     private static bool IsLinked(SeriesView series) => series.HasSource || !series.Rules.IsEmpty;
 
+    /// <summary>Such rules keep the cluster from splitting; see <see cref="CrossSlotRuleScan"/>.</summary>
+    private static bool LinksAnySlots(CommandContext context) =>
+        context.Cluster is { OwnsAll: true } && !context.IsBelowFeatureLevel(FeatureLevels.RulesAcrossSlots);
+
     private static bool ShareSlot(CommandContext context, ReadOnlySpan<byte> one, ReadOnlySpan<byte> other) =>
         context.Cluster is not { } cluster || cluster.SlotOf(one) == cluster.SlotOf(other);
 
     private static bool TryFindOther(CommandContext context, ReadOnlySpan<byte> own, ReadOnlySpan<byte> other, out KeyValueEntry entry)
     {
-        entry = !own.SequenceEqual(other) && ShareSlot(context, own, other) ? context.LookupQuiet(other) : default;
+        bool mayBeLinked = context.IsFromMaster || ShareSlot(context, own, other) || LinksAnySlots(context);
+        entry = mayBeLinked && !own.SequenceEqual(other) ? context.LookupQuiet(other) : default;
         return entry is { Exists: true, Type: ModuleTypes.TimeSeries };
     }
 }

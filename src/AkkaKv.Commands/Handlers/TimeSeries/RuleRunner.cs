@@ -129,7 +129,7 @@ internal readonly ref struct RuleRunner(CommandContext context, SeriesEditor sou
             return true;
         }
 
-        if (!RuleLinks.TryFindDestination(context, Source.Key, rule.Destination.Span, out KeyValueEntry entry)
+        if (!RuleLinks.TryFindDestinationToWrite(context, Source.Key, rule.Destination.Span, out KeyValueEntry entry)
             || new SeriesView(entry).ValueAt(start) is not { } stored || stored == ResultOf(rule, start, before))
         {
             return false;
@@ -161,7 +161,7 @@ internal readonly ref struct RuleRunner(CommandContext context, SeriesEditor sou
     private void Store(in CompactionRule rule, long start, double value)
     {
         ReadOnlySpan<byte> key = rule.Destination.Span;
-        if (RuleLinks.TryFindDestination(context, Source.Key, key, out KeyValueEntry entry) && start >= new SeriesView(entry).VisibleFrom)
+        if (RuleLinks.TryFindDestinationToWrite(context, Source.Key, key, out KeyValueEntry entry) && start >= new SeriesView(entry).VisibleFrom)
         {
             var sample = new Sample(start, value);
             new SeriesEditor(context.Database, entry).Put(sample, DuplicatePolicy.Last);
@@ -175,7 +175,7 @@ internal readonly ref struct RuleRunner(CommandContext context, SeriesEditor sou
     private void Remove(in CompactionRule rule, long from, long to)
     {
         ReadOnlySpan<byte> key = rule.Destination.Span;
-        if (from <= to && RuleLinks.TryFindDestination(context, Source.Key, key, out KeyValueEntry entry)
+        if (from <= to && RuleLinks.TryFindDestinationToWrite(context, Source.Key, key, out KeyValueEntry entry)
             && new SeriesEditor(context.Database, entry).Remove(from, to) > 0)
         {
             context.SignalModified(key);

@@ -105,7 +105,7 @@ internal static class SampleWriteCommands
         foreach (ref readonly CompactionRule rule in series.Rules)
         {
             if (rule.Grid.StartOf(from) < series.VisibleFrom && !context.IsReplicated
-                && RuleLinks.TryFindDestination(context, series.Key, rule.Destination.Span, out _))
+                && RuleLinks.TryFindDestinationToWrite(context, series.Key, rule.Destination.Span, out _))
             {
                 return context.Refuse(
                     "ERR TSDB: When a series has compactions, deleting samples or compaction buckets beyond the series retention period is not possible"u8);

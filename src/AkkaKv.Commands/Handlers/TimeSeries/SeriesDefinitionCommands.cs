@@ -61,9 +61,7 @@ internal static class SeriesDefinitionCommands
             || !context.TryFindSeries(1, forWrite: true, out KeyValueEntry source)
             || !context.TryFindSeries(2, forWrite: true, out KeyValueEntry destination)
             || !RuleLinks.RequireOneSlot(context, args[1], args[2])
-            || !context.Require(!RuleLinks.TryFindRuleOf(context, new(source), out _), "ERR TSDB: the source key already has a source rule"u8)
-            || !context.Require(RuleLinks.CountRules(context, new(destination)) == 0, "ERR TSDB: the destination key already has a dst rule"u8)
-            || !context.Require(!RuleLinks.TryFindRuleOf(context, new(destination), out _), "ERR TSDB: the destination key already has a src rule"u8))
+            || !RequireNoChain(context, source, destination))
         {
             return;
         }
@@ -111,6 +109,13 @@ internal static class SeriesDefinitionCommands
         SeriesPropagation.Create(context, new SeriesView(entry));
         return entry;
     }
+
+    /// <summary>A shard's replica relies on its master's check, because it cannot tell which rules between slots were in force there.</summary>
+    private static bool RequireNoChain(CommandContext context, KeyValueEntry source, KeyValueEntry destination) =>
+        context is { IsFromMaster: true, Cluster: not null }
+        || (context.Require(!RuleLinks.TryFindRuleOf(context, new(source), out _), "ERR TSDB: the source key already has a source rule"u8)
+            && context.Require(RuleLinks.CountRules(context, new(destination)) == 0, "ERR TSDB: the destination key already has a dst rule"u8)
+            && context.Require(!RuleLinks.TryFindRuleOf(context, new(destination), out _), "ERR TSDB: the destination key already has a src rule"u8));
 
     private static bool TryReadRule(CommandContext context, out Aggregator aggregator, out BucketGrid grid)
     {
