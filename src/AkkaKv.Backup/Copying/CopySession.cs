@@ -25,6 +25,7 @@ internal sealed class CopySession(
     /// </summary>
     private (SlotSet Slots, RestorePoint Compared)? _repair;
     private bool _hasRepaired;
+    private bool _hasComparedSettings;
 
     /// <summary>
     /// Runs the copy until the cutover succeeds. Returns the report and the pause of the source's writes, which stays in effect after the cutover.
@@ -49,6 +50,12 @@ internal sealed class CopySession(
             if (!await TryApplyAsync(next, stop, abort) || loop.Machine.Clock.UnixMs() - next.TimeMs > CaughtUpLagMs)
             {
                 continue;
+            }
+
+            if (options.WithSettings && !_hasComparedSettings)
+            {
+                _hasComparedSettings = true;
+                await SettingsComparison.ReportAsync(loop, source, target, stop);
             }
 
             if (progress.Phase != "following")

@@ -37,7 +37,11 @@ internal sealed class CopyCommand
     {
         Description = "Cut over or promote although keys, indexes, rules or users that the target cannot hold were left out. Without it, they are listed.",
     };
-    private readonly Option<bool> _withSettings = new("--with-settings") { Description = "Also copy the settings that are set through the source's routers." };
+    private readonly Option<bool> _withSettings = new("--with-settings")
+    {
+        Description = "Also copy the settings that are set through the source's routers, and list the others that will differ.",
+    };
+
     private readonly Command _command;
     private readonly MetricsPortOption _metrics;
     private readonly SourceOrTargetServerOptions _from;

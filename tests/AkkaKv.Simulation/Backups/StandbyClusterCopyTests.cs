@@ -44,6 +44,19 @@ public sealed class StandbyClusterCopyTests(ITestOutputHelper output) : ClusterC
     }
 
     [Fact]
+    public void Settings_that_are_not_copied_are_listed_before_the_cutover()
+    {
+        StartBoth(Sharded(1) with { DataTuning = ["keyspace.eviction.policy=allkeys-lru"] });
+        AwaitFeatureLevel();
+        Assert.Equal("OK", Ask(From, "CONFIG", "SET", "lfu-log-factor", "7"));
+
+        Follow(Usual with { WithSettings = true });
+
+        AwaitToolLog("maxmemory-policy will differ: it is \"allkeys-lru\" at the source, and \"noeviction\" at the target");
+        Assert.DoesNotContain(Tool.Log, line => line.Contains("lfu-log-factor", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void A_target_with_keys_is_refused_unless_it_may_be_replaced()
     {
         StartBoth();
