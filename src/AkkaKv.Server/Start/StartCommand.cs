@@ -85,6 +85,7 @@ internal sealed class StartCommand
         {
             CheckSameMachine(parsed, directory, settings, greeting.ReadRoster());
             StartChecks.CheckPorts(settings);
+            NoteUnsavedOptions(parsed, directory);
         }
 
         using var ended = new CancellationTokenSource();
@@ -131,7 +132,9 @@ internal sealed class StartCommand
             }
 
             directory.WriteDraft(advertise, parsed.GetValue(_zone) ?? "", join ?? advertise, token, RandomNumberGenerator.GetHexString(PasswordDigits, true));
-            NodeSettings settings = Require(Load(parsed, directory));
+            LoadedConfiguration loaded = Load(parsed, directory);
+            NodeSettings settings = Require(loaded);
+            directory.AddToDraft([.. StartOptions.ToHocon(loaded, parsed.GetValue(_sets) ?? [])]);
             StartChecks.CheckPorts(settings);
 
             // A founder that holds the feature level must remain able to run the last release.
@@ -191,11 +194,26 @@ internal sealed class StartCommand
 
     private static NodeSettings Require(LoadedConfiguration loaded) => loaded.Settings ?? throw new AdminException(string.Join('\n', loaded.Problems));
 
-    /// <summary>The options override the variables too. The container image sets <c>AKKAKV_DATA_DIR</c>.</summary>
-    private LoadedConfiguration Load(ParseResult parsed, StartDirectory directory)
+    private void NoteUnsavedOptions(ParseResult parsed, StartDirectory directory)
+    {
+        if (SetsOf(parsed) is [_, ..] sets && StartOptions.FindUnsaved(Load(sets, directory), Load([], directory), sets).ToArray() is [_, ..] paths)
+        {
+            Console.WriteLine($"These options hold only for this run: {string.Join(", ", paths)}. To keep them, add them to {directory.Configuration}.");
+        }
+    }
+
+    private string[] SetsOf(ParseResult parsed)
     {
         string[] zone = parsed.GetValue(_zone) is { } name ? [$"akkakv.zone={name}"] : [];
-        string[] sets = [.. zone, .. parsed.GetValue(_sets) ?? [], $"akkakv.data-dir={directory.NodeDirectory}"];
+        return [.. zone, .. parsed.GetValue(_sets) ?? []];
+    }
+
+    private LoadedConfiguration Load(ParseResult parsed, StartDirectory directory) => Load(SetsOf(parsed), directory);
+
+    /// <summary>The options override the variables too. The container image sets <c>AKKAKV_DATA_DIR</c>.</summary>
+    private static LoadedConfiguration Load(string[] options, StartDirectory directory)
+    {
+        string[] sets = [.. options, $"akkakv.data-dir={directory.NodeDirectory}"];
         return ConfigurationLoader.Load(
             SystemDisk.Instance, [directory.IsSetUp ? directory.Configuration : directory.Draft], sets, Environment.GetEnvironmentVariables());
     }

@@ -15,7 +15,7 @@ internal sealed class StartDirectory(string path) : IDisposable
     public const int SentinelPort = 26379;
 
     private const int ClusterPort = 16379;
-    private const int SecretFileBytesMax = 4096;
+    private const int TokenLengthMax = 4096;
     private const string NodeFolder = "node";
     private const string DirectoryKey = "  directory = ";
 
@@ -61,9 +61,10 @@ internal sealed class StartDirectory(string path) : IDisposable
             throw new AdminException($"{file} does not exist. Copy the file join-token from the directory of any machine of the cluster.");
         }
 
-        using var stream = File.OpenRead(file);
-        var bytes = new byte[SecretFileBytesMax];
-        return JoinToken.Parse(Encoding.UTF8.GetString(bytes, 0, stream.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false)))
+        // Editors and shells on Windows save a copy with a byte order mark, or in UTF-16.
+        using var reader = new StreamReader(file, detectEncodingFromByteOrderMarks: true);
+        var text = new char[TokenLengthMax];
+        return JoinToken.Parse(new string(text, 0, reader.ReadBlock(text)))
             ?? throw new AdminException($"{file} is not a join token. Copy the file join-token from the directory of any machine of the cluster.");
     }
 
@@ -103,6 +104,16 @@ internal sealed class StartDirectory(string path) : IDisposable
         Write(In("ca.crt"), authority);
         Write(In("node.crt"), certificate);
         Write(In("node.key"), key);
+        CreatePrivateNodeDirectory();
+    }
+
+    /// <summary>Saves the options of the first start. They come last, and so override the lines before them.</summary>
+    public void AddToDraft(string[] lines)
+    {
+        if (lines.Length > 0)
+        {
+            Write(Draft, $"{File.ReadAllText(Draft)}\n# The options of the first start. They override the lines above.\n{string.Join('\n', lines)}");
+        }
     }
 
     /// <summary>Durably writes a line into a file that only its owner may read.</summary>
@@ -152,6 +163,22 @@ internal sealed class StartDirectory(string path) : IDisposable
         if (_wasCreated && !Directory.EnumerateFileSystemEntries(FullPath).Any())
         {
             Directory.Delete(FullPath);
+        }
+    }
+
+    /// <summary>A directory that existed before keeps its mode, because it may be a volume that belongs to another user.</summary>
+    private void CreatePrivateNodeDirectory()
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            return;
+        }
+
+        const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+        Directory.CreateDirectory(NodeDirectory, OwnerOnly);
+        if (_wasCreated)
+        {
+            File.SetUnixFileMode(FullPath, OwnerOnly);
         }
     }
 

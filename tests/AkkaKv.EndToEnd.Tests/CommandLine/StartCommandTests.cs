@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Text;
 using AkkaKv.Actors.Remoting;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Protocol;
@@ -89,6 +90,36 @@ public sealed class StartCommandTests : IDisposable
         Start(12, "--join", Host(11), "--token-file", In(11, "join-token"));
         await Eventually.TrueAsync("the configuration", () => Task.FromResult(File.Exists(In(12, "akkakv.conf"))), Patience);
         Assert.All([11, 12], number => Assert.DoesNotContain("power-loss", File.ReadAllText(In(number, "akkakv.conf")), StringComparison.Ordinal));
+    }
+
+    [LinuxFact]
+    public async Task The_first_start_saves_its_options_in_a_private_directory_and_a_later_one_says_that_it_does_not()
+    {
+        TestProcess first = Start(6, "--set", "akkakv.persistence.appendfsync=always", "--set", "akkakv.persistence.save=60 5");
+        await first.LineAsync("takes clients", Patience);
+        string password = File.ReadAllText(In(6, "password")).Trim();
+        const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+        Assert.All([In(6, ""), In(6, "node")], path => Assert.Equal(OwnerOnly, new DirectoryInfo(path).UnixFileMode));
+        first.Kill();
+        await first.EndAsync(Patience);
+
+        TestProcess second = Start(6, "--set", "akkakv.keyspace.max-memory=200mb", "--set", "akkakv.persistence.save=60 5");
+        await second.LineAsync("takes clients", Patience);
+
+        Assert.Contains("only for this run: akkakv.keyspace.max-memory. ", second.Output, StringComparison.Ordinal);
+        await Eventually.TrueAsync(
+            "the saved option", async () => (await CallAsync(6, password, "CONFIG", "GET", "appendfsync")).Items is [_, { Text: "always" }], Patience);
+    }
+
+    [Theory]
+    [InlineData("utf-8")]
+    [InlineData("utf-16")]
+    public void A_token_with_a_byte_order_mark_is_read(string encoding)
+    {
+        string token = JoinToken.Create().Text;
+        string file = Path.Combine(_directory.FullName, "token");
+        File.WriteAllText(file, token + "\r\n", Encoding.GetEncoding(encoding));
+        Assert.Equal(token, StartDirectory.ReadToken(file).Text);
     }
 
     [LinuxFact]
