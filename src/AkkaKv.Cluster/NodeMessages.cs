@@ -166,6 +166,11 @@ public sealed record DataNodeStatus(
 /// <param name="ForMs">How long the busy node's clients have waited, in milliseconds.</param>
 public sealed record BusyNodeHeartbeat(string Host, int Port, string RunId, long ForMs) : NodeMessage;
 
+/// <summary>Tells the routers which request has blocked a master for seconds. If its reply is lost, it must not block the next master too.</summary>
+/// <param name="Link">The id that the master has given the request's connection.</param>
+/// <param name="Number">The request's number on that connection, counted from the router's proof of the secret.</param>
+public sealed record StuckRequestNotice(long Link, long Number) : NodeMessage;
+
 /// <summary>A sentinel's notice that the master is about to hand over its role. Routers hold back the requests that they have not sent yet.</summary>
 /// <param name="MasterName">The name under which the master is watched.</param>
 public sealed record UpcomingHandoverAnnouncement(string MasterName) : NodeMessage;

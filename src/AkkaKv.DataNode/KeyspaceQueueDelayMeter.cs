@@ -1,4 +1,5 @@
 using AkkaKv.Platform;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.DataNode;
 
@@ -31,6 +32,12 @@ internal sealed class KeyspaceQueueDelayMeter(IMailbox keyspace, IBackgroundWork
 
     /// <summary>Whether the keyspace is not busy, but hangs in a call to the disk. The sentinels should then treat the node as frozen.</summary>
     public bool HangsOnDisk => _turn?.Disk?.WaitedMs >= DiskWaitMaxMs;
+
+    /// <summary>The router's request that keeps the keyspace busy, if there is one and the routers would understand a notice of it.</summary>
+    public (long Link, long Number)? RunningRequest =>
+        _isWaiting && !HangsOnDisk && _turn?.Engine is { Replication.FeatureLevel: >= FeatureLevels.StuckRequestNotices } engine
+            ? engine.FindRunningRequest()
+            : null;
 
     /// <summary>
     /// Returns how long the pending probe message has waited for the keyspace, in milliseconds. If none is pending, returns 0 and sends a new probe if needed.

@@ -468,6 +468,12 @@ public sealed class CommandEngine : IDisposable
     }
 
     /// <summary>
+    /// The link and the number of the router's request that is running, if any. Another thread may ask, and can trust an answer that stays the same.
+    /// </summary>
+    public (long Link, long Number)? FindRunningRequest() =>
+        (_executing || CrossShard.Runner.IsRunning) && _runner.RunningSession is { Link: { } link } ? (link.Id, link.RequestsSinceProof) : null;
+
+    /// <summary>
     /// Executes a request while a long-running script makes the server answer BUSY. Call it only from <see cref="IServerControl.ServeWhileBusy"/>. Few commands
     /// are allowed: killing the script, transaction control and logging in.
     /// </summary>

@@ -24,6 +24,9 @@ public static class FeatureLevels
     /// <summary>The results of routers' writes travel in the replication stream.</summary>
     public const int RequestResults = 2;
 
+    /// <summary>A stuck master tells the routers which request it is running.</summary>
+    public const int StuckRequestNotices = 3;
+
     /// <summary>Masters coordinate routers' requests whose keys are on several shards.</summary>
     public const int CrossShardTransactions = 2;
 

@@ -52,6 +52,10 @@ internal static class RouterErrors
 
     public static RouterError ReadUnanswered { get; } = new(RouterErrorKind.NoMaster, "TRYAGAIN No master could answer this read; nothing was changed");
 
+    /// <summary>The code is not TRYAGAIN, on which client libraries would repeat the request themselves.</summary>
+    public static RouterError BlockedMaster { get; } =
+        Refused("ERR The command blocked its master until that was lost, and is not sent to the next one; it has changed no data");
+
     public static RouterError SlotMoved { get; } = new(
         RouterErrorKind.SlotMoved, "TRYAGAIN The slots of these keys have just moved to another shard; nothing was executed");
 

@@ -47,6 +47,7 @@ internal static class MessageDecoder
                 Zone = m.Zone,
             },
         { Busy: { Address: { } at } m } => new BusyNodeHeartbeat(at.Host, at.Port, m.RunId, m.ForMs),
+        { StuckRequest: { } m } => new StuckRequestNotice(m.Link, m.Number),
         { MasterChanged: { Address: { } at } m } => new MasterChanged(m.MasterName, at.Host, at.Port, m.ConfigEpoch) { ClusterId = m.ClusterId },
         { HasUpcomingHandover: true } => new UpcomingHandoverAnnouncement(envelope.UpcomingHandover),
         { Published: { } m } => new MessagePublished(m.Channel.ToByteArray(), m.Payload.ToByteArray(), m.ShardName, m.AtReplica),

@@ -19,6 +19,7 @@ internal static class MessageEncoder
         NodeAnnouncement m => new() { Announcement = Encode(m) },
         DataNodeStatus m => new() { Status = Encode(m) },
         BusyNodeHeartbeat m => new() { Busy = new() { Address = Address(m.Host, m.Port), RunId = m.RunId, ForMs = m.ForMs } },
+        StuckRequestNotice m => new() { StuckRequest = new() { Link = m.Link, Number = m.Number } },
         MasterChanged m => new()
         {
             MasterChanged = new() { MasterName = m.MasterName, Address = Address(m.Host, m.Port), ConfigEpoch = m.ConfigEpoch, ClusterId = m.ClusterId },

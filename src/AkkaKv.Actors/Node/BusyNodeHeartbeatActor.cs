@@ -11,8 +11,8 @@ using AkkaKv.Settings;
 namespace AkkaKv.Actors.Node;
 
 /// <summary>
-/// <c>/user/pulse</c>: tells the sentinels that a data node is alive while its keyspace or socket thread is too busy to answer PING. It sends nothing
-/// otherwise.
+/// <c>/user/pulse</c>: tells the sentinels that a data node is alive while its keyspace or socket thread is too busy to answer PING, and tells the routers
+/// which request is the cause. It sends nothing otherwise.
 /// </summary>
 internal sealed class BusyNodeHeartbeatActor : LightweightReceiveActor
 {
@@ -22,6 +22,7 @@ internal sealed class BusyNodeHeartbeatActor : LightweightReceiveActor
     private readonly MachineServices _machine = Context.GetMachine();
     private readonly SentinelMailboxes _sentinels = new(new ActorClusterLinks(Context, Context.Self));
     private readonly KeyspaceQueueDelayMeter _probe;
+    private readonly StuckRequestDetector _stuckRequests;
     private readonly GatewaySettings _gateway;
     private readonly long _intervalMs;
     private readonly IActorRef _self = Context.Self;
@@ -33,6 +34,8 @@ internal sealed class BusyNodeHeartbeatActor : LightweightReceiveActor
     {
         (_gateway, _intervalMs) = (settings.Gateway, (long)settings.Cluster.PulseInterval.TotalMilliseconds);
         _probe = new KeyspaceQueueDelayMeter(keyspace.AsMailbox(), _machine.Workers);
+        _stuckRequests = new StuckRequestDetector((long)settings.Sentinel.MasterDefaults.StuckAfter.TotalMilliseconds, _intervalMs);
+        Receive<StuckRequestNotice>(notice => Context.ActorSelection($"../{ActorNames.Node}").Tell(notice, Self));
         Receive<ClusterMember>(member => _sentinels.Observe(member.Address.ToHostPort(), member.Roles, member.Status));
         Receive<BusyNodeHeartbeat>(_sentinels.TellAll);
     }
@@ -63,6 +66,10 @@ internal sealed class BusyNodeHeartbeatActor : LightweightReceiveActor
         }
 
         var forMs = Math.Max(_probe.Check(_machine.Clock.MonotonicMs, lateMs), _machine.Network.LongestStallMs);
+        if (_stuckRequests.Check(_probe.RunningRequest) is { } notice)
+        {
+            _self.Tell(notice, ActorRefs.NoSender);
+        }
 
         // Check an idle node for stalls less often. That is safe, because a new stall need not be reported until it has lasted for the whole reporting
         // threshold.

@@ -89,7 +89,8 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
         Receive<ActorIdentity>(OnProbeAnswered);
         Receive<DataNodeStatus>(OnStatus);
         Receive<MasterChanged>(OnMasterChanged);
-        Receive<UpcomingHandoverAnnouncement>(OnMasterLeaves);
+        Receive<UpcomingHandoverAnnouncement>(TellRouters);
+        Receive<StuckRequestNotice>(TellRouters);
         Receive<ShardLayoutUpdate>(OnShards);
         Receive<SlotChangeRequest>(OnSlotChangeAsked);
         Receive<ShardLoadReport>(OnLoad);
@@ -378,12 +379,12 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
         _messenger.TellShard(change.MasterName, change);
     }
 
-    private void OnMasterLeaves(UpcomingHandoverAnnouncement leaves)
+    private void TellRouters(NodeMessage notice)
     {
-        _router.Tell(leaves, Sender);
+        _router.Tell(notice, Sender);
         if (IsFromThisNode)
         {
-            _messenger.TellRole(RoleNames.Gateway, leaves);
+            _messenger.TellRole(RoleNames.Gateway, notice);
         }
     }
 

@@ -39,6 +39,7 @@ public sealed class RouterActor : LightweightReceiveActor, IWithTimers
         Receive<ClusterView>(_router.OnShards);
         Receive<MasterAddressComparisonResult>(_router.OnHostsCompared);
         Receive<UpcomingHandoverAnnouncement>(_router.OnMasterLeaves);
+        Receive<StuckRequestNotice>(_router.OnStuckRequest);
         Receive<OnDemandTimer>(OnTick);
         Receive<StartOnDemandTimer>(wanted => Timers.StartPeriodicTimer(wanted.Ticker, wanted.Ticker, wanted.Ticker.Interval));
         Receive<OpenPortsRequest>(_ => OnListen());

@@ -56,6 +56,7 @@ public sealed class ResultRecorder
         if (request.Count != 6 || !request[2].SequenceEqual("ACK"u8) || !request[1].SequenceEqual("ROUTED"u8) || !request[0].SequenceEqual("CLIENT"u8))
         {
             link.Number++;
+            link.RequestsSinceProof++;
             return false;
         }
 

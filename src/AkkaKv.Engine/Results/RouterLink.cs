@@ -24,6 +24,9 @@ public sealed class RouterLink
     /// <summary>The number of the last request that was received.</summary>
     internal long Number { get; set; }
 
+    /// <summary>The requests since the router's proof. Unlike <see cref="Number"/>, this is right even before the router's first acknowledgement.</summary>
+    internal long RequestsSinceProof { get; set; }
+
     /// <summary>The number of the last request that has changed something.</summary>
     internal long LastWrite { get; set; }
 

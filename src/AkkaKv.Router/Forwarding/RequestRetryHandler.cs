@@ -245,6 +245,10 @@ internal sealed class RequestRetryHandler(RoutedClient client)
             var unknown = request.Transaction is { ChangesCatalog: true } ? RouterErrors.UnknownOutcomeWithCatalog : RouterErrors.UnknownOutcome;
             Replies.Fail(request, isInDoubt ? unknown : request.HadNoEffect ? RouterErrors.NoMaster : RouterErrors.ReadUnanswered);
         }
+        else if (request.Details is { HasBlockedMaster: true })
+        {
+            Replies.Fail(request, RouterErrors.BlockedMaster);
+        }
         else if (isOvertaken)
         {
             Replies.Fail(request, RouterErrors.Overtaken);

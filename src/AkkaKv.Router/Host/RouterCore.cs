@@ -193,6 +193,13 @@ internal sealed class RouterCore
         }
     }
 
+    /// <summary>Handles a master's notice of a request that blocks it, which may be another router's.</summary>
+    public void OnStuckRequest(StuckRequestNotice notice) => OnEachLoop(loop =>
+    {
+        var links = loop.Shards.All.SelectMany(shard => shard.Connections).Select(connection => connection.Link);
+        links.FirstOrDefault(link => link?.Id == notice.Link)?.NoteStuckRequest(notice.Number);
+    });
+
     /// <summary>The router's state, for operators.</summary>
     public RouterReport Describe()
     {

@@ -355,6 +355,11 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
                 continue;
             }
 
+            if (_awaited.AnsweredCount == Link?.StuckRequest)
+            {
+                lost.EnsureDetails().HasBlockedMaster = true;
+            }
+
             if (lostLink is null)
             {
                 lost.ShardRoute!.Client.Replies.OnLost(lost);

@@ -191,6 +191,9 @@ internal sealed class RarelyUsedRequestFields
 
     public int TimesLost { get; set; }
 
+    /// <summary>Whether the request had blocked its master for seconds when its reply was lost.</summary>
+    public bool HasBlockedMaster { get; set; }
+
     /// <summary>For an EXEC whose reply was lost: the run id of the master that it was sent to.</summary>
     public string? LostAtRunId { get; set; }
 

@@ -15,6 +15,7 @@ namespace AkkaKv.Router.Results;
 /// <param name="requests">The connection's requests, whose count gives each its number.</param>
 internal sealed class RecordedLink(long id, bool coversUnknown, MasterConnection connection, AwaitedReplies requests)
 {
+    private readonly long _proofNumber = requests.AnsweredCount;
     private long _acknowledged;
     private long _lastWrite;
     private bool _hasWrittenSinceCron;
@@ -26,6 +27,9 @@ internal sealed class RecordedLink(long id, bool coversUnknown, MasterConnection
 
     /// <summary>The master keeps the replies to the requests after this one.</summary>
     public long KeptAfter { get; private set; }
+
+    /// <summary>The number of the last request that has blocked the master for seconds; 0 if none has.</summary>
+    public long StuckRequest { get; private set; }
 
     /// <summary>Whether a write is in flight whose outcome a master can tell if the connection is lost.</summary>
     public bool AwaitsWrite => _lastWrite > requests.AnsweredCount;
@@ -68,6 +72,8 @@ internal sealed class RecordedLink(long id, bool coversUnknown, MasterConnection
             (_lastWrite, _hasWrittenSinceCron) = (requests.SentCount, true);
         }
     }
+
+    public void NoteStuckRequest(long numberSinceProof) => StuckRequest = _proofNumber + numberSinceProof;
 
     public void Cron()
     {
