@@ -20,6 +20,9 @@ public sealed class RejoinState
     /// <summary>The cluster's feature level, as far as this node knows. The transport reads it on its own threads.</summary>
     public int FeatureLevel { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = FeatureLevels.Initial;
 
+    /// <summary>Whether the last notice of a sentinel named another node as the master. A keyspace that is stuck in a script reads it.</summary>
+    public bool IsOtherMasterNamed { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>Tells the current actor system of a new <see cref="FeatureLevel"/>.</summary>
     public Action<int>? OnFeatureLevel { get; set; }
 }

@@ -58,17 +58,10 @@ internal sealed class NodeProcess : INodeLifeCycleListener
         NodeSettings former = life.Settings;
         new ShardAssignmentFile(life.Node!.Disk, former.StateDirectory).Change(change.Shard, former.Values, staysInCluster: true);
         NodeLog.ShardAssigned(life.Log, former.Name, change.Shard?.Name ?? ShardReassignment.NoShard);
-
-        // The configuration is read again, because CONFIG REWRITE may have changed it. That finds an unnamed node's directory only if it is unlocked.
-        life.Directory!.Dispose();
-        life.Directory = null;
-        if (_environment.LoadConfiguration() is not { Settings: { } next } configuration || !IsSameNode(former, next) || !TryOpenDirectory(life, configuration))
-        {
-            throw new NodeStartException($"{former.Name} cannot apply its shard assignment, because its configuration has changed. Start it again.");
-        }
-
-        return life.Settings = next;
+        return PrepareNextDataNode(life);
     }
+
+    NodeSettings INodeLifeCycleListener.OnDataNodeRestart() => PrepareNextDataNode(_run!);
 
     void INodeLifeCycleListener.OnStopRefused(string reason) => Post(life =>
     {
@@ -79,8 +72,23 @@ internal sealed class NodeProcess : INodeLifeCycleListener
     void INodeLifeCycleListener.OnStopped(NodeStopResult outcome) => Post(life => OnStopped(life, outcome));
 
     private static bool IsSameNode(NodeSettings former, NodeSettings next) =>
-        next.AutoShards is not null && next.Roles == former.Roles && next.StateDirectory == former.StateDirectory
+        (next.AutoShards is null) == (former.AutoShards is null) && next.Roles == former.Roles && next.StateDirectory == former.StateDirectory
         && (next.Gateway.ReachableHost, next.Gateway.ReachablePort) == (former.Gateway.ReachableHost, former.Gateway.ReachablePort);
+
+    private NodeSettings PrepareNextDataNode(NodeRunResources life)
+    {
+        NodeSettings former = life.Settings;
+
+        // The configuration is read again, because CONFIG REWRITE may have changed it. That finds an unnamed node's directory only if it is unlocked.
+        life.Directory!.Dispose();
+        life.Directory = null;
+        if (_environment.LoadConfiguration() is not { Settings: { } next } configuration || !IsSameNode(former, next) || !TryOpenDirectory(life, configuration))
+        {
+            throw new NodeStartException($"{former.Name} cannot restart its data node, because its configuration has changed. Start it again.");
+        }
+
+        return life.Settings = next;
+    }
 
     private void Post(Action<NodeRunResources> step) => _queue.Post(() =>
     {

@@ -91,6 +91,12 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
             return true;
         }
 
+        // Such a node must neither pass its data on, nor confirm a new master's writes, which it would not store. It only finishes its stop.
+        if (_parts.Stop.HasDiscardedWrites)
+        {
+            return message is not (PrepareStop or CanHandOverQuery) || Perform(message);
+        }
+
         if (message is RequestBatchGroup round)
         {
             round.Execute(_turn, this);
@@ -112,7 +118,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
             ReportDefect(e, message);
         }
 
-        if (_isAborted)
+        if (_isAborted || _parts.Stop.HasDiscardedWrites)
         {
             return true;
         }

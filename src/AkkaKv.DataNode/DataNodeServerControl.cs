@@ -155,6 +155,9 @@ internal sealed class DataNodeServerControl(DataNodeContext context, NodePersist
     public bool InterruptsScripts => desk.InterruptsScripts;
 
     /// <inheritdoc/>
+    public bool IsReplacedMaster => replication.IsReplaced;
+
+    /// <inheritdoc/>
     public void RequestTurn() => context.Shell.Keyspace.Post(ContinueBackgroundWork.Instance);
 
     /// <inheritdoc/>

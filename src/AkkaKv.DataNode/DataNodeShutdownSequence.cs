@@ -31,6 +31,9 @@ internal sealed class DataNodeShutdownSequence(
     /// </summary>
     public bool ServesReads { get; private set; }
 
+    /// <summary>Whether the node stopped inside a script, so that its memory has writes that are in no log.</summary>
+    public bool HasDiscardedWrites { get; private set; }
+
     private bool IsMasterOfSlots => !engine.Replication.IsReplica && engine.Cluster is { } cluster && cluster.View.HasOrAwaitsSlots(cluster.ShardName);
 
     /// <summary>Implements SHUTDOWN. Returns an error text, or null if the node will stop; <see cref="Prepare"/> then follows.</summary>
@@ -54,11 +57,12 @@ internal sealed class DataNodeShutdownSequence(
 
         if (options.KillsScript)
         {
+            HasDiscardedWrites = true;
             engine.Propagation.DiscardFromNow();
             engine.Closing.SilenceAll();
         }
 
-        if (options.Now)
+        if (options.Now || options.KillsScript)
         {
             _replicasDeadline = 0;
         }
@@ -67,6 +71,10 @@ internal sealed class DataNodeShutdownSequence(
         if (ServesReads)
         {
             AwaitReplicas(context.Shell.EndNode, aborted: null);
+        }
+        else if (options.Restarts)
+        {
+            context.Shell.RestartDataNode();
         }
         else
         {
@@ -79,7 +87,7 @@ internal sealed class DataNodeShutdownSequence(
     /// <summary>Stops the node unless its data cannot be saved, and posts a <see cref="PrepareStopResult"/> to the requester.</summary>
     public void Prepare(PrepareStop request, IMailbox asker)
     {
-        if (MustWait(request))
+        if (!HasDiscardedWrites && MustWait(request))
         {
             context.Later(PollMs, () => Prepare(request, asker));
         }

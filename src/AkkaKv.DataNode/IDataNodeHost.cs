@@ -32,6 +32,9 @@ internal interface IDataNodeHost
     /// <summary>Ends the node, after SHUTDOWN has saved its data.</summary>
     void EndNode();
 
+    /// <summary>Replaces the stopped data node by one that starts from its files. The node's other roles keep running.</summary>
+    void RestartDataNode();
+
     /// <summary>Ends the node without saving its data.</summary>
     void AbortNode(BrokenInvariantException defect);
 

@@ -171,6 +171,7 @@ internal sealed class ClusterActors : IClusterActorSystem
     private void UseLocalActors(LocalActors localActors)
     {
         (_localActors, _hasDataNode) = (localActors, !localActors.Keyspace.IsNobody());
+        localActors.Fence?.Heard = _memory;
 
         // Read the cluster id from disk, because the first lease request needs it before the node actor has supplied it.
         localActors.Fence?.ClusterId = new ClusterRecordFile(_context.Machine.Disk, Settings.StateDirectory).Read(Settings.Membership).ClusterId;

@@ -56,6 +56,8 @@ public sealed class NodeHost : INodeLifeCycleListener
 
     void INodeLifeCycleListener.OnStarted() => _started.SetResult();
 
+    NodeSettings INodeLifeCycleListener.OnDataNodeRestart() => _node.Settings with { IsNewNode = false };
+
     void INodeLifeCycleListener.OnStopRefused(string reason) => throw new InvalidOperationException("A node refused a signal that was not sent.");
 
     void INodeLifeCycleListener.OnStopped(NodeStopResult outcome)

@@ -59,6 +59,8 @@ public sealed class RunningNode : INodeControl
 
     void INodeControl.Reassign(ShardAssignmentChange change) => _queue.Post(() => _lifeCycle.Reassign(change));
 
+    void INodeControl.RestartDataNode() => _queue.Post(_lifeCycle.RestartDataNode);
+
     void INodeControl.Join(ManualClusterMembership membership) => _queue.Post(() => _lifeCycle.Join(membership));
 
     void INodeControl.OnMachineReady() => _queue.Post(_lifeCycle.OnMachineReady);

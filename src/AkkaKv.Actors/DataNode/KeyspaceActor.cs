@@ -84,6 +84,8 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers, IDataNodeHost
 
     void IDataNodeHost.EndNode() => _shutdown();
 
+    void IDataNodeHost.RestartDataNode() => Context.RestartDataNode();
+
     void IDataNodeHost.AbortNode(BrokenInvariantException defect) => Context.AbortNode(defect);
 
     void IDataNodeHost.Join(ManualClusterMembership membership) => _joined(membership);

@@ -181,15 +181,19 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
 
     private void OnDataNodeReplaced(DataNodeReplaced next)
     {
-        (_replacement, _keyspace, _self) = (next, next.Keyspace, _self with { MasterName = next.Settings.Replication.MasterName });
+        (_replacement, _keyspace) = (next, next.Keyspace);
+        _self = _self with { MasterName = next.Settings.HasShards ? next.Settings.Replication.MasterName : "" };
         var local = new LocalRoleMailboxes(MailboxOf(_keyspace), MailboxOf(_sentinel), MailboxOf(_router));
         ConnectRoles(local);
         _memory?.OnReassigned(next.Settings);
         _announcer.OnReassigned(_self.MasterName, local, _links.Self);
 
-        // The sentinels send only what has changed since the view that this node announces.
-        _keyspace.Tell(_rejoin.Shards, Self);
-        _settings?.Fetch();
+        if (next.Settings.HasShards)
+        {
+            // The sentinels send only what has changed since the view that this node announces.
+            _keyspace.Tell(_rejoin.Shards, Self);
+            _settings?.Fetch();
+        }
     }
 
     private void Repeat()

@@ -1,3 +1,4 @@
+using AkkaKv.Cluster;
 using AkkaKv.DataNode.Fencing;
 using AkkaKv.Engine.Host;
 using AkkaKv.Platform;
@@ -70,6 +71,12 @@ internal sealed class WriteFence(IClock clock)
 
     /// <summary>With a quorum: the time on <see cref="IClock.LeaseMs"/> by which the lease should have been renewed.</summary>
     public long OverdueFrom => Volatile.Read(ref _overdueFrom);
+
+    /// <summary>What the node has heard from the cluster, without the keyspace's mailbox.</summary>
+    public RejoinState? Heard { get; set; }
+
+    /// <summary>Whether this master has a successor. A notice alone may come from a lagging sentinel, and a lost lease alone from their outage.</summary>
+    public bool IsReplaced => Heard is { IsOtherMasterNamed: true } && Current.IsMaster && GetWritePermission() == MasterWritePermission.Refused;
 
     /// <summary>How many sentinels currently grant the lease, for INFO.</summary>
     public int Grants { get; private set; }

@@ -184,6 +184,9 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     /// <summary>Whether this is a master that has waited in vain for a lease.</summary>
     public bool HasLostLease => !IsReplica && _fence?.GetWritePermission() == MasterWritePermission.Refused;
 
+    /// <inheritdoc cref="WriteFence.IsReplaced"/>
+    public bool IsReplaced => _fence is { IsReplaced: true };
+
     IMailbox IQuorumHost.Keyspace => _context.Actors.Keyspace;
 
     DiskQueue IQuorumHost.DiskQueue => _context.DiskQueue;

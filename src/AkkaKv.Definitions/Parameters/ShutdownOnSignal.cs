@@ -62,4 +62,7 @@ public sealed record ShutdownOptions(bool? Save, bool Now, bool Force, bool Abor
 {
     /// <summary>Whether the shutdown kills a running script, whose partial writes no client may see.</summary>
     public bool KillsScript { get; init; }
+
+    /// <summary>Whether only the data node stops, and starts again from its files.</summary>
+    public bool Restarts { get; init; }
 }

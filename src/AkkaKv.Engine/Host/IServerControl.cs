@@ -126,6 +126,9 @@ public interface IServerControl
     /// <summary>Whether the node must stop even if a script does not end.</summary>
     bool InterruptsScripts => false;
 
+    /// <summary>Whether another node has taken this master's place, so that a running script can have no lasting effect.</summary>
+    bool IsReplacedMaster => false;
+
     /// <summary>Forwards a PUBLISH to the subscribers on the other shards.</summary>
     void PublishElsewhere(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message)
     {

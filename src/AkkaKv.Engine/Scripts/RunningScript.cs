@@ -21,7 +21,7 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
     /// <summary>The time limit for a library to register its functions, as in Redis.</summary>
     private const long LoadLimitMs = 500;
 
-    /// <summary>How long a script may run before a node that must stop interrupts it.</summary>
+    /// <summary>How long a script may run before a node that must stop, or has been replaced, interrupts it.</summary>
     private const long InterruptAfterMs = 1_000;
 
     private const int ReplicateToReplicas = 2;
@@ -242,6 +242,11 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
             Interrupt();
         }
 
+        if (elapsedMs >= InterruptAfterMs && _killReason is null && _engine.Server.IsReplacedMaster)
+        {
+            Abandon();
+        }
+
         long thresholdMs = _engine.Settings.BusyReplyThresholdMs;
         if (thresholdMs > 0 && elapsedMs >= thresholdMs)
         {
@@ -280,6 +285,19 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
         }
 
         Kill("ERR The server is shutting down");
+    }
+
+    /// <summary>Ends the script of a replaced master. Its writes are only in memory, so a start from the files takes them back.</summary>
+    private void Abandon()
+    {
+        string consequence = HasWritten ? "The script has written, so the data node starts again from its files" : "The script is ended";
+        _engine.Server.Log(3, $"This master was replaced while it ran the script {Name}. {consequence}. Check the script for an endless loop.");
+        if (HasWritten)
+        {
+            _ = _engine.Server.Shutdown(new ShutdownOptions(Save: false, Now: true, Force: true, Abort: false) { KillsScript = true, Restarts = true });
+        }
+
+        Kill("ERR The script was ended, because its master has been replaced");
     }
 
     private void Start()

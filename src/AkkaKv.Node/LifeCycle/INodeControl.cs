@@ -11,6 +11,9 @@ internal interface INodeControl
     /// <inheritdoc cref="NodeLifeCycle.Reassign"/>
     void Reassign(ShardAssignmentChange change);
 
+    /// <inheritdoc cref="NodeLifeCycle.RestartDataNode"/>
+    void RestartDataNode();
+
     /// <inheritdoc cref="NodeLifeCycle.Join"/>
     void Join(ManualClusterMembership membership);
 

@@ -2,7 +2,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.LifeCycle;
 
-/// <summary>Receives a node's life cycle events. Calls come one at a time, and only <see cref="OnReassigned"/> may block.</summary>
+/// <summary>Receives a node's life cycle events. Calls come one at a time, and only those that return settings may block.</summary>
 public interface INodeLifeCycleListener
 {
     /// <summary>The ports are open and the data are loaded, also after a reassignment. Not called if the start fails or the node is stopped first.</summary>
@@ -17,6 +17,10 @@ public interface INodeLifeCycleListener
     /// <summary>The data node has stopped for a new shard assignment. Stores that, and returns the next data node's settings.</summary>
     /// <remarks>An exception ends the node.</remarks>
     NodeSettings OnReassigned(ShardAssignmentChange change) => throw new NotSupportedException("This host does not support automatic shard assignment.");
+
+    /// <summary>The data node has stopped, to start again from its files. Returns the next data node's settings.</summary>
+    /// <remarks>An exception ends the node.</remarks>
+    NodeSettings OnDataNodeRestart() => throw new NotSupportedException("This host cannot restart a data node.");
 
     /// <summary>A signal asked the node to stop, but it keeps serving because data would be lost.</summary>
     void OnStopRefused(string reason);

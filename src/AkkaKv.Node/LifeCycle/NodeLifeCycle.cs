@@ -98,12 +98,20 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
         }
 
         // A failed save loses nothing, because a data node gives up its shard only when no other node needs its data.
-        Enter(NodeLifeCycleState.Reassigning);
-        Save(PrepareStop.Forced, _ =>
+        ReplaceDataNode(() => listener.OnReassigned(change));
+    }
+
+    /// <summary>Starts a data node from the files of one that has stopped by itself. A node that was about to stop does that instead.</summary>
+    public void RestartDataNode()
+    {
+        if (_state == NodeLifeCycleState.Serving)
         {
-            BeginStep();
-            parts.StopDataNode(InThisStep(() => StartNextDataNode(change)));
-        });
+            ReplaceDataNode(listener.OnDataNodeRestart);
+        }
+        else if (_state != NodeLifeCycleState.Reassigning)
+        {
+            Stop();
+        }
     }
 
     /// <summary>Stops the node because it was added to a manually created cluster.</summary>
@@ -155,7 +163,17 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
         Terminate();
     }
 
-    private void StartNextDataNode(ShardAssignmentChange change)
+    private void ReplaceDataNode(Func<NodeSettings> prepareNext)
+    {
+        Enter(NodeLifeCycleState.Reassigning);
+        Save(PrepareStop.Forced, _ =>
+        {
+            BeginStep();
+            parts.StopDataNode(InThisStep(() => StartNextDataNode(prepareNext)));
+        });
+    }
+
+    private void StartNextDataNode(Func<NodeSettings> prepareNext)
     {
         if (_isStopDeferred)
         {
@@ -164,7 +182,7 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
         }
 
         _outcome = _outcome with { AssignmentChange = null };
-        parts.StartDataNode(listener.OnReassigned(change), InThisStep(Load), InThisStep<Exception>(Fail));
+        parts.StartDataNode(prepareNext(), InThisStep(Load), InThisStep<Exception>(Fail));
     }
 
     private void Load()

@@ -23,7 +23,7 @@ public enum NodeLifeCycleState
     /// <summary>The node's actors start and open their ports.</summary>
     Starting,
 
-    /// <summary>The data node stops, and another one starts with the new shard assignment. The router and the sentinel keep running.</summary>
+    /// <summary>The data node stops, and another one starts, usually with a new shard assignment. The router and the sentinel keep running.</summary>
     Reassigning,
 
     /// <summary>The data are being loaded. Clients are answered LOADING.</summary>

@@ -66,7 +66,7 @@ internal sealed class NodeAnnouncer(
     /// <summary>Forgets the reports of the former data node, and announces the one that has replaced it.</summary>
     public void OnReassigned(string shardName, LocalRoleMailboxes roles, HostPort ownAddress)
     {
-        if (self.MasterName.Length > 0)
+        if (self.MasterName.Length > 0 && self.MasterName != shardName)
         {
             _departureRepeatsLeft = DepartureRepeats;
         }

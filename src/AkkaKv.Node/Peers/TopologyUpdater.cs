@@ -69,15 +69,21 @@ internal sealed class TopologyUpdater(
 
         if (change.Port != self.Port)
         {
-            keyspace.Post(new MasterNamedBySentinel(change, IsSelf: false));
+            Tell(isSelf: false);
         }
         else if (change.Host == self.Host)
         {
-            keyspace.Post(new MasterNamedBySentinel(change, IsSelf: true));
+            Tell(isSelf: true);
         }
         else
         {
-            network.AreSameHost(change.Host, self.Host, LookupTimeout, same => keyspace.Post(new MasterNamedBySentinel(change, same)));
+            network.AreSameHost(change.Host, self.Host, LookupTimeout, Tell);
+        }
+
+        void Tell(bool isSelf)
+        {
+            rejoin.IsOtherMasterNamed = !isSelf;
+            keyspace.Post(new MasterNamedBySentinel(change, isSelf));
         }
     }
 }
