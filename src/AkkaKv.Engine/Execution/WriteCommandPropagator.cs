@@ -97,6 +97,9 @@ public sealed class WriteCommandPropagator
     /// <summary>Whether the changes of all finished commands are in the replication stream.</summary>
     internal bool IsFlushed => !_grouping && _pendingCount == 0;
 
+    /// <summary>Whether <see cref="DiscardFromNow"/> was called.</summary>
+    internal bool IsDiscarding => _isDiscarding;
+
     private bool HasStreamConsumers => _stream.HasConsumers(_replication.IsReplica) && !_isDiscarding;
 
     /// <summary>Whether a replica, the AOF or a slot move consumes the running command's writes.</summary>

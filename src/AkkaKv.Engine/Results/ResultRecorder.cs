@@ -116,7 +116,8 @@ public sealed class ResultRecorder
     /// <summary>Called before writes are appended to the stream. Returns true if they are inside a link's transaction, and need no other.</summary>
     internal bool BeginWrite()
     {
-        if (_running is null)
+        // Discarded writes get no result, which would also take the stream past the end of the file.
+        if (_running is null || _engine.Propagation.IsDiscarding)
         {
             EndTransaction();
             return false;

@@ -42,7 +42,9 @@ internal sealed class ScriptPlan(CommandEngine engine, List<ClientCommand> comma
             {
                 accept();
                 run.OwnKeys.ForEach(key => AddCopies(new CommandKey(Position: 0, key, decision.Shard, IsWritten: true)));
-                isCommitted = TryWriteBack(decision, names, mayDiscard: true);
+
+                // A node that stops inside the script records no decision, so no other shard may get a part.
+                isCommitted = !engine.Propagation.IsDiscarding && TryWriteBack(decision, names, mayDiscard: true);
             }
         });
 
