@@ -4,6 +4,7 @@ namespace AkkaKv.EndToEnd.Tests.Failover;
 
 /// <summary>A script that writes and never ends. It needs real processes, because the simulator's one thread would never leave it.</summary>
 [Collection(WholeMachineCollection.Name)]
+[Trait(TestSuiteTraits.Name, TestSuiteTraits.Members)]
 public sealed class EndlessScriptTests
 {
     private const string Endless = "redis.call('INCR', KEYS[1]) while true do end";

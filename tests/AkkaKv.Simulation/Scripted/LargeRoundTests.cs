@@ -23,6 +23,7 @@ public sealed class LargeRoundTests(ITestOutputHelper output) : ExactlyOnceTestB
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_script_that_makes_too_much_for_another_shard_has_no_effect()
     {
         const string Script = """
