@@ -66,12 +66,12 @@ public sealed class RefusedMoveTests(ShardedClusterFixture shared) : IAsyncLifet
     [Fact]
     public async Task A_resharding_tool_gets_an_error_when_the_target_refuses_the_slot()
     {
-        await OkAsync(_target, "CONFIG", "SET", "maxmemory", "1mb");
+        await OkAsync(_target, "CONFIG", "SET", "maxmemory", "1");
         try
         {
             await OkAsync(_source, "CLUSTER", "SETSLOT", $"{Slot}", "MIGRATING", _targetId);
             RespValue reply = await RespConnection.OnceAsync(_source, "CLUSTER", "SETSLOT", $"{Slot}", "NODE", _targetId);
-            Assert.StartsWith($"ERR Slot {Slot} has not moved: the slots take", reply.Text, StringComparison.Ordinal);
+            Assert.StartsWith($"ERR Slot {Slot} has not moved: the target says: OOM", reply.Text, StringComparison.Ordinal);
         }
         finally
         {
