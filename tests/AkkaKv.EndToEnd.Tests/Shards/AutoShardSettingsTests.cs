@@ -21,8 +21,6 @@ public sealed class AutoShardSettingsTests : IDisposable
     private readonly int _basePort = FreePorts.Block(60);
     private readonly Dictionary<int, TestProcess> _processes = [];
 
-    public AutoShardSettingsTests() => StartOthers();
-
     public void Dispose()
     {
         foreach (TestProcess process in _processes.Values)
@@ -37,6 +35,7 @@ public sealed class AutoShardSettingsTests : IDisposable
     [Trait(TestSuiteTraits.Name, TestSuiteTraits.Core)]
     public async Task A_cluster_grows_by_nodes_that_are_started_and_shrinks_by_nodes_that_are_stopped()
     {
+        StartOthers();
         StartData(1, 2, 3);
         using var counting = await CountingClient.StartAsync(_basePort);
         Assert.Equal(KeySlotCount, await SlotsOfAsync(1, 2, 3));
@@ -79,6 +78,7 @@ public sealed class AutoShardSettingsTests : IDisposable
     [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task Every_shard_takes_writes_and_loses_none_when_a_whole_zone_is_killed()
     {
+        StartOthers();
         int[] numbers = [1, 2, 3, 4, 5, 6];
         string[] keys = [.. Enumerable.Range(0, 50).Select(number => $"key:{number}")];
         static int ZoneOf(int number) => (number + 1) / 2;
@@ -129,6 +129,8 @@ public sealed class AutoShardSettingsTests : IDisposable
     [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task An_operator_assigns_a_node_to_a_chosen_shard()
     {
+        // The sentinels would release the fourth node as surplus before the operator removes it.
+        StartOthers(replaceAfter: "10m");
         StartData(1, 2, 3);
         await Eventually.TrueAsync("three nodes in the shard", async () => (await NodesAsync()).Count == 3, Patience);
         string master = (await RespConnection.OnceAsync(_basePort + Data + (await NodesAsync()).Single(node => node.IsMaster).Number, "CLUSTER", "MYID")).Text;
@@ -177,11 +179,13 @@ public sealed class AutoShardSettingsTests : IDisposable
     private const int KeySlotCount = 16384;
 
     /// <summary>Starts the sentinels and the router.</summary>
-    private void StartOthers()
+    private void StartOthers(string replaceAfter = "3s")
     {
         for (int number = 1; number <= 3; number++)
         {
-            Start(Sentinel + number, "roles=sentinel", $"name=s{number}", $"sentinel.port={_basePort + Sentinel + number}");
+            Start(
+                Sentinel + number, "roles=sentinel", $"name=s{number}", $"sentinel.port={_basePort + Sentinel + number}",
+                $"sentinel.replace-after={replaceAfter}");
         }
 
         Start(Router, "roles=gateway", "name=router", $"router.port={_basePort}", $"http.port={_basePort + RouterHttp}");
@@ -199,7 +203,7 @@ public sealed class AutoShardSettingsTests : IDisposable
     {
         string[] common =
         [
-            "shards=*", "replication.quorum.nodes=*", "persistence.appendonly=on", $"data-dir={_directory.FullName}", "sentinel.replace-after=3s",
+            "shards=*", "replication.quorum.nodes=*", "persistence.appendonly=on", $"data-dir={_directory.FullName}",
             "sentinel.voters=s1,s2,s3", "sentinel.master-defaults.quorum=2", "sentinel.master-defaults.down-after=5s",
             $"router.sentinels=127.0.0.1:{_basePort + Sentinel + 1}",
             $"cluster.port={_basePort + port + RemotingOffset}", "cluster.secret=known to all of them",
