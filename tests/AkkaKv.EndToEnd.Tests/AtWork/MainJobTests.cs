@@ -33,7 +33,8 @@ public sealed class MainJobTests(ITestOutputHelper output)
         {
             await master.KillAsync();
             await cluster.AwaitStatusAsync("the spare in the place of the master", status =>
-                status.Shards[0].Nodes.Any(node => node.Address == spare) && status.Shards[0].Nodes.All(node => node.Address != master.DataAddress));
+                status.Shards[0].Nodes.Any(node => node.Address == spare));
+            await cluster.AwaitHealthyAsync();
             await master.RestartAsync();
         });
         foreach (ClusterMember member in cluster.Members)
