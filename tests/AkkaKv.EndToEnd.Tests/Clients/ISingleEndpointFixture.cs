@@ -8,6 +8,11 @@ public interface ISingleEndpointFixture
 {
     /// <summary>The server's RESP port.</summary>
     int Port { get; }
+
+    /// <summary>If the server is a <see cref="StartedCluster"/>, fails unless it has been quiet since the last check.</summary>
+    void AssertQuiet()
+    {
+    }
 }
 
 /// <summary>Helpers for an <see cref="ISingleEndpointFixture"/>.</summary>

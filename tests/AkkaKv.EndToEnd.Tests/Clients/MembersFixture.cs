@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
-/// <summary>Members of <c>akkakv start</c> behind one port, which tests of clients share in turn. They all fail if the cluster was not quiet.</summary>
+/// <summary>Members of <c>akkakv start</c> behind one port, which tests of clients share in turn. Each checks that it has stayed quiet.</summary>
 public abstract class MembersFixture(int members) : IAsyncLifetime, ISingleEndpointFixture
 {
     private LoadBalancer _balancer = null!;
@@ -11,6 +11,9 @@ public abstract class MembersFixture(int members) : IAsyncLifetime, ISingleEndpo
 
     /// <inheritdoc/>
     public int Port => _balancer.Port;
+
+    /// <inheritdoc/>
+    public void AssertQuiet() => Cluster.AssertQuiet();
 
     /// <inheritdoc/>
     public async Task InitializeAsync()
@@ -23,6 +26,9 @@ public abstract class MembersFixture(int members) : IAsyncLifetime, ISingleEndpo
     public Task DisposeAsync()
     {
         _balancer?.Dispose();
+
+        // xunit would not show the message of a failure here.
+        Cluster?.ExpectFaults();
         Cluster?.Dispose();
         return Task.CompletedTask;
     }

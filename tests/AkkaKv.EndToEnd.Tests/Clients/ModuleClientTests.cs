@@ -10,9 +10,11 @@ namespace AkkaKv.EndToEnd.Tests.Clients;
 /// Tests that three client libraries can run every JSON, Bloom filter, cuckoo filter, sketch and time series command, in RESP2 and RESP3. A library's test
 /// fails if it leaves out any of these commands.
 /// </summary>
-public abstract class ModuleClientTests(ISingleEndpointFixture server)
+public abstract class ModuleClientTests(ISingleEndpointFixture server) : IDisposable
 {
     private static readonly string[] Families = ["json.", "bf.", "cf.", "cms.", "topk.", "tdigest.", "ts."];
+
+    public void Dispose() => server.AssertQuiet();
 
     [Theory]
     [InlineData(RedisProtocol.Resp2)]

@@ -9,8 +9,10 @@ namespace AkkaKv.EndToEnd.Tests.Clients;
 /// Tests the core Redis commands that the NRedisStack client adds, and the error that it gets for a missing module. <see cref="ModuleClientTests"/> covers the
 /// built-in modules.
 /// </summary>
-public abstract class NRedisStackTests(ISingleEndpointFixture server)
+public abstract class NRedisStackTests(ISingleEndpointFixture server) : IDisposable
 {
+    public void Dispose() => server.AssertQuiet();
+
     [Fact]
     public async Task Blocking_commands_work()
     {

@@ -4,8 +4,10 @@ using StackExchange.Redis;
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
 /// <summary>Client libraries without cluster support take a cluster for a single server, although their connections reach different members.</summary>
-public abstract class PlainClientLibraryTests(MembersFixture members)
+public abstract class PlainClientLibraryTests(MembersFixture members) : IDisposable
 {
+    public void Dispose() => members.AssertQuiet();
+
     [RequiresNodeJsFact]
     public Task Ioredis_works() => NodeJsScripts.RunAsync("ioredis.mjs", members.Port, "ioredis");
 

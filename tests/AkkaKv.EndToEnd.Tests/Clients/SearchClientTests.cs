@@ -8,8 +8,10 @@ namespace AkkaKv.EndToEnd.Tests.Clients;
 /// Tests search through real client libraries and frameworks, used as applications use them. Each test drops its indexes afterwards and expects the same
 /// answers from every kind of server.
 /// </summary>
-public abstract class SearchClientTests(ISingleEndpointFixture server)
+public abstract class SearchClientTests(ISingleEndpointFixture server) : IDisposable
 {
+    public void Dispose() => server.AssertQuiet();
+
     [Theory]
     [InlineData(RedisProtocol.Resp2)]
     [InlineData(RedisProtocol.Resp3)]

@@ -21,6 +21,7 @@ public abstract class StackExchangeRedisTests(ISingleEndpointFixture server) : I
     public Task DisposeAsync()
     {
         _connection?.Dispose();
+        server.AssertQuiet();
         return Task.CompletedTask;
     }
 
