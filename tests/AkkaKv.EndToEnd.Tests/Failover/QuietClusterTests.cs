@@ -14,16 +14,21 @@ public sealed class QuietClusterTests
         using var balancer = new LoadBalancer(cluster);
         for (int wave = 0; wave < 2; wave++)
         {
-            await Task.WhenAll(Enumerable.Range(0, 6).Select(async group =>
+            // The groups connect in turn. Each new client costs the master a TLS handshake, and dozens at once delay its answers to the sentinels.
+            List<CheckedWriteLoad> groups = [];
+            while (groups.Count < 6)
             {
-                using var load = new CheckedWriteLoad(balancer.Port, $"{wave}-{group}");
-                for (int step = 0; step < 10; step++)
-                {
-                    await load.AwaitProgressAsync();
-                }
+                groups.Add(new CheckedWriteLoad(balancer.Port, $"{wave}-{groups.Count}"));
+                await groups[^1].AwaitProgressAsync();
+            }
 
-                await load.StopAsync();
-            }));
+            for (int step = 0; step < 10; step++)
+            {
+                await Task.WhenAll(groups.Select(group => group.AwaitProgressAsync()));
+            }
+
+            await Task.WhenAll(groups.Select(group => group.StopAsync()));
+            groups.ForEach(group => group.Dispose());
         }
 
         Assert.Empty(balancer.Incidents);
