@@ -29,7 +29,8 @@ public static class MasterReportBuilder
             [Of(state, master, now),
                 .. state.Replicas.Where(replica => replica.IsAnnounced).Select(replica => Of(state, replica, now))],
             [new PeerSentinelReport(state.Identity.Id, state.Identity.Address, IsDown: false, master.IsDown),
-                .. state.Peers.Select(peer => Of(peer) with { SilentMs = state.Now - peer.HeardAt })],
+                // A peer that is known only from the state file must not count as running in the status.
+                .. state.Peers.Select(peer => Of(peer) with { SilentMs = peer.Hello is null ? int.MaxValue : state.Now - peer.HeardAt })],
             [.. Enumerable.Reverse(state.Timelines).Select(timeline => Of(timeline, now))])
         {
             DataNodesCounting = master.Quorum?.Members.Count ?? 0,

@@ -166,6 +166,16 @@ public sealed class PowerLossTests(ITestOutputHelper output) : ScriptedTestBase(
         }
     }
 
+    [Fact]
+    public void The_status_does_not_count_a_voter_that_has_not_returned()
+    {
+        Form(3);
+        CutPower(All);
+        Restart(Node(1), Node(2));
+        World.Run(300);
+        Assert.Equal(2, new StatusReader(World).Read(Node(1))!.Sentinels.Count(sentinel => sentinel.State == ProcessState.Ok));
+    }
+
     [Theory]
     [InlineData("/quorum.json")]
     [InlineData("/appendonlydir/")]
