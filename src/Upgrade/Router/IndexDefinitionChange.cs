@@ -71,6 +71,13 @@ internal sealed class IndexDefinitionChange(RoutedClient client, RoutedRequest r
             return;
         }
 
+        // The level has risen since the first shard's reply, and the catalog has imported that shard's change for all.
+        if (_success is not null && parts.Exists(part => IsAlreadyInCatalog(part.Reply.Span)))
+        {
+            Client.Replies.Answer(Request, _success);
+            return;
+        }
+
         var errors = TakeReplies(parts);
         if (errors.Find(error => !RouterErrors.HidesReply(error)) is { } refusal)
         {
@@ -117,6 +124,10 @@ internal sealed class IndexDefinitionChange(RoutedClient client, RoutedRequest r
             AddPart(shard).Write(Request.Bytes.Span);
         }
     }
+
+    /// <summary>A master without a catalog puts these errors inside its receipt.</summary>
+    private static bool IsAlreadyInCatalog(ReadOnlySpan<byte> reply) =>
+        RouterErrors.IsError(reply) && (reply.IndexOf("Duplicate field"u8) >= 0 || reply.IndexOf("already exists"u8) >= 0);
 
     private static RouterError PartlyRejected(string reason) => new(
         RouterErrorKind.UnknownOutcome,
