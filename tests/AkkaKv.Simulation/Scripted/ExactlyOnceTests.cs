@@ -324,7 +324,7 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output) : ExactlyOnceTest
         Assert.Equal("OK", Ask(source, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", Slot, Slot, "NODE", Ask(Node(4), "CLUSTER", "MYID")));
         Await("the handover", () => Call(source, "CLUSTER", "GETSLOTMIGRATIONS")[0].Items.Any(field => field.Text is "failover-paused" or "success"), 1_000);
         World.Run(300);
-        Assert.StartsWith("MOVED", Ask(Node(4), "GET", Tag));
+        Assert.Contains(Call(source, "CLUSTER", "GETSLOTMIGRATIONS")[0].Items, field => field.Text == "failover-paused");
         Kill(source);
         Await("the reply", () => reply is not null);
         Assert.Equal(("2", "2"), (reply, Ask(writer, "GET", Tag)));
