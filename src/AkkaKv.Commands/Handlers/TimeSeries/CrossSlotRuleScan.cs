@@ -1,3 +1,4 @@
+using AkkaKv.Engine.Cluster;
 using AkkaKv.Keyspace;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
@@ -23,10 +24,8 @@ public sealed class CrossSlotRuleScan(KeyValueStore store, KeyPlacement placemen
     public bool IsComplete => Refusal is not null || _database == store.DatabaseCount;
 
     /// <summary>Begins a scan; null if the shard cannot have such a rule.</summary>
-    public static CrossSlotRuleScan? Begin(CommandEngine engine) =>
-        engine is { Cluster: { OwnsAll: true } cluster, Replication.FeatureLevel: >= FeatureLevels.RulesAcrossSlots }
-            ? new CrossSlotRuleScan(engine.Store, cluster.Placement)
-            : null;
+    public static CrossSlotRuleScan? Begin(KeyValueStore store, ClusterState cluster, int featureLevel) =>
+        cluster.OwnsAll && featureLevel >= FeatureLevels.RulesAcrossSlots ? new CrossSlotRuleScan(store, cluster.Placement) : null;
 
     /// <summary>Looks at a few more keys.</summary>
     public void Continue()
