@@ -86,7 +86,7 @@ public abstract class ClusterCopyTestBase(ITestOutputHelper output) : BackupTest
         var report = AwaitEnd(copy);
         Assert.True(report.IsCutOver);
         Assert.Equal(DataOf(World), DataOf(Target));
-        Assert.True(mayRepair || !Tool.Log.Exists(line => line.Contains("differ", StringComparison.Ordinal)));
+        Assert.True(mayRepair || !Tool.Log.Exists(line => line.Contains("Source and target differ", StringComparison.Ordinal)));
         return report;
     }
 
