@@ -38,7 +38,9 @@ public sealed class QuietClusterTests
         ClusterMember master = await cluster.MasterAsync();
         master.Process.Kill();
         await cluster.Members.First(member => member != master).Process.LineAsync("+switch-master");
-        Assert.Contains("+try-failover", Record.Exception(cluster.AssertQuiet)?.Message, StringComparison.Ordinal);
+        string? complaints = Record.Exception(cluster.AssertQuiet)?.Message;
         cluster.ExpectFaults();
+        Assert.Contains("Lost the link to", complaints, StringComparison.Ordinal);
+        Assert.Contains("+switch-master", complaints, StringComparison.Ordinal);
     }
 }

@@ -56,6 +56,12 @@ internal sealed class SlotRotation : IDisposable
     {
         ShardStatus[] shards = (await _cluster.StatusAsync()).Shards;
         int from = Array.FindIndex(shards, shard => shard.Slots.Any(range => range[0] <= slot && slot <= range[1]));
+        if (from < 0 || shards.Length < 2)
+        {
+            // A member that has just restarted does not know all shards yet.
+            return false;
+        }
+
         int to = (from + 1) % shards.Length;
         RespValue target = await (await _cluster.MasterAsync(to)).CallAsync(ClusterMember.DataPort, "CLUSTER", "MYID");
         using RespConnection source = await (await _cluster.MasterAsync(from)).ConnectAsync(ClusterMember.DataPort);

@@ -177,7 +177,7 @@ public sealed class StartedCluster : IDisposable
         {
             string[] log = member.Log;
             _checkedLines[member] = log.Length;
-            complaints.AddRange(log.Skip(checkedLines).Where(IsComplaint).Take(20).Select(line => $"{member}: {line}"));
+            complaints.AddRange(log.Skip(checkedLines).Where(IsComplaint).Take(200).Select(line => $"{member}: {line}"));
             if (member.Process.HasEnded)
             {
                 complaints.Add($"{member} has ended with exit code {member.Process.ExitCode}");
