@@ -138,15 +138,26 @@ internal sealed class ClientTransactionState(RoutedClient client)
         }
 
         transaction.IsBrokenElsewhere |= transaction.IsBroken;
+        transaction.ReplayRefusedOn = null;
         var earlier = new RequestBatch();
         new RequestParser { BulkLengthMax = int.MaxValue }.Parse(transaction.Log.Array, 0, request.TransactionOffset, earlier, out _);
         connection.Repeat(new OwnedRequestArguments(earlier[0]));
+        var onQueued = WatchReplay(transaction, connection);
         for (var i = 1; i < earlier.Count; i++)
         {
             client.Forwarder.Scripts.Prepare(connection, RoutedCommand.Of(earlier[i]), earlier[i]);
-            connection.Ask(earlier[i]);
+            connection.Ask(earlier[i], onQueued);
         }
     }
+
+    private static Action<RespValue> WatchReplay(RoutedTransaction transaction, DedicatedConnection connection) => reply =>
+    {
+        var error = reply.IsError ? Encoding.UTF8.GetBytes($"-{reply.Text}\r\n") : null;
+        if (error is not null && transaction.Connection == connection && (RouterErrors.IsFromNonMaster(error) || RouterErrors.IsNotServingYet(error)))
+        {
+            transaction.ReplayRefusedOn = connection;
+        }
+    };
 
     public static void OnSent(RoutedRequest request, DedicatedConnection connection)
     {

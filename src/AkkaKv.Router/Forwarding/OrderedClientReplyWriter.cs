@@ -263,6 +263,13 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
             return;
         }
 
+        // A new master can begin to serve between a transaction's replay and its EXEC. The client has seen no error, and nothing has run.
+        if (request.Transaction?.ReplayRefusedOn == connection && reply.StartsWith("-EXECABORT "u8))
+        {
+            OnRefused(connection, request, lacksMajority: false);
+            return;
+        }
+
         // The master replied with an error that hides whether the request changed the connection's state. The router no longer knows that state, so it closes
         // its connection to the master and starts recovery.
         if (own is not null && RouterErrors.HidesReply(reply) && ConcernsConnection(request))

@@ -42,6 +42,9 @@ internal sealed class RoutedTransaction(RoutedWatch? watch)
     /// <summary>The connection to a master on which the transaction was last queued.</summary>
     public DedicatedConnection? Connection { get; set; }
 
+    /// <summary>The connection whose node refused one of the replayed commands because it was not serving; it will abort the EXEC.</summary>
+    public DedicatedConnection? ReplayRefusedOn { get; set; }
+
     /// <summary>Whether CLIENT CACHING was given before the transaction's MULTI.</summary>
     public bool HasCaching { get; set; }
 
