@@ -37,7 +37,7 @@ internal static class SettingsComparison
             using var connection = await cluster.ConnectAsync(master.Address, stop);
             foreach (var pair in (await connection.RequireAsync(["CONFIG", "GET", "*"], stop)).Items.Chunk(2))
             {
-                if (pair is [var name, var value] && ConfigTable.Find(name.Text) is { IsBackedUp: true } parameter)
+                if (pair is [var name, var value] && ConfigTable.Find(name.Text) is ({ IsBackedUp: true } or { Name: "databases" }) and var parameter)
                 {
                     settings[parameter.Name] = value.Text;
                 }

@@ -46,12 +46,13 @@ public sealed class StandbyClusterCopyTests(ITestOutputHelper output) : ClusterC
     [Fact]
     public void Settings_that_are_not_copied_are_listed_before_the_cutover()
     {
-        StartBoth(Sharded(1) with { DataTuning = ["keyspace.eviction.policy=allkeys-lru"] });
+        StartBoth(Sharded(1) with { DataTuning = ["keyspace.eviction.policy=allkeys-lru", "keyspace.databases=32"] });
         AwaitFeatureLevel();
         Assert.Equal("OK", Ask(From, "CONFIG", "SET", "lfu-log-factor", "7"));
 
         Follow(Usual with { WithSettings = true });
 
+        AwaitToolLog("databases will differ");
         AwaitToolLog("maxmemory-policy will differ: it is \"allkeys-lru\" at the source, and \"noeviction\" at the target");
         Assert.DoesNotContain(Tool.Log, line => line.Contains("lfu-log-factor", StringComparison.Ordinal));
     }
