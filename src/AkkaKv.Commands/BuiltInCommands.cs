@@ -4,7 +4,6 @@ using AkkaKv.Commands.Handlers.Streams;
 using AkkaKv.Commands.Handlers.TimeSeries;
 using AkkaKv.Commands.Search;
 using AkkaKv.Definitions.Parameters;
-using AkkaKv.Engine.Catalog;
 using AkkaKv.Engine.Host;
 using AkkaKv.Keyspace;
 using AkkaKv.Modules;
@@ -19,10 +18,11 @@ public static class BuiltInCommands
         KeyValueStore store, ServerSettings settings, IServerControl server, IReplicationControl replication, IReplicationStream stream, ulong randomSeed)
     {
         ModuleTypes.Register();
-        var engine = new CommandEngine(static engine => new CatalogRequests(engine), store, settings, server, replication, stream, randomSeed);
+        var engine = new CommandEngine(
+            static (engine, status, values) => new CatalogRequests(engine, status, values), store, settings, server, replication, stream, randomSeed);
         var search = new SearchModule(engine, randomSeed);
         engine.Register(search);
-        engine.KeyChanges.Register(search.Indexes.Updates);
+        engine.Observers.Register(search.Indexes.Updates);
         engine.Register(new BlockedClaimReaders(engine));
         engine.Register(new TimeSeriesModule(engine));
         engine.Handlers.Bind([.. DataTypeHandlers.For(engine), .. ServerHandlers.For(engine), .. ModuleHandlers.All]);
@@ -41,7 +41,7 @@ public static class BuiltInCommands
         internal QueryScheduler Queries => engine.Module<SearchModule>().Queries;
 
         /// <summary>Returns the text of INFO EVERYTHING, for callers that are not executing a command.</summary>
-        public string Describe(long nowMs) => ServerHandlers.CreateInfo(engine).Everything(new CommandContext(engine) { NowMs = nowMs });
+        public string Describe(long nowMs) => ServerHandlers.CreateInfo(engine).Everything(engine.CreateContext(nowMs));
     }
 
     extension(CommandContext context)

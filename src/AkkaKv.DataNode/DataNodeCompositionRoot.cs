@@ -7,7 +7,6 @@ using AkkaKv.DataNode.Saving;
 using AkkaKv.DataNode.Saving.Aof;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Engine;
-using AkkaKv.Engine.Execution;
 using AkkaKv.Keyspace;
 using AkkaKv.Persistence.Aof;
 using AkkaKv.Persistence.Rdb;
@@ -48,10 +47,11 @@ internal sealed class DataNodeCompositionRoot : ISaveAndLoadHost, IReplicationLi
 
         Engine = BuiltInCommands.CreateEngine(store, setup.InForce, server, Replication, Streams, machine.Random.NextUInt64());
         Engine.Status = context.Status;
-        Engine.Unconfirmed = Replication.Quorum.IsOn ? new UnconfirmedChanges(Engine) : null;
+        Engine.Unconfirmed = Replication.Quorum.IsOn ? Engine.CreateUnconfirmedChanges() : null;
         if (settings.HasShards)
         {
             var cluster = Engine.Cluster = InitialClusterState.Of(settings, machine.Clock.UnixMs());
+            Engine.SettingsWait = InitialClusterState.CreateSettingsWait(settings);
             Mover = new SlotMover(new SlotMoveServices(context, Engine, Replication, Streams));
             Bootstrap = new ClusterBootstrapStateExchange(machine, cluster, Replication, context.Shell, log);
             Engine.CrossShard.Peers = Peers = Replication.Quorum.IsOn ? new ShardPeers(context, Engine, Replication, Aof.Commits) : null;

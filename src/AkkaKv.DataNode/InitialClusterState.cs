@@ -24,9 +24,6 @@ internal static class InitialClusterState
             IsAssignedBySentinels = settings.AutoShards is not null || settings.AwaitedCluster is not null,
             Bootstrap = settings.AwaitedCluster is { } awaited ? new ClusterBootstrap(self, awaited.BusPort, nowMs) { IsAnnounced = isAnnounced } : null,
             AwaitsUsers = settings.AwaitedCluster is null,
-            SettingsWait = settings.AwaitedCluster is null
-                ? new StartupSettingsSyncGate { IsNewNode = settings.IsNewNode && settings.ConfigFile is null, IsSpare = settings.IsSpare }
-                : null,
             Bootstrapped = settings.Membership?.Cluster,
         };
         if (cluster.Bootstrap is { } gathering)
@@ -36,4 +33,9 @@ internal static class InitialClusterState
 
         return cluster;
     }
+
+    /// <summary>Creates the node's wait for the users and settings; null if it has no cluster to fetch them from yet.</summary>
+    public static StartupSettingsSyncGate? CreateSettingsWait(NodeSettings settings) => settings.AwaitedCluster is null
+        ? new StartupSettingsSyncGate { IsNewNode = settings.IsNewNode && settings.ConfigFile is null, IsSpare = settings.IsSpare }
+        : null;
 }

@@ -1,6 +1,6 @@
 using System.Text;
 using AkkaKv.Engine;
-using AkkaKv.Engine.Access;
+using AkkaKv.Engine.Catalog;
 using AkkaKv.Platform;
 using AkkaKv.Settings;
 

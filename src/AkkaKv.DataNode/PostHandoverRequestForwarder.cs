@@ -1,5 +1,5 @@
 using AkkaKv.Client;
-using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Platform;
@@ -8,7 +8,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.DataNode;
 
-/// <summary>Forwards a request that arrived after this node's handover to the current master; see <see cref="NewMasterForwarder"/>.</summary>
+/// <summary>Forwards a request that arrived after this node's handover to the current master; see <c>NewMasterForwarder</c>.</summary>
 internal static class PostHandoverRequestForwarder
 {
     /// <summary>The timeout for a forwarded request. It is long because the new master may have to wait for its lease first.</summary>

@@ -1,8 +1,8 @@
 using AkkaKv.DataNode.Moves;
 using AkkaKv.DataNode.ReplicaLinks;
 using AkkaKv.DataNode.Saving.Aof;
-using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
+using AkkaKv.Engine.State;
 
 namespace AkkaKv.DataNode;
 

@@ -1,14 +1,18 @@
 using System.Runtime.CompilerServices;
 using AkkaKv.Definitions;
+using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Clients;
 using AkkaKv.Engine.Cluster;
-using AkkaKv.Engine.CrossShard.Plans;
+using AkkaKv.Engine.Effects;
 using AkkaKv.Engine.Execution;
-using AkkaKv.Engine.Execution.Eviction;
 using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Observers;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.State;
 using AkkaKv.Engine.Statistics;
+using AkkaKv.Engine.Storage;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Hashes;
 using AkkaKv.Protocol;
@@ -22,31 +26,60 @@ namespace AkkaKv.Engine;
 /// <remarks>It does not give access to the engine. A handler that needs another part of the server gets that part in its constructor.</remarks>
 public sealed class CommandContext
 {
-    private readonly CommandEngine _engine;
+    private readonly IReplicationControl _replication;
+    private readonly AccessControl _access;
+    private readonly EngineModules _modules;
+    private readonly RandomSequence _random;
+    private readonly RunningRequest _running;
+    private readonly ShardScope _scope;
+    private readonly WriteAuthority _authority;
+    private readonly BlockedSessions _waiting;
+    private readonly AccessClocks _clocks;
+    private readonly MaxMemoryAccounting _memory;
+    private readonly ExpiredKeyRemover _expiry;
+    private readonly RequestPrefetcher _prefetcher;
     private RequestArguments _args;
 
-    internal CommandContext(CommandEngine engine)
+    internal CommandContext(
+        KeyValueStore store, ServerSettings settings, IReplicationControl replication, AccessControl access, EngineModules modules, RandomSequence random,
+        RunningRequest running, ShardScope scope, WriteAuthority authority, ServerStatistics statistics, LostWriteList lostWrites,
+        BlockingKeyWaitQueues awaitedKeys, BlockedSessions waiting, CommandEffects effects, AccessClocks clocks, MaxMemoryAccounting memory, LazyFree lazyFree,
+        ExpiredKeyRemover expiry, RequestPrefetcher prefetcher)
     {
-        _engine = engine;
-        ChangedFields = new ChangedHashFieldTracker(this, engine.PubSub);
-
-        // Use a placeholder session until the first command, so that command handlers never need to check it for null.
-        Session = new ClientSession(0, new NullSessionHost(), "", "", 0);
-        Row = engine.PingRow;
-        Database = engine.Store[0];
+        _replication = replication;
+        _access = access;
+        _modules = modules;
+        _random = random;
+        _running = running;
+        _scope = scope;
+        _authority = authority;
+        _waiting = waiting;
+        _clocks = clocks;
+        _memory = memory;
+        _expiry = expiry;
+        _prefetcher = prefetcher;
+        LazyFree = lazyFree;
+        Effects = effects;
+        AwaitedKeys = awaitedKeys;
+        LostWrites = lostWrites;
+        Statistics = statistics;
+        Settings = settings;
+        Store = store;
+        Database = store[0];
+        ChangedFields = new ChangedHashFieldTracker(this);
     }
 
     /// <summary>The store that holds all databases.</summary>
-    public KeyValueStore Store => _engine.Store;
+    public KeyValueStore Store { get; }
 
     /// <summary>The server's current settings.</summary>
-    public ServerSettings Settings => _engine.Settings;
+    public ServerSettings Settings { get; }
 
-    /// <summary>The connection that the command came from.</summary>
-    public ClientSession Session { get; internal set; }
+    /// <summary>The connection that the command came from. It is a placeholder until the first command, so that handlers need not check for null.</summary>
+    public ClientSession Session { get; internal set; } = new(0, new NullSessionHost(), "", "", 0);
 
     /// <summary>The running command's entry in the command table.</summary>
-    public CommandRow Row { get; internal set; }
+    public CommandRow Row { get; internal set; } = KnownCommands.Ping;
 
     /// <summary>The request. <c>Args[0]</c> is the command name; for a subcommand, <c>Args[1]</c> is the subcommand name.</summary>
     public RequestArguments Args { get => _args; internal set => _args = value; }
@@ -98,62 +131,58 @@ public sealed class CommandContext
     public bool MayWait => !IsInTransaction && !IsInScript && !IsFromMaster;
 
     /// <summary>The cluster that this node is a part of; null if there are no shards.</summary>
-    internal ClusterState? Cluster => _engine.Cluster;
+    internal ClusterState? Cluster => _scope.Cluster;
 
     /// <summary>The cluster as the session sees it: null for a router's client, which expects a single server.</summary>
     internal ClusterState? VisibleCluster => Session.IsRouted ? null : Cluster;
 
     /// <summary>The copies on which a request across shards is working; null for other commands.</summary>
-    internal KeyCopies? Copies => _engine.CrossShard.Copies;
+    internal KeyCopies? Copies => _running.Copies;
 
-    internal bool IsOnReplica => _engine.Replication.IsReplica;
+    internal bool IsOnReplica => _replication.IsReplica;
 
-    internal bool MustAuthenticate => _engine.MustAuthenticate(Session);
+    internal bool MustAuthenticate => Session.MustAuthenticate(_access);
 
     /// <summary>Whether the user may read every key. SORT's BY and GET need this, because the ACL check cannot know which keys their patterns name.</summary>
     internal bool MayReadAllKeys =>
-        Session.Account is null or { HasAllPermissions: true } || IsFromMaster || _engine.Access.MayReadAllKeys(Session.Account, Row, Args, Database.Index);
+        Session.Account is null or { HasAllPermissions: true } || IsFromMaster || _access.MayReadAllKeys(Session.Account, Row, Args, Database.Index);
 
     /// <summary>The bytes that count towards maxmemory now.</summary>
-    internal long CountedBytes => _engine.MemoryLimit.CountedBytes;
+    internal long CountedBytes => _memory.CountedBytes;
 
-    internal AccessClockConverter KeyUse => _engine.KeyUseAt(NowMs);
+    internal AccessClockConverter KeyUse => _clocks.KeyUseAt(NowMs);
 
-    internal ServerStatistics Statistics => _engine.Statistics;
+    internal ServerStatistics Statistics { get; }
 
-    internal WriteCommandPropagator Propagation => _engine.Propagation;
+    /// <summary>The door for all effects of the command. The methods of this class that signal, notify or propagate are shorthands for it.</summary>
+    internal CommandEffects Effects { get; }
 
-    internal KeyChangeNotifier KeyChanges => _engine.KeyChanges;
+    internal BlockingKeyWaitQueues AwaitedKeys { get; }
 
-    internal BlockingKeyWaitQueues AwaitedKeys => _engine.AwaitedKeys;
-
-    internal LazyFree LazyFree => _engine.LazyFree;
+    internal LazyFree LazyFree { get; }
 
     /// <summary>What this server lacks of its master's data.</summary>
-    internal LostWriteList LostWrites => _engine.LostWrites;
+    internal LostWriteList LostWrites { get; }
 
     /// <summary>The state of the handler's own family of commands.</summary>
     internal T Module<T>()
-        where T : EngineModule => _engine.Module<T>();
+        where T : EngineModule => _modules.Get<T>();
 
     /// <summary>Whether a command may use keys that it does not name, because no other shard can have them.</summary>
     internal bool HasAllKeys => Cluster is null or { OwnsAll: true, HoldsAny: false };
 
     /// <inheritdoc cref="IReplicationControl.IsBelowFeatureLevel"/>
-    internal bool IsBelowFeatureLevel(int level) => _engine.Replication.IsBelowFeatureLevel(level);
+    internal bool IsBelowFeatureLevel(int level) => _replication.IsBelowFeatureLevel(level);
 
-    internal ulong NextRandom() => _engine.Random.Next();
+    internal ulong NextRandom() => _random.Next();
 
-    /// <inheritdoc cref="CommandEngine.Owns"/>
-    internal bool Owns(ReadOnlySpan<byte> key) => _engine.Owns(key);
+    /// <inheritdoc cref="ShardScope.Owns"/>
+    internal bool Owns(ReadOnlySpan<byte> key) => _scope.Owns(key);
 
-    /// <inheritdoc cref="CommandEngine.Block"/>
-    internal void Block(BlockedState state) => _engine.Block(Session, state);
+    /// <inheritdoc cref="BlockedSessions.Block"/>
+    internal void Block(BlockedState state) => _waiting.Block(Session, state);
 
-    /// <inheritdoc cref="CommandEngine.RunTransaction"/>
-    internal void RunTransaction(Transaction transaction) => _engine.RunTransaction(transaction);
-
-    internal void RemoveExpiredField(ReadOnlySpan<byte> key, ReadOnlySpan<byte> field) => _engine.Expiry.Fields.Remove(Database, key, field, NowMs);
+    internal void RemoveExpiredField(ReadOnlySpan<byte> key, ReadOnlySpan<byte> field) => _expiry.Fields.Remove(Database, key, field, NowMs);
 
     /// <summary>
     /// Sets the connection, the request and the database for the next command. Unchanged references are not reassigned, because a comparison is cheaper than
@@ -242,7 +271,7 @@ public sealed class CommandContext
     /// For multi-key commands: prefetches the key at argument <paramref name="first"/> and the following ones, which are <paramref name="step"/> arguments
     /// apart. Returns the argument index at which to prefetch again.
     /// </summary>
-    internal int LookAhead(int first, int step) => _engine.LookAhead(Database, Args, first, step);
+    internal int LookAhead(int first, int step) => _prefetcher.AtKeys(Database, Args, first, step);
 
     /// <summary>
     /// Reports that <paramref name="key"/> was created, changed or removed in the selected database. Notifies watching and blocked clients, and makes the
@@ -259,7 +288,7 @@ public sealed class CommandContext
             LeastRecentlyModifiedClock.Set(this, database, key);
         }
 
-        _engine.KeyChanges.KeyChanged(Session, database, key);
+        Effects.KeyChanged(Session, database, key);
     }
 
     /// <summary>Reports a change that is not tied to one key (FLUSHALL, SWAPDB), so that the command is propagated.</summary>
@@ -270,13 +299,8 @@ public sealed class CommandContext
         NotifyKeyspaceEvent(kind, name, key, Database);
 
     /// <summary>Publishes a keyspace event for a key in the given database, if that class of events is enabled.</summary>
-    public void NotifyKeyspaceEvent(KeyspaceEvents kind, ReadOnlySpan<byte> name, ReadOnlySpan<byte> key, Database database)
-    {
-        if ((Settings.NotifyKeyspaceEvents & kind) != 0)
-        {
-            _engine.PubSub.PublishKeyspaceEvent(Settings.NotifyKeyspaceEvents, name, key, database.Index);
-        }
-    }
+    public void NotifyKeyspaceEvent(KeyspaceEvents kind, ReadOnlySpan<byte> name, ReadOnlySpan<byte> key, Database database) =>
+        Effects.Notify(kind, name, key, database);
 
     /// <summary>
     /// Publishes the keyspace events for a key whose whole value was overwritten. <paramref name="before"/> is the key's earlier type from
@@ -286,7 +310,7 @@ public sealed class CommandContext
     {
         if (before is { } type)
         {
-            _engine.KeyChanges.AnnounceOverwrite(database, key, type);
+            Effects.AnnounceOverwrite(database, key, type);
         }
     }
 
@@ -295,16 +319,16 @@ public sealed class CommandContext
     /// for overwritten keys are off.
     /// </summary>
     internal DataType? TypeAt(Database database, ReadOnlySpan<byte> key) =>
-        _engine.KeyChanges.AnnouncesOverwrites && database.Find(key) is { Exists: true } entry ? entry.Type : null;
+        Effects.AnnouncesOverwrites && database.Find(key) is { Exists: true } entry ? entry.Type : null;
 
     /// <summary>Keeps the running command from being propagated, whatever it changed.</summary>
-    public void PropagateNothing() => _engine.Propagation.Suppress();
+    public void PropagateNothing() => Effects.PropagateNothing();
 
     /// <summary>Propagates the running command unchanged even though it changed no key (FLUSHALL on an empty store).</summary>
-    public void PropagateVerbatim() => _engine.Propagation.Force();
+    public void PropagateVerbatim() => Effects.PropagateVerbatim();
 
     /// <summary>Sends the running command unchanged to replicas but not to the AOF, because it changes no data (PUBLISH).</summary>
-    public void PropagateToReplicas() => _engine.Propagation.ForceToReplicas();
+    public void PropagateToReplicas() => Effects.PropagateToReplicas();
 
     /// <summary>
     /// Propagates another command instead of the running one. Add its <paramref name="argumentCount"/> arguments, including the name, with
@@ -315,15 +339,15 @@ public sealed class CommandContext
     /// <summary>Propagates another command in the given database instead of the running command; see <see cref="PropagateInstead(int)"/>.</summary>
     public void PropagateInstead(Database database, int argumentCount)
     {
-        _engine.Propagation.Suppress();
-        _engine.Propagation.Add(database.Index, argumentCount);
+        Effects.PropagateNothing();
+        Effects.Propagate(database.Index, argumentCount);
     }
 
     /// <summary>Adds an argument to the command started by <see cref="PropagateInstead(int)"/>.</summary>
-    public void PropagateArgument(ReadOnlySpan<byte> argument) => _engine.Propagation.AddArgument(argument);
+    public void PropagateArgument(ReadOnlySpan<byte> argument) => Effects.PropagateArgument(argument);
 
     /// <summary>Adds a decimal argument to the command started by <see cref="PropagateInstead(int)"/>.</summary>
-    public void PropagateArgument(long argument) => _engine.Propagation.AddArgument(argument);
+    public void PropagateArgument(long argument) => Effects.PropagateArgument(argument);
 
     /// <summary>Propagates <paramref name="command"/> on <paramref name="key"/> instead of the running command.</summary>
     public void PropagateInstead(ReadOnlySpan<byte> command, ReadOnlySpan<byte> key)
@@ -442,14 +466,14 @@ public sealed class CommandContext
     private bool IsTouchCommand => Row.Name == "touch";
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private uint CountFrequency(uint counter) => LfuCounter.Used(counter, NowMs, Settings.LfuDecayMinutes, Settings.LfuLogFactor, _engine.Random.Next());
+    private uint CountFrequency(uint counter) => LfuCounter.Used(counter, NowMs, Settings.LfuDecayMinutes, Settings.LfuLogFactor, _random.Next());
 
     /// <summary>
     /// Whether the running command removes an expired key, or expired hash fields, that it finds. A write command must do so, even while the key's slot is
     /// being moved to another shard.
     /// </summary>
     internal bool MayExpire(ReadOnlySpan<byte> key) =>
-        _engine.ExpiresKeys(NowMs) && (Row.Has(CommandFlags.Write) && !IsReadInImportMode() ? _engine.Owns(key) : _engine.Expiry.IsResponsibleFor(key));
+        _authority.ExpiresKeys(NowMs) && (Row.Has(CommandFlags.Write) && !IsReadInImportMode() ? _scope.Owns(key) : _authority.IsResponsibleFor(key));
 
     /// <summary>
     /// Whether the command only reads while the server is in import-mode. Such a command must not remove an expired key, because the server being imported from
@@ -473,11 +497,11 @@ public sealed class CommandContext
         KeyValueEntry entry = Lookup(key);
         if (entry.Exists)
         {
-            _engine.Statistics.KeyspaceHits++;
+            Statistics.KeyspaceHits++;
         }
         else
         {
-            _engine.Statistics.KeyspaceMisses++;
+            Statistics.KeyspaceMisses++;
             NotifyKeyspaceEvent(KeyspaceEvents.KeyMiss, "keymiss"u8, key);
         }
 
@@ -500,10 +524,10 @@ public sealed class CommandContext
             return entry;
         }
 
-        if (MayExpire(key) || (_engine.Replication.IsReplica && Row.Has(CommandFlags.Write)))
+        if (MayExpire(key) || (_replication.IsReplica && Row.Has(CommandFlags.Write)))
         {
             // Remove the expired key. A writable replica does so too, so that a write does not modify an expired value.
-            _engine.Expiry.Remove(database, key);
+            _expiry.Remove(database, key);
         }
 
         return default;
@@ -526,7 +550,7 @@ public sealed class CommandContext
         }
 
         MayDropFields = false;
-        return _engine.Expiry.Fields.RemoveSome(database, key, NowMs);
+        return _expiry.Fields.RemoveSome(database, key, NowMs);
     }
 
     private sealed class NullSessionHost : ISessionHost

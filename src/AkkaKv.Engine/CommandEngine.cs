@@ -5,123 +5,251 @@ using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Access;
 using AkkaKv.Engine.Catalog;
 using AkkaKv.Engine.Channels;
+using AkkaKv.Engine.Checks;
+using AkkaKv.Engine.Clients;
 using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.CrossShard;
 using AkkaKv.Engine.CrossShard.Plans;
+using AkkaKv.Engine.Dispatch;
+using AkkaKv.Engine.Effects;
+using AkkaKv.Engine.Eviction;
 using AkkaKv.Engine.Execution;
-using AkkaKv.Engine.Execution.Eviction;
 using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Maintenance;
 using AkkaKv.Engine.Migrations;
+using AkkaKv.Engine.Observers;
+using AkkaKv.Engine.Ownership;
 using AkkaKv.Engine.Placement;
+using AkkaKv.Engine.Propagation;
 using AkkaKv.Engine.Results;
 using AkkaKv.Engine.Scripts;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.State;
 using AkkaKv.Engine.Statistics;
+using AkkaKv.Engine.Storage;
 using AkkaKv.Engine.Tracking;
 using AkkaKv.Engine.Upgrade;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
+using AkkaKv.Slots;
 
 namespace AkkaKv.Engine;
 
 /// <summary>
-/// Executes requests against a store, and owns the data, settings, sessions and statistics. <see cref="RequestDispatcher"/> handles each request. One thread at
-/// a time uses an engine. It has no socket or clock of its own, and allocates nothing for a plain GET or SET.
+/// Executes requests against a store. One thread at a time uses an engine. It has no socket or clock of its own, and allocates nothing for a plain GET or SET.
 /// </summary>
+/// <remarks>
+/// This class only composes the engine: it creates the parts from the lowest layer up, and gives each those that it uses. No part refers back to it. The public
+/// members are for the host, and the internal ones for the code that creates handlers and modules. A request begins at <see cref="RequestExecutor"/>.
+/// </remarks>
 public sealed class CommandEngine : IDisposable
 {
-    private readonly RequestDispatcher _dispatcher;
+    private readonly EngineModules _modules;
+    private readonly RandomSequence _random;
+    private readonly RunningRequest _running;
+    private readonly ShardScope _scope;
+    private readonly OtherShards _otherShards;
+    private readonly BlockingKeyWaitQueues _awaitedKeys;
+    private readonly AccessClocks _clocks;
+    private readonly MaxMemoryAccounting _memory;
+    private readonly RequestPrefetcher _prefetcher;
+    private readonly CertificateLogin _certificateLogin;
     private readonly CommandRunner _runner;
-    private readonly RequestPrefetcher _lookAhead;
-    private bool _executing;
+    private readonly SessionLifecycle _lifecycle;
+    private readonly RequestExecutor _executor;
 
     /// <summary>Creates a command engine that works on <paramref name="store"/>.</summary>
-    public CommandEngine(
-        Func<CommandEngine, CatalogGate> createCatalogGate, KeyValueStore store, ServerSettings settings, IServerControl server,
+    internal CommandEngine(
+        Func<CommandEngine, CatalogStatus, CatalogValues, CatalogGate> createCatalogGate, KeyValueStore store, ServerSettings settings, IServerControl server,
         IReplicationControl replication, IReplicationStream stream, ulong randomSeed)
     {
-        Store = store;
-        Settings = settings;
-        Statistics = new ServerStatistics(Table.IdCount);
-        PubSub = new PubSubHub(IsForeign);
-        Random = new RandomSequence(randomSeed);
-        Closing = new ClientSessionCloser(this);
-        Housekeeping = new EngineBackgroundTasks(this);
-        KeyChanges = new KeyChangeNotifier(this);
-        Events = new EngineHostEventHandler(this);
-        Definitions = new NonKeyStateTransfer(this);
-        LostWrites = new LostWriteList(server, Statistics);
+        (Store, Settings, Server, Replication) = (store, settings, server, replication);
         store.Limits.CopyFrom(settings.Encodings);
         settings.Encodings = store.Limits;
-        Access = AccessControl.Of(settings, Table.WithCategories(settings.Get(Setting.HasRedisAclCategories)));
-        settings.NotifyKeyspaceEventsChanged += KeyChanges.WatchNewKeys;
-        KeyChanges.WatchNewKeys();
-        Server = server;
-        Routers = new RouterReconnectHistory(server);
-        Admission = new ConnectionAdmission(server, settings, Statistics);
-        Replication = replication;
-        SlowLog = new CommandLog(settings, Setting.SlowLogMaxLength);
-        Calls = new CommandCallRecorder(this);
-        var results = new StoredResults();
-        (Recorder, Results) = (new ResultRecorder(this, results), new RouterResults(this, results));
-        Propagation = new WriteCommandPropagator(stream, replication, Recorder, areRenamed: settings.Commands != Table);
         StartupMemory = store.UsedMemory;
+
+        // Sessions, and the state of the node.
+        Access = AccessControl.Of(settings, CommandTable.Default.WithCategories(settings.Get(Setting.HasRedisAclCategories)));
+        Sessions = new SessionRegistry();
+        Routers = new RouterReconnectHistory(server);
+        var stored = new StoredResults();
+        _modules = new EngineModules();
+        _random = new RandomSequence(randomSeed);
+        MigratingKeys = new MigratingKeys(store.DatabaseCount);
+        _running = new RunningRequest();
+        _scope = new ShardScope();
+        _otherShards = new OtherShards(replication);
+        Pause = new CommandPauseState();
+        Throttle = new WriteThrottle();
+        Shard = new QuorumAccessState();
+        Turns = new TurnRequests(server);
+        var locks = new KeyLocks(server, _otherShards);
+        Authority = new WriteAuthority(settings, server, replication, _running, _scope, Pause, locks);
+        ForeignKeys = new ForeignSlotKeys(store, server, replication, _scope);
+        var hiddenKeys = new HiddenKeys(_scope, ForeignKeys);
+        var moveNotices = new SlotMoveNotifier(settings);
+        Statistics = new ServerStatistics(CommandTable.Default.IdCount);
+        LatencyMonitor = new LatencyMonitor(settings);
+        SlowLog = new CommandLog(settings, Setting.SlowLogMaxLength);
+        Calls = new CommandCallRecorder(settings, server, _random, _scope, Statistics, SlowLog);
+        LostWrites = new LostWriteList(server, Statistics);
+
+        // The receivers of effects, and the door to them.
+        Propagation = new WriteCommandPropagator(stream, replication, settings, stored, Authority);
+        Recorder = Propagation.Recorder;
+        Observers = new KeyObservers();
+        PubSub = new PubSubHub(hiddenKeys);
+        Tracking = new TrackingTable(Sessions, _running, hiddenKeys, Observers);
         WatchedKeys = new WatchedKeys(store.DatabaseCount);
-        AwaitedKeys = new BlockingKeyWaitQueues(store.DatabaseCount);
-        MigratingKeys = new MigratingKeys(this);
-        Tracking = new TrackingTable(this);
+        _awaitedKeys = new BlockingKeyWaitQueues(store.DatabaseCount);
+        var replicaExpiry = new WritableReplicaKeyExpiry();
+        Monitors = new MonitorModeSessions();
+        Admission = new ConnectionAdmission(server, settings, Statistics);
+        Waiting = new BlockedSessions(server, replication, Sessions, _running, _scope, Pause, Throttle, Turns, Statistics, Calls, _awaitedKeys);
+        Closing = new ClientSessionCloser(settings, Sessions, Routers, Statistics, Waiting);
+        var forwarder = new NewMasterForwarder(server, replication, Waiting, Closing);
+        DemotedMasterClients = new DemotedMasterClients(replication, Sessions, _scope, Closing, forwarder);
+        ReplicatedResults = new ReplicatedResultTransaction(Propagation, Waiting);
+        Effects = new CommandEffects(
+            store, settings, server, replication, MigratingKeys, _running, Propagation, Observers, PubSub, Tracking, WatchedKeys, _awaitedKeys, replicaExpiry);
+
+        // The upkeep of the store.
+        _clocks = new AccessClocks(store, settings);
+        _memory = new MaxMemoryAccounting(store, server, replication, Sessions, stored, _modules, Tracking);
         LazyFree = new LazyFree(server, store);
-        Expiry = new ExpiredKeyRemover(this);
-        BackgroundWork = new BackgroundWork(this);
-        MemoryLimit = new MaxMemoryEnforcer(this);
-        ClientEviction = new ClientEviction(this);
-        Defragmentation = new Defragmentation(this);
-        ExecRow = Table.Find("exec"u8)!;
-        PingRow = Table.Find("ping"u8)!;
-        _runner = new CommandRunner(this);
-        _dispatcher = new RequestDispatcher(this, _runner);
-        CrossShard = new CrossShardTransactions(this, _dispatcher);
-        Scripts = new ScriptEngine(this, _runner);
-        Waiting = new BlockedSessions(this);
-        (DiskRequests, DiskReplies) = (new RequestsAwaitingDisk(this), new RepliesAwaitingDisk(this));
-        DemotedMasterClients = new DemotedMasterClients(this);
-        SuccessorForwarder = new NewMasterForwarder(this);
-        ShardSettings = new ShardSettings(this);
-        BeforeCatalog = new ShardWideUsersAndConfig(this);
-        CatalogGate = createCatalogGate(this);
-        ForeignKeys = new ForeignSlotKeys(this);
-        MoveMarks = new SlotMoveWriteTagger(this);
-        Slots = new SlotOwnership(this);
-        Placement = new ShardPlacement(this);
-        _lookAhead = new RequestPrefetcher(this);
-        KeyChanges.Register(Slots.Imports);
-        KeyChanges.Register(Tracking);
-        KeyChanges.Register(CrossShard.ChangeTimes);
+        Expiry = new ExpiredKeyRemover(store, settings, server, replication, _random, Authority, Statistics, replicaExpiry, Effects, LazyFree);
+        MoveMarks = new SlotMoveWriteTagger(settings, replication, hiddenKeys, Effects);
+        var foreignKeyRemover = new ForeignKeyRemover(store, _scope, Authority, ForeignKeys, Effects, LazyFree, MoveMarks);
+        var migrations = new MigrationCompletion(store, replication, MigratingKeys, Pause, Waiting, Effects);
+
+        // Running one command.
+        _prefetcher = new RequestPrefetcher(_random);
+        CommandContext context = CreateContext(nowMs: 0);
+        Handlers = new CommandHandlerTable();
+        Logins = new SessionAccessControl(settings, Access, Sessions, Routers, Closing);
+        _certificateLogin = new CertificateLogin(Access, Logins);
+        var keyCheck = new LockedKeyCheck(store, replication, locks, Waiting, Effects);
+        var slotCheck = new SlotOwnershipCheck(settings, replication, _running, _otherShards, locks, keyCheck);
+        var slotUsage = new SlotUsageStatistics(settings, _scope, slotCheck);
+        var recovery = new CommandExceptionRecovery(store, replication, Recorder, Effects, Handlers);
+        _runner = new CommandRunner(
+            store, settings, server, replication, _running, Statistics, LatencyMonitor, Calls, Recorder, PubSub, Tracking, Monitors, Effects, MoveMarks,
+            context, slotUsage, recovery);
+        var blockedCommands = new BlockedCommandRunner(
+            store, settings, server, replication, locks, Calls, Recorder, PubSub, Tracking, _awaitedKeys, Waiting, Effects, context, Handlers, Logins, keyCheck,
+            _runner);
+        DiskRequests = new RequestsAwaitingDisk(settings, server, Waiting);
+        DiskReplies = new RepliesAwaitingDisk(_running, Turns, Statistics, Waiting, Closing, _runner);
+
+        // Transactions and scripts.
+        var attempt = new ScriptAttempt(store, _running, _scope);
+        Transactions = new TransactionRunner(_running, Statistics, Effects, context, Logins, _runner, attempt);
+        var runningScript = new RunningScript(
+            settings, server, replication, Access, _running, _scope, Statistics, WatchedKeys, Effects, _memory, Logins, slotCheck, _runner, attempt);
+        var scriptCache = new ScriptCache(settings, Statistics, _memory, runningScript);
+        var functions = new FunctionLibraries(settings, _memory, runningScript);
+        var sharedScripts = new ReplicatedScripts(replication, Authority, Effects, LazyFree, scriptCache);
+        Scripts = new ScriptEngine(settings, replication, _memory, _runner, attempt, runningScript, scriptCache, functions, sharedScripts);
+
+        // The shard: its stored results, settings, slots and memory limit.
+        Results = new RouterResults(settings, server, replication, stored, _scope, Shard, Authority, Recorder, Closing, Effects);
+        var catalogStatus = new CatalogStatus(server, replication, _scope);
+        var configuredPasswords = new ConfiguredPasswords(settings, server, Access);
+        var earlyAccess = new EarlyAccess(Access, Sessions, _scope, Closing, catalogStatus);
+        ShardSettings = new ShardSettings(settings, server, Access, Routers, Effects, catalogStatus, configuredPasswords, earlyAccess);
+        BeforeCatalog = ShardSettings.BeforeCatalog;
+        var strayKeys = new StrayKeyDisposal(server, _scope, ForeignKeys, DiskReplies);
+        var imports = new SlotImportCoordinator(settings, server, replication, Sessions, _scope, ForeignKeys, Closing, ShardSettings, strayKeys);
+        var redirections = new RequestsAwaitingRedirection(replication, _scope, Waiting);
+        var slotMemory = new SlotMemoryMeter(store, _scope, Waiting);
+        Slots = new SlotOwnership(
+            store, server, replication, _scope, ForeignKeys, moveNotices, PubSub, WatchedKeys, Waiting, Effects, Expiry, slotUsage, strayKeys, imports,
+            redirections, slotMemory);
+        var victims = new EvictionVictimSearch(store, settings, _random, Authority);
+        MemoryLimit = new MaxMemoryEnforcer(
+            store, settings, server, replication, Pause, Turns, Statistics, Effects, _memory, LazyFree, Expiry, foreignKeyRemover, _runner, scriptCache,
+            imports, victims);
+        var clientEviction = new ClientEviction(settings, server, Sessions, Statistics, Closing, _memory);
+        ConfigApplier = new AtomicConfigSetApplier(settings, server, replication, Access, DiskRequests, configuredPasswords, MemoryLimit);
+        var catalogValues = new CatalogValues(settings, Access, Routers, Logins, catalogStatus, configuredPasswords, earlyAccess, ConfigApplier);
+        CatalogGate = createCatalogGate(this, catalogStatus, catalogValues);
+        Placement = new ShardPlacement(store, server, _scope, locks, Waiting, Effects, Results, Slots, CatalogGate);
+
+        // The checks before a command, and transactions across shards.
+        var rejections = new RequestRejections(settings, _scope, Statistics, WatchedKeys);
+        var preconditions = new CommandPreconditions(
+            store, settings, server, replication, Access, MigratingKeys, _running, _scope, _otherShards, Pause, Throttle, Shard, locks, forwarder, Effects,
+            Logins, keyCheck, slotCheck, sharedScripts, Scripts, catalogStatus, MemoryLimit);
+        var roundStatistics = new CrossShardStatistics();
+        var roundSteps = new RoundSteps(replication, _otherShards, Recorder, Waiting, Effects);
+        var roundRecords = new RoundRecords(server, locks, Effects, _memory);
+        var changeTimes = new KeyChangeTimes(store, server, _scope, Observers);
+        var partRunner = new PartRunner(store, settings, _running, PubSub, Effects, _runner);
+        var fence = new BackupFence(server, _otherShards, locks, Waiting);
+        var lockAdmission = new LockAdmission(
+            server, replication, MigratingKeys, _scope, _otherShards, Pause, Throttle, Shard, Authority, Results, preconditions, partRunner, fence);
+        var silentShards = new SilentShards(roundSteps);
+        var pops = new PopWaiters(store, replication, _scope, _otherShards, _awaitedKeys, Waiting, roundSteps);
+        TentativeRun.Factory createTentativeRun = (copies, databases, nowMs, lacksMemory) => new TentativeRun(
+            store, _scope, locks, PubSub, partRunner, copies, databases, nowMs, lacksMemory);
+        CrossShardPlanner.Factory createPlanner = (session, undeclared) => new CrossShardPlanner(
+            store, settings, _scope, Effects, Logins, attempt, Scripts, createTentativeRun, session, undeclared);
+        var restarts = new ScriptRestarts(Waiting, roundStatistics, roundSteps, createPlanner);
+        RoundReplies.Factory createReplies = decided => new RoundReplies(Recorder, Waiting, Effects, Results, decided);
+        RoundDecision.Factory createDecision = (round, kind) => new RoundDecision(
+            store, server, _running, _scope, WatchedKeys, Closing, Effects, _clocks, Results, roundStatistics, roundSteps, roundRecords, partRunner, pops,
+            restarts, createReplies, round, kind);
+        LockingRound.Factory createLockingRound = (id, requests, isOrdered, onEnded, former) => new LockingRound(
+            server, _scope, locks, roundStatistics, roundSteps, lockAdmission, silentShards, createDecision, id, requests, isOrdered, onEnded, former);
+        CommittingRound.Factory createCommittingRound = (decided, clients, onAnswered, onFinished) => new CommittingRound(
+            server, _scope, _otherShards, Closing, roundSteps, roundRecords, lockAdmission, createReplies, decided, clients, onAnswered, onFinished);
+        var coordinator = new RoundCoordinator(
+            server, _otherShards, roundStatistics, roundSteps, roundRecords, lockAdmission, pops, createLockingRound, createCommittingRound);
+        var participant = new RoundParticipant(
+            store, server, _scope, locks, keyCheck, Results, roundStatistics, roundSteps, roundRecords, partRunner, lockAdmission, coordinator);
+        var collector = new PartCollector(server, _scope, roundSteps, roundRecords, lockAdmission);
+        var crossShardDispatcher = new CrossShardDispatcher(
+            store, replication, _running, _scope, _otherShards, locks, WatchedKeys, Waiting, keyCheck, _runner, attempt, rejections, roundStatistics,
+            createPlanner, coordinator);
+        CrossShard = new CrossShardTransactions(
+            replication, _running, _scope, _otherShards, Turns, locks, Tracking, Waiting, blockedCommands, roundStatistics, roundSteps, roundRecords,
+            changeTimes, fence, lockAdmission, pops, coordinator, participant, collector);
+
+        // Requests, and the work between them.
+        BackgroundWork = new BackgroundWork(
+            store, settings, server, _modules, _scope, Turns, Statistics, LatencyMonitor, Tracking, Effects, Expiry, foreignKeyRemover, slotMemory, Placement);
+        Defragmentation = new Defragmentation(store, settings, server, _modules, Turns);
+        Housekeeping = new EngineBackgroundTasks(
+            store, settings, server, replication, Sessions, _scope, Pause, Turns, moveNotices, Statistics, Tracking, Admission, Waiting, Closing,
+            DemotedMasterClients, _memory, blockedCommands, Scripts, Results, redirections, MemoryLimit, clientEviction, CrossShard, BackgroundWork,
+            Defragmentation);
+        Events = new EngineHostEventHandler(
+            store, replication, Authority, ForeignKeys, Propagation, Tracking, replicaExpiry, Waiting, Closing, forwarder, DemotedMasterClients, Effects,
+            migrations, blockedCommands, sharedScripts, ShardSettings, redirections, Slots, CrossShard);
+        Definitions = new NonKeyStateTransfer(server, Access, functions, sharedScripts, Results, configuredPasswords, ShardSettings, Placement, roundRecords);
+        Dispatcher = new RequestDispatcher(
+            replication, _modules, MigratingKeys, _running, _scope, Throttle, Waiting, forwarder, Effects, _runner, DiskRequests, runningScript, redirections,
+            CatalogGate, rejections, preconditions, crossShardDispatcher);
+        _lifecycle = new SessionLifecycle(
+            settings, server, replication, Sessions, moveNotices, Statistics, PubSub, Tracking, WatchedKeys, Monitors, Admission, Waiting, MoveMarks, Logins,
+            Results, imports, fence);
+        _executor = new RequestExecutor(
+            server, Sessions, _running, Recorder, Tracking, _awaitedKeys, replicaExpiry, Admission, Waiting, Closing, _clocks, _runner, blockedCommands,
+            DiskRequests, DiskReplies, runningScript, CatalogGate, crossShardDispatcher, BackgroundWork, Dispatcher);
+
+        // The calls that go upwards.
+        Waiting.Executor = _executor;
+        locks.KeptKeysReleased += Expiry.ResumeDeferred;
+        Observers.Register(Placement);
+        Observers.Register(imports);
+        Observers.Register(Tracking);
+        Observers.Register(changeTimes);
+        settings.NotifyKeyspaceEventsChanged += Effects.WatchNewKeys;
+        Effects.WatchNewKeys();
     }
 
-    /// <summary>The commands under their Redis names. <see cref="ServerSettings.Commands"/> has the names after rename-command.</summary>
-    public CommandTable Table { get; } = CommandTable.Default;
-
-    /// <summary>The handlers of the rows of <see cref="Table"/>, which the engine's creator binds before the first request.</summary>
-    internal CommandHandlerTable Handlers { get; } = new();
-
-    /// <summary>The modules, in the order in which they were registered.</summary>
-    internal EngineModule[] Modules { get; private set; } = [];
-
-    /// <summary>The modules' memory outside the store, in bytes.</summary>
-    internal long ModuleBytes
-    {
-        get
-        {
-            long bytes = 0;
-            foreach (EngineModule module in Modules)
-            {
-                bytes += module.ManagedBytes;
-            }
-
-            return bytes;
-        }
-    }
+    /// <summary>The handlers of the rows of the command table, which the engine's creator binds before the first request.</summary>
+    internal CommandHandlerTable Handlers { get; }
 
     /// <summary>The store that holds all databases.</summary>
     public KeyValueStore Store { get; }
@@ -136,7 +264,7 @@ public sealed class CommandEngine : IDisposable
     internal AccessControl Access { get; }
 
     /// <summary>Applies the ACL users to connections.</summary>
-    internal SessionAccessControl Logins => new(this);
+    internal SessionAccessControl Logins { get; }
 
     /// <summary>The server process that hosts the engine.</summary>
     public IServerControl Server { get; }
@@ -145,13 +273,13 @@ public sealed class CommandEngine : IDisposable
     public IReplicationControl Replication { get; }
 
     /// <summary>The open connections.</summary>
-    public SessionRegistry Sessions { get; } = new();
+    public SessionRegistry Sessions { get; }
 
     /// <summary>The counters that INFO reports.</summary>
     public ServerStatistics Statistics { get; }
 
     /// <summary>Latency spikes by event, for LATENCY.</summary>
-    public LatencyMonitor LatencyMonitor { get; } = new();
+    public LatencyMonitor LatencyMonitor { get; }
 
     /// <summary>The log of slow commands, for SLOWLOG.</summary>
     public CommandLog SlowLog { get; }
@@ -168,23 +296,20 @@ public sealed class CommandEngine : IDisposable
     /// <summary>The keys that clients watch with WATCH.</summary>
     public WatchedKeys WatchedKeys { get; }
 
-    /// <summary>The keys that sessions are blocked on.</summary>
-    internal BlockingKeyWaitQueues AwaitedKeys { get; }
-
     /// <summary>Keys that MIGRATE is sending to other servers.</summary>
     internal MigratingKeys MigratingKeys { get; }
 
     /// <summary>The clients in MONITOR mode.</summary>
-    public MonitorModeSessions Monitors { get; } = new();
+    public MonitorModeSessions Monitors { get; }
 
     /// <summary>Which commands are paused by CLIENT PAUSE, a failover or a missing lease.</summary>
-    public CommandPauseState Pause { get; } = new();
+    public CommandPauseState Pause { get; }
 
     /// <summary>The limit on writes that the disk or the replicas have yet to take.</summary>
-    public WriteThrottle Throttle { get; } = new();
+    public WriteThrottle Throttle { get; }
 
     /// <summary>Whether the shard's quorum currently lets clients read and write. Applies only if this node is the master of a shard with a quorum.</summary>
-    public QuorumAccessState Shard { get; } = new();
+    public QuorumAccessState Shard { get; }
 
     /// <summary>The status of the node's cluster, for INFO; null: there is none.</summary>
     public IClusterStatusSource? Status { get; set; }
@@ -192,14 +317,17 @@ public sealed class CommandEngine : IDisposable
     /// <summary>The cluster that this node is a part of, with its slots; null: there are no shards, and every key belongs here.</summary>
     public ClusterState? Cluster
     {
-        get;
+        get => _scope.Cluster;
         set
         {
-            field = value;
+            _scope.Cluster = value;
             Store.Grouping = value is null ? null : Placement.GetGrouping();
-            KeyChanges.Refresh();
+            Observers.Refresh();
         }
     }
+
+    /// <summary>Fetches the users and settings while the cluster has no catalog; null if there is no other node to fetch them from.</summary>
+    public StartupSettingsSyncGate? SettingsWait { get; set; }
 
     /// <summary>Applies changes of slot ownership to sessions and keys.</summary>
     public SlotOwnership Slots { get; }
@@ -231,14 +359,11 @@ public sealed class CommandEngine : IDisposable
     /// <summary>Evicts keys to enforce maxmemory.</summary>
     internal MaxMemoryEnforcer MemoryLimit { get; }
 
-    /// <summary>Disconnects clients to enforce maxmemory-clients.</summary>
-    internal ClientEviction ClientEviction { get; }
-
     /// <summary>Compacts fragmented key memory.</summary>
     internal Defragmentation Defragmentation { get; }
 
     /// <summary>Removes expired keys.</summary>
-    public ExpiredKeyRemover Expiry { get; }
+    internal ExpiredKeyRemover Expiry { get; }
 
     /// <summary>Runs the background work that must not fall behind while the engine is busy with requests.</summary>
     internal BackgroundWork BackgroundWork { get; }
@@ -258,12 +383,6 @@ public sealed class CommandEngine : IDisposable
     /// <summary>The engine's periodic and background work between requests.</summary>
     public EngineBackgroundTasks Housekeeping { get; }
 
-    /// <summary>Reports changed keys to WATCH, blocked clients and the key observers.</summary>
-    public KeyChangeNotifier KeyChanges { get; }
-
-    /// <summary>The changes that a majority does not have yet; null without a quorum.</summary>
-    public UnconfirmedChanges? Unconfirmed { get; set; }
-
     /// <summary>Handles events that the hosting server reports to the engine about replication, the disk and other servers.</summary>
     public EngineHostEventHandler Events { get; }
 
@@ -273,9 +392,6 @@ public sealed class CommandEngine : IDisposable
     /// <summary>What this server lacks of its master's data.</summary>
     public LostWriteList LostWrites { get; }
 
-    /// <summary>The random number source for eviction and for commands that choose at random.</summary>
-    internal RandomSequence Random { get; }
-
     /// <summary>The blocked sessions.</summary>
     internal BlockedSessions Waiting { get; }
 
@@ -284,9 +400,6 @@ public sealed class CommandEngine : IDisposable
 
     /// <summary>The replies that wait for a file operation.</summary>
     public RepliesAwaitingDisk DiskReplies { get; }
-
-    /// <summary>The client whose request is running, also inside a script; null between requests.</summary>
-    internal ClientSession? RunningSession => _executing ? _runner.RunningSession : null;
 
     /// <summary>The requests that wait for the cluster's catalog, and the catalog's values.</summary>
     public CatalogGate CatalogGate { get; }
@@ -300,85 +413,66 @@ public sealed class CommandEngine : IDisposable
     /// <summary>The clients that are disconnected when the server stops being a master.</summary>
     internal DemotedMasterClients DemotedMasterClients { get; }
 
-    /// <summary>Forwards requests to the new master after this node has handed over the master role.</summary>
-    internal NewMasterForwarder SuccessorForwarder { get; }
+    /// <inheritdoc cref="CommandEffects.Unconfirmed"/>
+    public UnconfirmedChanges? Unconfirmed { get => Effects.Unconfirmed; set => Effects.Unconfirmed = value; }
+
+    /// <inheritdoc cref="ReplicatedResultTransaction"/>
+    public ReplicatedResultTransaction ReplicatedResults { get; }
+
+    /// <inheritdoc cref="CommandEffects"/>
+    internal CommandEffects Effects { get; }
+
+    /// <inheritdoc cref="KeyObservers"/>
+    internal KeyObservers Observers { get; }
+
+    /// <inheritdoc cref="WriteAuthority"/>
+    internal WriteAuthority Authority { get; }
+
+    /// <inheritdoc cref="TurnRequests"/>
+    internal TurnRequests Turns { get; }
+
+    /// <inheritdoc cref="TransactionRunner"/>
+    internal TransactionRunner Transactions { get; }
+
+    /// <inheritdoc cref="AtomicConfigSetApplier"/>
+    internal AtomicConfigSetApplier ConfigApplier { get; }
+
+    /// <inheritdoc cref="RequestDispatcher"/>
+    internal RequestDispatcher Dispatcher { get; }
 
     /// <inheritdoc cref="CommandRunner.EndedAtNanoseconds"/>
     public long CommandEndedAtNanoseconds => _runner.EndedAtNanoseconds;
-
-    internal CommandRow ExecRow { get; }
-
-    internal CommandRow PingRow { get; }
 
     /// <summary>Closes the Lua states and disposes of the modules. Does not dispose of the key store, which the engine's creator owns.</summary>
     public void Dispose()
     {
         Scripts.Dispose();
-        Array.ForEach(Modules, module => module.Dispose());
+        Array.ForEach(_modules.All, module => module.Dispose());
     }
 
     /// <summary>Adds a module, before the first request.</summary>
     internal void Register(EngineModule module)
     {
-        Modules = [.. Modules, module];
+        _modules.Add(module);
         BackgroundWork.AddJobs(module.BackgroundJobs);
     }
 
-    /// <summary>The registered module of a type.</summary>
+    /// <inheritdoc cref="EngineModules.Get"/>
     internal T Module<T>()
-        where T : EngineModule => (T)Array.Find(Modules, static module => module is T)!;
+        where T : EngineModule => _modules.Get<T>();
 
-    /// <summary>Registers a connection. The host sends <see cref="ClientSession.Output"/> and calls <see cref="Disconnect"/> at its end.</summary>
-    public ClientSession Connect(ISessionHost host, string address, string localAddress, long nowMs)
-    {
-        Statistics.ConnectionsReceived++;
-        ClientSession session = Sessions.Add(host, address, localAddress, nowMs);
-        session.Commands = Settings.Commands;
-        session.Reply.ShortestDoubles = Settings.RepliesAsRedis8;
-        Logins.LogOut(session);
-        return session;
-    }
+    /// <inheritdoc cref="SessionLifecycle.Connect"/>
+    public ClientSession Connect(ISessionHost host, string address, string localAddress, long nowMs) => _lifecycle.Connect(host, address, localAddress, nowMs);
 
-    /// <summary>Removes the session of a closed connection and releases everything it held.</summary>
-    public void Disconnect(ClientSession session)
-    {
-        session.IsClosing = true;
-        session.Transaction = null;
-        Waiting.Remove(session);
-        WatchedKeys.Unwatch(session);
-        PubSub.RemoveSession(session);
-        Tracking.Disable(session);
-        Slots.Notices.Set(session, wants: false);
-        if (session.IsMonitor)
-        {
-            Monitors.Remove(session);
-        }
+    /// <inheritdoc cref="SessionLifecycle.Disconnect"/>
+    public void Disconnect(ClientSession session) => _lifecycle.Disconnect(session);
 
-        if (session.Kind == SessionKind.Replica)
-        {
-            Replication.EndSync(session);
-        }
-
-        if (session.Import is { } import)
-        {
-            Slots.Imports.SourceDisconnected(import);
-        }
-
-        if (session.Link is { } link)
-        {
-            Results.Disconnected(link);
-        }
-
-        MoveMarks.Disconnected(session);
-        CrossShard.Fence.Lift(session);
-        Server.Checkpoints?.Forget(session);
-        Admission.Release(session);
-        Sessions.Remove(session);
-        session.Output.Clear();
-    }
+    /// <inheritdoc cref="CertificateLogin.Apply"/>
+    public void LogInByCertificate(ClientSession session, IReadOnlyList<string> names, RequestBatch first, long nowMs) =>
+        _certificateLogin.Apply(session, names, first, nowMs);
 
     /// <summary>Whether <paramref name="session"/> still has to authenticate, so that the parser applies stricter size limits.</summary>
-    public bool MustAuthenticate(ClientSession session) => !session.IsAuthenticated && !Access.Default.IsOpen;
+    public bool MustAuthenticate(ClientSession session) => session.MustAuthenticate(Access);
 
     /// <summary>
     /// Prefetches into the CPU cache the memory that the next requests of <paramref name="session"/> will access. It helps only when at least two requests are
@@ -388,189 +482,43 @@ public sealed class CommandEngine : IDisposable
     /// <param name="batch">The connection's pending requests.</param>
     /// <param name="first">The index in the batch of the next request to be executed.</param>
     /// <returns>The index of the request at which the caller should prefetch again, before executing it.</returns>
-    public int LookAhead(ClientSession session, RequestBatch batch, int first) => _lookAhead.At(Store[session.DatabaseIndex], session.Commands, batch, first);
+    public int LookAhead(ClientSession session, RequestBatch batch, int first) => _prefetcher.At(Store[session.DatabaseIndex], session.Commands, batch, first);
 
     /// <summary>
     /// Prefetches the keys of requests from several connections, which all use the database of <paramref name="session"/>. Takes at most as many requests as
     /// <see cref="RequestPrefetchBuffer"/> holds.
     /// </summary>
     public void LookAhead(ClientSession session, ReadOnlySpan<RequestArguments> requests) =>
-        _lookAhead.At(Store[session.DatabaseIndex], session.Commands, requests);
+        _prefetcher.At(Store[session.DatabaseIndex], session.Commands, requests);
 
-    /// <inheritdoc cref="Execution.RequestPrefetcher.AtKeys"/>
-    internal int LookAhead(Database database, in RequestArguments request, int first, int step) => _lookAhead.AtKeys(database, request, first, step);
+    /// <inheritdoc cref="RequestExecutor.Execute"/>
+    public ExecutionResult Execute(ClientSession session, in RequestArguments request, long nowMs, bool follows = false) =>
+        _executor.Execute(session, request, nowMs, follows);
 
-    /// <summary>Executes one request of <paramref name="session"/>; the reply goes to its output.</summary>
-    /// <param name="session">The session that sent the request.</param>
-    /// <param name="request">The request; it is not kept, so its buffer may be reused afterwards.</param>
-    /// <param name="nowMs">The current time in Unix milliseconds.</param>
-    /// <param name="follows">
-    /// Whether this request directly follows another executed request. Its timing then starts where the previous request ended, which saves one of two clock
-    /// reads.
-    /// </param>
-    public ExecutionResult Execute(ClientSession session, in RequestArguments request, long nowMs, bool follows = false)
+    /// <inheritdoc cref="RequestExecutor.ExecuteWhileBusy"/>
+    public ExecutionResult ExecuteWhileBusy(ClientSession session, in RequestArguments request, long nowMs) =>
+        _executor.ExecuteWhileBusy(session, request, nowMs);
+
+    /// <inheritdoc cref="RequestExecutor.FindRunningRequest"/>
+    public (long Link, long Number)? FindRunningRequest() => _executor.FindRunningRequest();
+
+    /// <inheritdoc cref="AccessClocks.KeyUseAt"/>
+    public AccessClockConverter KeyUseAt(long nowMs) => _clocks.KeyUseAt(nowMs);
+
+    /// <summary>Creates the value of <see cref="Unconfirmed"/> for a node with a quorum.</summary>
+    public UnconfirmedChanges CreateUnconfirmedChanges() => new(Store, Replication, Propagation);
+
+    /// <summary>Creates the filter that picks the writes to moving slots from the replication stream.</summary>
+    public SlotMoveStream CreateSlotMoveStream(SlotMove move) => new(Store, Replication, _modules, _scope, move);
+
+    /// <summary>Creates this shard's check of a change of the placement rules.</summary>
+    public PlacementCheck CreatePlacementCheck() => new(Store, Replication, _scope, _otherShards, ForeignKeys, Results, Placement, BackgroundWork);
+
+    /// <summary>Creates a context for running commands, or for calling a handler outside of any request.</summary>
+    internal CommandContext CreateContext(long nowMs) => new(
+        Store, Settings, Replication, Access, _modules, _random, _running, _scope, Authority, Statistics, LostWrites, _awaitedKeys, Waiting, Effects, _clocks,
+        _memory, LazyFree, Expiry, _prefetcher)
     {
-        if (session.IsClosing)
-        {
-            return ExecutionResult.Close;
-        }
-
-        if (session.Place == ConnectionPlace.Candidate && Admission.Screen(session, request) is { } refused)
-        {
-            return refused;
-        }
-
-        if (_executing)
-        {
-            throw new InvalidOperationException("The engine was entered while it executes a command.");
-        }
-
-        _executing = true;
-        try
-        {
-            session.LastInteractionMs = nowMs;
-            BackgroundWork.NoteRequest();
-            SetEntryClock(nowMs);
-            session.BeginReply();
-            _runner.Begin(follows);
-            long replied = session.Output.Length;
-            ExecutionResult result = _dispatcher.Dispatch(session, request, nowMs);
-            if (session.Link is { RegistrationId: not 0 })
-            {
-                Recorder.EndRequest(session, replied, isAnswered: result != ExecutionResult.Blocked);
-            }
-
-            SessionTraffic traffic = session.Traffic;
-            traffic.Requests++;
-            traffic.Pipelines += follows ? 0 : 1;
-            traffic.RequestBytes += CommandCallCost.SizeOf(request);
-            traffic.ReplyBytes += Math.Max(0, session.Output.Length - replied);
-            result = DiskReplies.Begun is null ? result : DiskReplies.Block(result, replied);
-            if (AwaitedKeys.HasReady)
-            {
-                // Serve blocked clients at the command's start time plus its run time, because the clock is frozen during a transaction or script. Otherwise a
-                // key that expired in the meantime could be served.
-                ServeAwaitedKeys(nowMs + _runner.ElapsedMs);
-            }
-
-            Expiry.WritableReplicaExpiry.EndCommand();
-            return session.Kind == SessionKind.Replica && !session.Output.IsEmpty ? EndReplica(session) : result;
-        }
-        finally
-        {
-            _executing = false;
-            DiskReplies.Begun = null;
-            Sessions.Recount(session);
-            Waiting.EndOverdue(nowMs);
-            Tracking.EndCommand();
-            Waiting.ResumeReady(nowMs);
-        }
-    }
-
-    /// <summary>
-    /// The link and the number of the router's request that is running, if any. Another thread may ask, and can trust an answer that stays the same.
-    /// </summary>
-    public (long Link, long Number)? FindRunningRequest() =>
-        (_executing || CrossShard.Runner.IsRunning) && _runner.RunningSession is { Link: { } link } ? (link.Id, link.RequestsSinceProof) : null;
-
-    /// <summary>
-    /// Executes a request while a long-running script makes the server answer BUSY. Call it only from <see cref="IServerControl.ServeWhileBusy"/>. Few commands
-    /// are allowed: killing the script, transaction control and logging in.
-    /// </summary>
-    public ExecutionResult ExecuteWhileBusy(ClientSession session, in RequestArguments request, long nowMs)
-    {
-        if (session.IsClosing)
-        {
-            return ExecutionResult.Close;
-        }
-
-        if (session.Place == ConnectionPlace.Candidate && Admission.Screen(session, request) is { } refused)
-        {
-            return refused;
-        }
-
-        if (!Scripts.Running.IsBusy)
-        {
-            throw new InvalidOperationException("No script has run for long.");
-        }
-
-        session.LastInteractionMs = nowMs;
-        session.BeginReply();
-        ExecutionResult result = _dispatcher.DispatchWhileBusy(session, request, Scripts.Running.IsEval);
-        return session.Kind == SessionKind.Replica && !session.Output.IsEmpty ? EndReplica(session) : result;
-    }
-
-    /// <summary>
-    /// Disconnects a replica whose command produced a reply, as Redis does. The reply would corrupt the replication stream on that connection.
-    /// </summary>
-    private ExecutionResult EndReplica(ClientSession session)
-    {
-        Server.Log(3, $"Replica generated a reply to command '{session.LastCommand?.FullName ?? "<unknown>"}', disconnecting it: {session.Address}");
-        Closing.Abort(session, "a replica asked for a reply");
-        return ExecutionResult.Close;
-    }
-
-    /// <summary>Records the duration of an event if it reaches latency-monitor-threshold.</summary>
-    public void ObserveLatency(string name, long nanoseconds, long nowMs)
-    {
-        if (Settings.LatencyMonitorThresholdMs > 0 && nanoseconds / 1_000_000 >= Settings.LatencyMonitorThresholdMs)
-        {
-            LatencyMonitor.Add(name, nanoseconds / 1_000_000, nowMs);
-        }
-    }
-
-    /// <summary>
-    /// Blocks the session until the wait described by <paramref name="state"/> ends; the command's handler writes no reply. Not allowed inside a transaction.
-    /// </summary>
-    internal void Block(ClientSession session, BlockedState state)
-    {
-        session.Blocked = state;
-        Waiting.Add(session);
-        _runner.HasBlocked = true;
-    }
-
-    /// <summary>
-    /// Whether commands that change no data may be sent to replicas. False on a replica, which only relays; during a planned failover, when the replication
-    /// offset must not advance; and without a lease, when another node may be the master.
-    /// </summary>
-    internal bool MaySendToReplicas => !Replication.IsReplica && !Replication.IsFailingOver && !Replication.IsFenced && !Pause.IsForFailover
-        && !Pause.IsForShutdown;
-
-    /// <summary>
-    /// Whether this server removes expired keys itself. Masters do, unless they are fenced, paused or loading. A node counts as loading until it knows its
-    /// role, because an earlier removal would be written into another node's replication history.
-    /// </summary>
-    internal bool ExpiresKeys(long nowMs) =>
-        !Replication.IsReplica && !Replication.IsFenced && (!Pause.IsActive(nowMs) || CrossShard.Runner.IsCommitting) && Server.Loading is null;
-
-    /// <summary>
-    /// Whether a key belongs to this node's shard. This node expires and evicts only its shard's keys; while a slot is being imported, the source shard does so
-    /// for that slot.
-    /// </summary>
-    internal bool Owns(ReadOnlySpan<byte> key) => Cluster is not { } cluster || cluster.Owns(cluster.SlotOf(key));
-
-    internal bool MayEvict(ReadOnlySpan<byte> key) => Owns(key) && !CrossShard.Locks.Keeps(key);
-
-    /// <summary>Runs the queued commands and propagates them as one transaction.</summary>
-    internal void RunTransaction(Transaction transaction) => _runner.RunTransaction(transaction);
-
-    /// <summary>Serves the sessions blocked on ready keys: keys in the order they became ready, sessions in the order they blocked.</summary>
-    internal void ServeAwaitedKeys(long nowMs)
-    {
-        while (AwaitedKeys.TryTakeReady(out AwaitedKey awaited))
-        {
-            _runner.Serve(awaited, nowMs);
-        }
-    }
-
-    internal bool IsForeign(ReadOnlySpan<byte> key) => MoveMarks.IsMarked || ForeignKeys.Hides(key) || (Cluster is not null && KeyCopies.IsCopy(key));
-
-    /// <summary>The access clock (the LRU time or LFU counter used for eviction) that a new key gets under the current maxmemory-policy.</summary>
-    private uint EntryClockAt(long nowMs) => Settings.MaxMemoryPolicy.IsLfu ? LfuCounter.New(nowMs) : KeyLastAccessClock.At(nowMs);
-
-    /// <summary>Converts access clocks to and from the idle times and frequencies in an RDB file.</summary>
-    public AccessClockConverter KeyUseAt(long nowMs) => new(Settings.MaxMemoryPolicy, Settings.LfuDecayMinutes, nowMs);
-
-    /// <summary>Sets the initial access clock (the LRU time or LFU counter used for eviction) for keys created from now on.</summary>
-    internal void SetEntryClock(long nowMs) => Store.NewEntryClock = EntryClockAt(nowMs);
+        NowMs = nowMs,
+    };
 }

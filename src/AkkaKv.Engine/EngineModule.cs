@@ -1,5 +1,4 @@
 using AkkaKv.Definitions.Table;
-using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 
@@ -14,10 +13,10 @@ internal abstract class EngineModule : IDisposable
     /// <summary>The module's memory outside the store, in bytes. It counts towards maxmemory.</summary>
     public virtual long ManagedBytes => 0;
 
-    /// <summary>The module's jobs of <see cref="BackgroundWork"/>. Each takes the time, does a small step, and returns false if it had nothing to do.</summary>
+    /// <summary>The module's jobs of <c>BackgroundWork</c>. Each takes the time, does a small step, and returns false if it had nothing to do.</summary>
     public virtual IEnumerable<Func<long, bool>> BackgroundJobs => [];
 
-    /// <summary>The module's parts of one pass of <see cref="Defragmentation"/>. Each compacts a few blocks, and returns true when it is done.</summary>
+    /// <summary>The module's parts of one pass of <c>Defragmentation</c>. Each compacts a few blocks, and returns true when it is done.</summary>
     public virtual IEnumerable<Func<bool>> Compactions => [];
 
     /// <summary>Called several times a second, before a slice of background work.</summary>
@@ -39,7 +38,7 @@ internal abstract class EngineModule : IDisposable
     public virtual bool ChangesNoKeys(CommandRow row) => false;
 
     /// <summary>Handles a command that is not in the command table; null if it is not the module's.</summary>
-    public virtual ExecutionResult? DispatchUnknown(RequestDispatcher dispatcher, ClientSession session, in RequestArguments request, long nowMs) => null;
+    public virtual ExecutionResult? DispatchUnknown(ClientSession session, in RequestArguments request, long nowMs) => null;
 
     /// <inheritdoc/>
     public virtual void Dispose()

@@ -34,9 +34,10 @@ internal static class PromotionCodePreloader
     [
         "Commands.Handlers.Transactions.TransactionCommands", "Commands.Handlers.Server.ReplicationCommands", "Commands.Handlers.Connection.ClientKillCommand",
         "Commands.Handlers.Connection.ClientFilter", "Commands.Handlers.Connection.RoutedClientCommand", "Commands.Handlers.Connection.TrustedRouterCommands",
-        "Engine.Sessions.RouterReconnectHistory", "Engine.Sessions.Transaction", "Engine.Execution.CommandRunner", "Engine.Execution.WriteCommandPropagator",
-        "Engine.Execution.BlockedSessions", "Engine.Execution.ShardSettings", "Engine.Upgrade.ShardWideUsersAndConfig",
-        "Engine.Scripts.ReplicatedScripts", "Engine.Host.EngineHostEventHandler",
+        "Engine.Sessions.RouterReconnectHistory", "Engine.Sessions.Transaction", "Engine.Execution.CommandRunner", "Engine.Scripts.TransactionRunner",
+        "Engine.Execution.BlockedCommandRunner", "Engine.Propagation.WriteCommandPropagator",
+        "Engine.Clients.BlockedSessions", "Engine.Catalog.ShardSettings", "Engine.Upgrade.ShardWideUsersAndConfig",
+        "Engine.Scripts.ReplicatedScripts", "Engine.Maintenance.EngineHostEventHandler",
     ];
 
     /// <summary>Preloads the code that a new master runs first. Returns whether all listed types were found.</summary>

@@ -1,5 +1,5 @@
 using AkkaKv.Definitions.Table;
-using AkkaKv.Engine.Execution;
+using AkkaKv.Engine;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Replay;

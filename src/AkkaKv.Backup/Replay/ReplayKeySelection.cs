@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using AkkaKv.Backup.Targets;
 using AkkaKv.Definitions;
-using AkkaKv.Engine.Execution;
+using AkkaKv.Engine;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Replay;

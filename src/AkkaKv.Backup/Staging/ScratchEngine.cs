@@ -1,7 +1,6 @@
 using AkkaKv.Commands;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Engine;
-using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Keyspace;

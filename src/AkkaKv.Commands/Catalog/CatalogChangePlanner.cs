@@ -9,7 +9,6 @@ using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Catalog;
-using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Placement;
 using AkkaKv.Engine.Scripts;
 using AkkaKv.Engine.Sessions;
@@ -53,7 +52,7 @@ internal sealed class CatalogChangePlanner(CommandEngine engine, ClientSession s
         var planner = new CatalogChangePlanner(engine, session);
         try
         {
-            if (row != engine.ExecRow)
+            if (row != KnownCommands.Exec)
             {
                 planner.Add(row, request, isQueued: false);
             }
@@ -142,7 +141,7 @@ internal sealed class CatalogChangePlanner(CommandEngine engine, ClientSession s
             return;
         }
 
-        List<ConfigParameter> changed = new AtomicConfigSetApplier(engine).Try(values, session, _undo);
+        List<ConfigParameter> changed = engine.ConfigApplier.Try(values, session, _undo);
         foreach (ConfigParameter parameter in changed.Where(parameter => parameter.IsClusterWide))
         {
             Write(new CatalogWrite(CatalogValues.KeyOf(parameter), parameter.Show(engine.Settings)));

@@ -114,5 +114,5 @@ public sealed class CatalogLibraries(CommandEngine engine)
     }
 
     private void Propagate(params byte[][] arguments) =>
-        engine.Catalog.Propagate(Math.Max(0, engine.Propagation.SelectedDatabase), [[.. "FUNCTION"u8], .. arguments]);
+        engine.Catalog.Propagate(Math.Max(0, engine.Effects.SelectedDatabase), [[.. "FUNCTION"u8], .. arguments]);
 }

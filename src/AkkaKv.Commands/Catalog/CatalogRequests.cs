@@ -1,6 +1,5 @@
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Catalog;
-using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Placement;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
@@ -26,7 +25,7 @@ namespace AkkaKv.Commands.Catalog;
 /// <para>After a start or a promotion, <c>DataNodeCatalog</c> holds clients until a <c>CatalogCheck</c> shows that the node has missed nothing. With shards, a
 /// node without a copy refuses them (<c>ClusterState.AwaitsUsers</c>). Below feature level 2, changes travel as commands in the replication stream, and
 /// <c>CatalogImport</c> moves them into the catalog later. That code is in <c>src/Upgrade</c>, and level 2 needs none of it; the rest of a node reaches it
-/// through <c>CommandEngine.BeforeCatalog</c>, <c>ClusterState.SettingsWait</c> and the node actor's <c>ClusterSettingsExchange</c>. The settings of one shard
+/// through <c>CommandEngine.BeforeCatalog</c>, <c>CommandEngine.SettingsWait</c> and the node actor's <c>ClusterSettingsExchange</c>. The settings of one shard
 /// always travel in its stream (<c>ShardSettings</c>).</para>
 /// </remarks>
 public sealed class CatalogRequests : CatalogGate
@@ -36,8 +35,8 @@ public sealed class CatalogRequests : CatalogGate
     private readonly CommandEngine _engine;
     private readonly List<BlockedOnCatalog> _held = [];
 
-    internal CatalogRequests(CommandEngine engine)
-        : base(engine) => (_engine, Libraries, Indexes) = (engine, new(engine), new(engine));
+    internal CatalogRequests(CommandEngine engine, CatalogStatus status, CatalogValues values)
+        : base(status, values) => (_engine, Libraries, Indexes) = (engine, new(engine), new(engine));
 
     /// <summary>The catalog's function libraries.</summary>
     public CatalogLibraries Libraries { get; }
@@ -75,7 +74,7 @@ public sealed class CatalogRequests : CatalogGate
     /// <summary>Changes the libraries, indexes and placement rules that differ from the catalog's, if the node may write.</summary>
     public void CatchUp(long nowMs)
     {
-        if (!IsStale || !_engine.MaySendToReplicas || !_engine.ExpiresKeys(nowMs)
+        if (!IsStale || !_engine.Authority.MaySendToReplicas || !_engine.Authority.ExpiresKeys(nowMs)
             || _engine.Shard is not { Refusal: null, WriteRefusal: null })
         {
             return;
@@ -88,7 +87,7 @@ public sealed class CatalogRequests : CatalogGate
 
         Indexes.CatchUp(nowMs);
         _engine.Placement.CatchUp(nowMs);
-        _engine.Propagation.Flush();
+        _engine.Effects.Flush();
     }
 
     /// <summary>What a waiting request would change if it ran now. Empty if it would fail.</summary>
@@ -117,26 +116,27 @@ public sealed class CatalogRequests : CatalogGate
     /// <summary>Sends a write of <see cref="CatchUp"/> to the replicas and the append-only file.</summary>
     internal void Propagate(int database, byte[][] request)
     {
-        _engine.Propagation.Changes++;
-        _engine.Propagation.AddRemoval(database, request.Length);
-        Array.ForEach(request, argument => _engine.Propagation.AddArgument(argument));
+        _engine.Effects.CountChanges(1);
+        _engine.Effects.PropagateRemoval(database, request.Length);
+        Array.ForEach(request, argument => _engine.Effects.PropagateArgument(argument));
     }
 
-    internal override ExecutionResult? Dispatch(RequestDispatcher dispatcher, ClientSession session, CommandRow row, in RequestArguments request, long nowMs)
+    internal override ExecutionResult? Dispatch(ClientSession session, CommandRow row, in RequestArguments request, long nowMs)
     {
         if (Resumed is not { } decided)
         {
-            return Holds(session, row, request, nowMs) is { } wait ? dispatcher.HoldBack(session, wait)
+            return Holds(session, row, request, nowMs) is { } wait ? _engine.Waiting.Postpone(session, wait)
                 : !NeedsMissingLibrary(session, row, request) ? null
                 : _engine.Pause.IsActive(nowMs)
-                    ? dispatcher.HoldBack(session, new BlockedByPause(new OwnedRequestArguments(request)) { DeadlineMs = long.MaxValue })
-                    : dispatcher.Rejections.Reject(session, row, "TRYAGAIN This master has not taken a change of a library yet; nothing was executed"u8);
+                    ? _engine.Waiting.Postpone(session, new BlockedByPause(new OwnedRequestArguments(request)) { DeadlineMs = long.MaxValue })
+                    : _engine.Dispatcher.Rejections.Reject(
+                        session, row, "TRYAGAIN This master has not taken a change of a library yet; nothing was executed"u8);
         }
 
         Resumed = null;
         try
         {
-            var runner = new DecidedRequestRunner(_engine, dispatcher);
+            var runner = new DecidedRequestRunner(_engine, _engine.Dispatcher);
             return decided.Error is { } error ? runner.Fail(session, row, error) : runner.ExecuteAgreed(session, row, request, nowMs);
         }
         finally
@@ -155,7 +155,7 @@ public sealed class CatalogRequests : CatalogGate
     private bool NeedsMissingLibrary(ClientSession session, CommandRow row, in RequestArguments request) =>
         Libraries.AreStale && session is { Kind: SessionKind.Normal, Import: null } && _engine.Shard.Refusal is null
         && (session.Transaction is { } transaction
-            ? row == _engine.ExecRow && transaction.Commands.Any(queued => UsesMissingLibrary(queued.Row, queued.Arguments.View))
+            ? row == KnownCommands.Exec && transaction.Commands.Any(queued => UsesMissingLibrary(queued.Row, queued.Arguments.View))
             : UsesMissingLibrary(row, request));
 
     /// <summary>Returns the wait of a request that must not run before the catalog is checked; otherwise null.</summary>

@@ -1,7 +1,8 @@
 using System.Text;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Table;
-using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Checks;
+using AkkaKv.Engine.Dispatch;
 using AkkaKv.Engine.Scripts;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
@@ -18,12 +19,12 @@ internal readonly struct DecidedRequestRunner(CommandEngine engine, RequestDispa
     {
         const string Partial = "UNKNOWNOUTCOME The cluster has taken the change of its catalog, but this node could not finish the request";
         CommandPreconditions gates = dispatcher.Preconditions;
-        bool touchesData = row != engine.ExecRow ? !row.Has(CommandFlags.Admin)
+        bool touchesData = row != KnownCommands.Exec ? !row.Has(CommandFlags.Admin)
             : session.Transaction!.Commands.Any(queued => !queued.Row.Has(CommandFlags.Admin));
         if (touchesData && (!gates.Check(session, row, request, nowMs).IsEmpty || gates.MustWait(session, row, request, nowMs)
-            || (row == engine.ExecRow && session.Watched.IsDirty)))
+            || (row == KnownCommands.Exec && session.Watched.IsDirty)))
         {
-            if (row == engine.ExecRow || IndexDropRequest.DeletesDocuments(row, request) == true || row.Name is "ft.dictadd" or "ft.dictdel")
+            if (row == KnownCommands.Exec || IndexDropRequest.DeletesDocuments(row, request) == true || row.Name is "ft.dictadd" or "ft.dictdel")
             {
                 return Fail(session, row, Partial);
             }
@@ -40,7 +41,7 @@ internal readonly struct DecidedRequestRunner(CommandEngine engine, RequestDispa
 
         (long start, int errors) = (session.Output.Length, session.Reply.ErrorCount);
         ExecutionResult result = dispatcher.Runner.Execute(session, row, request, nowMs);
-        if (row != engine.ExecRow && session.Reply.ErrorCount > errors && session.Output.Length > start)
+        if (row != KnownCommands.Exec && session.Reply.ErrorCount > errors && session.Output.Length > start)
         {
             session.Output.Truncate(start);
             session.Reply.Error(Partial);
@@ -67,7 +68,7 @@ internal readonly struct DecidedRequestRunner(CommandEngine engine, RequestDispa
     /// <summary>Answers a request with an error instead of running it.</summary>
     public ExecutionResult Fail(ClientSession session, CommandRow row, string error)
     {
-        if (row == engine.ExecRow && error.StartsWith("UNKNOWNOUTCOME", StringComparison.Ordinal))
+        if (row == KnownCommands.Exec && error.StartsWith("UNKNOWNOUTCOME", StringComparison.Ordinal))
         {
             // EXECABORT would say that nothing has changed.
             session.Transaction = null;

@@ -8,7 +8,6 @@ using AkkaKv.Commands.Handlers.Search;
 using AkkaKv.Commands.Handlers.Server;
 using AkkaKv.Commands.Handlers.Server.Debugging;
 using AkkaKv.Commands.Handlers.Transactions;
-using AkkaKv.Engine.Execution;
 
 namespace AkkaKv.Commands.Handlers;
 
@@ -19,8 +18,8 @@ internal static class ServerHandlers
     public static (string Name, CommandHandler Handler)[] For(CommandEngine engine)
     {
         var subscription = new SubscriptionCommands(engine.PubSub);
-        var publish = new PublishCommands(engine.Server, engine.PubSub);
-        var transaction = new TransactionCommands(engine.WatchedKeys);
+        var publish = new PublishCommands(engine.PubSub);
+        var transaction = new TransactionCommands(engine.WatchedKeys, engine.Transactions);
         var authentication = new AuthenticationCommands(engine.Access, engine.Logins, engine.Catalog);
         var tracking = new TrackingCommands(engine.Sessions, engine.Tracking);
         var client = new ClientCommands(engine.Sessions, engine.Access, engine.Admission);
@@ -30,17 +29,17 @@ internal static class ServerHandlers
         var trustedRouter = new TrustedRouterCommands(
             engine.Server, engine.Replication, engine.Sessions, engine.Scripts, engine.Access, engine.Logins, engine.Routers,
             engine.Shard, engine.Catalog, engine.Handlers, new RouterResultCommands(engine.Results, engine.CrossShard),
-            new RouterWatchCommands(engine.Replication, engine.WatchedKeys), engine.Tracking, engine.Placement);
+            new RouterWatchCommands(engine.Replication, engine.WatchedKeys), engine.Placement);
         var routedClient = new RoutedClientCommand(
             engine.Server, engine.Replication, engine.Sessions, engine.Routers, engine.Admission, engine.Closing, trustedRouter, engine.Results,
             new CrossShardCommands(engine.CrossShard));
         var connection = new ConnectionCommands(engine.Logins, engine.PubSub, engine.Tracking, engine.Slots, engine.WatchedKeys, engine.Monitors);
         var serverProcess = new ServerProcessCommands(engine.Server, engine.Scripts, engine.Waiting, engine.Pause, engine.Monitors);
         var flushAuditRecorder = new FlushAuditRecorder(engine.Server, engine.Replication, engine.Scripts);
-        var databaseWide = new DatabaseWideCommands(engine.Server, engine.ForeignKeys, engine.Tracking, flushAuditRecorder);
+        var databaseWide = new DatabaseWideCommands(engine.Server, engine.ForeignKeys, flushAuditRecorder);
         var counterReader = new NonResettableCounterReader(engine.Server, engine.Replication, engine.Defragmentation);
         var config = new ConfigCommands(
-            engine.Slots, engine.ShardSettings, engine.BeforeCatalog, engine.MemoryLimit, new AtomicConfigSetApplier(engine), counterReader);
+            engine.Slots, engine.ShardSettings, engine.BeforeCatalog, engine.MemoryLimit, engine.ConfigApplier, counterReader);
         var debugSwitch = new DebugSwitchCommands(engine.Server, engine.Replication);
         var debugValue = new DebugValueCommands(engine.Server);
         var debugData = new DebugDataCommands(engine.Server);
@@ -53,13 +52,13 @@ internal static class ServerHandlers
         var commandLog = new CommandLogCommands(engine.Calls, engine.SlowLog);
         var hotKeys = new HotKeysCommands(engine.Calls);
         var hotKeysStart = new HotKeysStartCommand(engine.Calls);
-        var checkpoint = new CheckpointCommands(engine.Server, engine.Catalog, engine.CrossShard.Fence);
+        var checkpoint = new CheckpointCommands(engine.Server, engine.Catalog, engine.CrossShard);
         var failover = new Server.FailoverCommand(engine.Replication);
         var replication = new ReplicationCommands(
             engine.Server, engine.Replication, engine.Scripts, engine.Waiting, engine.Admission, engine.DemotedMasterClients, engine.MoveMarks, engine.Results,
             engine.CrossShard.Records, engine.Placement);
         var acl = new AclCommands(engine.Server, engine.Access, engine.Logins, engine.ShardSettings, engine.BeforeCatalog, engine.Catalog.Values);
-        var aclFile = new AclFileCommands(engine.Server, engine.Access, engine.Logins, engine.ShardSettings, engine.DiskRequests);
+        var aclFile = new AclFileCommands(engine.Server, engine.Access, engine.Catalog.Values, engine.ShardSettings, engine.DiskRequests);
         var eval = new EvalCommands(engine.Scripts);
         var script = new ScriptCommands(engine.Scripts);
         var function = new FunctionCommands(engine.Scripts, engine.Definitions, script);
@@ -76,7 +75,7 @@ internal static class ServerHandlers
         return
         [
             ("psubscribe", subscription.SubscribePattern),
-            ("publish", publish.Publish),
+            ("publish", PublishCommands.Publish),
             ("pubsub|channels", publish.Channels),
             ("pubsub|help", HelpCommand.Run),
             ("pubsub|numpat", publish.CountPatterns),
@@ -84,7 +83,7 @@ internal static class ServerHandlers
             ("pubsub|shardchannels", publish.ShardChannels),
             ("pubsub|shardnumsub", publish.CountShardSubscribers),
             ("punsubscribe", subscription.UnsubscribePattern),
-            ("spublish", publish.PublishToShard),
+            ("spublish", PublishCommands.PublishToShard),
             ("ssubscribe", subscription.SubscribeShard),
             ("subscribe", subscription.Subscribe),
             ("sunsubscribe", subscription.UnsubscribeShard),
@@ -150,7 +149,7 @@ internal static class ServerHandlers
             ("config|set", config.Set),
             ("ft.config|get", SearchConfigCommands.Get),
             ("ft.config|help", SearchConfigCommands.Help),
-            ("ft.config|set", new SearchConfigCommands(engine.ShardSettings, new AtomicConfigSetApplier(engine)).Set),
+            ("ft.config|set", new SearchConfigCommands(engine.ShardSettings, engine.ConfigApplier).Set),
             ("dbsize", databaseWide.DatabaseSize),
             ("debug", debug.Run),
             ("info", CreateInfo(engine).Run),

@@ -1,8 +1,6 @@
 using System.Text;
 using AkkaKv.Commands.Catalog;
-using AkkaKv.Engine.Execution;
 using AkkaKv.Keyspace;
-using AkkaKv.Protocol;
 using AkkaKv.Search;
 using AkkaKv.Search.Aggregation;
 using AkkaKv.Search.Schema;

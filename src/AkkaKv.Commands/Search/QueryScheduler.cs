@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Search;
 
 /// <summary>
 /// Runs search queries. A query that is not done after its first time slice blocks its session, and takes turns with other queries as a job of
-/// <see cref="Execution.BackgroundWork"/>.
+/// <c>BackgroundWork</c>.
 /// </summary>
 internal sealed class QueryScheduler(CommandEngine engine)
 {
@@ -71,13 +71,13 @@ internal sealed class QueryScheduler(CommandEngine engine)
             query.Reset();
         }
 
-        engine.Block(context.Session, new BlockedByQuery(this, query, context.Row, new OwnedRequestArguments(context.Args))
+        engine.Waiting.Block(context.Session, new BlockedByQuery(this, query, context.Row, new OwnedRequestArguments(context.Args))
         {
             DeadlineMs = long.MaxValue,
             SchedulerNode = (isFull ? _queued : _running).AddLast(context.Session),
         });
         engine.BackgroundWork.Wake();
-        engine.Housekeeping.RequestTurn();
+        engine.Turns.RequestTurn();
     }
 
     /// <summary>Returns the scope for a search query that covers all hash slots.</summary>

@@ -1,6 +1,5 @@
 using System.Text;
 using AkkaKv.Definitions.Table;
-using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
@@ -33,12 +32,12 @@ public sealed class ReplicatedSearchCommands
         $"The search command {IncompatibleKey.Quote(command[0])} for {IncompatibleKey.Quote(command.Count > 1 ? command[1] : [])} is left out: "
             + $"{reason.ReplaceLineEndings(" ")}";
 
-    internal ExecutionResult Dispatch(RequestDispatcher dispatcher, ClientSession session, in RequestArguments request, long nowMs)
+    internal ExecutionResult Dispatch(ClientSession session, in RequestArguments request, long nowMs)
     {
         if (request[0] is [(byte)'_', .. var name] && session.Commands.Find(name) is not null)
         {
             byte[][] words = [name.ToArray(), .. request.From(1).ToList()];
-            return dispatcher.Dispatch(session, new OwnedRequestArguments(words).View, nowMs);
+            return _engine.Dispatcher.Dispatch(session, new OwnedRequestArguments(words).View, nowMs);
         }
 
         _engine.LostWrites.Report(DescribeSkippedCommand(request, NotServed));

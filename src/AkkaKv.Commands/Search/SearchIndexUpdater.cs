@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Observers;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Keyspace;
 using AkkaKv.Modules.Json.Paths;
@@ -32,7 +32,7 @@ internal sealed class SearchIndexUpdater(CommandEngine engine) : IKeyObserver
         }
 
         IsWatching = true;
-        engine.KeyChanges.Refresh();
+        engine.Observers.Refresh();
     }
 
     public void Unwatch(SearchIndexCatalogEntry entry)
@@ -56,7 +56,7 @@ internal sealed class SearchIndexUpdater(CommandEngine engine) : IKeyObserver
         }
 
         IsWatching = _byPrefix.Count > 0;
-        engine.KeyChanges.Refresh();
+        engine.Observers.Refresh();
     }
 
     /// <inheritdoc/>
@@ -77,7 +77,7 @@ internal sealed class SearchIndexUpdater(CommandEngine engine) : IKeyObserver
         _changed.Add(key);
         _regionOfLast = _region;
         _hasChanges = true;
-        engine.KeyChanges.RequestCatchUp();
+        engine.Observers.RequestCatchUp();
     }
 
     /// <summary>Declares that the change which is reported before the result is disposed concerns only the matches of a JSON path.</summary>

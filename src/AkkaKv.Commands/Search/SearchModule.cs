@@ -1,5 +1,4 @@
 using AkkaKv.Definitions.Table;
-using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 
@@ -39,8 +38,8 @@ internal sealed class SearchModule(CommandEngine engine, ulong randomSeed) : Eng
     /// <summary>Index definitions reach a move's target separately, and FT.DROPINDEX DD propagates each key's deletion as a command of its own.</summary>
     public override bool ChangesNoKeys(CommandRow row) => row.Module == BuiltInModule.Search && row.Keys.Count == 0;
 
-    public override ExecutionResult? DispatchUnknown(RequestDispatcher dispatcher, ClientSession session, in RequestArguments request, long nowMs) =>
-        session.Kind == SessionKind.Master && ReplicatedSearchCommands.IsCommand(request[0]) ? _replicated.Dispatch(dispatcher, session, request, nowMs) : null;
+    public override ExecutionResult? DispatchUnknown(ClientSession session, in RequestArguments request, long nowMs) =>
+        session.Kind == SessionKind.Master && ReplicatedSearchCommands.IsCommand(request[0]) ? _replicated.Dispatch(session, request, nowMs) : null;
 
     public override void Dispose() => Indexes.Dispose();
 

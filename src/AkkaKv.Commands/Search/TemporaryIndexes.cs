@@ -71,7 +71,7 @@ internal sealed class TemporaryIndexes(CommandEngine engine)
     }
 
     private bool SeesEveryUse(long nowMs) =>
-        engine.MaySendToReplicas && engine.ExpiresKeys(nowMs) && engine.Shard is { Refusal: null, WriteRefusal: null }
+        engine.Authority.MaySendToReplicas && engine.Authority.ExpiresKeys(nowMs) && engine.Shard is { Refusal: null, WriteRefusal: null }
         && !engine.Server.CannotWrite && !engine.Throttle.IsOn && !LacksReplicas
         && !engine.Settings.ImportMode && !engine.Indexes.KeepsOnlyDefinitions && !engine.CrossShard.Locks.Any
         && engine.Catalog is { IsUnchecked: false, Indexes.AreStale: false }
@@ -108,15 +108,12 @@ internal sealed class TemporaryIndexes(CommandEngine engine)
         {
             engine.LazyFree.Remove(database, key, inBackground: true);
             engine.Catalog.Propagate(0, ["UNLINK"u8.ToArray(), key]);
-            engine.KeyChanges.KeyChanged(by: null, database, key);
-            if ((engine.Settings.NotifyKeyspaceEvents & KeyspaceEvents.Generic) != 0)
-            {
-                engine.PubSub.PublishKeyspaceEvent(engine.Settings.NotifyKeyspaceEvents, "del"u8, key, database.Index);
-            }
+            engine.Effects.KeyChanged(by: null, database, key);
+            engine.Effects.Notify(KeyspaceEvents.Generic, "del"u8, key, database);
         }
 
-        engine.Propagation.Flush();
-        engine.KeyChanges.CatchUp(nowMs);
+        engine.Effects.Flush();
+        engine.Effects.UpdateObservers(nowMs);
         engine.Server.Log(NoticeLevel, $"Dropped the TEMPORARY search index '{NameOf(entry)}' and its {keys.Count} documents, because it was unused");
     }
 

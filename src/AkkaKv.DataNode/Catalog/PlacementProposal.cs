@@ -2,6 +2,7 @@ using AkkaKv.Cluster.Catalog;
 using AkkaKv.DataNode.Durability;
 using AkkaKv.Engine;
 using AkkaKv.Engine.Catalog;
+using AkkaKv.Engine.Maintenance;
 using AkkaKv.Engine.Placement;
 using AkkaKv.Platform;
 using AkkaKv.Protocol.Records;
@@ -14,7 +15,7 @@ internal sealed class PlacementProposal(DataNodeContext context, CommandEngine e
     /// <summary>The pause after a failure, which may come at once and for good, as from a full catalog.</summary>
     private const long PauseMs = 1_000;
 
-    private readonly PlacementCheck _check = new(engine);
+    private readonly PlacementCheck _check = engine.CreatePlacementCheck();
     private long _pausedUntil;
 
     /// <inheritdoc/>

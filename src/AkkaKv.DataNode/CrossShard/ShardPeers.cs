@@ -1,7 +1,7 @@
 using AkkaKv.DataNode.ReplicaLinks;
 using AkkaKv.DataNode.Saving.Aof;
 using AkkaKv.Engine;
-using AkkaKv.Engine.CrossShard;
+using AkkaKv.Engine.Host;
 using AkkaKv.Network;
 using AkkaKv.Protocol;
 

@@ -1,6 +1,6 @@
 using AkkaKv.Engine;
-using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
+using AkkaKv.Engine.State;
 
 namespace AkkaKv.DataNode.Durability;
 

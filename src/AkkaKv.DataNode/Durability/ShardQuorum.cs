@@ -1,8 +1,8 @@
 using AkkaKv.Cluster;
 using AkkaKv.DataNode.Saving.Aof;
 using AkkaKv.Definitions.Parameters;
-using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
+using AkkaKv.Engine.State;
 using AkkaKv.Network;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;

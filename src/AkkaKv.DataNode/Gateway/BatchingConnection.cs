@@ -1,5 +1,4 @@
 using AkkaKv.Engine;
-using AkkaKv.Engine.Access;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Keyspace;
 using AkkaKv.Network;
@@ -172,7 +171,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
         }
 
         _isFirstBatch = false;
-        CertificateLogin.Apply(engine, session, CertifiedNames, Batch, nowMs);
+        engine.LogInByCertificate(session, CertifiedNames, Batch, nowMs);
     }
 
     /// <summary>

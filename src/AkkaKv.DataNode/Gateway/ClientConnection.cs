@@ -1,7 +1,7 @@
 using AkkaKv.DataNode.ReplicaLinks;
-using AkkaKv.Engine.Execution;
+using AkkaKv.Engine;
 using AkkaKv.Engine.Host;
-using AkkaKv.Engine.Results;
+using AkkaKv.Engine.Propagation;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Network;
 using AkkaKv.Platform;

@@ -137,7 +137,7 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
         SendSharedDefinitions(replacesFunctions: false);
         SendIndexes();
         host.Engine.Propagation.ForgetSelectedDatabase();
-        _stream = new SlotMoveStream(host.Engine, move);
+        _stream = host.Engine.CreateSlotMoveStream(move);
         var isMoving = new bool[KeySlot.Count];
         foreach (var (first, last) in move.Slots)
         {

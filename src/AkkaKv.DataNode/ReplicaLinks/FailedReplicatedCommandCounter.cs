@@ -1,5 +1,6 @@
 using System.Text;
-using AkkaKv.Engine.Host;
+using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.State;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.DataNode.ReplicaLinks;
@@ -44,5 +45,5 @@ internal sealed class FailedReplicatedCommandCounter(ReplicationContext context)
     }
 
     private string Outcome(in RequestArguments request, ReplyWriter reply) =>
-        context.Engine.Table.FindForCall(request) is null ? "is not known here" : $"has failed here ({Encoding.Latin1.GetString(reply.LastErrorCode)})";
+        CommandTable.Default.FindForCall(request) is null ? "is not known here" : $"has failed here ({Encoding.Latin1.GetString(reply.LastErrorCode)})";
 }

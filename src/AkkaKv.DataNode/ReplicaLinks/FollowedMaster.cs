@@ -283,7 +283,7 @@ internal sealed class FollowedMaster
             return;
         }
 
-        _context.Engine.KeyChanges.DataReplaced(nowMs);
+        _context.Engine.Events.DataReplaced(nowMs);
         var old = _context.Engine.Store.AdoptDetached(load.Store);
         LostWrites.Reset(_context.Engine.Indexes.Replace(load.Indexes));
         _context.Engine.Definitions.ReplaceRecords(load.Records);
@@ -293,7 +293,7 @@ internal sealed class FollowedMaster
         _quorum.DataReplaced(load.MasterEpoch, load.QuorumMembers);
         Session.IsFromRedis8 = load.IsFromRedis8;
         RenewSession(nowMs, load.StreamDatabase);
-        _context.Engine.KeyChanges.DataLoaded(nowMs);
+        _context.Engine.Events.DataLoaded(nowMs);
         _listener.DataAdopted();
         Offsets.DataReplaced();
         _upstream.Post(new UpstreamMessage.SnapshotInstalled(generation, old));

@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Engine.Host;
+using AkkaKv.Engine.State;
 using AkkaKv.Platform;
 
 namespace AkkaKv.DataNode.ReplicaLinks;

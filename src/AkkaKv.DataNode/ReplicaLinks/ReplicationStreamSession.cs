@@ -1,6 +1,5 @@
 using AkkaKv.DataNode.Durability;
 using AkkaKv.Engine.Host;
-using AkkaKv.Engine.Results;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 using AkkaKv.Replication;
@@ -150,7 +149,7 @@ internal sealed class ReplicationStreamSession(
     /// <summary>Executes one command or one whole transaction, and appends it to this node's stream.</summary>
     private bool TryApply(ClientSession session, MasterCommandBatch commands, RequestBatch batch, int first, int last, long nowMs)
     {
-        var isExecuted = last > first && ReplicatedResultTransaction.TryBegin(context.Engine, batch[last - 1], batch[last])
+        var isExecuted = last > first && context.Engine.ReplicatedResults.TryBegin(batch[last - 1], batch[last])
             ? TryExecuteUnqueued(session, batch, first, last, nowMs)
             : TryExecute(session, batch, first, last, nowMs);
         if (!isExecuted)
@@ -201,7 +200,7 @@ internal sealed class ReplicationStreamSession(
         return true;
     }
 
-    /// <summary>Executes a <see cref="ReplicatedResultTransaction"/>, given the indexes of its MULTI and its EXEC.</summary>
+    /// <summary>Executes a <c>ReplicatedResultTransaction</c>, given the indexes of its MULTI and its EXEC.</summary>
     private bool TryExecuteUnqueued(ClientSession session, RequestBatch batch, int multi, int exec, long nowMs)
     {
         var isExecuted = false;
@@ -211,7 +210,7 @@ internal sealed class ReplicationStreamSession(
         }
         finally
         {
-            ReplicatedResultTransaction.End(context.Engine);
+            context.Engine.ReplicatedResults.End();
             if (!isExecuted && !_hasDiverged)
             {
                 // A partial resynchronisation would repeat the commands that have run.

@@ -1,5 +1,5 @@
 using AkkaKv.Commands.Search;
-using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Storage;
 using AkkaKv.Keyspace;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol.Records;

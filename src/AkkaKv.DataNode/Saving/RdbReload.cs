@@ -27,7 +27,7 @@ internal static class RdbReload
             return $"ERR Error trying to load the RDB dump: {wrong}";
         }
 
-        engine.KeyChanges.DataReplaced(engine.Server.UnixTimeMicroseconds / 1000);
+        engine.Events.DataReplaced(engine.Server.UnixTimeMicroseconds / 1000);
         engine.Store.AdoptDetached(load.Store).Dispose();
         engine.Definitions.ReplaceRecords(load.Records);
         engine.Indexes.Replace(options.Flushes ? load.Indexes : load.Indexes.Union(IndexDefinitionSet.Of(engine.Indexes.GetDefinitionRequests())));

@@ -128,7 +128,7 @@ internal sealed class StartupDataLoader(
             return "ERR Error trying to load the AOF files, check server logs";
         }
 
-        context.Engine.KeyChanges.DataReplaced(context.UnixMs);
+        context.Engine.Events.DataReplaced(context.UnixMs);
         context.Engine.Store.AdoptDetached(load.Store).Dispose();
         context.Engine.Definitions.ReplaceRecords(load.Records);
         context.Engine.Indexes.Replace(load.Indexes);

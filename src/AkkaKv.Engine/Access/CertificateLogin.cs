@@ -9,29 +9,28 @@ namespace AkkaKv.Engine.Access;
 /// tls-auth-clients-user: logs a client in as the first enabled user named in its certificate. If there is none, the client stays the default user and ACL LOG
 /// shows the last name.
 /// </summary>
-public static class CertificateLogin
+internal sealed class CertificateLogin(AccessControl access, SessionAccessControl logins)
 {
     /// <summary>Logs a data node's client in, before its first request runs.</summary>
-    /// <param name="engine">The data node's command engine.</param>
     /// <param name="session">The session of the client to log in.</param>
     /// <param name="names">The names in the client's verified certificate.</param>
     /// <param name="first">The first batch of requests from the client, which shows whether the client is a router.</param>
     /// <param name="nowMs">The current time in Unix milliseconds.</param>
-    public static void Apply(CommandEngine engine, ClientSession session, IReadOnlyList<string> names, RequestBatch first, long nowMs)
+    public void Apply(ClientSession session, IReadOnlyList<string> names, RequestBatch first, long nowMs)
     {
         if (names.Count == 0 || (first.Count > 0 && IsFromRouter(first[0])))
         {
             return;
         }
 
-        if (CertifiedUsers.Find(engine.Access, names) is { } user)
+        if (CertifiedUsers.Find(access, names) is { } user)
         {
             (session.Account, session.IsAuthenticated) = (user, true);
         }
         else if (first.Count < 2 || !IsFromRouter(first[1]))
         {
             // A member that asks for a challenge after its PING needs no user.
-            engine.Logins.LogDenial(session, CertifiedUsers.Refusal(names), nowMs);
+            logins.LogDenial(session, CertifiedUsers.Refusal(names), nowMs);
         }
     }
 

@@ -1,6 +1,7 @@
 using AkkaKv.Definitions.Access;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
-using AkkaKv.Engine.Channels;
+using AkkaKv.Engine.Clients;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 
@@ -10,7 +11,8 @@ namespace AkkaKv.Engine.Access;
 /// Applies ACL users to connections: logs connections in and out, checks their requests' permissions, and closes them if their user is deleted or loses access
 /// to a subscribed channel.
 /// </summary>
-internal readonly struct SessionAccessControl(CommandEngine engine)
+internal sealed class SessionAccessControl(
+    ServerSettings settings, AccessControl access, SessionRegistry sessions, RouterReconnectHistory routers, ClientSessionCloser closer)
 {
     /// <summary>Gives the members' identity to a connection that has proved the cluster's secret.</summary>
     public static void LogInMember(ClientSession session) => (session.IsMember, session.IsAuthenticated, session.Account) = (true, true, null);
@@ -19,8 +21,8 @@ internal readonly struct SessionAccessControl(CommandEngine engine)
     public void LogOut(ClientSession session)
     {
         session.IsMember = false;
-        session.Account = engine.Access.Default;
-        session.IsAuthenticated = engine.Access.Default.IsOpen;
+        session.Account = access.Default;
+        session.IsAuthenticated = access.Default.IsOpen;
     }
 
     /// <summary>Logs the connection in. Returns false, and adds an ACL LOG entry, if the name or password is rejected.</summary>
@@ -28,7 +30,7 @@ internal readonly struct SessionAccessControl(CommandEngine engine)
     {
         string name = AclByteStringConverter.Of(user);
         ClientSession session = context.Session;
-        if (engine.Access.Authenticate(name, password) is { } account)
+        if (access.Authenticate(name, password) is { } account)
         {
             session.IsMember = false;
             session.Account = account;
@@ -42,15 +44,14 @@ internal readonly struct SessionAccessControl(CommandEngine engine)
     }
 
     /// <summary>Checks a request against the connection's user, and records a denial in ACL LOG.</summary>
-    public AclDenial CheckAccess(ClientSession session, CommandRow row, in RequestArguments request, AclRequestOrigin origin)
+    public AclDenial CheckAccess(ClientSession session, CommandRow row, in RequestArguments request, AclRequestOrigin origin, int? scriptDatabase = null)
     {
         if (session.Account is not { } user)
         {
             return default;
         }
 
-        AclDenial denial = engine.Access.Check(
-            user, row, request, origin == AclRequestOrigin.Script ? engine.Scripts.Running.DatabaseIndex : NextDatabase(session));
+        AclDenial denial = access.Check(user, row, request, scriptDatabase ?? NextDatabase(session));
         if (!denial.IsAllowed)
         {
             string subject = denial.Argument == 0 ? row.FullName : AclByteStringConverter.Of(request[denial.Argument]);
@@ -63,19 +64,19 @@ internal readonly struct SessionAccessControl(CommandEngine engine)
     /// <summary>Closes the connections of a deleted user. The connection that deleted it is closed after its reply.</summary>
     public void CloseSessionsOf(AclUser user, ClientSession? current)
     {
-        engine.Routers.UserRemoved(user.Name);
-        foreach (ClientSession session in engine.Sessions.FindAll(session => session.Account == user))
+        routers.UserRemoved(user.Name);
+        foreach (ClientSession session in sessions.FindAll(session => session.Account == user))
         {
             LogOut(session);
             session.IsAuthenticated = false;
             if (session == current)
             {
-                engine.Routers.RecordDeliberateClose(session);
+                routers.RecordDeliberateClose(session);
                 session.IsClosing = true;
             }
             else
             {
-                engine.Closing.AbortWithoutReconnect(session, "its user was removed");
+                closer.AbortWithoutReconnect(session, "its user was removed");
             }
         }
     }
@@ -88,47 +89,13 @@ internal readonly struct SessionAccessControl(CommandEngine engine)
             return;
         }
 
-        foreach (ClientSession session in engine.Sessions.FindSubscribers(session => session.Account == user))
+        foreach (ClientSession session in sessions.FindSubscribers(session => session.Account == user))
         {
             if (session.Subscriptions is { Count: > 0 } subscriptions && !MayKeepSubscriptions(user, subscriptions))
             {
-                engine.Closing.AbortWithoutReconnect(session, "its user may not listen to one of its channels any more");
+                closer.AbortWithoutReconnect(session, "its user may not listen to one of its channels any more");
             }
         }
-    }
-
-    /// <summary>Replaces all users with those of an ACL file. Returns null, or the file's errors, in which case nothing changes.</summary>
-    public string? ReplaceUsers(string path, string text, ClientSession current)
-    {
-        AccessControl access = engine.Access;
-        List<AclUser> users = AclFile.Parse(access, path, text, out string errors);
-        if (errors.Length > 0)
-        {
-            return errors;
-        }
-
-        bool namesDefault = users.Exists(user => user.Name == AccessControl.DefaultName);
-        if (!namesDefault)
-        {
-            users.Add(access.NewDefault());
-        }
-
-        engine.CatalogGate.Values.Override(users, namesDefault);
-        engine.Routers.UsersChanged();
-        AclUser[] gone = [.. access.Users.Where(user => users.All(kept => kept.Name != user.Name))];
-        foreach (AclUser user in gone)
-        {
-            access.Remove(user.Name);
-            CloseSessionsOf(user, current);
-        }
-
-        foreach (AclUser user in users)
-        {
-            access.Put(user);
-            CloseRefusedListeners(access.Find(user.Name)!);
-        }
-
-        return null;
     }
 
     /// <summary>
@@ -136,7 +103,7 @@ internal readonly struct SessionAccessControl(CommandEngine engine)
     /// each command.
     /// </summary>
     private int NextDatabase(ClientSession session) =>
-        session.Transaction?.LastSelect is { } select && AclDatabaseRules.TryRead(select.Arguments.View[1], engine.Access.DatabaseCount, out int database)
+        session.Transaction?.LastSelect is { } select && AclDatabaseRules.TryRead(select.Arguments.View[1], access.DatabaseCount, out int database)
             ? database
             : session.DatabaseIndex;
 
@@ -150,6 +117,6 @@ internal readonly struct SessionAccessControl(CommandEngine engine)
     {
         using var client = new ReplyText();
         ClientDescription.Append(client, session, nowMs);
-        engine.Access.Log.Add(entry, client.ToString(), nowMs, engine.Settings.AclLogMaxLength);
+        access.Log.Add(entry, client.ToString(), nowMs, settings.AclLogMaxLength);
     }
 }

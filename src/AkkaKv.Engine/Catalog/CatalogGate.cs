@@ -1,40 +1,45 @@
-using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
-using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Engine.Catalog;
 
 /// <summary>Where the dispatcher hands requests to the cluster's catalog. The subclass knows which commands change which entries.</summary>
-public abstract class CatalogGate(CommandEngine engine)
+public abstract class CatalogGate
 {
-    /// <summary>The node's side of the catalog; null without a cluster port.</summary>
-    public ICatalogHost? Host { get; set; }
+    private readonly CatalogStatus _catalogStatus;
+
+    internal CatalogGate(CatalogStatus catalogStatus, CatalogValues catalogValues)
+    {
+        _catalogStatus = catalogStatus;
+        Values = catalogValues;
+    }
 
     /// <summary>This server's users and settings, in the catalog's form.</summary>
-    public CatalogValues Values { get; } = new(engine);
-
-    /// <summary>Whether the cluster has the feature level of the catalog.</summary>
-    public bool IsOn { get; set; }
+    public CatalogValues Values { get; }
 
     /// <summary>Whether the sentinels have yet to confirm that this node has every acknowledged change.</summary>
     public bool IsUnchecked
     {
-        get;
+        get => _catalogStatus.IsUnchecked;
         set
         {
-            field = value;
+            _catalogStatus.IsUnchecked = value;
             Refresh();
         }
     }
 
-    /// <summary>Whether routers send changes to this node. It never waits for the users, because it may be the only such node.</summary>
-    public bool IsMasterWithSlots => !engine.Replication.IsReplica && engine.Server.Loading is null
-        && engine.Cluster is { View.Map: { } map } cluster && map.RangesOf(cluster.ShardName).Count > 0;
+    /// <inheritdoc cref="CatalogStatus.Host"/>
+    public ICatalogHost? Host { get => _catalogStatus.Host; set => _catalogStatus.Host = value; }
 
-    /// <inheritdoc cref="Cluster.ClusterState.AwaitsUsers"/>
-    internal bool AwaitsUsers => engine.Cluster is { AwaitsUsers: true } && !IsMasterWithSlots;
+    /// <inheritdoc cref="CatalogStatus.IsOn"/>
+    public bool IsOn { get => _catalogStatus.IsOn; set => _catalogStatus.IsOn = value; }
+
+    /// <inheritdoc cref="CatalogStatus.IsMasterWithSlots"/>
+    public bool IsMasterWithSlots => _catalogStatus.IsMasterWithSlots;
+
+    /// <inheritdoc cref="CatalogStatus.AwaitsUsers"/>
+    internal bool AwaitsUsers => _catalogStatus.AwaitsUsers;
 
     /// <summary>Whether the dispatcher must call <see cref="Dispatch"/>. All other requests pay for this test alone.</summary>
     internal bool NeedsAttention { get; private protected set; }
@@ -56,22 +61,11 @@ public abstract class CatalogGate(CommandEngine engine)
     /// <summary>The error for clients while the node waits for the cluster's settings. Clients treat it like LOADING at any start.</summary>
     internal static ReadOnlySpan<byte> LacksUsers => "LOADING This node does not have the users and settings of its cluster yet"u8;
 
-    /// <summary>
-    /// Whether a node that awaits the users must refuse a command. It serves what sets up a cluster, and reads as long as it has nothing but its own files.
-    /// A replica answers a router with READONLY instead, which makes it ask the master.
-    /// </summary>
-    internal bool NeedsUsers(ClientSession session, CommandRow row, CommandFlags flags) =>
-        AwaitsUsers && !(session.IsRouted && engine.Replication.IsReplica && !row.Has(CommandFlags.SubscribedContext))
-        && ((flags & (CommandFlags.Write | CommandFlags.MayReplicate | CommandFlags.PubSub | CommandFlags.RunsScript)) != 0
-            || ((flags & CommandFlags.ReadOnly) != 0 && (engine.Cluster!.IsKnown || engine.Replication is { IsReplica: true, IsMasterLinkUp: true }))
-            || (row.FullName is "acl|setuser" or "acl|deluser" or "config|set" or "ft.config|set" or "monitor"
-                && (session.IsRouted || !ProtectedFeatureAccess.Local.Allows(session))));
-
     /// <summary>Recomputes <see cref="NeedsAttention"/>.</summary>
     internal abstract void Refresh();
 
     /// <summary>Holds a request until the catalog is checked, or ends one whose change of the catalog is decided. Returns null for any other.</summary>
-    internal abstract ExecutionResult? Dispatch(RequestDispatcher dispatcher, ClientSession session, CommandRow row, in RequestArguments request, long nowMs);
+    internal abstract ExecutionResult? Dispatch(ClientSession session, CommandRow row, in RequestArguments request, long nowMs);
 
     /// <summary>Submits the change that a request makes. Returns its wait, or null if it makes none.</summary>
     internal abstract BlockedOnCatalog? Submit(ClientSession session, CommandRow row, in RequestArguments request);

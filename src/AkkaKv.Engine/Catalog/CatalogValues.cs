@@ -1,39 +1,59 @@
 using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Parameters;
-using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Access;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Engine.Catalog;
 
 /// <summary>Reads and sets a server's users and settings in the form that the catalog has.</summary>
-public sealed class CatalogValues(CommandEngine engine)
+public sealed class CatalogValues
 {
     private const string NoPassword = "nopass";
 
-    internal EarlyAccess Early { get; } = new(engine);
+    private readonly ServerSettings _settings;
+    private readonly AccessControl _access;
+    private readonly RouterReconnectHistory _routers;
+    private readonly SessionAccessControl _logins;
+    private readonly CatalogStatus _catalogStatus;
+    private readonly ConfiguredPasswords _configuredPasswords;
+    private readonly EarlyAccess _earlyAccess;
+    private readonly AtomicConfigSetApplier _configApplier;
 
-    private AccessControl Access => engine.Access;
+    internal CatalogValues(
+        ServerSettings settings, AccessControl access, RouterReconnectHistory routers, SessionAccessControl logins, CatalogStatus catalogStatus,
+        ConfiguredPasswords configuredPasswords, EarlyAccess earlyAccess, AtomicConfigSetApplier configApplier)
+    {
+        _settings = settings;
+        _access = access;
+        _routers = routers;
+        _logins = logins;
+        _catalogStatus = catalogStatus;
+        _configuredPasswords = configuredPasswords;
+        _earlyAccess = earlyAccess;
+        _configApplier = configApplier;
+    }
 
     /// <summary>The present values of all settings that the catalog can have.</summary>
     public Dictionary<CatalogKey, string> ReadSettings() =>
-        ConfigTable.All.Where(parameter => parameter.IsClusterWide).ToDictionary(KeyOf, parameter => parameter.Show(engine.Settings));
+        ConfigTable.All.Where(parameter => parameter.IsClusterWide).ToDictionary(KeyOf, parameter => parameter.Show(_settings));
 
     /// <summary>The present rules and passwords of all users.</summary>
-    public Dictionary<CatalogKey, string> ReadUsers() => Describe(Access.Users);
+    public Dictionary<CatalogKey, string> ReadUsers() => Describe(_access.Users);
 
     /// <summary>The present value of a setting or user; null if there is none.</summary>
-    public string? Read(CatalogKey key) => key.Kind == CatalogKind.Setting ? ConfigTable.Find(key.Name)?.Show(engine.Settings)
-        : Access.Find(key.Name) is not { } user ? null
+    public string? Read(CatalogKey key) => key.Kind == CatalogKind.Setting ? ConfigTable.Find(key.Name)?.Show(_settings)
+        : _access.Find(key.Name) is not { } user ? null
         : key.Kind == CatalogKind.User ? RulesOf(user)
-        : PasswordsOf(Access.Files.ForSaving(user));
+        : PasswordsOf(_access.Files.ForSaving(user));
 
     /// <summary>What a value is read as after it was saved and loaded. A user's rules are saved in another form than they were given in.</summary>
     public string AfterSaving(CatalogKey key, string value) => key.Kind != CatalogKind.User || Parse(key.Name, value, out _) is not { } user
         ? value
-        : RulesOf(Parse(key.Name, AclFile.RulesOf(Access, user), out _) ?? user);
+        : RulesOf(Parse(key.Name, AclFile.RulesOf(_access, user), out _) ?? user);
 
     /// <summary>Whether a value is that of a user who may do nothing. CONFIG REWRITE saves a deleted user with a password file that way.</summary>
-    public bool IsBlankUser(CatalogKey key, string value) => key.Kind == CatalogKind.User && value == RulesOf(Access.Create(key.Name));
+    public bool IsBlankUser(CatalogKey key, string value) => key.Kind == CatalogKind.User && value == RulesOf(_access.Create(key.Name));
 
     /// <summary>Whether other nodes would read a value as it is meant.</summary>
     public bool IsPortable(CatalogWrite write) => write is not { Key.Kind: CatalogKind.User, Value: { } rules }
@@ -50,26 +70,26 @@ public sealed class CatalogValues(CommandEngine engine)
         if (key.Kind == CatalogKind.Setting)
         {
             return ConfigTable.Find(key.Name) is not { IsClusterWide: true } parameter || value is null ? "this program has no such setting"
-                : engine.Definitions.Passwords.IsFromFile(parameter) ? null
-                : new AtomicConfigSetApplier(engine).ApplyOne(parameter, value);
+                : _configuredPasswords.IsFromFile(parameter) ? null
+                : _configApplier.ApplyOne(parameter, value);
         }
 
-        AclUser? known = Access.Find(key.Name);
+        AclUser? known = _access.Find(key.Name);
         AclUser? changed = Change(known, key, value, out string? error);
         if (known is not null && error is null)
         {
-            Early.BeforeChange(key, known, changed);
+            _earlyAccess.BeforeChange(key, known, changed);
         }
 
         if (changed is not null)
         {
-            Access.Put(changed);
-            engine.Routers.UsersChanged();
-            engine.Logins.CloseRefusedListeners(Access.Find(key.Name)!);
+            _access.Put(changed);
+            _routers.UsersChanged();
+            _logins.CloseRefusedListeners(_access.Find(key.Name)!);
         }
-        else if (error is null && known is not null && Access.Remove(key.Name))
+        else if (error is null && known is not null && _access.Remove(key.Name))
         {
-            engine.Logins.CloseSessionsOf(known, current: null);
+            _logins.CloseSessionsOf(known, current: null);
         }
 
         return error;
@@ -100,15 +120,15 @@ public sealed class CatalogValues(CommandEngine engine)
     internal AclUser? FindBase(in RequestArguments setUser)
     {
         string name = AclByteStringConverter.Of(setUser[2]);
-        AclUser? own = Access.Find(name), user = own;
-        if (engine.CatalogGate.Host?.FindShared(new CatalogKey(CatalogKind.User, name)) is { } rules)
+        AclUser? own = _access.Find(name), user = own;
+        if (_catalogStatus.Host?.FindShared(new CatalogKey(CatalogKind.User, name)) is { } rules)
         {
             user = Change(own, rules.Key, rules.Value, out string? error) is var shared && error is null ? shared : own;
         }
 
         // A request that leaves the passwords alone leaves each node its own.
-        return (own is null || ConcernsPasswords(setUser)) && !Access.Files.Has(name)
-            && engine.CatalogGate.Host?.FindShared(new CatalogKey(CatalogKind.Passwords, name)) is { } passwords
+        return (own is null || ConcernsPasswords(setUser)) && !_access.Files.Has(name)
+            && _catalogStatus.Host?.FindShared(new CatalogKey(CatalogKind.Passwords, name)) is { } passwords
             ? Change(user, passwords.Key, passwords.Value, out _)
             : user;
     }
@@ -118,20 +138,53 @@ public sealed class CatalogValues(CommandEngine engine)
     /// mean that user or a new one, so the request must say <c>reset</c>.
     /// </summary>
     internal bool WouldRevive(in RequestArguments setUser) =>
-        AclByteStringConverter.Of(setUser[2]) is var name && Access.Find(name) is null
-        && engine.CatalogGate.Host?.FindShared(new CatalogKey(CatalogKind.User, name)) is { Value: not null }
+        AclByteStringConverter.Of(setUser[2]) is var name && _access.Find(name) is null
+        && _catalogStatus.Host?.FindShared(new CatalogKey(CatalogKind.User, name)) is { Value: not null }
         && !setUser.ToList().Skip(3).Any(rule => System.Text.Ascii.EqualsIgnoreCase(rule, "reset"u8));
 
     internal static bool ConcernsPasswords(in RequestArguments setUser) =>
         setUser.ToList().Skip(3).Any(rule => AclUserRules.ConcernsPasswords(AclByteStringConverter.Of(rule)));
 
+    /// <summary>Replaces all users with those of an ACL file. Returns null, or the file's errors, in which case nothing changes.</summary>
+    internal string? ReplaceUsers(string path, string text, ClientSession current)
+    {
+        List<AclUser> users = AclFile.Parse(_access, path, text, out string errors);
+        if (errors.Length > 0)
+        {
+            return errors;
+        }
+
+        bool namesDefault = users.Exists(user => user.Name == AccessControl.DefaultName);
+        if (!namesDefault)
+        {
+            users.Add(_access.NewDefault());
+        }
+
+        Override(users, namesDefault);
+        _routers.UsersChanged();
+        AclUser[] gone = [.. _access.Users.Where(user => users.All(kept => kept.Name != user.Name))];
+        foreach (AclUser user in gone)
+        {
+            _access.Remove(user.Name);
+            _logins.CloseSessionsOf(user, current);
+        }
+
+        foreach (AclUser user in users)
+        {
+            _access.Put(user);
+            _logins.CloseRefusedListeners(_access.Find(user.Name)!);
+        }
+
+        return null;
+    }
+
     /// <summary>Changes the users of an ACL file by the entries that take precedence over it.</summary>
     /// <param name="users">The users, including the default user.</param>
     /// <param name="namesDefault">Whether the default user comes from the file.</param>
-    internal void Override(List<AclUser> users, bool namesDefault)
+    private void Override(List<AclUser> users, bool namesDefault)
     {
         Dictionary<CatalogKey, string> loaded = Describe(users.Where(user => namesDefault || user.Name != AccessControl.DefaultName));
-        foreach (CatalogWrite write in engine.CatalogGate.Host?.OverrideUsers(loaded) ?? [])
+        foreach (CatalogWrite write in _catalogStatus.Host?.OverrideUsers(loaded) ?? [])
         {
             AclUser? known = users.Find(user => user.Name == write.Key.Name);
             AclUser? changed = Change(known, write.Key, write.Value, out string? error);
@@ -149,7 +202,7 @@ public sealed class CatalogValues(CommandEngine engine)
         foreach (AclUser user in users)
         {
             values[new CatalogKey(CatalogKind.User, user.Name)] = RulesOf(user);
-            values[new CatalogKey(CatalogKind.Passwords, user.Name)] = PasswordsOf(Access.Files.ForSaving(user));
+            values[new CatalogKey(CatalogKind.Passwords, user.Name)] = PasswordsOf(_access.Files.ForSaving(user));
         }
 
         return values;
@@ -173,7 +226,7 @@ public sealed class CatalogValues(CommandEngine engine)
 
     private AclUser? Parse(string name, string rules, out string? error)
     {
-        AclUser user = Access.Create(name);
+        AclUser user = _access.Create(name);
         string[] lines = rules.Split('\n');
         error = AclUserRules.ApplyAll(user, [.. AclFile.Words(lines[0]), .. lines.Skip(1)], out _);
         return error is null ? user : null;

@@ -1,7 +1,7 @@
 using System.Text;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Parameters;
-using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 
@@ -13,17 +13,17 @@ namespace AkkaKv.Engine.Channels;
 /// </remarks>
 public sealed class PubSubHub
 {
+    private readonly HiddenKeys _hiddenKeys;
     private readonly Dictionary<byte[], HashSet<ClientSession>> _channels = new(ByteKeyComparer.Instance);
     private readonly Dictionary<byte[], HashSet<ClientSession>> _patterns = new(ByteKeyComparer.Instance);
     private readonly Dictionary<byte[], HashSet<ClientSession>> _shardChannels = new(ByteKeyComparer.Instance);
-    private readonly Func<ReadOnlySpan<byte>, bool> _isForeignKey;
     private readonly OutputBuffer _held = new();
     private ClientSession? _replying;
 
-    /// <param name="isSilent">
-    /// Returns true for a key whose keyspace notifications this node must not publish, because another shard owns the key and publishes them.
-    /// </param>
-    internal PubSubHub(Func<ReadOnlySpan<byte>, bool> isSilent) => _isForeignKey = isSilent;
+    internal PubSubHub(HiddenKeys hiddenKeys)
+    {
+        _hiddenKeys = hiddenKeys;
+    }
 
     /// <summary>The channels that have subscribers.</summary>
     public IReadOnlyCollection<byte[]> Channels => _channels.Keys;
@@ -121,7 +121,7 @@ public sealed class PubSubHub
 
     internal void PublishKeyspaceEvent(KeyspaceEvents configured, ReadOnlySpan<byte> name, ReadOnlySpan<byte> key, int database)
     {
-        if ((_channels.Count == 0 && _patterns.Count == 0) || _isForeignKey(key))
+        if ((_channels.Count == 0 && _patterns.Count == 0) || _hiddenKeys.Contains(key))
         {
             return;
         }
@@ -145,7 +145,7 @@ public sealed class PubSubHub
 
     internal void PublishFieldEvent(KeyspaceEvents configured, ReadOnlySpan<byte> name, ReadOnlySpan<byte> key, List<byte[]> fields, int database)
     {
-        if (!_isForeignKey(key))
+        if (!_hiddenKeys.Contains(key))
         {
             HashFieldEventMessages.Publish(this, configured, name, key, fields, database);
         }

@@ -1,4 +1,4 @@
-using AkkaKv.Engine.Upgrade;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Engine.Cluster;
@@ -36,9 +36,6 @@ public sealed class ClusterState(string shardName, ShardNode self)
 
     /// <summary>Whether this node has nothing but its own files for the cluster's users and settings so far. It then refuses most clients.</summary>
     public bool AwaitsUsers { get; set; }
-
-    /// <summary>Fetches the users and settings while the cluster has no catalog; null if there is no other node to fetch them from.</summary>
-    public StartupSettingsSyncGate? SettingsWait { get; init; }
 
     /// <summary>The version of the slot map that the host has on disk; null if it does not persist the map.</summary>
     public long? DurableMapVersion { get; set; }

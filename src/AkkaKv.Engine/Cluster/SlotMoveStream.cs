@@ -1,5 +1,6 @@
 using System.Text;
 using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Host;
 using AkkaKv.Keyspace;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
@@ -15,7 +16,9 @@ public sealed class SlotMoveStream
 {
     private const int BufferKept = 256 * 1024;
 
-    private readonly CommandEngine _engine;
+    private readonly KeyValueStore _store;
+    private readonly EngineModules _modules;
+    private readonly ShardScope _scope;
     private readonly SlotMove _move;
     private readonly KeyCommandWriter _commands;
     private readonly RequestParser _parser = new() { BulkLengthMax = int.MaxValue };
@@ -26,11 +29,13 @@ public sealed class SlotMoveStream
     private int _database;
     private bool _areFunctionsChanged;
 
-    /// <summary>Starts filtering the replication stream for a slot move. The next propagated command must be preceded by SELECT.</summary>
-    public SlotMoveStream(CommandEngine engine, SlotMove move)
+    internal SlotMoveStream(KeyValueStore store, IReplicationControl replication, EngineModules modules, ShardScope scope, SlotMove move)
     {
-        (_engine, _move) = (engine, move);
-        _commands = new KeyCommandWriter(Output, engine.Replication.FeatureLevel);
+        _store = store;
+        _modules = modules;
+        _scope = scope;
+        _move = move;
+        _commands = new KeyCommandWriter(Output, replication.FeatureLevel);
     }
 
     private enum MovingKeyOverlap
@@ -144,28 +149,28 @@ public sealed class SlotMoveStream
         int moving = 0;
         foreach ((int position, _) in _keys)
         {
-            moving += _move.Has(_engine.Placement.Rules.SlotOf(request[position])) ? 1 : 0;
+            moving += _move.Has(_scope.Rules.SlotOf(request[position])) ? 1 : 0;
         }
 
         return moving == 0 ? MovingKeyOverlap.None : moving == _keys.Count ? MovingKeyOverlap.Whole : MovingKeyOverlap.Partly;
     }
 
-    private bool ChangesOnlyModule(CommandRow row) => Array.Exists(_engine.Modules, module => module.ChangesNoKeys(row));
+    private bool ChangesOnlyModule(CommandRow row) => Array.Exists(_modules.All, module => module.ChangesNoKeys(row));
 
     private void SendValues(in RequestArguments request)
     {
         foreach ((int position, _) in _keys)
         {
             ReadOnlySpan<byte> key = request[position];
-            if (!_move.Has(_engine.Placement.Rules.SlotOf(key)))
+            if (!_move.Has(_scope.Rules.SlotOf(key)))
             {
                 continue;
             }
 
             // Look for the key in every database, because COPY may have written it to a database other than the selected one.
-            for (int i = 0; i < _engine.Store.DatabaseCount; i++)
+            for (int i = 0; i < _store.DatabaseCount; i++)
             {
-                KeyValueEntry entry = _engine.Store[i].Find(key);
+                KeyValueEntry entry = _store[i].Find(key);
                 if (entry.Exists)
                 {
                     _commands.Select(i);

@@ -1,4 +1,9 @@
+using AkkaKv.Engine.Clients;
+using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.State;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Engine.CrossShard;
@@ -8,7 +13,7 @@ namespace AkkaKv.Engine.CrossShard;
 /// is answered when the others are over. If all masters have answered before the first MARK, each round lies before all marks or after all.
 /// </summary>
 /// <remarks>New rounds are refused and repeated. If they waited, they would keep their locks at other shards, for which the backup waits.</remarks>
-internal sealed class BackupFence(CommandEngine engine, CrossShardTransactions parts)
+internal sealed class BackupFence(IServerControl server, OtherShards otherShards, KeyLocks locks, BlockedSessions waiting)
 {
     /// <summary>A backup discards a mark that takes more than 2 s.</summary>
     private const long FenceMaxMs = 2_500;
@@ -20,29 +25,27 @@ internal sealed class BackupFence(CommandEngine engine, CrossShardTransactions p
     private readonly Dictionary<ClientSession, long> _sinceMs = [];
     private long _busyUntilMs = long.MinValue;
 
-    private bool IsSettled => !parts.Locks.All.Any(held => held.Writes) && !parts.Coordinator.HasUnannounced;
-
     /// <summary>Whether a round that writes may take locks.</summary>
     public bool Admits()
     {
-        _busyUntilMs = parts.MonotonicMs + BusyForMs;
-        return _sinceMs.Count == 0 || _sinceMs.Values.All(sinceMs => parts.MonotonicMs - sinceMs >= FenceMaxMs);
+        _busyUntilMs = server.MonotonicMs + BusyForMs;
+        return _sinceMs.Count == 0 || _sinceMs.Values.All(sinceMs => server.MonotonicMs - sinceMs >= FenceMaxMs);
     }
 
     /// <summary>Replies 1 if the shard has had rounds lately, 0 if not, and -1 if one does not end.</summary>
-    public void Settle(CommandContext context)
+    public void Settle(CommandContext context, bool hasUnannouncedRounds)
     {
         ClientSession session = context.Session;
-        if (!_sinceMs.TryGetValue(session, out long sinceMs) || parts.MonotonicMs - sinceMs >= FenceMaxMs)
+        if (!_sinceMs.TryGetValue(session, out long sinceMs) || server.MonotonicMs - sinceMs >= FenceMaxMs)
         {
-            _sinceMs[session] = sinceMs = parts.MonotonicMs;
+            _sinceMs[session] = sinceMs = server.MonotonicMs;
         }
 
-        if (IsSettled || parts.Peers is null)
+        if (IsSettled(hasUnannouncedRounds) || otherShards.Peers is null)
         {
-            context.Reply.Integer(parts.MonotonicMs < _busyUntilMs ? 1 : 0);
+            context.Reply.Integer(server.MonotonicMs < _busyUntilMs ? 1 : 0);
         }
-        else if (parts.MonotonicMs - sinceMs >= SettleMaxMs)
+        else if (server.MonotonicMs - sinceMs >= SettleMaxMs)
         {
             Lift(session);
             context.Reply.Integer(-1);
@@ -50,10 +53,12 @@ internal sealed class BackupFence(CommandEngine engine, CrossShardTransactions p
         else
         {
             var wait = new BlockedOnLock(session, new OwnedRequestArguments(context.Args)) { DeadlineMs = long.MaxValue };
-            parts.Peers.Later(1, () => engine.Waiting.ResumeNow(wait, parts.UnixMs));
+            otherShards.Peers.Later(1, () => waiting.ResumeNow(wait, server.UnixMs));
             context.Block(wait);
         }
     }
 
     public void Lift(ClientSession session) => _sinceMs.Remove(session);
+
+    private bool IsSettled(bool hasUnannouncedRounds) => !locks.All.Any(held => held.Writes) && !hasUnannouncedRounds;
 }

@@ -8,7 +8,7 @@ namespace AkkaKv.Engine.CrossShard;
 /// A client's request with keys on several shards, while this master coordinates it. Until its round is decided it has had no effect, and each new attempt
 /// dispatches it again, with all checks and the current slot map.
 /// </summary>
-internal sealed record BlockedOnShards(ClientSession Session, OwnedRequestArguments Request, RequestPlan Plan) : QueuedForResume(Session, Request)
+internal sealed record BlockedOnShards(ClientSession Session, OwnedRequestArguments Request, RequestPlan Plan) : BlockedOnRound(Session, Request)
 {
     /// <summary>How many attempts have failed.</summary>
     public int Failures { get; set; }

@@ -1,3 +1,6 @@
+using AkkaKv.Engine.Clients;
+using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Host;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
 
@@ -7,13 +10,13 @@ namespace AkkaKv.Engine.CrossShard;
 /// The second phase of a round: has the other shards execute their parts, for as long as that takes, and answers the clients. It needs only the record, so a
 /// successor of the coordinator does the same, and the routers fetch the replies from it.
 /// </summary>
-/// <param name="engine">The coordinator's engine.</param>
-/// <param name="parts">The other parts of transactions across shards.</param>
 /// <param name="decided">The round's record.</param>
 /// <param name="clients">The record's requests; empty at a successor.</param>
 /// <param name="onAnswered">Is called once, when the round has finished or met its first fault.</param>
 internal sealed class CommittingRound(
-    CommandEngine engine, CrossShardTransactions parts, RoundDecided decided, List<BlockedOnShards> clients, Action? onAnswered)
+    IServerControl server, ShardScope scope, OtherShards otherShards, ClientSessionCloser closer, RoundSteps roundSteps, RoundRecords roundRecords,
+    LockAdmission lockAdmission, RoundReplies.Factory createReplies, RoundDecided decided, List<BlockedOnShards> clients, Action? onAnswered,
+    Action<long> onFinished)
 {
     private const long RetryPauseMs = 20;
     private const int Warning = 3;
@@ -21,17 +24,20 @@ internal sealed class CommittingRound(
     /// <summary>After this long the clients' links are closed. Their routers then ask for the outcomes, until their <c>park-timeout</c>.</summary>
     private const long ClientWaitMaxMs = 5_000;
 
-    private readonly RoundReplies _replies = new(engine, decided);
-    private readonly long _sinceMs = parts.MonotonicMs;
+    private readonly RoundReplies _replies = createReplies(decided);
+    private readonly long _sinceMs = server.MonotonicMs;
     private Action? _onAnswered = onAnswered;
     private int _awaited = decided.Parts.Count - 1;
     private bool _isOver;
+
+    /// <summary>Creates an instance. The engine's composition supplies the other arguments of the constructor.</summary>
+    public delegate CommittingRound Factory(RoundDecided decided, List<BlockedOnShards> clients, Action? onAnswered, Action<long> onFinished);
 
     /// <summary>Whether a majority has the decision.</summary>
     public bool IsConfirmed { get; private set; }
 
     /// <summary>Waits for a majority. Before that the decision could still be lost, so no other shard may act on it.</summary>
-    public void Confirm() => parts.Peers!.WhenConfirmed(isConfirmed =>
+    public void Confirm() => otherShards.Peers!.WhenConfirmed(isConfirmed =>
     {
         IsConfirmed = isConfirmed && !_isOver;
         if (!IsConfirmed)
@@ -48,7 +54,7 @@ internal sealed class CommittingRound(
 
     public void Cron()
     {
-        if (parts.MonotonicMs - _sinceMs >= ClientWaitMaxMs)
+        if (server.MonotonicMs - _sinceMs >= ClientWaitMaxMs)
         {
             CloseLinks();
         }
@@ -64,13 +70,13 @@ internal sealed class CommittingRound(
     private void Send(int index)
     {
         RoundPart part = decided.Parts[index];
-        parts.Call(part.Shard, "COMMIT", new CommitRequest { Round = decided.Round, Part = part }, reply => OnAnswer(index, reply));
+        roundSteps.Call(part.Shard, "COMMIT", new CommitRequest { Round = decided.Round, Part = part }, reply => OnAnswer(index, reply));
     }
 
     private void OnAnswer(int index, RespValue? reply)
     {
         string shard = decided.Parts[index].Shard;
-        if (_isOver || (reply is null or { IsError: true } && !engine.Cluster!.View.IsDissolved(shard)))
+        if (_isOver || (reply is null or { IsError: true } && !scope.Cluster!.View.IsDissolved(shard)))
         {
             Repeat(() => Send(index));
             return;
@@ -78,7 +84,7 @@ internal sealed class CommittingRound(
 
         if (reply is { IsNull: true })
         {
-            engine.Server.Log(Warning, $"Shard {shard} has lost its part of transaction {decided.Round:x16}, as after an accepted loss. The other parts stand");
+            server.Log(Warning, $"Shard {shard} has lost its part of transaction {decided.Round:x16}, as after an accepted loss. The other parts stand");
         }
 
         _replies.Add(index, reply?.Items.Select(item => item.Bytes) ?? []);
@@ -90,19 +96,19 @@ internal sealed class CommittingRound(
 
     private void Finish()
     {
-        if (!parts.Admission.MayFinish)
+        if (!lockAdmission.MayFinish)
         {
             Repeat(Finish);
             return;
         }
 
         _isOver = true;
-        parts.RunAtomically(() =>
+        roundSteps.RunAtomically(() =>
         {
-            parts.Records.Propagate(new() { RoundFinished = decided.Round });
+            roundRecords.Propagate(new() { RoundFinished = decided.Round });
             _replies.Deliver(clients, isRecorded: true);
         });
-        parts.Coordinator.OnFinished(decided.Round);
+        onFinished(decided.Round);
         LeaveLane();
     }
 
@@ -111,7 +117,7 @@ internal sealed class CommittingRound(
         LeaveLane();
         if (!_isOver)
         {
-            parts.Peers!.Later(RetryPauseMs, () => (_isOver ? null : step)?.Invoke());
+            otherShards.Peers!.Later(RetryPauseMs, () => (_isOver ? null : step)?.Invoke());
         }
     }
 
@@ -123,5 +129,5 @@ internal sealed class CommittingRound(
 
     /// <summary>An error instead would let the link go on, and its later results would be stored before this one.</summary>
     private void CloseLinks() =>
-        clients.FindAll(wait => wait.IsCurrent).ForEach(wait => engine.Closing.Abort(wait.Session, "its transaction waits for another shard"));
+        clients.FindAll(wait => wait.IsCurrent).ForEach(wait => closer.Abort(wait.Session, "its transaction waits for another shard"));
 }

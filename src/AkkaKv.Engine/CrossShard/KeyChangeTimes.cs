@@ -1,3 +1,6 @@
+using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Observers;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values;
@@ -9,7 +12,7 @@ namespace AkkaKv.Engine.CrossShard;
 /// Each key has two entries in a table of fixed size, which it shares with other keys. So the answer may be too short, but is never too long. The table
 /// exists only while routers ask.
 /// </remarks>
-internal sealed class KeyChangeTimes(CommandEngine engine) : IKeyObserver
+internal sealed class KeyChangeTimes(KeyValueStore store, IServerControl server, ShardScope scope, KeyObservers observers) : IKeyObserver
 {
     private const int Entries = 16 * 1024;
     private const long UnusedMaxNanoseconds = 60_000_000_000;
@@ -21,7 +24,7 @@ internal sealed class KeyChangeTimes(CommandEngine engine) : IKeyObserver
 
     public bool IsWatching => _changedAt is not null;
 
-    private long Now => engine.Server.TimestampNanoseconds;
+    private long Now => server.TimestampNanoseconds;
 
     /// <summary>When a key has last changed at the latest, in monotonic nanoseconds.</summary>
     public long LastChangeOf(Database database, ReadOnlySpan<byte> key)
@@ -38,11 +41,11 @@ internal sealed class KeyChangeTimes(CommandEngine engine) : IKeyObserver
         {
             (_changedAt, _allChangedAt) = (new long[Entries], _askedAt);
             Array.Fill(_changedAt, long.MinValue);
-            engine.KeyChanges.Refresh();
+            observers.Refresh();
         }
 
         // A key that has just arrived, with its slot or by a placement rule, may have been deleted at its former shard.
-        if ((engine.Cluster?.NewestMap?.Version, engine.Placement.State.Generation) is var ownership && ownership != _ownership)
+        if ((scope.Cluster?.NewestMap?.Version, scope.Placement.Generation) is var ownership && ownership != _ownership)
         {
             (_ownership, _allChangedAt) = (ownership, _askedAt);
         }
@@ -55,7 +58,7 @@ internal sealed class KeyChangeTimes(CommandEngine engine) : IKeyObserver
         if (IsWatching && Now - _askedAt >= UnusedMaxNanoseconds)
         {
             _changedAt = null;
-            engine.KeyChanges.Refresh();
+            observers.Refresh();
         }
     }
 
@@ -71,7 +74,7 @@ internal sealed class KeyChangeTimes(CommandEngine engine) : IKeyObserver
 
     private (int First, int Second) EntriesOf(Database database, ReadOnlySpan<byte> key)
     {
-        ulong hash = MurmurHash.Of64(key, engine.Store.HashSeed) + (ulong)database.Index;
+        ulong hash = MurmurHash.Of64(key, store.HashSeed) + (ulong)database.Index;
         return ((int)(hash % Entries), (int)((hash >> 32) % Entries));
     }
 }

@@ -1,8 +1,12 @@
 using System.Text;
 using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Checks;
 using AkkaKv.Engine.Cluster;
-using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Migrations;
+using AkkaKv.Engine.Results;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.State;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
 
@@ -12,8 +16,14 @@ namespace AkkaKv.Engine.CrossShard;
 /// Decides whether this shard may lock keys for a round. A lock is a promise to execute, so everything that could refuse a command is checked here, and
 /// nothing later.
 /// </summary>
-internal sealed class LockAdmission(CommandEngine engine, CommandPreconditions preconditions, PartRunner runner)
+internal sealed class LockAdmission(
+    IServerControl server, IReplicationControl replication, MigratingKeys migratingKeys, ShardScope scope, OtherShards otherShards, CommandPauseState pause,
+    WriteThrottle throttle, QuorumAccessState quorum, WriteAuthority authority, RouterResults results, CommandPreconditions preconditions,
+    PartRunner partRunner, BackupFence fence)
 {
+    /// <summary>How the errors begin after which a router repeats a request.</summary>
+    public const string RetryPrefix = "TRYAGAIN A transaction across shards ";
+
     /// <summary>A router repeats the request until its <c>park-timeout</c>.</summary>
     public const string Unavailable = "TRYAGAIN A transaction across shards cannot use one of its shards now; nothing was executed";
 
@@ -22,22 +32,22 @@ internal sealed class LockAdmission(CommandEngine engine, CommandPreconditions p
         error.Split(' ')[0] is "OOM" or "MISCONF" || error.StartsWith("NOREPLICAS Not enough good", StringComparison.Ordinal);
 
     /// <summary>Whether this node has everything that its shard has acknowledged, and may begin to read or write for a round.</summary>
-    public bool Serves(LockKind kind, long nowMs) => engine.CrossShard.IsOn && (kind == LockKind.Read
-        ? engine.Replication.LeadsQuorum && engine.Shard is { Refusal: null, ReadsWait: false }
-        : engine.Results.MayRecord(nowMs));
+    public bool Serves(LockKind kind, long nowMs) => otherShards.IsOn && (kind == LockKind.Read
+        ? replication.LeadsQuorum && quorum is { Refusal: null, ReadsWait: false }
+        : results.MayRecord(nowMs));
 
     /// <summary>
     /// Whether this node may execute or forget a round that holds its locks. CLIENT PAUSE does not prevent that: the locks would outlast the pause, and a
     /// cutover would find half a transaction.
     /// </summary>
-    public bool MayFinish => engine.CrossShard.IsOn && engine.MaySendToReplicas && engine.Replication.LeadsQuorum && !engine.Pause.AwaitsLease
-        && engine.Server.Loading is null && engine.Shard is { Refusal: null, WriteRefusal: null } && engine.Cluster!.ShardName.Length > 0;
+    public bool MayFinish => otherShards.IsOn && authority.MaySendToReplicas && replication.LeadsQuorum && !pause.AwaitsLease
+        && server.Loading is null && quorum is { Refusal: null, WriteRefusal: null } && scope.Cluster!.ShardName.Length > 0;
 
     /// <summary>The error for a request for locks; null if it is admitted.</summary>
     public string? FindRefusal(LockRequest request, long nowMs)
     {
-        if (engine.Cluster is not { IsKnown: true } cluster || cluster.ShardName != request.Shard || !Serves(request.Kind, nowMs) || engine.MigratingKeys.Any
-            || (request.Part.LocksAll && cluster.IsDraining) || (request.Kind != LockKind.Read && !engine.CrossShard.Fence.Admits()))
+        if (scope.Cluster is not { IsKnown: true } cluster || cluster.ShardName != request.Shard || !Serves(request.Kind, nowMs) || migratingKeys.Any
+            || (request.Part.LocksAll && cluster.IsDraining) || (request.Kind != LockKind.Read && !fence.Admits()))
         {
             return Unavailable;
         }
@@ -69,9 +79,9 @@ internal sealed class LockAdmission(CommandEngine engine, CommandPreconditions p
             _ => "incr"u8,
         };
         (ClientSession session, CommandRow row, RequestArguments request) =
-            (runner.Session, engine.Table.Find(name)!, new OwnedRequestArguments(name.ToArray(), key).View);
+            (partRunner.Session, CommandTable.Default.Find(name)!, new OwnedRequestArguments(name.ToArray(), key).View);
         ReadOnlySpan<byte> refusal = preconditions.Check(session, row, request, nowMs);
-        if (refusal.IsEmpty && kind != LockKind.Read && engine.Throttle is { IsOn: true, Refusal: { } stalled })
+        if (refusal.IsEmpty && kind != LockKind.Read && throttle is { IsOn: true, Refusal: { } stalled })
         {
             refusal = stalled;
         }

@@ -1,5 +1,9 @@
 using System.Text;
+using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.CrossShard.Plans;
+using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.State;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
 using Google.Protobuf;
@@ -15,8 +19,14 @@ internal sealed class LockingRound
 {
     public const string NoAnswer = "TRYAGAIN A transaction across shards cannot reach one of its shards; nothing was executed";
 
-    private readonly CommandEngine _engine;
-    private readonly CrossShardTransactions _parts;
+    private readonly IServerControl _server;
+    private readonly ShardScope _scope;
+    private readonly KeyLocks _locks;
+    private readonly CrossShardStatistics _roundStatistics;
+    private readonly RoundSteps _roundSteps;
+    private readonly LockAdmission _lockAdmission;
+    private readonly SilentShards _silentShards;
+    private readonly RoundDecision.Factory _createDecision;
     private readonly long _id;
     private readonly List<BlockedOnShards> _requests;
     private readonly Action<string?> _onEnded;
@@ -37,21 +47,28 @@ internal sealed class LockingRound
     private int _awaited;
     private bool _isOver;
 
-    /// <param name="engine">The coordinator's engine.</param>
-    /// <param name="parts">The other parts of transactions across shards.</param>
     /// <param name="id">A random number that names the round.</param>
     /// <param name="requests">Requests of one kind for the same shards.</param>
     /// <param name="isOrdered">Whether the shards are asked one after the other.</param>
     /// <param name="onEnded">Gets the error, after the locks were released; or null, and must then call <see cref="Decide"/>.</param>
     /// <param name="former">The same round before its script missed a key. Its locks are kept and extended, so this one waits for none.</param>
     public LockingRound(
-        CommandEngine engine, CrossShardTransactions parts, long id, List<BlockedOnShards> requests, bool isOrdered, Action<string?> onEnded,
+        IServerControl server, ShardScope scope, KeyLocks locks, CrossShardStatistics roundStatistics, RoundSteps roundSteps, LockAdmission lockAdmission,
+        SilentShards silentShards, RoundDecision.Factory createDecision, long id, List<BlockedOnShards> requests, bool isOrdered, Action<string?> onEnded,
         LockingRound? former)
     {
         _isExtension = former is not null;
         _granted.AddRange(former?._granted ?? []);
-        (_engine, _parts, _id, _requests, _onEnded) = (engine, parts, id, requests, onEnded);
-        (_self, _kind) = (engine.Cluster!.ShardName, requests[0].Plan.Kind);
+        _server = server;
+        _scope = scope;
+        _locks = locks;
+        _roundStatistics = roundStatistics;
+        _roundSteps = roundSteps;
+        _lockAdmission = lockAdmission;
+        _silentShards = silentShards;
+        _createDecision = createDecision;
+        (_id, _requests, _onEnded) = (id, requests, onEnded);
+        (_self, _kind) = (_scope.Cluster!.ShardName, requests[0].Plan.Kind);
         foreach (string shard in requests[0].Plan.Shards.Keys)
         {
             _wanted[shard] = RequestFor(shard);
@@ -62,12 +79,15 @@ internal sealed class LockingRound
         _steps = new(isOrdered ? _wanted.Keys.Select(shard => new[] { shard }) : [[_self], others]);
     }
 
+    /// <summary>Creates an instance. The engine's composition supplies the other arguments of the constructor.</summary>
+    public delegate LockingRound Factory(long id, List<BlockedOnShards> requests, bool isOrdered, Action<string?> onEnded, LockingRound? former);
+
     public long Id => _id;
 
     /// <summary>After <see cref="Decide"/>: the request that needs further locks; null if there is none.</summary>
     public BlockedOnShards? Repeated { get; private set; }
 
-    private bool NeedsSilentShard => _wanted.Keys.Any(shard => !_granted.Contains(shard) && _parts.Silent.Has(shard));
+    private bool NeedsSilentShard => _wanted.Keys.Any(shard => !_granted.Contains(shard) && _silentShards.Has(shard));
 
     public void Advance()
     {
@@ -84,7 +104,7 @@ internal sealed class LockingRound
         {
             ValidateReads();
         }
-        else if (_parts.Admission.Serves(_kind, _parts.UnixMs))
+        else if (_lockAdmission.Serves(_kind, _server.UnixMs))
         {
             _isOver = true;
             _onEnded(null);
@@ -99,10 +119,10 @@ internal sealed class LockingRound
     {
         foreach ((string shard, long askedAtMs) in _askedAtMs)
         {
-            if (_parts.MonotonicMs - askedAtMs >= KeyLocks.SlowAfterMs)
+            if (_server.MonotonicMs - askedAtMs >= KeyLocks.SlowAfterMs)
             {
                 _askedAtMs.Remove(shard);
-                _parts.Silent.Suspect(shard);
+                _silentShards.Suspect(shard);
             }
         }
     }
@@ -115,7 +135,7 @@ internal sealed class LockingRound
         }
 
         _isOver = true;
-        _parts.Locks.Release(_local);
+        _locks.Release(_local);
         _granted.ForEach(Unlock);
         _onEnded(error);
     }
@@ -123,9 +143,9 @@ internal sealed class LockingRound
     /// <summary>Executes this shard's part, and commits the round. Returns null if nothing is left to do.</summary>
     public (RoundDecided Decided, List<BlockedOnShards> Clients)? Decide()
     {
-        _parts.Locks.Release(_local);
-        var decision = new RoundDecision(_engine, _parts, _id, _kind);
-        decision.Record.Slots.AddRange(KeyLocks.KeysOf(_wanted[_self].Part).Select(key => _engine.Cluster!.SlotOf(key.Key.Span)).Distinct());
+        _locks.Release(_local);
+        var decision = _createDecision(_id, _kind);
+        decision.Record.Slots.AddRange(KeyLocks.KeysOf(_wanted[_self].Part).Select(key => _scope.Cluster!.SlotOf(key.Key.Span)).Distinct());
         bool isFinished = decision.Make(_requests);
         Repeated = decision.Repeated;
         _granted.FindAll(shard => Repeated is null && decision.Record.Parts.All(part => part.Shard != shard)).ForEach(Unlock);
@@ -136,7 +156,7 @@ internal sealed class LockingRound
     {
         ShardKeys[] keys = [.. _requests.Select(wait => wait.Plan.Shards[shard])];
         HashSet<ByteString> written = [];
-        var part = new PartState { Round = _id, Coordinator = _self, MapVersion = _engine.Cluster!.View.Map!.Version };
+        var part = new PartState { Round = _id, Coordinator = _self, MapVersion = _scope.Cluster!.View.Map!.Version };
         part.LocksAll = Array.Exists(keys, one => one.LocksAll);
         part.Written.AddRange(keys.SelectMany(one => one.Written).Where(written.Add));
         part.Read.AddRange(keys.SelectMany(one => one.Read).Where(written.Add));
@@ -156,14 +176,14 @@ internal sealed class LockingRound
     {
         if (shard == _self)
         {
-            LockHere(_parts.UnixMs);
+            LockHere(_server.UnixMs);
             return;
         }
 
         // The last shard of a round that only reads keeps no lock: all others are held at the moment at which it reads.
         _wanted[shard].IsLast = isLast;
-        _askedAtMs[shard] = _parts.MonotonicMs;
-        _parts.Call(shard, "LOCK", _wanted[shard], reply => OnAnswer(shard, reply));
+        _askedAtMs[shard] = _server.MonotonicMs;
+        _roundSteps.Call(shard, "LOCK", _wanted[shard], reply => OnAnswer(shard, reply));
     }
 
     private void LockHere(long nowMs)
@@ -174,13 +194,13 @@ internal sealed class LockingRound
         }
 
         LockRequest request = _wanted[_self];
-        if ((NeedsSilentShard ? NoAnswer : _parts.Admission.FindRefusal(request, nowMs)) is { } refusal)
+        if ((NeedsSilentShard ? NoAnswer : _lockAdmission.FindRefusal(request, nowMs)) is { } refusal)
         {
             Fail(refusal);
             return;
         }
 
-        switch (_parts.Locks.StateOf(request.Part, _isExtension))
+        switch (_locks.StateOf(request.Part, _isExtension))
         {
             case LockState.Stuck:
                 Fail(Encoding.ASCII.GetString(LockedKeyCheck.Stuck));
@@ -189,11 +209,11 @@ internal sealed class LockingRound
                 Fail(RoundParticipant.Locked);
                 break;
             case LockState.Held:
-                _parts.Statistics.LockWaits++;
-                _parts.Locks.Wait(LockHere, request.Part.LocksAll);
+                _roundStatistics.LockWaits++;
+                _locks.Wait(LockHere, request.Part.LocksAll);
                 break;
             default:
-                _local = _parts.Locks.Take(request.Part);
+                _local = _locks.Take(request.Part);
                 Advance();
                 break;
         }
@@ -237,7 +257,7 @@ internal sealed class LockingRound
         _awaited = holders.Length;
         foreach (string shard in holders)
         {
-            _parts.Call(shard, "UNLOCK", new RoundList { Rounds = { _id } }, reply =>
+            _roundSteps.Call(shard, "UNLOCK", new RoundList { Rounds = { _id } }, reply =>
             {
                 if (reply is { IsError: false, Integer: 1 })
                 {
@@ -260,5 +280,5 @@ internal sealed class LockingRound
     }
 
     /// <summary>If this is lost, the shard asks what has become of the round.</summary>
-    private void Unlock(string shard) => _parts.Call(shard, "UNLOCK", new RoundList { Rounds = { _id } }, static _ => { });
+    private void Unlock(string shard) => _roundSteps.Call(shard, "UNLOCK", new RoundList { Rounds = { _id } }, static _ => { });
 }

@@ -1,3 +1,5 @@
+using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Host;
 using AkkaKv.Protocol.Records;
 using AkkaKv.Slots;
 
@@ -7,7 +9,7 @@ namespace AkkaKv.Engine.CrossShard;
 /// Asks coordinators about the parts that this shard still has, and forgets those whose round has ended. That releases the replies of finished rounds, and the
 /// locks of rounds whose coordinator has died before its decision. No lock is ever released on a timeout.
 /// </summary>
-internal sealed class PartCollector(CommandEngine engine, CrossShardTransactions parts)
+internal sealed class PartCollector(IServerControl server, ShardScope scope, RoundSteps roundSteps, RoundRecords roundRecords, LockAdmission lockAdmission)
 {
     /// <summary>A round that meets no fault is over long before.</summary>
     private const long AskAfterMs = 200;
@@ -16,13 +18,13 @@ internal sealed class PartCollector(CommandEngine engine, CrossShardTransactions
 
     public void Cron()
     {
-        if (parts.Records.Parts.Count == 0 || !parts.Admission.MayFinish)
+        if (roundRecords.Parts.Count == 0 || !lockAdmission.MayFinish)
         {
             return;
         }
 
-        ClusterView view = engine.Cluster!.View;
-        var due = parts.Records.Parts.Values.Where(part => parts.MonotonicMs - part.SinceMs >= AskAfterMs).Select(part => part.State);
+        ClusterView view = scope.Cluster!.View;
+        var due = roundRecords.Parts.Values.Where(part => server.MonotonicMs - part.SinceMs >= AskAfterMs).Select(part => part.State);
         foreach (var ofShard in due.GroupBy(part => part.Coordinator).ToArray())
         {
             // A shard gives its last slot away only when its rounds are finished.
@@ -33,7 +35,7 @@ internal sealed class PartCollector(CommandEngine engine, CrossShardTransactions
             else if (_asked.Add(ofShard.Key))
             {
                 var question = new RoundList { Shard = ofShard.Key, Rounds = { ofShard.Select(part => part.Round) } };
-                parts.Call(ofShard.Key, "ENDED", question, reply =>
+                roundSteps.Call(ofShard.Key, "ENDED", question, reply =>
                 {
                     _asked.Remove(question.Shard);
                     Forget(reply?.Items.Select(round => round.Integer) ?? []);
@@ -45,9 +47,9 @@ internal sealed class PartCollector(CommandEngine engine, CrossShardTransactions
     private void Forget(IEnumerable<long> rounds)
     {
         var ended = new RoundList { Rounds = { rounds } };
-        if (ended.Rounds.Count > 0 && parts.Admission.MayFinish)
+        if (ended.Rounds.Count > 0 && lockAdmission.MayFinish)
         {
-            parts.RunAtomically(() => parts.Records.Propagate(new() { PartsForgotten = ended }));
+            roundSteps.RunAtomically(() => roundRecords.Propagate(new() { PartsForgotten = ended }));
         }
     }
 }

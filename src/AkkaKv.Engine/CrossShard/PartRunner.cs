@@ -1,7 +1,12 @@
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Channels;
+using AkkaKv.Engine.Effects;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.State;
+using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
 using Google.Protobuf;
@@ -9,30 +14,25 @@ using Google.Protobuf;
 namespace AkkaKv.Engine.CrossShard;
 
 /// <summary>Runs the commands of a round at this shard, and takes their replies. All checks were made before the keys were locked.</summary>
-internal sealed class PartRunner(CommandEngine engine, CommandRunner runner) : ISessionHost
+internal sealed class PartRunner(
+    KeyValueStore store, ServerSettings settings, RunningRequest running, PubSubHub pubSub, CommandEffects effects, CommandRunner runner) : ISessionHost
 {
     /// <summary>The session in which the commands of another shard's clients run.</summary>
     public ClientSession Session => field ??= new ClientSession(0, this, "cross-shard", "", 0) { IsAuthenticated = true, IsRouted = true };
-
-    /// <summary>Whether such a command is running.</summary>
-    public bool IsRunning { get; private set; }
-
-    /// <summary>Whether a committed part is running. Its writes must remove expired keys even during a pause.</summary>
-    public bool IsCommitting { get; private set; }
 
     ConnectionBufferSizes ISessionHost.Buffers => default;
 
     /// <summary>Runs this shard's part of a committed round.</summary>
     public List<ByteString> RunCommitted(IEnumerable<PartCommand> commands, long nowMs)
     {
-        IsCommitting = true;
+        running.IsCommitting = true;
         try
         {
             return [.. commands.Select(command => Run(command, nowMs))];
         }
         finally
         {
-            IsCommitting = false;
+            running.IsCommitting = false;
         }
     }
 
@@ -41,7 +41,7 @@ internal sealed class PartRunner(CommandEngine engine, CommandRunner runner) : I
     {
         ClientSession session = Session;
         (session.DatabaseIndex, session.IsNoTouch) = (command.Database, command.IsNoTouch);
-        (session.Reply.RespVersion, session.Reply.ShortestDoubles) = (command.IsResp3 ? 3 : 2, engine.Settings.RepliesAsRedis8);
+        (session.Reply.RespVersion, session.Reply.ShortestDoubles) = (command.IsResp3 ? 3 : 2, settings.RepliesAsRedis8);
         var request = new OwnedRequestArguments([.. command.Words.Select(word => word.ToByteArray())]);
         return UnsafeByteOperations.UnsafeWrap(Run(session, request.View, nowMs));
     }
@@ -49,14 +49,14 @@ internal sealed class PartRunner(CommandEngine engine, CommandRunner runner) : I
     /// <summary>Runs a command in a session, as inside a transaction, and removes its reply from the session's output.</summary>
     public byte[] Run(ClientSession session, in RequestArguments request, long nowMs)
     {
-        if (engine.Table.FindForCall(request) is not { } row || !row.AcceptsCount(request.Count) || session.DatabaseIndex >= engine.Store.DatabaseCount)
+        if (CommandTable.Default.FindForCall(request) is not { } row || !row.AcceptsCount(request.Count) || session.DatabaseIndex >= store.DatabaseCount)
         {
             return "-ERR This shard does not have the command or its database\r\n"u8.ToArray();
         }
 
         long before = session.Output.Length;
-        IsRunning = true;
-        engine.PubSub.BeginReply(session);
+        running.IsInRound = true;
+        pubSub.BeginReply(session);
         try
         {
             runner.CallAsInTransaction(session, row, request, nowMs);
@@ -66,26 +66,26 @@ internal sealed class PartRunner(CommandEngine engine, CommandRunner runner) : I
         }
         finally
         {
-            IsRunning = false;
+            running.IsInRound = false;
             session.Output.Truncate(before);
-            engine.PubSub.EndReply();
+            pubSub.EndReply();
         }
     }
 
     /// <summary>Runs a command while a script may be running. It is propagated even if the script has turned that off.</summary>
     public byte[] RunAside(int database, in RequestArguments request, long nowMs)
     {
-        (ClientSession session, bool isSuspended) = (Session, engine.Propagation.IsSuspended);
-        (session.DatabaseIndex, engine.Propagation.IsSuspended) = (database, false);
+        (ClientSession session, bool isSuspended) = (Session, effects.IsPropagationSuspended);
+        (session.DatabaseIndex, effects.IsPropagationSuspended) = (database, false);
         try
         {
-            runner.CallAsInTransaction(session, engine.Table.FindForCall(request)!, request, nowMs);
+            runner.CallAsInTransaction(session, CommandTable.Default.FindForCall(request)!, request, nowMs);
             return session.Output.ToArray();
         }
         finally
         {
             session.Output.Restart();
-            engine.Propagation.IsSuspended = isSuspended;
+            effects.IsPropagationSuspended = isSuspended;
         }
     }
 

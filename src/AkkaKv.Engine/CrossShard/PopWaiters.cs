@@ -1,4 +1,9 @@
+using AkkaKv.Engine.Clients;
+using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Observers;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
 using Google.Protobuf;
@@ -9,7 +14,9 @@ namespace AkkaKv.Engine.CrossShard;
 /// The blocking pops and stream reads across shards that have found no element. The master of each key reports when it has one, without consuming it. That
 /// wakes one waiter, or all those of an XREAD. A waiter's next round looks at all its keys in order.
 /// </summary>
-internal sealed class PopWaiters(CommandEngine engine, CrossShardTransactions parts)
+internal sealed class PopWaiters(
+    KeyValueStore store, IReplicationControl replication, ShardScope scope, OtherShards otherShards, BlockingKeyWaitQueues awaitedKeys, BlockedSessions waiting,
+    RoundSteps roundSteps)
 {
     /// <summary>Each question needs a connection. The waiters for further keys look for themselves from time to time.</summary>
     private const int QuestionsMax = 256;
@@ -25,10 +32,10 @@ internal sealed class PopWaiters(CommandEngine engine, CrossShardTransactions pa
     /// <summary>Lets a pop time out or be unblocked while it belongs to no round. Returns its new state.</summary>
     public BlockedOnShards Park(BlockedOnShards wait)
     {
-        engine.Waiting.Remove(wait.Session);
+        waiting.Remove(wait.Session);
         BlockedOnShards parked = wait with { IsParked = true, DeadlineMs = wait.PopDeadlineMs!.Value };
         wait.Session.Blocked = parked;
-        engine.Waiting.Add(wait.Session);
+        waiting.Add(wait.Session);
         return parked;
     }
 
@@ -47,19 +54,19 @@ internal sealed class PopWaiters(CommandEngine engine, CrossShardTransactions pa
     }
 
     /// <summary>Wakes all waiters, because this node is no longer their master.</summary>
-    public void WakeAll() => Array.ForEach([.. _byKey.Values.SelectMany(waiters => waiters)], parts.Resume);
+    public void WakeAll() => Array.ForEach([.. _byKey.Values.SelectMany(waiters => waiters)], roundSteps.Resume);
 
     /// <summary>At the key's master: replies OK when the key has an element, and null after a while.</summary>
     public void Answer(CommandContext context, AwaitRequest request, AwaitedKeyReport report)
     {
         ReadOnlySpan<byte> key = request.Key.Span;
-        if (!engine.Owns(key) || engine.Replication.IsReplica || request.Database >= engine.Store.DatabaseCount)
+        if (!scope.Owns(key) || replication.IsReplica || request.Database >= store.DatabaseCount)
         {
             context.Reply.Error(LockAdmission.Unavailable);
             return;
         }
 
-        if (report.IsReady(engine.Store[request.Database], key, context.NowMs))
+        if (report.IsReady(store[request.Database], key, context.NowMs))
         {
             context.Reply.Ok();
             return;
@@ -69,7 +76,7 @@ internal sealed class PopWaiters(CommandEngine engine, CrossShardTransactions pa
         {
             DeadlineMs = context.NowMs + report.QuestionMaxMs,
         };
-        engine.AwaitedKeys.Add(context.Session, blocked, key);
+        awaitedKeys.Add(context.Session, blocked, key);
         context.Block(blocked);
     }
 
@@ -82,7 +89,7 @@ internal sealed class PopWaiters(CommandEngine engine, CrossShardTransactions pa
         (ClientSession session, var wait) = (context.Session, new BlockedOnPeer { DeadlineMs = long.MaxValue });
         var question = new AwaitRequest { Key = ByteString.CopyFrom(key), Database = session.DatabaseIndex };
         context.Block(wait);
-        parts.Call(engine.Cluster!.NewestMap?.OwnerOf(engine.Cluster.SlotOf(key)) ?? "", "LASTOF", question, reply =>
+        roundSteps.Call(scope.Cluster!.NewestMap?.OwnerOf(scope.Cluster.SlotOf(key)) ?? "", "LASTOF", question, reply =>
         {
             if (!ReferenceEquals(session.Blocked, wait))
             {
@@ -98,7 +105,7 @@ internal sealed class PopWaiters(CommandEngine engine, CrossShardTransactions pa
                 session.Reply.NullBulk();
             }
 
-            engine.Waiting.Finish(session);
+            waiting.Finish(session);
         });
     }
 
@@ -109,10 +116,10 @@ internal sealed class PopWaiters(CommandEngine engine, CrossShardTransactions pa
         {
             _byKey.Remove(key);
         }
-        else if (_questions < QuestionsMax && engine.Cluster!.View.Map!.OwnerOf(engine.Cluster.SlotOf(key.Key.Span)) is { } shard)
+        else if (_questions < QuestionsMax && scope.Cluster!.View.Map!.OwnerOf(scope.Cluster.SlotOf(key.Key.Span)) is { } shard)
         {
             _questions++;
-            parts.Call(shard, "AWAIT", key, reply =>
+            roundSteps.Call(shard, "AWAIT", key, reply =>
             {
                 _questions--;
                 OnAnswer(key, wakes: reply is { IsError: false, IsNull: false }, pauseMs: reply is null or { IsError: true } ? PollMs : WakePauseMs);
@@ -120,7 +127,7 @@ internal sealed class PopWaiters(CommandEngine engine, CrossShardTransactions pa
         }
         else
         {
-            parts.Peers!.Later(PollMs, () => OnAnswer(key, wakes: true, WakePauseMs));
+            otherShards.Peers!.Later(PollMs, () => OnAnswer(key, wakes: true, WakePauseMs));
         }
     }
 
@@ -129,10 +136,10 @@ internal sealed class PopWaiters(CommandEngine engine, CrossShardTransactions pa
         while (wakes && _byKey[key].TryDequeue(out BlockedOnShards? wait))
         {
             wakes = !wait.IsCurrent || key.Stream is { HasGroup: false };
-            parts.Resume(wait);
+            roundSteps.Resume(wait);
         }
 
-        parts.Peers!.Later(pauseMs, () => Ask(key));
+        otherShards.Peers!.Later(pauseMs, () => Ask(key));
     }
 
     private sealed record BlockedOnPeer : BlockedState

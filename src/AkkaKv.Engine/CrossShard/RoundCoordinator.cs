@@ -1,4 +1,7 @@
+using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.CrossShard.Plans;
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Scripts;
 using AkkaKv.Protocol.Records;
 
 namespace AkkaKv.Engine.CrossShard;
@@ -9,7 +12,9 @@ namespace AkkaKv.Engine.CrossShard;
 /// round runs, and the next round takes all of them.
 /// <para>Requests do not share a round if they have WATCH or a script, or write depending on what they read.</para>
 /// </remarks>
-internal sealed class RoundCoordinator(CommandEngine engine, CrossShardTransactions parts)
+internal sealed class RoundCoordinator(
+    IServerControl server, OtherShards otherShards, CrossShardStatistics roundStatistics, RoundSteps roundSteps, RoundRecords roundRecords,
+    LockAdmission lockAdmission, PopWaiters pops, LockingRound.Factory createLockingRound, CommittingRound.Factory createCommittingRound)
 {
     private const int BatchRequestsMax = 512;
     private const int BatchBytesMax = 1024 * 1024;
@@ -27,14 +32,14 @@ internal sealed class RoundCoordinator(CommandEngine engine, CrossShardTransacti
     private readonly Dictionary<long, CommittingRound> _committing = [];
 
     /// <summary>Whether a decided round has no <see cref="CommittingRound"/>, as after a promotion.</summary>
-    public bool HasOrphans => parts.Records.Decided.Count > _committing.Count;
+    public bool HasOrphans => roundRecords.Decided.Count > _committing.Count;
 
     /// <summary>Whether a round has executed its part here, and has yet to tell the other shards.</summary>
     public bool HasUnannounced => HasOrphans || _committing.Values.Any(round => !round.IsConfirmed);
 
     public bool IsLocking => _locking.Count > 0;
 
-    public bool IsActive(long round) => _locking.ContainsKey(round) || parts.Records.Decided.ContainsKey(round);
+    public bool IsActive(long round) => _locking.ContainsKey(round) || roundRecords.Decided.ContainsKey(round);
 
     public void Submit(BlockedOnShards wait)
     {
@@ -45,15 +50,15 @@ internal sealed class RoundCoordinator(CommandEngine engine, CrossShardTransacti
         }
 
         lane.Waiting.Enqueue(wait);
-        parts.IsDue = true;
+        roundSteps.IsDue = true;
     }
 
     /// <summary>Starts the rounds that may start. Call it outside of any command.</summary>
     public void Advance()
     {
-        if (HasOrphans && parts.Admission.MayFinish)
+        if (HasOrphans && lockAdmission.MayFinish)
         {
-            foreach (RoundDecided decided in parts.Records.Decided.Values.Where(round => !_committing.ContainsKey(round.Round)).ToArray())
+            foreach (RoundDecided decided in roundRecords.Decided.Values.Where(round => !_committing.ContainsKey(round.Round)).ToArray())
             {
                 Commit(decided, clients: [], onAnswered: null);
             }
@@ -88,8 +93,6 @@ internal sealed class RoundCoordinator(CommandEngine engine, CrossShardTransacti
         _committing.Clear();
     }
 
-    public void OnFinished(long round) => _committing.Remove(round);
-
     /// <summary>Dispatches a request again, after a pause that grows with its failures.</summary>
     public void Retry(BlockedOnShards wait, string error)
     {
@@ -98,24 +101,24 @@ internal sealed class RoundCoordinator(CommandEngine engine, CrossShardTransacti
             return;
         }
 
-        parts.Statistics.Retries++;
-        wait.FailingSinceMs ??= parts.MonotonicMs;
+        roundStatistics.Retries++;
+        wait.FailingSinceMs ??= server.MonotonicMs;
         long pauseMs = Math.Min(PauseMaxMs, 1 << Math.Min(wait.Failures++, PauseMaxMs / 8));
         if (error.StartsWith("OOM ", StringComparison.Ordinal) && wait.Plan is { IsTransaction: false, Commands: [ScriptPlan { LacksMemory: false }] })
         {
             (wait.Plan.Undeclared ??= new UndeclaredKeys()).LacksMemory = true;
         }
         else if (LockAdmission.IsFinal(error) || error == RoundParticipant.WatchEnded
-            || (wait.PopDeadlineMs is null && parts.MonotonicMs - wait.FailingSinceMs >= RetryMaxMs))
+            || (wait.PopDeadlineMs is null && server.MonotonicMs - wait.FailingSinceMs >= RetryMaxMs))
         {
-            (wait.Error, pauseMs) = (LockAdmission.IsFinal(error) || error.StartsWith(CrossShardTransactions.RetryPrefix, StringComparison.Ordinal)
+            (wait.Error, pauseMs) = (LockAdmission.IsFinal(error) || error.StartsWith(LockAdmission.RetryPrefix, StringComparison.Ordinal)
                 ? error
                 : LockAdmission.Unavailable, 0);
         }
 
         // Workers take an error of a blocking pop for fatal, so it is tried until its own timeout.
-        BlockedOnShards paused = wait is { PopDeadlineMs: not null, Error: null } ? parts.Pops.Park(wait) : wait;
-        parts.Peers!.Later(pauseMs, () => parts.Resume(paused));
+        BlockedOnShards paused = wait is { PopDeadlineMs: not null, Error: null } ? pops.Park(wait) : wait;
+        otherShards.Peers!.Later(pauseMs, () => roundSteps.Resume(paused));
     }
 
     private static List<BlockedOnShards> TakeBatch(Lane lane)
@@ -135,8 +138,8 @@ internal sealed class RoundCoordinator(CommandEngine engine, CrossShardTransacti
 
     private void Begin(Lane lane, List<BlockedOnShards> batch, bool isOrdered, LockingRound? former = null)
     {
-        long id = former?.Id ?? parts.NewRoundId();
-        var round = _locking[id] = new LockingRound(engine, parts, id, batch, isOrdered, error => OnLockingEnded(id, lane, batch, error), former);
+        long id = former?.Id ?? NewRoundId();
+        var round = _locking[id] = createLockingRound(id, batch, isOrdered, error => OnLockingEnded(id, lane, batch, error), former);
         round.Advance();
     }
 
@@ -146,7 +149,7 @@ internal sealed class RoundCoordinator(CommandEngine engine, CrossShardTransacti
         _locking.Remove(id, out LockingRound? round);
         if (error == RoundParticipant.Locked)
         {
-            parts.Statistics.Retries++;
+            roundStatistics.Retries++;
             Begin(lane, batch, isOrdered: true);
         }
         else if (error is not null)
@@ -178,12 +181,21 @@ internal sealed class RoundCoordinator(CommandEngine engine, CrossShardTransacti
     }
 
     private void Commit(RoundDecided decided, List<BlockedOnShards> clients, Action? onAnswered) =>
-        (_committing[decided.Round] = new CommittingRound(engine, parts, decided, clients, onAnswered)).Confirm();
+        (_committing[decided.Round] = createCommittingRound(decided, clients, onAnswered, OnFinished)).Confirm();
+
+    private long NewRoundId()
+    {
+        Span<byte> random = stackalloc byte[sizeof(long)];
+        server.FillRandom(random);
+        return BitConverter.ToInt64(random);
+    }
+
+    private void OnFinished(long round) => _committing.Remove(round);
 
     private void Leave(Lane lane)
     {
         lane.Running--;
-        parts.IsDue = true;
+        roundSteps.IsDue = true;
     }
 
     private sealed class Lane(bool isAlone)

@@ -1,7 +1,15 @@
 using System.Text;
+using AkkaKv.Engine.Clients;
+using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.CrossShard.Plans;
-using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Effects;
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Observers;
+using AkkaKv.Engine.Results;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.State;
+using AkkaKv.Engine.Storage;
+using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
 using Google.Protobuf;
@@ -12,13 +20,19 @@ namespace AkkaKv.Engine.CrossShard;
 /// Commits a round that holds all its locks. It executes the coordinator's own commands, and in the same transaction of the replication stream records the
 /// other shards' commands and how to build the replies. The round takes effect exactly if a majority gets that transaction.
 /// </summary>
-internal sealed class RoundDecision(CommandEngine engine, CrossShardTransactions parts, long round, LockKind kind)
+internal sealed class RoundDecision(
+    KeyValueStore store, IServerControl server, RunningRequest running, ShardScope scope, WatchedKeys watchedKeys, ClientSessionCloser closer,
+    CommandEffects effects, AccessClocks clocks, RouterResults results, CrossShardStatistics roundStatistics, RoundSteps roundSteps, RoundRecords roundRecords,
+    PartRunner partRunner, PopWaiters pops, ScriptRestarts restarts, RoundReplies.Factory createReplies, long round, LockKind kind)
 {
     /// <summary>The index of the part that has the replies which are known already.</summary>
     private const int Known = 0;
 
     private ClientSession? _session;
     private long _sentBytes;
+
+    /// <summary>Creates an instance. The engine's composition supplies the other arguments of the constructor.</summary>
+    public delegate RoundDecision Factory(long round, LockKind kind);
 
     public RoundDecided Record { get; } = new() { Round = round, Parts = { new RoundPart() } };
 
@@ -29,30 +43,30 @@ internal sealed class RoundDecision(CommandEngine engine, CrossShardTransactions
     public BlockedOnShards? Repeated { get; private set; }
 
     /// <summary>The coordinator's shard.</summary>
-    public string Shard => engine.Cluster!.ShardName;
+    public string Shard => scope.Cluster!.ShardName;
 
     private bool OnlyReads => kind == LockKind.Read;
 
-    public long NowMs { get; } = parts.UnixMs;
+    public long NowMs { get; } = server.UnixMs;
 
     /// <summary>Decides the requests in order. Returns true if no other shard has anything to execute, so that they are answered already.</summary>
     public bool Make(List<BlockedOnShards> requests)
     {
-        engine.SetEntryClock(NowMs);
-        parts.RunAtomically(() =>
+        clocks.SetEntryClock(NowMs);
+        roundSteps.RunAtomically(() =>
         {
             requests.ForEach(Add);
             if (Record.Parts.Count > 1)
             {
-                parts.Records.Propagate(new() { RoundDecided = Record });
+                roundRecords.Propagate(new() { RoundDecided = Record });
             }
             else
             {
-                new RoundReplies(engine, Record).Deliver(Clients, isRecorded: !OnlyReads);
+                createReplies(Record).Deliver(Clients, isRecorded: !OnlyReads);
             }
         });
-        parts.Statistics.Rounds++;
-        parts.Statistics.Requests += Clients.Count;
+        roundStatistics.Rounds++;
+        roundStatistics.Requests += Clients.Count;
         return Record.Parts.Count == 1;
     }
 
@@ -75,7 +89,7 @@ internal sealed class RoundDecision(CommandEngine engine, CrossShardTransactions
     public bool HasRoomFor(long bytes) => bytes == 0 || _sentBytes + bytes <= CopyPlan.BytesMax;
 
     /// <summary>The memory of one of this shard's keys; 0 if it does not exist.</summary>
-    public long MemoryOf(int database, byte[] key) => engine.Store[database].Find(key) is { Exists: true } entry ? entry.MemoryUsage : 0;
+    public long MemoryOf(int database, byte[] key) => store[database].Find(key) is { Exists: true } entry ? entry.MemoryUsage : 0;
 
     /// <summary>Has a command run at its shard. Returns the part that has its reply, which <see cref="AddReply"/> must name.</summary>
     public int Run(ShardCommand command)
@@ -118,19 +132,19 @@ internal sealed class RoundDecision(CommandEngine engine, CrossShardTransactions
     public byte[] RunInSession(OwnedRequestArguments request)
     {
         // A request that only reads leaves no trace of its copies in the replication stream.
-        engine.Propagation.IsSuspended = OnlyReads && parts.Copies is not null;
+        effects.IsPropagationSuspended = OnlyReads && running.Copies is not null;
         try
         {
-            return parts.Runner.Run(_session!, request.View, NowMs);
+            return partRunner.Run(_session!, request.View, NowMs);
         }
         finally
         {
-            engine.Propagation.IsSuspended = false;
+            effects.IsPropagationSuspended = false;
         }
     }
 
     /// <summary>Names the copies on which commands run, until it is called with null.</summary>
-    public void Use(KeyCopies? copies) => parts.Copies = copies;
+    public void Use(KeyCopies? copies) => running.Copies = copies;
 
     private byte[] RunHere(ShardCommand command)
     {
@@ -151,7 +165,7 @@ internal sealed class RoundDecision(CommandEngine engine, CrossShardTransactions
         ClientSession session = _session = wait.Session;
         if (wait.IsCurrent && session.Host.HasHungUp)
         {
-            engine.Closing.Abort(session, "its client has hung up");
+            closer.Abort(session, "its client has hung up");
         }
 
         // A router whose link is closed is told that its request has had no effect.
@@ -160,15 +174,15 @@ internal sealed class RoundDecision(CommandEngine engine, CrossShardTransactions
             return;
         }
 
-        if (wait.Plan.IsTransaction && (session.Watched.IsDirty || WatchedKeys.HasExpired(session, engine.Store, NowMs)))
+        if (wait.Plan.IsTransaction && (session.Watched.IsDirty || WatchedKeys.HasExpired(session, store, NowMs)))
         {
-            parts.Resume(wait);
+            roundSteps.Resume(wait);
             return;
         }
 
         if (wait is { PopDeadlineMs: not null, Plan.Commands: [var pop] } && pop.FindAwaited(this) is { } keys)
         {
-            parts.Pops.Await(parts.Pops.Park(wait with { Request = pop.Pin(wait.Request) }), keys);
+            pops.Await(pops.Park(wait with { Request = pop.Pin(wait.Request) }), keys);
             return;
         }
 
@@ -179,7 +193,7 @@ internal sealed class RoundDecision(CommandEngine engine, CrossShardTransactions
         }
         else if (scripts.TryDecide(this, () => Accept(wait)) is { } missed)
         {
-            Repeated = parts.Restarts.Repeat(wait, missed);
+            Repeated = restarts.Repeat(wait, missed);
         }
     }
 
@@ -188,12 +202,12 @@ internal sealed class RoundDecision(CommandEngine engine, CrossShardTransactions
     {
         ClientSession session = wait.Session;
         Clients.Add(wait);
-        Record.Requests.Add(OnlyReads ? new RoundRequest() : engine.Recorder.Postpone(session.Link!));
+        Record.Requests.Add(OnlyReads ? new RoundRequest() : results.Postpone(session.Link!));
         if (wait.Plan.IsTransaction)
         {
             AddKnownReply(Encoding.ASCII.GetBytes($"*{session.Transaction!.Commands.Count}\r\n"));
             session.Transaction = null;
-            engine.WatchedKeys.Unwatch(session);
+            watchedKeys.Unwatch(session);
         }
     }
 }

@@ -1,5 +1,11 @@
+using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Observers;
+using AkkaKv.Engine.Results;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.State;
+using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
 using Google.Protobuf;
@@ -8,13 +14,16 @@ namespace AkkaKv.Engine.CrossShard;
 
 /// <summary>Answers the coordinators of other shards: locks keys for a round, executes its commands, or forgets it.</summary>
 /// <remarks>Each reply waits for the quorum, so a coordinator learns only what a successor of this master knows too.</remarks>
-internal sealed class RoundParticipant(CommandEngine engine, CrossShardTransactions parts)
+internal sealed class RoundParticipant(
+    KeyValueStore store, IServerControl server, ShardScope scope, KeyLocks locks, LockedKeyCheck keyCheck, RouterResults results,
+    CrossShardStatistics roundStatistics, RoundSteps roundSteps, RoundRecords roundRecords, PartRunner partRunner, LockAdmission lockAdmission,
+    RoundCoordinator coordinator)
 {
     /// <summary>The reply to a request for locks that must not wait.</summary>
     public const string Locked = "LOCKED Another transaction has one of the keys";
 
     /// <summary>The reply if a link that watched keys here has ended. Only its router can watch them again.</summary>
-    public const string WatchEnded = CrossShardTransactions.RetryPrefix + "has lost the WATCH at one of its shards; nothing was executed";
+    public const string WatchEnded = LockAdmission.RetryPrefix + "has lost the WATCH at one of its shards; nothing was executed";
 
     /// <summary>The locks of a round that only reads end by themselves. Its coordinator notices that, and begins again.</summary>
     private const long ReadLockMaxMs = 1_000;
@@ -27,7 +36,7 @@ internal sealed class RoundParticipant(CommandEngine engine, CrossShardTransacti
     public void Lock(CommandContext context, LockRequest request)
     {
         PartState part = request.Part;
-        ClientSession?[] watchers = [.. request.WatchLinks.Select(engine.Results.FindSession)];
+        ClientSession?[] watchers = [.. request.WatchLinks.Select(results.FindSession)];
         WatchedKey[] watched = [.. watchers.SelectMany(watcher => watcher?.Watched.Keys ?? [])];
         if (Array.Exists(watchers, watcher => watcher is null or { Watched.Count: 0 }))
         {
@@ -35,34 +44,34 @@ internal sealed class RoundParticipant(CommandEngine engine, CrossShardTransacti
             return;
         }
 
-        if (!Array.TrueForAll(watched, key => engine.Owns(key.Key)))
+        if (!Array.TrueForAll(watched, key => scope.Owns(key.Key)))
         {
             context.Reply.NullArray();
             return;
         }
 
         part.Read.AddRange(watched.Select(key => ByteString.CopyFrom(key.Key)));
-        if (parts.Admission.FindRefusal(request, context.NowMs) is { } refusal)
+        if (lockAdmission.FindRefusal(request, context.NowMs) is { } refusal)
         {
             context.Reply.Error(refusal);
             return;
         }
 
-        switch (parts.Locks.StateOf(part, isExtension: parts.Records.Parts.ContainsKey(part.Round)))
+        switch (locks.StateOf(part, isExtension: roundRecords.Parts.ContainsKey(part.Round)))
         {
             case LockState.Stuck:
                 context.Reply.Error(LockedKeyCheck.Stuck);
                 return;
             case LockState.Held when request.MayWait:
-                parts.Statistics.LockWaits++;
-                context.Block(parts.KeyCheck.Wait(context.Session, context.Args, part.LocksAll));
+                roundStatistics.LockWaits++;
+                context.Block(keyCheck.Wait(context.Session, context.Args, part.LocksAll));
                 return;
             case LockState.Held:
                 context.Reply.Error(Locked);
                 return;
         }
 
-        if (Array.Exists(watchers, watcher => watcher!.Watched.IsDirty || WatchedKeys.HasExpired(watcher, engine.Store, context.NowMs)))
+        if (Array.Exists(watchers, watcher => watcher!.Watched.IsDirty || WatchedKeys.HasExpired(watcher, store, context.NowMs)))
         {
             ReplyAfterQuorum(context).NullArray();
             return;
@@ -79,30 +88,30 @@ internal sealed class RoundParticipant(CommandEngine engine, CrossShardTransacti
             return;
         }
 
-        if (parts.Records.Parts.GetValueOrDefault(request.Round) is { Locks: { } locks, State: var locked })
+        if (roundRecords.Parts.GetValueOrDefault(request.Round) is { Locks: { } held, State: var locked })
         {
             var executed = new PartState { Round = locked.Round, Coordinator = locked.Coordinator, MapVersion = locked.MapVersion, IsExecuted = true };
-            parts.Locks.Release(locks);
-            parts.RunAtomically(() =>
+            locks.Release(held);
+            roundSteps.RunAtomically(() =>
             {
                 // At the time of the lock, so that no key has expired since it was judged.
-                executed.Replies.AddRange(parts.Runner.RunCommitted(request.Part.Commands, locked.UnixMs));
-                parts.Records.Propagate(new() { Part = executed });
+                executed.Replies.AddRange(partRunner.RunCommitted(request.Part.Commands, locked.UnixMs));
+                roundRecords.Propagate(new() { Part = executed });
             });
         }
 
-        ReplyWith(ReplyAfterQuorum(context), parts.Records.Parts.GetValueOrDefault(request.Round)?.State.Replies);
+        ReplyWith(ReplyAfterQuorum(context), roundRecords.Parts.GetValueOrDefault(request.Round)?.State.Replies);
     }
 
     /// <summary>Releases the locks of a round that has nothing to execute here. Replies 1 if a round that only reads has had them all the time.</summary>
     public void Unlock(CommandContext context, RoundList request)
     {
         long round = request.Rounds.FirstOrDefault();
-        bool wasHeld = _readLocks.Remove(round, out HeldLocks? held) && parts.Admission.Serves(LockKind.Read, context.NowMs);
-        parts.Locks.Release(held);
-        if (parts.Records.Parts.ContainsKey(round) && parts.Admission.MayFinish)
+        bool wasHeld = _readLocks.Remove(round, out HeldLocks? held) && lockAdmission.Serves(LockKind.Read, context.NowMs);
+        locks.Release(held);
+        if (roundRecords.Parts.ContainsKey(round) && lockAdmission.MayFinish)
         {
-            parts.Records.Propagate(new() { PartsForgotten = new() { Rounds = { round } } });
+            roundRecords.Propagate(new() { PartsForgotten = new() { Rounds = { round } } });
         }
 
         context.Session.HasTouchedData = context.Session.HasRunDataCommand = true;
@@ -114,7 +123,7 @@ internal sealed class RoundParticipant(CommandEngine engine, CrossShardTransacti
     {
         if (MayWriteFor(context, request.Shard))
         {
-            long[] ended = [.. request.Rounds.Where(round => !parts.Coordinator.IsActive(round))];
+            long[] ended = [.. request.Rounds.Where(round => !coordinator.IsActive(round))];
             ReplyAfterQuorum(context).Array(ended.Length);
             Array.ForEach(ended, round => context.Reply.Integer(round));
         }
@@ -125,10 +134,10 @@ internal sealed class RoundParticipant(CommandEngine engine, CrossShardTransacti
     {
         foreach ((long round, HeldLocks held) in _readLocks)
         {
-            if (endsAll || parts.MonotonicMs - held.SinceMs >= ReadLockMaxMs)
+            if (endsAll || server.MonotonicMs - held.SinceMs >= ReadLockMaxMs)
             {
                 _readLocks.Remove(round);
-                parts.Locks.Release(held);
+                locks.Release(held);
             }
         }
     }
@@ -158,21 +167,21 @@ internal sealed class RoundParticipant(CommandEngine engine, CrossShardTransacti
     {
         (PartState part, ClientSession session) = (request.Part, context.Session);
         List<ByteString> replies = [];
-        (part.UnixMs, parts.Runner.Session.RevealedOffset) = (context.NowMs, 0);
-        parts.RunAtomically(() =>
+        (part.UnixMs, partRunner.Session.RevealedOffset) = (context.NowMs, 0);
+        roundSteps.RunAtomically(() =>
         {
-            replies.AddRange(request.Probes.Select(probe => parts.Runner.Run(probe, context.NowMs)));
+            replies.AddRange(request.Probes.Select(probe => partRunner.Run(probe, context.NowMs)));
             if (request.Kind != LockKind.Read)
             {
-                parts.Records.Propagate(new() { Part = part });
+                roundRecords.Propagate(new() { Part = part });
             }
             else if (!request.IsLast && !_readLocks.ContainsKey(part.Round))
             {
-                _readLocks[part.Round] = parts.Locks.Take(part);
+                _readLocks[part.Round] = locks.Take(part);
             }
         });
 
-        long revealed = request.Kind != LockKind.Read || revealsAll ? long.MaxValue : Math.Max(session.RevealedOffset, parts.Runner.Session.RevealedOffset);
+        long revealed = request.Kind != LockKind.Read || revealsAll ? long.MaxValue : Math.Max(session.RevealedOffset, partRunner.Session.RevealedOffset);
         ReplyWith(ReplyAfterQuorum(context), replies);
         session.RevealedOffset = revealed;
     }
@@ -180,7 +189,7 @@ internal sealed class RoundParticipant(CommandEngine engine, CrossShardTransacti
     /// <summary>The name is checked because a node can come back at the same address in another shard.</summary>
     private bool MayWriteFor(CommandContext context, string shard)
     {
-        bool mayWrite = engine.Cluster?.ShardName == shard && parts.Admission.MayFinish;
+        bool mayWrite = scope.Cluster?.ShardName == shard && lockAdmission.MayFinish;
         if (!mayWrite)
         {
             context.Reply.Error(LockAdmission.Unavailable);

@@ -1,3 +1,7 @@
+using AkkaKv.Engine.Effects;
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.State;
+using AkkaKv.Engine.Storage;
 using AkkaKv.Protocol.Records;
 
 namespace AkkaKv.Engine.CrossShard;
@@ -16,7 +20,7 @@ internal sealed class StoredPart(PartState state, HeldLocks? locks, long sinceMs
 }
 
 /// <summary>The state of rounds that must survive a failover. Only records change it, so it always matches the keys.</summary>
-internal sealed class RoundRecords(CommandEngine engine, KeyLocks locks)
+internal sealed class RoundRecords(IServerControl server, KeyLocks locks, CommandEffects effects, MaxMemoryAccounting memory)
 {
     private readonly Dictionary<long, StoredPart> _parts = [];
     private readonly Dictionary<long, RoundDecided> _decided = [];
@@ -27,12 +31,12 @@ internal sealed class RoundRecords(CommandEngine engine, KeyLocks locks)
     public IReadOnlyDictionary<long, RoundDecided> Decided => _decided;
 
     /// <summary>The encoded size of all of this.</summary>
-    public long Bytes { get; private set; }
+    public long Bytes { get => memory.RoundRecordBytes; private set => memory.RoundRecordBytes = value; }
 
     /// <summary>At a master, writes a record into the stream and applies it.</summary>
     public void Propagate(StreamRecord record)
     {
-        engine.Propagation.AddRecord(RoundRecordTrimmer.Trim(record));
+        effects.PropagateRecord(RoundRecordTrimmer.Trim(record));
         TryApply(record);
     }
 
@@ -43,7 +47,7 @@ internal sealed class RoundRecords(CommandEngine engine, KeyLocks locks)
         {
             case { Part: { } part }:
                 RemovePart(part.Round);
-                _parts[part.Round] = new StoredPart(part, part.IsExecuted ? null : locks.Take(part), engine.CrossShard.MonotonicMs);
+                _parts[part.Round] = new StoredPart(part, part.IsExecuted ? null : locks.Take(part), server.MonotonicMs);
                 Bytes += part.CalculateSize();
                 return true;
             case { PartsForgotten: { } forgotten }:

@@ -1,19 +1,27 @@
 using System.Buffers;
 using System.Buffers.Text;
 using System.Text;
+using AkkaKv.Engine.Clients;
 using AkkaKv.Engine.CrossShard.Plans;
+using AkkaKv.Engine.Effects;
+using AkkaKv.Engine.Propagation;
+using AkkaKv.Engine.Results;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.State;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
 
 namespace AkkaKv.Engine.CrossShard;
 
 /// <summary>Builds the replies to a round's requests from the replies of its parts, and delivers them.</summary>
-internal sealed class RoundReplies(CommandEngine engine, RoundDecided decided)
+internal sealed class RoundReplies(ResultRecorder recorder, BlockedSessions waiting, CommandEffects effects, RouterResults results, RoundDecided decided)
 {
     private readonly Queue<byte[]>[] _byPart = [.. decided.Parts.Select(part => new Queue<byte[]>(part.Replies.Select(reply => reply.ToByteArray())))];
 
     private static ReadOnlySpan<byte> Lost => "-UNKNOWNOUTCOME A shard no longer knows its part of the transaction\r\n"u8;
+
+    /// <summary>Creates an instance. The engine's composition supplies the other arguments of the constructor.</summary>
+    public delegate RoundReplies Factory(RoundDecided decided);
 
     public void Add(int part, IEnumerable<byte[]> replies) => _byPart[part] = new Queue<byte[]>(replies);
 
@@ -33,7 +41,7 @@ internal sealed class RoundReplies(CommandEngine engine, RoundDecided decided)
 
             if (isRecorded)
             {
-                engine.Results.Store(decided.Requests[i], reply.WrittenSpan);
+                results.Store(decided.Requests[i], reply.WrittenSpan);
             }
 
             if (i < clients.Count && clients[i].IsCurrent)
@@ -50,7 +58,7 @@ internal sealed class RoundReplies(CommandEngine engine, RoundDecided decided)
         session.Output.Write(reply);
         if (!isRecorded)
         {
-            engine.Recorder.EndRequest(session, start, isAnswered: true);
+            recorder.EndRequest(session, start, isAnswered: true);
         }
 
         // No other shard knows what this client has read, and an invalidation from one could have overtaken the reply.
@@ -58,11 +66,11 @@ internal sealed class RoundReplies(CommandEngine engine, RoundDecided decided)
         {
             tracking.IsCachingGiven = false;
             var read = wait.Plan.Shards.Values.SelectMany(keys => wait.Plan.Commands is [ScriptPlan] ? keys.Read.Concat(keys.Written) : keys.Read);
-            engine.Tracking.InvalidateFor(session, read.Select(key => key.ToByteArray()).Where(key => !KeyCopies.IsCopy(key)));
+            effects.InvalidateFor(session, read.Select(key => key.ToByteArray()).Where(key => !KeyCopies.IsCopy(key)));
         }
 
         (session.HasTouchedData, session.HasRunDataCommand, session.RevealedOffset) = (true, true, long.MaxValue);
-        engine.Waiting.Finish(session);
+        waiting.Finish(session);
     }
 
     private void Merge(ReplyPiece piece, ArrayBufferWriter<byte> output)

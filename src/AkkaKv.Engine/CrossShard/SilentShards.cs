@@ -6,7 +6,7 @@ namespace AkkaKv.Engine.CrossShard;
 /// The shards that may hang. No round takes locks while it needs one of them, because each such round would delay the healthy shards until its call times out.
 /// </summary>
 /// <remarks>A round may also wait for a lock or a large value. So a probe clears a shard, and running rounds are left alone.</remarks>
-internal sealed class SilentShards(CrossShardTransactions parts)
+internal sealed class SilentShards(RoundSteps roundSteps)
 {
     private readonly HashSet<string> _suspected = [];
     private readonly HashSet<string> _probed = [];
@@ -34,7 +34,7 @@ internal sealed class SilentShards(CrossShardTransactions parts)
     {
         if (_probed.Add(shard))
         {
-            parts.Call(shard, "ENDED", new RoundList { Shard = shard }, reply =>
+            roundSteps.Call(shard, "ENDED", new RoundList { Shard = shard }, reply =>
             {
                 _probed.Remove(shard);
                 if (reply is not null)

@@ -1,4 +1,4 @@
-using AkkaKv.Keyspace;
+using AkkaKv.Engine.Sessions;
 
 namespace AkkaKv.Engine.Execution;
 
@@ -10,17 +10,8 @@ namespace AkkaKv.Engine.Execution;
 /// Every method gets the blocked session's context: the request in <see cref="CommandContext.Args"/>, the command table entry, the reply writer and the
 /// database. Changes are propagated only through <see cref="CommandContext.PropagateInstead(int)"/>, after the command that made the key ready.
 /// </remarks>
-public abstract class BlockingCommandHandler
+public abstract class BlockingCommandHandler : KeyWaitCondition
 {
-    /// <summary>The type of value that the blocked command waits for.</summary>
-    public abstract DataType Type { get; }
-
-    /// <summary>Whether <see cref="OnKeyLost"/> is called when a key on which the client is blocked no longer holds the type that the command needs.</summary>
-    public virtual bool WakesOnKeyLoss => false;
-
-    /// <summary>Whether a value of <see cref="Type"/> has enough elements for the command. If not, the client stays blocked.</summary>
-    public virtual bool IsEnough(Database database, KeyValueEntry entry) => true;
-
     /// <summary>
     /// Called when a <paramref name="key"/> on which the client is blocked holds a value of <see cref="Type"/>. Either replies using only this key, as Redis
     /// 7.0 does, and returns true; or writes nothing and returns false to keep the client blocked.

@@ -1,5 +1,4 @@
 using AkkaKv.Definitions.Parameters;
-using AkkaKv.Engine.Channels;
 
 namespace AkkaKv.Engine.Execution;
 
@@ -7,7 +6,7 @@ namespace AkkaKv.Engine.Execution;
 /// The fields that the running command has changed in the hash at argument 1, stored as argument indexes. They are used for field-level keyspace events and for
 /// the propagated commands.
 /// </summary>
-internal sealed class ChangedHashFieldTracker(CommandContext context, PubSubHub pubSub)
+internal sealed class ChangedHashFieldTracker(CommandContext context)
 {
     /// <summary>The largest capacity at which the list of changed hash fields is reused for the next command instead of being released.</summary>
     private const int RetainedCapacityMax = 4096;
@@ -45,10 +44,9 @@ internal sealed class ChangedHashFieldTracker(CommandContext context, PubSubHub 
     {
         ReadOnlySpan<byte> key = context.Args[1];
         context.NotifyKeyspaceEvent(KeyspaceEvents.Hash, name, key);
-        KeyspaceEvents configured = context.Settings.NotifyKeyspaceEvents;
-        if (pubSub.WantsFieldEvents(configured))
+        if (context.Effects.WantsFieldEvents)
         {
-            pubSub.PublishFieldEvent(configured, name, key, _arguments.ConvertAll(argument => context.Args[argument].ToArray()), context.Database.Index);
+            context.Effects.NotifyFields(name, key, _arguments.ConvertAll(argument => context.Args[argument].ToArray()), context.Database);
         }
     }
 
@@ -56,10 +54,9 @@ internal sealed class ChangedHashFieldTracker(CommandContext context, PubSubHub 
     public void Notify(ReadOnlySpan<byte> name, ReadOnlySpan<byte> key, List<byte[]> fields)
     {
         context.NotifyKeyspaceEvent(KeyspaceEvents.Hash, name, key);
-        KeyspaceEvents configured = context.Settings.NotifyKeyspaceEvents;
-        if (pubSub.WantsFieldEvents(configured))
+        if (context.Effects.WantsFieldEvents)
         {
-            pubSub.PublishFieldEvent(configured, name, key, fields, context.Database.Index);
+            context.Effects.NotifyFields(name, key, fields, context.Database);
         }
     }
 

@@ -1,5 +1,8 @@
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Effects;
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Propagation;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Types;
@@ -8,26 +11,27 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Engine.Execution;
 
 /// <summary>Keeps the keyspace and the replicas consistent when a command handler throws an exception.</summary>
-internal static class CommandExceptionRecovery
+internal sealed class CommandExceptionRecovery(
+    KeyValueStore store, IReplicationControl replication, ResultRecorder recorder, CommandEffects effects, CommandHandlerTable handlers)
 {
     /// <summary>Runs a handler. If it runs out of memory, the store stays valid and only its client gets an error.</summary>
-    public static void Run(CommandEngine engine, CommandContext context, CommandRow row)
+    public void Run(CommandContext context, CommandRow row)
     {
         OutputBuffer output = context.Reply.Output;
         long replied = output.Length;
-        long usedBefore = engine.Store.UsedMemory;
+        long usedBefore = store.UsedMemory;
         try
         {
-            engine.Handlers[row](context);
+            handlers[row](context);
         }
         catch (OutOfMemoryException)
         {
             RemoveEmptyValues(context, row);
-            if (MayHaveChanged(engine, context, row, usedBefore))
+            if (MayHaveChanged(context, row, usedBefore))
             {
-                engine.Propagation.Suppress();
-                engine.Recorder.BeginWrite();
-                engine.Replication.Diverged();
+                effects.PropagateNothing();
+                recorder.BeginWrite();
+                replication.Diverged();
             }
 
             output.Truncate(replied);
@@ -37,9 +41,9 @@ internal static class CommandExceptionRecovery
         {
             // After an internal error, which disconnects the client, discard any partly propagated command. If data may have changed, mark the replication
             // stream as diverged, because it lacks that change.
-            if (engine.Propagation.Abandon() || MayHaveChanged(engine, context, row, usedBefore))
+            if (effects.AbandonCommand() || MayHaveChanged(context, row, usedBefore))
             {
-                engine.Replication.Diverged();
+                replication.Diverged();
             }
 
             throw;
@@ -50,12 +54,12 @@ internal static class CommandExceptionRecovery
     /// Whether a write command that ran out of memory may already have changed data. With its minimum number of arguments it adds one element atomically, but
     /// with more it may have stored some elements. On a replica, the answer is true for every failed write from the master.
     /// </summary>
-    private static bool MayHaveChanged(CommandEngine engine, CommandContext context, CommandRow row, long usedBefore) =>
+    private bool MayHaveChanged(CommandContext context, CommandRow row, long usedBefore) =>
         row.Has(CommandFlags.Write)
         && (context.Changes > 0
             || context.Session.Kind == SessionKind.Master
             || context.Args.Count > Math.Abs(row.Arity)
-            || engine.Store.UsedMemory != usedBefore);
+            || store.UsedMemory != usedBefore);
 
     /// <summary>Removes values that a command created but could not fill because it ran out of memory.</summary>
     private static void RemoveEmptyValues(CommandContext context, CommandRow row)
@@ -71,7 +75,7 @@ internal static class CommandExceptionRecovery
             }
 
             // The failed command may have stored some fields without signalling the change.
-            context.KeyChanges.KeyMayHaveChanged(context.Args[position]);
+            context.Effects.KeyMayHaveChanged(context.Args[position]);
         }
     }
 }

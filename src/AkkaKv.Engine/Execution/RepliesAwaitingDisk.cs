@@ -1,4 +1,7 @@
+using AkkaKv.Engine.Clients;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.State;
+using AkkaKv.Engine.Statistics;
 
 namespace AkkaKv.Engine.Execution;
 
@@ -13,11 +16,25 @@ public sealed class RepliesAwaitingDisk
 
     private static readonly Action<string?> Unawaited = static _ => { };
 
-    private readonly CommandEngine _engine;
-    private readonly List<BlockedOnDisk> _waiting = [];
+    private readonly RunningRequest _running;
+    private readonly TurnRequests _turns;
+    private readonly ServerStatistics _statistics;
+    private readonly BlockedSessions _waiting;
+    private readonly ClientSessionCloser _closer;
+    private readonly CommandRunner _runner;
+    private readonly List<BlockedOnDisk> _waits = [];
     private long _progress;
 
-    internal RepliesAwaitingDisk(CommandEngine engine) => _engine = engine;
+    internal RepliesAwaitingDisk(
+        RunningRequest running, TurnRequests turns, ServerStatistics statistics, BlockedSessions waiting, ClientSessionCloser closer, CommandRunner runner)
+    {
+        _running = running;
+        _turns = turns;
+        _statistics = statistics;
+        _waiting = waiting;
+        _closer = closer;
+        _runner = runner;
+    }
 
     /// <summary>The wait of the running request; null if it has begun no file operation.</summary>
     internal BlockedOnDisk? Begun { get; set; }
@@ -27,7 +44,7 @@ public sealed class RepliesAwaitingDisk
     public Action<string?> Delay(bool isWrite = false)
     {
         // A sentinel ignores the result of its CONFIG REWRITE, and its failover must not wait for it.
-        if (_engine.RunningSession is not { Kind: SessionKind.Normal, IsSentinel: false, Host.CanAwaitDisk: true } session)
+        if (!_running.IsExecuting || _runner.RunningSession is not { Kind: SessionKind.Normal, IsSentinel: false, Host.CanAwaitDisk: true } session)
         {
             return Unawaited;
         }
@@ -56,9 +73,9 @@ public sealed class RepliesAwaitingDisk
     /// <param name="monotonicMs">The current time.</param>
     public void CheckProgress(long progress, long monotonicMs)
     {
-        for (int i = _waiting.Count - 1; i >= 0; i--)
+        for (int i = _waits.Count - 1; i >= 0; i--)
         {
-            BlockedOnDisk wait = _waiting[i];
+            BlockedOnDisk wait = _waits[i];
             wait.StalledSinceMs = progress == _progress ? wait.StalledSinceMs ?? monotonicMs : monotonicMs;
             if (monotonicMs - wait.StalledSinceMs >= StallMaxMs)
             {
@@ -72,14 +89,14 @@ public sealed class RepliesAwaitingDisk
     /// <summary>Answers the writes that have succeeded whatever the disk does. A master that is about to hand over could not answer them later.</summary>
     public void AnswerWrites()
     {
-        foreach (BlockedOnDisk wait in _waiting.FindAll(wait => !wait.MayFail && ReferenceEquals(wait.Session.Blocked, wait)))
+        foreach (BlockedOnDisk wait in _waits.FindAll(wait => !wait.MayFail && ReferenceEquals(wait.Session.Blocked, wait)))
         {
             if (wait.Session.Host.TryAnswerEarlierWrite())
             {
-                _waiting.Remove(wait);
+                _waits.Remove(wait);
                 wait.Session.Output.Write(wait.Reply);
-                _engine.Waiting.Finish(wait.Session);
-                _engine.Housekeeping.RequestTurn();
+                _waiting.Finish(wait.Session);
+                _turns.RequestTurn();
             }
         }
     }
@@ -94,30 +111,30 @@ public sealed class RepliesAwaitingDisk
             return result;
         }
 
-        wait.IsAboutData |= session.LastCommand == _engine.ExecRow && session.HasRunDataCommand;
+        wait.IsAboutData |= session.LastCommand == KnownCommands.Exec && session.HasRunDataCommand;
         (wait.Start, wait.Reply) = (start, session.Output.ToArray()[(int)start..]);
         session.Output.Truncate(start);
-        _waiting.Add(wait);
-        _engine.Block(session, wait);
+        _waits.Add(wait);
+        _waiting.Block(session, wait);
         return ExecutionResult.Blocked;
     }
 
     private void End(BlockedOnDisk wait)
     {
         ClientSession session = wait.Session;
-        if (!_waiting.Remove(wait) || !ReferenceEquals(session.Blocked, wait))
+        if (!_waits.Remove(wait) || !ReferenceEquals(session.Blocked, wait))
         {
             return;
         }
 
         if (wait.IsAboutData && !session.Host.TryAnswerEarlierWrite())
         {
-            _engine.Closing.Close(session, "the master's lease ended while its command waited for the disk");
+            _closer.Close(session, "the master's lease ended while its command waited for the disk");
             return;
         }
 
         WriteReply(wait);
-        _engine.Waiting.Remove(session);
+        _waiting.Remove(session);
 
         // Announced output waits for the majority. Any other reply leaves with the rest of its batch, so SAVE works on a master that has no majority.
         if (wait.IsAboutData)
@@ -155,6 +172,6 @@ public sealed class RepliesAwaitingDisk
     private void WriteError(ClientSession session, string error)
     {
         session.Reply.Error(error);
-        _engine.Statistics.RecordError(session.Reply.LastErrorCode);
+        _statistics.RecordError(session.Reply.LastErrorCode);
     }
 }

@@ -9,7 +9,7 @@ namespace AkkaKv.Engine.Execution;
 /// Prefetches the memory that upcoming requests will touch: their keys or, if they all use one large value, its elements. It changes nothing, so a wrong guess
 /// only costs a little time.
 /// </summary>
-internal sealed class RequestPrefetcher(CommandEngine engine)
+internal sealed class RequestPrefetcher(RandomSequence random)
 {
     private readonly KeyPrefetch _keys = new();
     private readonly ElementPrefetch _elements = new();
@@ -163,7 +163,7 @@ internal sealed class RequestPrefetcher(CommandEngine engine)
                 Span<ulong> draws = _draws.AsSpan(0, requests.Length);
                 for (int i = 0; i < draws.Length; i++)
                 {
-                    draws[i] = engine.Random.Peek(i + 1);
+                    draws[i] = random.Peek(i + 1);
                 }
 
                 ElementPrefetch.LoadRandom(database, entry, draws);

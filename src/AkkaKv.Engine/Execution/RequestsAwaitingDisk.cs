@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Clients;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
@@ -14,10 +15,17 @@ namespace AkkaKv.Engine.Execution;
 /// <remarks>The server's own sessions are not prepared: they only repeat what has succeeded at another node.</remarks>
 public sealed class RequestsAwaitingDisk
 {
-    private readonly CommandEngine _engine;
-    private readonly List<BlockedOnPreparation> _waiting = [];
+    private readonly ServerSettings _settings;
+    private readonly IServerControl _server;
+    private readonly BlockedSessions _waiting;
+    private readonly List<BlockedOnPreparation> _waits = [];
 
-    internal RequestsAwaitingDisk(CommandEngine engine) => _engine = engine;
+    internal RequestsAwaitingDisk(ServerSettings settings, IServerControl server, BlockedSessions waiting)
+    {
+        _settings = settings;
+        _server = server;
+        _waiting = waiting;
+    }
 
     /// <summary>The error of a request for which the disk has taken too long.</summary>
     internal static ReadOnlySpan<byte> Overdue => "MISCONF The disk does not respond. Nothing was executed."u8;
@@ -28,12 +36,12 @@ public sealed class RequestsAwaitingDisk
     /// <summary>Refuses the requests that have waited too long; call several times a second.</summary>
     public void Cron(long monotonicMs)
     {
-        _waiting.RemoveAll(wait => !ReferenceEquals(wait.Session.Blocked, wait));
-        foreach (BlockedOnPreparation wait in _waiting)
+        _waits.RemoveAll(wait => !ReferenceEquals(wait.Session.Blocked, wait));
+        foreach (BlockedOnPreparation wait in _waits)
         {
             if (monotonicMs - (wait.SinceMs ??= monotonicMs) >= RepliesAwaitingDisk.StallMaxMs)
             {
-                _engine.Waiting.Resume(wait);
+                _waiting.Resume(wait);
             }
         }
     }
@@ -50,16 +58,16 @@ public sealed class RequestsAwaitingDisk
         }
 
         HashSet<FilePreparation> needed = [];
-        string directory = _engine.Settings.Get(Setting.Dir);
+        string directory = _settings.Get(Setting.Dir);
         Dictionary<ConfigParameter, string> tlsValues = [];
         AddNeeded(row, request, needed, ref directory, tlsValues);
-        foreach (QueuedCommand queued in row == _engine.ExecRow ? session.Transaction!.Commands : [])
+        foreach (QueuedCommand queued in row == KnownCommands.Exec ? session.Transaction!.Commands : [])
         {
             AddNeeded(queued.Row, queued.Arguments.View, needed, ref directory, tlsValues);
         }
 
         // CONFIG SET refuses such a client, so its path must not be looked up.
-        if (!_engine.Settings.ProtectedConfigs.Allows(session))
+        if (!_settings.ProtectedConfigs.Allows(session))
         {
             needed.RemoveWhere(step => step.Kind == FilePreparationKind.FindDirectory);
         }
@@ -72,20 +80,20 @@ public sealed class RequestsAwaitingDisk
         var wait = new BlockedOnPreparation(session, new OwnedRequestArguments(request)) { DeadlineMs = long.MaxValue, Missing = needed.Count };
         foreach (FilePreparation step in needed)
         {
-            _engine.Server.Prepare(step, result =>
+            _server.Prepare(step, result =>
             {
                 // A text that ACL SAVE has stored meanwhile is newer than the one that was read.
                 wait.Results.TryAdd(step, result);
                 if (--wait.Missing == 0 && ReferenceEquals(session.Blocked, wait))
                 {
-                    _engine.Waiting.Resume(wait);
+                    _waiting.Resume(wait);
                 }
             });
         }
 
         if (wait.Missing > 0)
         {
-            _waiting.Add(wait);
+            _waits.Add(wait);
         }
 
         return wait;
@@ -95,7 +103,7 @@ public sealed class RequestsAwaitingDisk
     /// <param name="parameter">The parameter that was changed.</param>
     /// <param name="directory">The value of <c>dir</c> before the change.</param>
     internal string? Refusal(ConfigParameter parameter, string directory) =>
-        Current is { } wait && NeededFor(parameter, parameter.Show(_engine.Settings), directory) is { } step
+        Current is { } wait && NeededFor(parameter, parameter.Show(_settings), directory) is { } step
             ? wait.Results.GetValueOrDefault(step, new("the directory was changed meanwhile")).Error
             : null;
 
@@ -106,13 +114,13 @@ public sealed class RequestsAwaitingDisk
     /// <summary>Gives the text that ACL SAVE is about to write to each ACL LOAD that runs after it, but whose read was queued before.</summary>
     internal void AclFileReplaced(string text)
     {
-        foreach (BlockedOnPreparation? wait in (BlockedOnPreparation?[])[Current, .. _waiting])
+        foreach (BlockedOnPreparation? wait in (BlockedOnPreparation?[])[Current, .. _waits])
         {
             wait?.Results[AclFileStep] = new(null, text);
         }
     }
 
-    private FilePreparation AclFileStep => new(FilePreparationKind.ReadAclFile, _engine.Settings.AclFile);
+    private FilePreparation AclFileStep => new(FilePreparationKind.ReadAclFile, _settings.AclFile);
 
     private static FilePreparation? NeededFor(ConfigParameter? parameter, string value, string directory)
     {
@@ -132,7 +140,7 @@ public sealed class RequestsAwaitingDisk
     private void AddNeeded(
         CommandRow row, in RequestArguments request, HashSet<FilePreparation> needed, ref string directory, Dictionary<ConfigParameter, string> tlsValues)
     {
-        if (row.FullName == "acl|load" && _engine.Settings.AclFile.Length > 0)
+        if (row.FullName == "acl|load" && _settings.AclFile.Length > 0)
         {
             needed.Add(AclFileStep);
         }
@@ -154,7 +162,7 @@ public sealed class RequestsAwaitingDisk
 
         if (loadsTlsFiles)
         {
-            needed.UnionWith(TlsFileSettings.ListReads(_engine.Settings, tlsValues));
+            needed.UnionWith(TlsFileSettings.ListReads(_settings, tlsValues));
         }
     }
 }

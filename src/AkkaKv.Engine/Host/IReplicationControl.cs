@@ -40,7 +40,7 @@ public interface IReplicationControl
     bool IsFenced => false;
 
     /// <summary>Bytes of the replication buffer that belong to the backlog. Read before every command while <c>maxmemory</c> is set.</summary>
-    long BacklogMemory => Execution.Eviction.MaxMemoryAccounting.BacklogOf(GetFacts());
+    long BacklogMemory => GetFacts().BacklogMemory;
 
     /// <summary>Why a value of <c>quorum-nodes</c> would be refused; null if it would not.</summary>
     string? CheckQuorumNodes(string nodes) => null;
@@ -279,6 +279,9 @@ public sealed record ReplicationStatusInfo
     /// Memory of the replication buffer in bytes, which the backlog and the replicas share: more than <see cref="BacklogSize"/> while a replica lags.
     /// </summary>
     public long BufferBytes { get; init; }
+
+    /// <summary>The part of the replication buffer that is the backlog, and so counts towards maxmemory.</summary>
+    internal long BacklogMemory => BacklogActive ? Math.Min(BufferBytes, BacklogSize) : 0;
 
     /// <summary>Full resynchronisations served.</summary>
     public long SyncFull { get; init; }

@@ -1,4 +1,5 @@
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Sessions;
 
 namespace AkkaKv.Engine.Host;
 
@@ -45,7 +46,7 @@ public interface IServerControl
     SaveResult RewriteAof() => SaveResult.Failed("ERR Can't execute an AOF background rewriting. Please check the server logs for more information.");
 
     /// <summary>
-    /// Requests a call of <see cref="EngineHostEventHandler.FsyncProgressed"/> after the next fsync of the append-only file, because a client is waiting.
+    /// Requests a call of <c>EngineHostEventHandler.FsyncProgressed</c> after the next fsync of the append-only file, because a client is waiting.
     /// </summary>
     void AwaitFsync()
     {
@@ -103,8 +104,8 @@ public interface IServerControl
     void FreeInBackground(IDisposable memory) => memory.Dispose();
 
     /// <summary>
-    /// Requests a call of <see cref="Execution.EngineBackgroundTasks.ContinueWork"/> after the messages already queued. If the host ignores this, the work
-    /// waits for the next command or <see cref="Execution.EngineBackgroundTasks.Cron"/>.
+    /// Requests a call of <c>EngineBackgroundTasks.ContinueWork</c> after the messages already queued. If the host ignores this, the work
+    /// waits for the next command or <c>EngineBackgroundTasks.Cron</c>.
     /// </summary>
     void RequestTurn()
     {
@@ -135,7 +136,7 @@ public interface IServerControl
     }
 
     /// <summary>
-    /// Starts sending keys to another server without blocking. Call <see cref="EngineHostEventHandler.EndMigration"/> when done, never from inside this call.
+    /// Starts sending keys to another server without blocking. Call <c>EngineHostEventHandler.EndMigration</c> when done, never from inside this call.
     /// Returns false if this host cannot open connections.
     /// </summary>
     bool BeginMigration(Migrations.RunningKeyMigration migration) => false;
@@ -144,10 +145,10 @@ public interface IServerControl
     bool CanForwardToSuccessor => false;
 
     /// <summary>
-    /// Forwards a request to the new master without blocking. Call <see cref="EngineHostEventHandler.CompleteForwardedRequest"/> when done, never from inside
+    /// Forwards a request to the new master without blocking. Call <c>EngineHostEventHandler.CompleteForwardedRequest</c> when done, never from inside
     /// this call.
     /// </summary>
-    void ForwardToSuccessor(Execution.ForwardedClientRequest late)
+    void ForwardToSuccessor(ForwardedClientRequest late)
     {
     }
 
@@ -290,7 +291,7 @@ public sealed record RdbSaveInfo
     /// <summary>When the data set was last saved, Unix seconds; at first the moment of the start.</summary>
     public long LastSaveSeconds { get; init; }
 
-    /// <summary>The total number of changes to the data set (<see cref="Execution.WriteCommandPropagator.Changes"/>) as of the last save.</summary>
+    /// <summary>The total number of changes to the data set (<c>WriteCommandPropagator.Changes</c>) as of the last save.</summary>
     public long ChangesAtLastSave { get; init; }
 
     /// <summary>Whether a background save runs.</summary>

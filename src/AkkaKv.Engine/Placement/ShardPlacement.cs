@@ -1,5 +1,14 @@
 using System.Text;
-using AkkaKv.Engine.CrossShard;
+using AkkaKv.Engine.Catalog;
+using AkkaKv.Engine.Clients;
+using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Effects;
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Observers;
+using AkkaKv.Engine.Ownership;
+using AkkaKv.Engine.Results;
+using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.State;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol.Records;
 using AkkaKv.Slots;
@@ -11,20 +20,45 @@ namespace AkkaKv.Engine.Placement;
 /// Replicas and files get the rules only from that record, so they always have those that match their keys. A successor that has not heard of a change from
 /// the sentinels still keeps a prefix closed that its shard has confirmed to be empty.
 /// </remarks>
-public sealed class ShardPlacement(CommandEngine engine)
+public sealed class ShardPlacement : IKeyObserver
 {
     private const int NoticeLevel = 2;
 
     private static readonly KeySlotGrouping PlainGrouping = new(KeySlot.Count, KeySlot.Of);
 
+    private readonly KeyValueStore _store;
+    private readonly IServerControl _server;
+    private readonly ShardScope _scope;
+    private readonly KeyLocks _locks;
+    private readonly BlockedSessions _waiting;
+    private readonly CommandEffects _effects;
+    private readonly RouterResults _results;
+    private readonly SlotOwnership _ownership;
+    private readonly CatalogGate _catalogGate;
+
+    internal ShardPlacement(
+        KeyValueStore store, IServerControl server, ShardScope scope, KeyLocks locks, BlockedSessions waiting, CommandEffects effects, RouterResults results,
+        SlotOwnership ownership, CatalogGate catalogGate)
+    {
+        _store = store;
+        _server = server;
+        _scope = scope;
+        _locks = locks;
+        _waiting = waiting;
+        _effects = effects;
+        _results = results;
+        _ownership = ownership;
+        _catalogGate = catalogGate;
+    }
+
     /// <summary>The state that this shard uses.</summary>
-    public PlacementState State { get; private set; } = new();
+    public PlacementState State => _scope.Placement;
 
     /// <summary>The catalog's state, as far as this node has heard.</summary>
     public PlacementState Agreed { get; set; } = new();
 
     /// <summary>The rules of <see cref="State"/>.</summary>
-    public KeyPlacement Rules { get; private set; } = KeyPlacement.None;
+    public KeyPlacement Rules => _scope.Rules;
 
     /// <summary>
     /// The generation that a shard must have before it imports slots from this one; 0 for any. From a closed prefix the outcome must be known, because only
@@ -38,17 +72,19 @@ public sealed class ShardPlacement(CommandEngine engine)
     /// <summary>The running check of a change; usually null.</summary>
     internal MatchingKeyScan? Scan { get; set; }
 
+    bool IKeyObserver.IsWatching => false;
+
     /// <summary>At a master that may write, takes the catalog's state.</summary>
     internal void CatchUp(long nowMs)
     {
         // A round that has locked a matching key may still write it, and nothing may refuse that.
-        if (!IsStale || !engine.Results.MayRecord(nowMs) || (Agreed.IsClosed && IsLocked(Encoding.ASCII.GetBytes(Agreed.Changing))))
+        if (!IsStale || !_results.MayRecord(nowMs) || (Agreed.IsClosed && IsLocked(Encoding.ASCII.GetBytes(Agreed.Changing))))
         {
             return;
         }
 
-        engine.Propagation.Changes++;
-        engine.Propagation.AddRecord(new StreamRecord { Placement = Agreed });
+        _effects.CountChanges(1);
+        _effects.PropagateRecord(new StreamRecord { Placement = Agreed });
         Apply(Agreed);
     }
 
@@ -60,9 +96,9 @@ public sealed class ShardPlacement(CommandEngine engine)
     {
         (PlacementState before, KeyPlacement rules) = (State, new KeyPlacement(state.Prefixes));
         bool areRulesNew = !rules.Equals(Rules);
-        (State, Rules, Scan) = (state, areRulesNew ? rules : Rules, null);
-        engine.CatalogGate.Refresh();
-        if (engine.Cluster is not { } cluster)
+        (_scope.Placement, _scope.Rules, Scan) = (state, areRulesNew ? rules : Rules, null);
+        _catalogGate.Refresh();
+        if (_scope.Cluster is not { } cluster)
         {
             return;
         }
@@ -72,22 +108,29 @@ public sealed class ShardPlacement(CommandEngine engine)
         {
             // No key changes its slot if this shard has taken part in the change. Otherwise it has loaded a snapshot, or had no slots.
             bool hasConfirmed = before.IsClosed && before.Generation + 1 == state.Generation && state.EmptyShards.Contains(cluster.ShardName);
-            engine.Store.Regroup(GetGrouping(), keepsCounts: hasConfirmed);
-            engine.Slots.PlacementChanged(cluster);
-            engine.Server.Log(NoticeLevel, $"The placement rules are now: {(Rules.Prefixes.Count > 0 ? Rules : "none")}");
+            _store.Regroup(GetGrouping(), keepsCounts: hasConfirmed);
+            _ownership.PlacementChanged(cluster);
+            _server.Log(NoticeLevel, $"The placement rules are now: {(Rules.Prefixes.Count > 0 ? Rules : "none")}");
         }
 
         // A client that is already blocked would otherwise write such a key when it is served, or go on waiting at the wrong shard.
         if (cluster.ClosedPrefix is { } closed)
         {
-            engine.Waiting.HoldBackWhere(wait => wait.Request.View.ToList().Any(argument => KeyPlacement.Matches(closed, argument)));
-            engine.Waiting.SlotsDecided();
+            _waiting.HoldBackWhere(wait => wait.Request.View.ToList().Any(argument => KeyPlacement.Matches(closed, argument)));
+            _waiting.SlotsDecided();
         }
     }
 
     /// <summary>How the store counts the keys of each slot.</summary>
     internal KeySlotGrouping GetGrouping() => Rules.Prefixes.Count == 0 ? PlainGrouping : new(KeySlot.Count, Rules.SlotOf);
 
+    void IKeyObserver.KeyChanged(ClientSession? by, Database database, ReadOnlySpan<byte> key)
+    {
+    }
+
+    /// <summary>A SWAPDB could carry keys past the scan, which therefore begins again.</summary>
+    void IKeyObserver.AllKeysChanged(Database database) => Scan = null;
+
     private bool IsLocked(byte[] prefix) =>
-        engine.CrossShard.Locks.All.Any(held => KeyLocks.KeysOf(held.Part).Any(key => KeyPlacement.Matches(prefix, key.Key.Span)));
+        _locks.All.Any(held => KeyLocks.KeysOf(held.Part).Any(key => KeyPlacement.Matches(prefix, key.Key.Span)));
 }

@@ -1,4 +1,11 @@
+using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Clients;
+using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Effects;
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Propagation;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.State;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
 
@@ -27,7 +34,9 @@ namespace AkkaKv.Engine.Results;
 /// the <c>WATCH</c>, or from its promotion if that is earlier.</para>
 /// <para>Results do not move with slots. Instead a move hands its slots over only when the source's majority has the results of their writes.</para>
 /// </remarks>
-internal sealed class RouterResults(CommandEngine engine, StoredResults stored)
+internal sealed class RouterResults(
+    ServerSettings settings, IServerControl server, IReplicationControl replication, StoredResults stored, ShardScope scope, QuorumAccessState quorum,
+    WriteAuthority authority, ResultRecorder recorder, ClientSessionCloser closer, CommandEffects effects)
 {
     /// <summary>How long a serving master keeps the results of a router that is not connected to it.</summary>
     private const long AbandonedMaxMs = 60_000;
@@ -39,17 +48,17 @@ internal sealed class RouterResults(CommandEngine engine, StoredResults stored)
     public long Bytes => stored.Bytes;
 
     /// <summary>Whether the shard records results at all.</summary>
-    public bool IsOn => engine.Replication is { QuorumGeneration: not null, FeatureLevel: >= FeatureLevels.RequestResults };
+    public bool IsOn => replication is { QuorumGeneration: not null, FeatureLevel: >= FeatureLevels.RequestResults };
 
     /// <summary>Whether each command that has another name here only reads, or has a recorded result. A router knows only the original names.</summary>
-    public bool CoversRenamedCommands => _coversRenamedCommands ??= engine.Settings.Commands.Rows
-        .All(row => row.HasRecordedResult || row.IsPlainRead || engine.Settings.Commands.Find(row.NameBytes.Span) == row);
+    public bool CoversRenamedCommands => _coversRenamedCommands ??= settings.Commands.Rows
+        .All(row => row.HasRecordedResult || row.IsPlainRead || settings.Commands.Find(row.NameBytes.Span) == row);
 
     /// <summary>A master that has lost its disk returns as a spare, at the address that routers still use. Only its successor knows the results.</summary>
-    private bool IsSpare => engine.Cluster is { ShardName.Length: 0 };
+    private bool IsSpare => scope.Cluster is { ShardName.Length: 0 };
 
     /// <summary>Whether this node has proved that it has every acknowledged write, or that a loss was accepted.</summary>
-    public bool LeadsQuorum => engine.Replication.LeadsQuorum;
+    public bool LeadsQuorum => replication.LeadsQuorum;
 
     /// <summary>Whether a request asks about a registration or a link's requests, and so must wait for a new master as a read does.</summary>
     public static bool IsQuestion(ClientSession session, in RequestArguments request) =>
@@ -57,13 +66,13 @@ internal sealed class RouterResults(CommandEngine engine, StoredResults stored)
         && (request[2].SequenceEqual("OUTCOME"u8) || request[2].SequenceEqual("REGISTER"u8));
 
     /// <summary>Whether this node may write records now. With a quorum it then has the result of every write that can survive.</summary>
-    public bool MayRecord(long nowMs) => engine.ExpiresKeys(nowMs) && engine.MaySendToReplicas && engine.Shard is { Refusal: null, WriteRefusal: null }
-        && engine.Replication is { QuorumGeneration: null } or { LeadsQuorum: true } && !IsSpare;
+    public bool MayRecord(long nowMs) => authority.ExpiresKeys(nowMs) && authority.MaySendToReplicas && quorum is { Refusal: null, WriteRefusal: null }
+        && replication is { QuorumGeneration: null } or { LeadsQuorum: true } && !IsSpare;
 
     /// <summary>Makes a trusted router's connection a link, if the shard has or may have a quorum.</summary>
     public void Open(ClientSession session, long id)
     {
-        if ((engine.Replication.QuorumGeneration is not null || IsSpare) && session.Link is null)
+        if ((replication.QuorumGeneration is not null || IsSpare) && session.Link is null)
         {
             _links.Add(id, session.Link = new RouterLink(id, session, stored));
         }
@@ -77,14 +86,14 @@ internal sealed class RouterResults(CommandEngine engine, StoredResults stored)
     }
 
     /// <summary>A registration whose results are complete; null if it is unknown, or older than an accepted loss.</summary>
-    public RouterRegistration? Find(long id) => stored.Find(id) is { } found && found.Generation == engine.Replication.QuorumGeneration ? found : null;
+    public RouterRegistration? Find(long id) => stored.Find(id) is { } found && found.Generation == replication.QuorumGeneration ? found : null;
 
     public RouterRegistration Register()
     {
         Span<byte> random = stackalloc byte[sizeof(long)];
-        engine.Server.FillRandom(random);
+        server.FillRandom(random);
         long id = (BitConverter.ToInt64(random) & long.MaxValue) | 1;
-        Propagate(new() { RouterRegistered = new() { Registration = id, Generation = engine.Replication.QuorumGeneration!.Value } });
+        Propagate(new() { RouterRegistered = new() { Registration = id, Generation = replication.QuorumGeneration!.Value } });
         return stored.Find(id)!;
     }
 
@@ -102,7 +111,23 @@ internal sealed class RouterResults(CommandEngine engine, StoredResults stored)
     /// <summary>The session of a link that is open here.</summary>
     public ClientSession? FindSession(long link) => _links.GetValueOrDefault(link)?.Session;
 
-    /// <summary>Stores the reply to a request that <see cref="ResultRecorder.Postpone"/> has named.</summary>
+    /// <summary>
+    /// Names the link's last request, whose result <see cref="Store"/> gets later, and records the replies before it. Call it inside the
+    /// transaction that commits the request.
+    /// </summary>
+    public RoundRequest Postpone(RouterLink link)
+    {
+        long registration = link.RegistrationId != 0 && recorder.IsRegistered(link) ? link.RegistrationId : 0;
+        if (registration != 0 && link.Unrecorded.Count > 0)
+        {
+            Propagate(new LinkResultsRecord(registration, link.Id, link.Acknowledged, link.Unrecorded.First, link.Unrecorded.Bytes).ToRecord());
+            link.Unrecorded.DropThrough(link.Number);
+        }
+
+        return new RoundRequest { Registration = registration, Link = link.Id, Released = link.Acknowledged, Number = link.Number };
+    }
+
+    /// <summary>Stores the reply to a request that <see cref="Postpone"/> has named.</summary>
     public void Store(RoundRequest request, ReadOnlySpan<byte> reply)
     {
         if (request.Registration != 0)
@@ -117,7 +142,7 @@ internal sealed class RouterResults(CommandEngine engine, StoredResults stored)
     /// <summary>Writes a record of results into the stream, and applies it.</summary>
     public void Propagate(StreamRecord record)
     {
-        engine.Propagation.AddRecord(record);
+        effects.PropagateRecord(record);
         TryApply(record);
     }
 
@@ -129,7 +154,7 @@ internal sealed class RouterResults(CommandEngine engine, StoredResults stored)
             return;
         }
 
-        (bool mayRecord, long monotonicMs) = (MayRecord(nowMs), engine.Server.TimestampNanoseconds / 1_000_000);
+        (bool mayRecord, long monotonicMs) = (MayRecord(nowMs), server.TimestampNanoseconds / 1_000_000);
         foreach (RouterRegistration registration in stored.Registrations)
         {
             bool isAbandoned = mayRecord && registration.Holder is not { IsClosing: false };
@@ -148,7 +173,7 @@ internal sealed class RouterResults(CommandEngine engine, StoredResults stored)
         {
             _due.ForEach(Propagate);
             _due.Clear();
-            engine.Propagation.Flush();
+            effects.Flush();
         }
     }
 
@@ -179,7 +204,7 @@ internal sealed class RouterResults(CommandEngine engine, StoredResults stored)
         if (!record.Replies.IsEmpty)
         {
             // The offset of a result from a master or a file is not known here.
-            engine.Recorder.RecordedOffset = long.MaxValue;
+            recorder.RecordedOffset = long.MaxValue;
         }
 
         return stored.TryApply(record);
@@ -192,8 +217,8 @@ internal sealed class RouterResults(CommandEngine engine, StoredResults stored)
     public void ForgetRecords()
     {
         stored.Clear();
-        engine.Recorder.RecordedOffset = 0;
-        if (engine.Replication.IsReplica)
+        recorder.RecordedOffset = 0;
+        if (replication.IsReplica)
         {
             Array.ForEach([.. _links.Values], Abort);
         }
@@ -217,7 +242,7 @@ internal sealed class RouterResults(CommandEngine engine, StoredResults stored)
     {
         if (link is not null)
         {
-            engine.Closing.Abort(link.Session, "its router has given the connection up");
+            closer.Abort(link.Session, "its router has given the connection up");
         }
     }
 }

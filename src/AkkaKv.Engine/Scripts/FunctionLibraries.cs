@@ -1,5 +1,6 @@
 using System.Text;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Storage;
 using AkkaKv.Scripting.Native;
 using AkkaKv.Scripting.Runtime;
 
@@ -12,7 +13,7 @@ namespace AkkaKv.Engine.Scripts;
 internal sealed record FunctionLibrary(string Name, byte[] Code, IReadOnlyList<RegisteredFunction> Functions);
 
 /// <summary>The function libraries of FUNCTION LOAD. They share one Lua state, separate from EVAL's and created on first use.</summary>
-internal sealed class FunctionLibraries(RunningScript host, ServerSettings settings)
+internal sealed class FunctionLibraries(ServerSettings settings, MaxMemoryAccounting memory, RunningScript runningScript)
 {
     /// <summary>The estimated overhead of a library or function, excluding its source.</summary>
     private const int EntryBytes = 200;
@@ -28,7 +29,7 @@ internal sealed class FunctionLibraries(RunningScript host, ServerSettings setti
     public int FunctionCount => _functions.Count;
 
     /// <summary>The memory of the function libraries' source code and entries, in bytes.</summary>
-    public long Bytes { get; private set; }
+    public long Bytes { get => memory.FunctionBytes; private set => memory.FunctionBytes = value; }
 
     /// <summary>A number that changes whenever a library does.</summary>
     public long Version { get; private set; }
@@ -41,7 +42,7 @@ internal sealed class FunctionLibraries(RunningScript host, ServerSettings setti
     {
         get
         {
-            _lua ??= LuaRuntimeFactory.NewRuntime(host, settings.RedisVersion);
+            _lua ??= LuaRuntimeFactory.NewRuntime(runningScript, settings.RedisVersion);
             _lua.MemoryLimit = settings.ScriptMemoryLimit;
             return _lua;
         }
@@ -187,7 +188,7 @@ internal sealed class FunctionLibraries(RunningScript host, ServerSettings setti
             return "ERR Error compiling function: " + reason;
         }
 
-        host.BeginLoad();
+        runningScript.BeginLoad();
         ScriptResult result;
         IReadOnlyList<RegisteredFunction> functions;
         try
@@ -196,7 +197,7 @@ internal sealed class FunctionLibraries(RunningScript host, ServerSettings setti
         }
         finally
         {
-            host.End();
+            runningScript.End();
             lua.Release(reference);
         }
 

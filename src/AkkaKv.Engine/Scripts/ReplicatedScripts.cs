@@ -1,5 +1,9 @@
 using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Effects;
+using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.State;
+using AkkaKv.Engine.Storage;
 using AkkaKv.Engine.Upgrade;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
@@ -11,7 +15,8 @@ namespace AkkaKv.Engine.Scripts;
 /// Replicates the scripts that routed clients call by SHA-1, so that they still exist on the new master after a planned failover. Scripts of direct clients are
 /// not replicated, as in Redis 7: those clients are disconnected at a failover, and their libraries then reload the scripts.
 /// </summary>
-internal sealed class ReplicatedScripts(CommandEngine engine)
+internal sealed class ReplicatedScripts(
+    IReplicationControl replication, WriteAuthority authority, CommandEffects effects, LazyFree lazyFree, ScriptCache scriptCache)
 {
     /// <summary>
     /// Only this many scripts from EVAL are replicated before a client calls them by SHA-1. An application that generates a new script for each call never
@@ -22,11 +27,11 @@ internal sealed class ReplicatedScripts(CommandEngine engine)
     /// <summary>The most bytes of scripts from EVAL that a slot move sends. Its target cannot tell them from loaded scripts, and never evicts them.</summary>
     private const long MovedEvalBytesMax = 1024 * 1024;
 
-    private readonly CommandRow _load = engine.Table.FindServed("script|load"u8)!;
-    private readonly CommandRow _flush = engine.Table.FindServed("script|flush"u8)!;
+    private readonly CommandRow _load = CommandTable.Default.FindServed("script|load"u8)!;
+    private readonly CommandRow _flush = CommandTable.Default.FindServed("script|flush"u8)!;
     private int _evaluatedCount;
 
-    private bool UsesRecords => engine.Replication.FeatureLevel >= FeatureLevels.StreamRecords;
+    private bool UsesRecords => replication.FeatureLevel >= FeatureLevels.StreamRecords;
 
     /// <summary>Whether the command is SCRIPT LOAD or SCRIPT FLUSH, which change the shard's replicated scripts when they are sent through a router.</summary>
     public bool Has(CommandRow row) => row == _load || row == _flush;
@@ -54,39 +59,39 @@ internal sealed class ReplicatedScripts(CommandEngine engine)
     public void Flushed(ClientSession by)
     {
         _evaluatedCount = 0;
-        if (!by.IsRouted || !engine.MaySendToReplicas)
+        if (!by.IsRouted || !authority.MaySendToReplicas)
         {
             return;
         }
 
         if (UsesRecords)
         {
-            engine.Propagation.AddRecord(new() { ScriptsFlushed = true });
+            effects.PropagateRecord(new() { ScriptsFlushed = true });
         }
         else
         {
-            ScriptsAsCommands.SendFlush(engine);
+            ScriptsAsCommands.SendFlush(effects);
         }
     }
 
     /// <summary>Sends the shared scripts that no record has carried, because a replica that attaches may have missed them.</summary>
     public void SendUnrecorded()
     {
-        foreach (CachedScript script in engine.Scripts.Cache.All.Where(script => script is { IsShared: true, IsRecorded: false }))
+        foreach (CachedScript script in scriptCache.All.Where(script => script is { IsShared: true, IsRecorded: false }))
         {
             Send(script);
-            engine.Propagation.Flush();
+            effects.Flush();
         }
     }
 
     /// <summary>The records that rebuild the recorded scripts, in the order of their eviction.</summary>
     public IEnumerable<StreamRecord> GetRecords() =>
-        engine.Scripts.Cache.All.Where(script => script.Use is null).Concat(engine.Scripts.Cache.Evictable).Where(script => script.IsRecorded).Select(RecordOf);
+        scriptCache.All.Where(script => script.Use is null).Concat(scriptCache.Evictable).Where(script => script.IsRecorded).Select(RecordOf);
 
     /// <summary>Call it before the records of another history are applied. The scripts stay cached, but that history may lack them.</summary>
     public void ForgetRecords()
     {
-        foreach (CachedScript script in engine.Scripts.Cache.All)
+        foreach (CachedScript script in scriptCache.All)
         {
             script.IsRecorded = false;
         }
@@ -95,19 +100,18 @@ internal sealed class ReplicatedScripts(CommandEngine engine)
     /// <summary>Caches the script of a record. Returns the error, or null.</summary>
     public string? Apply(SharedScript record)
     {
-        ScriptCache cache = engine.Scripts.Cache;
         ScriptDigest digest = ScriptDigest.Of(record.Source.Span);
         string? error = null;
-        if ((cache.Find(digest) ?? cache.Add(digest, record.Source.Span, isEvictable: false, out error)) is not { } script)
+        if ((scriptCache.Find(digest) ?? scriptCache.Add(digest, record.Source.Span, isEvictable: false, out error)) is not { } script)
         {
             return error;
         }
 
-        cache.Keep(script);
+        scriptCache.Keep(script);
         (script.IsShared, script.IsRecorded) = (true, true);
         if (record.IsEvictable)
         {
-            cache.MakeEvictable(script);
+            scriptCache.MakeEvictable(script);
         }
 
         return null;
@@ -116,21 +120,20 @@ internal sealed class ReplicatedScripts(CommandEngine engine)
     /// <summary>Removes all scripts, as the master has done.</summary>
     public void ApplyFlush()
     {
-        int count = engine.Scripts.Cache.Count;
+        int count = scriptCache.Count;
         _evaluatedCount = 0;
-        if (engine.Scripts.Cache.Clear() is { } lua)
+        if (scriptCache.Clear() is { } lua)
         {
-            engine.LazyFree.FreeInBackground(lua, count);
+            lazyFree.FreeInBackground(lua, count);
         }
     }
 
     /// <summary>The source code of the replicated Lua scripts. A slot move sends them to the target shard, because clients will call them there next.</summary>
     public IEnumerable<byte[]> GetSources()
     {
-        ScriptCache cache = engine.Scripts.Cache;
         long bytes = 0;
-        var recent = cache.Evictable.Reverse().Where(script => script.IsShared).TakeWhile(script => (bytes += script.Bytes) <= MovedEvalBytesMax);
-        return [.. cache.All.Where(script => script is { IsShared: true, Use: null }).Concat(recent).Select(script => script.Source)];
+        var recent = scriptCache.Evictable.Reverse().Where(script => script.IsShared).TakeWhile(script => (bytes += script.Bytes) <= MovedEvalBytesMax);
+        return [.. scriptCache.All.Where(script => script is { IsShared: true, Use: null }).Concat(recent).Select(script => script.Source)];
     }
 
     private static StreamRecord RecordOf(CachedScript script) =>
@@ -144,7 +147,7 @@ internal sealed class ReplicatedScripts(CommandEngine engine)
         {
             script.IsShared = true;
         }
-        else if (engine.MaySendToReplicas)
+        else if (authority.MaySendToReplicas)
         {
             script.IsShared = true;
             Send(script);
@@ -156,11 +159,11 @@ internal sealed class ReplicatedScripts(CommandEngine engine)
         if (UsesRecords)
         {
             script.IsRecorded = true;
-            engine.Propagation.AddRecord(RecordOf(script));
+            effects.PropagateRecord(RecordOf(script));
         }
         else
         {
-            ScriptsAsCommands.Send(engine, script);
+            ScriptsAsCommands.Send(effects, script);
         }
     }
 }

@@ -3,11 +3,16 @@ using AkkaKv.Definitions;
 using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Access;
 using AkkaKv.Engine.Cluster;
-using AkkaKv.Engine.CrossShard;
+using AkkaKv.Engine.Effects;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Observers;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.State;
+using AkkaKv.Engine.Statistics;
+using AkkaKv.Engine.Storage;
 using AkkaKv.Protocol;
 using AkkaKv.Scripting.Runtime;
 
@@ -16,7 +21,10 @@ namespace AkkaKv.Engine.Scripts;
 /// <summary>
 /// The running script or function: its permissions, its progress, and the internal session on which it calls commands. Only one runs at a time.
 /// </summary>
-internal sealed class RunningScript : IScriptHost, ISessionHost
+internal sealed class RunningScript(
+    ServerSettings settings, IServerControl server, IReplicationControl replication, AccessControl access, RunningRequest running, ShardScope scope,
+    ServerStatistics statistics, WatchedKeys watchedKeys, CommandEffects effects, MaxMemoryAccounting memory, SessionAccessControl logins,
+    SlotOwnershipCheck slotCheck, CommandRunner runner, ScriptAttempt attempt) : IScriptHost, ISessionHost
 {
     /// <summary>The time limit for a library to register its functions, as in Redis.</summary>
     private const long LoadLimitMs = 500;
@@ -28,27 +36,16 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
 
     private const string Discarded = "ERR The run is discarded";
 
-    private readonly CommandEngine _engine;
-    private readonly CommandRunner _runner;
-    private readonly long _createdNanoseconds;
+    private readonly long _createdNanoseconds = server.TimestampNanoseconds;
     private ClientSession? _session;
     private ScriptFlags _flags;
     private bool _isReadOnly;
     private string? _killReason;
     private long _startedNanoseconds;
-    private readonly SlotOwnershipCheck _slots;
     private OwnedRequestArguments? _request;
 
     /// <summary>In a cluster: the slot of the keys that the script used last; -1 if it has used none.</summary>
     private int _slot;
-
-    public RunningScript(CommandEngine engine, CommandRunner runner)
-    {
-        _engine = engine;
-        _runner = runner;
-        _slots = new SlotOwnershipCheck(engine);
-        _createdNanoseconds = engine.Server.TimestampNanoseconds;
-    }
 
     /// <summary>The script's digest or the function's name; null when nothing runs.</summary>
     public string? Name { get; private set; }
@@ -63,7 +60,7 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
     public bool HasWritten { get; private set; }
 
     /// <summary>The client that runs the script; null while a library is being loaded.</summary>
-    public ClientSession? Caller { get; private set; }
+    public ClientSession? Caller { get => running.ScriptCaller; private set => running.ScriptCaller = value; }
 
     /// <summary>The database that the script has selected.</summary>
     public int DatabaseIndex => Session.DatabaseIndex;
@@ -75,20 +72,18 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
     public int RespVersion => Session.Reply.RespVersion;
 
     /// <inheritdoc/>
-    public bool ShortestDoubles => _engine.Settings.RepliesAsRedis8;
+    public bool ShortestDoubles => settings.RepliesAsRedis8;
 
     /// <summary>How long the script has been running.</summary>
-    public long ElapsedMs => (_engine.Server.TimestampNanoseconds - _startedNanoseconds) / 1_000_000;
+    public long ElapsedMs => (server.TimestampNanoseconds - _startedNanoseconds) / 1_000_000;
 
     /// <inheritdoc/>
-    public double ClockSeconds => (_engine.Server.TimestampNanoseconds - _createdNanoseconds) / 1e9;
+    public double ClockSeconds => (server.TimestampNanoseconds - _createdNanoseconds) / 1e9;
 
     /// <inheritdoc/>
-    public string? StopReason => Restarts.MustStop ? Discarded : null;
+    public string? StopReason => attempt.MustStop ? Discarded : null;
 
     ConnectionBufferSizes ISessionHost.Buffers => default;
-
-    private ScriptRestarts Restarts => _engine.CrossShard.Restarts;
 
     /// <summary>The internal session on which the script's commands run.</summary>
     private ClientSession Session => _session ??= new ClientSession(0, this, "lua", "", 0) { IsAuthenticated = true };
@@ -112,7 +107,7 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
         session.Reply.RespVersion = 2;
         session.Reply.Muted = false;
         session.Reply.ShortestDoubles = ShortestDoubles;
-        _slot = _engine.Cluster is { } cluster ? _slots.SlotOf(cluster, _runner.RunningRow, _runner.RunningRequest) : -1;
+        _slot = scope.Cluster is { } cluster ? slotCheck.SlotOf(cluster, runner.RunningRow, runner.RunningRequest) : -1;
         Start();
     }
 
@@ -131,7 +126,7 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
         Caller = null;
         _request = null;
         IsBusy = false;
-        _engine.Propagation.IsSuspended = false;
+        effects.IsPropagationSuspended = false;
         _session?.Output.Restart();
     }
 
@@ -148,7 +143,7 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
             return Refuse(row, refusal);
         }
 
-        if (Restarts.Tentative is not { } run)
+        if (attempt.Tentative is not { } run)
         {
             return CallHere(row!, request);
         }
@@ -161,13 +156,13 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
     {
         if (CheckState(row, request) is { IsEmpty: false } refusal)
         {
-            return Restarts.TryDiscard(row, request, DatabaseIndex) ? ScriptRestarts.DiscardedReply : Refuse(row, refusal);
+            return attempt.TryDiscard(row, request, DatabaseIndex) ? ScriptAttempt.DiscardedReply : Refuse(row, refusal);
         }
 
         HasWritten |= row.Has(CommandFlags.Write);
-        Restarts.MayDiscard &= !HasWritten && !row.Publishes;
+        attempt.MayDiscard &= !HasWritten && !row.Publishes;
         Session.Output.Restart();
-        _runner.CallFromScript(Session, row, request);
+        runner.CallFromScript(Session, row, request);
         return TakeReply(row);
     }
 
@@ -175,10 +170,10 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
     {
         Session.Output.Restart();
         Session.Reply.Error(refusal);
-        _engine.Statistics.RecordError(Session.Reply.LastErrorCode);
+        statistics.RecordError(Session.Reply.LastErrorCode);
         if (row is not null)
         {
-            _engine.Statistics.RecordRejected(row);
+            statistics.RecordRejected(row);
         }
 
         return TakeReply(row);
@@ -196,7 +191,7 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
     }
 
     /// <inheritdoc/>
-    public void Log(int level, ReadOnlySpan<byte> message) => _engine.Server.Log(level, Encoding.UTF8.GetString(message));
+    public void Log(int level, ReadOnlySpan<byte> message) => server.Log(level, Encoding.UTF8.GetString(message));
 
     /// <inheritdoc/>
     public void SetRespVersion(int version) => Session.Reply.RespVersion = version;
@@ -205,15 +200,15 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
     public void SetReplication(int flags)
     {
         // The replicas need a copy as it is here, because it takes the place of its key.
-        if (Restarts.Tentative is not null)
+        if (attempt.Tentative is not null)
         {
             return;
         }
 
-        _engine.Propagation.IsSuspended = (flags & ReplicateToReplicas) == 0;
-        if (_engine.Propagation.IsSuspended)
+        effects.IsPropagationSuspended = (flags & ReplicateToReplicas) == 0;
+        if (effects.IsPropagationSuspended)
         {
-            _engine.WatchedKeys.UnreplicatedAtOffset = _engine.Replication.Offset;
+            watchedKeys.UnreplicatedAtOffset = replication.Offset;
         }
     }
 
@@ -225,7 +220,7 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
             return null;
         }
 
-        return Caller?.Account is not { } user || _engine.Access.Check(user, row, request, DatabaseIndex).IsAllowed;
+        return Caller?.Account is not { } user || access.Check(user, row, request, DatabaseIndex).IsAllowed;
     }
 
     /// <inheritdoc/>
@@ -237,32 +232,32 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
             return elapsedMs >= LoadLimitMs ? "ERR FUNCTION LOAD timeout" : null;
         }
 
-        if (elapsedMs >= InterruptAfterMs && _killReason is null && _engine.Server.InterruptsScripts)
+        if (elapsedMs >= InterruptAfterMs && _killReason is null && server.InterruptsScripts)
         {
             Interrupt();
         }
 
-        if (elapsedMs >= InterruptAfterMs && _killReason is null && _engine.Server.IsReplacedMaster)
+        if (elapsedMs >= InterruptAfterMs && _killReason is null && server.IsReplacedMaster)
         {
             Abandon();
         }
 
-        long thresholdMs = _engine.Settings.BusyReplyThresholdMs;
+        long thresholdMs = settings.BusyReplyThresholdMs;
         if (thresholdMs > 0 && elapsedMs >= thresholdMs)
         {
             if (!IsBusy)
             {
                 IsBusy = true;
-                _request = new OwnedRequestArguments(_runner.RunningRequest);
-                _engine.Server.Log(
+                _request = new OwnedRequestArguments(runner.RunningRequest);
+                server.Log(
                     3, $"Slow script detected: still in execution after {elapsedMs} milliseconds. Its name is {Name}; SCRIPT KILL or FUNCTION KILL ends it.");
             }
 
-            _engine.Server.ServeWhileBusy();
+            server.ServeWhileBusy();
         }
 
         // A discarded run goes on with wrong data, on which it may never end.
-        return Restarts.IsDiscarded ? Discarded : _killReason;
+        return attempt.IsDiscarded ? Discarded : _killReason;
     }
 
     void ISessionHost.OutputReady()
@@ -280,8 +275,8 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
     {
         if (HasWritten || Caller!.Kind == SessionKind.Master)
         {
-            _engine.Server.Log(3, $"The node stops without saving, because the script {Name} has written and does not end.");
-            _ = _engine.Server.Shutdown(new ShutdownOptions(Save: false, Now: true, Force: true, Abort: false) { KillsScript = true });
+            server.Log(3, $"The node stops without saving, because the script {Name} has written and does not end.");
+            _ = server.Shutdown(new ShutdownOptions(Save: false, Now: true, Force: true, Abort: false) { KillsScript = true });
         }
 
         Kill("ERR The server is shutting down");
@@ -291,10 +286,10 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
     private void Abandon()
     {
         string consequence = HasWritten ? "The script has written, so the data node starts again from its files" : "The script is ended";
-        _engine.Server.Log(3, $"This master was replaced while it ran the script {Name}. {consequence}. Check the script for an endless loop.");
+        server.Log(3, $"This master was replaced while it ran the script {Name}. {consequence}. Check the script for an endless loop.");
         if (HasWritten)
         {
-            _ = _engine.Server.Shutdown(new ShutdownOptions(Save: false, Now: true, Force: true, Abort: false) { KillsScript = true, Restarts = true });
+            _ = server.Shutdown(new ShutdownOptions(Save: false, Now: true, Force: true, Abort: false) { KillsScript = true, Restarts = true });
         }
 
         Kill("ERR The script was ended, because its master has been replaced");
@@ -305,7 +300,7 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
         _killReason = null;
         HasWritten = false;
         IsBusy = false;
-        _startedNanoseconds = _engine.Server.TimestampNanoseconds;
+        _startedNanoseconds = server.TimestampNanoseconds;
     }
 
     /// <summary>Checks a command called by a script, in the order of Redis's scriptCall. Returns the error; empty if it may run.</summary>
@@ -316,19 +311,18 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
             return "ERR Wrong number of args calling Redis command from script"u8;
         }
 
-        if ((row.FlagsAt(_engine.Settings.RedisVersion) & CommandFlags.NoScript) != 0 && !_engine.Settings.AllowsDeniedInScripts)
+        if ((row.FlagsAt(settings.RedisVersion) & CommandFlags.NoScript) != 0 && !settings.AllowsDeniedInScripts)
         {
             return "ERR This Redis command is not allowed from script"u8;
         }
 
-        IReplicationControl replication = _engine.Replication;
         bool fromMaster = Caller!.Kind == SessionKind.Master;
-        if (!row.Has(CommandFlags.Stale) && replication.IsReplica && !replication.IsMasterLinkUp && !_engine.Settings.ReplicaServeStaleData && !fromMaster)
+        if (!row.Has(CommandFlags.Stale) && replication.IsReplica && !replication.IsMasterLinkUp && !settings.ReplicaServeStaleData && !fromMaster)
         {
             return "ERR Can not execute the command on a stale replica"u8;
         }
 
-        if (!fromMaster && _engine.Logins.CheckAccess(Caller, row, request, AclRequestOrigin.Script) is { IsAllowed: false } denial)
+        if (!fromMaster && logins.CheckAccess(Caller, row, request, AclRequestOrigin.Script, DatabaseIndex) is { IsAllowed: false } denial)
         {
             return AclByteStringConverter.Bytes(denial.ErrorInScript());
         }
@@ -342,21 +336,21 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
     private ReadOnlySpan<byte> CheckState(CommandRow row, in RequestArguments request)
     {
         bool fromMaster = Caller!.Kind == SessionKind.Master;
-        if (_engine.Cluster is { } cluster && !fromMaster
-            && _slots.CheckScriptCall(cluster, Caller, _flags, ref _slot, row, request) is { IsEmpty: false } foreign)
+        if (scope.Cluster is { } cluster && !fromMaster
+            && slotCheck.CheckScriptCall(cluster, Caller, _flags, ref _slot, row, request) is { IsEmpty: false } foreign)
         {
             return foreign;
         }
 
-        bool memoryMatters = (row.FlagsAt(_engine.Settings.RedisVersion) & CommandFlags.DenyOom) != 0 && (_flags & ScriptFlags.AllowOutOfMemory) == 0;
-        if (memoryMatters && !HasWritten && Restarts.Tentative is { LacksMemory: true })
+        bool memoryMatters = (row.FlagsAt(settings.RedisVersion) & CommandFlags.DenyOom) != 0 && (_flags & ScriptFlags.AllowOutOfMemory) == 0;
+        if (memoryMatters && !HasWritten && attempt.Tentative is { LacksMemory: true })
         {
             return CommonErrorReplies.OutOfMemory;
         }
 
         // Once a script has written, skip the checks of the server's state and memory: the script must continue, because its writes cannot be rolled back.
         // Neither can those of the other shards in its transaction.
-        if (HasWritten || fromMaster || _engine.CrossShard.Runner.IsRunning)
+        if (HasWritten || fromMaster || running.IsInRound)
         {
             return default;
         }
@@ -370,16 +364,15 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
             }
         }
 
-        return memoryMatters && _engine.Settings.MaxMemory > 0 && _engine.MemoryLimit.IsOutOfMemory ? CommonErrorReplies.OutOfMemory : default;
+        return memoryMatters && settings.MaxMemory > 0 && memory.IsOutOfMemory ? CommonErrorReplies.OutOfMemory : default;
     }
 
     /// <summary>The error if the server's state forbids writes; otherwise empty.</summary>
     public ReadOnlySpan<byte> WhyNoWrites()
     {
-        IReplicationControl replication = _engine.Replication;
         if (replication.IsReplica)
         {
-            return _engine.Settings.ReplicaReadOnly ? CommonErrorReplies.ReadOnly : default;
+            return settings.ReplicaReadOnly ? CommonErrorReplies.ReadOnly : default;
         }
 
         if (replication.IsFenced)
@@ -387,18 +380,18 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
             return CommonErrorReplies.Fenced;
         }
 
-        if (_engine.Server.RefusesWrites)
+        if (server.RefusesWrites)
         {
             return CommonErrorReplies.SavingFails;
         }
 
-        if (_engine.Server.AofWriteError is { } error)
+        if (server.AofWriteError is { } error)
         {
             return System.Text.Encoding.UTF8.GetBytes(error);
         }
 
-        int needed = _engine.Settings.MinReplicasToWrite;
-        int lag = _engine.Settings.MinReplicasMaxLagSeconds;
+        int needed = settings.MinReplicasToWrite;
+        int lag = settings.MinReplicasMaxLagSeconds;
         return needed > 0 && lag > 0 && replication.CountReplicasWithin(lag) < needed ? CommonErrorReplies.NoReplicas : default;
     }
 }

@@ -1,5 +1,7 @@
 using System.Text;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Statistics;
+using AkkaKv.Engine.Storage;
 using AkkaKv.Scripting.Native;
 using AkkaKv.Scripting.Runtime;
 
@@ -39,7 +41,7 @@ internal sealed record CachedScript(ScriptDigest Digest, string Name, int Refere
 /// The compiled scripts. Those of SCRIPT LOAD stay until SCRIPT FLUSH. Those of EVAL are evicted, least recently used first: beyond 500 as in Redis 8, and
 /// under memory pressure at every <c>redis-version</c>. The Lua state is created on first use.
 /// </summary>
-internal sealed class ScriptCache(IScriptHost host, CommandEngine engine)
+internal sealed class ScriptCache(ServerSettings settings, ServerStatistics statistics, MaxMemoryAccounting memory, RunningScript runningScript)
 {
     private const int EvictableMax = 500;
 
@@ -62,7 +64,7 @@ internal sealed class ScriptCache(IScriptHost host, CommandEngine engine)
     public int Count => _scripts.Count;
 
     /// <summary>The memory of the cached scripts' source code and entries, in bytes. Compiled code counts in <see cref="LuaMemory"/>.</summary>
-    public long Bytes { get; private set; }
+    public long Bytes { get => memory.ScriptBytes; private set => memory.ScriptBytes = value; }
 
     /// <summary>The memory of the Lua state, in bytes.</summary>
     public long LuaMemory => _lua?.UsedMemory ?? 0;
@@ -72,8 +74,8 @@ internal sealed class ScriptCache(IScriptHost host, CommandEngine engine)
     {
         get
         {
-            _lua ??= LuaRuntimeFactory.NewRuntime(host, engine.Settings.RedisVersion);
-            _lua.MemoryLimit = engine.Settings.ScriptMemoryLimit;
+            _lua ??= LuaRuntimeFactory.NewRuntime(runningScript, settings.RedisVersion);
+            _lua.MemoryLimit = settings.ScriptMemoryLimit;
             return _lua;
         }
     }
@@ -172,7 +174,7 @@ internal sealed class ScriptCache(IScriptHost host, CommandEngine engine)
             _lua!.Release(oldest.Reference, oldest.CompiledBytes);
             _foundLast = null;
             Bytes -= oldest.Bytes;
-            engine.Statistics.EvictedScripts++;
+            statistics.EvictedScripts++;
         }
     }
 
@@ -193,7 +195,6 @@ internal sealed class ScriptCache(IScriptHost host, CommandEngine engine)
 
     private bool HasSurplus()
     {
-        ServerSettings settings = engine.Settings;
         bool hasMany = _evictable.Count > EvictableMax;
         if ((hasMany && settings.RepliesAsRedis8) || _evictableCompiledBytes > settings.ScriptMemoryLimit / 2)
         {
@@ -201,6 +202,6 @@ internal sealed class ScriptCache(IScriptHost host, CommandEngine engine)
         }
 
         return settings.MaxMemory > 0 && (hasMany || _evictableCompiledBytes > settings.MaxMemory / ProtectedShareDivisor)
-            && engine.MemoryLimit.CountedBytes + _evictableCompiledBytes > settings.MaxMemory;
+            && memory.CountedBytes + _evictableCompiledBytes > settings.MaxMemory;
     }
 }

@@ -1,6 +1,9 @@
 using AkkaKv.Definitions;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Storage;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Scripting.Runtime;
@@ -21,35 +24,25 @@ namespace AkkaKv.Engine.Scripts;
 /// script.</item>
 /// </list>
 /// </remarks>
-internal sealed class ScriptEngine : IDisposable
+internal sealed class ScriptEngine(
+    ServerSettings settings, IReplicationControl replication, MaxMemoryAccounting memory, CommandRunner runner, ScriptAttempt attempt,
+    RunningScript runningScript, ScriptCache scriptCache, FunctionLibraries functions, ReplicatedScripts sharedScripts) : IDisposable
 {
     private const long ReleaseIntervalMs = 1_000;
 
-    private readonly CommandEngine _engine;
-    private readonly CommandRunner _runner;
     private long _releasedAtMs;
 
-    public ScriptEngine(CommandEngine engine, CommandRunner runner)
-    {
-        _engine = engine;
-        _runner = runner;
-        Running = new RunningScript(engine, runner);
-        Cache = new ScriptCache(Running, engine);
-        Functions = new FunctionLibraries(Running, engine.Settings);
-        Shared = new ReplicatedScripts(engine);
-    }
-
     /// <summary>The script that runs now.</summary>
-    public RunningScript Running { get; }
+    public RunningScript Running => runningScript;
 
     /// <summary>The cache of compiled EVAL scripts.</summary>
-    public ScriptCache Cache { get; }
+    public ScriptCache Cache => scriptCache;
 
     /// <summary>The cached scripts that are also sent to the replicas.</summary>
-    public ReplicatedScripts Shared { get; }
+    public ReplicatedScripts Shared => sharedScripts;
 
     /// <summary>The function libraries loaded with FUNCTION LOAD.</summary>
-    public FunctionLibraries Functions { get; }
+    public FunctionLibraries Functions => functions;
 
     /// <summary>Frees the memory that scripts no longer need. Called several times a second, while none runs.</summary>
     public void Cron(long nowMs)
@@ -113,7 +106,7 @@ internal sealed class ScriptEngine : IDisposable
         try
         {
             RequestArguments request = context.Args;
-            _runner.BeginScript();
+            runner.BeginScript();
             ScriptResult result;
             try
             {
@@ -121,16 +114,16 @@ internal sealed class ScriptEngine : IDisposable
             }
             finally
             {
-                _runner.EndScript();
+                runner.EndScript();
             }
 
-            if (_engine.CrossShard.Restarts.IsDiscarded)
+            if (attempt.IsDiscarded)
             {
                 lua.DropValue();
             }
             else if (result.Error is null)
             {
-                _runner.ErrorIsCounted = lua.WriteValue(context.Reply, Running.RespVersion);
+                runner.ErrorIsCounted = lua.WriteValue(context.Reply, Running.RespVersion);
             }
             else
             {
@@ -168,7 +161,7 @@ internal sealed class ScriptEngine : IDisposable
     private bool MayBegin(CommandContext context, ScriptFlags flags, bool isReadOnly)
     {
         bool fromMaster = context.IsFromMaster;
-        bool isStale = _engine.Replication.IsReplica && !_engine.Replication.IsMasterLinkUp && !_engine.Settings.ReplicaServeStaleData && !fromMaster;
+        bool isStale = replication.IsReplica && !replication.IsMasterLinkUp && !settings.ReplicaServeStaleData && !fromMaster;
         if ((flags & ScriptFlags.Compatibility) != 0)
         {
             return !isStale || context.Refuse(CommonErrorReplies.MasterDown);
@@ -182,7 +175,7 @@ internal sealed class ScriptEngine : IDisposable
 
         if ((flags & ScriptFlags.NoWrites) == 0 && !fromMaster)
         {
-            if (_engine.Replication.IsReplica && _engine.Settings.ReplicaReadOnly)
+            if (replication.IsReplica && settings.ReplicaReadOnly)
             {
                 return context.Refuse("READONLY Can not run script with write flag on readonly replica."u8);
             }
@@ -200,7 +193,7 @@ internal sealed class ScriptEngine : IDisposable
         }
 
         bool memoryMatters = (flags & (ScriptFlags.AllowOutOfMemory | ScriptFlags.NoWrites)) == 0 && !fromMaster;
-        return !memoryMatters || _engine.Settings.MaxMemory == 0 || !_engine.MemoryLimit.IsOutOfMemory
+        return !memoryMatters || settings.MaxMemory == 0 || !memory.IsOutOfMemory
             || context.Refuse("OOM allow-oom flag is not set on the script, can not run it when used memory > 'maxmemory'"u8);
     }
 
@@ -209,7 +202,7 @@ internal sealed class ScriptEngine : IDisposable
         context.Reply.Error(result.Source is null ? result.Error! : $"{result.Error} script: {name}, on {result.Source}:{result.Line}.");
         if (result.IsCounted)
         {
-            _runner.ErrorIsCounted = true;
+            runner.ErrorIsCounted = true;
         }
     }
 }

@@ -1,5 +1,4 @@
 using AkkaKv.Definitions.Table;
-using AkkaKv.Engine.Execution;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Engine.Sessions;
@@ -11,7 +10,7 @@ namespace AkkaKv.Engine.Sessions;
 /// The index of the session's selected database. After SWAPDB the session stays blocked on the database that now has this index.
 /// </param>
 /// <param name="Wait">The handler that serves the blocked command once a key has data.</param>
-public sealed record BlockedOnKeys(OwnedRequestArguments Request, CommandRow Row, int DatabaseIndex, BlockingCommandHandler Wait) : BlockedState
+public sealed record BlockedOnKeys(OwnedRequestArguments Request, CommandRow Row, int DatabaseIndex, KeyWaitCondition Wait) : BlockedState
 {
     /// <summary>The session's nodes in the keys' wait queues, one per distinct key.</summary>
     internal List<LinkedListNode<ClientSession>> Queued { get; } = [];

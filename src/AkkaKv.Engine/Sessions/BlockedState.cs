@@ -30,7 +30,7 @@ public abstract record QueuedForResume(ClientSession Session, OwnedRequestArgume
 /// <summary>A request that is held back by CLIENT PAUSE.</summary>
 public sealed record BlockedByPause(OwnedRequestArguments Request) : HeldBackRequest(Request)
 {
-    /// <summary>Whether the request waits for the <see cref="Execution.WriteThrottle"/> instead.</summary>
+    /// <summary>Whether the request waits for the <c>WriteThrottle</c> instead.</summary>
     public bool IsThrottled { get; init; }
 }
 
@@ -48,7 +48,7 @@ public sealed record BlockedByMigration(OwnedRequestArguments Request) : HeldBac
 public sealed record BlockedBySlotMove(OwnedRequestArguments Request) : HeldBackRequest(Request);
 
 /// <summary>The state of a session that waits for the new master's reply to a forwarded request.</summary>
-public sealed record BlockedOnForwardedRequest(Execution.ForwardedClientRequest Request) : BlockedState
+public sealed record BlockedOnForwardedRequest(ForwardedClientRequest Request) : BlockedState
 {
     /// <inheritdoc/>
     public override bool CanBeUnblocked => false;
@@ -88,3 +88,6 @@ internal abstract record BlockedOnBackgroundJob : BlockedState
     /// <summary>Called when the session no longer waits, whether or not it was answered.</summary>
     public abstract void Forget();
 }
+
+/// <summary>A request that waits for a transaction across shards.</summary>
+internal abstract record BlockedOnRound(ClientSession Session, OwnedRequestArguments Request) : QueuedForResume(Session, Request);

@@ -1,7 +1,6 @@
 using System.Text;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Host;
-using AkkaKv.Engine.Channels;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Engine.Sessions;

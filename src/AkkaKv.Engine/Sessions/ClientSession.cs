@@ -1,8 +1,6 @@
 using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Table;
-using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
-using AkkaKv.Engine.Results;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Engine.Sessions;
@@ -222,13 +220,13 @@ public sealed class ClientSession
     public SessionWatchedKeys Watched { get; } = new();
 
     /// <summary>The session's subscriptions; null if it never subscribed.</summary>
-    public Channels.Subscriptions? Subscriptions { get; internal set; }
+    public Subscriptions? Subscriptions { get; internal set; }
 
     /// <summary>Whether the session subscribes to any channel, pattern or shard channel.</summary>
     public bool IsSubscribed => Subscriptions is { Count: > 0 };
 
     /// <summary>The session's client-side caching state; null if tracking is off.</summary>
-    public Tracking.SessionKeyTrackingState? Tracking { get; internal set; }
+    public SessionKeyTrackingState? Tracking { get; internal set; }
 
     /// <summary>What HIMPORT PREPARE has declared; null if nothing.</summary>
     internal SessionFieldsets? Fieldsets { get; set; }
@@ -249,7 +247,7 @@ public sealed class ClientSession
     public bool IsImportingSlots => Import is not null;
 
     /// <summary>The slot import that this connection carries; null for other connections.</summary>
-    internal Cluster.SlotImport? Import { get; set; }
+    internal SlotImport? Import { get; set; }
 
     /// <summary>CLIENT CAPA redirect: a replica outside a cluster redirects this client to the master.</summary>
     internal bool TakesRedirects { get; set; }
@@ -304,6 +302,9 @@ public sealed class ClientSession
 
     /// <summary>Whether the session's replies are dropped, as on the link from a master or after CLIENT REPLY OFF or SKIP.</summary>
     internal bool IsMuted => Kind == SessionKind.Master || ReplyMode != ReplyMode.On;
+
+    /// <summary>Whether the client still has to log in.</summary>
+    internal bool MustAuthenticate(AccessControl access) => !IsAuthenticated && !access.Default.IsOpen;
 
     /// <summary>
     /// Decides whether the request that is about to run gets a reply. CLIENT REPLY SKIP applies only to the next command, even if that is another CLIENT REPLY.

@@ -1,6 +1,3 @@
-using AkkaKv.Engine.Execution;
-using AkkaKv.Protocol;
-
 namespace AkkaKv.Engine.Sessions;
 
 /// <summary>The field names that HIMPORT PREPARE has declared.</summary>

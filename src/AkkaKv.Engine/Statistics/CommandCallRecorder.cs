@@ -1,5 +1,7 @@
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 
@@ -10,26 +12,24 @@ namespace AkkaKv.Engine.Statistics;
 /// A command that blocks on keys runs once before and once after its wait, and is recorded with the sum of both times when it replies. Redis 7.0 counts the
 /// call when it blocks, and logs nothing after a timeout. Redis 8.8 counts and logs the call when the wait ends, for whatever reason.
 /// </remarks>
-internal sealed class CommandCallRecorder(CommandEngine engine)
+internal sealed class CommandCallRecorder(
+    ServerSettings settings, IServerControl server, RandomSequence random, ShardScope scope, ServerStatistics statistics, CommandLog slowLog)
 {
-    private readonly ServerSettings _settings = engine.Settings;
-    private readonly ServerStatistics _statistics = engine.Statistics;
+    public CommandLog LargeRequests { get; } = new(settings, Setting.LargeRequestLogMaxLength);
 
-    public CommandLog LargeRequests { get; } = new(engine.Settings, Setting.LargeRequestLogMaxLength);
-
-    public CommandLog LargeReplies { get; } = new(engine.Settings, Setting.LargeReplyLogMaxLength);
+    public CommandLog LargeReplies { get; } = new(settings, Setting.LargeReplyLogMaxLength);
 
     /// <summary>The hot key collection that HOTKEYS START began, running or stopped; null if there is none.</summary>
     public HotKeys? HotKeys { get; set; }
 
-    public void StartHotKeys(HotKeysOptions options, long nowMs) => HotKeys = new HotKeys(engine, options, nowMs);
+    public void StartHotKeys(HotKeysOptions options, long nowMs) => HotKeys = new HotKeys(server, random, scope, options, nowMs);
 
     /// <summary>
     /// Records a command call in the statistics and command logs. Used for a command that has replied, or that has blocked without waiting for keys.
     /// </summary>
     public void RecordCompletedCall(ClientSession session, CommandRow row, in RequestArguments request, in CommandCallCost cost, bool failed, long nowMs)
     {
-        _statistics.RecordCall(row, cost.Nanoseconds, failed);
+        statistics.RecordCall(row, cost.Nanoseconds, failed);
         Log(session, row, request, cost, nowMs);
     }
 
@@ -37,9 +37,9 @@ internal sealed class CommandCallRecorder(CommandEngine engine)
     public void BeganWait(BlockedOnKeys wait, long nanoseconds)
     {
         wait.Nanoseconds = nanoseconds;
-        if (!_settings.RepliesAsRedis8)
+        if (!settings.RepliesAsRedis8)
         {
-            _statistics.RecordCall(wait.Row, nanoseconds, failed: false);
+            statistics.RecordCall(wait.Row, nanoseconds, failed: false);
         }
     }
 
@@ -51,13 +51,13 @@ internal sealed class CommandCallRecorder(CommandEngine engine)
         RequestArguments request = wait.Request.View;
         var cost = new CommandCallCost(wait.Nanoseconds + nanoseconds, CommandCallCost.SizeOf(request), replyBytes);
         session.Traffic.ReplyBytes += replyBytes;
-        if (_settings.RepliesAsRedis8)
+        if (settings.RepliesAsRedis8)
         {
-            _statistics.RecordCall(wait.Row, cost.Nanoseconds, failed);
+            statistics.RecordCall(wait.Row, cost.Nanoseconds, failed);
         }
         else
         {
-            _statistics.RecordServed(wait.Row, nanoseconds, failed);
+            statistics.RecordServed(wait.Row, nanoseconds, failed);
         }
 
         Log(session, wait.Row, request, cost, nowMs);
@@ -66,9 +66,9 @@ internal sealed class CommandCallRecorder(CommandEngine engine)
     /// <summary>Records a blocked command whose wait was ended by a timeout or CLIENT UNBLOCK.</summary>
     public void RecordAbortedWait(ClientSession session, bool failed)
     {
-        if (_settings.RepliesAsRedis8 && session.Blocked is BlockedOnKeys wait)
+        if (settings.RepliesAsRedis8 && session.Blocked is BlockedOnKeys wait)
         {
-            EndedWait(session, wait, nanoseconds: 0, replyBytes: 0, failed, engine.Server.UnixTimeMicroseconds / 1000);
+            EndedWait(session, wait, nanoseconds: 0, replyBytes: 0, failed, server.UnixTimeMicroseconds / 1000);
         }
     }
 
@@ -78,23 +78,23 @@ internal sealed class CommandCallRecorder(CommandEngine engine)
     private void Log(ClientSession session, CommandRow row, in RequestArguments request, in CommandCallCost cost, long nowMs)
     {
         session.Traffic.Commands++;
-        if (_settings.LatencyTracking)
+        if (settings.LatencyTracking)
         {
-            _statistics.RecordLatency(row, cost.Nanoseconds);
+            statistics.RecordLatency(row, cost.Nanoseconds);
         }
 
         long microseconds = cost.Nanoseconds / 1000;
-        if (Reaches(microseconds, _settings.SlowLogSlowerThanMicroseconds))
+        if (Reaches(microseconds, settings.SlowLogSlowerThanMicroseconds))
         {
-            engine.SlowLog.Record(row, request, session, microseconds, nowMs);
+            slowLog.Record(row, request, session, microseconds, nowMs);
         }
 
-        if (Reaches(cost.RequestBytes, _settings.LargeRequestBytes) && cost.RequestBytes > 0)
+        if (Reaches(cost.RequestBytes, settings.LargeRequestBytes) && cost.RequestBytes > 0)
         {
             LargeRequests.Record(row, request, session, cost.RequestBytes, nowMs);
         }
 
-        if (Reaches(cost.ReplyBytes, _settings.LargeReplyBytes))
+        if (Reaches(cost.ReplyBytes, settings.LargeReplyBytes))
         {
             LargeReplies.Record(row, request, session, cost.ReplyBytes, nowMs);
         }

@@ -1,5 +1,6 @@
 using System.Collections;
 using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.Host;
 using AkkaKv.Protocol;
 
@@ -38,13 +39,13 @@ internal sealed class HotKeysCostTotals
 /// <summary>
 /// The hot key statistics collected since one HOTKEYS START. The keys of a command share its cost equally; a script's cost goes to the keys that it was given.
 /// </summary>
-internal sealed class HotKeys(CommandEngine engine, HotKeysOptions options, long startedAtMs)
+internal sealed class HotKeys(IServerControl server, RandomSequence random, ShardScope scope, HotKeysOptions options, long startedAtMs)
 {
     /// <summary>The reused list of a request's key positions is released if its capacity has grown beyond this size.</summary>
     private const int KeptPositionsMax = 1024;
 
     private readonly List<(int Position, KeySpec Spec)> _keys = [];
-    private readonly ProcessCounters _atStart = engine.Server.GetCounters();
+    private readonly ProcessCounters _atStart = server.GetCounters();
     private ProcessCounters _atStop;
     private long? _stoppedAtMs;
 
@@ -71,7 +72,7 @@ internal sealed class HotKeys(CommandEngine engine, HotKeysOptions options, long
     {
         get
         {
-            ProcessCounters last = _stoppedAtMs is null ? engine.Server.GetCounters() : _atStop;
+            ProcessCounters last = _stoppedAtMs is null ? server.GetCounters() : _atStop;
             return ((long)(1000 * (last.UserCpuSeconds - _atStart.UserCpuSeconds)), (long)(1000 * (last.SystemCpuSeconds - _atStart.SystemCpuSeconds)));
         }
     }
@@ -89,12 +90,12 @@ internal sealed class HotKeys(CommandEngine engine, HotKeysOptions options, long
         return _stoppedAtMs is null;
     }
 
-    public void Stop(long nowMs) => (_stoppedAtMs, _atStop) = (nowMs, engine.Server.GetCounters());
+    public void Stop(long nowMs) => (_stoppedAtMs, _atStop) = (nowMs, server.GetCounters());
 
     public void Record(CommandRow row, in RequestArguments request, in CommandCallCost cost, long nowMs)
     {
         // Count a transaction's individual commands, not its EXEC. Count a script as a whole, not the commands that it calls.
-        if (!IsActive(nowMs) || row == engine.ExecRow || cost.RequestBytes == 0 || row.Parent?.Name == "hotkeys")
+        if (!IsActive(nowMs) || row == KnownCommands.Exec || cost.RequestBytes == 0 || row.Parent?.Name == "hotkeys")
         {
             return;
         }
@@ -102,13 +103,13 @@ internal sealed class HotKeys(CommandEngine engine, HotKeysOptions options, long
         long bytes = cost.RequestBytes + cost.ReplyBytes;
         All.Add(cost.Nanoseconds, bytes);
         FindKeys(row, request);
-        if (options.Slots is { } slots && (_keys.Count == 0 || !slots[engine.Placement.Rules.SlotOf(request[_keys[0].Position])]))
+        if (options.Slots is { } slots && (_keys.Count == 0 || !slots[scope.Rules.SlotOf(request[_keys[0].Position])]))
         {
             return;
         }
 
         Selected.Add(cost.Nanoseconds, bytes);
-        if (options.SampleRatio > 1 && engine.Random.Next() % (ulong)options.SampleRatio != 0)
+        if (options.SampleRatio > 1 && random.Next() % (ulong)options.SampleRatio != 0)
         {
             return;
         }

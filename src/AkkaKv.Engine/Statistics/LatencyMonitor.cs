@@ -1,10 +1,12 @@
+using AkkaKv.Definitions.Parameters;
+
 namespace AkkaKv.Engine.Statistics;
 
 /// <summary>
 /// Records events that take at least <c>latency-monitor-threshold</c>. As in Redis, it keeps the latest 160 samples per event, and only the longest within each
 /// second.
 /// </summary>
-public sealed class LatencyMonitor
+public sealed class LatencyMonitor(ServerSettings settings)
 {
     /// <summary>The name of the latency event for a command that is not flagged as fast.</summary>
     public const string Command = "command";
@@ -24,6 +26,15 @@ public sealed class LatencyMonitor
 
     /// <summary>Finds a latency event by name, ignoring case; null if it has not occurred.</summary>
     public LatencyEvent? Find(string name) => _events.GetValueOrDefault(name.ToLowerInvariant());
+
+    /// <summary>Records the duration of an event if it reaches latency-monitor-threshold.</summary>
+    public void Observe(string name, long nanoseconds, long nowMs)
+    {
+        if (settings.LatencyMonitorThresholdMs > 0 && nanoseconds / 1_000_000 >= settings.LatencyMonitorThresholdMs)
+        {
+            Add(name, nanoseconds / 1_000_000, nowMs);
+        }
+    }
 
     /// <summary>Records a latency event that took <paramref name="milliseconds"/> and so reached the threshold.</summary>
     internal void Add(string name, long milliseconds, long nowMs)

@@ -1,4 +1,3 @@
-using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Sessions;
 
 namespace AkkaKv.Engine.Tracking;

@@ -1,8 +1,10 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using AkkaKv.Definitions.Table;
-using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Observers;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.State;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 
@@ -22,8 +24,10 @@ public sealed class TrackingTable : IKeyObserver
     private const int KeyBytes = 160;
     private const int ReaderBytes = 24;
 
-    private readonly CommandEngine _engine;
     private readonly SessionRegistry _sessions;
+    private readonly RunningRequest _running;
+    private readonly HiddenKeys _hiddenKeys;
+    private readonly KeyObservers _observers;
     private readonly Dictionary<byte[], HashSet<long>> _readers = new(ByteKeyComparer.Instance);
 
     /// <summary>The connections that redirect their invalidations, by the receiver's id.</summary>
@@ -34,7 +38,13 @@ public sealed class TrackingTable : IKeyObserver
     private readonly List<(int Position, KeySpec Spec)> _keys = [];
     private long _nameBytes;
 
-    internal TrackingTable(CommandEngine engine) => (_engine, _sessions) = (engine, engine.Sessions);
+    internal TrackingTable(SessionRegistry sessions, RunningRequest running, HiddenKeys hiddenKeys, KeyObservers observers)
+    {
+        _sessions = sessions;
+        _running = running;
+        _hiddenKeys = hiddenKeys;
+        _observers = observers;
+    }
 
     bool IKeyObserver.IsWatching => ClientCount > 0 || _readers.Count > 0;
 
@@ -71,7 +81,7 @@ public sealed class TrackingTable : IKeyObserver
         else
         {
             ClientCount++;
-            _engine.KeyChanges.Refresh();
+            _observers.Refresh();
         }
 
         session.Tracking = tracking;
@@ -103,7 +113,7 @@ public sealed class TrackingTable : IKeyObserver
         EndRedirection(session, tracking);
         session.Tracking = null;
         ClientCount--;
-        _engine.KeyChanges.Refresh();
+        _observers.Refresh();
     }
 
     /// <summary>
@@ -163,13 +173,13 @@ public sealed class TrackingTable : IKeyObserver
     void IKeyObserver.KeyChanged(ClientSession? by, Database database, ReadOnlySpan<byte> key)
     {
         // Clients cannot see a key that is still being imported from another shard, so no client-side cache needs invalidating.
-        if (ClientCount > 0 && _engine.IsForeign(key))
+        if (ClientCount > 0 && _hiddenKeys.Contains(key))
         {
             return;
         }
 
         // For client-side caching, a change made by a script counts as made by the client that called the script.
-        Invalidate(by is null ? null : _engine.Scripts.Running.Caller ?? by, key);
+        Invalidate(by is null ? null : _running.ScriptCaller ?? by, key);
     }
 
     /// <summary>

@@ -29,7 +29,7 @@ internal sealed class CatalogImport(DataNodeContext context, CommandEngine engin
     /// <summary>Takes over the values that the engine has recorded. Returns whether this node has something to import now.</summary>
     public bool Take()
     {
-        foreach (var (write, isSaved) in engine.BeforeCatalog.TakeForCatalog().Where(value => !value.IsSaved || !_hadCatalog))
+        foreach (var (write, isSaved) in engine.BeforeCatalog.TakeForCatalog(engine.Catalog.Values).Where(value => !value.IsSaved || !_hadCatalog))
         {
             _values[write.Key] = (write, isSaved ? CatalogOrigin.ImportedForNewNodes : CatalogOrigin.Imported);
         }

@@ -53,7 +53,7 @@ internal sealed class ClusterSettingsExchange(
     {
         public void Execute(KeyspaceWorkContext turn)
         {
-            if (!turn.Engine.CatalogGate.IsOn && turn.Engine.Cluster?.SettingsWait?.Poll(turn.Engine, Clock.MonotonicMs) == true)
+            if (!turn.Engine.CatalogGate.IsOn && turn.Engine.SettingsWait?.Poll(turn.Engine, Clock.MonotonicMs) == true)
             {
                 WhenWanted();
             }
@@ -76,6 +76,6 @@ internal sealed class ClusterSettingsExchange(
 
     private sealed record ApplyClusterSettings(ClusterSettingsReply Told) : IKeyspaceWorkItem
     {
-        public void Execute(KeyspaceWorkContext turn) => turn.Engine.Cluster?.SettingsWait?.Receive(turn.Engine, Told.Requests, turn.NowMs);
+        public void Execute(KeyspaceWorkContext turn) => turn.Engine.SettingsWait?.Receive(turn.Engine, Told.Requests, turn.NowMs);
     }
 }

@@ -1,5 +1,6 @@
 using AkkaKv.Definitions.Access;
-using AkkaKv.Engine.Access;
+using AkkaKv.Engine.Catalog;
+using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Sessions;
 
 namespace AkkaKv.Engine.Upgrade;
@@ -11,7 +12,7 @@ namespace AkkaKv.Engine.Upgrade;
 /// different configured password keeps its own. A password that an operator sets directly has no label. The label is an ACL DELUSER of an impossible user name,
 /// which Redis ignores.
 /// </remarks>
-internal sealed class PasswordLabels(CommandEngine engine)
+internal sealed class PasswordLabels(IServerControl server, ConfiguredPasswords configuredPasswords)
 {
     private const string LabelWord = "configured-password";
     private const int NoticeLevel = 2;
@@ -19,7 +20,7 @@ internal sealed class PasswordLabels(CommandEngine engine)
     private readonly HashSet<string> _logged = new(StringComparer.Ordinal);
     private (string Subject, string Mark)? _label;
 
-    private ConfiguredPasswords Passwords => engine.Definitions.Passwords;
+    private ConfiguredPasswords Passwords => configuredPasswords;
 
     public static bool IsLabel(byte[][] request) =>
         request is [_, _, var name] && AclByteStringConverter.Of(name).StartsWith(LabelWord + " ", StringComparison.Ordinal);
@@ -60,7 +61,7 @@ internal sealed class PasswordLabels(CommandEngine engine)
         _label = null;
         if (differs && _logged.Add(subject))
         {
-            engine.Server.Log(NoticeLevel, $"Ignoring the password for {subject} sent by another node, because the two nodes are configured with different "
+            server.Log(NoticeLevel, $"Ignoring the password for {subject} sent by another node, because the two nodes are configured with different "
                 + $"passwords. Unless a password change is under way, configure the same one on both");
         }
 

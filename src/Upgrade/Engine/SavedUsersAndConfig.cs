@@ -13,13 +13,23 @@ namespace AkkaKv.Engine.Upgrade;
 /// They are kept apart from <see cref="ShardWideUsersAndConfig"/>, whose values replace those of any node. A saved value may be older than another node's value
 /// or configuration, and the file does not record whether it was set through a router. So only a node without files of its own takes it.
 /// </remarks>
-public sealed class SavedUsersAndConfig(CommandEngine engine)
+public sealed class SavedUsersAndConfig
 {
     /// <summary>The request that follows the saved values in a master's answer. Earlier releases skip it, because it names no user or parameter.</summary>
     private static readonly byte[][] EndMark = [[.. "ECHO"u8], [.. "end-of-saved-settings"u8]];
 
+    private readonly ServerSettings _settings;
+    private readonly AccessControl _access;
+    private readonly ShardWideUsersAndConfig _beforeCatalog;
     private readonly List<ConfigParameter> _parameters = [];
     private readonly SortedSet<string> _users = new(StringComparer.Ordinal);
+
+    internal SavedUsersAndConfig(ServerSettings settings, AccessControl access, ShardWideUsersAndConfig beforeCatalog)
+    {
+        _settings = settings;
+        _access = access;
+        _beforeCatalog = beforeCatalog;
+    }
 
     /// <summary>Splits a master's answer into the saved values and those that were set through a router.</summary>
     public static (byte[][][] Saved, byte[][][] Changed) Split(IReadOnlyList<byte[][]> requests)
@@ -46,19 +56,18 @@ public sealed class SavedUsersAndConfig(CommandEngine engine)
     /// </summary>
     public void AddChangedUsers(string declaredLines)
     {
-        AccessControl access = engine.Access;
         AccessControl declared = AccessControl.Of(
             new ServerSettings
             {
-                RequirePass = engine.Settings.RequirePass,
+                RequirePass = _settings.RequirePass,
                 UserLines = declaredLines,
-                AclAllChannelsByDefault = engine.Settings.AclAllChannelsByDefault,
+                AclAllChannelsByDefault = _settings.AclAllChannelsByDefault,
             },
-            access.Table);
-        _users.UnionWith(access.Users.Concat(declared.Users).Select(user => user.Name).Where(name => RulesOf(access, name) != RulesOf(declared, name)));
+            _access.Table);
+        _users.UnionWith(_access.Users.Concat(declared.Users).Select(user => user.Name).Where(name => RulesOf(_access, name) != RulesOf(declared, name)));
 
         string? RulesOf(AccessControl users, string name) =>
-            users.Find(name) is { } user ? AclUserRules.Describe(access.Files.ForSaving(user), AclRuleFormat.Portable, access.RepliesAsRedis8) : null;
+            users.Find(name) is { } user ? AclUserRules.Describe(_access.Files.ForSaving(user), AclRuleFormat.Portable, _access.RepliesAsRedis8) : null;
     }
 
     /// <summary>Stops offering a parameter, because CONFIG SET has replaced the saved value.</summary>
@@ -78,8 +87,8 @@ public sealed class SavedUsersAndConfig(CommandEngine engine)
     {
         List<byte[][]> requests =
         [
-            .. _parameters.SelectMany(parameter => engine.BeforeCatalog.RequestsFor(parameter.Name, parameter.Show(engine.Settings))),
-            .. _users.SelectMany(engine.BeforeCatalog.RequestsFor),
+            .. _parameters.SelectMany(parameter => _beforeCatalog.RequestsFor(parameter.Name, parameter.Show(_settings))),
+            .. _users.SelectMany(_beforeCatalog.RequestsFor),
         ];
         return requests.Count == 0 ? [] : [.. requests, EndMark];
     }

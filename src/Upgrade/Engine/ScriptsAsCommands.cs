@@ -1,3 +1,4 @@
+using AkkaKv.Engine.Effects;
 using AkkaKv.Engine.Scripts;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
@@ -10,16 +11,16 @@ internal static class ScriptsAsCommands
     /// <summary>Precedes the SHA-1 of a script that the replica may evict, after <c>REPLCONF capa</c>.</summary>
     private static ReadOnlySpan<byte> EvictableMark => "eval-script "u8;
 
-    public static void Send(CommandEngine engine, CachedScript script)
+    public static void Send(CommandEffects effects, CachedScript script)
     {
-        Send(engine, "SCRIPT"u8.ToArray(), "LOAD"u8.ToArray(), script.Source);
+        Send(effects, "SCRIPT"u8.ToArray(), "LOAD"u8.ToArray(), script.Source);
         if (script.Use is not null)
         {
-            Send(engine, "REPLCONF"u8.ToArray(), "capa"u8.ToArray(), [.. EvictableMark, .. script.Digits]);
+            Send(effects, "REPLCONF"u8.ToArray(), "capa"u8.ToArray(), [.. EvictableMark, .. script.Digits]);
         }
     }
 
-    public static void SendFlush(CommandEngine engine) => Send(engine, "SCRIPT"u8.ToArray(), "FLUSH"u8.ToArray());
+    public static void SendFlush(CommandEffects effects) => Send(effects, "SCRIPT"u8.ToArray(), "FLUSH"u8.ToArray());
 
     /// <summary>Handles the master's <see cref="EvictableMark"/>. Returns false for any other REPLCONF.</summary>
     public static bool TryTakeMark(ScriptCache cache, ClientSession session, in RequestArguments request)
@@ -37,5 +38,5 @@ internal static class ScriptsAsCommands
         return true;
     }
 
-    private static void Send(CommandEngine engine, params byte[][] request) => engine.Propagation.SendToReplicas(new OwnedRequestArguments(request).View);
+    private static void Send(CommandEffects effects, params byte[][] request) => effects.SendToReplicas(new OwnedRequestArguments(request).View);
 }

@@ -1,9 +1,8 @@
 using System.Text;
 using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Parameters;
-using AkkaKv.Engine.Access;
 using AkkaKv.Engine.Catalog;
-using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 
@@ -13,20 +12,34 @@ namespace AkkaKv.Engine.Upgrade;
 /// How users and cluster-wide parameters that are set through a router spread before the cluster has a catalog. The master replicates each change, and resends
 /// all of them to replicas that attach later; its successor does the same.
 /// </summary>
-public sealed class ShardWideUsersAndConfig(CommandEngine engine)
+public sealed class ShardWideUsersAndConfig
 {
+    private readonly AccessControl _access;
+    private readonly CatalogStatus _catalogStatus;
+    private readonly ShardSettings _shardSettings;
     private readonly Dictionary<string, string> _parameters = new(StringComparer.OrdinalIgnoreCase);
     private readonly HashSet<string> _users = new(StringComparer.Ordinal);
     private readonly HashSet<string> _removedUsers = new(StringComparer.Ordinal);
 
+    internal ShardWideUsersAndConfig(
+        ServerSettings settings, IServerControl server, AccessControl access, CatalogStatus catalogStatus, ConfiguredPasswords configuredPasswords,
+        ShardSettings shardSettings)
+    {
+        _access = access;
+        _catalogStatus = catalogStatus;
+        _shardSettings = shardSettings;
+        Saved = new SavedUsersAndConfig(settings, access, this);
+        Labels = new PasswordLabels(server, configuredPasswords);
+    }
+
     /// <summary>The users and parameters that were changed and saved before the last start.</summary>
-    public SavedUsersAndConfig Saved { get; } = new(engine);
+    public SavedUsersAndConfig Saved { get; }
 
     /// <summary>Keeps this node's configured passwords from being replaced by those of other nodes.</summary>
-    internal PasswordLabels Labels { get; } = new(engine);
+    internal PasswordLabels Labels { get; }
 
     /// <summary>Whether changes through a router still travel this way.</summary>
-    internal bool IsOn => !engine.CatalogGate.IsOn;
+    internal bool IsOn => !_catalogStatus.IsOn;
 
     /// <summary>Records a cluster-wide parameter that CONFIG SET has changed.</summary>
     internal void Changed(ClientSession by, ConfigParameter parameter, string name, string value)
@@ -57,7 +70,7 @@ public sealed class ShardWideUsersAndConfig(CommandEngine engine)
         if (ShardSettings.AppliesToWholeShard(by) && IsOn)
         {
             string? subject = hasNewPasswords && by.IsRouted ? null : ConfiguredPasswords.SubjectOf(user.Name);
-            Array.ForEach(Labels.Label(subject, Encode(user)), engine.ShardSettings.Send);
+            Array.ForEach(Labels.Label(subject, Encode(user)), _shardSettings.Send);
         }
     }
 
@@ -74,12 +87,12 @@ public sealed class ShardWideUsersAndConfig(CommandEngine engine)
         _removedUsers.Add(user.Name);
         if (ShardSettings.AppliesToWholeShard(by) && IsOn)
         {
-            engine.ShardSettings.Send(Encode(["ACL", "DELUSER", user.Name], AclByteStringConverter.Bytes));
+            _shardSettings.Send(Encode(["ACL", "DELUSER", user.Name], AclByteStringConverter.Bytes));
         }
     }
 
     /// <summary>The answer to a starting node: the saved users and settings, which only a new node takes, then those that were set through a router.</summary>
-    public IEnumerable<byte[][]> GetSettingsForStartingNode() => Saved.GetRequests().Concat(engine.ShardSettings.GetRequests(forOtherShard: true));
+    public IEnumerable<byte[][]> GetSettingsForStartingNode() => Saved.GetRequests().Concat(_shardSettings.GetRequests(forOtherShard: true));
 
     /// <summary>The recorded users and parameters, as requests that apply them on another node.</summary>
     internal IEnumerable<byte[][]> GetRequests()
@@ -92,7 +105,7 @@ public sealed class ShardWideUsersAndConfig(CommandEngine engine)
             }
         }
 
-        foreach (AclUser user in _users.Select(engine.Access.Find).OfType<AclUser>())
+        foreach (AclUser user in _users.Select(_access.Find).OfType<AclUser>())
         {
             foreach (byte[][] request in Labels.Label(ConfiguredPasswords.SubjectOf(user.Name), Encode(user)))
             {
@@ -111,7 +124,7 @@ public sealed class ShardWideUsersAndConfig(CommandEngine engine)
         Labels.Label(ConfiguredPasswords.SubjectOf(ConfigTable.Find(parameter)), Encode(["CONFIG", "SET", parameter, value], Encoding.UTF8.GetBytes));
 
     /// <summary>The requests that define a user on another node as it is here, or remove it if this node has no such user.</summary>
-    internal byte[][][] RequestsFor(string user) => engine.Access.Find(user) is { } found
+    internal byte[][][] RequestsFor(string user) => _access.Find(user) is { } found
         ? Labels.Label(ConfiguredPasswords.SubjectOf(user), Encode(found))
         : [Encode(["ACL", "DELUSER", user], AclByteStringConverter.Bytes)];
 
@@ -157,7 +170,7 @@ public sealed class ShardWideUsersAndConfig(CommandEngine engine)
         [.. requests.Where((request, at) => Lacks(PasswordLabels.IsLabel(request) ? requests.ElementAtOrDefault(at + 1) ?? [] : request))];
 
     /// <summary>Hands over the users and settings that belong in the catalog, and forgets them.</summary>
-    public List<(CatalogWrite Write, bool IsSaved)> TakeForCatalog()
+    public List<(CatalogWrite Write, bool IsSaved)> TakeForCatalog(CatalogValues values)
     {
         List<(CatalogKey Key, bool IsSaved)> keys = [.. Saved.Take().Select(key => (key, true))];
         foreach (string name in IsOn ? [] : _parameters.Keys.ToList())
@@ -171,8 +184,8 @@ public sealed class ShardWideUsersAndConfig(CommandEngine engine)
         _removedUsers.Clear();
         return
         [
-            .. keys.Select(one => (Write: new CatalogWrite(one.Key, engine.CatalogGate.Values.Read(one.Key)), one.IsSaved))
-                .Where(one => one.Write.Key.Kind != CatalogKind.Passwords || (one.Write.Value is not null && !engine.Access.Files.Has(one.Write.Key.Name))),
+            .. keys.Select(one => (Write: new CatalogWrite(one.Key, values.Read(one.Key)), one.IsSaved))
+                .Where(one => one.Write.Key.Kind != CatalogKind.Passwords || (one.Write.Value is not null && !_access.Files.Has(one.Write.Key.Name))),
         ];
     }
 
@@ -182,10 +195,10 @@ public sealed class ShardWideUsersAndConfig(CommandEngine engine)
     /// <summary>With a catalog, only what a node without one sends is recorded, to be imported.</summary>
     private bool IsRecorded(ClientSession by) => by.IsOtherNode || (by.IsRouted && IsOn);
 
-    private void Reapply(ClientSession by, CatalogKey[] keys) => Array.ForEach(by.IsOtherNode ? keys : [], key => engine.CatalogGate.Host?.Reapply(key));
+    private void Reapply(ClientSession by, CatalogKey[] keys) => Array.ForEach(by.IsOtherNode ? keys : [], key => _catalogStatus.Host?.Reapply(key));
 
     private bool Lacks(byte[][] request) => request is [_, var subcommand, var name, ..] && (subcommand.AsSpan().SequenceEqual("SET"u8)
-        ? !_parameters.ContainsKey(Encoding.UTF8.GetString(name)) && !engine.ShardSettings.Sets(Encoding.UTF8.GetString(name))
+        ? !_parameters.ContainsKey(Encoding.UTF8.GetString(name)) && !_shardSettings.Sets(Encoding.UTF8.GetString(name))
         : !_users.Contains(AclByteStringConverter.Of(name)) && !_removedUsers.Contains(AclByteStringConverter.Of(name)));
 
     /// <summary>

@@ -72,7 +72,7 @@ public sealed class ClusterSettingsWaitTests : IDisposable
     public void A_saved_password_is_taken_from_a_later_answer_and_does_not_count_as_set_through_a_router()
     {
         SavePassword();
-        _new.Engine.Cluster!.SettingsWait!.Receive(_new.Engine, [], _new.NowMs);
+        _new.Engine.SettingsWait!.Receive(_new.Engine, [], _new.NowMs);
         TestClient early = _new.Connect();
 
         Fetch();
@@ -101,7 +101,7 @@ public sealed class ClusterSettingsWaitTests : IDisposable
     public void A_replica_whose_master_never_answers_relies_on_its_stream()
     {
         _old.Replication.IsReplica = true;
-        StartupSettingsSyncGate wait = _old.Engine.Cluster!.SettingsWait!;
+        StartupSettingsSyncGate wait = _old.Engine.SettingsWait!;
         wait.Poll(_old.Engine, 0);
         Assert.StartsWith(Loading, _old.Line("DBSIZE"));
 
@@ -124,7 +124,8 @@ public sealed class ClusterSettingsWaitTests : IDisposable
     private static TestNode Create(string shard)
     {
         var node = new TestNode();
-        node.Engine.Cluster = new ClusterState(shard, new ShardNode("10.0.0.1", 7001)) { AwaitsUsers = true, SettingsWait = new() { IsNewNode = true } };
+        node.Engine.Cluster = new ClusterState(shard, new ShardNode("10.0.0.1", 7001)) { AwaitsUsers = true };
+        node.Engine.SettingsWait = new() { IsNewNode = true };
         node.Engine.Slots.Learn(ClusterView.Unknown.With(SlotMap.Even(["a"])).With(new Shard("a", 0, new ShardNode("10.0.0.1", 7001), [])), node.NowMs);
         return node;
     }
@@ -141,5 +142,5 @@ public sealed class ClusterSettingsWaitTests : IDisposable
         _old.Engine.BeforeCatalog.Saved.Add(Setting.RequirePass);
     }
 
-    private void Fetch() => _new.Engine.Cluster!.SettingsWait!.Receive(_new.Engine, [.. _old.Engine.BeforeCatalog.GetSettingsForStartingNode()], _new.NowMs);
+    private void Fetch() => _new.Engine.SettingsWait!.Receive(_new.Engine, [.. _old.Engine.BeforeCatalog.GetSettingsForStartingNode()], _new.NowMs);
 }

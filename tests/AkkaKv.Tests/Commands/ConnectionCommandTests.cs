@@ -1,5 +1,5 @@
 using AkkaKv.Definitions.Parameters;
-using AkkaKv.Engine.Execution;
+using AkkaKv.Engine;
 using AkkaKv.Protocol;
 using AkkaKv.Tests.Commands.Harness;
 
@@ -220,7 +220,7 @@ public sealed class ConnectionCommandTests : IDisposable
     {
         TestClient browser = _node.Connect();
         Assert.Empty(browser.DoMany(line.Split(' ')));
-        Assert.Equal(AkkaKv.Engine.Execution.ExecutionResult.Close, browser.LastResult);
+        Assert.Equal(AkkaKv.Engine.ExecutionResult.Close, browser.LastResult);
     }
 
     [Fact]

@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;

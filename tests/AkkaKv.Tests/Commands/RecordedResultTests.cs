@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Engine.Results;
+using AkkaKv.Engine.Propagation;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;

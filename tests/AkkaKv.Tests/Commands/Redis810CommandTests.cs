@@ -1,6 +1,6 @@
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Parameters;
-using AkkaKv.Engine.Execution;
+using AkkaKv.Engine;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Persistence;
 using AkkaKv.Tests.Commands.Harness;

@@ -1,8 +1,7 @@
 using AkkaKv.Definitions.Parameters;
-using AkkaKv.Engine.Execution;
+using AkkaKv.Engine;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Sessions;
-using AkkaKv.Protocol;
 using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;

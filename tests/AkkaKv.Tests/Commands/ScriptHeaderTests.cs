@@ -1,4 +1,4 @@
-using AkkaKv.Engine.Execution;
+using AkkaKv.Engine;
 using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;

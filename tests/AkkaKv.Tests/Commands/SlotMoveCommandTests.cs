@@ -1,5 +1,5 @@
+using AkkaKv.Engine;
 using AkkaKv.Engine.Cluster;
-using AkkaKv.Engine.Execution;
 using AkkaKv.Slots;
 using AkkaKv.Tests.Commands.Harness;
 

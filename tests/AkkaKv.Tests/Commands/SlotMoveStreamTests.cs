@@ -258,7 +258,7 @@ public sealed class SlotMoveStreamTests : IDisposable
     private SlotMoveStream Follow(SlotRange slots)
     {
         _source.Engine.Propagation.ForgetSelectedDatabase();
-        return _source.Replication.Moving = new SlotMoveStream(_source.Engine, new SlotMove("m1", "a", "b", [slots]));
+        return _source.Replication.Moving = _source.Engine.CreateSlotMoveStream(new SlotMove("m1", "a", "b", [slots]));
     }
 
     private void Copy(Func<ReadOnlySpan<byte>, bool> isWanted)

@@ -1,5 +1,4 @@
 using AkkaKv.Definitions.Table;
-using AkkaKv.Engine.Execution;
 using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
@@ -11,7 +10,7 @@ public sealed class UnconfirmedChangesTests : IDisposable
     private readonly TestClient _reader;
     private long _confirmed;
 
-    public UnconfirmedChangesTests() => (_node.Engine.Unconfirmed, _reader) = (new UnconfirmedChanges(_node.Engine), _node.Connect());
+    public UnconfirmedChangesTests() => (_node.Engine.Unconfirmed, _reader) = (_node.Engine.CreateUnconfirmedChanges(), _node.Connect());
 
     public static TheoryData<string> Writes => [.. ServedCommandSamples.All.Select(sample => sample.Row).Distinct()
         .Where(name => CommandTable.Default.FindServed(System.Text.Encoding.ASCII.GetBytes(name))?.Has(CommandFlags.Write) == true)];

@@ -69,7 +69,7 @@ public sealed class SlotHandoverBlockingTests : IDisposable
     [Fact]
     public void Loading_a_function_or_creating_an_index_does_not_restart_a_move_but_a_flush_does()
     {
-        SlotMoveStream stream = _source.Replication.Moving = new SlotMoveStream(_source.Engine, Move);
+        SlotMoveStream stream = _source.Replication.Moving = _source.Engine.CreateSlotMoveStream(Move);
         _source.Connect().DoMany("FUNCTION", "LOAD", "#!lua name=one\nredis.register_function('one', function() return 1 end)");
         TestClient router = _source.Connect();
         router.Line("CLIENT ROUTED 1");

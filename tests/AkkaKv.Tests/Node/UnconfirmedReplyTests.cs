@@ -3,7 +3,6 @@ using AkkaKv.DataNode;
 using AkkaKv.DataNode.Gateway;
 using AkkaKv.DataNode.Saving.Aof;
 using AkkaKv.Definitions.Parameters;
-using AkkaKv.Engine.Execution;
 using AkkaKv.Network;
 using AkkaKv.Platform;
 using AkkaKv.Tests.Commands.Harness;
@@ -32,7 +31,7 @@ public sealed class UnconfirmedReplyTests : IDisposable
 
     public UnconfirmedReplyTests()
     {
-        (_quorum, _node.Engine.Unconfirmed) = (new(_node.Replication), new UnconfirmedChanges(_node.Engine));
+        (_quorum, _node.Engine.Unconfirmed) = (new(_node.Replication), _node.Engine.CreateUnconfirmedChanges());
         _desk = new BusyScriptResponder(_machine);
         _turn = new KeyspaceWorkContext(_node.Engine, new ReplyDurabilityGate(_machine, _quorum), fence: null, _machine.Machine);
     }

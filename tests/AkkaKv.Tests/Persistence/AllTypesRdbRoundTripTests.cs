@@ -1,6 +1,6 @@
 using System.Buffers;
 using AkkaKv.Definitions.Parameters;
-using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Storage;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Lists;
 using AkkaKv.Persistence;

@@ -1,5 +1,5 @@
 using AkkaKv.Definitions;
-using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.State;
 using AkkaKv.Node.Operations;
 using AkkaKv.Protocol;
 using AkkaKv.Tests.Router.Harness;

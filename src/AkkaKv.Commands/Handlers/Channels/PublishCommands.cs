@@ -1,26 +1,25 @@
 using AkkaKv.Definitions;
 using AkkaKv.Engine.Channels;
-using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Sessions;
 
 namespace AkkaKv.Commands.Handlers.Channels;
 
 /// <summary>PUBLISH, SPUBLISH and the PUBSUB subcommands.</summary>
-internal sealed class PublishCommands(IServerControl server, PubSubHub pubSub)
+internal sealed class PublishCommands(PubSubHub pubSub)
 {
-    public void Publish(CommandContext context)
+    public static void Publish(CommandContext context)
     {
-        context.Reply.Integer(pubSub.Publish(context.Args[1], context.Args[2]));
+        context.Reply.Integer(context.Effects.Publish(context.Args[1], context.Args[2]));
         context.PropagateToReplicas();
         if (context.Cluster is not null && context.Session.Kind == SessionKind.Normal)
         {
-            server.PublishElsewhere(context.Args[1], context.Args[2]);
+            context.Effects.PublishElsewhere(context.Args[1], context.Args[2]);
         }
     }
 
-    public void PublishToShard(CommandContext context)
+    public static void PublishToShard(CommandContext context)
     {
-        context.Reply.Integer(pubSub.PublishToShard(context.Args[1], context.Args[2]));
+        context.Reply.Integer(context.Effects.PublishToShard(context.Args[1], context.Args[2]));
         context.PropagateToReplicas();
     }
 

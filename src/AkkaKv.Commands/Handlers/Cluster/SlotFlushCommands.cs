@@ -1,7 +1,6 @@
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Engine.Cluster;
-using AkkaKv.Engine.Execution;
 using AkkaKv.Keyspace;
 using AkkaKv.Slots;
 
@@ -158,12 +157,11 @@ internal sealed class SlotFlushCommands(ForeignSlotKeys foreignKeys)
 
     private static void RemoveFound(CommandContext context, Database database, List<byte[]> keys, bool inBackground, bool publishesEvents)
     {
-        WriteCommandPropagator propagation = context.Propagation;
-        propagation.Add(database.Index, 1 + keys.Count);
-        propagation.AddArgument(inBackground ? "UNLINK"u8 : "DEL"u8);
+        context.Effects.Propagate(database.Index, 1 + keys.Count);
+        context.Effects.PropagateArgument(inBackground ? "UNLINK"u8 : "DEL"u8);
         foreach (byte[] key in keys)
         {
-            propagation.AddArgument(key);
+            context.Effects.PropagateArgument(key);
             if (!context.LazyFree.Remove(database, key, inBackground))
             {
                 continue;

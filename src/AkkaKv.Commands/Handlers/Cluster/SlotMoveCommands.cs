@@ -1,8 +1,10 @@
 using System.Text;
 using AkkaKv.Commands.Handlers.Search;
 using AkkaKv.Definitions;
+using AkkaKv.Engine.Clients;
 using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Ownership;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;

@@ -2,6 +2,7 @@ using System.Text;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Ownership;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;

@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Access;
+using AkkaKv.Engine.Clients;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 

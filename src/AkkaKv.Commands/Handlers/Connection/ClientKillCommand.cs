@@ -1,6 +1,6 @@
 using System.Text;
 using AkkaKv.Definitions.Access;
-using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Clients;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 

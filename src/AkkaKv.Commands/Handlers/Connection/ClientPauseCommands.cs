@@ -1,5 +1,6 @@
-using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Clients;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.State;
 using AkkaKv.Engine.Statistics;
 using AkkaKv.Protocol;
 

@@ -1,8 +1,10 @@
 using AkkaKv.Commands.Handlers.Keys;
 using AkkaKv.Engine.Access;
 using AkkaKv.Engine.Channels;
-using AkkaKv.Engine.Cluster;
-using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Clients;
+using AkkaKv.Engine.Dispatch;
+using AkkaKv.Engine.Observers;
+using AkkaKv.Engine.Ownership;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Engine.Tracking;
 using AkkaKv.Keyspace;

@@ -16,7 +16,7 @@ internal sealed class CrossShardCommands(CrossShardTransactions transactions)
     /// <summary>CLIENT ROUTED PEEK <c>command</c>, which only a round can run. Returns false for any other subcommand.</summary>
     public bool TryProbe(CommandContext context)
     {
-        bool isProbe = transactions.Runner.IsRunning && context.Args.Count > FirstArgument && context.IsWord(2, "PEEK"u8);
+        bool isProbe = transactions.IsRunningPart && context.Args.Count > FirstArgument && context.IsWord(2, "PEEK"u8);
         if (isProbe)
         {
             StreamReadReport.Peek(context, context.Args.From(FirstArgument));

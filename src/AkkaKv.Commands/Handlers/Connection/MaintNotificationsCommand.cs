@@ -1,5 +1,5 @@
 using AkkaKv.Definitions;
-using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Ownership;
 
 namespace AkkaKv.Commands.Handlers.Connection;
 

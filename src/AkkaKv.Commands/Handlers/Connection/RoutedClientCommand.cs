@@ -4,6 +4,7 @@ using AkkaKv.Definitions;
 using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Engine.Access;
+using AkkaKv.Engine.Clients;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Results;
 using AkkaKv.Engine.Sessions;

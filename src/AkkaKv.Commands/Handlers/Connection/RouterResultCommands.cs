@@ -1,4 +1,3 @@
-using AkkaKv.Engine;
 using AkkaKv.Engine.CrossShard;
 using AkkaKv.Engine.Results;
 using AkkaKv.Engine.Sessions;

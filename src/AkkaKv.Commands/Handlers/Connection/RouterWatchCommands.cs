@@ -1,7 +1,7 @@
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Table;
-using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Observers;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 

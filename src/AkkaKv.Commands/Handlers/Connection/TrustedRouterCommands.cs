@@ -6,12 +6,11 @@ using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Access;
 using AkkaKv.Engine.Catalog;
-using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Placement;
 using AkkaKv.Engine.Scripts;
 using AkkaKv.Engine.Sessions;
-using AkkaKv.Engine.Tracking;
+using AkkaKv.Engine.State;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Connection;
@@ -23,7 +22,7 @@ namespace AkkaKv.Commands.Handlers.Connection;
 internal sealed class TrustedRouterCommands(
     IServerControl server, IReplicationControl replication, SessionRegistry sessions, ScriptEngine scripts, AccessControl access, SessionAccessControl logins,
     RouterReconnectHistory routers, QuorumAccessState quorum, CatalogRequests catalog, CommandHandlerTable handlers, RouterResultCommands results,
-    RouterWatchCommands watches, TrackingTable tracking, ShardPlacement placement)
+    RouterWatchCommands watches, ShardPlacement placement)
 {
     private const int FirstArgument = 3;
 
@@ -89,7 +88,7 @@ internal sealed class TrustedRouterCommands(
         }
         else if (count == 0 && context.IsWord(2, "INVALIDATE"u8))
         {
-            context.Reply.Integer(tracking.TryInvalidateRedirected(context.Session) ? 1 : 0);
+            context.Reply.Integer(context.Effects.TryInvalidateRedirected(context.Session) ? 1 : 0);
         }
         else if (count == 0 && context.IsWord(2, "POSITION"u8))
         {

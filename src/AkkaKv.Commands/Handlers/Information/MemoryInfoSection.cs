@@ -1,6 +1,6 @@
 using AkkaKv.Commands.Handlers.Server;
-using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Maintenance;
 using AkkaKv.Engine.Scripts;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;

@@ -1,5 +1,5 @@
-using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Maintenance;
 using AkkaKv.Engine.Statistics;
 
 namespace AkkaKv.Commands.Handlers.Information;

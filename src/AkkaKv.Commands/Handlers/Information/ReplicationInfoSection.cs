@@ -3,6 +3,7 @@ using System.Text;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Engine.CrossShard;
 using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Maintenance;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Information;

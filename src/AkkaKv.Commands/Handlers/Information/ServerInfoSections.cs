@@ -2,11 +2,15 @@ using System.Globalization;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Clients;
 using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Observers;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.State;
 using AkkaKv.Engine.Statistics;
+using AkkaKv.Engine.Storage;
 using AkkaKv.Engine.Tracking;
 using AkkaKv.Keyspace;
 
@@ -115,7 +119,7 @@ internal sealed class ServerInfoSections(
         text.Flag("restore_incomplete", loading is null && ImportMarkerKeys.ShowsUnfinishedRestore(context));
         text.Field("current_save_keys_processed", facts.CurrentSaveKeys);
         text.Field("current_save_keys_total", facts.CurrentSaveKeysTotal);
-        text.Field("rdb_changes_since_last_save", context.Propagation.Changes - facts.ChangesAtLastSave);
+        text.Field("rdb_changes_since_last_save", context.Effects.Changes - facts.ChangesAtLastSave);
         text.Flag("rdb_bgsave_in_progress", facts.SaveInProgress);
         text.Field("rdb_last_save_time", facts.LastSaveSeconds);
         text.Field("rdb_last_bgsave_status", facts.LastSaveOk ? "ok" : "err");

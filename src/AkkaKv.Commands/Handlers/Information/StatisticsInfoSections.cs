@@ -2,10 +2,11 @@ using System.Globalization;
 using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Channels;
-using AkkaKv.Engine.Execution;
-using AkkaKv.Engine.Execution.Eviction;
+using AkkaKv.Engine.Eviction;
 using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Maintenance;
 using AkkaKv.Engine.Statistics;
+using AkkaKv.Engine.Storage;
 using AkkaKv.Engine.Tracking;
 
 namespace AkkaKv.Commands.Handlers.Information;

@@ -50,7 +50,7 @@ internal static class JsonArithmeticCommands
             }
         }
 
-        if (dependsOnRules && context.Propagation.IsEnabled)
+        if (dependsOnRules && context.Effects.IsPropagating)
         {
             request.Writer.Write(results.Length == 1 ? results[0] : editor.Root);
             JsonNumberRules.PropagateResult(context, results.Length == 1 ? context.Args[2] : "$"u8, request.Writer.Written);

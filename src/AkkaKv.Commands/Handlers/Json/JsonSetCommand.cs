@@ -18,7 +18,7 @@ internal static class JsonSetCommand
             return;
         }
 
-        bool propagatesResult = precision != FloatPrecision.AsWritten && context.Propagation.IsEnabled;
+        bool propagatesResult = precision != FloatPrecision.AsWritten && context.Effects.IsPropagating;
         if (propagatesResult)
         {
             request.Writer.Write(value);

@@ -41,7 +41,7 @@ internal sealed class KeyListingCommands(ForeignSlotKeys foreignKeys)
     /// <summary>SCAN cursor [MATCH pattern] [COUNT n] [TYPE name].</summary>
     public void Scan(CommandContext context)
     {
-        context.Propagation.SendSeparately();
+        context.Effects.PropagateSeparately();
         if (!ScanCursor.TryParse(context.Args[1], context.Settings.RepliesAsRedis8, out ulong cursor))
         {
             context.Reply.Error("ERR invalid cursor"u8);
@@ -85,7 +85,7 @@ internal sealed class KeyListingCommands(ForeignSlotKeys foreignKeys)
     /// <summary>RANDOMKEY: null when there is none.</summary>
     public void RandomKey(CommandContext context)
     {
-        context.Propagation.SendSeparately();
+        context.Effects.PropagateSeparately();
         Database database = context.Database;
         long hidden = foreignKeys.CountIn(database);
 

@@ -1,3 +1,4 @@
+using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Migrations;
 using AkkaKv.Engine.Sessions;

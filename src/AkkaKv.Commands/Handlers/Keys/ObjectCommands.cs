@@ -1,4 +1,4 @@
-using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Storage;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Protocol;

@@ -1,5 +1,5 @@
 using AkkaKv.Definitions;
-using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Storage;
 using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Commands.Handlers.Keys;

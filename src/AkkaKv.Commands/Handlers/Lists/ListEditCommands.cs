@@ -126,7 +126,7 @@ internal static class ListEditCommands
             context.SignalChanged(removed - 1);
             if (count == long.MinValue)
             {
-                context.Propagation.RewriteAsDecimal(2, 0);
+                context.Effects.PropagateAsDecimal(2, 0);
             }
         }
 
@@ -173,7 +173,7 @@ internal static class ListEditCommands
         else
         {
             // An LTRIM that removes nothing is not propagated, but as in Redis the key still counts as changed for WATCH and client tracking.
-            context.KeyChanges.KeyChanged(context.Session, context.Database, key);
+            context.Effects.KeyChanged(context.Session, context.Database, key);
         }
 
         context.Reply.Ok();

@@ -1,6 +1,6 @@
 using System.Text;
 using AkkaKv.Definitions;
-using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Maintenance;
 using AkkaKv.Engine.Scripts;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;

@@ -1,7 +1,7 @@
 using System.Text;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Parameters;
-using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Catalog;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Search;

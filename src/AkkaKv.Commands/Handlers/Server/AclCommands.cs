@@ -1,7 +1,6 @@
 using AkkaKv.Definitions.Access;
 using AkkaKv.Engine.Access;
 using AkkaKv.Engine.Catalog;
-using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Upgrade;
 

@@ -1,5 +1,5 @@
 using AkkaKv.Definitions.Access;
-using AkkaKv.Engine.Access;
+using AkkaKv.Engine.Catalog;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
 
@@ -7,7 +7,7 @@ namespace AkkaKv.Commands.Handlers.Server;
 
 /// <summary>ACL LOAD and ACL SAVE, which read and write the ACL file that defines the users.</summary>
 internal sealed class AclFileCommands(
-    IServerControl server, AccessControl access, SessionAccessControl logins, ShardSettings shardSettings, RequestsAwaitingDisk diskRequests)
+    IServerControl server, AccessControl access, CatalogValues values, ShardSettings shardSettings, RequestsAwaitingDisk diskRequests)
 {
     /// <summary>ACL LOAD: replaces the users with those in the file. Changes nothing if the file is invalid.</summary>
     public void Load(CommandContext context)
@@ -29,7 +29,7 @@ internal sealed class AclFileCommands(
         {
             context.Reply.Error($"ERR Error loading ACLs, opening file '{path}': {error}");
         }
-        else if (logins.ReplaceUsers(path, text, context.Session) is { } errors)
+        else if (values.ReplaceUsers(path, text, context.Session) is { } errors)
         {
             context.Reply.Error($"ERR {errors}");
         }

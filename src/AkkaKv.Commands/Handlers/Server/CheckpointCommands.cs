@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Handlers.Server;
 
 /// <summary>CHECKPOINT, with which a backup finds mutually consistent offsets in the replication streams of all shards.</summary>
 /// <remarks>SETTLE holds new transactions across shards back for at most 2.5 s, and MARK holds replies about later writes for at most 1 s.</remarks>
-internal sealed class CheckpointCommands(IServerControl server, CatalogGate catalog, BackupFence fence)
+internal sealed class CheckpointCommands(IServerControl server, CatalogGate catalog, CrossShardTransactions crossShard)
 {
     private const int HoldMaxMs = 1000;
 
@@ -31,7 +31,7 @@ internal sealed class CheckpointCommands(IServerControl server, CatalogGate cata
         else
         {
             context.Session.IsBackupTool = true;
-            fence.Lift(context.Session);
+            crossShard.LiftBackupFence(context.Session);
             Find(context)?.Mark(context.Session, (int)holdMs);
         }
     }
@@ -44,7 +44,7 @@ internal sealed class CheckpointCommands(IServerControl server, CatalogGate cata
         }
         else
         {
-            fence.Settle(context);
+            crossShard.SettleForBackup(context);
         }
     }
 

@@ -2,10 +2,9 @@ using System.Text;
 using AkkaKv.Commands.Handlers.Information;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Parameters;
-using AkkaKv.Engine.Access;
-using AkkaKv.Engine.Cluster;
-using AkkaKv.Engine.Execution;
-using AkkaKv.Engine.Execution.Eviction;
+using AkkaKv.Engine.Catalog;
+using AkkaKv.Engine.Eviction;
+using AkkaKv.Engine.Ownership;
 using AkkaKv.Engine.Upgrade;
 using AkkaKv.Protocol;
 

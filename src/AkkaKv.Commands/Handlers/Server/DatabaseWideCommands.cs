@@ -2,15 +2,13 @@ using System.Text;
 using AkkaKv.Definitions;
 using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.Host;
-using AkkaKv.Engine.Tracking;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Server;
 
 /// <summary>DBSIZE, FLUSHDB, FLUSHALL, SWAPDB, TIME.</summary>
-internal sealed class DatabaseWideCommands(
-    IServerControl server, ForeignSlotKeys foreignKeys, TrackingTable trackingTable, FlushAuditRecorder flushAuditRecorder)
+internal sealed class DatabaseWideCommands(IServerControl server, ForeignSlotKeys foreignKeys, FlushAuditRecorder flushAuditRecorder)
 {
     public void DatabaseSize(CommandContext context) =>
         context.Reply.Integer(context.Database.Count - foreignKeys.CountIn(context.Database));
@@ -37,11 +35,11 @@ internal sealed class DatabaseWideCommands(
             DropIndexes(context);
         }
 
-        context.KeyChanges.AllKeysChanged(database, replacement: null, context.NowMs);
+        context.Effects.AllKeysChanged(database, replacement: null, context.NowMs);
         context.SignalChanged(database.Count);
         context.LazyFree.Flush(database, inBackground);
-        context.AwaitedKeys.SignalAll(database);
-        trackingTable.InvalidateAll();
+        context.Effects.WakeAll(database);
+        context.Effects.InvalidateAll();
         Finish(context);
     }
 
@@ -56,17 +54,17 @@ internal sealed class DatabaseWideCommands(
         DropIndexes(context);
         for (int i = 0; i < context.Store.DatabaseCount; i++)
         {
-            context.KeyChanges.AllKeysChanged(context.Store[i], replacement: null, context.NowMs);
+            context.Effects.AllKeysChanged(context.Store[i], replacement: null, context.NowMs);
             context.SignalChanged(context.Store[i].Count);
         }
 
         context.LazyFree.Free(context.Store.ClearDetached(), inBackground);
         for (int i = 0; i < context.Store.DatabaseCount; i++)
         {
-            context.AwaitedKeys.SignalAll(context.Store[i]);
+            context.Effects.WakeAll(context.Store[i]);
         }
 
-        trackingTable.InvalidateAll();
+        context.Effects.InvalidateAll();
         server.DataSetFlushed();
         Finish(context);
     }
@@ -87,11 +85,11 @@ internal sealed class DatabaseWideCommands(
 
         if (first != second)
         {
-            context.KeyChanges.AllKeysChanged(context.Store[first], context.Store[second], context.NowMs);
-            context.KeyChanges.AllKeysChanged(context.Store[second], context.Store[first], context.NowMs);
+            context.Effects.AllKeysChanged(context.Store[first], context.Store[second], context.NowMs);
+            context.Effects.AllKeysChanged(context.Store[second], context.Store[first], context.NowMs);
             context.Store.Swap(first, second);
-            context.AwaitedKeys.SignalAll(context.Store[first]);
-            context.AwaitedKeys.SignalAll(context.Store[second]);
+            context.Effects.WakeAll(context.Store[first]);
+            context.Effects.WakeAll(context.Store[second]);
         }
 
         context.SignalChanged();

@@ -26,9 +26,9 @@ internal sealed class FlushAuditRecorder(IServerControl server, IReplicationCont
             server.KeepSnapshotBeforeFlush();
         }
 
-        if (replication.WasObserved && !context.Propagation.IsSuspended)
+        if (replication.WasObserved && !context.Effects.IsPropagationSuspended)
         {
-            context.Propagation.SendToReplicas(new StreamRecord { Flush = new() { UnixMs = context.NowMs, Client = client } });
+            context.Effects.SendToReplicas(new StreamRecord { Flush = new() { UnixMs = context.NowMs, Client = client } });
         }
     }
 

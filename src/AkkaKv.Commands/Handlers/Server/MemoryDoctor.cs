@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 using AkkaKv.Definitions.Parameters;
-using AkkaKv.Engine.Execution.Eviction;
+using AkkaKv.Engine.Eviction;
 using AkkaKv.Engine.Host;
 using AkkaKv.Protocol;
 

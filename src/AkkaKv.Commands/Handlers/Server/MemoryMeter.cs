@@ -1,4 +1,4 @@
-using AkkaKv.Engine.Execution.Eviction;
+using AkkaKv.Engine.Eviction;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Keyspace;
@@ -12,7 +12,7 @@ internal sealed class MemoryMeter(
     public MemoryBreakdown Measure(CommandContext context)
     {
         ReplicationStatusInfo facts = replication.GetFacts();
-        long backlog = MaxMemoryAccounting.BacklogOf(facts);
+        long backlog = facts.BacklogMemory;
         long normal = sessions.Bytes + server.ConnectionMemory + OfBuffersInUse(context.Session);
         long replicas = facts.BufferBytes - backlog;
         foreach (ClientSession replica in sessions.Census.Replicas)

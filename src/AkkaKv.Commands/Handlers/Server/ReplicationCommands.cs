@@ -1,14 +1,16 @@
 using System.Text;
 using AkkaKv.Commands.Handlers.Connection;
 using AkkaKv.Definitions;
+using AkkaKv.Engine.Clients;
 using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.CrossShard;
-using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Dispatch;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Placement;
 using AkkaKv.Engine.Results;
 using AkkaKv.Engine.Scripts;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.Storage;
 using AkkaKv.Engine.Upgrade;
 using AkkaKv.Protocol;
 

@@ -84,7 +84,7 @@ internal static class ScoreArguments
     {
         if (!DoubleReader.IsPortable(text))
         {
-            context.Propagation.RewriteAsDecimal(index, value);
+            context.Effects.PropagateAsDecimal(index, value);
         }
     }
 

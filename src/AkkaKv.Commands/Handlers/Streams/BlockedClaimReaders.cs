@@ -23,7 +23,7 @@ internal sealed class BlockedClaimReaders(CommandEngine engine) : EngineModule
 
         // Claiming an idle pending entry is a write that no client command triggers, like key expiry. So claims are paused whenever expiry is paused, and also
         // while MIGRATE is transferring keys.
-        if (_waits.Count == 0 || !engine.ExpiresKeys(nowMs) || engine.MigratingKeys.Any)
+        if (_waits.Count == 0 || !engine.Authority.ExpiresKeys(nowMs) || engine.MigratingKeys.Any)
         {
             return;
         }
@@ -34,7 +34,7 @@ internal sealed class BlockedClaimReaders(CommandEngine engine) : EngineModule
             Database database = engine.Store[blocked.DatabaseIndex];
             foreach (AwaitedKey awaited in blocked.Keys)
             {
-                if (database.Find(awaited.Key) is not { Exists: true, Type: DataType.Stream } entry || !engine.Expiry.IsResponsibleFor(awaited.Key))
+                if (database.Find(awaited.Key) is not { Exists: true, Type: DataType.Stream } entry || !engine.Authority.IsResponsibleFor(awaited.Key))
                 {
                     continue;
                 }
@@ -43,7 +43,7 @@ internal sealed class BlockedClaimReaders(CommandEngine engine) : EngineModule
                 StreamGroup group = stream.View.FindGroup(blocked.Request.View[request.GroupArgument]);
                 if (group.Exists && GroupReadReplies.HasIdle(stream, group, nowMs - request.MinIdleMs))
                 {
-                    engine.AwaitedKeys.Signal(database, awaited.Key);
+                    engine.Effects.Wake(database, awaited.Key);
                 }
             }
         }

@@ -111,7 +111,7 @@ internal static class ConsumerGroupCommands
         context.NotifyKeyspaceEvent(KeyspaceEvents.Stream, "xgroup-destroy"u8, context.Args[2]);
 
         // Wake the clients that are blocked on the destroyed group.
-        context.AwaitedKeys.Signal(context.Database, context.Args[2]);
+        context.Effects.Wake(context.Database, context.Args[2]);
         context.Reply.Integer(1);
     }
 

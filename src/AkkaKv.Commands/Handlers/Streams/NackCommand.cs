@@ -46,7 +46,7 @@ internal static class NackCommand
         if (nacked > 0)
         {
             context.SignalChanged(nacked);
-            context.AwaitedKeys.Signal(context.Database, context.Args[1]);
+            context.Effects.Wake(context.Database, context.Args[1]);
         }
 
         context.Reply.Integer(nacked);

@@ -87,7 +87,7 @@ internal static class StreamWriteCommands
             context.NotifyKeyspaceEvent(KeyspaceEvents.Stream, "xtrim"u8, key);
         }
 
-        if (options.IsKnownToRedis70 && (options.Trim.IsApproximate || options.IsAutomatic || !options.HasSequence) && context.Propagation.IsEnabled)
+        if (options.IsKnownToRedis70 && (options.Trim.IsApproximate || options.IsAutomatic || !options.HasSequence) && context.Effects.IsPropagating)
         {
             Propagate(context, options, stream.View, id);
         }

@@ -80,7 +80,7 @@ internal static class StringCommandHelpers
     /// </summary>
     public static KeyValueEntry OverwriteString(this CommandContext context, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long expireAtMs)
     {
-        if (context.Database.ExpiringCount > 0 || context.KeyChanges.AnnouncesOverwrites)
+        if (context.Database.ExpiringCount > 0 || context.Effects.AnnouncesOverwrites)
         {
             context.LookupWrite(key);
             return context.ReplaceString(key, value, expireAtMs);

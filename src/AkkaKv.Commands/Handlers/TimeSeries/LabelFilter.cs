@@ -1,4 +1,3 @@
-using AkkaKv.Engine.Execution;
 using AkkaKv.Modules.TimeSeries;
 
 namespace AkkaKv.Commands.Handlers.TimeSeries;

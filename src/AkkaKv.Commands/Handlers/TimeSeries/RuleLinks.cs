@@ -1,5 +1,5 @@
 using AkkaKv.Commands.Handlers.Sketches;
-using AkkaKv.Engine.CrossShard.Plans;
+using AkkaKv.Engine.State;
 using AkkaKv.Keyspace;
 using AkkaKv.Modules;
 using AkkaKv.Modules.TimeSeries;

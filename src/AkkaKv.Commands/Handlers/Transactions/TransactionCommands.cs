@@ -1,12 +1,13 @@
 using AkkaKv.Definitions;
-using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Observers;
+using AkkaKv.Engine.Scripts;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Transactions;
 
 /// <summary>MULTI, EXEC, DISCARD, WATCH, UNWATCH.</summary>
-internal sealed class TransactionCommands(WatchedKeys watchedKeys)
+internal sealed class TransactionCommands(WatchedKeys watchedKeys, TransactionRunner runner)
 {
     public static void Multi(CommandContext context)
     {
@@ -57,7 +58,7 @@ internal sealed class TransactionCommands(WatchedKeys watchedKeys)
         }
 
         context.Reply.Array(transaction.Commands.Count);
-        context.RunTransaction(transaction);
+        runner.Run(transaction);
     }
 
     public void Watch(CommandContext context)

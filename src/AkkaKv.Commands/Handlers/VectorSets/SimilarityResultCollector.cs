@@ -1,4 +1,3 @@
-using AkkaKv.Engine.Execution;
 using AkkaKv.Modules.VectorSets;
 
 namespace AkkaKv.Commands.Handlers.VectorSets;

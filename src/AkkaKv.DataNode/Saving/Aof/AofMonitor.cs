@@ -17,10 +17,10 @@ internal sealed class AofMonitor(ILog log)
     public static void ObserveLatency(AofStream stream, CommandEngine engine, long nowMs)
     {
         var (write, fsync) = stream.Writer.TakeMaxLatencies();
-        engine.ObserveLatency("aof-write", write, nowMs);
+        engine.LatencyMonitor.Observe("aof-write", write, nowMs);
         if (stream.Writer.Policy == FsyncPolicy.Always)
         {
-            engine.ObserveLatency("aof-fsync-always", fsync, nowMs);
+            engine.LatencyMonitor.Observe("aof-fsync-always", fsync, nowMs);
         }
     }
 

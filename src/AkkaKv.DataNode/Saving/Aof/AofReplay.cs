@@ -4,8 +4,8 @@ using System.Text;
 using AkkaKv.Commands;
 using AkkaKv.Commands.Search;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Engine;
-using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Keyspace;
@@ -264,7 +264,7 @@ internal sealed class AofReplay : IDisposable
                 wholeUntil = offset;
             }
 
-            if (_engine.Table.FindForCall(request) is null && !ReplicatedSearchCommands.IsCommand(request[0]))
+            if (CommandTable.Default.FindForCall(request) is null && !ReplicatedSearchCommands.IsCommand(request[0]))
             {
                 throw At(offset, $"unknown command '{Encoding.Latin1.GetString(request[0][..Math.Min(64, request[0].Length)])}'");
             }

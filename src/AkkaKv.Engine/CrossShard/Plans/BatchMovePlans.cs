@@ -1,5 +1,4 @@
 using AkkaKv.Definitions.Table;
-using AkkaKv.Engine.Execution;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
 using Google.Protobuf;

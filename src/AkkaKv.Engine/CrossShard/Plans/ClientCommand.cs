@@ -31,22 +31,6 @@ internal sealed record ClientCommand(ClientSession Session, CommandRow Row, List
 
     public bool Is(int index, ReadOnlySpan<byte> word) => Ascii.EqualsIgnoreCase(Words[index], word);
 
-    /// <summary>The databases that a command uses: the selected one, and those that MOVE or COPY names.</summary>
-    public static List<int> DatabasesOf(CommandRow row, in RequestArguments request, int selected, int databaseCount)
-    {
-        List<int> databases = [selected];
-        for (int i = 2; i < request.Count && row.Name is "move" or "copy"; i++)
-        {
-            if ((row.Name == "move" || (i > 3 && Ascii.EqualsIgnoreCase(request[i - 1], "DB"u8)))
-                && DecimalNumber.TryParse(request[i], out long other) && other >= 0 && other < databaseCount)
-            {
-                databases.Add((int)other);
-            }
-        }
-
-        return databases;
-    }
-
     /// <summary>The command <c>name key arguments…</c> for a key's shard.</summary>
     public ShardCommand On(CommandKey key, string name, params byte[][] arguments) => new(key.Shard, [Word(name), key.Name, .. arguments], this);
 }

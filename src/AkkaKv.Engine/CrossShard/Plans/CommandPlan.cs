@@ -1,4 +1,5 @@
 using System.Globalization;
+using AkkaKv.Engine.State;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
 
@@ -33,7 +34,7 @@ internal abstract class CommandPlan
     /// <summary>The error that a command gives for its arguments, found by running it here with a key that does not exist; null if they are valid.</summary>
     protected static byte[]? FindSyntaxError(RoundDecision decision, ClientCommand command, List<byte[]> words, int keyPosition)
     {
-        words[keyPosition] = KeyCopies.NameOf(decision, index: 0);
+        words[keyPosition] = KeyCopies.NameOf(decision.Record, index: 0);
         byte[] reply = decision.Read(new ShardCommand(decision.Shard, words, command));
         return reply is [(byte)'-', ..] ? reply : null;
     }

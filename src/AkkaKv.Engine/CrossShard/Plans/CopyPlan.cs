@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Engine.State;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
 
@@ -71,7 +72,7 @@ internal class CopyPlan : CommandPlan
     /// <summary>Makes the copies, and removes them after <paramref name="run"/>.</summary>
     protected void WithCopies(RoundDecision decision, Action<KeyCopies> run)
     {
-        var names = new KeyCopies(decision);
+        var names = new KeyCopies(decision.Record);
         decision.Use(names);
         try
         {

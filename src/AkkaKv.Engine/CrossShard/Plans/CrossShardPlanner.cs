@@ -1,7 +1,13 @@
 using AkkaKv.Definitions.Access;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
-using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Access;
+using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Effects;
+using AkkaKv.Engine.Scripts;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.State;
+using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
 using AkkaKv.Slots;
@@ -10,26 +16,30 @@ using Google.Protobuf;
 namespace AkkaKv.Engine.CrossShard.Plans;
 
 /// <summary>Makes the <see cref="RequestPlan"/> of one request.</summary>
-/// <param name="engine">The coordinator's engine.</param>
 /// <param name="session">The request's client.</param>
 /// <param name="undeclared">What the discarded runs of the request's scripts have missed.</param>
-internal sealed class CrossShardPlanner(CommandEngine engine, ClientSession session, UndeclaredKeys? undeclared)
+internal sealed class CrossShardPlanner(
+    KeyValueStore store, ServerSettings settings, ShardScope scope, CommandEffects effects, SessionAccessControl logins, ScriptAttempt attempt,
+    ScriptEngine scripts, TentativeRun.Factory createTentativeRun, ClientSession session, UndeclaredKeys? undeclared)
 {
     /// <summary>The largest request that runs on several shards, in bytes.</summary>
     public const long BytesMax = 128 * 1024 * 1024;
 
     private const string Remedy = "give the keys a common hash tag";
 
+    /// <summary>A round that only reads cannot keep its locks from one run to the next. After so many runs it locks like one that writes.</summary>
+    private const int UnlockedRunsMax = 3;
+
     private readonly List<(int Position, KeySpec Spec)> _positions = [];
-    private readonly string _self = engine.Cluster!.ShardName;
+    private readonly string _self = scope.Cluster!.ShardName;
     private int _database = session.DatabaseIndex;
 
-    /// <summary>By the map that decides which keys this node serves. A slot without an owner goes to a shard that does not exist.</summary>
-    public static string OwnerOf(CommandEngine engine, ReadOnlySpan<byte> key) => engine.Cluster!.NewestMap!.OwnerOf(engine.Cluster.SlotOf(key)) ?? "";
+    /// <summary>Creates an instance. The engine's composition supplies the other arguments of the constructor.</summary>
+    public delegate CrossShardPlanner Factory(ClientSession session, UndeclaredKeys? undeclared);
 
     public RequestPlan Plan(CommandRow row, in RequestArguments request)
     {
-        Transaction? transaction = row == engine.ExecRow ? session.Transaction : null;
+        Transaction? transaction = row == KnownCommands.Exec ? session.Transaction : null;
         List<ClientCommand> commands = transaction is null
             ? [Read(row, request)]
             : [.. transaction.Commands.Select(ReadQueued)];
@@ -40,7 +50,7 @@ internal sealed class CrossShardPlanner(CommandEngine engine, ClientSession sess
             Undeclared = undeclared,
             Bytes = transaction?.QueuedBytes ?? request.TotalLength,
         };
-        plan.Kind = commands.Select(KindOf).Append(ScriptRestarts.NeedsLastingLocks(undeclared) ? LockKind.Write : LockKind.Read).Max();
+        plan.Kind = commands.Select(KindOf).Append(NeedsLastingLocks(undeclared) ? LockKind.Write : LockKind.Read).Max();
         plan.Refusal = FindRefusal(plan, commands);
         AddKeys(plan, AddCommands(plan, commands), transaction);
         List<ShardCommand> probes = [.. plan.Commands.SelectMany(command => command.Probes)];
@@ -50,6 +60,8 @@ internal sealed class CrossShardPlanner(CommandEngine engine, ClientSession sess
             && (plan.Kind == LockKind.Read ? !plan.Commands.Exists(command => command is CopyPlan) : probes.Count == 0);
         return plan;
     }
+
+    private static bool NeedsLastingLocks(UndeclaredKeys? missed) => missed?.Runs >= UnlockedRunsMax;
 
     private static string? FindRefusal(RequestPlan plan, List<ClientCommand> commands)
     {
@@ -65,11 +77,11 @@ internal sealed class CrossShardPlanner(CommandEngine engine, ClientSession sess
 
     private LockKind KindOf(ClientCommand command)
     {
-        CommandFlags flags = command.IsScript ? engine.Scripts.FlagsOf(command.Row, command.Arguments.View) : command.Row.Flags;
+        CommandFlags flags = command.IsScript ? scripts.FlagsOf(command.Row, command.Arguments.View) : command.Row.Flags;
         bool mayWrite = (flags & (CommandFlags.Write | CommandFlags.MayReplicate)) != 0 && !command.Row.IsPlainRead;
 
         // A script without flags of its own may do anything.
-        bool isUnknown = command.IsScript && flags == command.Row.Flags && LockedKeyCheck.Writes(command.Row);
+        bool isUnknown = command.IsScript && flags == command.Row.Flags && KeyLocks.Writes(command.Row);
         return (flags & CommandFlags.DenyOom) != 0 || (isUnknown && undeclared is not { LacksMemory: true }) ? LockKind.Grow
             : mayWrite || isUnknown ? LockKind.Write
             : LockKind.Read;
@@ -79,7 +91,7 @@ internal sealed class CrossShardPlanner(CommandEngine engine, ClientSession sess
     private ClientCommand ReadQueued(QueuedCommand queued)
     {
         if (session.Account is not { HasAllPermissions: false }
-            || engine.Logins.CheckAccess(session, queued.Row, queued.Arguments.View, AclRequestOrigin.Transaction) is not { IsAllowed: false } denial)
+            || logins.CheckAccess(session, queued.Row, queued.Arguments.View, AclRequestOrigin.Transaction) is not { IsAllowed: false } denial)
         {
             return Read(queued.Row, queued.Arguments.View);
         }
@@ -100,9 +112,9 @@ internal sealed class CrossShardPlanner(CommandEngine engine, ClientSession sess
         }
 
         List<CommandKey> keys = _positions.ConvertAll(key => new CommandKey(
-            key.Position, words[key.Position], OwnerOf(engine, words[key.Position]), IsWritten: KeyCopies.MayChange(row, key.Spec)));
+            key.Position, words[key.Position], scope.OwnerOf(words[key.Position]), IsWritten: KeyCopies.MayChange(row, key.Spec)));
         var command = new ClientCommand(session, row, words, keys, _database);
-        if (row.FullName == "select" && DecimalNumber.TryParse(words[1], out long selected) && selected >= 0 && selected < engine.Store.DatabaseCount)
+        if (row.FullName == "select" && DecimalNumber.TryParse(words[1], out long selected) && selected >= 0 && selected < store.DatabaseCount)
         {
             _database = (int)selected;
         }
@@ -169,17 +181,18 @@ internal sealed class CrossShardPlanner(CommandEngine engine, ClientSession sess
             return keys;
         }
 
-        keys.AddRange(undeclared?.Keys.Select(key => new CommandKey(Position: 0, key, OwnerOf(engine, key), IsWritten: false)) ?? []);
+        keys.AddRange(undeclared?.Keys.Select(key => new CommandKey(Position: 0, key, scope.OwnerOf(key), IsWritten: false)) ?? []);
         if (!keys.Exists(key => key.Shard == _self))
         {
             // The copies need a slot here, which must not move before the round has ended.
-            byte[] anchor = KeyCopies.PrefixIn(Enumerable.Range(0, KeySlot.Count).FirstOrDefault(engine.Cluster!.Owns));
+            byte[] anchor = KeyCopies.PrefixIn(Enumerable.Range(0, KeySlot.Count).FirstOrDefault(scope.Cluster!.Owns));
             keys.Add(new CommandKey(Position: 0, anchor, _self, IsWritten: false));
         }
 
         // A script may write any of the keys, also one that only another command names.
         keys = keys.ConvertAll(key => key with { IsWritten = plan.Kind != LockKind.Read });
-        plan.Commands.Add(new ScriptPlan(engine, commands, keys, [.. DatabasesOf(commands), .. undeclared?.Databases ?? []])
+        HashSet<int> databases = [.. DatabasesOf(commands), .. undeclared?.Databases ?? []];
+        plan.Commands.Add(new ScriptPlan(effects, attempt, createTentativeRun, commands, keys, databases, _self)
         {
             LacksMemory = undeclared is { LacksMemory: true },
         });
@@ -188,7 +201,7 @@ internal sealed class CrossShardPlanner(CommandEngine engine, ClientSession sess
     }
 
     private HashSet<int> DatabasesOf(List<ClientCommand> commands) =>
-        [.. commands.SelectMany(command => ClientCommand.DatabasesOf(command.Row, command.Arguments.View, command.Database, engine.Store.DatabaseCount))];
+        [.. commands.SelectMany(command => CommandDatabases.Of(command.Row, command.Arguments.View, command.Database, store.DatabaseCount))];
 
     private CommandPlan PlanCommand(ClientCommand command, RequestPlan plan) => command switch
     {
@@ -197,7 +210,7 @@ internal sealed class CrossShardPlanner(CommandEngine engine, ClientSession sess
         // Only the client's own session has its fieldsets.
         { Row.FullName: "himport|set" } => new CopyPlan([command], command.Keys, DatabasesOf([command]), _self),
         _ when !command.SpansShards || SplitPlan.Applies(command) => new SplitPlan(command, plan.Kind == LockKind.Read),
-        _ when StreamReadPlan.Applies(command) => new StreamReadPlan(command, plan, engine.Settings.RepliesAsRedis8),
+        _ when StreamReadPlan.Applies(command) => new StreamReadPlan(command, plan, settings.RepliesAsRedis8),
         _ when PopPlan.Applies(command) => new PopPlan(command),
         _ when ListMovePlan.Applies(command) => new ListMovePlan(command),
         _ when BatchMovePlan.For(command) is { } move => move,

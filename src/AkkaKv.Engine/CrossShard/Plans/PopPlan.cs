@@ -1,3 +1,6 @@
+using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.State;
+using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
 using Google.Protobuf;
@@ -22,11 +25,11 @@ internal sealed class PopPlan : CommandPlan
         command.Row.Name is "blpop" or "brpop" or "bzpopmin" or "bzpopmax" or "lmpop" or "blmpop" or "zmpop" or "bzmpop";
 
     /// <summary>If the first key is here, exists and is not locked, the others do not matter. Returns the command for that key alone; otherwise null.</summary>
-    public OwnedRequestArguments? FindShortcut(CommandEngine engine, long nowMs)
+    public OwnedRequestArguments? FindShortcut(KeyValueStore store, ShardScope scope, KeyLocks locks, long nowMs)
     {
         CommandKey first = _command.Keys[0];
-        return first.Shard == engine.Cluster!.ShardName && engine.Store[_command.Database].Find(first.Name) is { Exists: true } entry && !entry.IsExpired(nowMs)
-            && engine.CrossShard.Locks.StateOf(first.Name, writes: true) == LockState.Free
+        return first.Shard == scope.Cluster!.ShardName && store[_command.Database].Find(first.Name) is { Exists: true } entry && !entry.IsExpired(nowMs)
+            && locks.StateOf(first.Name, writes: true) == LockState.Free
             ? new OwnedRequestArguments([.. WithOnly(first)])
             : null;
     }

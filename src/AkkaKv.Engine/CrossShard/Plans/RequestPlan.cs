@@ -1,4 +1,5 @@
 using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Scripts;
 using AkkaKv.Protocol.Records;
 using Google.Protobuf;
 

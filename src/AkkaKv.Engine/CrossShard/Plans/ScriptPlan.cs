@@ -1,3 +1,5 @@
+using AkkaKv.Engine.Effects;
+using AkkaKv.Engine.Scripts;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
 
@@ -7,8 +9,10 @@ namespace AkkaKv.Engine.CrossShard.Plans;
 /// The general way for a whole request that has a script. The script may turn out to need keys that the round has not locked, so the request runs as a
 /// <see cref="TentativeRun"/>, and takes effect only if that has missed none.
 /// </summary>
-internal sealed class ScriptPlan(CommandEngine engine, List<ClientCommand> commands, IEnumerable<CommandKey> keys, HashSet<int> databases)
-    : CopyPlan(commands, keys, databases, engine.Cluster!.ShardName)
+internal sealed class ScriptPlan(
+    CommandEffects effects, ScriptAttempt attempt, TentativeRun.Factory createTentativeRun, List<ClientCommand> commands, IEnumerable<CommandKey> keys,
+    HashSet<int> databases, string self)
+    : CopyPlan(commands, keys, databases, self)
 {
     /// <inheritdoc cref="UndeclaredKeys.LacksMemory"/>
     public bool LacksMemory { get; init; }
@@ -28,14 +32,14 @@ internal sealed class ScriptPlan(CommandEngine engine, List<ClientCommand> comma
         bool isCommitted = false;
         WithCopies(decision, names =>
         {
-            engine.CrossShard.Restarts.Tentative = run = new TentativeRun(engine, names, Databases, decision.NowMs) { LacksMemory = LacksMemory };
+            attempt.Tentative = run = createTentativeRun(names, Databases, decision.NowMs, LacksMemory);
             try
             {
                 replies.AddRange(Commands.TakeWhile(_ => !run.MustStop).Select(command => Run(decision, run, command)));
             }
             finally
             {
-                engine.CrossShard.Restarts.Tentative = null;
+                attempt.Tentative = null;
             }
 
             if (!run.IsDiscarded)
@@ -44,7 +48,7 @@ internal sealed class ScriptPlan(CommandEngine engine, List<ClientCommand> comma
                 run.OwnKeys.ForEach(key => AddCopies(new CommandKey(Position: 0, key, decision.Shard, IsWritten: true)));
 
                 // A node that stops inside the script records no decision, so no other shard may get a part.
-                isCommitted = !engine.Propagation.IsDiscarding && TryWriteBack(decision, names, mayDiscard: true);
+                isCommitted = !effects.IsDiscarding && TryWriteBack(decision, names, mayDiscard: true);
             }
         });
 

@@ -1,6 +1,10 @@
 using System.Text;
 using AkkaKv.Definitions.Table;
-using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Channels;
+using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Scripts;
+using AkkaKv.Engine.State;
+using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Engine.CrossShard.Plans;
@@ -13,20 +17,23 @@ namespace AkkaKv.Engine.CrossShard.Plans;
 /// A run that misses a key is lost, but goes on for a while as if the key did not exist. So one further run is enough for many keys.
 /// <para>MONITOR, the statistics and redis.log show a discarded run. A script on copies counts as out of memory if any of its shards is.</para>
 /// </remarks>
-/// <param name="engine">The coordinator's engine.</param>
 /// <param name="copies">The copies of the other shards' keys that the round has locked.</param>
 /// <param name="databases">The databases in which those exist.</param>
 /// <param name="nowMs">The time at which all commands run.</param>
-internal sealed class TentativeRun(CommandEngine engine, KeyCopies copies, HashSet<int> databases, long nowMs)
+internal sealed class TentativeRun(
+    KeyValueStore store, ShardScope scope, KeyLocks locks, PubSubHub pubSub, PartRunner partRunner, KeyCopies copies, HashSet<int> databases, long nowMs,
+    bool lacksMemory) : ITentativeRun
 {
     private const int MissedKeysMax = 4096;
 
     private readonly List<(int Position, KeySpec Spec)> _keys = [];
 
+    /// <summary>Creates an instance. The engine's composition supplies the other arguments of the constructor.</summary>
+    public delegate TentativeRun Factory(KeyCopies copies, HashSet<int> databases, long nowMs, bool lacksMemory);
+
     public KeyCopies Copies => copies;
 
-    /// <inheritdoc cref="UndeclaredKeys.LacksMemory"/>
-    public bool LacksMemory { get; init; }
+    public bool LacksMemory => lacksMemory;
 
     /// <summary>The client's command that is running.</summary>
     public ClientCommand? Command { get; set; }
@@ -61,7 +68,7 @@ internal sealed class TentativeRun(CommandEngine engine, KeyCopies copies, HashS
             bool isOwn = IsServed(key), isNew = !copies.Has(key);
 
             // The call fails at a key that is locked here.
-            if (isNew && isOwn && !(KeyCopies.MayChange(row, spec) && engine.CrossShard.Locks.StateOf(key, writes: true) == LockState.Free))
+            if (isNew && isOwn && !(KeyCopies.MayChange(row, spec) && locks.StateOf(key, writes: true) == LockState.Free))
             {
                 continue;
             }
@@ -73,10 +80,10 @@ internal sealed class TentativeRun(CommandEngine engine, KeyCopies copies, HashS
             }
 
             // What the command wrote in another database would never be written back.
-            if (ClientCommand.DatabasesOf(row, request, database, engine.Store.DatabaseCount).Except(databases).ToList() is [_, ..] others)
+            if (CommandDatabases.Of(row, request, database, store.DatabaseCount).Except(databases).ToList() is [_, ..] others)
             {
                 (Missed ??= new UndeclaredKeys()).Databases.UnionWith(others);
-                return ScriptRestarts.DiscardedReply.ToArray();
+                return ScriptAttempt.DiscardedReply.ToArray();
             }
 
             if (isNew && isOwn && CopyOwn(key.ToArray()) is { } error)
@@ -91,14 +98,14 @@ internal sealed class TentativeRun(CommandEngine engine, KeyCopies copies, HashS
     /// <summary>
     /// The checks of a call see only the names of copies. So a key that may be leaving this shard counts as missed, and the next round waits for its lock.
     /// </summary>
-    private bool IsServed(ReadOnlySpan<byte> key) => engine.Owns(key) && !engine.Cluster!.IsClosed(key) && !engine.Cluster.Holds(engine.Cluster.SlotOf(key));
+    private bool IsServed(ReadOnlySpan<byte> key) => scope.Owns(key) && !scope.Cluster!.IsClosed(key) && !scope.Cluster.Holds(scope.Cluster.SlotOf(key));
 
     private byte[]? CopyOwn(byte[] key)
     {
         byte[] name = copies.Add(key);
         foreach (int database in databases)
         {
-            if (engine.CrossShard.Runner.RunAside(database, new OwnedRequestArguments("COPY"u8.ToArray(), key, name).View, nowMs) is [(byte)'-', ..] error)
+            if (partRunner.RunAside(database, new OwnedRequestArguments("COPY"u8.ToArray(), key, name).View, nowMs) is [(byte)'-', ..] error)
             {
                 copies.Remove(key);
                 return error;
@@ -114,8 +121,8 @@ internal sealed class TentativeRun(CommandEngine engine, KeyCopies copies, HashS
     private byte[] PublishLater(CommandRow row, in RequestArguments request)
     {
         bool isSharded = row.Name == "spublish";
-        string shard = isSharded ? CrossShardPlanner.OwnerOf(engine, request[1]) : engine.Cluster!.ShardName;
+        string shard = isSharded ? scope.OwnerOf(request[1]) : scope.Cluster!.ShardName;
         Publications.Enqueue((Command!, new ShardCommand(shard, [row.NameBytes.ToArray(), request[1].ToArray(), request[2].ToArray()], Command!)));
-        return Encoding.ASCII.GetBytes($":{(isSharded ? engine.PubSub.CountShardListeners(request[1]) : engine.PubSub.CountReceivers(request[1]))}\r\n");
+        return Encoding.ASCII.GetBytes($":{(isSharded ? pubSub.CountShardListeners(request[1]) : pubSub.CountReceivers(request[1]))}\r\n");
     }
 }

@@ -2,7 +2,6 @@ using System.Text;
 using AkkaKv.Commands;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Engine;
-using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;

@@ -1,7 +1,7 @@
 using AkkaKv.Definitions.Parameters;
-using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Migrations;
+using AkkaKv.Engine.Sessions;
 
 namespace AkkaKv.Tests.Commands.Harness;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Engine.Execution;
+using AkkaKv.Engine;
 using AkkaKv.Engine.Migrations;
 using AkkaKv.Protocol;
 using AkkaKv.Tests.Commands.Harness;

@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Engine.Execution.Eviction;
+using AkkaKv.Engine.Eviction;
 
 namespace AkkaKv.Tests.Commands.Memory;
 

@@ -1,4 +1,4 @@
-using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Storage;
 
 namespace AkkaKv.Tests.Commands.Memory;
 

@@ -1,6 +1,6 @@
 using AkkaKv.Commands;
 using AkkaKv.Commands.Search;
-using AkkaKv.Engine.Execution;
+using AkkaKv.Engine;
 using AkkaKv.Protocol;
 using AkkaKv.Tests.Commands.Harness;
 

@@ -1,4 +1,3 @@
-using AkkaKv.Engine.Cluster;
 using AkkaKv.Persistence;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Platform;
@@ -74,7 +73,7 @@ public sealed class ShardedSeriesTests() : RouterTestBase(shards: 3)
         }
 
         source.Engine.Propagation.ForgetSelectedDatabase();
-        var stream = source.Replication.Moving = new SlotMoveStream(source.Engine, Move);
+        var stream = source.Replication.Moving = source.Engine.CreateSlotMoveStream(Move);
 
         // The MSET names a key that stays, so the transaction's keys are sent as values and not as commands.
         Array.ForEach(

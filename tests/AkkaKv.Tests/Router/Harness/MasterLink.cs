@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Engine.Execution;
+using AkkaKv.Engine;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;

@@ -1,6 +1,5 @@
 using System.Buffers.Text;
 using AkkaKv.Definitions.Parameters;
-using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
 
 namespace AkkaKv.Commands.Handlers.Server.Debugging;
@@ -76,12 +75,11 @@ internal sealed class DebugSwitchCommands(IServerControl server, IReplicationCon
     /// <summary>REPLICATE command [argument ...]: propagates the command unchecked, in the replication stream's current database.</summary>
     public static void Replicate(CommandContext context)
     {
-        WriteCommandPropagator propagation = context.Propagation;
         context.PropagateNothing();
-        propagation.Add(Math.Max(propagation.SelectedDatabase, 0), context.Args.Count - 2);
+        context.Effects.Propagate(Math.Max(context.Effects.SelectedDatabase, 0), context.Args.Count - 2);
         for (int i = 2; i < context.Args.Count; i++)
         {
-            propagation.AddArgument(context.Args[i]);
+            context.Effects.PropagateArgument(context.Args[i]);
         }
 
         context.Reply.Ok();

@@ -1,0 +1,139 @@
+using System.Text;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Checks;
+using AkkaKv.Engine.Clients;
+using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.CrossShard.Plans;
+using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Observers;
+using AkkaKv.Engine.Scripts;
+using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.State;
+using AkkaKv.Keyspace;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Engine.CrossShard;
+
+/// <summary>Hands a request to a round if it needs other shards, and makes it wait if one of its keys is locked.</summary>
+internal sealed class CrossShardDispatcher(
+    KeyValueStore store, IReplicationControl replication, RunningRequest running, ShardScope scope, OtherShards otherShards, KeyLocks locks,
+    WatchedKeys watchedKeys, BlockedSessions waiting, LockedKeyCheck keyCheck, CommandRunner runner, ScriptAttempt attempt, RequestRejections rejections,
+    CrossShardStatistics roundStatistics, CrossShardPlanner.Factory createPlanner, RoundCoordinator coordinator)
+{
+    /// <summary>Whether the dispatcher must call <see cref="Dispatch"/>.</summary>
+    public bool NeedsAttention => running.MaySpanShards || Resumed is not null || (otherShards.Peers is not null && locks.Any);
+
+    /// <summary>The former attempt of the request that is being dispatched.</summary>
+    public BlockedOnShards? Resumed { get; set; }
+
+    /// <summary>Takes over a request that needs other shards or a locked key. Returns null if it can run here now.</summary>
+    public ExecutionResult? Dispatch(ClientSession session, CommandRow row, in RequestArguments request, long nowMs)
+    {
+        UndeclaredKeys? undeclared = Resumed?.Session == session ? Resumed.Plan.Undeclared : null;
+        bool maySpan = (running.MaySpanShards || undeclared is not null) && otherShards.Coordinates(session);
+        running.MaySpanShards = false;
+        if (session is not { Kind: SessionKind.Normal, Import: null } || replication.IsReplica || IsDoomed(session, row, nowMs))
+        {
+            return null;
+        }
+
+        if (maySpan && createPlanner(session, undeclared).Plan(row, request) is { Shards.Count: > 1 } plan)
+        {
+            return Submit(session, row, request, plan, nowMs);
+        }
+
+        switch (keyCheck.StateOf(session, row, request, out bool needsAll))
+        {
+            case LockState.Free:
+                return null;
+            case LockState.Held or LockState.Stuck when session.Router is { Declines: not DeclinedRequests.None }:
+                session.Output.Write(CommonErrorReplies.DeclinedReply);
+                return ExecutionResult.Continue;
+            case LockState.Held when session is { Link: not null, Router.Role: RouterConnectionRole.Shared } && locks.HasSlow:
+                session.Router.Declines = DeclinedRequests.All;
+                session.Output.Write(CommonErrorReplies.DeclinedReply);
+                return ExecutionResult.Continue;
+            case LockState.Held:
+                roundStatistics.LockWaits++;
+                return waiting.Postpone(session, keyCheck.Wait(session, request, needsAll));
+            default:
+                return rejections.Reject(session, row, LockedKeyCheck.Stuck);
+        }
+    }
+
+    /// <summary>Runs a script or an EXEC in place, and hands it to a round if it is discarded.</summary>
+    public ExecutionResult ExecuteInPlace(ClientSession session, CommandRow row, in RequestArguments request, long nowMs)
+    {
+        bool hasScript = row != KnownCommands.Exec || (session.Transaction?.AnyFlags & CommandFlags.RunsScript) > 0;
+        if (!hasScript || !otherShards.Coordinates(session) || scope.Cluster!.OwnsAll)
+        {
+            return runner.Execute(session, row, request, nowMs);
+        }
+
+        (Transaction? transaction, int database) = (session.Transaction, session.DatabaseIndex);
+        WatchedKey[] watched = transaction is null ? [] : [.. session.Watched.Keys];
+        attempt.BeginInPlace(session);
+        UndeclaredKeys missed;
+        try
+        {
+            ExecutionResult result = runner.Execute(session, row, request, nowMs);
+            if (attempt.Missed is null || result == ExecutionResult.Close)
+            {
+                return result;
+            }
+
+            missed = attempt.Missed;
+        }
+        finally
+        {
+            attempt.EndInPlace();
+        }
+
+        // EXEC has found the watched keys unchanged, and nothing was written since.
+        (session.Transaction, session.DatabaseIndex) = (transaction, database);
+        foreach (WatchedKey key in watched)
+        {
+            watchedKeys.Watch(session, store[key.Database], key.Key, nowMs);
+        }
+
+        if (session.Link!.AloneRequest != session.Link.Number)
+        {
+            return rejections.Reject(session, row, CommonErrorReplies.MustRunAlone);
+        }
+
+        roundStatistics.Retries++;
+        return Submit(session, row, request, createPlanner(session, missed).Plan(row, request), nowMs);
+    }
+
+    /// <summary>Blocks a client until a round has answered its request.</summary>
+    private ExecutionResult Submit(ClientSession session, CommandRow row, in RequestArguments request, RequestPlan plan, long nowMs)
+    {
+        BlockedOnShards? former = Resumed?.Session == session ? Resumed : null;
+        if ((plan.Refusal ?? former?.Error) is { } error)
+        {
+            return rejections.Reject(session, row, Encoding.UTF8.GetBytes(error));
+        }
+
+        if (plan is { IsTransaction: false, Commands: [PopPlan pop] } && pop.FindShortcut(store, scope, locks, nowMs) is { } firstKeyOnly)
+        {
+            return runner.Execute(session, row, firstKeyOnly.View, nowMs);
+        }
+
+        var wait = new BlockedOnShards(session, new OwnedRequestArguments(request), plan)
+        {
+            DeadlineMs = long.MaxValue,
+            Failures = former?.Failures ?? 0,
+            FailingSinceMs = former?.FailingSinceMs,
+            IsAlone = former?.IsAlone ?? false,
+            PopDeadlineMs = former is { IsParked: true } ? former.DeadlineMs : former?.PopDeadlineMs ?? plan.FindDeadline(nowMs),
+        };
+        coordinator.Submit(wait);
+        return waiting.Postpone(session, wait);
+    }
+
+    /// <summary>Whether the request is an EXEC that will execute nothing.</summary>
+    private bool IsDoomed(ClientSession session, CommandRow row, long nowMs) => row == KnownCommands.Exec
+        && (session.Transaction is null or { IsBroken: true } || session.Watched.IsDirty || WatchedKeys.HasExpired(session, store, nowMs));
+}

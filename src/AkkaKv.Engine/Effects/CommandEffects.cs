@@ -1,0 +1,228 @@
+using System.Runtime.CompilerServices;
+using AkkaKv.Definitions.Parameters;
+using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Channels;
+using AkkaKv.Engine.Host;
+using AkkaKv.Engine.Migrations;
+using AkkaKv.Engine.Observers;
+using AkkaKv.Engine.Propagation;
+using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.State;
+using AkkaKv.Engine.Tracking;
+using AkkaKv.Keyspace;
+using AkkaKv.Protocol;
+using AkkaKv.Protocol.Records;
+
+namespace AkkaKv.Engine.Effects;
+
+/// <summary>
+/// The one door through which a change becomes known outside the store: propagation, keyspace events, messages, invalidations, WATCH, wake-ups and index
+/// updates. Commands use it, and so do expiry, eviction and the other work between them.
+/// </summary>
+/// <remarks>
+/// It hands out no receiver of effects, so whatever must see, delay or drop all effects needs to change only this class. <see cref="BeginGroup"/> and
+/// <see cref="EndGroup"/> enclose those of a transaction or script. Within a group, propagated commands are collected; all other effects are passed on at once.
+/// </remarks>
+internal sealed class CommandEffects(
+    KeyValueStore store, ServerSettings settings, IServerControl server, IReplicationControl replication, MigratingKeys migratingKeys, RunningRequest running,
+    WriteCommandPropagator propagation, KeyObservers observers, PubSubHub pubSub, TrackingTable trackingTable, WatchedKeys watchedKeys,
+    BlockingKeyWaitQueues awaitedKeys, WritableReplicaKeyExpiry replicaExpiry)
+{
+    private KeyspaceEvents _watchedEvents;
+
+    /// <summary>The changes that a majority does not have yet; null without a quorum.</summary>
+    public UnconfirmedChanges? Unconfirmed { get; set; }
+
+    /// <summary>
+    /// Whether the keyspace events of <see cref="AnnounceOverwrite"/> are enabled. If so, a command that replaces a key must first find out what the key held.
+    /// </summary>
+    public bool AnnouncesOverwrites => (settings.NotifyKeyspaceEvents & (KeyspaceEvents.Overwritten | KeyspaceEvents.TypeChanged)) != 0;
+
+    /// <summary>Whether <see cref="NotifyFields"/> has listeners, so that the names of changed fields must be collected.</summary>
+    public bool WantsFieldEvents => pubSub.WantsFieldEvents(settings.NotifyKeyspaceEvents);
+
+    /// <inheritdoc cref="WriteCommandPropagator.Changes"/>
+    public long Changes => propagation.Changes;
+
+    /// <inheritdoc cref="WriteCommandPropagator.SelectedDatabase"/>
+    public int SelectedDatabase => propagation.SelectedDatabase;
+
+    /// <inheritdoc cref="WriteCommandPropagator.IsEnabled"/>
+    public bool IsPropagating => propagation.IsEnabled;
+
+    /// <inheritdoc cref="WriteCommandPropagator.IsInGroup"/>
+    public bool IsInGroup => propagation.IsInGroup;
+
+    /// <inheritdoc cref="WriteCommandPropagator.IsDiscarding"/>
+    public bool IsDiscarding => propagation.IsDiscarding;
+
+    /// <inheritdoc cref="WriteCommandPropagator.IsSuspended"/>
+    public bool IsPropagationSuspended { get => propagation.IsSuspended; set => propagation.IsSuspended = value; }
+
+    /// <inheritdoc cref="WriteCommandPropagator.BeginGroup"/>
+    public bool BeginGroup() => propagation.BeginGroup();
+
+    public void EndGroup() => propagation.EndGroup();
+
+    public void BeginCommand() => propagation.BeginCommand();
+
+    /// <inheritdoc cref="WriteCommandPropagator.EndCommand"/>
+    public void EndCommand(CommandRow row, in RequestArguments request, int database, bool changed) =>
+        propagation.EndCommand(row, request, database, changed);
+
+    /// <inheritdoc cref="WriteCommandPropagator.Abandon"/>
+    public bool AbandonCommand() => propagation.Abandon();
+
+    /// <inheritdoc cref="WriteCommandPropagator.Flush"/>
+    public void Flush() => propagation.Flush();
+
+    public void CountChanges(long count) => propagation.Changes += count;
+
+    /// <inheritdoc cref="WriteCommandPropagator.Add(int, int)"/>
+    public void Propagate(int database, int argumentCount) => propagation.Add(database, argumentCount);
+
+    /// <inheritdoc cref="WriteCommandPropagator.AddRemoval"/>
+    public void PropagateRemoval(int database, int argumentCount) => propagation.AddRemoval(database, argumentCount);
+
+    public void PropagateArgument(ReadOnlySpan<byte> argument) => propagation.AddArgument(argument);
+
+    public void PropagateArgument(long argument) => propagation.AddArgument(argument);
+
+    /// <inheritdoc cref="WriteCommandPropagator.AddRecord"/>
+    public void PropagateRecord(StreamRecord record) => propagation.AddRecord(record);
+
+    /// <inheritdoc cref="WriteCommandPropagator.Suppress"/>
+    public void PropagateNothing() => propagation.Suppress();
+
+    /// <inheritdoc cref="WriteCommandPropagator.Force"/>
+    public void PropagateVerbatim() => propagation.Force();
+
+    /// <inheritdoc cref="WriteCommandPropagator.ForceToReplicas"/>
+    public void PropagateToReplicas() => propagation.ForceToReplicas();
+
+    /// <inheritdoc cref="WriteCommandPropagator.SendSeparately"/>
+    public void PropagateSeparately() => propagation.SendSeparately();
+
+    /// <inheritdoc cref="WriteCommandPropagator.RewriteAsDecimal"/>
+    public void PropagateAsDecimal(int index, double value) => propagation.RewriteAsDecimal(index, value);
+
+    /// <inheritdoc cref="WriteCommandPropagator.SendToReplicas(in RequestArguments)"/>
+    public void SendToReplicas(in RequestArguments request) => propagation.SendToReplicas(request);
+
+    /// <inheritdoc cref="WriteCommandPropagator.SendToReplicas(StreamRecord)"/>
+    public void SendToReplicas(StreamRecord notice) => propagation.SendToReplicas(notice);
+
+    /// <summary>Notifies watchers, blocked clients and observers that a key was changed or removed. The session is null for expiry and eviction.</summary>
+    public void KeyChanged(ClientSession? by, Database database, ReadOnlySpan<byte> key)
+    {
+        Unconfirmed?.KeyChanged(database.Index, key);
+        watchedKeys.Touch(database, key);
+        running.Copies?.Touched.Add(KeyCopies.IdOf(database.Index, key));
+        migratingKeys.Touch(database, key);
+        awaitedKeys.Signal(database, key);
+        if (by is not null && replication.IsReplica)
+        {
+            replicaExpiry.KeyChanged(by, database, key);
+        }
+
+        observers.KeyChanged(by, database, key);
+    }
+
+    /// <summary>Reports that all keys of a database are about to be removed, or exchanged for those of <paramref name="replacement"/>.</summary>
+    public void AllKeysChanged(Database database, Database? replacement, long nowMs)
+    {
+        Unconfirmed?.AllKeysChanged();
+        watchedKeys.TouchAll(database, replacement, nowMs);
+        migratingKeys.TouchAll(database);
+        observers.AllKeysChanged(database);
+    }
+
+    /// <inheritdoc cref="IKeyObserver.KeyMayHaveChanged"/>
+    public void KeyMayHaveChanged(ReadOnlySpan<byte> key) => observers.KeyMayHaveChanged(key);
+
+    /// <inheritdoc cref="KeyObservers.CatchUp"/>
+    public void UpdateObservers(long nowMs) => observers.CatchUp(nowMs);
+
+    /// <summary>Lets the clients that are blocked on a key look at it again, although it was not reported as changed.</summary>
+    public void Wake(Database database, ReadOnlySpan<byte> key) => awaitedKeys.Signal(database, key);
+
+    /// <inheritdoc cref="BlockingKeyWaitQueues.SignalAll"/>
+    public void WakeAll(Database database) => awaitedKeys.SignalAll(database);
+
+    /// <inheritdoc cref="TrackingTable.InvalidateAll"/>
+    public void InvalidateAll() => trackingTable.InvalidateAll();
+
+    /// <inheritdoc cref="TrackingTable.InvalidateFor"/>
+    public void InvalidateFor(ClientSession session, IEnumerable<byte[]> keys) => trackingTable.InvalidateFor(session, keys);
+
+    /// <inheritdoc cref="TrackingTable.TryInvalidateRedirected"/>
+    public bool TryInvalidateRedirected(ClientSession session) => trackingTable.TryInvalidateRedirected(session);
+
+    /// <summary>Sends a message to this node's subscribers, and returns their number.</summary>
+    public long Publish(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message) => pubSub.Publish(channel, message);
+
+    /// <inheritdoc cref="PubSubHub.PublishToShard"/>
+    public long PublishToShard(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message) => pubSub.PublishToShard(channel, message);
+
+    /// <inheritdoc cref="IServerControl.PublishElsewhere"/>
+    public void PublishElsewhere(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message) => server.PublishElsewhere(channel, message);
+
+    /// <summary>Publishes a keyspace event if its class is enabled; otherwise costs one comparison.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public void Notify(KeyspaceEvents kind, ReadOnlySpan<byte> name, ReadOnlySpan<byte> key, Database database)
+    {
+        if ((settings.NotifyKeyspaceEvents & kind) != 0)
+        {
+            pubSub.PublishKeyspaceEvent(settings.NotifyKeyspaceEvents, name, key, database.Index);
+        }
+    }
+
+    /// <summary>Publishes an event that names fields of a hash. Call it only if <see cref="WantsFieldEvents"/>.</summary>
+    public void NotifyFields(ReadOnlySpan<byte> name, ReadOnlySpan<byte> key, List<byte[]> fields, Database database) =>
+        pubSub.PublishFieldEvent(settings.NotifyKeyspaceEvents, name, key, fields, database.Index);
+
+    /// <summary>Publishes <c>overwritten</c> and <c>type_changed</c> for a key whose value, of type <paramref name="before"/>, was just replaced.</summary>
+    public void AnnounceOverwrite(Database database, ReadOnlySpan<byte> key, DataType before)
+    {
+        KeyspaceEvents wanted = settings.NotifyKeyspaceEvents;
+        if ((wanted & KeyspaceEvents.Overwritten) != 0)
+        {
+            pubSub.PublishKeyspaceEvent(wanted, "overwritten"u8, key, database.Index);
+        }
+
+        if ((wanted & KeyspaceEvents.TypeChanged) != 0 && database.Find(key).Type != before)
+        {
+            pubSub.PublishKeyspaceEvent(wanted, "type_changed"u8, key, database.Index);
+        }
+    }
+
+    /// <summary>Applies notify-keyspace-events: turns on or off the events for new keys and for keys replaced by a STORE command.</summary>
+    public void WatchNewKeys()
+    {
+        KeyspaceEvents events = settings.NotifyKeyspaceEvents & (KeyspaceEvents.NewKey | KeyspaceEvents.Overwritten | KeyspaceEvents.TypeChanged);
+        if (events == _watchedEvents)
+        {
+            return;
+        }
+
+        _watchedEvents = events;
+        bool isWanted = (events & KeyspaceEvents.NewKey) != 0;
+        for (int i = 0; i < store.DatabaseCount; i++)
+        {
+            store[i].KeyAdded -= AnnounceNewKey;
+            if (isWanted)
+            {
+                store[i].KeyAdded += AnnounceNewKey;
+            }
+
+            store[i].KeyReplaced -= AnnounceOverwrite;
+            if (AnnouncesOverwrites)
+            {
+                store[i].KeyReplaced += AnnounceOverwrite;
+            }
+        }
+    }
+
+    private void AnnounceNewKey(Database database, ReadOnlySpan<byte> key) =>
+        pubSub.PublishKeyspaceEvent(settings.NotifyKeyspaceEvents, "new"u8, key, database.Index);
+}

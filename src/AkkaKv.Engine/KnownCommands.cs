@@ -1,0 +1,10 @@
+using AkkaKv.Definitions.Table;
+
+namespace AkkaKv.Engine;
+
+/// <summary>The rows of the command table that the engine itself must recognise.</summary>
+internal static class KnownCommands
+{
+    public static readonly CommandRow Exec = CommandTable.Default.Find("exec"u8)!;
+    public static readonly CommandRow Ping = CommandTable.Default.Find("ping"u8)!;
+}

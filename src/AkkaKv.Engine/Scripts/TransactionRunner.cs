@@ -1,0 +1,66 @@
+using AkkaKv.Definitions.Access;
+using AkkaKv.Engine.Access;
+using AkkaKv.Engine.Effects;
+using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.State;
+using AkkaKv.Engine.Statistics;
+
+namespace AkkaKv.Engine.Scripts;
+
+/// <summary>Runs the commands that a client has queued since MULTI.</summary>
+internal sealed class TransactionRunner(
+    RunningRequest running, ServerStatistics statistics, CommandEffects effects, CommandContext context, SessionAccessControl logins, CommandRunner runner,
+    ScriptAttempt attempt)
+{
+    /// <summary>Runs the queued commands from inside EXEC, and propagates them as one transaction.</summary>
+    public void Run(Transaction transaction)
+    {
+        context.IsInTransaction = true;
+        effects.BeginGroup();
+        try
+        {
+            for (running.QueuedIndex = 0; running.QueuedIndex < transaction.Commands.Count; running.QueuedIndex++)
+            {
+                QueuedCommand queued = transaction.Commands[running.QueuedIndex];
+                context.Args = queued.Arguments.View;
+                if (IsStillAllowed(queued))
+                {
+                    runner.Call(context.Session, queued.Row, queued.Arguments.View);
+                }
+
+                if (attempt.EndsTransaction(context.Session))
+                {
+                    break;
+                }
+            }
+        }
+        finally
+        {
+            // End the propagated transaction even after an internal error: the earlier commands have changed the store, and the next request must not become
+            // part of this transaction.
+            effects.EndGroup();
+            effects.PropagateNothing();
+            context.IsInTransaction = false;
+        }
+    }
+
+    /// <summary>Repeats the ACL check for a queued command; writes the error reply if it now fails.</summary>
+    private bool IsStillAllowed(QueuedCommand queued)
+    {
+        ClientSession session = context.Session;
+        if (session.Account is null or { HasAllPermissions: true } || session.Kind == SessionKind.Master)
+        {
+            return true;
+        }
+
+        AclDenial denial = logins.CheckAccess(session, queued.Row, queued.Arguments.View, AclRequestOrigin.Transaction);
+        if (!denial.IsAllowed)
+        {
+            session.Reply.Error(denial.ErrorInExec());
+            statistics.RecordError(session.Reply.LastErrorCode);
+        }
+
+        return denial.IsAllowed;
+    }
+}

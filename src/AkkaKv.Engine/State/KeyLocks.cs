@@ -1,0 +1,202 @@
+using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Host;
+using AkkaKv.Protocol.Records;
+using Google.Protobuf;
+
+namespace AkkaKv.Engine.State;
+
+/// <summary>Whether keys may be used. The values are ordered from best to worst.</summary>
+internal enum LockState
+{
+    Free,
+    Held,
+
+    /// <summary>The lock has lasted so long that its round must be waiting for a shard that is down.</summary>
+    Stuck,
+}
+
+/// <summary>The locks of one round at this shard.</summary>
+/// <param name="part">Lists the keys.</param>
+/// <param name="sinceMs">When they were taken, in monotonic milliseconds.</param>
+internal sealed class HeldLocks(PartState part, long sinceMs)
+{
+    public PartState Part => part;
+
+    public long SinceMs => sinceMs;
+
+    public bool Writes => part.Written.Count > 0 || part.LocksAll;
+}
+
+/// <summary>The keys that rounds have locked, and whatever waits for them. A lock covers its key's name in every database.</summary>
+internal sealed class KeyLocks(IServerControl server, OtherShards otherShards)
+{
+    /// <summary>Longer than a failover, so that requests are refused only in an outage.</summary>
+    public const long StuckAfterMs = 2_000;
+
+    /// <summary>Longer than a round that meets no fault.</summary>
+    public const long SlowAfterMs = 100;
+
+    private readonly Dictionary<byte[], Holder> _byKey = new(ByteKeyComparer.Instance);
+    private readonly HashSet<HeldLocks> _held = [];
+    private List<Action<long>> _waiters = [];
+    private int _locksOfAll;
+    private int _waitersForAll;
+    private bool _hasKeptKeys;
+
+    /// <summary>Raised when keys may be free again that <see cref="Keeps"/> has kept from expiring.</summary>
+    public event Action? KeptKeysReleased;
+
+    /// <summary>False on a server without shards that has loaded a shard's files: nobody would release those locks.</summary>
+    public bool Any => _held.Count > 0 && otherShards.Peers is not null;
+
+    public int KeyCount => _byKey.Count;
+
+    public int StuckKeyCount => _held.Where(held => StateOf(held) == LockState.Stuck).Sum(held => held.Part.Written.Count + held.Part.Read.Count);
+
+    /// <summary>The keys that <see cref="StuckKeyCount"/> counts, those of the oldest locks first.</summary>
+    public IEnumerable<ByteString> StuckKeys =>
+        _held.Where(held => StateOf(held) == LockState.Stuck).OrderBy(held => held.SinceMs).SelectMany(held => KeysOf(held.Part)).Select(one => one.Key);
+
+    public IReadOnlyCollection<HeldLocks> All => _held;
+
+    /// <summary>Whether a round has met a fault, so that a wait for a lock may be long. Nothing waits for a stuck one.</summary>
+    public bool HasSlow => _held.Any(held => MonotonicMs - held.SinceMs is >= SlowAfterMs and < StuckAfterMs);
+
+    public bool HasWaiters => _waiters.Count > 0;
+
+    /// <summary>Whether a lock was released since <see cref="Wake"/>.</summary>
+    public bool IsWakeDue { get; set; }
+
+    private long MonotonicMs => server.MonotonicMs;
+
+    /// <summary>Whether a key may be read, or written. The locks of <paramref name="ownRound"/> do not count.</summary>
+    public LockState StateOf(ReadOnlySpan<byte> key, bool writes, long? ownRound = null)
+    {
+        // A script must meet no other round. Plain commands simply precede it; writes wait briefly, because they could change which keys it needs.
+        long reservedMs = ownRound is not null ? StuckAfterMs : writes ? SlowAfterMs : 0;
+        LockState state = _locksOfAll > 0 && IsReserved(reservedMs) ? LockState.Held : LockState.Free;
+        _byKey.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(key, out Holder? holder);
+        for (; holder is not null; holder = holder.Next)
+        {
+            state = (writes || holder.Writes) && holder.Locks.Part.Round != ownRound ? Worse(state, StateOf(holder.Locks)) : state;
+        }
+
+        return state;
+    }
+
+    /// <summary>Whether keys that are not known in advance may be used.</summary>
+    /// <param name="writes">Whether they may be written.</param>
+    /// <param name="ignoresStuck">Whether stuck locks are passed over, because each key is checked again when it is used.</param>
+    public LockState StateOfAll(bool writes, bool ignoresStuck)
+    {
+        LockState state = LockState.Free;
+        foreach (HeldLocks held in _held)
+        {
+            LockState one = writes || held.Writes ? StateOf(held) : LockState.Free;
+            state = one == LockState.Stuck && ignoresStuck ? state : Worse(state, one);
+        }
+
+        return state;
+    }
+
+    /// <summary>
+    /// Whether a round may take its locks. It queues behind whatever needs all keys, which overlapping rounds would otherwise starve, unless it only extends
+    /// the locks that it has here.
+    /// </summary>
+    public LockState StateOf(PartState wanted, bool isExtension)
+    {
+        LockState state = _waitersForAll > 0 && !isExtension ? LockState.Held
+            : wanted.LocksAll ? StateOfAll(writes: true, ignoresStuck: true) : LockState.Free;
+        foreach ((ByteString key, bool writes) in Any ? KeysOf(wanted) : [])
+        {
+            state = Worse(state, StateOf(key.Span, writes, wanted.Round));
+        }
+
+        return state;
+    }
+
+    public LockState StateOf(HeldLocks held) => MonotonicMs - held.SinceMs < StuckAfterMs ? LockState.Held : LockState.Stuck;
+
+    /// <summary>Whether a key must neither expire nor be evicted now, because a round has judged it or is going to use it.</summary>
+    public bool Keeps(ReadOnlySpan<byte> key)
+    {
+        bool keeps = Any && _byKey.GetAlternateLookup<ReadOnlySpan<byte>>().ContainsKey(key);
+        _hasKeptKeys |= keeps;
+        return keeps;
+    }
+
+    public HeldLocks Take(PartState part)
+    {
+        var held = new HeldLocks(part, MonotonicMs);
+        _held.Add(held);
+        _locksOfAll += part.LocksAll ? 1 : 0;
+        var byKey = _byKey.GetAlternateLookup<ReadOnlySpan<byte>>();
+        foreach ((ByteString key, bool writes) in KeysOf(part))
+        {
+            byKey[key.Span] = new Holder(held, writes, byKey.TryGetValue(key.Span, out Holder? others) ? others : null);
+        }
+
+        return held;
+    }
+
+    public void Release(HeldLocks? held)
+    {
+        if (held is null || !_held.Remove(held))
+        {
+            return;
+        }
+
+        _locksOfAll -= held.Part.LocksAll ? 1 : 0;
+        var byKey = _byKey.GetAlternateLookup<ReadOnlySpan<byte>>();
+        foreach ((ByteString key, _) in KeysOf(held.Part))
+        {
+            if (byKey.TryGetValue(key.Span, out Holder? holders) && holders.Without(held) is { } others)
+            {
+                byKey[key.Span] = others;
+            }
+            else
+            {
+                byKey.Remove(key.Span);
+            }
+        }
+
+        _byKey.ShrinkIfSparse();
+        IsWakeDue |= HasWaiters;
+        if (_hasKeptKeys)
+        {
+            _hasKeptKeys = false;
+            KeptKeysReleased?.Invoke();
+        }
+    }
+
+    /// <summary>Calls <paramref name="retry"/> with the time after the next release, or the next cron.</summary>
+    public void Wait(Action<long> retry, bool isForAll)
+    {
+        _waiters.Add(retry);
+        _waitersForAll += isForAll ? 1 : 0;
+    }
+
+    /// <summary>Lets all waiters try again, in the order of their arrival. Call it outside of any command.</summary>
+    public void Wake(long nowMs)
+    {
+        List<Action<long>> waiters = _waiters;
+        (_waiters, _waitersForAll, IsWakeDue) = ([], 0, false);
+        waiters.ForEach(retry => retry(nowMs));
+    }
+
+    /// <summary>Whether a command may change its keys.</summary>
+    public static bool Writes(CommandRow row) => row.Has(CommandFlags.Write) || (row.Has(CommandFlags.RunsScript) && !row.Has(CommandFlags.ReadOnly));
+
+    public static LockState Worse(LockState one, LockState other) => one > other ? one : other;
+
+    public static IEnumerable<(ByteString Key, bool Writes)> KeysOf(PartState part) =>
+        part.Written.Select(key => (key, true)).Concat(part.Read.Select(key => (key, false)));
+
+    private bool IsReserved(long forMs) => _held.Any(held => held.Part.LocksAll && MonotonicMs - held.SinceMs < forMs);
+
+    private sealed record Holder(HeldLocks Locks, bool Writes, Holder? Next)
+    {
+        public Holder? Without(HeldLocks held) => Locks == held ? Next?.Without(held) : this with { Next = Next?.Without(held) };
+    }
+}

@@ -1,0 +1,31 @@
+using AkkaKv.Engine.Sessions;
+
+namespace AkkaKv.Engine.State;
+
+/// <summary>Facts about the request that is running. The layers that run it set them, and the layers below read them.</summary>
+internal sealed class RunningRequest
+{
+    /// <summary>Whether a client's request is running.</summary>
+    public bool IsExecuting { get; set; }
+
+    /// <summary>Whether the running command has blocked its client session.</summary>
+    public bool HasBlocked { get; set; }
+
+    /// <summary>The position of the running command in its transaction.</summary>
+    public int QueuedIndex { get; set; }
+
+    /// <summary>The client whose script is running; null outside a script.</summary>
+    public ClientSession? ScriptCaller { get; set; }
+
+    /// <summary>Set by the check of a request's slots in place of a redirection.</summary>
+    public bool MaySpanShards { get; set; }
+
+    /// <summary>The copies of keys on which commands are running.</summary>
+    public KeyCopies? Copies { get; set; }
+
+    /// <summary>Whether a command of a transaction across shards is running.</summary>
+    public bool IsInRound { get; set; }
+
+    /// <summary>Whether a committed part of such a transaction is running. Its writes must remove expired keys even during a pause.</summary>
+    public bool IsCommitting { get; set; }
+}

@@ -1,0 +1,17 @@
+namespace AkkaKv.Engine.State;
+
+/// <summary>Holds writers back while the disk or the replicas are too far behind. Unlike a pause, it stops neither expiry nor eviction.</summary>
+public sealed class WriteThrottle
+{
+    /// <summary>The bytes that clients may still write. The host sets it, and subtracts each propagated command.</summary>
+    public long RoomBytes { get; set; } = long.MaxValue;
+
+    /// <summary>Whether writes are held back or refused.</summary>
+    public bool IsOn => RoomBytes <= 0;
+
+    /// <summary>The error for writes when waiting for room has timed out; otherwise null.</summary>
+    public byte[]? Refusal { get; set; }
+
+    /// <summary>Whether the sentinels' PINGs fail, so that they replace a master whose disk has stalled.</summary>
+    public bool FailsSentinelPings { get; set; }
+}
