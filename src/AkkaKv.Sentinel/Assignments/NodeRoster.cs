@@ -16,6 +16,7 @@ internal sealed class NodeRoster(int nodesPerShard)
     private readonly Dictionary<string, IReadOnlyList<string>> _quorumMembers = new(StringComparer.Ordinal);
     private readonly HashSet<ShardNode> _mayLackWrites = [];
     private readonly Dictionary<ShardNode, NodeReplicationStatus> _conditions = [];
+    private readonly Dictionary<string, long> _silentSince = new(StringComparer.Ordinal);
 
     /// <summary>The number of nodes per shard.</summary>
     public int NodesPerShard => nodesPerShard;
@@ -32,9 +33,16 @@ internal sealed class NodeRoster(int nodesPerShard)
     /// <summary>Whether a node's machine is leaving, has left or is not admitted yet.</summary>
     public bool IsUnwanted(ShardNode node) => Wanted?.Contains(node.ToString()) == false;
 
+    /// <summary>Records that a node was silent before the voters changed, so that the wait for its replacement does not begin anew.</summary>
+    public void InheritSilence(string node, long since) => _silentSince[node] = since;
+
+    /// <summary>The earliest time from which one of the nodes has been silent, if that was before the voters changed; otherwise null.</summary>
+    public long? FindInheritedSilence(IEnumerable<string> nodes) => nodes.Where(_silentSince.ContainsKey).Min(node => (long?)_silentSince[node]);
+
     /// <inheritdoc cref="ShardAssigner.RecordReport(ShardNode, string, long)"/>
     public void RecordAnnouncement(ShardNode node, string shardName, long now)
     {
+        _silentSince.Remove(node.ToString());
         var isSame = _nodes.TryGetValue(node, out var known) && known.ShardName == shardName && known.IsAlive(now);
         _nodes[node] = isSame ? known! with { HeardAt = now } : new LastShardAnnouncement(shardName, now, now);
         if (known is not null && known.ShardName != shardName)

@@ -56,6 +56,9 @@ public sealed class ShardAssigner
     /// <summary>Names the data nodes of the roster's staying machines. All others get no shard, and are replaced in theirs.</summary>
     public void WantOnly(IEnumerable<HostPort> nodes) => _roster.Wanted = nodes.Select(node => node.ToString()).ToHashSet(StringComparer.Ordinal);
 
+    /// <inheritdoc cref="NodeRoster.InheritSilence"/>
+    public void InheritSilence(HostPort node, long since) => _roster.InheritSilence(node.ToString(), since);
+
     /// <inheritdoc cref="ShardAssignmentTimeouts.IsWarm"/>
     public bool IsWarm(long now) => _times.IsWarm(now);
 
@@ -142,7 +145,8 @@ public sealed class ShardAssigner
             {
                 _awaySince.Remove((shard.Name, member));
             }
-            else if (!_awaySince.TryAdd((shard.Name, member), now) && now - _awaySince[(shard.Name, member)] >= _times.ReplaceAfterMs)
+            else if (!_awaySince.TryAdd((shard.Name, member), now)
+                && now - (_roster.FindInheritedSilence([member]) ?? _awaySince[(shard.Name, member)]) >= _times.ReplaceAfterMs)
             {
                 gone.Add(member);
             }
@@ -154,6 +158,28 @@ public sealed class ShardAssigner
         if (_departures.Adapt(members, chosen, shard, now) is { } next)
         {
             _effects.SetMembers(master, shard.Name, next);
+        }
+    }
+
+    /// <summary>
+    /// Tells a master without an epoch which nodes its shard has now. Without quorum.json it knows only those of the day when it was assigned, and would wait
+    /// for machines that have left since. Whatever its members, it leads a shard with a past only after an accepted loss.
+    /// </summary>
+    public void CorrectAssignedMembers(ShardNode master, IReadOnlyList<string> members, long now)
+    {
+        if (!_times.IsWarm(now) || !_roster.Nodes.TryGetValue(master, out var node) || node.ShardName.Length == 0)
+        {
+            return;
+        }
+
+        var present = _roster.PresentIn(node.ShardName, now).Select(one => one.ToString()).Order(StringComparer.Ordinal).ToList();
+        var mayReturn = members.Where(member => _roster.Wanted?.Contains(member) != false);
+        List<string> next = [.. members.Intersect(present).Prepend(master.ToString()).Union(present).Union(mayReturn).Take(_roster.NodesPerShard)];
+
+        // A founder stays alone until its shard is complete.
+        if (next.Except(members).Any() && (members.Count > 1 || next.Count == _roster.NodesPerShard))
+        {
+            _effects.SetMembers(master, node.ShardName, next);
         }
     }
 

@@ -24,7 +24,12 @@ internal sealed class SpareNodeAssigner(
     public void Reserve(string shardName) => _names.Add(shardName);
 
     /// <summary>How long a shard has lacked a node; null: it lacks none.</summary>
-    public long? IncompleteForMs(string shardName, long now) => _incompleteSince.TryGetValue(shardName, out var since) ? now - since : null;
+    public long? IncompleteForMs(string shardName, long now)
+    {
+        // A sentinel that has just begun may not have seen yet that the former voters have assigned a spare.
+        var inherited = times.IsWarm(now - times.StaggerMs) ? roster.FindInheritedSilence(roster.QuorumMembers.GetValueOrDefault(shardName, [])) : null;
+        return _incompleteSince.TryGetValue(shardName, out var since) ? now - (inherited ?? since) : null;
+    }
 
     /// <summary>Assigns waiting spare nodes to at most one shard, if an existing shard needs them or they can form a new one.</summary>
     public void Tick(ClusterView view, long now)
@@ -85,7 +90,7 @@ internal sealed class SpareNodeAssigner(
             {
                 _incompleteSince.Remove(shard.Name);
             }
-            else if (!_incompleteSince.TryAdd(shard.Name, now) && now - _incompleteSince[shard.Name] >= times.ReplaceAfterMs + times.StaggerMs)
+            else if (!_incompleteSince.TryAdd(shard.Name, now) && IncompleteForMs(shard.Name, now) >= times.ReplaceAfterMs + times.StaggerMs)
             {
                 incomplete.Add(shard with { Replicas = alive });
             }

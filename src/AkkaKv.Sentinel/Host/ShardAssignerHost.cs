@@ -77,6 +77,10 @@ internal sealed class ShardAssignerHost(
         {
             Assigner.RecordReport(node, quorum.Members, view, now);
         }
+        else if (status.IsMaster && !quorum.IsLoading)
+        {
+            Assigner.CorrectAssignedMembers(node, quorum.Members, now);
+        }
     }
 
     /// <summary>Decides whether a data node that is shutting down may leave its shard; null if this sentinel cannot decide.</summary>

@@ -14,6 +14,22 @@ internal sealed class MachineContacts(long lostAfterMs, long startedAt)
     private const long SteadyMs = 2_000;
 
     private readonly Dictionary<string, (MachineHello Hello, long Since, long At)> _heard = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, long> _silentSince = new(StringComparer.Ordinal);
+
+    /// <summary>Records that a machine was silent before the listening began.</summary>
+    public void InheritSilence(string id, long since) => _silentSince[id] = since;
+
+    /// <summary>Takes the machines that a roster has added, which have not been missing until now.</summary>
+    public void Expect(IEnumerable<Machine> machines, long now)
+    {
+        foreach (var machine in machines)
+        {
+            _silentSince.TryAdd(machine.Id, now);
+        }
+    }
+
+    /// <summary>How long a machine has not been heard.</summary>
+    public long SilentMs(string id, long now) => now - (_heard.TryGetValue(id, out var heard) ? heard.At : _silentSince.GetValueOrDefault(id, startedAt));
 
     /// <summary>Records a hello.</summary>
     public void Record(MachineHello hello, long now)
@@ -45,7 +61,7 @@ internal sealed class MachineContacts(long lostAfterMs, long startedAt)
     public bool IsSettled(string id, long now) => IsSteady(id, now) && _heard[id].At - _heard[id].Since >= lostAfterMs;
 
     /// <summary>Whether a machine has been silent here for so long that another could vote in its place.</summary>
-    public bool IsLost(string id, long now) => !IsUp(id, now) && now - (_heard.TryGetValue(id, out var heard) ? heard.At : startedAt) >= lostAfterMs;
+    public bool IsLost(string id, long now) => !IsUp(id, now) && SilentMs(id, now) >= lostAfterMs;
 
     /// <summary>
     /// Whether most of the other running machines have lost a machine; null if none reports that. One broken link is no reason to change the voters: its two

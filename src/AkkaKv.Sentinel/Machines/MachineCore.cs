@@ -145,6 +145,7 @@ internal sealed class MachineCore
             return;
         }
 
+        _contacts.Expect(roster.Machines.Where(machine => before?.Find(machine.Id) is null), _clock.MonotonicMs);
         _log.Info(
             "The cluster has the machines {0}; {1} {2}", string.Join(", ", roster.Machines.Select(one => one.IsLeaving ? $"{one.Name} (leaving)" : one.Name)),
             string.Join(", ", roster.Voters.Select(voter => voter.Name)), roster.Voters.Count == 1 ? "votes" : "vote");
@@ -195,7 +196,12 @@ internal sealed class MachineCore
         if (Seat is null && (generation > 0 || roster?.HasVoter(_self.Id) != true || _clock.MonotonicMs >= _standsByFrom))
         {
             _succession.IsVoting = generation > 0;
-            Seat = new VoterSeat(_settings, roster, _succession.MayVote) { Leases = _succession.Leases, HasTakenOver = generation > _generationAtStart };
+            Seat = new VoterSeat(_settings, roster, _succession.MayVote)
+            {
+                Leases = _succession.Leases,
+                HasTakenOver = generation > _generationAtStart,
+                Absent = FindAbsent(roster),
+            };
             _host.TakeSeat(Seat);
             if (_cluster is not null)
             {
@@ -216,6 +222,12 @@ internal sealed class MachineCore
             Send(roster.Voters, new MachineEnvelope { Roster = roster, Handover = _offered = offer });
         }
     }
+
+    private List<(Machine, long)> FindAbsent(Roster? roster) =>
+    [
+        .. (roster?.Machines ?? []).Select(machine => (Machine: machine, SilentMs: _contacts.SilentMs(machine.Id, _clock.MonotonicMs)))
+            .Where(one => one.SilentMs >= MachineContacts.SilenceMaxMs),
+    ];
 
     private void CheckReadiness()
     {

@@ -43,6 +43,12 @@ internal sealed class SentinelRoster
         (_seat, _catalog, _shards, _links, _turns, _machine) = (seat, catalog, shards, links, turns, machine);
         _contacts = new MachineContacts((long)seat.Settings.Sentinel.ReplaceAfter.TotalMilliseconds, Now);
         _delayMs = StaggerMs * seat.Settings.Sentinel.Voters.ToList().IndexOf(seat.Settings.Name);
+        foreach (var (absent, silentMs) in seat.Absent)
+        {
+            _contacts.InheritSilence(absent.Id, Now - silentMs);
+            shards?.Assignments?.Assigner.InheritSilence(absent.DataAddress(), Now - silentMs);
+        }
+
         if (seat.Roster is { } roster)
         {
             Learn(roster);

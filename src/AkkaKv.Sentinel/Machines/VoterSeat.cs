@@ -55,6 +55,9 @@ internal sealed class VoterSeat
     /// <summary>Whether the sentinel has just taken over from former voters, and so does not start together with its masters.</summary>
     public bool HasTakenOver { get; init; }
 
+    /// <summary>The machines that were silent when the seat was taken, and for how long.</summary>
+    public IReadOnlyList<(Machine Machine, long SilentMs)> Absent { get; init; } = [];
+
     /// <summary>The sentinel's settings.</summary>
     public NodeSettings Settings { get; }
 

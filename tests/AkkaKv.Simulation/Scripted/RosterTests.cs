@@ -119,19 +119,49 @@ public sealed class RosterTests(ITestOutputHelper output) : ScriptedTestBase(out
         AssertWritten(Node(1), "before");
     }
 
-    [Fact]
-    public void A_spare_takes_over_the_vote_and_the_data_of_a_machine_that_stays_down()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void A_spare_takes_over_the_vote_and_the_data_of_a_machine_that_stays_down(int lost)
     {
         Found();
         Join(2, 3);
         Join(4);
         Write(Node(4), "before");
-        Kill(Node(1));
+        var killedAt = World.Queue.NowMs;
+        Kill(Node(lost));
         Await("the vote", () => MachineOperator.RosterOf(Node(4))!.Voters.Any(voter => voter.Name == Node(4).Name));
         Await("the data", () => World.Monitoring.InfoOf(Node(4))?.Quorum is { IsWhole: true, Members: { Count: 3 } members }
-            && !members.Contains(Node(1).Plan.DataAddress));
+            && !members.Contains(Node(lost).Plan.DataAddress));
+        Assert.InRange(World.Queue.NowMs - killedAt, 29_000, 38_000);
         Kill(Node(2));
         Await("a master", () => Route(Node(4), "SET", "probe", "1") == "OK");
+        AssertWritten(Node(4), "before");
+    }
+
+    [Fact]
+    public void A_master_without_its_quorum_file_does_not_wait_for_a_machine_that_has_left()
+    {
+        Found();
+        Join(2);
+        Await("the assignment", () => World.Monitoring.InfoOf(Node(2))?.Quorum is { IsWhole: true });
+        Join(3);
+        Join(4);
+        Array.ForEach([3, 4], number => Assert.Equal("OK", Ask(Node(number), "CONFIG", "SET", "replica-priority", "200")));
+        Operator.Remove(Node(1));
+        AwaitMachines();
+        Assert.Equal(Node(2), World.Monitoring.Masters.Single());
+        Write(Node(2), "before");
+
+        SimulatedHost[] all = [Node(2), Node(3), Node(4)];
+        Kill(all);
+        Array.ForEach(all, host => host.Disk.Restore(new([], []), path => path.EndsWith("/quorum.json", StringComparison.Ordinal)));
+        Restart(all);
+        World.Run(15_000);
+        Assert.Empty(World.Monitoring.Masters);
+
+        Assert.Equal("OK", AskSentinel(Node(2), "ACCEPT-DATA-LOSS", "shard1").Text);
+        AwaitMachines();
         AssertWritten(Node(4), "before");
     }
 
