@@ -9,7 +9,7 @@ internal static class RosterDefaults
     private const string ParkTimeoutAt = "akkakv.router.park-timeout";
 
     /// <summary>Sentinels that have seen late replies wait up to ten seconds for a silent master. The rest is for the election and the promotion.</summary>
-    private const string ParkTimeout = "14s";
+    public const int ParkTimeoutSeconds = 14;
 
     /// <summary>Replaces the defaults of reference.conf, but no configured value.</summary>
     public static void Fill(SettingsLayer effective)
@@ -17,7 +17,7 @@ internal static class RosterDefaults
         if (SettingValueSyntax.TrySwitch(effective.Settings[RosterAt].Entry.Text, out bool hasRoster) && hasRoster
             && effective.Settings[ParkTimeoutAt].Source.Where is null)
         {
-            effective.Set(ParkTimeoutAt, new SettingEntry(ParkTimeout), new SettingSource(RosterAt));
+            effective.Set(ParkTimeoutAt, new SettingEntry($"{ParkTimeoutSeconds}s"), new SettingSource(RosterAt));
         }
     }
 }

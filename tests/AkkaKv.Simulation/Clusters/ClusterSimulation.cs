@@ -55,6 +55,7 @@ internal sealed class ClusterSimulation : IDisposable
             Eviction = options.Eviction,
             KeepsAcknowledgedWrites = options.HasQuorum,
             RecoversReplies = options.HasQuorum,
+            ParkTimeoutMs = options.HasRoster ? Configuration.RosterDefaults.ParkTimeoutSeconds * 1_000 : new Router.RouterLimits().ParkTimeoutMs,
         };
         Workload = new Workload(options.Workload, target, NetworkOf(ClientHost), Queue, random.Fork(), Trace);
     }

@@ -1,7 +1,6 @@
 using System.Text;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
-using AkkaKv.Router;
 using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Workloads;
@@ -14,15 +13,15 @@ internal sealed class UnknownOutcomeChecker(WorkloadContext context)
     /// <summary>A shard has reached the feature level, and the routers have learnt of it, when it has acknowledged writes for this long.</summary>
     private const long RecordsAfterMs = 1_500;
 
-    /// <summary>The router's <c>park-timeout</c>, less the drift of its clock.</summary>
-    private static readonly long OutageMs = new RouterLimits().ParkTimeoutMs * 94 / 100;
-
     /// <summary>The first and the last write that any router has acknowledged. With shards, a hash tag stands for its shard.</summary>
     private readonly Dictionary<string, (long FirstMs, long LastMs)> _acknowledged = [];
     private readonly Dictionary<string, long> _silenceReportedAtMs = [];
 
     /// <summary>The number of writes at routers whose outcome had to be known.</summary>
     public long Checked { get; private set; }
+
+    /// <summary>The router's <c>park-timeout</c>, less the drift of its clock.</summary>
+    private long OutageMs => context.Target.ParkTimeoutMs * 94 / 100;
 
     /// <summary>Notes that a master has not responded to a router for <c>park-timeout</c>. That outage may have begun before a request was sent.</summary>
     public void OnSilentMaster(string router) => _silenceReportedAtMs[router] = context.Queue.NowMs;

@@ -37,6 +37,9 @@ internal sealed record WorkloadClusterDescription
     /// <summary>Whether routers find out what became of the writes whose replies are lost, as they do with a quorum.</summary>
     public bool RecoversReplies { get; init; }
 
+    /// <summary>The routers' <c>park-timeout</c>.</summary>
+    public long ParkTimeoutMs { get; init; }
+
     public bool MayEvict(bool hasExpiry) =>
         Eviction is EvictionPolicy.AllKeysLru or EvictionPolicy.AllKeysRandom || (hasExpiry && Eviction == EvictionPolicy.VolatileLru);
 }
