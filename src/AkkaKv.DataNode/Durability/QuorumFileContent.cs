@@ -62,7 +62,7 @@ internal sealed record QuorumFileContent(
 /// <param name="IsWhole">Whether the node still had every write that it had confirmed to a master.</param>
 /// <param name="History">The replication id of the node's data when the master announced its epoch.</param>
 /// <param name="MarkedAt">The replication offset just after the master's epoch announcement.</param>
-/// <param name="CompleteUntil">See <see cref="QuorumMemberState.CompleteUntil"/>.</param>
+/// <param name="CompleteUntil">See <see cref="QuorumMemberState.CompleteUntil"/>. The end of the log counts instead if it is earlier.</param>
 internal sealed record QuorumMemberStateAtEpoch(
     long Epoch, IReadOnlyList<string> Members, bool IsWhole, string History, long MarkedAt, long? CompleteUntil = null);
 

@@ -96,6 +96,9 @@ internal sealed class QuorumMemberStateJournal(
     /// <summary>Whether quorum.json was written since this machine started and mounted the volume.</summary>
     public bool IsSameCache => _savedState is { } saved && cache.FindLoss(saved) is null;
 
+    /// <summary>Whether the node has lost power with unsynced writes, and will report from which time it may lack them, wherever its log ends.</summary>
+    public bool MayDropUnsyncedEnd => standing.ResumesAfterPowerLoss && _savedState is { KeptBy: DurabilityLevel.System, EndedAt: null } && !IsSameCache;
+
     /// <summary>The replication offset up to which the append-only file is fsynced.</summary>
     public long FsyncedOffset { get; set; }
 
@@ -231,7 +234,7 @@ internal sealed class QuorumMemberStateJournal(
     /// <summary>A full resynchronisation has replaced the data in memory. The files still have the old data.</summary>
     public void DataReplaced()
     {
-        _earlierStates.Clear();
+        KeepStatesOfOldFiles();
         _admissionChangedAt = 0;
         (_durability, _durableOffset, _upgrade, _end) = (DurabilityLevel.Memory, 0, null, null);
         CaptureMemberState(history.Offset);
@@ -264,6 +267,21 @@ internal sealed class QuorumMemberStateJournal(
         Write(_isBlocked ? QuorumFileChangeKind.Weakens : QuorumFileChangeKind.Strengthens);
     }
 
+    /// <summary>
+    /// If the power fails before the new files are complete, the old ones are a log that has lost its end: it has every write that was confirmed until then.
+    /// </summary>
+    private void KeepStatesOfOldFiles()
+    {
+        if (standing.ResumesAfterPowerLoss && _durability == DurabilityLevel.System)
+        {
+            var states = _earlierStates.Append(_current!).ToList();
+            _earlierStates.Clear();
+            _earlierStates.AddRange(states.Select(state => state.IsWhole ? state with { IsWhole = false, CompleteUntil = long.MaxValue } : state));
+        }
+
+        _earlierStates.RemoveAll(state => state.CompleteUntil is null || !standing.ResumesAfterPowerLoss);
+    }
+
     private void Advance(long markedAt, long settlesAt)
     {
         if (_current is not { } former)
@@ -271,7 +289,7 @@ internal sealed class QuorumMemberStateJournal(
             return;
         }
 
-        if (_earlierStates.Count == EarlierMax)
+        if (_earlierStates.Count >= EarlierMax)
         {
             _earlierStates.RemoveAt(0);
         }

@@ -241,6 +241,9 @@ internal sealed class ShardQuorum : IWriteQuorumState
     /// <summary>Whether the page cache has survived since the node last ran as a quorum member.</summary>
     public bool IsSameCache => _journal is { IsSameCache: true };
 
+    /// <inheritdoc cref="QuorumMemberStateJournal.MayDropUnsyncedEnd"/>
+    public bool MayDropUnsyncedEnd => _journal is { MayDropUnsyncedEnd: true };
+
     /// <summary>Checks the loaded files against quorum.json. Returns why the node must not start with them, or null.</summary>
     /// <param name="files">Describes the data files loaded at startup.</param>
     /// <param name="keepsHistory">Whether the node may keep the replication id recorded in its data files.</param>

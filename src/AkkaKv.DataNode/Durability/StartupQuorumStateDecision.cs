@@ -106,7 +106,11 @@ internal sealed record StartupQuorumStateDecision(StartupDataCheckResult Kind, Q
             kind = StartupDataCheckResult.NotReadmitted;
         }
 
-        var hasOwnLog = files.IsAppendOnly && memory.AofBirthTime == aofBirthTime;
+        // A loss of power has kept the node from replacing its files after a full resynchronisation.
+        var isFormerLog = kind == StartupDataCheckResult.MemoryLost && standing!.CompleteUntil is not null;
+        kind = isFormerLog ? cache.FindLoss(memory) ?? kind : kind;
+
+        var hasOwnLog = files.IsAppendOnly && (isFormerLog || memory.AofBirthTime == aofBirthTime);
         return new(kind, standing) { CompleteUntil = hasOwnLog && standing is not null ? FindCompleteUntil(kind, memory, standing, files.EndTime) : null };
     }
 
@@ -129,7 +133,7 @@ internal sealed record StartupQuorumStateDecision(StartupDataCheckResult Kind, Q
         }
 
         // The node may have restarted again since it lost power. Its log then has later times, which say nothing about the lost writes.
-        return standing.CompleteUntil ?? endTime;
+        return Math.Min(standing.CompleteUntil ?? endTime, endTime);
     }
 
     private static StartupDataCheckResult Compare(QuorumFileContent memory, LoadedDataSummary files, PageCacheId cache)

@@ -26,7 +26,7 @@ namespace AkkaKv.DataNode.Saving;
 internal sealed class StartupDataLoader(
     SaveAndLoadServices context, NodePersistence persistence, NodeAof aof, NodeSettings settings, ReplicationController replication, Action ended)
 {
-    /// <summary>How much a log without timestamps is taken to have lost before its last change. Linux writes dirty pages back after half a minute.</summary>
+    /// <summary>How much of a log before its last change may not have reached the disk. Linux writes dirty pages back after half a minute.</summary>
     private static readonly TimeSpan WriteBackTime = TimeSpan.FromMinutes(1);
 
     private readonly IClock _clock = context.Machine.Clock;
@@ -69,8 +69,8 @@ internal sealed class StartupDataLoader(
         var rdb = hasRdb
             ? new RdbFileLoad(context.Machine, persistence.File, store, persistence.AccessClocks, persistence.VerifiesChecksum, dropExpired)
             : null;
-        _load = isAofWanted ? LoadOfAof(store, rdb, isLive: false) : rdb!;
         (_rdb, _filesAge) = (rdb, replication.Quorum.IsOn ? AgeOfFiles() : default);
+        _load = isAofWanted ? LoadOfAof(store, rdb, isLive: false) : rdb!;
         var start = _clock.Nanoseconds;
         var load = _load;
         var others = new PeerReplicationInfoClient(context.Machine, replication.Credentials, replication.OutgoingTls);
@@ -257,7 +257,11 @@ internal sealed class StartupDataLoader(
     private AofStartupLoader LoadOfAof(KeyValueStore store, RdbFileLoad? rdb, bool isLive) =>
         new(context.Machine, aof.Directory, store, persistence.AccessClocks, PersistenceNow, EngineConfiguration.Of(settings), rdb,
             _log)
-        { IsLive = isLive, IsSameCache = replication.Quorum.IsSameCache };
+        {
+            IsLive = isLive,
+            IsSameCache = replication.Quorum.IsSameCache,
+            UnsyncedFrom = !isLive && replication.Quorum.MayDropUnsyncedEnd ? (_clock.UtcNow - _filesAge - WriteBackTime).ToUnixTimeSeconds() : null,
+        };
 
     private void Fail(string error)
     {

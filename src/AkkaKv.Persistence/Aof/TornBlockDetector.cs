@@ -25,25 +25,27 @@ public static class TornBlockDetector
     /// </summary>
     /// <param name="file">The increment file to examine.</param>
     /// <param name="offset">The file offset at which a checksum line should begin.</param>
+    /// <param name="mayBeUnsynced">Whether later blocks may have been written before this one was fsynced. It need not be the last one then.</param>
     /// <exception cref="IOException">The disk reported an I/O error.</exception>
-    public static bool IsAt(IDiskFile file, long offset)
+    public static bool IsAt(IDiskFile file, long offset, bool mayBeUnsynced = false)
     {
         var start = Read(file, offset, new byte[AofChecksum.LineLengthMax]);
         var line = start[..(start.IndexOf((byte)'\n') + 1)];
         if (AofChecksum.TryRead(line, offset, out var expected))
         {
-            return offset + line.Length + expected.Length == file.Length && LacksSector(file, offset + line.Length, expected);
+            var end = offset + line.Length + expected.Length;
+            return (end == file.Length || (mayBeUnsynced && end < file.Length)) && LacksSector(file, offset + line.Length, expected);
         }
 
-        return LacksLine(file, offset, start) && !HasLineAfter(file, offset);
+        return LacksLine(file, offset, start) && (mayBeUnsynced || !HasLineAfter(file, offset));
     }
 
     private static bool LacksSector(IDiskFile file, long from, AofChecksum expected)
     {
         var (buffer, actual, hasZeroSector) = (new byte[SectorLength], default(AofChecksum), false);
-        for (var at = from; RestOfSector(file, at, buffer) is { IsEmpty: false } sector; at += sector.Length)
+        for (var at = from; actual.Length < expected.Length && RestOfSector(file, at, buffer) is { IsEmpty: false } sector; at += sector.Length)
         {
-            actual = actual.With(sector);
+            actual = actual.With(sector[..(int)Math.Min(sector.Length, expected.Length - actual.Length)]);
             hasZeroSector |= at % SectorLength == 0 && !sector.ContainsAnyExcept((byte)0);
         }
 

@@ -4,6 +4,7 @@ using AkkaKv.DataNode.Durability;
 using AkkaKv.Node.Health;
 using AkkaKv.Replication;
 using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Disks;
 using AkkaKv.Simulation.Machines;
 using AkkaKv.Simulation.Operators;
 using Xunit.Abstractions;
@@ -198,6 +199,84 @@ public sealed class PowerLossTests(ITestOutputHelper output) : ScriptedTestBase(
         AssertNeedsOperator();
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void A_hole_in_the_unsynced_end_of_a_log_needs_no_operator(int machines)
+    {
+        Form(machines);
+        var holeAt = UnixSeconds;
+        CutPowerWithHole(Node(machines), ageMs: 2_000);
+        Restart(All);
+        AwaitMachines();
+        Assert.Equal(Keys, Count("old"));
+        Assert.Equal(machines == 1 ? 0 : Keys, Count("last"));
+        Assert.InRange(WritesMissingFrom(), holeAt - 3, machines == 1 ? holeAt : holeAt + 3);
+    }
+
+    [Fact]
+    public void A_hole_in_an_older_part_of_a_log_needs_an_operator()
+    {
+        Form(3);
+        CutPowerWithHole(Node(3), ageMs: 75_000);
+        AssertNeedsOperator();
+    }
+
+    [Fact]
+    public void A_cut_before_a_resynchronised_member_has_replaced_its_files_needs_no_operator()
+    {
+        Form(3);
+        Assert.Equal("OK", Ask(Node(1), "CONFIG", "SET", "repl-backlog-size", "16kb"));
+        Kill(Node(3));
+        Assert.Equal("OK", Route(Node(1), "SET", "large", new string('x', 500_000)));
+        Write("missed");
+        World.Run(2_000);
+
+        var isCut = false;
+        Node(3).Disk.Syncing += () =>
+        {
+            // The new files are begun after quorum.json has been replaced.
+            if (!isCut && ReadFile(Node(3), PathOf(Node(3), "quorum.json")).Contains("\"Memory\"", StringComparison.Ordinal))
+            {
+                isCut = true;
+                World.Queue.After(0, () => CutPower(All));
+            }
+        };
+        Restart(Node(3));
+        Await("the full resynchronisation", () => All.All(host => host.IsHeldDown));
+        Assert.Contains("\"Memory\"", ReadFile(Node(3), PathOf(Node(3), "quorum.json")), StringComparison.Ordinal);
+        Restart(All);
+        AwaitMachines();
+        Assert.Equal(Keys, Count("missed"));
+    }
+
+    [Fact]
+    public void A_move_whose_target_cannot_fsync_holds_the_clients_for_two_seconds_at_most()
+    {
+        Form(3);
+        var clients = Enumerable.Range(0, 8)
+            .Select(number => new CountingClient(World.Queue, World.Cli.Connect(Node(1), SimulatedClusterTopology.RouterPort), $"counter {number}")).ToList();
+        SimulatedHost? target = null;
+        World.Fabric.Sent += (end, bytes) =>
+        {
+            if (target is null && bytes.IndexOf("IMPORTSLOTS\r\n$3\r\nEND"u8) >= 0)
+            {
+                target = World.Hosts.Single(host => host.Address == end.Peer.Host);
+                target.Hardware.IsDiskStalled = true;
+            }
+        };
+        Array.ForEach([4, 5, 6], number => Operator.Join(Node(number)));
+        Await("the wait for the fsync", () => target is not null && Info(target, "clients", "blocked_clients") == "1");
+        Await("the end of that wait", () => Info(target!, "clients", "blocked_clients") == "0", timeoutMs: 2_500);
+        World.Run(3_000);
+
+        target!.Hardware.IsDiskStalled = false;
+        AwaitReply("cluster_size:2", Node(1), "CLUSTER", "INFO");
+        Assert.All(clients, client => Assert.InRange(client.Count, 100, long.MaxValue));
+        Assert.InRange(clients.Max(client => client.LongestWaitMs), 0, 2_500);
+        Assert.Equal(Keys, Count("old"));
+    }
+
     [Fact]
     public void Without_the_setting_the_shard_waits_and_the_status_names_it()
     {
@@ -232,6 +311,20 @@ public sealed class PowerLossTests(ITestOutputHelper output) : ScriptedTestBase(
         AwaitMachines();
         Write("old");
         World.Run(2_000);
+    }
+
+    /// <summary>Cuts the power some time after a write of which one sector never reaches a host's disk, although later writes do.</summary>
+    private void CutPowerWithHole(SimulatedHost host, long ageMs)
+    {
+        var value = new string('x', 3 * FileInode.SectorLength);
+        Assert.Equal("OK", Route(Node(1), "SET", "torn", value));
+        Write("last");
+        World.Run(ageMs);
+        CutPower(All);
+        var path = host.Disk.Files.Last(file => file.Path.EndsWith(".incr.aof", StringComparison.Ordinal)).Path;
+        var log = ReadFile(host, path);
+        var sector = ((log.IndexOf(value, StringComparison.Ordinal) / FileInode.SectorLength) + 1) * FileInode.SectorLength;
+        WriteFile(host, path, log.Remove(sector, FileInode.SectorLength).Insert(sector, new string('\0', FileInode.SectorLength)));
     }
 
     private void AssertNeedsOperator()

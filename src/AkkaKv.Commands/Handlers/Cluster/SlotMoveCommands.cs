@@ -145,6 +145,7 @@ internal sealed class SlotMoveCommands(
         else if (server.TryFsyncImport() && server.GetAof() is var aof && (!aof.IsComplete || aof.FsyncedOffset < aof.EndOffset))
         {
             // The source is about to delete the keys, however old they are. One fsynced copy is enough, because a shard resumes from the best of all its logs.
+            // The deadline is the source's: it closes this connection when it has held its clients for too long.
             context.Block(new BlockedForFsync(Local: true, Replicas: 0, aof.EndOffset, context.Session.WriteOffset) { DeadlineMs = long.MaxValue });
             return;
         }

@@ -40,11 +40,11 @@ internal sealed class AofFileReader
     public long? NextBlockAt { get; set; }
 
     /// <summary>
-    /// Whether the append-only file's checksummed block at this offset was only partly written: it is the file's last block, and one of its disk sectors is
-    /// missing.
+    /// Whether the append-only file's checksummed block at this offset was only partly written: it is the file's last block or may not have been fsynced,
+    /// and one of its disk sectors is missing.
     /// </summary>
     /// <exception cref="IOException">The append-only file cannot be read.</exception>
-    public bool IsTornAt(long offset) => offset == NextBlockAt && TornBlockDetector.IsAt(_file, offset);
+    public bool IsTornAt(long offset, bool mayBeUnsynced) => offset == NextBlockAt && TornBlockDetector.IsAt(_file, offset, mayBeUnsynced);
 
     /// <summary>Computes the checksum of a part of the append-only file.</summary>
     /// <param name="offset">The file position of the bytes to checksum.</param>

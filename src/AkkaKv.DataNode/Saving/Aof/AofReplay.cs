@@ -56,6 +56,11 @@ internal sealed class AofReplay : IDisposable
     /// <summary>The last timestamp in the files, as Unix time in seconds; null if they have none.</summary>
     public long? LastTimestamp { get; private set; }
 
+    /// <summary>
+    /// The Unix time in seconds from which a loss of power may have left holes in the file, which then ends at the first; null if every hole is damage.
+    /// </summary>
+    public long? UnsyncedFrom { get; init; }
+
     /// <summary>The number of replayed commands that returned an error. Redis ignores such errors too.</summary>
     public long FailedCount { get; private set; }
 
@@ -139,6 +144,8 @@ internal sealed class AofReplay : IDisposable
 
     private long NowMs => _clock.UnixMs();
 
+    private bool MayBeUnsynced => LastTimestamp >= UnsyncedFrom;
+
     /// <summary>Executes the complete commands in the buffer. Returns the number of bytes consumed.</summary>
     private int Consume(ClientSession session, AofFileReader reader, Span<byte> bytes, long bufferAt, ref long wholeUntil, out long needed, out bool isTorn)
     {
@@ -218,7 +225,7 @@ internal sealed class AofReplay : IDisposable
 
         if (VerifiesChecksums && reader.ComputeChecksum(offset + lineLength, expected.Length, bytes[lineLength..]) != expected)
         {
-            return reader.IsTornAt(offset) ? true : throw At(offset, "wrong checksum of the commands");
+            return reader.IsTornAt(offset, MayBeUnsynced) ? true : throw At(offset, "wrong checksum of the commands");
         }
 
         reader.NextBlockAt = offset + lineLength + expected.Length;
@@ -228,7 +235,7 @@ internal sealed class AofReplay : IDisposable
     /// <summary>
     /// Scans the next command or annotation in the append-only file. Returns null if it is malformed because a write that began at this offset was interrupted.
     /// </summary>
-    private static AofItemKind? ScanAt(AofFileReader reader, ReadOnlySpan<byte> bytes, long offset, out long length)
+    private AofItemKind? ScanAt(AofFileReader reader, ReadOnlySpan<byte> bytes, long offset, out long length)
     {
         try
         {
@@ -237,7 +244,7 @@ internal sealed class AofReplay : IDisposable
         catch (AofFormatException e)
         {
             length = 0;
-            return reader.IsTornAt(offset) ? null : throw At(offset, e.Message);
+            return reader.IsTornAt(offset, MayBeUnsynced) ? null : throw At(offset, e.Message);
         }
     }
 

@@ -91,6 +91,9 @@ internal sealed class AofStartupLoader(
     /// </summary>
     public bool IsSameCache { get; init; }
 
+    /// <inheritdoc cref="AofReplay.UnsyncedFrom"/>
+    public long? UnsyncedFrom { get; init; }
+
     /// <summary>After loading, the incremental append-only file to append to. <see cref="TakeIncrement"/> transfers its ownership.</summary>
     public IAofFile? Increment { get; private set; }
 
@@ -111,7 +114,8 @@ internal sealed class AofStartupLoader(
                 return LoadWithoutFiles(cancellation);
             }
 
-            using (var replay = new AofReplay(machine.Clock, store, replaySettings, log) { VerifiesChecksums = settings.Get(Setting.RdbChecksum) })
+            var verifiesChecksums = settings.Get(Setting.RdbChecksum);
+            using (var replay = new AofReplay(machine.Clock, store, replaySettings, log) { VerifiesChecksums = verifiesChecksums, UnsyncedFrom = UnsyncedFrom })
             {
                 var files = directory.Manifest.FilesToLoad.ToList();
                 Interlocked.Exchange(ref _totalBytes, files.Sum(LengthOf));
