@@ -48,6 +48,9 @@ public static class FeatureLevels
     /// <summary>Clients may create suggestions, synonyms and dictionaries, and indexes with options that the last release refuses.</summary>
     public const int SearchExtensions = 2;
 
+    /// <summary>A quorum's members tell their master how much memory they have.</summary>
+    public const int MemberMemory = 3;
+
     /// <summary>Every process offers and accepts a <see cref="MemberProof"/>, so none depends on <c>masterauth</c>.</summary>
     public const int MemberIdentity = 3;
 

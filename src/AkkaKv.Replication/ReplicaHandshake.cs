@@ -28,6 +28,9 @@ public sealed class ReplicaHandshake
     /// <summary>The prefix of the capability that carries the feature level that a replica in a cluster supports.</summary>
     internal const string Level = "feature-level:";
 
+    /// <summary>The prefix of the capability that carries <see cref="QuorumMemberHello.MaxMemory"/>.</summary>
+    internal const string Memory = "maxmemory:";
+
     /// <summary>The capability of an AkkaKv replica that understands XIDMPRECORD, XCFGSET and XNACK, and keeps their state.</summary>
     internal const string StreamState = "stream-state";
 
@@ -100,6 +103,9 @@ public sealed class ReplicaHandshake
 
     /// <summary>The highest feature level that the replica supports ("capa feature-level:…", AkkaKv's own).</summary>
     public int SupportedLevel { get; private set; } = FeatureLevels.Initial;
+
+    /// <summary>The bytes that the replica could hold as the master ("capa maxmemory:…", AkkaKv's own); 0 if it did not say.</summary>
+    public long Capacity { get; private set; }
 
     /// <summary>The replica's state as a quorum member ("capa quorum-member:…", AkkaKv's own); null if it sent none.</summary>
     public QuorumMemberHello? Member { get; private set; }
@@ -201,6 +207,11 @@ public sealed class ReplicaHandshake
             if (value.StartsWith("feature-level:"u8) && TryInteger(value[Level.Length..], FeatureLevels.Initial, int.MaxValue, out var level))
             {
                 SupportedLevel = level;
+            }
+
+            if (value.StartsWith("maxmemory:"u8) && Utf8Parser.TryParse(value[Memory.Length..], out long limit, out _) && limit >= 0)
+            {
+                Capacity = limit == 0 ? long.MaxValue : limit;
             }
 
             Member = IsObserver ? null : QuorumMemberHello.TryRead(value) ?? Member;

@@ -64,12 +64,13 @@ internal sealed class UpstreamHandshake(UpstreamSettings settings)
         string[] cluster = settings.ClusterId.Length > 0 ? ["capa", ReplicaHandshake.Cluster + settings.ClusterId] : [];
         string[] level = settings.ClusterId.Length > 0 ? ["capa", $"{ReplicaHandshake.Level}{FeatureLevels.Supported}"] : [];
         string[] quorum = member is not null ? ["capa", member.Encode()] : [];
+        string[] memory = member?.MaxMemory is { } bytes ? ["capa", $"{ReplicaHandshake.Memory}{bytes}"] : [];
         string[] values =
         [
             "capa", ReplicaHandshake.StreamState, "capa", ReplicaHandshake.ModuleTypes, "capa", ReplicaHandshake.SearchIndexes,
             "capa", ReplicaHandshake.TimeSeries,
         ];
-        Add(output, ["REPLCONF", "capa", "eof", "capa", "psync2", .. values, .. handover, .. hashes, .. shard, .. cluster, .. level, .. quorum]);
+        Add(output, ["REPLCONF", "capa", "eof", "capa", "psync2", .. values, .. handover, .. hashes, .. shard, .. cluster, .. level, .. memory, .. quorum]);
         return output.WrittenMemory;
     }
 

@@ -106,6 +106,9 @@ internal sealed class ShardQuorum : IWriteQuorumState
     /// <summary>Whether this master may append to its replication stream.</summary>
     public bool MayAppend => _leadership is null or { IsMarked: true };
 
+    /// <summary>Whether this node is the master of a quorum, and has proved that it has every acknowledged write.</summary>
+    public bool HasWonElection => _leadership is { IsMarked: true };
+
     /// <summary>
     /// Whether the node is serving clients as the master of a quorum while the keyspace handles its current message. If so, replies may be sent only while the
     /// master's lease is valid, or its members confirm it.

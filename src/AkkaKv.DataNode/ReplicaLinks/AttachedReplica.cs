@@ -1,4 +1,5 @@
 using AkkaKv.Network;
+using AkkaKv.Replication;
 
 namespace AkkaKv.DataNode.ReplicaLinks;
 
@@ -17,6 +18,12 @@ internal sealed class AttachedReplica(SharedReplicaLinkState feed, IReplicaMailb
     public SharedReplicaLinkState Feed => feed;
 
     public IReplicaMailbox Actor => actor;
+
+    /// <summary>What the replica said when it connected.</summary>
+    public required ReplicaHandshake Handshake { get; init; }
+
+    /// <summary>The host under which the replica is listed.</summary>
+    public required string Host { get; init; }
 
     /// <summary>Wakes the replica's actor to send the new bytes of the replication stream. Safe from any thread.</summary>
     public void Wake()

@@ -107,6 +107,11 @@ internal sealed class AttachedReplicas
     /// <summary>The quorum members most recently announced in the replication stream; empty if the shard has no quorum.</summary>
     public IReadOnlyList<string> QuorumMembers => _quorum?.MemberState.Members ?? [];
 
+    /// <summary>The attached member of the quorum that has the most memory; null if none is attached.</summary>
+    public AttachedReplica? LargestMember => _replicas.Values
+        .Where(replica => replica.Handshake.Member is { } member && QuorumMembers.Contains(member.Name))
+        .MaxBy(replica => replica.Handshake.Capacity);
+
     private long Now => _context.MonotonicMs;
 
     private bool AssumesNewestRedis => _context.Engine.Settings.Get(Setting.AssumeNewestRedis);
@@ -160,13 +165,13 @@ internal sealed class AttachedReplicas
         };
         var actor = _context.Actors.StartReplica(
             ActorName(connection.RemoteEndPoint, session.Id), shell => new ReplicationStreamSender(feed, this, _directory, _context, shell));
-        var replica = new AttachedReplica(feed, actor);
+        var replica = new AttachedReplica(feed, actor) { Handshake = handshake, Host = Address(handshake, connection) };
         _replicas.Add(session.Id, replica);
         WasObserved |= handshake.IsObserver;
         if (!handshake.IsObserver)
         {
             _quorum?.Attached(session.Id, handshake);
-            ListedReplicas.Add(session.Id, Address(handshake, connection), handshake.ListeningPort, Now);
+            ListedReplicas.Add(session.Id, replica.Host, handshake.ListeningPort, Now);
         }
 
         if (dialect is null)

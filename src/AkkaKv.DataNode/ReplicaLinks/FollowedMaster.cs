@@ -2,6 +2,7 @@ using AkkaKv.Commands;
 using AkkaKv.DataNode.Durability;
 using AkkaKv.Network;
 using AkkaKv.Platform;
+using AkkaKv.Protocol;
 using AkkaKv.Replication;
 
 namespace AkkaKv.DataNode.ReplicaLinks;
@@ -217,8 +218,7 @@ internal sealed class FollowedMaster
         if (generation == _generation)
         {
             DropWaitingSnapshot();
-            _upstream.Post(new UpstreamMessage.ResyncPosition(
-                generation, _history.Id, _history.Offset, _quorum.CreateHello() is { } member ? member with { HasKeys = _quorum.HasKeys } : null));
+            _upstream.Post(new UpstreamMessage.ResyncPosition(generation, _history.Id, _history.Offset, CreateHello()));
         }
     }
 
@@ -352,6 +352,14 @@ internal sealed class FollowedMaster
     {
         _waitingSnapshot?.Dispose();
         _waitingSnapshot = null;
+    }
+
+    private QuorumMemberHello? CreateHello()
+    {
+        var settings = _context.Engine.Settings;
+        var mayRelieve = _quorum.FeatureLevel >= FeatureLevels.MemberMemory && !MayDiffer
+            && settings.PromotionPriority(_context.Engine.Cluster is not null) > 0;
+        return _quorum.CreateHello() is { } member ? member with { HasKeys = _quorum.HasKeys, MaxMemory = mayRelieve ? settings.MaxMemory : null } : null;
     }
 
     private void OnKeptAside(string? problem)

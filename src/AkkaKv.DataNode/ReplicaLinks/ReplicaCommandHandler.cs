@@ -13,7 +13,7 @@ namespace AkkaKv.DataNode.ReplicaLinks;
 internal sealed class ReplicaCommandHandler(
     ReplicationContext context, ReplicationHistory history, AttachedReplicas replicas, FollowedMaster master, ShardQuorum quorum,
     ClusterIdConnectionFilter guard,
-    ReplicationRole role, PlannedFailover failover)
+    ReplicationRole role, PlannedFailover failover, SmallMasterHandover smallMaster)
 {
     /// <summary>A former master reads at most 1,024 bytes of the reply to its PSYNC.</summary>
     private const int RefusalLengthMax = 900;
@@ -170,6 +170,7 @@ internal sealed class ReplicaCommandHandler(
         if (refusal is null)
         {
             role.Promote();
+            smallMaster.OnTakeover();
         }
 
         return refusal;

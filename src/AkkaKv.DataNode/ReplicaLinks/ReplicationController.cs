@@ -36,6 +36,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     private readonly ReplicationRole _role;
     private readonly OutgoingReplicationStream _stream;
     private readonly PlannedFailover _failover;
+    private readonly SmallMasterHandover _smallMaster;
     private readonly ReplicaCommandHandler _requests;
     private readonly ReplicationConfigApplier _parameters;
 
@@ -70,7 +71,8 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
         _role = new ReplicationRole(context, _history, _master, _replicas, _access, _permission, listener);
         _stream = new OutgoingReplicationStream(context, _history, _master, _replicas, Quorum, upkeep);
         _failover = new PlannedFailover(context, _history, _replicas.ListedReplicas, _role, _stream, listener);
-        _requests = new ReplicaCommandHandler(context, _history, _replicas, _master, Quorum, _guard, _role, _failover);
+        _smallMaster = new SmallMasterHandover(context, Quorum, _replicas, _failover);
+        _requests = new ReplicaCommandHandler(context, _history, _replicas, _master, Quorum, _guard, _role, _failover, _smallMaster);
         _parameters = new ReplicationConfigApplier(_history, upkeep, _replicas, _master, _access, Quorum);
         _master.FailoverAnswered += _failover.Answered;
     }
@@ -136,6 +138,9 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
 
     /// <inheritdoc/>
     public long BacklogMemory => _history.Buffer.IsActive ? Math.Min(_history.Buffer.MemoryUsage, _history.Buffer.SizeMax) : 0;
+
+    /// <inheritdoc/>
+    public long ToleratedMemoryExcess => _smallMaster.ToleratedExcess;
 
     /// <inheritdoc/>
     public long InputBytes => _fromMaster.Received;
@@ -241,7 +246,11 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     public void ConfirmMaster() => _role.ConfirmMaster();
 
     /// <summary>Before each keyspace message, checks whether this master may write while handling it.</summary>
-    public void BeginTurn() => _role.RefreshWritePermission();
+    public void BeginTurn()
+    {
+        _role.RefreshWritePermission();
+        _smallMaster.BeginTurn(this);
+    }
 
     /// <summary>After each keyspace message, delivers the replication events and sends the new bytes of the replication stream.</summary>
     public void EndTurn(long nowMs)
@@ -311,6 +320,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
         _replicas.FullSyncs.Cron();
         _replicas.ObserverSyncs.Cron();
         Quorum.Cron();
+        _smallMaster.Cron();
 
         // Send no replication PING during a failover. It would advance the offset, and the replica being promoted could not catch up.
         if (!_failover.IsUnderWay && _permission.IsGranted)

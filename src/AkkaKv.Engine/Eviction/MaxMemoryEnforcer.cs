@@ -105,7 +105,7 @@ internal sealed class MaxMemoryEnforcer(
     private long Excess(long replyBytes)
     {
         long excess = settings.MaxMemory == 0 ? 0 : CountedBytes + replyBytes - settings.MaxMemory;
-        return excess > 0 ? excess - store.ReclaimBytes : excess;
+        return excess > 0 ? excess - store.ReclaimBytes - replication.ToleratedMemoryExcess : excess;
     }
 
     /// <summary>Whether keys may be evicted now: not on a replica that leaves eviction to its master, while loading, or during a pause.</summary>

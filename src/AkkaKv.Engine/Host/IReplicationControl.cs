@@ -42,6 +42,9 @@ public interface IReplicationControl
     /// <summary>Bytes of the replication buffer that belong to the backlog. Read before every command while <c>maxmemory</c> is set.</summary>
     long BacklogMemory => GetFacts().BacklogMemory;
 
+    /// <summary>By how many bytes a new master may exceed <c>maxmemory</c>, because a replica with more memory may take over.</summary>
+    long ToleratedMemoryExcess => 0;
+
     /// <summary>Why a value of <c>quorum-nodes</c> would be refused; null if it would not.</summary>
     string? CheckQuorumNodes(string nodes) => null;
 

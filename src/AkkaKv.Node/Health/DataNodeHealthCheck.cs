@@ -196,7 +196,7 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
         (shard.HasQuorum ? shard.IsMember(node) : node.Outlook.IsPromotable) && shard.Master.Info.Integer("maxmemory") is not null
             && ReplicaMemory.IsTooSmall(Info, shard.Master.Info)
             ? new("memory_full", ProblemSeverity.Degraded, "A replica holds more than its max-memory, and would evict keys or refuse writes as the master",
-                "Give it as much memory as its master has. Until then, a failover prefers another replica, unless that one lacks the latest writes.")
+                "Give it as much memory as its master has. Until then, a failover prefers another replica.")
             : null;
 
     private HealthFinding? FindUnfinishedRestore() => node.IsMaster && Info["restore_incomplete"] == "1"

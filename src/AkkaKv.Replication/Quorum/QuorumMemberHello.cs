@@ -26,6 +26,9 @@ public sealed record QuorumMemberHello(string Name, EpochAndOffset Position, boo
     /// </summary>
     public long? CompleteUntil { get; init; }
 
+    /// <summary>The node's <c>maxmemory</c>, if it offers to relieve a smaller master. It is sent as a capability of its own.</summary>
+    public long? MaxMemory { get; init; }
+
     private string State =>
         IsWhole ? "1"
         : CompleteUntil is { } time ? string.Create(CultureInfo.InvariantCulture, $"t{time}")

@@ -1,3 +1,4 @@
+using AkkaKv.Simulation.Clusters;
 using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
@@ -31,5 +32,50 @@ public sealed class SmallReplicaTests(ITestOutputHelper output) : ExactlyOnceTes
 
         Assert.Equal($"OK {keys}", Send(Connect(Router), "SET probe 2 | DBSIZE"));
         Assert.Equal("master", Info(large, "replication", "role"));
+    }
+
+    [Theory]
+    [InlineData("allkeys-lru", "0", false)]
+    [InlineData("allkeys-lru", "30mb", true)]
+    [InlineData("noeviction", "30mb", false)]
+    public void A_small_replica_that_alone_has_the_latest_writes_passes_them_on_and_evicts_nothing(string policy, string largeLimit, bool needsFullResync)
+    {
+        var (small, large) = PromoteSmallReplica(policy, largeLimit, needsFullResync);
+        Assert.Equal("OK", Send(Connect(Router), "SET probe 2"));
+        var client = new CountingClient(World.Queue, Connect(Router), "counter");
+
+        Await("the handover", () => Master == large, timeoutMs: 5_000);
+        World.Run(5_000);
+
+        Assert.Equal("0", Info(small, "stats", "evicted_keys"));
+        Assert.Equal("304", Ask(Router, "DBSIZE"));
+        Assert.InRange(client.Count, 300, long.MaxValue);
+        Assert.InRange(client.LongestWaitMs, 0, 1_000);
+    }
+
+    [Fact]
+    public void Without_a_larger_member_the_new_master_keeps_its_role_and_its_limit()
+    {
+        var (small, _) = PromoteSmallReplica("allkeys-lru", otherLimit: "3mb", needsFullResync: false);
+        Await("the eviction", () => Info(small, "stats", "evicted_keys") != "0", timeoutMs: 10_000);
+        Assert.Equal(small, Master);
+    }
+
+    private (SimulatedHost Small, SimulatedHost Other) PromoteSmallReplica(string policy, string otherLimit, bool needsFullResync)
+    {
+        StartWithPatientRouter(new());
+        var (master, small, other) = (Master, Replicas[0], Replicas[1]);
+        Assert.Equal("OK", Ask(Router, "CONFIG", "SET", "maxmemory-policy", policy));
+        Assert.Equal("OK", Ask(small, "CONFIG", "SET", "repl-backlog-size", "16kb"));
+        Assert.Equal("OK", Ask(small, "CONFIG", "SET", "maxmemory", "3mb"));
+        Assert.Equal("OK", Ask(other, "CONFIG", "SET", "maxmemory", otherLimit));
+        Ask(Router, "EVAL", "for n = 1, 300 do redis.call('SETRANGE', n, 20000, 'x') end", "0");
+        World.Run(1_500);
+
+        World.Fabric.Add(Cut(master, other));
+        Assert.Equal("OK", Ask(Router, "SET", "latest", new string('x', needsFullResync ? 500_000 : 1)));
+        Kill(master);
+        AwaitLog(small, "leads epoch");
+        return (small, other);
     }
 }
