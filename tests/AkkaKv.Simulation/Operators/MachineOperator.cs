@@ -5,6 +5,7 @@ using AkkaKv.Sentinel.Machines;
 using AkkaKv.Simulation.Checks;
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Machines;
+using AkkaKv.Simulation.Moves;
 
 namespace AkkaKv.Simulation.Operators;
 
@@ -53,7 +54,10 @@ internal sealed class MachineOperator(ClusterSimulation world)
         world.Count(host.IsWanted ? "remove" : "remove-dead");
         _removing.Add(host);
         host.MayLeave = true;
+        world.Moves.Entered += MakeRoom;
         Repeat();
+
+        void MakeRoom(ObservedSlotMove move) => NodeRemoval.MakeRoomFor(move, world);
 
         void Repeat()
         {
@@ -62,6 +66,7 @@ internal sealed class MachineOperator(ClusterSimulation world)
             {
                 host.IsWanted = false;
                 _removing.Remove(host);
+                world.Moves.Entered -= MakeRoom;
                 world.UpdateRouters();
                 return;
             }

@@ -26,6 +26,23 @@ internal sealed class NodeRemoval
         node.Terminate();
     }
 
+    /// <summary>
+    /// After a shard is removed, the remaining shards may lack the memory for all keys. If a slot move fails for that reason, the simulated operator turns
+    /// <c>maxmemory</c> off.
+    /// </summary>
+    public static void MakeRoomFor(ObservedSlotMove move, ClusterSimulation world)
+    {
+        if (world.Options.MaxMemoryBytes == 0 || !move.Message.Contains("move fewer slots", StringComparison.Ordinal))
+        {
+            return;
+        }
+
+        foreach (var node in world.DataHosts)
+        {
+            world.Cli.Order(node, ["CONFIG", "SET", "maxmemory", "0"]);
+        }
+    }
+
     private void OnLogged(SimulatedHost host, string line)
     {
         _isNeeded |= line.StartsWith($"{_node.Plan.DataAddress} may stop, but", StringComparison.Ordinal);
@@ -42,21 +59,11 @@ internal sealed class NodeRemoval
         }
     }
 
-    /// <summary>
-    /// After a shard is removed, the remaining shards may lack the memory for all keys. If a slot move fails for that reason, the simulated operator turns
-    /// <c>maxmemory</c> off.
-    /// </summary>
     private void OnMoveChanged(ObservedSlotMove move)
     {
-        if (_world.Options.MaxMemoryBytes == 0 || !move.Message.Contains("move fewer slots", StringComparison.Ordinal)
-            || !_world.Monitoring.ShardOf(move.Source).Contains(_node))
+        if (_world.Monitoring.ShardOf(move.Source).Contains(_node))
         {
-            return;
-        }
-
-        foreach (var node in _world.DataHosts)
-        {
-            _world.Cli.Order(node, ["CONFIG", "SET", "maxmemory", "0"]);
+            MakeRoomFor(move, _world);
         }
     }
 

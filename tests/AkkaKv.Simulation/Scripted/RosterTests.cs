@@ -218,6 +218,7 @@ public sealed class RosterTests(ITestOutputHelper output) : ScriptedTestBase(out
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(44)]
+    [InlineData(207)]
     public void Machines_change_under_random_faults(ulong number)
     {
         var outcome = ClusterSimulationRun.Run(RosterWorld.FirstSeed + number, TraceLevel.None);
