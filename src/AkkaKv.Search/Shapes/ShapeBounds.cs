@@ -9,6 +9,9 @@ internal readonly record struct ShapeBounds(double West, double South, double Ea
 
     public static ShapeBounds Of(ReadOnlySpan<byte> shape) => MemoryMarshal.Read<ShapeBounds>(shape);
 
+    public ShapeBounds Including(ShapeBounds other) =>
+        new(Math.Min(West, other.West), Math.Min(South, other.South), Math.Max(East, other.East), Math.Max(North, other.North));
+
     public bool Covers(ShapeBounds other) => West <= other.West && South <= other.South && East >= other.East && North >= other.North;
 
     public bool Meets(ShapeBounds other) => West <= other.East && South <= other.North && East >= other.West && North >= other.South;

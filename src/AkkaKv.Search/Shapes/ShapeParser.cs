@@ -34,7 +34,7 @@ internal static class ShapeParser
         }
 
         shape = !isFlat && shape is Polygon polygon ? new Polygon(OnGlobe(polygon.Shell), [.. polygon.Holes.Select(OnGlobe)]) : shape!;
-        if (!shape.IsValid)
+        if (shape is Polygon area && !PolygonValidator.IsValid(area))
         {
             problem = "the polygon is not valid";
             return null;

@@ -2,7 +2,6 @@ using AkkaKv.Search.Execution;
 using AkkaKv.Search.Indexes;
 using AkkaKv.Search.Queries;
 using AkkaKv.Search.Shapes;
-using NetTopologySuite.Operation.RelateNG;
 
 namespace AkkaKv.Search.Matching.Conditions;
 
@@ -13,7 +12,7 @@ internal sealed class ShapeCondition(MatchContext context, GeoShapeQueryNode nod
     private const int UnitsPerComparison = 100;
 
     private readonly ShapeBounds _bounds = ShapeBounds.Of(node.Shape);
-    private readonly RelateNG _query = RelateNG.Prepare(ShapeParser.GeometryOf(node.Shape));
+    private readonly QueryShape _query = new(node.Shape);
 
     public override ConditionCost Cost => ConditionCost.Pattern;
 
@@ -43,15 +42,15 @@ internal sealed class ShapeCondition(MatchContext context, GeoShapeQueryNode nod
         var bounds = ShapeBounds.Of(shape);
         return node.Relation switch
         {
-            ShapeRelation.Within => _bounds.Covers(bounds) && QueryIs(RelatePredicate.Contains(), shape),
-            ShapeRelation.Contains => bounds.Covers(_bounds) && QueryIs(RelatePredicate.Within(), shape),
-            _ => (bounds.Meets(_bounds) && QueryIs(RelatePredicate.Intersects(), shape)) == (node.Relation == ShapeRelation.Intersects),
+            ShapeRelation.Within => _bounds.Covers(bounds) && Matches(shape, ShapeRelation.Within),
+            ShapeRelation.Contains => bounds.Covers(_bounds) && Matches(shape, ShapeRelation.Contains),
+            _ => (bounds.Meets(_bounds) && Matches(shape, ShapeRelation.Intersects)) == (node.Relation == ShapeRelation.Intersects),
         };
     }
 
-    private bool QueryIs(TopologyPredicate predicate, ReadOnlySpan<byte> shape)
+    private bool Matches(ReadOnlySpan<byte> shape, ShapeRelation relation)
     {
         Context.Spend(UnitsPerComparison + (shape.Length / 4));
-        return _query.Evaluate(ShapeParser.GeometryOf(shape), predicate);
+        return _query.Matches(shape, relation, Context.Meter);
     }
 }
