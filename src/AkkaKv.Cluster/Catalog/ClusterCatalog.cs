@@ -51,13 +51,16 @@ public sealed record CatalogEntry(string? Value)
 public sealed class ClusterCatalog
 {
     /// <summary>The limit of the size. A whole catalog must fit into one message between nodes, which has 8 MB.</summary>
-    public const int BytesMax = 6 * 1024 * 1024;
+    public const int BytesMax = 7 * 1024 * 1024;
+
+    /// <summary>The size up to which functions, indexes and dictionaries may fill the catalog. The rest is for what only administrators change.</summary>
+    public const int ApplicationBytesMax = 6 * 1024 * 1024;
 
     /// <summary>How many deletions are kept at least. Applications that create temporary users would fill the catalog if all were.</summary>
     public const int DeletionsKept = 10_000;
 
     /// <summary>The room beyond the limit that only deletions may take, so that a full catalog does not prevent a revocation.</summary>
-    private const int DeletionReserveBytes = 1024 * 1024;
+    private const int DeletionReserveBytes = 512 * 1024;
 
     private const int ChangeIdsMax = 32;
     private const int EntryOverheadBytes = 48;
@@ -140,9 +143,13 @@ public sealed class ClusterCatalog
         };
     }
 
-    /// <summary>Whether the catalog stays within its size with a change.</summary>
-    public bool HasRoomFor(CatalogChange change) =>
-        After(change)._bytes <= BytesMax + (change.Entries.Any(entry => entry.HasValue) ? 0 : DeletionReserveBytes);
+    /// <summary>Whether the catalog stays within its size with a change. One that does not enlarge it always fits.</summary>
+    public bool HasRoomFor(CatalogChange change)
+    {
+        var isOfApplication = CatalogEncoding.Decode(change.Removals, change.Entries).All(one => one.Key.Key.Kind is CatalogKind.Library or CatalogKind.Index);
+        var limit = isOfApplication ? ApplicationBytesMax : BytesMax;
+        return After(change)._bytes <= Math.Max(_bytes, limit + (change.Entries.Any(entry => entry.HasValue) ? 0 : DeletionReserveBytes));
+    }
 
     /// <summary>The entries that are new or differ since another version, in their order, with null for one that was removed.</summary>
     public IEnumerable<(GroupKey Key, CatalogEntry? Entry)> ChangesSince(ClusterCatalog? before) =>

@@ -205,7 +205,8 @@ internal sealed class CatalogChangeQueue(LocalCatalog local, IRandomSource rando
         else if (!catalog.HasRoomFor(change))
         {
             Finish(isAgreed: false,
-                $"ERR The users, settings, functions and indexes of a cluster may take at most {ClusterCatalog.BytesMax >> 20} MB. Nothing was changed.");
+                $"ERR The users, settings, functions and indexes of a cluster may take at most {ClusterCatalog.ApplicationBytesMax >> 20} MB, "
+                + $"and further users and settings may raise that to {ClusterCatalog.BytesMax >> 20} MB. Nothing was changed.");
         }
         else
         {

@@ -25,6 +25,31 @@ public sealed class ClusterCatalogTests
         Assert.True(catalog.HasRoomFor(Change(catalog, ("another", new CatalogEntry(null)))));
     }
 
+    [Theory]
+    [InlineData(CatalogKind.Index)]
+    [InlineData(CatalogKind.Library)]
+    public void Applications_leave_room_for_users_and_can_always_shrink_their_entries(CatalogKind kind)
+    {
+        var catalog = Empty;
+        Apply(Write("large", (6 << 20) - 100));
+        Assert.False(catalog.HasRoomFor(Write("further", 100)));
+
+        Apply(Change(catalog, ("user", new CatalogEntry(new string('x', 1_000_000)))));
+        Apply(Write("large", (6 << 20) - 200));
+
+        void Apply(CatalogChange change)
+        {
+            Assert.True(catalog.HasRoomFor(change));
+            catalog = catalog.After(change);
+        }
+
+        CatalogChange Write(string name, int length) => new()
+        {
+            Id = (ulong)catalog.Version + 1,
+            Entries = { CatalogEncoding.Encode(new GroupKey("", new CatalogKey(kind, name)), new CatalogEntry(new string('x', length))) },
+        };
+    }
+
     [Fact]
     public void The_feature_level_never_falls_and_a_program_that_lacks_it_refuses_the_catalog()
     {
