@@ -164,7 +164,7 @@ internal sealed class LockingRound
         {
             Shard = shard,
             Part = part,
-            Kind = _kind,
+            Kind = Array.Exists(keys, one => one.ReceivesValue) ? LockKind.Grow : _kind,
             WatchLinks = { keys.SelectMany(one => one.WatchLinks) },
             Probes = { shard == _self ? [] : ProbesAt(shard).Select(probe => probe.ToMessage()) },
         };

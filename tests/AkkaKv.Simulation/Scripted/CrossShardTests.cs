@@ -136,6 +136,20 @@ public sealed class CrossShardTests(ITestOutputHelper output) : ExactlyOnceTestB
     }
 
     [Fact]
+    public void A_shard_without_memory_gives_values_away_but_takes_none()
+    {
+        StartWithPatientRouter(TwoShards);
+        var client = Connect(Router);
+        Assert.Equal("1 1", Send(client, "SADD {b}set x | SADD {a}set y"));
+        Assert.Equal("OK", Ask(Router, "CONFIG", "SET", "maxmemory", "20mb"));
+        Assert.Equal("21000001", Send(client, "SETRANGE {a}ballast 21000000 x"));
+
+        Assert.Equal("OOM OOM OOM", Send(client, "RENAME {b}set {a}new | RENAMENX {b}set {a}new | SMOVE {b}set {a}set x"));
+        Assert.Equal("OK QUEUED QUEUED EXECABORT", Send(client, "MULTI | DEL {b}other | RENAME {b}set {a}set | EXEC"));
+        Assert.Equal("OK OK x", Send(client, "RENAME {a}set {a}new | RENAME {a}new {b}new | SMEMBERS {b}set"));
+    }
+
+    [Fact]
     public void A_shard_without_memory_refuses_the_whole_transaction()
     {
         StartWithPatientRouter(TwoShards);

@@ -53,6 +53,11 @@ internal sealed class CrossShardPlanner(
         plan.Kind = commands.Select(KindOf).Append(NeedsLastingLocks(undeclared) ? LockKind.Write : LockKind.Read).Max();
         plan.Refusal = FindRefusal(plan, commands);
         AddKeys(plan, AddCommands(plan, commands), transaction);
+        foreach (ClientCommand move in commands.Where(command => command is { Row.Name: "rename" or "renamenx" or "smove", SpansShards: true }))
+        {
+            plan.At(move.Keys[^1].Shard).ReceivesValue = true;
+        }
+
         List<ShardCommand> probes = [.. plan.Commands.SelectMany(command => command.Probes)];
         probes.ForEach(probe => plan.At(probe.Shard).Probes.Add(probe));
         bool isWatching = transaction is not null && (session.Watched.Count > 0 || transaction.OtherWatches is not null);

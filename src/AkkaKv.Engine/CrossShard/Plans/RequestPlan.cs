@@ -15,6 +15,9 @@ internal sealed class ShardKeys
     /// <summary>Whether a script runs there, which may use any key.</summary>
     public bool LocksAll { get; set; }
 
+    /// <summary>Whether a value moves there from another shard. That needs memory, although the same command needs none on one server.</summary>
+    public bool ReceivesValue { get; set; }
+
     /// <summary>The router's links on which the client watches keys there.</summary>
     public List<long> WatchLinks { get; } = [];
 
