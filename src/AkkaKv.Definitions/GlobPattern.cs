@@ -11,8 +11,13 @@ public static class GlobPattern
 {
     /// <summary>Whether the whole <paramref name="text"/> matches <paramref name="pattern"/>. Case folding is ASCII only.</summary>
     /// <remarks>As in Redis, an empty text matches only an empty pattern, not even <c>*</c>. Callers therefore check <see cref="IsMatchAll"/> first.</remarks>
-    public static bool IsMatch(ReadOnlySpan<byte> pattern, ReadOnlySpan<byte> text, bool ignoreCase = false)
+    public static bool IsMatch(ReadOnlySpan<byte> pattern, ReadOnlySpan<byte> text, bool ignoreCase = false) =>
+        IsMatch(pattern, text, ignoreCase, long.MaxValue, out _);
+
+    /// <summary>Also counts the pattern's bytes that backtracking reads again, and returns false once they exceed <paramref name="stepsMax"/>.</summary>
+    public static bool IsMatch(ReadOnlySpan<byte> pattern, ReadOnlySpan<byte> text, bool ignoreCase, long stepsMax, out long steps)
     {
+        steps = 0;
         if (text.IsEmpty)
         {
             return pattern.IsEmpty;
@@ -50,8 +55,10 @@ public static class GlobPattern
             {
                 inText++;
             }
-            else if (afterStar >= 0)
+            else if (afterStar >= 0 && steps <= stepsMax)
             {
+                // A set that has failed may reach to the pattern's end.
+                steps += (inPattern < pattern.Length && pattern[inPattern] == '[' ? pattern.Length : inPattern) - afterStar;
                 inPattern = afterStar;
                 inText = ++starText;
             }

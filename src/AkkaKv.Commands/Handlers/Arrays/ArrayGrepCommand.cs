@@ -16,6 +16,14 @@ internal sealed class ArrayGrepCommand
     private const int ExpressionLengthMax = 2048;
     private const int ExpressionStatesMax = 16 * 1024;
 
+    // Enough for the most and longest expressions, unless counted repetitions multiply them.
+    private const int TotalStatesMax = 2 * PredicatesMax * ExpressionLengthMax;
+
+    // The work may grow with the bytes that are searched, but not with their product with the size of the patterns.
+    private const long StepsBase = 1 << 25;
+    private const int StepsPerByte = 64;
+    private const int StepsPerByteAndPredicate = 4;
+
     private static readonly string[] KindNames = ["EXACT", "MATCH", "GLOB", "RE"];
 
     private readonly List<Predicate> _predicates = [];
@@ -38,17 +46,23 @@ internal sealed class ArrayGrepCommand
 
     public void Run(CommandContext context)
     {
-        if (!TryReadBound(context, 2, out ulong? start) || !TryReadBound(context, 3, out ulong? end) || !TryReadOptions(context) || !TryCompile(context)
-            || !context.TryReadArray(out ArrayView array))
+        if (TryReadBound(context, 2, out ulong? start) && TryReadBound(context, 3, out ulong? end) && TryReadOptions(context) && TryCompile(context)
+            && context.TryReadArray(out ArrayView array))
         {
-            return;
+            Search(context, array, start, end);
         }
 
+        _predicates.Clear();
+    }
+
+    private void Search(CommandContext context, in ArrayView array, ulong? start, ulong? end)
+    {
         (ReplyWriter reply, long count, ulong last) = (context.Reply, 0, Math.Max(array.Length, 1) - 1);
+        long replyStart = reply.Output.Length;
         DeferredLengthReply open = reply.BeginArray();
         Span<byte> buffer = stackalloc byte[ArrayElement.BufferLength];
-        _budget.Begin(document: default, isLimited: false);
-        for (ArrayEnumerator elements = array.Between(start ?? last, end ?? last); count < _limit && elements.MoveNext();)
+        _budget.BeginWithoutDocument(StepsBase);
+        for (ArrayEnumerator elements = array.Between(start ?? last, end ?? last); count < _limit && !_budget.HasFailed && elements.MoveNext();)
         {
             if (!Passes(context.Args, elements.Element.ToText(buffer)))
             {
@@ -69,7 +83,11 @@ internal sealed class ArrayGrepCommand
         }
 
         reply.EndArray(open, count);
-        _predicates.Clear();
+        if (_budget.HasFailed)
+        {
+            reply.Output.Truncate(replyStart);
+            reply.Error("ERR the patterns take too many steps; use simpler patterns or a shorter range"u8);
+        }
     }
 
     /// <summary>Reads an index, <c>-</c> for 0, or <c>+</c>, which gives null for the array's last index.</summary>
@@ -79,28 +97,6 @@ internal sealed class ArrayGrepCommand
         bool isRead = context.Args[position] is [(byte)'-' or (byte)'+'] || context.TryReadIndex(position, out index);
         bound = context.Args[position] is [(byte)'+'] ? null : index;
         return isRead;
-    }
-
-    private static bool StartsIgnoringCase(ReadOnlySpan<byte> text, ReadOnlySpan<byte> prefix)
-    {
-        int same = 0;
-        while (same < prefix.Length && same < text.Length
-            && (text[same] == prefix[same] || (char.IsAsciiLetter((char)text[same]) && (text[same] ^ prefix[same]) == 'a' - 'A')))
-        {
-            same++;
-        }
-
-        return same == prefix.Length;
-    }
-
-    private static bool ContainsIgnoringCase(ReadOnlySpan<byte> text, ReadOnlySpan<byte> part)
-    {
-        while (text.Length > part.Length && !StartsIgnoringCase(text, part))
-        {
-            text = text[1..];
-        }
-
-        return StartsIgnoringCase(text, part);
     }
 
     private bool TryReadOptions(CommandContext context)
@@ -146,6 +142,7 @@ internal sealed class ArrayGrepCommand
     /// <summary>Compiles after all options are read, because NOCASE may come last.</summary>
     private bool TryCompile(CommandContext context)
     {
+        int statesLeft = TotalStatesMax;
         for (int index = 0; index < _predicates.Count; index++)
         {
             if (_predicates[index] is not { Kind: PredicateKind.Expression } predicate)
@@ -154,8 +151,9 @@ internal sealed class ArrayGrepCommand
             }
 
             string pattern = Encoding.UTF8.GetString(context.Args[predicate.PatternAt]);
-            var compiler = new JsonPathRegexCompiler(_ignoresCase ? "(?i)" + pattern : pattern, ExpressionStatesMax);
+            var compiler = new JsonPathRegexCompiler(_ignoresCase ? "(?i)" + pattern : pattern, Math.Min(ExpressionStatesMax, statesLeft));
             _predicates[index] = predicate with { States = compiler.Compile() };
+            statesLeft -= (int)compiler.Size;
             if (!context.Require(pattern.Length > 0, "ERR regular expression is empty"u8)
                 || !context.Require(!compiler.IsTooLarge, "ERR invalid regular expression: Its repetitions are too large"u8)
                 || !context.Require(_predicates[index].States is not null, "ERR invalid regular expression: Invalid regexp"u8))
@@ -169,14 +167,15 @@ internal sealed class ArrayGrepCommand
 
     private bool Passes(in RequestArguments args, ReadOnlySpan<byte> value)
     {
+        _budget.Allow((value.Length + 1L) * (StepsPerByte + (StepsPerByteAndPredicate * _predicates.Count)));
         foreach (Predicate predicate in _predicates)
         {
             ReadOnlySpan<byte> pattern = args[predicate.PatternAt];
             bool passes = predicate.Kind switch
             {
-                PredicateKind.Exact => _ignoresCase ? value.Length == pattern.Length && StartsIgnoringCase(value, pattern) : value.SequenceEqual(pattern),
-                PredicateKind.Substring => _ignoresCase ? ContainsIgnoringCase(value, pattern) : value.IndexOf(pattern) >= 0,
-                PredicateKind.Glob => GlobPattern.IsMatch(pattern, value, _ignoresCase),
+                PredicateKind.Exact => SubstringSearch.AreEqual(value, pattern, _ignoresCase),
+                PredicateKind.Substring => SubstringSearch.Contains(value, pattern, _ignoresCase, _budget),
+                PredicateKind.Glob => MatchesGlob(pattern, value),
                 _ => _matcher.IsMatch(predicate.States!, value),
             };
             if (passes != _needsAll)
@@ -186,6 +185,12 @@ internal sealed class ArrayGrepCommand
         }
 
         return _needsAll;
+    }
+
+    private bool MatchesGlob(ReadOnlySpan<byte> pattern, ReadOnlySpan<byte> value)
+    {
+        bool matches = GlobPattern.IsMatch(pattern, value, _ignoresCase, _budget.StepsLeft, out long steps);
+        return _budget.TrySpend(steps) && matches;
     }
 
     private readonly record struct Predicate(PredicateKind Kind, int PatternAt, RegexAutomatonState[]? States);

@@ -40,6 +40,17 @@ internal sealed class JsonPathStepBudget
     /// </summary>
     public long StepsSpent => _isMeasured ? _stepsBase : _stepsBase - _stepsLeft;
 
+    public long StepsLeft => _stepsLeft;
+
+    /// <summary>Begins work on other data than a document. The budget then grows only by <see cref="Allow"/>.</summary>
+    public void BeginWithoutDocument(long steps)
+    {
+        Begin(document: default, isLimited: true, steps);
+        _isMeasured = true;
+    }
+
+    public void Allow(long steps) => _stepsLeft += steps;
+
     public void Begin(JsonValue document, bool isLimited, long stepsBase = JsonPathLimits.StepsBase)
     {
         (_document, IsLimited, _isMeasured, _textSize, Failure) = (document, isLimited, false, 0, JsonPathFailure.None);
