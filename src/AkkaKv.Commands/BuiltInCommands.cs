@@ -25,6 +25,7 @@ public static class BuiltInCommands
         engine.Observers.Register(search.Indexes.Updates);
         engine.Register(new BlockedClaimReaders(engine));
         engine.Register(new TimeSeriesModule(engine));
+        engine.Register(new MemoryBudgetModule(engine));
         engine.Handlers.Bind([.. DataTypeHandlers.For(engine), .. ServerHandlers.For(engine), .. ModuleHandlers.All]);
         return engine;
     }

@@ -87,7 +87,8 @@ internal sealed class NodeProcess : INodeLifeCycleListener
             throw new NodeStartException($"{former.Name} cannot restart its data node, because its configuration has changed. Start it again.");
         }
 
-        return life.Settings = next;
+        // The router goes on, and must see what the new data node uses.
+        return life.Settings = next with { MemoryBudget = former.MemoryBudget };
     }
 
     private void Post(Action<NodeRunResources> step) => _queue.Post(() =>

@@ -9,13 +9,18 @@ namespace AkkaKv.Platform;
 public static class ContainerMemory
 {
     /// <summary>The lowest memory limit of the process's control group and its parents, in cgroup v1 or v2, and at most the machine's memory.</summary>
-    public static long ReadLimitBytes(IDisk disk) => ListLimitFiles(disk)
+    public static long ReadLimitBytes(IDisk disk) => ReadLowest(disk, "memory.max");
+
+    /// <summary>The limit, or the size at which the kernel begins to throttle the process (<c>memory.high</c>) if that is lower.</summary>
+    public static long ReadUnthrottledBytes(IDisk disk) => Math.Min(ReadLimitBytes(disk), ReadLowest(disk, "memory.high"));
+
+    private static long ReadLowest(IDisk disk, string version2File) => ListLimitFiles(disk, version2File)
         .Select(file => ReadLines(disk, file) is [var text] && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var bytes) ? bytes : 0)
         .Where(bytes => bytes > 0)
         .Append(MachineMemory.TotalBytes)
         .Min();
 
-    private static IEnumerable<string> ListLimitFiles(IDisk disk)
+    private static IEnumerable<string> ListLimitFiles(IDisk disk, string version2File)
     {
         // The lines of /proc/self/cgroup are ID:CONTROLLERS:PATH. The line of cgroup v2 names no controller.
         var groups = ReadLines(disk, "/proc/self/cgroup").Select(line => line.Split(':', 3)).Where(fields => fields.Length == 3).ToList();
@@ -31,7 +36,7 @@ public static class ContainerMemory
                 continue;
             }
 
-            var (controller, file) = type == "cgroup2" ? ("", "memory.max") : ("memory", "memory.limit_in_bytes");
+            var (controller, file) = type == "cgroup2" ? ("", version2File) : ("memory", "memory.limit_in_bytes");
             if (groups.Find(fields => fields[1].Split(',').Contains(controller)) is not [_, _, var group])
             {
                 continue;

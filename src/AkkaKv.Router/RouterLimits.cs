@@ -1,3 +1,5 @@
+using AkkaKv.Platform;
+
 namespace AkkaKv.Router;
 
 /// <summary>A router's timeouts and memory limits.</summary>
@@ -15,7 +17,10 @@ public sealed record RouterLimits
     public long ClientBytesMax { get; init; } = 2L * 1024 * 1024 * 1024;
 
     /// <summary>The most bytes that the router holds for all clients together. Above this limit it disconnects the client that uses the most memory.</summary>
-    public long TotalBytesMax { get; init; } = 4L * 1024 * 1024 * 1024;
+    public long TotalBytesMax { get => Math.Min(field, MemoryBudget.RouterBytesMax); init; } = 4L * 1024 * 1024 * 1024;
+
+    /// <summary>The memory of the process, which may lower <see cref="TotalBytesMax"/>.</summary>
+    public MemoryBudget MemoryBudget { get; init; } = new();
 
     /// <summary>Whether multi-key commands that can be split among shards are, although they could be atomic.</summary>
     public bool SplitsMultiKey { get; init; }

@@ -95,6 +95,9 @@ public sealed record NodeSettings
     /// <summary>Whether <c>max-memory</c> was given as a percentage. <see cref="Values"/> has it in bytes.</summary>
     public bool IsMaxMemoryRelative { get; init; }
 
+    /// <summary>The memory that the roles of a machine of <c>akkakv start</c> share. Other nodes have no such limit.</summary>
+    public MemoryBudget MemoryBudget { get; init; } = new();
+
     /// <summary>The settings of the HTTP port for operators.</summary>
     public HttpSettings Http { get; init; } = new();
 
@@ -229,6 +232,7 @@ public sealed record NodeSettings
         {
             Name = name.Length > 0 ? name : DefaultName(settings),
             IsNamed = name.Length > 0,
+            MemoryBudget = new(settings.Cluster.HasRoster ? ContainerMemory.ReadUnthrottledBytes(reader.Disk) : long.MaxValue),
             Gateway = settings.Gateway with { AnnouncesTlsPort = settings.Get(Setting.TlsReplication) },
         };
         settings = AutoShardSettings.Read(reader) is { } found

@@ -1,4 +1,5 @@
 using AkkaKv.Network;
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Settings;
@@ -44,6 +45,9 @@ public sealed record RouterSettings
 
     /// <summary>While the router buffers more than this many bytes for all clients together, it disconnects the client with the most.</summary>
     public long MaxBytes { get; init; } = 4L << 30;
+
+    /// <inheritdoc cref="NodeSettings.MemoryBudget"/>
+    public MemoryBudget MemoryBudget { get; init; } = new();
 
     /// <summary>How long a stopping router waits for its clients' requests to finish.</summary>
     public TimeSpan DrainTimeout { get; init; } = TimeSpan.FromSeconds(8);

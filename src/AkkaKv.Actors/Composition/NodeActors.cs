@@ -238,7 +238,9 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
         var maxClients = OpenFileLimit.FitAtStart(
             context.Machine.Process, _settings.Router.MaxClients, Log, socketsPerClient: 1 + Math.Max(1, _settings.Shards.Count));
         Router = Local.ActorOf(
-            RouterActor.Props(_settings.Router with { MaxClients = maxClients }, tls, _settings.HasShards, _settings.Cluster.Secret), "router");
+            RouterActor.Props(
+                _settings.Router with { MaxClients = maxClients, MemoryBudget = _settings.MemoryBudget }, tls, _settings.HasShards, _settings.Cluster.Secret),
+            "router");
         Requests.OpenPort(Router, "akkakv.router", NoteEndPoint(next), failed);
     }
 

@@ -235,6 +235,9 @@ public sealed class ServerSettings : ISettingValues
     /// <summary>The Lua memory limit in bytes, for scripts and separately for functions. A script that exceeds it fails.</summary>
     public long ScriptMemoryLimit { get; set; } = 512L * 1024 * 1024;
 
+    /// <summary>The memory of the process, which queries share with the data and a router.</summary>
+    public MemoryBudget MemoryBudget { get; set; } = new();
+
     /// <summary>Raised after a change of <see cref="NotifyKeyspaceEvents"/>.</summary>
     internal event Action? NotifyKeyspaceEventsChanged;
 

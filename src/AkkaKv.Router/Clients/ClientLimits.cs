@@ -75,7 +75,8 @@ internal sealed class ClientLimits(RoutedClient client)
     {
         if (loop.Clients.MaxBy(client => client.Limits._countedBytes) is { Limits._countedBytes: > 0 } largest)
         {
-            largest.Limits.CloseFor(RouterErrorKind.MemoryLimit, "all clients together exceed akkakv.router.max-bytes, and it uses the most memory");
+            largest.Limits.CloseFor(
+                RouterErrorKind.MemoryLimit, "all clients together exceed akkakv.router.max-bytes or the memory that is left, and it uses the most memory");
         }
     }
 

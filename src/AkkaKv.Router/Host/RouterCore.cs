@@ -60,6 +60,7 @@ internal sealed class RouterCore
             ParkBytesMax = settings.ParkBytes,
             ClientBytesMax = settings.ClientBytes,
             TotalBytesMax = settings.MaxBytes,
+            MemoryBudget = settings.MemoryBudget,
         };
         var common = _common = new RouterSharedState(limits, secret) { Status = status };
         _loops = [.. Enumerable.Range(0, machine.Network.SocketThreads).Select(thread => new RouterLoopHost(_context, common, hasShards, thread))];
