@@ -26,10 +26,27 @@ internal sealed class QueryScheduler(CommandEngine engine)
 
     private readonly LinkedList<ClientSession> _running = [];
     private readonly LinkedList<ClientSession> _queued = [];
+
+    // A reply can be far larger than its rows, because it repeats the names of the fields in each.
+    private readonly SharedQueryMemoryBudget _replies = new();
     private bool _hasFinished;
 
     /// <summary>The memory for the rows and groups of all running queries. It does not count towards maxmemory, so that a query evicts no keys.</summary>
     public SharedQueryMemoryBudget Memory { get; } = new();
+
+    /// <summary>The bytes of all running queries, with their unfinished replies.</summary>
+    public long HeldBytes => Memory.Bytes + _replies.Bytes;
+
+    /// <summary>Adapts the memory limits to maxmemory, and to what the data leave of the machine's memory.</summary>
+    public void UpdateLimits()
+    {
+        long maxMemory = engine.Settings.MaxMemory;
+        long share = maxMemory == 0 ? MemoryBytesMax : Math.Clamp(maxMemory / 4, MemoryBytesMin, MemoryBytesMax);
+        long available = engine.Settings.MemoryBudget.QueryBytesMax;
+        engine.Indexes.Cursors.BytesLimit = share;
+        Memory.BytesMax = Math.Min(share, available / 2);
+        _replies.BytesMax = Math.Min(2 * share, available - Memory.BytesMax);
+    }
 
     /// <summary>
     /// Runs a search query and replies to its command, either at once or after further time slices. Inside a transaction or script, the query always runs to
@@ -42,11 +59,10 @@ internal sealed class QueryScheduler(CommandEngine engine)
     public void Run(CommandContext context, SearchIndexCatalogEntry? entry, long? timeoutMs, QuerySteps steps)
     {
         engine.Indexes.Updates.CatchUp(context.NowMs);
-        long maxMemory = engine.Settings.MaxMemory;
-        Memory.BytesMax = engine.Indexes.Cursors.BytesLimit = maxMemory == 0 ? MemoryBytesMax : Math.Clamp(maxMemory / 4, MemoryBytesMin, MemoryBytesMax);
+        UpdateLimits();
         long now = engine.Server.TimestampNanoseconds;
         long limitMs = timeoutMs ?? engine.Settings.Get(Setting.SearchTimeoutMs);
-        var query = new RunningQuery(entry, steps, context.Reply)
+        var query = new RunningQuery(entry, steps, context.Reply, _replies)
         {
             DeadlineNanoseconds = limitMs is <= 0 or > int.MaxValue ? long.MaxValue : now + (limitMs * NanosecondsPerMs),
         };

@@ -18,11 +18,13 @@ internal delegate IEnumerable<WorkYieldPoint> QuerySteps(ReplyWriter reply, long
 /// <param name="entry">The index that the query reads; null if it reads no index.</param>
 /// <param name="steps">Creates the query's steps.</param>
 /// <param name="client">The writer for the reply to the query's client.</param>
-internal sealed class RunningQuery(SearchIndexCatalogEntry? entry, QuerySteps steps, ReplyWriter client)
+/// <param name="replies">The memory for the unfinished replies of all queries.</param>
+internal sealed class RunningQuery(SearchIndexCatalogEntry? entry, QuerySteps steps, ReplyWriter client, SharedQueryMemoryBudget replies)
 {
     private const string TimeoutError = "Timeout limit was reached";
 
     private readonly ReplyWriter _reply = new(new OutputBuffer()) { RespVersion = client.RespVersion, ShortestDoubles = client.ShortestDoubles };
+    private readonly SharedQueryMemoryBudget.QueryMemoryReservation _replyMemory = new(replies);
     private IEnumerator<WorkYieldPoint>? _steps;
 
     public SearchIndexCatalogEntry? Entry => entry;
@@ -37,6 +39,7 @@ internal sealed class RunningQuery(SearchIndexCatalogEntry? entry, QuerySteps st
         {
             if (TakeStep(nowMs))
             {
+                _replyMemory.Resize(_reply.Output.Length);
                 return false;
             }
 
@@ -74,6 +77,7 @@ internal sealed class RunningQuery(SearchIndexCatalogEntry? entry, QuerySteps st
         _steps?.Dispose();
         _steps = null;
         _reply.Output.Clear();
+        _replyMemory.Clear();
     }
 
     private bool TakeStep(long nowMs)

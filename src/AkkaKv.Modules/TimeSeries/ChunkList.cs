@@ -7,6 +7,10 @@ namespace AkkaKv.Modules.TimeSeries;
 /// <summary>The chunks of a series in the order of time. None is empty. A change that runs out of memory leaves the list as it was.</summary>
 internal unsafe struct ChunkList
 {
+    // A late sample rewrites its whole chunk, which can have four million samples. So a chunk with more than these is rewritten as small ones.
+    private const int RewrittenSamplesMax = 32 * 1024;
+    private const int SmallChunkBytes = 4096;
+
     private NativeBytes _table;
     private long _dataCost;
 
@@ -77,7 +81,8 @@ internal unsafe struct ChunkList
     /// <summary>Replaces a chunk with as many as the samples need.</summary>
     public void Rewrite(NativeHeap heap, int index, ReadOnlySpan<Sample> samples)
     {
-        var empty = SampleChunk.Empty(Math.Max(All[index].Size, SeriesSettings.ChunkBytesMin), All[index].IsPlain);
+        var size = samples.Length > RewrittenSamplesMax ? SmallChunkBytes : Math.Max(All[index].Size, SeriesSettings.ChunkBytesMin);
+        var empty = SampleChunk.Empty(size, All[index].IsPlain);
         using var room = new PooledBuffer<SampleChunk>((samples.Length / (empty.Size / SampleChunk.SampleBytesMax)) + 3);
         var pieces = room.Span;
         var count = 0;

@@ -1,18 +1,22 @@
 namespace AkkaKv.Modules.TimeSeries;
 
-/// <summary>Runs its <see cref="Query"/> on one series after another. It allocates only when a result is larger than the earlier ones.</summary>
+/// <summary>Runs its <see cref="Query"/> on one series after another. It gives the rows in batches, so that no caller must hold all.</summary>
 internal sealed class RangeReader
 {
     public const int AggregatorsMax = 16;
 
-    /// <summary>The most values of one command that come from empty buckets. Two samples can be a trillion buckets apart.</summary>
-    public const long EmptyValuesMax = 10_000_000;
+    private const int BatchRows = 4096;
 
     private readonly BucketState[] _states = new BucketState[AggregatorsMax];
     private readonly SampleSelector _samples;
     private SeriesView _series;
-    private long _emptyValues;
+    private long _rowsLeft;
     private bool _hasSample;
+
+    // The times between which buckets are reported, and a time in the next bucket.
+    private long _low;
+    private long _high;
+    private long _time;
 
     // The nearest samples that are not NaN on both sides of the current bucket, in the direction of the query.
     private Sample? _behind;
@@ -23,82 +27,91 @@ internal sealed class RangeReader
 
     public RangeQuery Query { get; } = new();
 
-    /// <summary>Resets the query for a new command.</summary>
-    public void Begin(bool isReverse)
-    {
-        Query.Reset(isReverse);
-        _emptyValues = 0;
-    }
+    /// <summary>How many rows of the open series are certain to come from empty buckets.</summary>
+    public long EmptyRowsMin { get; private set; }
 
-    /// <summary>Fills an empty result. Returns false if the command would exceed <see cref="EmptyValuesMax"/>.</summary>
+    /// <summary>Resets the query for a new command.</summary>
+    public void Begin(bool isReverse) => Query.Reset(isReverse);
+
+    /// <summary>Starts on a series.</summary>
     /// <param name="series">The series to read.</param>
     /// <param name="latest">The open bucket of the rule that writes the series, if the query wants it.</param>
-    /// <param name="rows">Receives the rows.</param>
-    public bool TryRead(SeriesView series, Sample? latest, SampleRows rows)
+    public void Open(SeriesView series, Sample? latest)
     {
         _series = series;
         _samples.Begin(series, latest);
-        var fits = true;
-        if (Query.Aggregators.Count > 0)
+        EmptyRowsMin = 0;
+        _rowsLeft = Query.Aggregators.Count == 0 || TryOpenBuckets(latest) ? Query.RowsMax : 0;
+    }
+
+    /// <summary>Appends the next batch of rows. Returns whether more may follow.</summary>
+    public bool ReadBatch(SampleRows rows)
+    {
+        for (var end = rows.Count + BatchRows; _rowsLeft > 0 && rows.Count < end;)
         {
-            fits = TryAggregate(latest, rows);
-        }
-        else
-        {
-            while (rows.Count < Query.RowsMax && _samples.MoveNext())
+            if (!(Query.Aggregators.Count == 0 ? ReadNextSample(rows) : ReadNextBucket(rows)))
             {
-                rows.Add(_samples.Current);
+                _rowsLeft = 0;
             }
         }
 
-        _samples.End();
-        return fits;
+        if (_rowsLeft == 0)
+        {
+            _samples.End();
+        }
+
+        return _rowsLeft > 0;
     }
 
-    private bool TryAggregate(Sample? latest, SampleRows rows)
+    private bool TryOpenBuckets(Sample? latest)
     {
-        var (grid, isReverse, reportsEmpty) = (Query.Grid, Query.IsReverse, Query.ReportsEmptyBuckets);
+        var (isReverse, reportsEmpty) = (Query.IsReverse, Query.ReportsEmptyBuckets);
         if (_series.IsEmpty && latest is null)
-        {
-            return true;
-        }
-
-        // Empty buckets are reported only between the oldest and the newest sample of the series.
-        var low = !reportsEmpty ? Query.From : Math.Max(Query.From, _series.IsEmpty ? latest!.Value.Time : _series.FirstTime);
-        var high = Math.Min(Query.To, (latest ?? _series.Last).Time);
-        if (low > high)
-        {
-            return true;
-        }
-
-        if (reportsEmpty && !TryCountEmptyValues(Math.Min((high - low) / grid.DurationMs, Query.RowsMax)))
         {
             return false;
         }
 
-        var usesNeighbours = Query.Aggregators.Contains(Aggregator.TimeWeightedAverage) || (reportsEmpty && Query.Aggregators.Contains(Aggregator.Last));
-        _behind = !usesNeighbours ? null : isReverse ? _series.NumberAfter(high) : _series.NumberBefore(low);
-        (_ahead, _isNothingAhead, _hasSample) = (null, !usesNeighbours, _samples.MoveNext());
-        for (var time = isReverse ? high : low; rows.Count < Query.RowsMax && (_hasSample || reportsEmpty);)
+        // Empty buckets are reported only between the oldest and the newest sample of the series.
+        _low = !reportsEmpty ? Query.From : Math.Max(Query.From, _series.IsEmpty ? latest!.Value.Time : _series.FirstTime);
+        _high = Math.Min(Query.To, (latest ?? _series.Last).Time);
+        if (_low > _high)
         {
-            time = reportsEmpty ? time : _samples.Current.Time;
-            var (start, last) = (grid.StartOf(time), grid.LastOf(time));
-            ReadBucket(start, last, rows);
-            if (isReverse ? start <= low : last >= high)
-            {
-                break;
-            }
-
-            time = isReverse ? start - 1 : last + 1;
+            return false;
         }
 
+        EmptyRowsMin = reportsEmpty ? Math.Max(Math.Min((_high - _low) / Query.Grid.DurationMs, Query.RowsMax) - _series.Chunks.SampleCount, 0) : 0;
+        var usesNeighbours = Query.Aggregators.Contains(Aggregator.TimeWeightedAverage) || (reportsEmpty && Query.Aggregators.Contains(Aggregator.Last));
+        _behind = !usesNeighbours ? null : isReverse ? _series.NumberAfter(_high) : _series.NumberBefore(_low);
+        (_ahead, _isNothingAhead, _hasSample) = (null, !usesNeighbours, _samples.MoveNext());
+        _time = isReverse ? _high : _low;
+        return _hasSample || reportsEmpty;
+    }
+
+    private bool ReadNextSample(SampleRows rows)
+    {
+        if (!_samples.MoveNext())
+        {
+            return false;
+        }
+
+        rows.Add(_samples.Current);
+        _rowsLeft--;
         return true;
     }
 
-    private bool TryCountEmptyValues(long buckets)
+    /// <summary>Returns whether another bucket follows.</summary>
+    private bool ReadNextBucket(SampleRows rows)
     {
-        _emptyValues += Math.Clamp(buckets - _series.Chunks.SampleCount, 0, EmptyValuesMax + 1) * Query.Width;
-        return _emptyValues <= EmptyValuesMax;
+        var time = Query.ReportsEmptyBuckets ? _time : _samples.Current.Time;
+        var (start, last) = (Query.Grid.StartOf(time), Query.Grid.LastOf(time));
+        ReadBucket(start, last, rows);
+        if (Query.IsReverse ? start <= _low : last >= _high)
+        {
+            return false;
+        }
+
+        _time = Query.IsReverse ? start - 1 : last + 1;
+        return _hasSample || Query.ReportsEmptyBuckets;
     }
 
     private void ReadBucket(long start, long last, SampleRows rows)
@@ -127,6 +140,7 @@ internal sealed class RangeReader
         if (isReported)
         {
             FindAhead(Query.IsReverse ? from : Math.Min(last, Query.To));
+            _rowsLeft--;
             rows.Times.Add(BucketGrid.Add(start, Query.RowOffsetMs));
             for (var index = 0; index < states.Length; index++)
             {

@@ -5,6 +5,7 @@ using AkkaKv.Modules;
 using AkkaKv.Modules.Json;
 using AkkaKv.Modules.Json.Paths;
 using AkkaKv.Protocol;
+using AkkaKv.Search.Execution;
 using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Documents;
@@ -46,6 +47,9 @@ internal sealed class DocumentReader(Database database, IndexDefinition definiti
 
     /// <summary>Whether a reply contains all matches of a JSON path as an array, as in query dialect 3, instead of only the first match.</summary>
     public bool PrintsAllMatches { get; init; }
+
+    /// <summary>The budget that must have room for the copies of one document; null outside of a query.</summary>
+    public SharedQueryMemoryBudget? Memory { get; init; }
 
     /// <summary>
     /// Opens a key so that its fields can be read. Returns false if the key is missing, has expired, or is not of the type that the search index covers.
@@ -184,7 +188,7 @@ internal sealed class DocumentReader(Database database, IndexDefinition definiti
         JsonWriter writer = _threadWriter ??= new JsonWriter();
         try
         {
-            writer.LengthLimit = (int)_bytesLeft;
+            writer.LengthLimit = (int)Math.Min(_bytesLeft, Memory?.FreeBytes ?? long.MaxValue);
             if (asArray)
             {
                 writer.BeginArray();
@@ -203,6 +207,7 @@ internal sealed class DocumentReader(Database database, IndexDefinition definiti
 
             // Charge eight times the byte count to the query's work meter, because serializing JSON takes about eight times as long as copying the same bytes.
             meter?.AddBytes(8L * writer.Written.Length);
+            Memory?.RequireRoom(writer.IsTooLong ? writer.LengthLimit + 1L : 0);
             return writer.IsTooLong ? throw TooLarge() : Copy(writer.Written);
         }
         finally
@@ -220,6 +225,7 @@ internal sealed class DocumentReader(Database database, IndexDefinition definiti
         }
 
         _bytesLeft -= cost;
+        Memory?.RequireRoom(DocumentBytesMax - _bytesLeft);
         meter?.AddBytes(cost);
         return bytes.ToArray();
     }

@@ -6,7 +6,7 @@ namespace AkkaKv.Search.Documents;
 /// <summary>Writes a shard's partial query result, which <see cref="PartialResultReader"/> reads.</summary>
 internal static class PartialResultWriter
 {
-    private const int CountBytesMax = 5;
+    public const int CountBytesMax = 5;
 
     /// <summary>Writes a non-negative number as a varint: seven bits per byte, lowest first.</summary>
     public static void WriteCount(this IBufferWriter<byte> part, int count)

@@ -16,15 +16,28 @@ internal sealed class ExcerptWriter
 
     private static readonly SearchValues<byte> Spaces = SearchValues.Create(" \t\r\n\f\v"u8);
 
-    private readonly ArrayBufferWriter<byte> _output = new();
+    // Null while the length is measured.
+    private byte[]? _output;
+    private int _length;
 
-    /// <summary>Returns the changed text. At least one of the options must be given.</summary>
-    public byte[] Write(ReadOnlySpan<byte> text, List<MatchedWord> words, HighlightOptions? tags, SummaryOptions? summary)
+    /// <summary>Returns the changed text, whose length is charged before it is allocated. At least one of the options must be given.</summary>
+    public byte[] Write(ReadOnlySpan<byte> text, List<MatchedWord> words, HighlightOptions? tags, SummaryOptions? summary, Action<int> charge)
     {
-        _output.ResetWrittenCount();
+        List<Range> passages = summary is null ? [] : ChoosePassages(CollectionsMarshal.AsSpan(words), summary.Passages);
+        _output = null;
+        WriteExcerpt(text, words, passages, tags, summary);
+        charge(_length);
+        _output = new byte[_length];
+        WriteExcerpt(text, words, passages, tags, summary);
+        return _output;
+    }
+
+    private void WriteExcerpt(ReadOnlySpan<byte> text, List<MatchedWord> words, List<Range> passages, HighlightOptions? tags, SummaryOptions? summary)
+    {
+        _length = 0;
         if (summary is not null && words.Count > 0)
         {
-            WritePassages(text, CollectionsMarshal.AsSpan(words), tags, summary);
+            WritePassages(text, CollectionsMarshal.AsSpan(words), passages, tags, summary);
         }
         else if (summary is not null && tags is null)
         {
@@ -34,8 +47,6 @@ internal sealed class ExcerptWriter
         {
             WriteMarked(text, 0, CollectionsMarshal.AsSpan(words), tags, joinsSpaces: false);
         }
-
-        return _output.WrittenSpan.ToArray();
     }
 
     /// <summary>What stands for a text without a match: its start up to the last separator. A text without one is never cut inside a character.</summary>
@@ -82,9 +93,8 @@ internal sealed class ExcerptWriter
     private static int KeptAfter(ReadOnlySpan<byte> after) =>
         Math.Max(after[..(after.LastIndexOfAny(Tokenizer.Separators) + 1)].LastIndexOfAnyExcept(Tokenizer.Separators) + 1, Math.Min(after.Length, 1));
 
-    private void WritePassages(ReadOnlySpan<byte> text, ReadOnlySpan<MatchedWord> words, HighlightOptions? tags, SummaryOptions summary)
+    private void WritePassages(ReadOnlySpan<byte> text, ReadOnlySpan<MatchedWord> words, List<Range> passages, HighlightOptions? tags, SummaryOptions summary)
     {
-        List<Range> passages = ChoosePassages(words, summary.Passages);
         for (int i = 0; i < passages.Count; i++)
         {
             ReadOnlySpan<MatchedWord> own = words[passages[i]];
@@ -119,18 +129,28 @@ internal sealed class ExcerptWriter
 
     private void Append(ReadOnlySpan<byte> bytes, bool joinsSpaces)
     {
-        if ((long)_output.WrittenCount + bytes.Length > DocumentReader.DocumentBytesMax)
+        if ((long)_length + bytes.Length > DocumentReader.DocumentBytesMax)
         {
             throw new SearchException($"A highlighted field has more than {DocumentReader.DocumentBytesMax} bytes: use shorter TAGS, or SUMMARIZE");
         }
 
         while (joinsSpaces && bytes.IndexOfAny(Spaces) is >= 0 and int space)
         {
-            _output.Write(bytes[..space]);
-            _output.Write(" "u8);
+            Put(bytes[..space]);
+            Put(" "u8);
             bytes = bytes[space..].IndexOfAnyExcept(Spaces) is >= 0 and int length ? bytes[(space + length)..] : default;
         }
 
-        _output.Write(bytes);
+        Put(bytes);
+    }
+
+    private void Put(ReadOnlySpan<byte> bytes)
+    {
+        if (_output is not null)
+        {
+            bytes.CopyTo(_output.AsSpan(_length));
+        }
+
+        _length += bytes.Length;
     }
 }

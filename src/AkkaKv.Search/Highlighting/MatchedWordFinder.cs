@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+using AkkaKv.Search.Execution;
 using AkkaKv.Search.Indexes;
 using AkkaKv.Search.Schema;
 using AkkaKv.Search.Text;
@@ -13,7 +15,7 @@ namespace AkkaKv.Search.Highlighting;
 internal readonly record struct MatchedWord(int Start, int End, int Position, byte[] Term, double Rarity);
 
 /// <summary>Finds the matched words in a text by splitting it again, so that the index needs no offsets of bytes.</summary>
-internal sealed class MatchedWordFinder(IndexDefinition definition, SearchLanguage language)
+internal sealed class MatchedWordFinder(IndexDefinition definition, SearchLanguage language, SharedQueryMemoryBudget memory)
 {
     private readonly StopWords _stopWords = StopWords.Of(definition);
     private readonly byte[] _word = new byte[Tokenizer.WordLengthMax];
@@ -46,6 +48,7 @@ internal sealed class MatchedWordFinder(IndexDefinition definition, SearchLangua
                 || (hasSounds && word.Length >= TermCollector.SoundedLengthMin
                     && lookup.TryGetValue(IndexTermEncoding.Write(TermKind.Sound, 0, DoubleMetaphone.Encode(word, _sound), _name), out term, out rarity)))
             {
+                memory.RequireRoom((found.Count + 1L) * Unsafe.SizeOf<MatchedWord>());
                 found.Add(new MatchedWord(words.Place.Start, words.Place.End, position, term, rarity));
             }
         }

@@ -38,7 +38,7 @@ internal sealed class ResultPageSearch
     {
         (_plan, _index, _scope, _memory) = (plan, index, scope, memory);
         _order = new ResultOrder(plan, _meter);
-        _loader = new SearchResultFieldLoader(plan, index, scope.NowMs, _meter);
+        _loader = new SearchResultFieldLoader(plan, index, scope.NowMs, _meter, scope.Memory);
     }
 
     /// <summary>The number of all matches.</summary>

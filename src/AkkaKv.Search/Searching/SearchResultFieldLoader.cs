@@ -1,6 +1,7 @@
 using System.Buffers;
 using AkkaKv.Protocol;
 using AkkaKv.Search.Documents;
+using AkkaKv.Search.Execution;
 using AkkaKv.Search.Highlighting;
 using AkkaKv.Search.Indexes;
 using AkkaKv.Search.Matching;
@@ -9,15 +10,17 @@ using AkkaKv.Search.Schema;
 namespace AkkaKv.Search.Searching;
 
 /// <summary>Loads the sort values and the returned fields of the documents that match an FT.SEARCH.</summary>
-internal sealed class SearchResultFieldLoader(SearchPlan plan, SearchIndex index, long nowMs, QueryYieldCounter meter)
+internal sealed class SearchResultFieldLoader(SearchPlan plan, SearchIndex index, long nowMs, QueryYieldCounter meter, SharedQueryMemoryBudget memory)
 {
-    private readonly DocumentReader _reader = new(index.Database, plan.Definition, nowMs, meter) { PrintsAllMatches = plan.PrintsAllMatches };
+    // A larger row keeps the buffer in which it was packed, instead of a copy.
+    private const int CopiedRowBytesMax = 64 * 1024;
+
+    private readonly DocumentReader _reader = new(index.Database, plan.Definition, nowMs, meter) { PrintsAllMatches = plan.PrintsAllMatches, Memory = memory };
     private readonly HiddenFields _hidden = new(plan.Definition);
     private readonly DocumentFieldLocation? _payload = plan is { WithPayloads: true, Definition.PayloadField: { } name } ? new(plan.Definition, name) : null;
-    private readonly FieldHighlighter? _highlighter = plan is { Highlight: null, Summary: null } ? null : new(plan, meter);
+    private readonly FieldHighlighter? _highlighter = plan is { Highlight: null, Summary: null } ? null : new(plan, meter, memory);
     private readonly List<(byte[] Name, byte[]? Value)> _fields = [];
-    private readonly ArrayBufferWriter<byte> _packed = new();
-    private long _highlightedBytes;
+    private ArrayBufferWriter<byte> _packed = new();
 
     /// <summary>
     /// Reads the values by which a matching document is sorted; they are valid only until the search continues. Distances, numbers and SORTABLE fields come
@@ -80,13 +83,25 @@ internal sealed class SearchResultFieldLoader(SearchPlan plan, SearchIndex index
         }
 
         meter.AddBytes(_packed.WrittenCount);
-        row.Content = _packed.WrittenSpan.ToArray();
+        row.Content = TakePacked();
         if (plan.WithSortKeys && row.Kind != FieldValueKind.Missing)
         {
             row.SortKey = SortKeyOf(row);
         }
 
         return true;
+    }
+
+    private ReadOnlyMemory<byte> TakePacked()
+    {
+        ReadOnlyMemory<byte> packed = _packed.WrittenMemory;
+        if (packed.Length <= CopiedRowBytesMax)
+        {
+            return packed.ToArray();
+        }
+
+        _packed = new ArrayBufferWriter<byte>();
+        return packed;
     }
 
     private FieldValue ValueOf(ResultColumn column, ScoredDocumentMatch match) =>
@@ -97,7 +112,7 @@ internal sealed class SearchResultFieldLoader(SearchPlan plan, SearchIndex index
     private void ReadFields(ScoredDocumentMatch match, Dictionary<byte[], double>? terms)
     {
         _fields.Clear();
-        _highlightedBytes = 0;
+        _highlighter?.BeginDocument();
         foreach (ResultColumn column in plan.Columns)
         {
             if (ValueOf(column, match) is { Kind: not FieldValueKind.Missing } value)
@@ -129,17 +144,8 @@ internal sealed class SearchResultFieldLoader(SearchPlan plan, SearchIndex index
     }
 
     /// <summary>A whole JSON document stays as it is, so that it can still be parsed.</summary>
-    private byte[] Highlighted(byte[] name, byte[] identifier, byte[] value, Dictionary<byte[], double>? terms)
-    {
-        if (terms is null || identifier is [(byte)'$'])
-        {
-            return value;
-        }
-
-        byte[] changed = _highlighter!.Apply(name, identifier, value, terms);
-        SearchLimits.CheckResultBytes(_highlightedBytes += changed.Length);
-        return changed;
-    }
+    private byte[] Highlighted(byte[] name, byte[] identifier, byte[] value, Dictionary<byte[], double>? terms) =>
+        terms is null || identifier is [(byte)'$'] ? value : _highlighter!.Apply(name, identifier, value, terms);
 
     private int IndexOfField(ReadOnlySpan<byte> name, int count)
     {
@@ -157,10 +163,20 @@ internal sealed class SearchResultFieldLoader(SearchPlan plan, SearchIndex index
 
     private void PackFields()
     {
+        long bytes = PartialResultWriter.CountBytesMax;
+        foreach ((byte[] name, byte[]? value) in _fields)
+        {
+            bytes += name.Length + (value?.Length ?? 0) + (3 * PartialResultWriter.CountBytesMax);
+        }
+
+        SearchLimits.CheckResultBytes(bytes);
+        memory.RequireRoom(bytes);
+
+        // Grow the buffer once, instead of doubling it.
+        _ = _packed.GetSpan((int)bytes);
         _packed.WriteCount(_fields.Count);
         foreach ((byte[] name, byte[]? value) in _fields)
         {
-            SearchLimits.CheckResultBytes((long)_packed.WrittenCount + name.Length);
             _packed.WriteBytes(name);
             Pack(value);
         }

@@ -15,7 +15,7 @@ internal enum LabelQueryKind
 }
 
 /// <summary>The arguments of TS.QUERYINDEX, TS.MGET, TS.MRANGE or TS.MREVRANGE. A method that returns false has written the error.</summary>
-internal sealed class LabelQuery(LabelQueryKind kind, RangeReader reader)
+internal sealed class LabelQuery(LabelQueryKind kind, RangeReader reader, SeriesQueryBudget budget)
 {
     /// <summary>The words that end a list of filters or of selected labels.</summary>
     private static readonly string[] Keywords =
@@ -27,6 +27,8 @@ internal sealed class LabelQuery(LabelQueryKind kind, RangeReader reader)
     public LabelQueryKind Kind => kind;
 
     public RangeReader Reader => reader;
+
+    public SeriesQueryBudget Budget => budget;
 
     public List<LabelFilter> Filters { get; } = [];
 

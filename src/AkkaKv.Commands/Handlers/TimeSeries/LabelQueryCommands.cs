@@ -27,12 +27,16 @@ internal static class LabelQueryCommands
 
     public static CommandHandler Of(LabelQueryKind kind) => context =>
     {
+        TimeSeriesModule module = context.Module<TimeSeriesModule>();
+        module.Budget.Begin(context);
+        long start = context.Reply.Output.Length;
         try
         {
-            Run(context, new LabelQuery(kind, context.Module<TimeSeriesModule>().Reader));
+            Run(context, new LabelQuery(kind, module.Reader, module.Budget));
         }
         catch (SearchException e)
         {
+            context.Reply.Output.Truncate(start);
             context.Reply.Error(e.Message);
         }
     };
@@ -80,6 +84,7 @@ internal static class LabelQueryCommands
         List<SeriesMatch> matches = [];
         for (int index = 0; index < inputs; index++)
         {
+            query.Budget.ChargeMatches(args[InputsAt + index].Length);
             if (!context.Require(SeriesMatch.TryReadAll(args[InputsAt + index], query.Reader.Query.Width, matches), Malformed))
             {
                 return;
@@ -91,30 +96,24 @@ internal static class LabelQueryCommands
 
     private static void WritePart(CommandContext context, LabelQuery query, SearchedSlots slots)
     {
-        if (FindMatches(context, query, slots) is not { } matches)
+        if (FindMatches(context, query, slots, Math.Min(PartBytesMax, context.Settings.ProtoMaxBulkLength)) is not { } matches)
         {
             return;
         }
 
-        long size = matches.Sum(match => match.Size);
-        if (context.Require(
-            size <= Math.Min(PartBytesMax, context.Settings.ProtoMaxBulkLength),
-            "ERR TSDB: the result of one shard exceeds 256 MB or proto-max-bulk-len; narrow the filter or the range, or aggregate"u8))
-        {
-            var part = new ArrayBufferWriter<byte>((int)size + 1);
-            matches.ForEach(match => match.Write(part));
-            context.Reply.Array(4);
+        var part = new ArrayBufferWriter<byte>((int)matches.Sum(match => match.Size) + 1);
+        matches.ForEach(match => match.Write(part));
+        context.Reply.Array(4);
 
-            // This stands for the fingerprint of a definition. Shards have none to disagree on.
-            context.Reply.Bulk("labels"u8);
-            context.Reply.Bulk(ShardQueryProtocol.Merge);
-            context.Reply.Bulk(slots.ToString());
-            context.Reply.Bulk(part.WrittenSpan);
-        }
+        // This stands for the fingerprint of a definition. Shards have none to disagree on.
+        context.Reply.Bulk("labels"u8);
+        context.Reply.Bulk(ShardQueryProtocol.Merge);
+        context.Reply.Bulk(slots.ToString());
+        context.Reply.Bulk(part.WrittenSpan);
     }
 
     /// <summary>Reads the series that pass the filters. Returns null after writing an error.</summary>
-    private static List<SeriesMatch>? FindMatches(CommandContext context, LabelQuery query, SearchedSlots? slots)
+    private static List<SeriesMatch>? FindMatches(CommandContext context, LabelQuery query, SearchedSlots? slots, long partBytesLeft = long.MaxValue)
     {
         List<SeriesMatch> matches = [];
         foreach (byte[] key in CandidatesOf(context.Database, query))
@@ -127,11 +126,15 @@ internal static class LabelQueryCommands
             }
 
             var series = new SeriesView(entry);
-            matches.Add(new SeriesMatch(key, query.NeedsLabels ? series.Labels.Bytes.ToArray() : [], new SampleRows()));
-            if (query.Kind != LabelQueryKind.Keys && !TryRead(context, query, entry, matches[^1].Rows))
+            var match = new SeriesMatch(key, query.NeedsLabels ? series.Labels.Bytes.ToArray() : [], new SampleRows());
+            if (query.Kind != LabelQueryKind.Keys && !TryOpen(context, query, entry, match.Rows))
             {
                 return null;
             }
+
+            ReadRange(query, match, partBytesLeft);
+            partBytesLeft -= match.Size;
+            matches.Add(match);
         }
 
         return matches;
@@ -146,7 +149,23 @@ internal static class LabelQueryCommands
             .SelectMany(keys => keys).Distinct().Order(StringComparer.Ordinal).Select(Encoding.Latin1.GetBytes),
     ];
 
-    private static bool TryRead(CommandContext context, LabelQuery query, KeyValueEntry entry, SampleRows rows)
+    /// <summary>Reads the rows of the open series, if the query has a range, and charges the match as it grows.</summary>
+    private static void ReadRange(LabelQuery query, SeriesMatch match, long partBytesLeft)
+    {
+        long charged = 0;
+        for (bool hasMore = true; hasMore; charged = match.Size)
+        {
+            hasMore = query.Kind is LabelQueryKind.Range or LabelQueryKind.ReverseRange && query.Reader.ReadBatch(match.Rows);
+            query.Budget.ChargeMatches(match.Size - charged);
+            if (match.Size > partBytesLeft)
+            {
+                throw new SearchException(
+                    "ERR TSDB: the result of one shard exceeds 256 MB or proto-max-bulk-len; narrow the filter or the range, or aggregate");
+            }
+        }
+    }
+
+    private static bool TryOpen(CommandContext context, LabelQuery query, KeyValueEntry entry, SampleRows rows)
     {
         var series = new SeriesView(entry);
         if (!MayRead(context, series.Key.ToArray()))
@@ -157,10 +176,9 @@ internal static class LabelQueryCommands
         context.CountUse(entry);
         if (query.Kind != LabelQueryKind.Newest)
         {
-            return SeriesReadCommands.TryReadRows(context, query.Reader, series, rows);
+            SeriesReadCommands.Open(context, query.Reader, series, query.Budget);
         }
-
-        if (SeriesReadCommands.NewestOf(context, series, query.Reader.Query.WantsLatest) is { } newest)
+        else if (SeriesReadCommands.NewestOf(context, series, query.Reader.Query.WantsLatest) is { } newest)
         {
             rows.Add(newest);
         }

@@ -122,8 +122,10 @@ internal static class LabelQueryReplies
         reply.BeginNamedItems(query.SelectedLabels.Count);
         foreach (byte[] name in query.SelectedLabels)
         {
+            bool isPresent = labels.TryFind(name, out ReadOnlySpan<byte> value);
+            query.Budget.ChargeSelectedLabel((long)name.Length + value.Length);
             reply.NamedItem(name, fields: 1);
-            if (labels.TryFind(name, out ReadOnlySpan<byte> value))
+            if (isPresent)
             {
                 reply.Bulk(value);
             }

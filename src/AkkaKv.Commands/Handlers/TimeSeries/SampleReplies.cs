@@ -17,16 +17,7 @@ internal static class SampleReplies
     public static void SampleValue(this ReplyWriter reply, double value)
     {
         Span<byte> text = stackalloc byte[TextLengthMax];
-        if (reply.RespVersion == 2)
-        {
-            reply.SimpleString(double.IsNaN(value) ? "NaN"u8 : text[..Format(value, text)]);
-            return;
-        }
-
-        text[0] = (byte)',';
-        int end = 1 + ShortestDoubleFormatter.Format(double.IsNaN(value) ? Math.Abs(value) : value, text[1..]);
-        "\r\n"u8.CopyTo(text[end..]);
-        reply.Literal(text[..(end + 2)]);
+        reply.Literal(text[..Encode(value, reply.RespVersion, text)]);
     }
 
     /// <summary>Writes a sample, or an empty array if there is none.</summary>
@@ -43,14 +34,29 @@ internal static class SampleReplies
     public static void Rows(this ReplyWriter reply, SampleRows rows)
     {
         reply.Array(rows.Count);
+        reply.RowItems(rows);
+    }
+
+    /// <summary>Writes rows without the header of their array. A value that repeats in its column, as in empty buckets, is formatted once.</summary>
+    public static void RowItems(this ReplyWriter reply, SampleRows rows)
+    {
         int width = rows.Values.Count / Math.Max(rows.Count, 1);
+        Span<byte> texts = stackalloc byte[width * TextLengthMax];
+        Span<int> lengths = stackalloc int[width];
         for (int row = 0; row < rows.Count; row++)
         {
             reply.Array(1 + width);
             reply.Integer(rows.Times[row]);
             for (int column = 0; column < width; column++)
             {
-                reply.SampleValue(rows.Values[(row * width) + column]);
+                int at = (row * width) + column;
+                Span<byte> text = texts.Slice(column * TextLengthMax, TextLengthMax);
+                if (row == 0 || BitConverter.DoubleToInt64Bits(rows.Values[at]) != BitConverter.DoubleToInt64Bits(rows.Values[at - width]))
+                {
+                    lengths[column] = Encode(rows.Values[at], reply.RespVersion, text);
+                }
+
+                reply.Literal(text[..lengths[column]]);
             }
         }
     }
@@ -93,8 +99,22 @@ internal static class SampleReplies
         }
     }
 
+    private static int Encode(double value, int respVersion, Span<byte> text)
+    {
+        text[0] = (byte)(respVersion == 2 ? '+' : ',');
+        int end = 1 + (respVersion == 2 ? Format(value, text[1..]) : ShortestDoubleFormatter.Format(double.IsNaN(value) ? Math.Abs(value) : value, text[1..]));
+        "\r\n"u8.CopyTo(text[end..]);
+        return end + 2;
+    }
+
     private static int Format(double value, Span<byte> text)
     {
+        if (double.IsNaN(value))
+        {
+            "NaN"u8.CopyTo(text);
+            return "NaN"u8.Length;
+        }
+
         if (value == 0 || double.IsInfinity(value))
         {
             return ShortestDoubleFormatter.FormatDigits(value, text);

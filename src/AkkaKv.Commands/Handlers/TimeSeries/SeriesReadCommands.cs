@@ -3,6 +3,7 @@ using AkkaKv.Commands.Handlers.Sketches;
 using AkkaKv.Keyspace;
 using AkkaKv.Modules.TimeSeries;
 using AkkaKv.Protocol;
+using AkkaKv.Search;
 
 namespace AkkaKv.Commands.Handlers.TimeSeries;
 
@@ -67,10 +68,12 @@ internal static class SeriesReadCommands
     public static Sample? NewestOf(CommandContext context, SeriesView series, bool wantsLatest) =>
         (wantsLatest ? RuleLinks.LatestOf(context, series) : null) ?? (series.IsEmpty ? null : series.Last);
 
-    /// <summary>Runs the reader's query on a series. If the result would be too large, writes the error and returns false.</summary>
-    public static bool TryReadRows(CommandContext context, RangeReader reader, SeriesView series, SampleRows rows) => context.Require(
-        reader.TryRead(series, reader.Query.WantsLatest ? RuleLinks.LatestOf(context, series) : null, rows),
-        "ERR TSDB: EMPTY would add more than 10000000 values; use longer buckets, a shorter range or COUNT"u8);
+    /// <summary>Starts the reader's query on a series, and charges its empty buckets.</summary>
+    public static void Open(CommandContext context, RangeReader reader, SeriesView series, SeriesQueryBudget budget)
+    {
+        reader.Open(series, reader.Query.WantsLatest ? RuleLinks.LatestOf(context, series) : null);
+        budget.ChargeEmptyBuckets(reader);
+    }
 
     private static void Range(CommandContext context, bool isReverse)
     {
@@ -79,12 +82,46 @@ internal static class SeriesReadCommands
         module.Rows.Clear();
         if (context.TryFindSeries(1, forWrite: false, out KeyValueEntry entry)
             && new RangeArguments(context, context.Args, module.Reader.Query).TryRead(2, labels: null)
-            && (!module.Reader.Query.WantsLatest || RuleLinks.RequireOwnName(context, new(entry)))
-            && TryReadRows(context, module.Reader, new SeriesView(entry), module.Rows))
+            && (!module.Reader.Query.WantsLatest || RuleLinks.RequireOwnName(context, new(entry))))
         {
-            context.Reply.Rows(module.Rows);
-            module.Rows.Clear();
+            long start = context.Reply.Output.Length;
+            try
+            {
+                module.Budget.Begin(context);
+                Open(context, module.Reader, new SeriesView(entry), module.Budget);
+                WriteRows(context.Reply, module.Reader, module.Rows, module.Budget);
+            }
+            catch (SearchException e)
+            {
+                context.Reply.Output.Truncate(start);
+                context.Reply.Error(e.Message);
+            }
         }
+    }
+
+    private static void WriteRows(ReplyWriter reply, RangeReader reader, SampleRows rows, SeriesQueryBudget budget)
+    {
+        // A header that is filled in later takes a segment of the output, which a short reply should not pay for.
+        bool hasMore = reader.ReadBatch(rows);
+        if (!hasMore)
+        {
+            reply.Rows(rows);
+            return;
+        }
+
+        DeferredLengthReply open = reply.BeginArray();
+        long count = 0;
+        while (rows.Count > 0)
+        {
+            long start = reply.Output.Length;
+            reply.RowItems(rows);
+            budget.Charge(reply.Output.Length - start);
+            count += rows.Count;
+            rows.Clear();
+            hasMore = hasMore && reader.ReadBatch(rows);
+        }
+
+        reply.EndArray(open, count);
     }
 
     private static void WriteLinks(CommandContext context, SeriesView series)

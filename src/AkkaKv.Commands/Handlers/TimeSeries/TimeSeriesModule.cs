@@ -9,6 +9,8 @@ internal sealed class TimeSeriesModule(CommandEngine engine) : EngineModule
 
     public RangeReader Reader { get; } = new();
 
+    public SeriesQueryBudget Budget { get; } = new();
+
     public SampleRows Rows { get; } = new();
 
     public override long ManagedBytes => _indexBytes;

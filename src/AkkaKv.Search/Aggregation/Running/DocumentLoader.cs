@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Search.Aggregation.Planning;
 using AkkaKv.Search.Documents;
+using AkkaKv.Search.Execution;
 using AkkaKv.Search.Expressions;
 using AkkaKv.Search.Indexes;
 using AkkaKv.Search.Matching;
@@ -13,9 +14,9 @@ namespace AkkaKv.Search.Aggregation.Running;
 /// Loads documents' values into the rows that enter an FT.AGGREGATE pipeline. It reads a document's key from the database only if the index lacks a value that
 /// the row needs.
 /// </summary>
-internal sealed class DocumentLoader(AggregationPipeline pipeline, SearchIndex index, long nowMs, QueryYieldCounter meter)
+internal sealed class DocumentLoader(AggregationPipeline pipeline, SearchIndex index, long nowMs, QueryYieldCounter meter, SharedQueryMemoryBudget memory)
 {
-    private readonly DocumentReader _reader = new(index.Database, index.Definition, nowMs, meter);
+    private readonly DocumentReader _reader = new(index.Database, index.Definition, nowMs, meter) { Memory = memory };
     private readonly bool _isHash = index.Definition.On == DocumentType.Hash;
     private int _document;
     private bool? _isOpen;

@@ -55,7 +55,7 @@ internal sealed class PipelineRun
     {
         PipelineStage stage = _pipeline.Stages[0];
         var row = new ExpressionValue[stage.Width];
-        var loader = new DocumentLoader(_pipeline, index, scope.NowMs, _budget.Meter);
+        var loader = new DocumentLoader(_pipeline, index, scope.NowMs, _budget.Meter, scope.Memory);
         using var matcher = new QueryMatcher(index, query, scope, scorer);
         foreach (WorkYieldPoint step in matcher.Run(Accept))
         {
@@ -82,7 +82,7 @@ internal sealed class PipelineRun
     {
         PipelineStage stage = _pipeline.Stages[0];
         var row = new ExpressionValue[stage.Width];
-        var loader = new DocumentLoader(_pipeline, index, scope.NowMs, _budget.Meter);
+        var loader = new DocumentLoader(_pipeline, index, scope.NowMs, _budget.Meter, scope.Memory);
         foreach ((int document, ExpressionValue[]? values) in chosen)
         {
             if (values is not null)

@@ -89,7 +89,12 @@ internal sealed class TimeSeriesFuzzTarget : IFuzzTarget
         _reader.Begin(isReverse);
         _reader.Query.Aggregators.AddRange([Aggregator.CountAll, Aggregator.TimeWeightedAverage]);
         _reader.Query.Grid = new BucketGrid(1, 0);
-        _reader.TryRead(Series.View, latest: null, rows);
+        _reader.Open(Series.View, latest: null);
+        for (var hasMore = true; hasMore;)
+        {
+            hasMore = _reader.ReadBatch(rows);
+        }
+
         return rows.Count;
     }
 }

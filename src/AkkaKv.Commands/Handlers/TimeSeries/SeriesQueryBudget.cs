@@ -1,0 +1,68 @@
+using AkkaKv.Modules.TimeSeries;
+using AkkaKv.Search;
+
+namespace AkkaKv.Commands.Handlers.TimeSeries;
+
+/// <summary>Counts the memory of one command that reads series. A method that finds too little throws a <see cref="SearchException"/>.</summary>
+/// <remarks>
+/// Stored samples are limited only by the machine's budget, because Redis returns any number of them. What a request adds to them, such as empty buckets, must
+/// also fit into the memory for queries. Nothing needs to be released, since no other query runs before the command has ended.
+/// </remarks>
+internal sealed class SeriesQueryBudget
+{
+    /// <summary>About what a time, a value or the frame of a label takes in a list and in the reply together.</summary>
+    private const int ItemBytes = 24;
+
+    /// <summary>The most values of one command that come from empty buckets. Two samples can be a trillion buckets apart.</summary>
+    private const long EmptyValuesMax = 10_000_000;
+
+    private long _bytesLeft;
+    private long _addedBytesLeft;
+    private long _emptyValues;
+
+    public void Begin(CommandContext context)
+    {
+        context.Queries.UpdateLimits();
+        _bytesLeft = context.Settings.MemoryBudget.QueryBytesMax - context.Queries.HeldBytes;
+        _addedBytesLeft = context.Queries.Memory.FreeBytes;
+        _emptyValues = 0;
+    }
+
+    public void Charge(long bytes)
+    {
+        _bytesLeft -= bytes;
+        if (_bytesLeft < 0)
+        {
+            throw new SearchException("OOM TSDB: the result needs more memory than this machine has left; narrow the filter or the range, or aggregate");
+        }
+    }
+
+    /// <summary>Charges matches of a <see cref="SeriesMatch.Size"/>, and their part of the reply.</summary>
+    public void ChargeMatches(long size) => Charge(size * ItemBytes / sizeof(double));
+
+    /// <summary>Charges the empty buckets of the series that the reader has just opened.</summary>
+    public void ChargeEmptyBuckets(RangeReader reader)
+    {
+        _emptyValues += Math.Min(reader.EmptyRowsMin, EmptyValuesMax + 1) * reader.Query.Width;
+        if (_emptyValues > EmptyValuesMax)
+        {
+            throw new SearchException($"ERR TSDB: EMPTY would add more than {EmptyValuesMax} values; use longer buckets, a shorter range or COUNT");
+        }
+
+        ChargeAdded(
+            reader.EmptyRowsMin * (1 + reader.Query.Width) * ItemBytes,
+            "OOM TSDB: EMPTY would need more memory than queries may use; use longer buckets, a shorter range or COUNT");
+    }
+
+    public void ChargeSelectedLabel(long length) =>
+        ChargeAdded(length + ItemBytes, "OOM TSDB: SELECTED_LABELS would need more memory than queries may use; select fewer labels or series");
+
+    private void ChargeAdded(long bytes, string error)
+    {
+        _addedBytesLeft -= bytes;
+        if (_addedBytesLeft < 0)
+        {
+            throw new SearchException(error);
+        }
+    }
+}

@@ -1,0 +1,169 @@
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+using AkkaKv.Tests.Commands.Harness;
+
+namespace AkkaKv.Tests.Commands;
+
+/// <summary>Requests that ask for far more memory or work than their own size and that of their data. Queries have 16 MB here.</summary>
+public sealed class SmallRequestCostTests : IDisposable
+{
+    private const int Megabyte = 1024 * 1024;
+
+    private static readonly string LongWord = new('b', 4_000);
+
+    private readonly TestNode _node = new();
+
+    public SmallRequestCostTests() => _node.Line("CONFIG SET maxmemory 64mb");
+
+    public void Dispose() => _node.Dispose();
+
+    [Theory]
+    [InlineData("HIGHLIGHT TAGS LONG LONG")]
+    [InlineData("SUMMARIZE HIGHLIGHT TAGS LONG LONG")]
+    public void An_excerpt_is_charged_before_it_is_built(string options)
+    {
+        _node.Line("FT.CREATE i SCHEMA text TEXT");
+        _node.Do("HSET", "a", "text", Repeat("xy", 8_000));
+
+        AssertRefused($"FT.SEARCH i xy {options.Replace("LONG", LongWord, StringComparison.Ordinal)}", "OOM Running queries", 4 * Megabyte);
+    }
+
+    [Theory]
+    [InlineData("FT.SEARCH i * RETURN")]
+    [InlineData("FT.AGGREGATE i * LOAD")]
+    public void The_copies_of_one_document_are_charged_as_they_are_made(string request)
+    {
+        _node.Line("FT.CREATE i SCHEMA n NUMERIC");
+        _node.Do("HSET", "a", "text", new string('x', Megabyte));
+
+        AssertRefused($"{request} {Aliases(60)}", "OOM Running queries", 20 * Megabyte);
+    }
+
+    [Fact]
+    public void A_field_with_many_names_is_split_into_words_once()
+    {
+        _node.Line("FT.CREATE i SCHEMA text TEXT");
+        _node.Do("HSET", "a", "text", Repeat("xy", 8_000));
+
+        Assert.InRange(AllocatedBy($"FT.SEARCH i xy RETURN {Aliases(50)} SUMMARIZE FRAGS 0", out RespValue reply), 0, 8 * Megabyte);
+        Assert.Equal(100, reply[2].Items.Count);
+    }
+
+    [Fact]
+    public void A_reply_that_repeats_long_names_is_charged()
+    {
+        _node.Line("FT.CREATE i SCHEMA n NUMERIC");
+        Assert.All(Enumerable.Range(0, 500), key => _node.Line($"HSET {key} n 1"));
+        string columns = string.Join(' ', Enumerable.Range(0, 50).Select(column => $"APPLY 1 AS {LongWord}{column}"));
+
+        AssertRefused($"FT.AGGREGATE i * {columns}", "OOM Running queries", 48 * Megabyte);
+    }
+
+    [Theory]
+    [InlineData("TS.RANGE s - + AGGREGATION last 1 EMPTY")]
+    [InlineData("TS.MREVRANGE - + AGGREGATION last 1 EMPTY FILTER a=b")]
+    public void Empty_buckets_are_charged_before_they_are_filled(string request)
+    {
+        _node.Line("TS.ADD s 0 1 LABELS a b");
+        _node.Line("TS.ADD s 9000000 1");
+
+        AssertRefused(request, "OOM TSDB: EMPTY", Megabyte);
+    }
+
+    [Theory]
+    [InlineData(4_096, "")]
+    [InlineData(9_000, " AGGREGATION last 1 EMPTY")]
+    public void A_range_of_several_batches_has_each_row_once(int count, string options)
+    {
+        AddSamples(count);
+        string[] expected = [.. Enumerable.Range(0, count).Select(time => $"{time} {time / 3}")];
+
+        Assert.Equal(expected, Rows(_node.Do($"TS.RANGE s - +{options}".Split(' '))));
+        Assert.Equal(Enumerable.Reverse(expected).Take(5_000), Rows(_node.Do($"TS.MREVRANGE - + COUNT 5000{options} FILTER a=b".Split(' '))[0][2]));
+
+        static string[] Rows(RespValue reply) => [.. reply.Items.Select(row => $"{row[0].Integer} {row[1].Text}")];
+    }
+
+    [Fact]
+    public void Stored_samples_must_fit_into_what_the_data_leave_of_a_machine()
+    {
+        AddSamples(1_000);
+        Assert.All(Enumerable.Range(0, 100), copy => _node.Line($"COPY s {copy}"));
+        _node.Settings.MemoryBudget = new MemoryBudget(1024 * Megabyte);
+        _node.Settings.MemoryBudget.ReportData(900 * Megabyte);
+
+        AssertRefused($"TS.MRANGE - + AGGREGATION {Repeat("min", 16).Replace(' ', ',')} 1 FILTER a=b", "OOM TSDB: the result", 32 * Megabyte);
+    }
+
+    [Fact]
+    public void Only_the_first_late_sample_rewrites_a_huge_chunk()
+    {
+        AddSamples(33_000);
+
+        _node.Line("TS.ADD s 5 5 ON_DUPLICATE LAST");
+
+        long[] counts = [.. _node.Do("TS.INFO", "s", "DEBUG").Items[^1].Items.Select(chunk => chunk[5].Integer)];
+        Assert.Equal(33_000, counts.Sum());
+        Assert.InRange(counts.Max(), 1, 16_385);
+    }
+
+    [Fact]
+    public void Selected_labels_are_charged_each_time()
+    {
+        _node.Line($"TS.CREATE s LABELS a b long {new string('x', 100_000)}");
+
+        AssertRefused($"TS.MGET SELECTED_LABELS {Repeat("long", 1_000)} FILTER a=b", "OOM TSDB: SELECTED_LABELS", 24 * Megabyte);
+    }
+
+    [Theory]
+    [InlineData("RE (b{90}){90}c")]
+    [InlineData("GLOB *[c]LONG")]
+    public void The_steps_of_ARGREP_are_limited_by_the_bytes_that_it_searches(string predicate)
+    {
+        _node.Do("ARSET", "k", "0", "found", new string('b', 20_000));
+
+        AssertRefused(
+            $"ARGREP k - + EXACT found {predicate.Replace("LONG", LongWord, StringComparison.Ordinal)}", "ERR the patterns take too many steps", 4 * Megabyte);
+        Assert.Single(_node.Do("ARGREP", "k", "-", "+", "RE", "f").Items);
+    }
+
+    [Fact]
+    public void ARGREP_finds_the_same_parts_as_a_plain_search()
+    {
+        var random = new Random(1);
+        string[] values = [.. Enumerable.Range(0, 40).Select(length => new string(random.GetItems("aAbB[{".AsSpan(), 3 * length)))];
+        _node.Do(["ARSET", "k", "0", .. values]);
+        foreach (string part in values.SelectMany(value => new[] { value[(value.Length / 4)..], value[..(value.Length / 20)].ToUpperInvariant() }))
+        {
+            Check("OR", StringComparison.Ordinal);
+            Check("NOCASE", StringComparison.OrdinalIgnoreCase);
+
+            void Check(string option, StringComparison comparison) => Assert.Equal(
+                Enumerable.Range(0, values.Length).Where(index => values[index].Contains(part, comparison)),
+                _node.Do("ARGREP", "k", "-", "+", "MATCH", part, option).Items.Select(index => (int)index.Integer));
+        }
+    }
+
+    private static string Repeat(string word, int times) => string.Join(' ', Enumerable.Repeat(word, times));
+
+    private static string Aliases(int count) => $"{3 * count} {string.Join(' ', Enumerable.Range(0, count).Select(alias => $"text AS f{alias}"))}";
+
+    private void AddSamples(int count)
+    {
+        _node.Line("TS.CREATE s CHUNK_SIZE 1048576 LABELS a b");
+        _node.Do(["TS.MADD", .. Enumerable.Range(0, count).SelectMany(time => new[] { "s", $"{time}", $"{time / 3}" })]);
+    }
+
+    private long AllocatedBy(string request, out RespValue reply)
+    {
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        reply = _node.Do(request.Split(' '));
+        return GC.GetAllocatedBytesForCurrentThread() - before;
+    }
+
+    private void AssertRefused(string request, string error, long allocatedMax)
+    {
+        Assert.InRange(AllocatedBy(request, out RespValue reply), 0, allocatedMax);
+        Assert.StartsWith($"(error) {error}", reply.ToString());
+    }
+}
