@@ -49,7 +49,7 @@ internal sealed class RangeReader
     {
         for (var end = rows.Count + BatchRows; _rowsLeft > 0 && rows.Count < end;)
         {
-            if (!(Query.Aggregators.Count == 0 ? ReadNextSample(rows) : ReadNextBucket(rows)))
+            if (!(Query.Aggregators.Count == 0 ? ReadNextSample(rows) : ReadNextBucket(rows, end)))
             {
                 _rowsLeft = 0;
             }
@@ -100,10 +100,11 @@ internal sealed class RangeReader
     }
 
     /// <summary>Returns whether another bucket follows.</summary>
-    private bool ReadNextBucket(SampleRows rows)
+    private bool ReadNextBucket(SampleRows rows, int batchEnd)
     {
         var time = Query.ReportsEmptyBuckets ? _time : _samples.Current.Time;
         var (start, last) = (Query.Grid.StartOf(time), Query.Grid.LastOf(time));
+        var isBeforeNumber = _hasSample && (_samples.Current.Time < start || _samples.Current.Time > last) && !double.IsNaN(_samples.Current.Value);
         ReadBucket(start, last, rows);
         if (Query.IsReverse ? start <= _low : last >= _high)
         {
@@ -111,7 +112,29 @@ internal sealed class RangeReader
         }
 
         _time = Query.IsReverse ? start - 1 : last + 1;
+        if (isBeforeNumber && !Query.Aggregators.Contains(Aggregator.TimeWeightedAverage))
+        {
+            RepeatEmptyRow(rows, Math.Min(batchEnd - rows.Count, _rowsLeft));
+        }
+
         return _hasSample || Query.ReportsEmptyBuckets;
+    }
+
+    /// <summary>The further empty buckets before the next sample have the same neighbours, and so the same values.</summary>
+    private void RepeatEmptyRow(SampleRows rows, long countMax)
+    {
+        var (durationMs, width) = (Query.Grid.DurationMs, Query.Width);
+        var count = Math.Min(Math.Abs(_samples.Current.Time - _time) / durationMs, countMax);
+        _rowsLeft -= count;
+        for (; count > 0; count--)
+        {
+            rows.Times.Add(BucketGrid.Add(Query.IsReverse ? _time - durationMs + 1 : _time, Query.RowOffsetMs));
+            _time += Query.IsReverse ? -durationMs : durationMs;
+            for (var column = 0; column < width; column++)
+            {
+                rows.Values.Add(rows.Values[^width]);
+            }
+        }
     }
 
     private void ReadBucket(long start, long last, SampleRows rows)
