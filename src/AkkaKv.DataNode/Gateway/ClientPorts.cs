@@ -1,5 +1,5 @@
 using AkkaKv.Definitions.Parameters;
-using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.Clients;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Node.LifeCycle;
