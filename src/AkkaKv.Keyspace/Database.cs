@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Table;
 using AkkaKv.Keyspace.Values;
+using AkkaKv.Keyspace.Values.Strings;
 
 namespace AkkaKv.Keyspace;
 
@@ -133,6 +134,7 @@ public sealed class Database
             && (old.HasExpirySpace || !expires)
             && !old.IsShared)
         {
+            Contents.Undo?.BeforeChange(Contents, old);
             value.CopyTo(old.ValueRoom(value.Length));
             old.SetValueLength(value.Length);
             old.Form = StringEncodingHint.Plain;
@@ -154,13 +156,11 @@ public sealed class Database
         if (slot.Exists)
         {
             entry.AccessClock = old.AccessClock;
-            Contents.RemoveFromIndexes(old);
-            Replace(slot, entry);
-            Contents.Reclaimer.Free(old);
+            Overwrite(slot, entry);
         }
         else
         {
-            slot = Contents.Insert(hash, entry);
+            slot = Add(hash, entry);
             RaiseKeyAdded(key);
         }
 
@@ -181,6 +181,7 @@ public sealed class Database
         }
 
         Contents.Marks.BeforeChange(block);
+        Contents.Undo?.BeforeChange(Contents, block);
         value.CopyTo(block.ValueRoom(value.Length));
         block.SetValueLength(value.Length);
         block.Form = StringEncodingHint.Plain;
@@ -201,11 +202,12 @@ public sealed class Database
 
     /// <summary>
     /// Resizes a key's string value to <paramref name="length"/> bytes, creating the key if needed, and returns the value for writing. Existing bytes and the
-    /// expiry are kept; added bytes are zero. The form becomes <see cref="StringEncodingHint.Raw"/>.
+    /// expiry are kept; added bytes are zero. The form becomes <see cref="StringEncodingHint.Raw"/>. If <paramref name="written"/> is given, the caller
+    /// changes no other existing byte, so the undo log need not copy the whole string.
     /// </summary>
     /// <exception cref="InvalidOperationException">The value is not a string.</exception>
     /// <exception cref="ArgumentOutOfRangeException">Key or value is longer than <see cref="MaxLength"/>.</exception>
-    public Span<byte> ResizeString(ReadOnlySpan<byte> key, int length)
+    public Span<byte> ResizeString(ReadOnlySpan<byte> key, int length, Range? written = null)
     {
         CheckLength(key.Length);
         CheckLength(length);
@@ -217,7 +219,7 @@ public sealed class Database
         if (!slot.Exists)
         {
             entry = KeyValueMemoryBlock.Create(Heap, key, length, length, expirySpace: false);
-            Contents.Insert(hash, entry);
+            Add(hash, entry);
             RaiseKeyAdded(key);
         }
         else
@@ -229,6 +231,7 @@ public sealed class Database
             }
 
             Contents.Marks.BeforeChange(entry);
+            StringUndo.Save(Contents, entry, length < entry.ValueLength ? null : written);
             entry.EndSharing(Heap);
             oldLength = entry.ValueLength;
             var location = new StoredValueHandle(Contents, slot);
@@ -244,6 +247,15 @@ public sealed class Database
         }
 
         return value;
+    }
+
+    /// <summary>Adds a range to the bytes that the caller of <see cref="ResizeString"/> may change.</summary>
+    public void BeforeStringWrite(ReadOnlySpan<byte> key, Range written)
+    {
+        if (Contents.Undo is not null)
+        {
+            StringUndo.Save(Contents, Find(key).Block, written);
+        }
     }
 
     /// <summary>Removes a key. False if there is none.</summary>
@@ -279,7 +291,13 @@ public sealed class Database
 
         var entry = slot.Entry;
         Contents.Marks.BeforeChange(entry);
+        var isKept = Contents.Undo?.TryKeep(Contents, entry) == true;
         Contents.TakeOut(hash, slot);
+        if (isKept)
+        {
+            return true;
+        }
+
         if (entry.IsOutlined && entry.ValueCapacity >= BackgroundFreeBytesMin)
         {
             remains = new MemoryPendingFree(Heap.DetachLarge(entry.ValueAddress), Heap.Context.Source, keys: 1);
@@ -308,6 +326,7 @@ public sealed class Database
 
         var entry = slot.Entry;
         Contents.Marks.BeforeChange(entry);
+        Contents.Undo?.BeforeExpiryChange(Contents, entry);
         if (expireAtMs != NoExpiry)
         {
             Contents.Expiry.EnsureRoom();
@@ -464,15 +483,12 @@ public sealed class Database
         var slot = Table.Find(entry.Key, hash);
         if (slot.Exists)
         {
-            var old = slot.Entry;
-            Contents.Marks.BeforeChange(old);
-            Contents.RemoveFromIndexes(old);
-            Replace(slot, entry);
-            Contents.Reclaimer.Free(old);
+            Contents.Marks.BeforeChange(slot.Entry);
+            Overwrite(slot, entry);
         }
         else
         {
-            slot = Contents.Insert(hash, entry);
+            slot = Add(hash, entry);
             RaiseKeyAdded(entry.Key);
         }
 
@@ -496,6 +512,24 @@ public sealed class Database
 
     [MethodImpl(MethodImplOptions.NoInlining)]
     private HashTablePosition SlotOf(KeyValueMemoryBlock entry) => Table.Find(entry, Table.Hash(entry.Key));
+
+    private HashTablePosition Add(ulong hash, KeyValueMemoryBlock entry)
+    {
+        Contents.Undo?.BeforeAdd(Contents, entry.Key);
+        return Contents.Insert(hash, entry);
+    }
+
+    private void Overwrite(HashTablePosition slot, KeyValueMemoryBlock successor)
+    {
+        var old = slot.Entry;
+        var isKept = Contents.Undo?.TryKeep(Contents, old) == true;
+        Contents.RemoveFromIndexes(old);
+        Replace(slot, successor);
+        if (!isKept)
+        {
+            Contents.Reclaimer.Free(old);
+        }
+    }
 
     private void Replace(HashTablePosition slot, KeyValueMemoryBlock successor) => new StoredValueHandle(Contents, slot).Replace(successor);
 }

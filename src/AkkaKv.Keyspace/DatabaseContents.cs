@@ -4,6 +4,7 @@ using AkkaKv.Keyspace.Expiry;
 using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Keyspace.Table;
+using AkkaKv.Keyspace.Undo;
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Hashes;
 using AkkaKv.Keyspace.Values.Streams;
@@ -66,6 +67,9 @@ internal sealed unsafe class DatabaseContents : IDisposable
 
     /// <summary>The snapshots that are iterating over this database's contents.</summary>
     public RunningSnapshotRegistry Marks { get; }
+
+    /// <inheritdoc cref="SharedHeapState.Undo"/>
+    public UndoLog? Undo => Heap.Context.Undo;
 
     /// <inheritdoc cref="StoreMemory.Reclaimer"/>
     public ValueReclaimer Reclaimer => Memory.Reclaimer;

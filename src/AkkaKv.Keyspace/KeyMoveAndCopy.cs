@@ -41,16 +41,21 @@ public static class KeyMoveAndCopy
 
         var hasExpiry = source.ExpireAtMs != Database.NoExpiry;
         var entry = source.CreateReplacement(contents.Heap, to, hasExpiry);
-        if (hasExpiry)
-        {
-            contents.Expiry.Replace(source, entry);
-        }
-
         if (overwritten.Exists)
         {
             var old = overwritten.Entry;
+            var isKept = contents.Undo?.TryKeep(contents, old) == true;
             contents.TakeOut(toHash, overwritten);
-            contents.Reclaimer.Free(old);
+            if (!isKept)
+            {
+                contents.Reclaimer.Free(old);
+            }
+        }
+
+        contents.Undo?.BeforeMove(contents, source.Key, contents, entry.Key);
+        if (hasExpiry)
+        {
+            contents.Expiry.Replace(source, entry);
         }
 
         contents.Groups?.Remove(source.Key);
@@ -99,6 +104,7 @@ public static class KeyMoveAndCopy
         }
 
         var entry = source.CreateReplacement(contents.Heap, key, expireAtMs != Database.NoExpiry);
+        contents.Undo?.BeforeMove(contents, key, target.Contents, key);
         contents.TakeOut(hash, slot);
         source.FreeHead(contents.Heap);
 
@@ -133,7 +139,7 @@ public static class KeyMoveAndCopy
     }
 
     /// <summary>Copies an entry under another name. The copy has room for an expiry if the source has one, but the expiry is not set.</summary>
-    private static KeyValueMemoryBlock Copy(KeyValueMemoryBlock source, ReadOnlySpan<byte> key, NativeHeap heap, KeyHasher hasher)
+    internal static KeyValueMemoryBlock Copy(KeyValueMemoryBlock source, ReadOnlySpan<byte> key, NativeHeap heap, KeyHasher hasher)
     {
         var copy = KeyValueMemoryBlock.Create(heap, key, source.ValueLength, source.ValueLength, source.HasExpiry);
         copy.CopyMetadataFrom(source);

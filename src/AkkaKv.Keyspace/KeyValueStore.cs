@@ -2,6 +2,8 @@ using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Keyspace.Table;
+using AkkaKv.Keyspace.Undo;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Keyspace;
 
@@ -44,6 +46,7 @@ public sealed class KeyValueStore : IDisposable
         _hasher = new KeyHasher(hashSeed);
         HashSeed = hashSeed;
         _memory = new StoreMemory(_heaps, guarded);
+        Undo = new UndoLog(this, _heaps);
         _databases = new Database[databaseCount];
         for (var i = 0; i < databaseCount; i++)
         {
@@ -80,6 +83,9 @@ public sealed class KeyValueStore : IDisposable
             }
         }
     }
+
+    /// <summary>Takes changes back. It costs nothing while it is closed.</summary>
+    public UndoLog Undo { get; }
 
     /// <summary>The size limits of compact encodings.</summary>
     public EncodingLimits Limits { get; } = new();
@@ -299,6 +305,7 @@ public sealed class KeyValueStore : IDisposable
     /// <summary>Swaps the contents of two databases (SWAPDB). The <see cref="Database"/> objects keep their numbers.</summary>
     public void Swap(int a, int b)
     {
+        CheckUndoIsClosed();
         var (first, second) = (_databases[a], _databases[b]);
         (first.Contents, second.Contents) = (second.Contents, first.Contents);
     }
@@ -358,6 +365,7 @@ public sealed class KeyValueStore : IDisposable
     /// <summary>Removes all keys of all databases at once, whatever their number; the caller frees the memory (FLUSHALL ASYNC).</summary>
     public MemoryPendingFree ClearDetached()
     {
+        CheckUndoIsClosed();
         var old = Detach();
         CreateEmptyDatabases();
         return old;
@@ -406,6 +414,7 @@ public sealed class KeyValueStore : IDisposable
     /// <inheritdoc cref="Database.ClearDetached"/>
     internal MemoryPendingFree? Flush(Database flushed)
     {
+        CheckUndoIsClosed();
         if (Array.TrueForAll(_databases, database => database == flushed || database.Count == 0))
         {
             return ClearDetached();
@@ -457,6 +466,8 @@ public sealed class KeyValueStore : IDisposable
         _memory.Detach();
         return new MemoryPendingFree(_memory, Array.ConvertAll(_databases, static database => database.Contents));
     }
+
+    private void CheckUndoIsClosed() => Invariant.Check(!Undo.IsOpen, "No database is flushed or swapped in a run that may be undone.");
 
     private void CreateEmptyDatabases()
     {

@@ -1,3 +1,5 @@
+using AkkaKv.Keyspace.Undo;
+
 namespace AkkaKv.Keyspace.Memory;
 
 /// <summary>
@@ -18,6 +20,9 @@ internal sealed class SharedHeapState(NativeMemorySource source, MemoryReserve? 
     /// The number of removed values that wait to be freed, in all of the store's heaps. It is a running sum because the keyspace thread reads it very often.
     /// </summary>
     public long ReclaimCount { get; set; }
+
+    /// <summary>The store's undo log while it is open.</summary>
+    public UndoLog? Undo { get; set; }
 
     /// <summary>The initial LRU or LFU eviction data of newly created keys.</summary>
     public uint NewEntryClock { get; set; }

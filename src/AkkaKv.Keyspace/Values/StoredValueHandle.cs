@@ -1,6 +1,7 @@
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Table;
+using AkkaKv.Keyspace.Undo;
 
 namespace AkkaKv.Keyspace.Values;
 
@@ -54,13 +55,28 @@ internal readonly unsafe struct StoredValueHandle(DatabaseContents contents, Has
     public byte* Address => Block.ValueAddress;
 
     /// <summary>
-    /// Call before each change: saves the current value for snapshots that have not visited it. Only afterwards is the value's memory safe to write.
+    /// Call before each change: saves the current value for snapshots and for the undo log. Only afterwards is the value's memory safe to write.
     /// </summary>
     public void BeginChange()
     {
         var entry = Block;
         contents.Marks.BeforeChange(entry);
         Heap.FlatValues.BeforeChange(entry);
+        contents.Undo?.BeforeChange(contents, entry);
+    }
+
+    /// <summary>
+    /// Like <see cref="BeginChange"/>, but the undo log does not copy a value of several blocks. If it is returned, the caller records what it changes.
+    /// </summary>
+    public UndoLog? BeginPartialChange() => BeginPartialChange(Block.IsStructured);
+
+    /// <summary>The same, for a type that can also record parts of one long block.</summary>
+    public UndoLog? BeginPartialChange(bool isLarge)
+    {
+        var entry = Block;
+        contents.Marks.BeforeChange(entry);
+        Heap.FlatValues.BeforeChange(entry);
+        return contents.Undo?.BeforePartialChange(contents, entry, isLarge);
     }
 
     /// <summary>

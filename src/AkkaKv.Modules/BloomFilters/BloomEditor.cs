@@ -49,7 +49,7 @@ public readonly unsafe struct BloomEditor
             return View.IsScaling ? FilterInsertResult.NeedsLayer : FilterInsertResult.Full;
         }
 
-        _location.BeginChange();
+        _location.BeginPartialChange()?.SaveBits(root, hash);
         layer->Shape.SetAll(layer->Data, hash);
         layer->Shape.Layer.Items++;
         root->Items++;

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Undo;
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Modules.Filters;
@@ -8,7 +9,7 @@ using AkkaKv.Modules.Filters;
 namespace AkkaKv.Modules.BloomFilters;
 
 /// <summary>Implements the per-type operations, such as saving and loading, for Bloom filters.</summary>
-internal sealed class BloomTypeOperations() : FilterTypeOperations<BloomLayerBitAccessor>("MBbloom--", version: 4)
+internal sealed class BloomTypeOperations() : FilterTypeOperations<BloomLayerBitAccessor>("MBbloom--", version: 4), IPartialUndoOperations
 {
     // The versions of RedisBloom's RDB encoding in which each saved field of a Bloom filter first appeared.
     private const int VersionWithBits = 1;
@@ -57,6 +58,8 @@ internal sealed class BloomTypeOperations() : FilterTypeOperations<BloomLayerBit
             throw;
         }
     }
+
+    public void Undo(Database database, KeyValueEntry entry, UndoRecord record) => BloomUndo.Apply(entry, record);
 
     protected override bool SaveUpToLayer(KeyValueEntry entry, int index, ModuleFieldWriter fields)
     {

@@ -33,7 +33,7 @@ public readonly ref struct CountMinEditor
     /// <param name="increment">The amount to add to the item's count; not negative.</param>
     public uint Add(ReadOnlySpan<byte> item, long increment)
     {
-        _location.BeginChange();
+        _location.BeginPartialChange(isLarge: true)?.SaveCounters(View, item);
         var sketch = View;
         var least = uint.MaxValue;
         for (var row = 0; row < sketch.Depth; row++)

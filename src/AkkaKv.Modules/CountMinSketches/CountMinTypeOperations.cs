@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Snapshots;
+using AkkaKv.Keyspace.Undo;
 using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Modules.CountMinSketches;
@@ -8,7 +9,7 @@ namespace AkkaKv.Modules.CountMinSketches;
 /// <summary>
 /// Loads, saves and digests count-min sketches. An RDB file stores a sketch's width, depth and total count, followed by all its counters in one string.
 /// </summary>
-internal sealed class CountMinTypeOperations() : ModuleTypeOperations("CMSk-TYPE", version: 0)
+internal sealed class CountMinTypeOperations() : ModuleTypeOperations("CMSk-TYPE", version: 0), IPartialUndoOperations
 {
     public override DataType Type => ModuleTypes.CountMin;
 
@@ -30,6 +31,8 @@ internal sealed class CountMinTypeOperations() : ModuleTypeOperations("CMSk-TYPE
         sketch.Head.Total = total;
         counters.CopyTo(MemoryMarshal.AsBytes(sketch.Counters));
     }
+
+    public void Undo(Database database, KeyValueEntry entry, UndoRecord record) => CountMinUndo.Apply(entry, record);
 
     internal override void Digest(KeyValueEntry entry, ref ValueDigest digest) => digest.Mix(entry.Block.Value);
 

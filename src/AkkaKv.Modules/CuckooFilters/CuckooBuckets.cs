@@ -49,7 +49,7 @@ internal readonly unsafe struct CuckooBuckets(uint count, int size)
     /// Inserts an item whose two cuckoo filter buckets are full, by evicting a fingerprint to its alternate bucket, which may evict another. Victims are chosen
     /// round-robin, not at random, so that replicas get the same result. If no free position is reached, undoes all moves and returns false.
     /// </summary>
-    public bool TryDisplace(byte* data, CuckooItem item, int movesMax)
+    public bool TryDisplace(byte* data, CuckooItem item, int movesMax, out CuckooDisplacement displacement)
     {
         for (var move = 0; move < movesMax; move++)
         {
@@ -62,15 +62,22 @@ internal readonly unsafe struct CuckooBuckets(uint count, int size)
             }
 
             *slot = item.Fingerprint;
+            displacement = new CuckooDisplacement(item, move + 1, slot - data);
             return true;
         }
 
-        for (var move = movesMax - 1; move >= 0; move--)
+        MoveBack(data, item, movesMax);
+        displacement = default;
+        return false;
+    }
+
+    /// <summary>Undoes the moves of <see cref="TryDisplace"/>, given the item that was evicted last.</summary>
+    public void MoveBack(byte* data, CuckooItem item, int moves)
+    {
+        for (var move = moves - 1; move >= 0; move--)
         {
             item = Exchange(data, item with { Home = item.Alternative }, move);
         }
-
-        return false;
     }
 
     /// <summary>Swaps an item's fingerprint with one in the item's first cuckoo filter bucket, and returns the evicted fingerprint.</summary>
@@ -97,3 +104,6 @@ internal readonly unsafe struct CuckooBuckets(uint count, int size)
         return null;
     }
 }
+
+/// <summary>How an insertion has made room: the item that it evicted last, the number of evictions, and where in the layer that item is now.</summary>
+internal readonly record struct CuckooDisplacement(CuckooItem Last, int Moves, long Offset);

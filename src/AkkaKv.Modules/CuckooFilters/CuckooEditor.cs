@@ -1,4 +1,5 @@
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Keyspace.Undo;
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Modules.Filters;
 
@@ -36,15 +37,15 @@ public readonly unsafe struct CuckooEditor
             return FilterInsertResult.Present;
         }
 
-        _location.BeginChange();
+        var undo = _location.BeginPartialChange();
         var root = Root;
-        var newest = root->Chain.Newest;
         var slot = View.FindNewest(hashed, CuckooBuckets.Free);
         if (slot != null)
         {
+            undo?.SaveSlot(root, slot);
             *slot = hashed.Fingerprint;
         }
-        else if (!newest->Shape.TryDisplace(newest->Data, hashed, root->IterationsMax))
+        else if (!TryDisplace(hashed, undo))
         {
             return root->Expansion == 0 ? FilterInsertResult.Full : FilterInsertResult.NeedsLayer;
         }
@@ -63,7 +64,7 @@ public readonly unsafe struct CuckooEditor
             return false;
         }
 
-        _location.BeginChange();
+        _location.BeginPartialChange()?.SaveSlot(Root, slot);
         var root = Root;
         *slot = CuckooBuckets.Free;
         root->Items--;
@@ -160,5 +161,18 @@ public readonly unsafe struct CuckooEditor
         }
 
         return false;
+    }
+
+    private bool TryDisplace(CuckooItem item, UndoLog? undo)
+    {
+        var record = undo?.ReserveDisplacement() ?? default;
+        var newest = Root->Chain.Newest;
+        var isStored = newest->Shape.TryDisplace(newest->Data, item, Root->IterationsMax, out var displacement);
+        if (record.Exists)
+        {
+            record.State<CuckooDisplacement>() = displacement;
+        }
+
+        return isStored;
     }
 }

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Undo;
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Modules.Filters;
@@ -7,7 +8,7 @@ using AkkaKv.Modules.Filters;
 namespace AkkaKv.Modules.CuckooFilters;
 
 /// <summary>Implements the per-type operations, such as saving and loading, for cuckoo filters.</summary>
-internal sealed class CuckooTypeOperations() : FilterTypeOperations<CuckooBuckets>("MBbloomCF", version: 4)
+internal sealed class CuckooTypeOperations() : FilterTypeOperations<CuckooBuckets>("MBbloomCF", version: 4), IPartialUndoOperations
 {
     // The first RDB encoding version that saves a cuckoo filter's parameters. Before it, all filters had the same parameters.
     private const int VersionWithParameters = 4;
@@ -58,6 +59,8 @@ internal sealed class CuckooTypeOperations() : FilterTypeOperations<CuckooBucket
             throw;
         }
     }
+
+    public void Undo(Database database, KeyValueEntry entry, UndoRecord record) => CuckooUndo.Apply(entry, record);
 
     protected override bool SaveUpToLayer(KeyValueEntry entry, int index, ModuleFieldWriter fields)
     {

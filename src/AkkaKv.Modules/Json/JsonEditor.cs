@@ -49,7 +49,7 @@ public readonly unsafe struct JsonEditor
     /// <summary>Replaces the JSON value at a location. An empty location replaces the whole document.</summary>
     public void Replace(ReadOnlySpan<int> location, JsonValue value)
     {
-        _location.BeginChange();
+        JsonUndo.BeforeChange(_location, location);
         if (location.IsEmpty)
         {
             ReplaceDocument(value);
@@ -82,7 +82,7 @@ public readonly unsafe struct JsonEditor
     public void AddMember(ReadOnlySpan<int> location, ReadOnlySpan<byte> name, JsonValue value)
     {
         Debug.Assert(!At(location).TryGetMember(name, out _, out _));
-        _location.BeginChange();
+        JsonUndo.BeforeAddMember(_location, location, name);
         var packed = value.Packed;
         var size = (long)JsonBinaryFormat.StringHeadSize(name.Length) + name.Length + packed.Length;
         var target = FindContainer(location, JsonKind.Object, size);
@@ -109,7 +109,7 @@ public readonly unsafe struct JsonEditor
     /// <summary>Inserts values into an array before the element at <paramref name="index"/>, or at its end if that is its length.</summary>
     public void Insert(ReadOnlySpan<int> location, int index, ReadOnlySpan<JsonValue> values)
     {
-        _location.BeginChange();
+        JsonUndo.BeforeInsert(_location, location, index);
         var size = 0L;
         foreach (var value in values)
         {
@@ -140,7 +140,7 @@ public readonly unsafe struct JsonEditor
     /// <summary>Removes consecutive elements of an array.</summary>
     public void RemoveRange(ReadOnlySpan<int> location, int start, int count)
     {
-        _location.BeginChange();
+        JsonUndo.BeforeRemove(_location, location, start, count);
         var target = FindContainer(location, JsonKind.Array, 0);
         if (JsonBinaryFormat.IsTable(target.Value))
         {
@@ -155,7 +155,15 @@ public readonly unsafe struct JsonEditor
     /// <summary>Removes the array elements or object members at the given positions, which must ascend strictly.</summary>
     public void RemoveChildren(ReadOnlySpan<int> location, ReadOnlySpan<int> positions)
     {
-        _location.BeginChange();
+        if (positions is [var only])
+        {
+            JsonUndo.BeforeRemove(_location, location, only, count: 1);
+        }
+        else
+        {
+            JsonUndo.BeforeChange(_location, location);
+        }
+
         var target = JsonEditTarget.Find(_location.Block, location);
         if (JsonBinaryFormat.IsTable(target.Value))
         {
@@ -179,7 +187,7 @@ public readonly unsafe struct JsonEditor
     /// <summary>Appends valid UTF-8 to a JSON string in the document.</summary>
     public void AppendText(ReadOnlySpan<int> location, ReadOnlySpan<byte> text)
     {
-        _location.BeginChange();
+        JsonUndo.BeforeChange(_location, location);
         var target = JsonEditTarget.Find(_location.Block, location);
         ThrowIfNot(target, JsonKind.String);
         var oldLength = JsonBinaryFormat.TextOf(target.Value).Length;

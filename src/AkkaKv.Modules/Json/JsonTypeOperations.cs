@@ -2,6 +2,7 @@ using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Keyspace.Table;
+using AkkaKv.Keyspace.Undo;
 using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Modules.Json;
@@ -10,7 +11,7 @@ namespace AkkaKv.Modules.Json;
 /// The type-specific operations for JSON documents, such as loading and saving. Documents are saved as text (encoding version 3), which every Redis 8 and
 /// Valkey can load, although Redis 8.8 itself saves CBOR (version 4).
 /// </summary>
-internal sealed unsafe class JsonTypeOperations() : ModuleTypeOperations("ReJSON-RL", TextVersion), IFlatStructureOperations
+internal sealed unsafe class JsonTypeOperations() : ModuleTypeOperations("ReJSON-RL", TextVersion), IFlatStructureOperations, IPartialUndoOperations
 {
     private const int TreeVersion = 0;
     private const int TextAndIndexVersion = 2;
@@ -88,6 +89,8 @@ internal sealed unsafe class JsonTypeOperations() : ModuleTypeOperations("ReJSON
         var budget = CompactionCursor.BlocksPerStep;
         return new JsonBlockAllocator(heap, LargeJsonHeader.Of(entry)).CompactSome(entry.ValueAddress, cursor.Path, depth: 0, ref budget);
     }
+
+    public void Undo(Database database, KeyValueEntry entry, UndoRecord record) => JsonUndo.Apply(database, entry, record);
 
     internal override void Digest(KeyValueEntry entry, ref ValueDigest digest)
     {

@@ -52,13 +52,13 @@ internal unsafe struct SuggestionPages
     /// <summary>Adds a suggestion to a key, or replaces the one with its text.</summary>
     public static void Put(Database database, KeyValueEntry entry, scoped Suggestion suggestion)
     {
-        database.LocationOf(entry).BeginChange();
+        database.LocationOf(entry).BeginPartialChange()?.SaveSuggestion(Of(entry), suggestion);
         Of(entry.Block).Put(database.Contents.Heap, suggestion);
     }
 
     public static void Remove(Database database, KeyValueEntry entry, SuggestionPosition position)
     {
-        database.LocationOf(entry).BeginChange();
+        database.LocationOf(entry).BeginPartialChange()?.SaveSuggestion(Of(entry), Of(entry).At(position));
         Of(entry.Block).Remove(database.Contents.Heap, position);
     }
 

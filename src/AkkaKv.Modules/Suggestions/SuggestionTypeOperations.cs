@@ -3,13 +3,14 @@ using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Keyspace.Table;
+using AkkaKv.Keyspace.Undo;
 using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Modules.Sketches;
 
 namespace AkkaKv.Modules.Suggestions;
 
 /// <summary>The operations of keys of suggestions. A file has their number, and then the text, score and payload of each. Strings end in a zero byte.</summary>
-internal sealed unsafe class SuggestionTypeOperations() : ModuleTypeOperations("trietype0", version: 1), IFlatStructureOperations
+internal sealed unsafe class SuggestionTypeOperations() : ModuleTypeOperations("trietype0", version: 1), IFlatStructureOperations, IPartialUndoOperations
 {
     public override DataType Type => ModuleTypes.Suggestions;
 
@@ -83,6 +84,8 @@ internal sealed unsafe class SuggestionTypeOperations() : ModuleTypeOperations("
         cursor.Advance(end < value.Pages.Length ? (ulong)end : 0);
         return cursor.Part > 0;
     }
+
+    public void Undo(Database database, KeyValueEntry entry, UndoRecord record) => SuggestionUndo.Apply(database, entry, record);
 
     internal override void Digest(KeyValueEntry entry, ref ValueDigest digest)
     {

@@ -169,7 +169,8 @@ internal unsafe struct ChunkList
         }
     }
 
-    private void Insert(int index, ReadOnlySpan<SampleChunk> chunks)
+    /// <summary>Takes over chunks that belong before an index, after <see cref="Reserve"/>.</summary>
+    public void Insert(int index, ReadOnlySpan<SampleChunk> chunks)
     {
         if (chunks.IsEmpty)
         {

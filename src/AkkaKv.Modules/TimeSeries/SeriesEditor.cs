@@ -1,5 +1,6 @@
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Undo;
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Modules.Sketches;
 
@@ -21,11 +22,13 @@ internal enum PutOutcome
 internal readonly unsafe struct SeriesEditor
 {
     private readonly DatabaseContents _contents;
+    private readonly KeyValueMemoryBlock _entry;
     private readonly SeriesHeader* _header;
 
     public SeriesEditor(Database database, KeyValueEntry entry)
     {
-        database.LocationOf(entry).BeginChange();
+        database.LocationOf(entry).BeginPartialChange()?.SaveRules(SeriesHeader.Of(entry.Block));
+        _entry = entry.Block;
         _contents = database.Contents;
         _header = SeriesHeader.Of(entry.Block);
         View = new SeriesView(entry);
@@ -34,6 +37,8 @@ internal readonly unsafe struct SeriesEditor
     public SeriesView View { get; }
 
     public Span<CompactionRule> Rules => _header->Rules;
+
+    private UndoLog? Undo => _contents.Undo?.BeforePartialChange(_contents, _entry, isLarge: true);
 
     private NativeHeap Heap => _contents.Heap;
 
@@ -64,7 +69,7 @@ internal readonly unsafe struct SeriesEditor
         return database.Create(key, ModuleTypes.TimeSeries, ValueLayout.Structured, new ReadOnlySpan<byte>(header, sizeof(SeriesHeader))).Entry;
     }
 
-    public void SetSettings(in SeriesSettings settings) => _header->Settings = settings;
+    public void SetSettings(in SeriesSettings settings) => EditDefinition()->Settings = settings;
 
     public void SetLabels(LabelSet labels)
     {
@@ -72,7 +77,7 @@ internal readonly unsafe struct SeriesEditor
         index.Remove(View);
         try
         {
-            _header->SetLabels(Heap, labels.Bytes);
+            EditDefinition()->SetLabels(Heap, labels.Bytes);
         }
         finally
         {
@@ -80,24 +85,26 @@ internal readonly unsafe struct SeriesEditor
         }
     }
 
-    public void SetSource(ReadOnlySpan<byte> key) => _header->Source.Replace(Heap, key);
+    public void SetSource(ReadOnlySpan<byte> key) => EditDefinition()->Source.Replace(Heap, key);
 
-    public void ClearSource() => _header->Source.Free(Heap);
+    public void ClearSource() => EditDefinition()->Source.Free(Heap);
 
     public void AddRule(ReadOnlySpan<byte> destination, Aggregator aggregator, BucketGrid grid) =>
-        _header->AddRule(Heap, destination, new CompactionRule { Aggregator = aggregator, Grid = grid, OpenBucket = CompactionRule.NoBucket });
+        EditDefinition()->AddRule(Heap, destination, new CompactionRule { Aggregator = aggregator, Grid = grid, OpenBucket = CompactionRule.NoBucket });
 
-    public void RemoveRule(int index) => _header->RemoveRule(Heap, index);
+    public void RemoveRule(int index) => EditDefinition()->RemoveRule(Heap, index);
 
-    public void RedirectRule(int index, ReadOnlySpan<byte> destination) => Rules[index].Destination.Replace(Heap, destination);
+    public void RedirectRule(int index, ReadOnlySpan<byte> destination) => EditDefinition()->Rules[index].Destination.Replace(Heap, destination);
 
     public PutOutcome Put(Sample sample, DuplicatePolicy policy)
     {
+        Undo?.SaveChunks(Chunks, sample.Time, sample.Time);
         var last = View.Last;
         if (View.IsEmpty || sample.Time > last.Time)
         {
             if (Chunks.Append(Heap, sample, View.Settings))
             {
+                Undo?.SaveChunks(Chunks, long.MinValue, View.VisibleFrom);
                 Chunks.Remove(Heap, 0, Chunks.IndexOf(View.VisibleFrom));
             }
 
@@ -113,6 +120,7 @@ internal readonly unsafe struct SeriesEditor
     /// <summary>Removes the samples between two times, which are both included. Returns their number.</summary>
     public long Remove(long from, long to)
     {
+        Undo?.SaveChunks(Chunks, from, to);
         var (before, first) = (Chunks.SampleCount, Chunks.IndexOf(from));
         if (first < Chunks.Count && Chunks.All[first].FirstTime < from)
         {
@@ -145,6 +153,12 @@ internal readonly unsafe struct SeriesEditor
         DuplicatePolicy.Sum => old + value,
         _ => null,
     };
+
+    private SeriesHeader* EditDefinition()
+    {
+        _contents.Undo?.BeforeChange(_contents, _entry);
+        return _header;
+    }
 
     private bool TryMerge(Sample sample, DuplicatePolicy policy)
     {

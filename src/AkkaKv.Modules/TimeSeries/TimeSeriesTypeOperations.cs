@@ -3,6 +3,7 @@ using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Keyspace.Table;
+using AkkaKv.Keyspace.Undo;
 using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Modules.TimeSeries;
@@ -12,7 +13,8 @@ namespace AkkaKv.Modules.TimeSeries;
 /// Unlike Redis's, a DUMP has the rules and the source, so slot moves and restores need no other form. Such a link is harmless under another name, because it
 /// is in force only while both ends name each other.
 /// </remarks>
-internal sealed unsafe class TimeSeriesTypeOperations() : ModuleTypeOperations("TSDB-TYPE", version: 9), IFlatStructureOperations, IIndexedValueOperations
+internal sealed unsafe class TimeSeriesTypeOperations()
+    : ModuleTypeOperations("TSDB-TYPE", version: 9), IFlatStructureOperations, IIndexedValueOperations, IPartialUndoOperations
 {
     private const int DigestedSamplesMax = 256;
 
@@ -80,6 +82,8 @@ internal sealed unsafe class TimeSeriesTypeOperations() : ModuleTypeOperations("
         cursor.Advance(end < header->Chunks.Count ? (ulong)end : 0);
         return cursor.Part > 0;
     }
+
+    public void Undo(Database database, KeyValueEntry entry, UndoRecord record) => SeriesUndo.Apply(database, entry, record);
 
     internal override void Digest(KeyValueEntry entry, ref ValueDigest digest)
     {

@@ -30,11 +30,18 @@ public readonly unsafe struct VectorSetEditor
     {
         var graph = &Root->Graph;
         var encoded = HnswGraphSearch.Current.QueryOf(graph->Format, vector);
+        return AddEncoded(name, graph->VectorOf(encoded), encoded->Scale, ef, attributes);
+    }
+
+    /// <summary>Like <see cref="Add"/>, for a vector in the form in which the set stores it.</summary>
+    internal bool AddEncoded(ReadOnlySpan<byte> name, ReadOnlySpan<byte> stored, VectorScaleFactors scale, int ef, ReadOnlySpan<byte> attributes)
+    {
         var exists = View.TryFind(name, out var old);
+        _location.BeginPartialChange()?.SaveElement(Root, name);
         using var change = new VectorSetEditScope(_location);
         var node = Blocks.Graph.Allocate(HnswGraphEditor.LevelOf(MurmurHash.Of64(name, seed: 1)));
-        node->Scale = encoded->Scale;
-        graph->VectorOf(encoded).CopyTo(graph->VectorOf(node));
+        node->Scale = scale;
+        stored.CopyTo(Root->Graph.VectorOf(node));
         if (exists)
         {
             Replace(old.Node, node, attributes);
@@ -57,6 +64,7 @@ public readonly unsafe struct VectorSetEditor
             return false;
         }
 
+        _location.BeginPartialChange()?.SaveAttributes(Root, element);
         using var change = new VectorSetEditScope(_location);
         Blocks.SetAttributes(VectorSetElementData.Of(element.Node), attributes);
         return true;
@@ -70,6 +78,7 @@ public readonly unsafe struct VectorSetEditor
             return false;
         }
 
+        _location.BeginPartialChange()?.SaveElement(Root, name);
         using var change = new VectorSetEditScope(_location);
         Blocks.Remove(element.Node);
         return true;
@@ -78,6 +87,7 @@ public readonly unsafe struct VectorSetEditor
     /// <summary>Adds a migrated element with its original graph links, from a VLOAD record that has passed <see cref="VectorSetElementRecord.Fits"/>.</summary>
     internal void Append(ReadOnlySpan<byte> name, ReadOnlySpan<byte> attributes, VectorSetElementRecord record)
     {
+        _location.BeginChange();
         using var change = new VectorSetEditScope(_location);
         var node = record.Allocate(&Root->Graph, Blocks.Graph);
         Blocks.AddName(node, name, attributes);
@@ -108,8 +118,7 @@ public readonly unsafe struct VectorSetEditor
     }
 
     /// <summary>
-    /// Wraps one change to a vector set. It first lets running snapshots copy the set, and on disposal updates the set's memory usage, even if the change
-    /// failed.
+    /// Wraps one change to a vector set. On disposal it updates the set's memory usage, even if the change failed.
     /// </summary>
     private readonly ref struct VectorSetEditScope
     {
@@ -118,7 +127,6 @@ public readonly unsafe struct VectorSetEditor
 
         public VectorSetEditScope(StoredValueHandle location)
         {
-            location.BeginChange();
             _location = location;
             _usedBefore = location.Heap.UsedBytes;
         }

@@ -3,6 +3,7 @@ using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Keyspace.Table;
+using AkkaKv.Keyspace.Undo;
 using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Modules.Sketches;
 using AkkaKv.Modules.Vectors;
@@ -10,7 +11,7 @@ using AkkaKv.Modules.Vectors;
 namespace AkkaKv.Modules.VectorSets;
 
 /// <summary>Implements the per-type operations, such as saving and loading, for vector sets.</summary>
-internal sealed unsafe class VectorSetTypeOperations() : ModuleTypeOperations("vectorset", 0), IFlatStructureOperations
+internal sealed unsafe class VectorSetTypeOperations() : ModuleTypeOperations("vectorset", 0), IFlatStructureOperations, IPartialUndoOperations
 {
     // A vector set of more than this many bytes is migrated one element at a time. RESTORE cannot carry the largest sets, and blocks the target server while it
     // loads one.
@@ -47,6 +48,8 @@ internal sealed unsafe class VectorSetTypeOperations() : ModuleTypeOperations("v
 
     public bool CompactSome(KeyValueMemoryBlock entry, NativeHeap heap, KeyHasher hasher, CompactionCursor cursor) =>
         new VectorSetAllocator(VectorSetHeader.Of(entry), heap).CompactSome(cursor);
+
+    public void Undo(Database database, KeyValueEntry entry, UndoRecord record) => VectorSetUndo.Apply(database, entry, record);
 
     /// <summary>
     /// A vector set's digest omits the HNSW graph, because Redis assigns graph levels at random, so two sets with the same elements can have different graphs.

@@ -31,6 +31,7 @@ internal static class BitFieldCommands
         context.Reply.Array(request.Steps.Count);
         foreach (BitFieldSubcommand step in request.Steps)
         {
+            context.Database.BeforeStringWrite(key, BitmapValue.BytesOf(step.Offset, bitCount: 64));
             changed |= Execute(context, value, step);
         }
 

@@ -99,11 +99,11 @@ internal static class StringCommandHelpers
 
     /// <summary>
     /// Opens a string of <paramref name="length"/> bytes for editing in place. A missing key is created, and added bytes are zero. The handler must signal the
-    /// change itself.
+    /// change itself. If <paramref name="written"/> is given, it must change no other existing byte.
     /// </summary>
-    public static Span<byte> OpenString(this CommandContext context, ReadOnlySpan<byte> key, int length)
+    public static Span<byte> OpenString(this CommandContext context, ReadOnlySpan<byte> key, int length, Range? written = null)
     {
-        Span<byte> value = context.Database.ResizeString(key, length);
+        Span<byte> value = context.Database.ResizeString(key, length, written);
         context.Touch(context.Database.Find(key));
         return value;
     }

@@ -7,6 +7,7 @@ public readonly unsafe struct ArrayEditor
 {
     private readonly ArrayHeader* _header;
     private readonly NativeHeap _heap;
+    private readonly StoredValueHandle _location;
 
     /// <summary>Opens the array of a key, which it creates if the entry does not exist.</summary>
     public ArrayEditor(Database database, ReadOnlySpan<byte> key, KeyValueEntry entry)
@@ -16,7 +17,7 @@ public readonly unsafe struct ArrayEditor
 
     internal ArrayEditor(StoredValueHandle location)
     {
-        location.BeginChange();
+        _location = location;
         _header = ArrayHeader.Of(location.Block);
         _heap = location.Heap;
     }
@@ -27,13 +28,25 @@ public readonly unsafe struct ArrayEditor
     internal static byte[] EmptyHeader { get; } = new byte[sizeof(ArrayHeader)];
 
     /// <summary>Stores a value, and returns whether its index was empty.</summary>
-    public bool Set(ulong index, ReadOnlySpan<byte> value) => new ArrayTree(_header, _heap).Set(index, value);
+    public bool Set(ulong index, ReadOnlySpan<byte> value)
+    {
+        _location.BeginPartialChange()?.SaveIndex(View, index);
+        return new ArrayTree(_header, _heap).Set(index, value);
+    }
 
     /// <summary>Removes the elements between two indexes, which are both included. Returns their number.</summary>
-    public long Remove(ulong low, ulong high) => new ArrayTree(_header, _heap).Remove(low, high);
+    public long Remove(ulong low, ulong high)
+    {
+        _location.BeginPartialChange()?.SaveElements(View, low, high);
+        return new ArrayTree(_header, _heap).Remove(low, high);
+    }
 
     /// <summary>Sets the index that ARINSERT writes next.</summary>
-    public void Seek(ulong next) => _header->Next = next;
+    public void Seek(ulong next)
+    {
+        _location.BeginPartialChange()?.SaveCursor(View);
+        _header->Next = next;
+    }
 
     /// <summary>
     /// Treats the array as a ring whose newest element is at an index, and keeps only its newest elements, up to a count or the first hole. They move to the
@@ -41,6 +54,7 @@ public readonly unsafe struct ArrayEditor
     /// </summary>
     public void KeepNewest(ulong newest, ulong countMax)
     {
+        _location.BeginChange();
         var (old, length) = (View, View.Length);
         var (oldest, count) = (newest, 0UL);
         for (var index = newest; count < countMax && old.TryGet(index, out _); index = (index == 0 ? length : index) - 1)

@@ -3,12 +3,13 @@ using System.Runtime.InteropServices;
 using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Keyspace.Table;
+using AkkaKv.Keyspace.Undo;
 using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.Arrays;
 
 /// <summary>The operations of arrays. Files hold the count, the last inserted index if there is one, and each element's index, tag and value.</summary>
-internal sealed unsafe class ArrayTypeOperations : ValueTypeOperations, IFlatStructureOperations
+internal sealed unsafe class ArrayTypeOperations : ValueTypeOperations, IFlatStructureOperations, IPartialUndoOperations
 {
     /// <summary>The tag of a value that is saved as a string. Redis chooses its own form when it loads one.</summary>
     public const ulong TextTag = 0;
@@ -79,6 +80,8 @@ internal sealed unsafe class ArrayTypeOperations : ValueTypeOperations, IFlatStr
         cursor.Advance(hasLeaf ? (elements.Index | (ArrayNode.Width - 1UL)) + 1 : 0);
         return cursor.Part > 0;
     }
+
+    public void Undo(Database database, KeyValueEntry entry, UndoRecord record) => ArrayUndo.Apply(database, entry, record);
 
     internal override bool IsExpanded(KeyValueEntry entry) => false;
 

@@ -38,7 +38,7 @@ public readonly unsafe ref struct HashEditor
     /// <summary>Sets a hash field's value. Returns whether the field is new.</summary>
     public bool Set(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value, bool keepsExpiry)
     {
-        _location.BeginChange();
+        _location.BeginPartialChange()?.SaveField(View, field);
         if (_location.Block.HasExpiringFields)
         {
             return SetAmongExpiring(field, value, keepsExpiry);
@@ -63,7 +63,7 @@ public readonly unsafe ref struct HashEditor
     /// <summary>Removes a hash field. False if the field does not exist.</summary>
     public bool Remove(ReadOnlySpan<byte> field)
     {
-        _location.BeginChange();
+        _location.BeginPartialChange()?.SaveField(View, field);
         if (_location.Block.HasExpiringFields)
         {
             return RemoveAmongExpiring(field);
@@ -96,7 +96,7 @@ public readonly unsafe ref struct HashEditor
             return false;
         }
 
-        _location.BeginChange();
+        _location.BeginPartialChange()?.SaveField(View, field);
         var next = View.NextFieldExpiryMs;
         if (!_location.Block.HasExpiringFields)
         {
@@ -143,7 +143,7 @@ public readonly unsafe ref struct HashEditor
             return 0;
         }
 
-        _location.BeginChange();
+        var undo = _location.BeginPartialChange();
         var next = View.NextFieldExpiryMs;
         if (View.IsPacked)
         {
@@ -160,6 +160,7 @@ public readonly unsafe ref struct HashEditor
             for (var i = 0; i < count; i++)
             {
                 var field = ExpiringTable.NextExpiring;
+                undo?.SaveField(View, field.Key);
                 expired(ref state, new HashField(field));
                 ExpiringTable.Remove(field.Key);
             }

@@ -2,6 +2,7 @@ using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Keyspace.Table;
+using AkkaKv.Keyspace.Undo;
 using AkkaKv.Keyspace.Values.Packed;
 using AkkaKv.Keyspace.Values.SortedSets;
 using AkkaKv.Keyspace.Values.Types;
@@ -9,7 +10,7 @@ using AkkaKv.Keyspace.Values.Types;
 namespace AkkaKv.Keyspace.Values.Hashes;
 
 /// <summary>Implements the per-type operations, such as saving and freeing, for hashes with and without expiring fields.</summary>
-internal sealed unsafe class HashTypeOperations : HashTableValueOperations, ICollectionOperations
+internal sealed unsafe class HashTypeOperations : HashTableValueOperations, ICollectionOperations, IPartialUndoOperations
 {
     public override DataType Type => DataType.Hash;
 
@@ -104,6 +105,8 @@ internal sealed unsafe class HashTypeOperations : HashTableValueOperations, ICol
     public StoredValueHandle CreateEmpty(Database database, ReadOnlySpan<byte> key) => database.Create(key, Type, ValueLayout.Packed, Listpack.Empty);
 
     public void Reserve(StoredValueHandle location, long count, long room, EncodingLimits limits) => new HashEditor(location).Reserve(room);
+
+    public void Undo(Database database, KeyValueEntry entry, UndoRecord record) => HashUndo.Apply(database, entry, record);
 
     internal override bool IsExpanded(KeyValueEntry entry) => !entry.IsCompact;
 

@@ -36,7 +36,7 @@ public readonly unsafe ref struct ListEditor
     /// <summary>Adds an element at the front of the list.</summary>
     public void PushFirst(ReadOnlySpan<byte> bytes)
     {
-        _location.BeginChange();
+        _location.BeginPartialChange()?.SaveInsertion(Root, index: 0);
         var element = CollectionElement.Canonical(bytes);
         if (IsPacked && KeepsPacked(ListpackEntry.Size(element), isAtFront: true))
         {
@@ -53,7 +53,7 @@ public readonly unsafe ref struct ListEditor
     /// <summary>Appends an element to the list.</summary>
     public void PushLast(ReadOnlySpan<byte> bytes)
     {
-        _location.BeginChange();
+        _location.BeginPartialChange()?.SaveInsertion(Root, Root->Count);
         var element = CollectionElement.Canonical(bytes);
         if (IsPacked && KeepsPacked(ListpackEntry.Size(element), isAtFront: false))
         {
@@ -70,7 +70,7 @@ public readonly unsafe ref struct ListEditor
     /// <summary>Removes up to <paramref name="count"/> elements from the front of the list.</summary>
     public void RemoveFirst(long count)
     {
-        _location.BeginChange();
+        _location.BeginPartialChange()?.SaveEnd(Root, count, fromEnd: false);
         if (IsPacked)
         {
             Packed.Delete(Listpack.HeadSize, (int)count);
@@ -91,7 +91,7 @@ public readonly unsafe ref struct ListEditor
             return;
         }
 
-        _location.BeginChange();
+        _location.BeginPartialChange()?.SaveEnd(Root, count, fromEnd: true);
         if (IsPacked)
         {
             Packed.Delete(Listpack.Seek(Packed.Pack, (int)-count), (int)count);
@@ -107,7 +107,7 @@ public readonly unsafe ref struct ListEditor
     /// <summary>Replaces the list element at the given index, which must exist.</summary>
     public void Set(long index, ReadOnlySpan<byte> bytes)
     {
-        _location.BeginChange();
+        _location.BeginPartialChange()?.SaveElement(Root, index);
         var element = CollectionElement.Canonical(bytes);
         if (IsPacked && KeepsPacked(ListpackEntry.Size(element), isAtFront: false))
         {
@@ -130,7 +130,7 @@ public readonly unsafe ref struct ListEditor
             return;
         }
 
-        _location.BeginChange();
+        _location.BeginPartialChange()?.SaveInsertion(Root, index);
         var element = CollectionElement.Canonical(bytes);
         if (IsPacked && KeepsPacked(ListpackEntry.Size(element), isAtFront: false))
         {
@@ -146,9 +146,9 @@ public readonly unsafe ref struct ListEditor
     /// <summary>Removes up to <paramref name="count"/> list elements that equal the given bytes, from the front or from the end. Returns how many.</summary>
     public long RemoveEqual(ReadOnlySpan<byte> bytes, long count, bool fromEnd)
     {
-        _location.BeginChange();
+        var undo = _location.BeginPartialChange();
         var element = CollectionElement.Canonical(bytes);
-        var removed = IsPacked ? RemoveEqualPacked(element, count, fromEnd) : Chain.RemoveEqual(element, fromEnd, count);
+        var removed = IsPacked ? RemoveEqualPacked(element, count, fromEnd) : Chain.RemoveEqual(element, fromEnd, count, undo);
         NoteShrinking();
         return removed;
     }
@@ -190,6 +190,14 @@ public readonly unsafe ref struct ListEditor
         }
 
         NoteGrowth();
+    }
+
+    /// <summary>Removes the element at an index of a large list.</summary>
+    internal void RemoveAt(long index)
+    {
+        _location.BeginChange();
+        var node = ListView.FindNode(Root, ref index);
+        Chain.Remove(node, node.Seek((int)index));
     }
 
     private void NoteGrowth()

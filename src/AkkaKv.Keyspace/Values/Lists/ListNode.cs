@@ -296,7 +296,8 @@ internal readonly unsafe struct ListNode
     /// <summary>Overwrites a list node's entry with an element of the same encoded size.</summary>
     public void Overwrite(int at, CollectionElement element) => ListpackEntry.Write(new Span<byte>(Address + at, SizeAt(at)), element);
 
-    private int SizeBefore(int at)
+    /// <summary>The size in bytes of the element that ends at the given byte offset.</summary>
+    public int SizeBefore(int at)
     {
         Debug.Assert(at > Start && at <= End);
         return ListpackEntry.SizeBefore(in Address[at]);

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Undo;
 using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Lists;
@@ -159,17 +160,20 @@ internal readonly unsafe ref struct ListNodeChain(LargeListHeader* root, NativeH
     }
 
     /// <summary>Removes up to <paramref name="budget"/> list elements that equal the given one, from the front or from the end. Returns how many.</summary>
-    public long RemoveEqual(CollectionElement element, bool fromEnd, long budget)
+    public long RemoveEqual(CollectionElement element, bool fromEnd, long budget, UndoLog? undo)
     {
         var before = heap.UsedBytes;
-        var total = 0L;
+        var (total, passed) = (0L, 0L);
         var node = fromEnd ? root->Last : root->First;
         while (!node.IsNull && budget > 0)
         {
             var next = fromEnd ? node.Previous : node.Next;
             BeforeChange(node);
-            var removed = node.RemoveEqual(element, fromEnd, ref budget);
+            var mayMatch = undo?.SaveEqual(root, node, passed, element, fromEnd, budget) ?? true;
+            var removed = mayMatch ? node.RemoveEqual(element, fromEnd, ref budget) : 0;
+            root->Count -= removed;
             total += removed;
+            passed += node.Count;
             if (node.Count == 0)
             {
                 Drop(node);
@@ -182,10 +186,24 @@ internal readonly unsafe ref struct ListNodeChain(LargeListHeader* root, NativeH
             node = next;
         }
 
-        root->Count -= total;
         Shrink();
         root->Bytes += heap.UsedBytes - before;
         return total;
+    }
+
+    /// <summary>Removes the element at a byte offset in a node.</summary>
+    public void Remove(ListNode node, int at)
+    {
+        var before = heap.UsedBytes;
+        BeforeChange(node);
+        node.Remove(at);
+        if (node.Count == 0)
+        {
+            Drop(node);
+        }
+
+        root->Count--;
+        root->Bytes += heap.UsedBytes - before;
     }
 
     private bool Admits(ListNode node, int size) => node.Count < limit.Count && node.Length + size <= limit.Length;

@@ -2,13 +2,14 @@ using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Keyspace.Table;
+using AkkaKv.Keyspace.Undo;
 using AkkaKv.Keyspace.Values.Packed;
 using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.Lists;
 
 /// <summary>Implements the per-type operations for lists. A large list is saved and moved incrementally, one quicklist node at a time.</summary>
-internal sealed unsafe class ListTypeOperations : ValueTypeOperations, IIncrementalSaveOperations, ICollectionOperations
+internal sealed unsafe class ListTypeOperations : ValueTypeOperations, IIncrementalSaveOperations, ICollectionOperations, IPartialUndoOperations
 {
     private const long IncrementalSaveNodesMin = 16;
 
@@ -94,6 +95,8 @@ internal sealed unsafe class ListTypeOperations : ValueTypeOperations, IIncremen
     {
         // A list grows one quicklist node at a time, so there is no memory to reserve in advance.
     }
+
+    public void Undo(Database database, KeyValueEntry entry, UndoRecord record) => ListUndo.Apply(database, entry, record);
 
     internal override bool IsExpanded(KeyValueEntry entry) => !entry.IsCompact;
 

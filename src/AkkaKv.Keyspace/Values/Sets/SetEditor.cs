@@ -55,7 +55,7 @@ public readonly unsafe ref struct SetEditor
             case ValueLayout.Packed:
                 return AddPacked(member);
             default:
-                _location.BeginChange();
+                _location.BeginPartialChange()?.SaveMember(View, member);
                 return AddToTable(member);
         }
     }
@@ -101,7 +101,7 @@ public readonly unsafe ref struct SetEditor
             case ValueLayout.Packed:
                 return RemovePacked(CollectionElement.Canonical(member));
             default:
-                _location.BeginChange();
+                _location.BeginPartialChange()?.SaveMember(View, member);
                 var before = _location.Heap.UsedBytes;
                 var removed = Members.Remove(member);
                 Root->Bytes += _location.Heap.UsedBytes - before;

@@ -2,6 +2,7 @@ using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Keyspace.Table;
+using AkkaKv.Keyspace.Undo;
 using AkkaKv.Keyspace.Values.Packed;
 using AkkaKv.Keyspace.Values.Types;
 
@@ -11,7 +12,7 @@ namespace AkkaKv.Keyspace.Values.Sets;
 /// Implements the per-type operations for sets. Redis 7.0 has no listpack encoding for sets, so a listpack set is saved as a hash table, and is reported as one
 /// when the server emulates Redis 7.0.
 /// </summary>
-internal sealed unsafe class SetTypeOperations : HashTableValueOperations, ICollectionOperations
+internal sealed unsafe class SetTypeOperations : HashTableValueOperations, ICollectionOperations, IPartialUndoOperations
 {
     public override DataType Type => DataType.Set;
 
@@ -75,6 +76,8 @@ internal sealed unsafe class SetTypeOperations : HashTableValueOperations, IColl
             new SetEditor(location).Reserve(room);
         }
     }
+
+    public void Undo(Database database, KeyValueEntry entry, UndoRecord record) => SetUndo.Apply(database, entry, record);
 
     internal override bool IsExpanded(KeyValueEntry entry) => !entry.IsIntset;
 

@@ -44,7 +44,7 @@ public readonly unsafe ref struct SortedSetEditor
     public void Add(ReadOnlySpan<byte> member, double score)
     {
         Debug.Assert(!double.IsNaN(score) && !Find(member).Exists);
-        _location.BeginChange();
+        _location.BeginPartialChange()?.SaveScore(member, score: null);
         if (!IsLarge && !FitsPacked(member))
         {
             MakeLarge();
@@ -80,7 +80,7 @@ public readonly unsafe ref struct SortedSetEditor
     public void ChangeScore(SortedSetElement element, ReadOnlySpan<byte> member, double score)
     {
         Debug.Assert(element.Exists && !double.IsNaN(score));
-        _location.BeginChange();
+        _location.BeginPartialChange()?.SaveScore(member, element.Score);
         if (IsLarge)
         {
             Large.ChangeScore(element.Block, score);
@@ -114,7 +114,7 @@ public readonly unsafe ref struct SortedSetEditor
             return false;
         }
 
-        _location.BeginChange();
+        _location.BeginPartialChange()?.SaveScore(member, element.Score);
         if (IsLarge)
         {
             Large.Remove(element.Block);
@@ -136,7 +136,7 @@ public readonly unsafe ref struct SortedSetEditor
             return;
         }
 
-        _location.BeginChange();
+        _location.BeginPartialChange()?.SaveScores(View, range);
         if (!IsLarge)
         {
             PackedSortedSet.Remove(_location, PackedSortedSet.At(_location.Bytes, (int)range.First), (int)range.Count);

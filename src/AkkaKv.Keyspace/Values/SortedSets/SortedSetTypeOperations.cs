@@ -6,13 +6,14 @@ using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Keyspace.Table;
+using AkkaKv.Keyspace.Undo;
 using AkkaKv.Keyspace.Values.Packed;
 using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
 /// <summary>Implements the per-type operations, such as saving and freeing, for sorted sets.</summary>
-internal sealed unsafe class SortedSetTypeOperations : HashTableValueOperations, ICollectionOperations
+internal sealed unsafe class SortedSetTypeOperations : HashTableValueOperations, ICollectionOperations, IPartialUndoOperations
 {
     // A buffer size that fits any score formatted with 17 digits.
     private const int ScoreLengthMax = 32;
@@ -70,6 +71,8 @@ internal sealed unsafe class SortedSetTypeOperations : HashTableValueOperations,
     public StoredValueHandle CreateEmpty(Database database, ReadOnlySpan<byte> key) => database.Create(key, Type, ValueLayout.Packed, Listpack.Empty);
 
     public void Reserve(StoredValueHandle location, long count, long room, EncodingLimits limits) => new SortedSetEditor(location).Grow(room);
+
+    public void Undo(Database database, KeyValueEntry entry, UndoRecord record) => SortedSetUndo.Apply(database, entry, record);
 
     internal override bool IsExpanded(KeyValueEntry entry) => !entry.IsCompact;
 

@@ -41,9 +41,11 @@ public readonly unsafe ref struct StreamEditor
         where TFields : IStreamEntryFieldSource, allows ref struct
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(id, Root->LastId);
-        _location.BeginChange();
+        var undo = _location.BeginPartialChange();
+        undo?.SaveCounters(Root);
         RemoveEmptyNodesFrom(id);
         BeforeChange(Nodes.Last);
+        undo?.SaveMissingNode(id);
         var before = Heap.UsedBytes;
         StreamAppender.Append(Nodes, Heap, _location.Limits, id, fields);
         Root->Length++;
@@ -66,7 +68,7 @@ public readonly unsafe ref struct StreamEditor
             return false;
         }
 
-        _location.BeginChange();
+        _location.BeginPartialChange()?.SaveCounters(Root);
         var before = Heap.UsedBytes;
         var (position, entry) = range.Found;
         if (StreamNode.Of(position).Count == 1)
@@ -97,7 +99,7 @@ public readonly unsafe ref struct StreamEditor
     /// <summary>Trims the stream by removing its oldest entries, and returns how many were removed.</summary>
     public long Trim(in StreamTrimOptions trim)
     {
-        _location.BeginChange();
+        _location.BeginPartialChange()?.SaveCounters(Root);
         var before = Heap.UsedBytes;
         var deleted = 0L;
         try
@@ -150,7 +152,7 @@ public readonly unsafe ref struct StreamEditor
     public long Trim<TFilter>(in StreamTrimOptions trim, ref TFilter filter)
         where TFilter : ITrimFilter, allows ref struct
     {
-        _location.BeginChange();
+        _location.BeginPartialChange()?.SaveCounters(Root);
         var deleted = 0L;
         try
         {
@@ -191,7 +193,7 @@ public readonly unsafe ref struct StreamEditor
     /// <param name="maxDeletedId">The largest id that was deleted from the stream, or null to keep the current one.</param>
     public void SetState(StreamId lastId, long? entriesAdded, StreamId? maxDeletedId)
     {
-        _location.BeginChange();
+        _location.BeginPartialChange()?.SaveCounters(Root);
         Root->LastId = lastId;
         Root->EntriesAdded = entriesAdded ?? Root->EntriesAdded;
         Root->MaxDeletedId = maxDeletedId ?? Root->MaxDeletedId;
@@ -222,6 +224,24 @@ public readonly unsafe ref struct StreamEditor
         if (isFirst)
         {
             FindFirst();
+        }
+
+        Root->Bytes += Heap.UsedBytes - before;
+    }
+
+    /// <summary>Adds or replaces a node, or removes it if the listpack is empty. The stream's length and ids stay as they are.</summary>
+    internal void ReplaceNode(StreamId masterId, ReadOnlySpan<byte> pack)
+    {
+        var before = Heap.UsedBytes;
+        if (Nodes.Find(masterId) is { Exists: true } position)
+        {
+            BeforeChange(position);
+            RemoveNode(position);
+        }
+
+        if (!pack.IsEmpty)
+        {
+            Nodes.Insert(masterId, StreamBlock.Create(Heap, pack).Address);
         }
 
         Root->Bytes += Heap.UsedBytes - before;
@@ -325,12 +345,18 @@ public readonly unsafe ref struct StreamEditor
     }
 
     /// <summary>
-    /// Call before changing a listpack node of the stream, so that running snapshots that have not saved it yet can copy it. Does nothing if the cursor points
+    /// Call before changing a listpack node of the stream, so that running snapshots and the undo log can copy it. Does nothing if the cursor points
     /// to no node.
     /// </summary>
     private void BeforeChange(IdTreeCursor position)
     {
-        if (Root->SnapshotLink != 0 && position.Exists)
+        if (!position.Exists)
+        {
+            return;
+        }
+
+        _location.BeginPartialChange()?.SaveNode(position);
+        if (Root->SnapshotLink != 0)
         {
             Heap.Walks.BeforeChange(Root->SnapshotLink, new StreamBlock(position.Value));
         }

@@ -1,5 +1,6 @@
 using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Table;
+using AkkaKv.Keyspace.Undo;
 using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.Streams;
@@ -27,7 +28,7 @@ public readonly unsafe ref struct StreamGroupEditor
             return false;
         }
 
-        _location.BeginChange();
+        _location.BeginPartialChange()?.SaveGroup(name, group);
         var before = Heap.UsedBytes;
         group = new StreamGroup(ConsumerGroupState.Create(&Root->Groups, Heap, _location.Hasher, name), _location.Hasher);
         group.State->LastId = lastId;
@@ -39,7 +40,7 @@ public readonly unsafe ref struct StreamGroupEditor
     /// <summary>Removes a group. Its pending entries are freed incrementally.</summary>
     public void Destroy(StreamGroup group)
     {
-        BeginChange(group);
+        BeginChange(group)?.SaveWholeGroup(group);
         var before = Heap.UsedBytes;
         Root->NackedCount -= group.NackedCount;
         var detached = StreamValueHeader.Detach(Root, group.Element, Heap, _location.Hasher);
@@ -57,7 +58,7 @@ public readonly unsafe ref struct StreamGroupEditor
     /// <summary>Sets a consumer group's last delivered entry id and its count of entries read.</summary>
     public void SetPosition(StreamGroup group, StreamId lastId, long entriesRead)
     {
-        BeginChange(group);
+        BeginChange(group)?.SaveGroup(group.Name, group);
         group.State->LastId = lastId;
         group.State->EntriesRead = entriesRead;
     }
@@ -65,7 +66,7 @@ public readonly unsafe ref struct StreamGroupEditor
     /// <summary>Adds a new consumer to a consumer group.</summary>
     public StreamConsumer CreateConsumer(StreamGroup group, ReadOnlySpan<byte> name, long nowMs)
     {
-        BeginChange(group);
+        BeginChange(group)?.SaveConsumer(group, name, consumer: default);
         var before = Heap.UsedBytes;
         var consumer = new StreamConsumer(ConsumerState.Create(&group.State->Consumers, Heap, _location.Hasher, name));
         consumer.State->SeenAtMs = nowMs;
@@ -100,7 +101,7 @@ public readonly unsafe ref struct StreamGroupEditor
     /// <summary>Records when a consumer was last seen.</summary>
     public void SetSeen(StreamGroup group, StreamConsumer consumer, long nowMs)
     {
-        BeginChange(group, consumer);
+        BeginChange(group, consumer)?.SaveConsumer(group, consumer.Name, consumer);
         consumer.State->SeenAtMs = nowMs;
         consumer.State->ActiveAtMs = Math.Min(consumer.State->ActiveAtMs, nowMs);
     }
@@ -108,7 +109,7 @@ public readonly unsafe ref struct StreamGroupEditor
     /// <summary>Notes when a consumer last got an entry.</summary>
     public void SetActive(StreamGroup group, StreamConsumer consumer, long activeAtMs)
     {
-        BeginChange(group, consumer);
+        BeginChange(group, consumer)?.SaveConsumer(group, consumer.Name, consumer);
         consumer.State->ActiveAtMs = activeAtMs;
     }
 
@@ -122,7 +123,7 @@ public readonly unsafe ref struct StreamGroupEditor
             BeginChange(group, new PendingEntry(position).Consumer, id);
         }
 
-        BeginChange(group, consumer, id);
+        BeginChange(group, consumer, id)?.SavePending(group, id, new PendingEntry(position));
         var before = Heap.UsedBytes;
         var state = position.Exists ? (PendingEntryState*)position.Value : PendingEntryState.Create(Heap);
         var changesOwner = state->Consumer != consumer.Element.Address;
@@ -179,7 +180,7 @@ public readonly unsafe ref struct StreamGroupEditor
             return false;
         }
 
-        BeginChange(group, new PendingEntry(position).Consumer, id);
+        BeginChange(group, new PendingEntry(position).Consumer, id)?.SavePending(group, id, new PendingEntry(position));
         var before = Heap.UsedBytes;
         var state = (PendingEntryState*)position.Value;
         Unlink(group, state, fromConsumer: true);
@@ -239,20 +240,22 @@ public readonly unsafe ref struct StreamGroupEditor
 
     /// <summary>
     /// Call before changing a consumer group. Running snapshots that have not yet written the part being changed (the group's read position, a consumer or a
-    /// pending entry) keep a copy of its old state.
+    /// pending entry) keep a copy of its old state. If this returns the undo log, the caller must save that part there.
     /// </summary>
-    private void BeginChange(StreamGroup group, StreamConsumer consumer = default, StreamId? delivery = null)
+    private UndoLog? BeginChange(StreamGroup group, StreamConsumer consumer = default, StreamId? delivery = null)
     {
-        _location.BeginChange();
+        var undo = _location.BeginPartialChange();
         if (Root->SnapshotLink != 0)
         {
             Heap.Walks.BeforeChange(Root->SnapshotLink, group.Element, consumer.Element, delivery);
         }
+
+        return undo;
     }
 
     private void BeginRemoval(StreamGroup group, StreamConsumer consumer)
     {
-        BeginChange(group, consumer);
+        BeginChange(group, consumer)?.SaveWholeConsumer(group, consumer);
         if (Root->SnapshotLink == 0)
         {
             return;

@@ -2,12 +2,13 @@ using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Keyspace.Table;
+using AkkaKv.Keyspace.Undo;
 using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.Streams;
 
 /// <summary>Implements the per-type operations, such as saving and freeing, for streams and their consumer groups.</summary>
-internal sealed unsafe class StreamTypeOperations : ValueTypeOperations, IIncrementalSaveOperations, ICollectionOperations
+internal sealed unsafe class StreamTypeOperations : ValueTypeOperations, IIncrementalSaveOperations, ICollectionOperations, IPartialUndoOperations
 {
     private const long IncrementalSaveNodesMin = 16;
 
@@ -92,6 +93,8 @@ internal sealed unsafe class StreamTypeOperations : ValueTypeOperations, IIncrem
     {
         // A stream allocates its listpack nodes one at a time as it grows, so there is no memory to reserve in advance.
     }
+
+    public void Undo(Database database, KeyValueEntry entry, UndoRecord record) => StreamUndo.Apply(database, entry, record);
 
     internal override bool IsExpanded(KeyValueEntry entry) => true;
 

@@ -1,10 +1,11 @@
 using AkkaKv.Keyspace.Snapshots;
+using AkkaKv.Keyspace.Undo;
 using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.Strings;
 
 /// <summary>Implements the per-type operations, such as saving, for strings. GET and SET use none of them.</summary>
-internal sealed class StringTypeOperations : ValueTypeOperations
+internal sealed class StringTypeOperations : ValueTypeOperations, IPartialUndoOperations
 {
     // The longest string that Redis allocates together with its object header ("embstr").
     private const int EmbeddedLengthMax = 44;
@@ -25,6 +26,8 @@ internal sealed class StringTypeOperations : ValueTypeOperations
     public override bool IsEmptyCollection(Database database, KeyValueEntry entry) => false;
 
     public override bool CountsAsLazyFree(Database database, KeyValueEntry entry) => false;
+
+    public void Undo(Database database, KeyValueEntry entry, UndoRecord record) => StringUndo.Apply(database, record);
 
     internal override bool IsExpanded(KeyValueEntry entry) => false;
 
