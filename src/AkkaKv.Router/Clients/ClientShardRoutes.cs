@@ -62,6 +62,12 @@ internal sealed class ClientShardRoutes(RoutedClient client)
     /// </summary>
     public void Maintain()
     {
+        // A follower of the replication stream would miss the second shard's writes, and take the moved keys for deleted.
+        if (Home?.Own is { IsTunnel: true } && Shards is { HasSlots: true, Only: null })
+        {
+            client.Dismiss(RouterErrorKind.StateLost);
+        }
+
         if (Home?.Shard is not { HasSlots: true, IsUp: true })
         {
             MoveHome(Shards.PickLive(client.Id) ?? (Home?.Shard is { HasSlots: true } kept ? kept : Shards.All.FirstOrDefault(shard => shard.HasSlots)));

@@ -116,7 +116,8 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactionState
                 $"ERR Can't execute '{command.Name}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context");
         }
 
-        if (!hasSlots)
+        // The snapshot of a cluster's only shard has all keys.
+        if (!hasSlots || (command.Action == RouterAction.Replication && client.Loop.Shards.Only is not null))
         {
             return command.Action == RouterAction.Replication ? FindReplicationRefusal(request) : null;
         }

@@ -31,6 +31,19 @@ public abstract class PlainClientLibraryTests(MembersFixture members) : IDisposa
     [RequiresNodeJsFact]
     public Task BullMQ_works() => NodeJsScripts.RunAsync("bullmq.mjs", members.Port, "bull");
 
+    [RequiresProgram("redis-cli")]
+    public async Task Redis_cli_gets_a_snapshot_only_if_that_has_all_keys()
+    {
+        using var directory = new TestDirectory();
+        string file = Path.Combine(directory.FullName, "copy.rdb");
+        await RespConnection.OnceAsync(members.Port, "SET", "in the snapshot", "1");
+
+        (int code, string output) = await TestProcess.RunAsync("redis-cli", "-p", $"{members.Port}", "--rdb", file);
+
+        Assert.True((code == 0) == (members is ThreeMembersFixture), output);
+        Assert.Contains(code == 0 ? "in the snapshot" : "SYNC with master failed", code == 0 ? await File.ReadAllTextAsync(file) : output);
+    }
+
     [Fact]
     public Task The_distributed_cache_of_ASP_NET_Core_works() => DistributedCacheTests.UseAsync(members.Port);
 

@@ -86,4 +86,26 @@ public sealed class OneShardTransactionTests(ITestOutputHelper output) : Exactly
 
         Assert.Equal("EXECABORT 2", Send(client, "EXEC | DBSIZE"));
     }
+
+    [Fact]
+    public void A_follower_of_the_only_shard_is_disconnected_when_the_cluster_grows()
+    {
+        Launch(new() { Layout = DataNodeLayout.FoundShards, Shards = 2, NodesPerShard = 3, HasQuorum = true });
+        SimulatedHost[] later = [.. World.DataHosts.Skip(3)];
+        Kill(later);
+        AwaitReply("OK", Router, "MSET", "{a}", "1", "{b}", "1");
+        var master = World.DataHosts.Take(3).Single(node => Info(node, "replication", "role") == "master");
+        var follower = Connect(Router);
+        var (id, offset) = (Info(master, "replication", "master_replid")!, long.Parse(Info(master, "replication", "master_repl_offset")!));
+        follower.Pushed += _ => { };
+        Assert.StartsWith("CONTINUE", Ask(follower, "PSYNC", id, $"{offset + 1}"));
+        World.Run(2_000);
+        Assert.True(follower.IsOpen);
+
+        Restart(later);
+        Await("a key at the second shard", () => later.Any(node => Ask(node, "DBSIZE") == "1"));
+        World.Run(500);
+
+        Assert.True(follower.WasClosedByServer);
+    }
 }
