@@ -33,6 +33,25 @@ public sealed class EndlessScriptTests
 
     [LinuxFact]
     [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
+    public async Task The_status_does_not_say_that_a_busy_master_serves()
+    {
+        using var cluster = await StartedCluster.StartAsync(options: new() { Settings = ["akkakv.sentinel.master-defaults.stuck-after=1h"] });
+        cluster.ExpectFaults();
+        var master = await cluster.MasterAsync();
+        using var client = await master.ConnectAsync();
+
+        await client.SendAsync("EVAL", "while true do end", "0");
+        await master.Process.LineAsync("Slow script detected", StartedCluster.Patience);
+
+        var other = cluster.Members.First(member => member != master);
+        await cluster.AwaitStatusAsync("an outage", status => status.Problems.Any(problem => problem.Kind == "master_down"), other);
+        Assert.DoesNotContain("The master serves", (await cluster.StatusAsync(other)).Summary, StringComparison.Ordinal);
+        Assert.Equal("OK", (await master.CallAsync("SCRIPT", "KILL")).Text);
+        await cluster.AwaitHealthyAsync();
+    }
+
+    [LinuxFact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task A_function_that_only_reads_is_not_repeated_either()
     {
         const string Library = "#!lua name=loops\n"

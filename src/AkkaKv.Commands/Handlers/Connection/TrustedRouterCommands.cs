@@ -295,7 +295,7 @@ internal sealed class TrustedRouterCommands(
             access.Users.Any(user => user.Selectors.Count > 0 || user.Root is { AllKeys: false, Keys.Count: > 0 }) ? 1 : 0,
             quorum.Refusal is not null ? 1 : 0,
             quorum is { Refusal: null, WriteRefusal: null } && server.Loading is null && !replication.IsReplica
-                && context.Cluster is not { ShardName.Length: 0 }
+                && context.Cluster is not { ShardName.Length: 0 } && !scripts.Running.IsBusy
                 && replication.GetFacts() is { Lease: null or { Right: MasterWritePermission.Granted } } or { Quorum.ServesWithoutLease: true } ? 1 : 0,
             access.Find("default") is { IsOpen: true, HasAllPermissions: true } ? 1 : 0,
             results.WantsRegister(context.Session) ? 1 : 0,
