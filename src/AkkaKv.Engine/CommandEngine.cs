@@ -142,8 +142,8 @@ public sealed class CommandEngine : IDisposable
         DiskReplies = new RepliesAwaitingDisk(_running, Turns, Statistics, Waiting, Closing, _runner);
 
         // Transactions and scripts.
-        var attempt = new ScriptAttempt(store, _running, _scope);
-        Transactions = new TransactionRunner(_running, Statistics, Effects, context, Logins, _runner, attempt);
+        var attempt = new ScriptAttempt(store, _scope, locks, Effects);
+        Transactions = new TransactionRunner(Statistics, Effects, context, Logins, _runner, attempt);
         var runningScript = new RunningScript(
             settings, server, replication, Access, _running, _scope, Statistics, WatchedKeys, Effects, _memory, Logins, slotCheck, _runner, attempt);
         var scriptCache = new ScriptCache(settings, Statistics, _memory, runningScript);
@@ -184,14 +184,14 @@ public sealed class CommandEngine : IDisposable
         var roundSteps = new RoundSteps(replication, _otherShards, Recorder, Waiting, Effects);
         var roundRecords = new RoundRecords(server, locks, Effects, _memory);
         var changeTimes = new KeyChangeTimes(store, server, _scope, Observers);
-        var partRunner = new PartRunner(store, settings, _running, PubSub, Effects, _runner);
+        var partRunner = new PartRunner(store, settings, _running, PubSub, _runner);
         var fence = new BackupFence(server, _otherShards, locks, Waiting);
         var lockAdmission = new LockAdmission(
             server, replication, MigratingKeys, _scope, _otherShards, Pause, Throttle, Shard, Authority, Results, preconditions, partRunner, fence);
         var silentShards = new SilentShards(roundSteps);
         var pops = new PopWaiters(store, replication, _scope, _otherShards, _awaitedKeys, Waiting, roundSteps);
-        TentativeRun.Factory createTentativeRun = (copies, databases, nowMs, lacksMemory) => new TentativeRun(
-            store, _scope, locks, PubSub, partRunner, copies, databases, nowMs, lacksMemory);
+        TentativeRun.Factory createTentativeRun = (copies, databases, lacksMemory) => new TentativeRun(
+            store, _scope, locks, PubSub, copies, databases, lacksMemory);
         CrossShardPlanner.Factory createPlanner = (session, undeclared) => new CrossShardPlanner(
             store, settings, _scope, Effects, Logins, attempt, Scripts, createTentativeRun, session, undeclared);
         var restarts = new ScriptRestarts(Waiting, roundStatistics, roundSteps, createPlanner);

@@ -63,28 +63,31 @@ internal sealed class CrossShardDispatcher(
         }
     }
 
-    /// <summary>Runs a script or an EXEC in place, and hands it to a round if it is discarded.</summary>
+    /// <summary>Runs a script or an EXEC in place, and lets it begin again if it is undone: in a round, after a wait, or by its client.</summary>
     public ExecutionResult ExecuteInPlace(ClientSession session, CommandRow row, in RequestArguments request, long nowMs)
     {
         bool hasScript = row != KnownCommands.Exec || (session.Transaction?.AnyFlags & CommandFlags.RunsScript) > 0;
-        if (!hasScript || !otherShards.Coordinates(session) || scope.Cluster!.OwnsAll)
+        bool mayReachOtherShards = otherShards.Coordinates(session) && !scope.Cluster!.OwnsAll;
+        bool mayHaveToWait = attempt.LocalObstacle != ScriptObstacle.None && session is { Kind: SessionKind.Normal, Import: null } && !replication.IsReplica;
+        if (!hasScript || !(mayReachOtherShards || mayHaveToWait))
         {
             return runner.Execute(session, row, request, nowMs);
         }
 
         (Transaction? transaction, int database) = (session.Transaction, session.DatabaseIndex);
         WatchedKey[] watched = transaction is null ? [] : [.. session.Watched.Keys];
-        attempt.BeginInPlace(session);
-        UndeclaredKeys missed;
+        attempt.BeginInPlace(session, mayReachOtherShards, nowMs);
+        ScriptObstacle obstacle;
+        UndeclaredKeys? missed;
         try
         {
             ExecutionResult result = runner.Execute(session, row, request, nowMs);
-            if (attempt.Missed is null || result == ExecutionResult.Close)
+            if (!attempt.IsDiscarded || result == ExecutionResult.Close)
             {
                 return result;
             }
 
-            missed = attempt.Missed;
+            (obstacle, missed) = (attempt.Obstacle, attempt.Missed);
         }
         finally
         {
@@ -98,6 +101,18 @@ internal sealed class CrossShardDispatcher(
             watchedKeys.Watch(session, store[key.Database], key.Key, nowMs);
         }
 
+        return obstacle switch
+        {
+            ScriptObstacle.MovingSlot => waiting.Postpone(session, new BlockedBySlotMove(new OwnedRequestArguments(request)) { DeadlineMs = long.MaxValue }),
+            ScriptObstacle.ClosedPrefix => rejections.Reject(session, row, SlotOwnershipCheck.Closed),
+            ScriptObstacle.StuckLock => rejections.Reject(session, row, LockedKeyCheck.Stuck),
+            ScriptObstacle.UnknownSlots => rejections.Reject(session, row, SlotOwnershipCheck.NotKnown),
+            _ => RepeatInRound(session, row, request, missed!, nowMs),
+        };
+    }
+
+    private ExecutionResult RepeatInRound(ClientSession session, CommandRow row, in RequestArguments request, UndeclaredKeys missed, long nowMs)
+    {
         if (session.Link!.AloneRequest != session.Link.Number)
         {
             return rejections.Reject(session, row, CommonErrorReplies.MustRunAlone);

@@ -14,7 +14,7 @@ namespace AkkaKv.Engine.CrossShard;
 /// <see cref="LockingRound"/>, <see cref="RoundDecision"/>, <see cref="CommittingRound"/>. Hosts and handlers reach those parts here.
 /// </summary>
 /// <remarks>
-/// The engine cannot undo a command. So nothing runs before the decision, and nothing is refused after it.
+/// No uncommitted change outlives a turn of the keyspace. So nothing is written before the decision, and nothing is refused after it.
 /// <para>The router sends a request whole to the master of its first key, on the client's own connection. <c>rounds.proto</c> has the messages. The router
 /// keeps no state for it, and learns a lost reply like any other.</para>
 /// <list type="number">
@@ -30,7 +30,7 @@ namespace AkkaKv.Engine.CrossShard;
 /// <para>A plain read of several keys first tries without a round (<c>UnlockedReads</c>). A round that only reads writes no records: each shard reads under a
 /// lock in its memory, and confirms afterwards that it has kept it. A blocking pop or stream read that finds nothing waits in <c>PopWaiters</c>. A slot move
 /// first waits for the locks in its slots, and a backup for all locks (<c>BackupFence</c>).</para>
-/// <para>A script that reaches another shard is discarded and handed to a round (<c>ScriptAttempt</c>), where it runs on copies (<c>TentativeRun</c>). The
+/// <para>A script that reaches another shard is undone and handed to a round (<c>ScriptAttempt</c>), where it runs on copies (<c>TentativeRun</c>). The
 /// router must have sent such a request alone (<c>ScriptReachTable</c>).</para>
 /// </remarks>
 public sealed class CrossShardTransactions

@@ -1,7 +1,6 @@
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Channels;
-using AkkaKv.Engine.Effects;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Sessions;
@@ -15,7 +14,7 @@ namespace AkkaKv.Engine.CrossShard;
 
 /// <summary>Runs the commands of a round at this shard, and takes their replies. All checks were made before the keys were locked.</summary>
 internal sealed class PartRunner(
-    KeyValueStore store, ServerSettings settings, RunningRequest running, PubSubHub pubSub, CommandEffects effects, CommandRunner runner) : ISessionHost
+    KeyValueStore store, ServerSettings settings, RunningRequest running, PubSubHub pubSub, CommandRunner runner) : ISessionHost
 {
     /// <summary>The session in which the commands of another shard's clients run.</summary>
     public ClientSession Session => field ??= new ClientSession(0, this, "cross-shard", "", 0) { IsAuthenticated = true, IsRouted = true };
@@ -69,23 +68,6 @@ internal sealed class PartRunner(
             running.IsInRound = false;
             session.Output.Truncate(before);
             pubSub.EndReply();
-        }
-    }
-
-    /// <summary>Runs a command while a script may be running. It is propagated even if the script has turned that off.</summary>
-    public byte[] RunAside(int database, in RequestArguments request, long nowMs)
-    {
-        (ClientSession session, bool isSuspended) = (Session, effects.IsPropagationSuspended);
-        (session.DatabaseIndex, effects.IsPropagationSuspended) = (database, false);
-        try
-        {
-            runner.CallAsInTransaction(session, CommandTable.Default.FindForCall(request)!, request, nowMs);
-            return session.Output.ToArray();
-        }
-        finally
-        {
-            session.Output.Restart();
-            effects.IsPropagationSuspended = isSuspended;
         }
     }
 

@@ -143,8 +143,24 @@ internal sealed class RoundDecision(
         }
     }
 
-    /// <summary>Names the copies on which commands run, until it is called with null.</summary>
-    public void Use(KeyCopies? copies) => running.Copies = copies;
+    /// <summary>Names the copies on which the next commands run, and lets those commands be undone.</summary>
+    public void BeginTentative(KeyCopies copies)
+    {
+        running.Copies = copies;
+        effects.BeginTentative();
+    }
+
+    public void Commit() => effects.Commit(_session!, NowMs);
+
+    /// <summary>Undoes the commands since <see cref="BeginTentative"/>, unless they were committed.</summary>
+    public void EndTentative()
+    {
+        running.Copies = null;
+        if (effects.IsTentative)
+        {
+            effects.RollBack();
+        }
+    }
 
     private byte[] RunHere(ShardCommand command)
     {

@@ -1,7 +1,6 @@
 using AkkaKv.Definitions;
 using AkkaKv.Engine.Clients;
 using AkkaKv.Engine.CrossShard.Plans;
-using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Scripts;
 using AkkaKv.Protocol.Records;
 
@@ -13,6 +12,8 @@ internal sealed class ScriptRestarts(
 {
     /// <summary>A script needs one run for each key whose name it finds in a key of another shard. One that makes names up would run for ever.</summary>
     private const int RunsMax = 32;
+
+    private const string Remedy = "Declare the key in KEYS, give the keys a common hash tag, or add a placement rule for their prefix";
 
     /// <summary>
     /// Begins a request again after its <see cref="TentativeRun"/>. Returns it if its round should keep its locks and add the missed keys; otherwise the
@@ -38,7 +39,7 @@ internal sealed class ScriptRestarts(
         if (missed.Runs >= RunsMax)
         {
             next.Error = $"ERR Script still reached a further undeclared key in its run {RunsMax}, and nothing was executed: "
-                + $"'{CommonErrorReplies.Shown(missed.Keys.LastOrDefault([]))}' is on another shard. {SlotOwnershipCheck.Remedy}";
+                + $"'{CommonErrorReplies.Shown(missed.Keys.LastOrDefault([]))}' is on another shard. {Remedy}";
         }
         else if (wait.Plan.Kind != LockKind.Read && next.Plan.Shards.Keys.ToHashSet().IsSupersetOf(wait.Plan.Shards.Keys))
         {

@@ -158,7 +158,9 @@ internal sealed class RequestDispatcher(
         files.Current = wait;
         try
         {
-            return catalogGate.Submit(session, row, request) is { } change ? waiting.Postpone(session, change) : runner.Execute(session, row, request, nowMs);
+            return catalogGate.Submit(session, row, request) is { } change ? waiting.Postpone(session, change)
+                : row == KnownCommands.Exec ? crossShardDispatcher.ExecuteInPlace(session, row, request, nowMs)
+                : runner.Execute(session, row, request, nowMs);
         }
         finally
         {

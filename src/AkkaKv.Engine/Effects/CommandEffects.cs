@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Channels;
@@ -21,14 +22,21 @@ namespace AkkaKv.Engine.Effects;
 /// </summary>
 /// <remarks>
 /// It hands out no receiver of effects, so whatever must see, delay or drop all effects needs to change only this class. <see cref="BeginGroup"/> and
-/// <see cref="EndGroup"/> enclose those of a transaction or script. Within a group, propagated commands are collected; all other effects are passed on at once.
+/// <see cref="EndGroup"/> enclose those of a transaction or script. Within a group, propagated commands are collected. All other effects are passed on at once,
+/// except from <see cref="BeginTentative"/> until <see cref="Commit"/>.
 /// </remarks>
 internal sealed class CommandEffects(
     KeyValueStore store, ServerSettings settings, IServerControl server, IReplicationControl replication, MigratingKeys migratingKeys, RunningRequest running,
     WriteCommandPropagator propagation, KeyObservers observers, PubSubHub pubSub, TrackingTable trackingTable, WatchedKeys watchedKeys,
     BlockingKeyWaitQueues awaitedKeys, WritableReplicaKeyExpiry replicaExpiry)
 {
+    private readonly HeldEffects _held = new();
+    private readonly List<StreamRecord> _heldRecords = [];
+    private PropagationMark _mark;
     private KeyspaceEvents _watchedEvents;
+
+    /// <summary>Whether the changes that are made now can still be undone.</summary>
+    public bool IsTentative { get; private set; }
 
     /// <summary>The changes that a majority does not have yet; null without a quorum.</summary>
     public UnconfirmedChanges? Unconfirmed { get; set; }
@@ -64,6 +72,50 @@ internal sealed class CommandEffects(
 
     public void EndGroup() => propagation.EndGroup();
 
+    /// <summary>Holds back all effects of the next changes, and lets the store record them. Commit them or roll them back before the group ends.</summary>
+    public void BeginTentative()
+    {
+        store.Undo.Begin();
+        (IsTentative, _mark) = (true, propagation.Mark);
+    }
+
+    /// <summary>Keeps the tentative changes, and passes their effects on as those of a client's request.</summary>
+    public void Commit(ClientSession client, long nowMs)
+    {
+        ClientSession? outer = trackingTable.Current;
+        (IsTentative, trackingTable.Current) = (false, client);
+        try
+        {
+            store.Undo.Commit();
+            foreach (ref readonly HeldEffect effect in CollectionsMarshal.AsSpan(_held.All))
+            {
+                Release(effect);
+            }
+
+            observers.CatchUp(nowMs);
+        }
+        finally
+        {
+            trackingTable.Current = outer;
+            _held.Clear();
+            _heldRecords.Clear();
+        }
+    }
+
+    /// <summary>Takes the tentative changes back, and drops their effects.</summary>
+    public void RollBack()
+    {
+        // If the store fails, nothing is left to propagate. The events for the keys that it puts back are dropped with the others.
+        propagation.RollBackTo(_mark);
+        store.Undo.RollBack();
+        _held.Clear();
+        IsTentative = false;
+
+        // These describe what stays, such as a script that has entered the cache.
+        _heldRecords.ForEach(propagation.AddRecord);
+        _heldRecords.Clear();
+    }
+
     public void BeginCommand() => propagation.BeginCommand();
 
     /// <inheritdoc cref="WriteCommandPropagator.EndCommand"/>
@@ -89,7 +141,14 @@ internal sealed class CommandEffects(
     public void PropagateArgument(long argument) => propagation.AddArgument(argument);
 
     /// <inheritdoc cref="WriteCommandPropagator.AddRecord"/>
-    public void PropagateRecord(StreamRecord record) => propagation.AddRecord(record);
+    public void PropagateRecord(StreamRecord record)
+    {
+        propagation.AddRecord(record);
+        if (IsTentative)
+        {
+            _heldRecords.Add(record);
+        }
+    }
 
     /// <inheritdoc cref="WriteCommandPropagator.Suppress"/>
     public void PropagateNothing() => propagation.Suppress();
@@ -116,16 +175,15 @@ internal sealed class CommandEffects(
     public void KeyChanged(ClientSession? by, Database database, ReadOnlySpan<byte> key)
     {
         Unconfirmed?.KeyChanged(database.Index, key);
-        watchedKeys.Touch(database, key);
         running.Copies?.Touched.Add(KeyCopies.IdOf(database.Index, key));
-        migratingKeys.Touch(database, key);
-        awaitedKeys.Signal(database, key);
-        if (by is not null && replication.IsReplica)
+        if (IsTentative)
         {
-            replicaExpiry.KeyChanged(by, database, key);
+            _held.AddKeyChange(by, database, key);
         }
-
-        observers.KeyChanged(by, database, key);
+        else
+        {
+            AnnounceChange(by, database, key);
+        }
     }
 
     /// <summary>Reports that all keys of a database are about to be removed, or exchanged for those of <paramref name="replacement"/>.</summary>
@@ -144,7 +202,17 @@ internal sealed class CommandEffects(
     public void UpdateObservers(long nowMs) => observers.CatchUp(nowMs);
 
     /// <summary>Lets the clients that are blocked on a key look at it again, although it was not reported as changed.</summary>
-    public void Wake(Database database, ReadOnlySpan<byte> key) => awaitedKeys.Signal(database, key);
+    public void Wake(Database database, ReadOnlySpan<byte> key)
+    {
+        if (IsTentative)
+        {
+            _held.Add(HeldEffectKind.Wake, key, database: database);
+        }
+        else
+        {
+            awaitedKeys.Signal(database, key);
+        }
+    }
 
     /// <inheritdoc cref="BlockingKeyWaitQueues.SignalAll"/>
     public void WakeAll(Database database) => awaitedKeys.SignalAll(database);
@@ -159,13 +227,41 @@ internal sealed class CommandEffects(
     public bool TryInvalidateRedirected(ClientSession session) => trackingTable.TryInvalidateRedirected(session);
 
     /// <summary>Sends a message to this node's subscribers, and returns their number.</summary>
-    public long Publish(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message) => pubSub.Publish(channel, message);
+    public long Publish(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message)
+    {
+        if (!IsTentative)
+        {
+            return pubSub.Publish(channel, message);
+        }
+
+        _held.Add(HeldEffectKind.Message, channel, message);
+        return pubSub.CountReceivers(channel);
+    }
 
     /// <inheritdoc cref="PubSubHub.PublishToShard"/>
-    public long PublishToShard(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message) => pubSub.PublishToShard(channel, message);
+    public long PublishToShard(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message)
+    {
+        if (!IsTentative)
+        {
+            return pubSub.PublishToShard(channel, message);
+        }
+
+        _held.Add(HeldEffectKind.ShardMessage, channel, message);
+        return pubSub.CountShardListeners(channel);
+    }
 
     /// <inheritdoc cref="IServerControl.PublishElsewhere"/>
-    public void PublishElsewhere(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message) => server.PublishElsewhere(channel, message);
+    public void PublishElsewhere(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message)
+    {
+        if (IsTentative)
+        {
+            _held.Add(HeldEffectKind.MessageElsewhere, channel, message);
+        }
+        else
+        {
+            server.PublishElsewhere(channel, message);
+        }
+    }
 
     /// <summary>Publishes a keyspace event if its class is enabled; otherwise costs one comparison.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -173,13 +269,22 @@ internal sealed class CommandEffects(
     {
         if ((settings.NotifyKeyspaceEvents & kind) != 0)
         {
-            pubSub.PublishKeyspaceEvent(settings.NotifyKeyspaceEvents, name, key, database.Index);
+            PublishEvent(name, key, database);
         }
     }
 
     /// <summary>Publishes an event that names fields of a hash. Call it only if <see cref="WantsFieldEvents"/>.</summary>
-    public void NotifyFields(ReadOnlySpan<byte> name, ReadOnlySpan<byte> key, List<byte[]> fields, Database database) =>
-        pubSub.PublishFieldEvent(settings.NotifyKeyspaceEvents, name, key, fields, database.Index);
+    public void NotifyFields(ReadOnlySpan<byte> name, ReadOnlySpan<byte> key, List<byte[]> fields, Database database)
+    {
+        if (IsTentative)
+        {
+            _held.Add(HeldEffectKind.FieldEvent, key, name, database, fields: [.. fields]);
+        }
+        else
+        {
+            pubSub.PublishFieldEvent(settings.NotifyKeyspaceEvents, name, key, fields, database.Index);
+        }
+    }
 
     /// <summary>Publishes <c>overwritten</c> and <c>type_changed</c> for a key whose value, of type <paramref name="before"/>, was just replaced.</summary>
     public void AnnounceOverwrite(Database database, ReadOnlySpan<byte> key, DataType before)
@@ -187,12 +292,12 @@ internal sealed class CommandEffects(
         KeyspaceEvents wanted = settings.NotifyKeyspaceEvents;
         if ((wanted & KeyspaceEvents.Overwritten) != 0)
         {
-            pubSub.PublishKeyspaceEvent(wanted, "overwritten"u8, key, database.Index);
+            PublishEvent("overwritten"u8, key, database);
         }
 
         if ((wanted & KeyspaceEvents.TypeChanged) != 0 && database.Find(key).Type != before)
         {
-            pubSub.PublishKeyspaceEvent(wanted, "type_changed"u8, key, database.Index);
+            PublishEvent("type_changed"u8, key, database);
         }
     }
 
@@ -223,6 +328,59 @@ internal sealed class CommandEffects(
         }
     }
 
-    private void AnnounceNewKey(Database database, ReadOnlySpan<byte> key) =>
-        pubSub.PublishKeyspaceEvent(settings.NotifyKeyspaceEvents, "new"u8, key, database.Index);
+    private void AnnounceNewKey(Database database, ReadOnlySpan<byte> key) => PublishEvent("new"u8, key, database);
+
+    private void PublishEvent(ReadOnlySpan<byte> name, ReadOnlySpan<byte> key, Database database)
+    {
+        if (IsTentative)
+        {
+            _held.Add(HeldEffectKind.Event, key, name, database);
+        }
+        else
+        {
+            pubSub.PublishKeyspaceEvent(settings.NotifyKeyspaceEvents, name, key, database.Index);
+        }
+    }
+
+    private void AnnounceChange(ClientSession? by, Database database, ReadOnlySpan<byte> key)
+    {
+        watchedKeys.Touch(database, key);
+        migratingKeys.Touch(database, key);
+        awaitedKeys.Signal(database, key);
+        if (by is not null && replication.IsReplica)
+        {
+            replicaExpiry.KeyChanged(by, database, key);
+        }
+
+        observers.KeyChanged(by, database, key);
+    }
+
+    private void Release(in HeldEffect effect)
+    {
+        ReadOnlySpan<byte> subject = effect.Subject.Span, text = effect.Text.Span;
+        switch (effect.Kind)
+        {
+            case HeldEffectKind.KeyChanged:
+                AnnounceChange(effect.By, effect.Database!, subject);
+                break;
+            case HeldEffectKind.Wake:
+                Wake(effect.Database!, subject);
+                break;
+            case HeldEffectKind.Event:
+                PublishEvent(text, subject, effect.Database!);
+                break;
+            case HeldEffectKind.FieldEvent:
+                NotifyFields(text, subject, effect.Fields!, effect.Database!);
+                break;
+            case HeldEffectKind.Message:
+                Publish(subject, text);
+                break;
+            case HeldEffectKind.ShardMessage:
+                PublishToShard(subject, text);
+                break;
+            case HeldEffectKind.MessageElsewhere:
+                PublishElsewhere(subject, text);
+                break;
+        }
+    }
 }

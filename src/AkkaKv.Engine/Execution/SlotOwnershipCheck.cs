@@ -20,8 +20,6 @@ namespace AkkaKv.Engine.Execution;
 internal sealed class SlotOwnershipCheck(
     ServerSettings settings, IReplicationControl replication, RunningRequest running, OtherShards otherShards, KeyLocks locks, LockedKeyCheck keyCheck)
 {
-    public const string Remedy = "Declare the key in KEYS, give the keys a common hash tag, or add a placement rule for their prefix";
-
     /// <summary>
     /// The flags of commands that may access keys that they have not declared. Read-only scripts count too, because they could read a stale key from a slot
     /// whose new owner has already accepted writes.
@@ -37,9 +35,12 @@ internal sealed class SlotOwnershipCheck(
 
     private static ReadOnlySpan<byte> DownForWrites => "CLUSTERDOWN The cluster is down and only accepts read commands"u8;
 
-    private static ReadOnlySpan<byte> NotKnown => "TRYAGAIN This node has not heard yet which keys it has; nothing was executed"u8;
+    public static ReadOnlySpan<byte> NotKnown => "TRYAGAIN This node has not heard yet which keys it has; nothing was executed"u8;
 
-    private static ReadOnlySpan<byte> Closed => "TRYAGAIN A placement rule for these keys is being changed; nothing was executed"u8;
+    public static ReadOnlySpan<byte> Closed => "TRYAGAIN A placement rule for these keys is being changed; nothing was executed"u8;
+
+    /// <summary>A master undoes the script instead, unless it is part of a transaction that changes the catalog.</summary>
+    private static ReadOnlySpan<byte> NotServedNow => "ERR Script attempted to access an undeclared key that is locked or is changing its shard"u8;
 
     private static ReadOnlySpan<byte> Unassigned => "CLUSTERDOWN Hash slot not served"u8;
 
@@ -170,18 +171,6 @@ internal sealed class SlotOwnershipCheck(
             return default;
         }
 
-        if (slots.IsClosed)
-        {
-            return "ERR Script attempted to access a key whose placement rule is being changed"u8;
-        }
-
-        if (mayUseAnySlot && slots.Foreign >= 0)
-        {
-            return Encoding.Latin1.GetBytes("ERR Script attempted to access a non local key in a cluster node: "
-                + $"'{FindForeignKey(cluster, row, request)}' is on another shard, and the script or its transaction has already written or published. "
-                + Remedy);
-        }
-
         if (!cluster.IsKnown || slots.HasUnassigned || slots.Foreign >= 0)
         {
             return "ERR Script attempted to access a non local key in a cluster node"u8;
@@ -195,14 +184,10 @@ internal sealed class SlotOwnershipCheck(
             return "ERR Script attempted to access keys that do not hash to the same slot"u8;
         }
 
-        if (!replication.IsReplica && locks.Any && keyCheck.StateOfKeys(row, request) != LockState.Free)
+        bool isLocked = locks.Any && keyCheck.StateOfKeys(row, request) != LockState.Free;
+        if (slots.IsClosed || (!replication.IsReplica && (isLocked || (slots.IsHeld && !running.IsInRound))))
         {
-            return "ERR Script attempted to access an undeclared key that is locked by a transaction which waits for another shard"u8;
-        }
-
-        if (!replication.IsReplica && slots.IsHeld && !running.IsInRound)
-        {
-            return "ERR Script attempted to access an undeclared key whose slot is changing its shard"u8;
+            return NotServedNow;
         }
 
         slot = slots.First;
@@ -229,15 +214,8 @@ internal sealed class SlotOwnershipCheck(
         // Refuse a script's FLUSHALL, FLUSHDB or SWAPDB while any hash slot is being handed over to another shard. The script can be running during the
         // handover, because it waits only for the slots of its declared keys.
         return cluster.HoldsAny && row.Has(CommandFlags.Write) && !replication.IsReplica
-            ? "ERR Script attempted to change all keys while a slot is changing its shard"u8
+            ? NotServedNow
             : default;
-    }
-
-    private string FindForeignKey(ClusterState cluster, CommandRow row, RequestArguments request)
-    {
-        _keys.Clear();
-        CommandKeyExtractor.TryFind(row, request, _keys, withChannels: true);
-        return CommonErrorReplies.Shown(request[_keys.Find(key => !cluster.Owns(cluster.SlotOf(request[key.Position]))).Position]);
     }
 
     private bool HasUnnamedKeys(ClusterState cluster, Transaction transaction) =>

@@ -166,8 +166,9 @@ public sealed class ResultRecorder
         }
 
         // A request that waits for keys may have removed expired ones or created a consumer, which its repetition would do just the same.
-        // So may a script that was discarded to run across shards.
-        if (session.Link is { RegistrationId: not 0 } link && (isAnswered || (_hasWritten && session.Blocked is not (BlockedOnKeys or BlockedOnRound))))
+        // A script that was undone may have entered the cache.
+        bool beginsAgain = session.Blocked is BlockedOnKeys or BlockedOnRound or BlockedBySlotMove;
+        if (session.Link is { RegistrationId: not 0 } link && (isAnswered || (_hasWritten && !beginsAgain)))
         {
             KeepReply(link, isAnswered && !session.IsClosing ? session.Output.Length - start : 0);
         }

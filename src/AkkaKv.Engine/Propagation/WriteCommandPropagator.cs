@@ -121,6 +121,24 @@ public sealed class WriteCommandPropagator
     /// </summary>
     private OutputBuffer BeforeNextPending => _pendingCount == 0 ? _scratch : _pending;
 
+    /// <summary>The current place in the open group.</summary>
+    internal PropagationMark Mark => new(_pending.Length, _pendingCount, Changes);
+
+    /// <summary>Drops what the open group has collected since a mark.</summary>
+    internal void RollBackTo(PropagationMark mark)
+    {
+        _pending.Truncate(Math.Min(mark.Length, _pending.Length));
+        (_pendingCount, Changes) = (Math.Min(mark.Count, _pendingCount), mark.Changes);
+        (_lengthBefore, _countBefore) = (_pending.Length, _pendingCount);
+        if (_pendingCount == 0)
+        {
+            _scratch.Restart();
+        }
+
+        // A SELECT may be among the dropped commands.
+        _selected = -1;
+    }
+
     internal void BeginCommand()
     {
         _mode = PropagationMode.IfChanged;

@@ -159,8 +159,12 @@ internal sealed class RunningScript(
             return attempt.TryDiscard(row, request, DatabaseIndex) ? ScriptAttempt.DiscardedReply : Refuse(row, refusal);
         }
 
+        if (attempt.MustStop || !attempt.Admits(row))
+        {
+            return ScriptAttempt.DiscardedReply;
+        }
+
         HasWritten |= row.Has(CommandFlags.Write);
-        attempt.MayDiscard &= !HasWritten && !row.Publishes;
         Session.Output.Restart();
         runner.CallFromScript(Session, row, request);
         return TakeReply(row);
@@ -199,7 +203,7 @@ internal sealed class RunningScript(
     /// <inheritdoc/>
     public void SetReplication(int flags)
     {
-        // The replicas need a copy as it is here, because it takes the place of its key.
+        // The writes to other shards would be replicated anyway, and the replicas need each copy that a later command reads.
         if (attempt.Tentative is not null)
         {
             return;
@@ -348,8 +352,8 @@ internal sealed class RunningScript(
             return CommonErrorReplies.OutOfMemory;
         }
 
-        // Once a script has written, skip the checks of the server's state and memory: the script must continue, because its writes cannot be rolled back.
-        // Neither can those of the other shards in its transaction.
+        // Once a script has written, skip the checks of the server's state and memory: as in Redis, it must continue. A round has made these checks
+        // when it took its locks.
         if (HasWritten || fromMaster || running.IsInRound)
         {
             return default;

@@ -1,5 +1,6 @@
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Effects;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Engine.State;
 using AkkaKv.Keyspace;
@@ -7,80 +8,155 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Engine.Scripts;
 
+/// <summary>Why a script cannot go on at this shard. If a call meets several, the last of this list counts.</summary>
+internal enum ScriptObstacle
+{
+    None,
+    OtherShard,
+    UnknownSlots,
+    StuckLock,
+    ClosedPrefix,
+    MovingSlot,
+}
+
 /// <summary>
-/// Discards the run of a request whose script reaches an undeclared key of another shard. A request whose declared keys are all here runs in place, and can be
-/// discarded only until its first effect. An <see cref="ITentativeRun"/> can always be discarded.
+/// Undoes a script, or a transaction with scripts, that meets a key which this shard cannot serve now. A request whose declared keys are all here first runs in
+/// place. Otherwise it is an <see cref="ITentativeRun"/> of a round.
 /// </summary>
-internal sealed class ScriptAttempt(KeyValueStore store, RunningRequest running, ShardScope scope)
+internal sealed class ScriptAttempt(KeyValueStore store, ShardScope scope, KeyLocks locks, CommandEffects effects)
 {
     private readonly List<(int Position, KeySpec Spec)> _keys = [];
 
-    // The request that is running in place: its transaction, where its reply begins, and what it has missed.
-    private Transaction? _transaction;
+    // The request that is running in place.
+    private ClientSession? _client;
+    private bool _mayReachOtherShards;
     private long _replyStart;
-    private UndeclaredKeys? _missed;
+    private long _nowMs;
 
     /// <summary>The reply to a call of a run that is being discarded. No client sees it.</summary>
     public static ReadOnlySpan<byte> DiscardedReply => "-ERR The script begins again\r\n"u8;
 
-    /// <summary>The run on copies that is in progress.</summary>
+    /// <summary>The run of a round that is in progress.</summary>
     public ITentativeRun? Tentative { get; set; }
 
-    /// <summary>Whether a request is running in place, and none of its scripts has had an effect yet.</summary>
-    public bool MayDiscard { get; set; }
+    /// <summary>What has ended the run in place.</summary>
+    public ScriptObstacle Obstacle { get; private set; }
 
-    public bool IsDiscarded => _missed is not null || Tentative is { IsDiscarded: true };
+    /// <summary>The keys of other shards that the run in place has reached; null if none.</summary>
+    public UndeclaredKeys? Missed { get; private set; }
+
+    public bool IsDiscarded => Obstacle != ScriptObstacle.None || Tentative is { IsDiscarded: true };
 
     /// <summary>Whether the running script must end at once.</summary>
-    public bool MustStop => _missed is not null || Tentative is { MustStop: true };
+    public bool MustStop => Obstacle != ScriptObstacle.None || Tentative is { MustStop: true };
 
-    /// <summary>The keys of other shards that the request which runs in place has reached; null if none.</summary>
-    public UndeclaredKeys? Missed => _missed;
-
-    /// <summary>Lets the session's request be discarded until its first effect.</summary>
-    public void BeginInPlace(ClientSession session) => (MayDiscard, _transaction, _replyStart) = (true, session.Transaction, session.Output.Length);
-
-    public void EndInPlace() => (MayDiscard, _transaction, _missed) = (false, null, null);
-
-    /// <summary>After a refused call: discards the request if it runs in place, has had no effect, and the call has keys of other shards.</summary>
-    public bool TryDiscard(CommandRow row, in RequestArguments request, int database)
+    /// <summary>What keeps this shard from serving some of its own keys for a while.</summary>
+    public ScriptObstacle LocalObstacle => scope.Cluster switch
     {
-        // A node that has no slot map yet cannot tell which shards to involve, so the refusal stands.
-        if (scope.Cluster?.NewestMap is null)
+        { HoldsAny: true } => ScriptObstacle.MovingSlot,
+        { ClosedPrefix: not null } => ScriptObstacle.ClosedPrefix,
+        _ => locks.Any && locks.StateOfAll(writes: true, ignoresStuck: false) == LockState.Stuck ? ScriptObstacle.StuckLock : ScriptObstacle.None,
+    };
+
+    private bool MayUndo => _client is not null && effects.IsTentative;
+
+    /// <summary>Makes the client's next request one that can be undone.</summary>
+    public void BeginInPlace(ClientSession client, bool mayReachOtherShards, long nowMs) =>
+        (_client, _mayReachOtherShards, _replyStart, _nowMs) = (client, mayReachOtherShards, client.Output.Length, nowMs);
+
+    public void EndInPlace() => (_client, Obstacle, Missed) = (null, ScriptObstacle.None, null);
+
+    /// <summary>Called when a transaction, or a script outside of one, has begun its group of effects.</summary>
+    public void BeginRun()
+    {
+        if (_client is not null)
         {
-            return false;
+            effects.BeginTentative();
+        }
+    }
+
+    /// <summary>Called before that group ends. Commits the run, or takes it back together with its replies.</summary>
+    public void EndRun()
+    {
+        if (MayUndo && Obstacle == ScriptObstacle.None)
+        {
+            effects.Commit(_client!, _nowMs);
+        }
+        else if (MayUndo)
+        {
+            effects.RollBack();
+            _client!.Output.Truncate(_replyStart);
+        }
+    }
+
+    /// <summary>Called before each command of the run. Returns false if the run is discarded instead.</summary>
+    public bool Admits(CommandRow row)
+    {
+        if (!MayUndo || CanBeRepeated(row))
+        {
+            return true;
         }
 
-        if (!MayDiscard || _transaction?.Commands.Take(running.QueuedIndex).All(queued => HasNoEffect(queued.Row)) == false)
+        // The run can wait until a local obstacle has passed. Other shards stay, so then it is committed here.
+        Obstacle = LocalObstacle;
+        if (Obstacle == ScriptObstacle.None)
         {
-            return false;
+            EndRun();
+        }
+
+        return Obstacle == ScriptObstacle.None;
+    }
+
+    /// <summary>After a refused call: discards the run in place if a later one can get the call's keys.</summary>
+    public bool TryDiscard(CommandRow row, in RequestArguments request, int database)
+    {
+        if (!MayUndo || row.Keys.Count == 0)
+        {
+            return !_mayReachOtherShards && !Admits(row);
         }
 
         _keys.Clear();
         CommandKeyExtractor.TryFind(row, request, _keys, withChannels: true);
         foreach ((int position, _) in _keys)
         {
-            if (!scope.Owns(request[position]))
+            ScriptObstacle found = FindObstacle(scope.Cluster!, request[position], KeyLocks.Writes(row));
+            Obstacle = found > Obstacle ? found : Obstacle;
+            if (found == ScriptObstacle.OtherShard)
             {
-                (_missed ??= new UndeclaredKeys()).Keys.Add(request[position].ToArray());
+                (Missed ??= new UndeclaredKeys()).Keys.Add(request[position].ToArray());
             }
         }
 
-        _missed?.Databases.UnionWith(CommandDatabases.Of(row, request, database, store.DatabaseCount));
-        return _missed is not null;
+        Missed?.Databases.UnionWith(CommandDatabases.Of(row, request, database, store.DatabaseCount));
+        return Obstacle != ScriptObstacle.None;
     }
 
-    /// <summary>Called after each command of a transaction. If the transaction is discarded, takes its replies back and returns true.</summary>
-    public bool EndsTransaction(ClientSession session)
+    private ScriptObstacle FindObstacle(ClusterState cluster, ReadOnlySpan<byte> key, bool writes)
     {
-        if (_missed is not null)
+        int slot = cluster.SlotOf(key);
+        return cluster.Holds(slot) ? ScriptObstacle.MovingSlot
+            : cluster.IsClosed(key) ? ScriptObstacle.ClosedPrefix
+            : locks.Any && locks.StateOf(key, writes) != LockState.Free ? ScriptObstacle.StuckLock
+            : !_mayReachOtherShards ? ScriptObstacle.None
+            : !cluster.IsKnown ? ScriptObstacle.UnknownSlots
+            : cluster.Owns(slot) ? ScriptObstacle.None
+            : ScriptObstacle.OtherShard;
+    }
+
+    /// <summary>Whether a command has only effects that are undone, or that do no harm when they happen twice.</summary>
+    private bool CanBeRepeated(CommandRow row)
+    {
+        if (row.Routing is { Action: RouterAction.Login or RouterAction.Subscription })
         {
-            session.Output.Truncate(_replyStart);
+            return false;
         }
 
-        return _missed is not null;
-    }
+        if (row.Keys.Count > 0)
+        {
+            return true;
+        }
 
-    /// <summary>The effects of scripts end <see cref="MayDiscard"/>.</summary>
-    private static bool HasNoEffect(CommandRow row) => row.IsPlainRead || row.Has(CommandFlags.RunsScript) || row.Name is "select" or "unwatch";
+        // Indexes follow only at the commit. With several shards, the commands that would notice are refused in scripts and transactions.
+        return row.Module == BuiltInModule.Search ? _mayReachOtherShards : !row.Has(CommandFlags.Write | CommandFlags.Admin) && !row.ChangesCatalog;
+    }
 }

@@ -106,7 +106,13 @@ internal sealed class ScriptEngine(
         try
         {
             RequestArguments request = context.Args;
+            bool isWholeRequest = !context.IsInTransaction;
             runner.BeginScript();
+            if (isWholeRequest)
+            {
+                attempt.BeginRun();
+            }
+
             ScriptResult result;
             try
             {
@@ -114,6 +120,11 @@ internal sealed class ScriptEngine(
             }
             finally
             {
+                if (isWholeRequest)
+                {
+                    attempt.EndRun();
+                }
+
                 runner.EndScript();
             }
 

@@ -3,40 +3,36 @@ using AkkaKv.Engine.Access;
 using AkkaKv.Engine.Effects;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Sessions;
-using AkkaKv.Engine.State;
 using AkkaKv.Engine.Statistics;
 
 namespace AkkaKv.Engine.Scripts;
 
 /// <summary>Runs the commands that a client has queued since MULTI.</summary>
 internal sealed class TransactionRunner(
-    RunningRequest running, ServerStatistics statistics, CommandEffects effects, CommandContext context, SessionAccessControl logins, CommandRunner runner,
-    ScriptAttempt attempt)
+    ServerStatistics statistics, CommandEffects effects, CommandContext context, SessionAccessControl logins, CommandRunner runner, ScriptAttempt attempt)
 {
     /// <summary>Runs the queued commands from inside EXEC, and propagates them as one transaction.</summary>
     public void Run(Transaction transaction)
     {
         context.IsInTransaction = true;
         effects.BeginGroup();
+        attempt.BeginRun();
         try
         {
-            for (running.QueuedIndex = 0; running.QueuedIndex < transaction.Commands.Count; running.QueuedIndex++)
+            for (int index = 0; index < transaction.Commands.Count && !attempt.IsDiscarded; index++)
             {
-                QueuedCommand queued = transaction.Commands[running.QueuedIndex];
+                QueuedCommand queued = transaction.Commands[index];
                 context.Args = queued.Arguments.View;
-                if (IsStillAllowed(queued))
+                if (IsStillAllowed(queued) && attempt.Admits(queued.Row))
                 {
                     runner.Call(context.Session, queued.Row, queued.Arguments.View);
-                }
-
-                if (attempt.EndsTransaction(context.Session))
-                {
-                    break;
                 }
             }
         }
         finally
         {
+            attempt.EndRun();
+
             // End the propagated transaction even after an internal error: the earlier commands have changed the store, and the next request must not become
             // part of this transaction.
             effects.EndGroup();

@@ -56,9 +56,6 @@ internal sealed class KeyCopies(RoundDecided round)
         return name;
     }
 
-    /// <summary>Lets commands use a key itself again.</summary>
-    public void Remove(byte[] key) => _names.Remove(key);
-
     /// <summary>Whether a command that may change a copy has run.</summary>
     public bool WasGivenToWrite(byte[] name) => _givenToWrites.Contains(name);
 

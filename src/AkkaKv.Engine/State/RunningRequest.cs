@@ -11,9 +11,6 @@ internal sealed class RunningRequest
     /// <summary>Whether the running command has blocked its client session.</summary>
     public bool HasBlocked { get; set; }
 
-    /// <summary>The position of the running command in its transaction.</summary>
-    public int QueuedIndex { get; set; }
-
     /// <summary>The client whose script is running; null outside a script.</summary>
     public ClientSession? ScriptCaller { get; set; }
 

@@ -5,11 +5,8 @@ namespace AkkaKv.EndToEnd.Tests.Differential;
 /// <param name="isRedis8">Whether the options of Redis 8 may be used.</param>
 internal sealed class CrossShardStepGenerator(int seed, bool isRedis8)
 {
-    /// <summary>
-    /// Runs the commands in ARGV, each ended by a semicolon. It first reads a key of each shard, because a script that writes in place cannot reach another.
-    /// </summary>
+    /// <summary>Runs the commands in ARGV, each ended by a semicolon.</summary>
     private const string Script = """
-        redis.call('EXISTS', '{a}', '{b}', '{c}')
         local replies, call = {}, {}
         for _, word in ipairs(ARGV) do
             if word == ';' then replies[#replies + 1] = redis.pcall(unpack(call)); call = {} else call[#call + 1] = word end
@@ -27,7 +24,7 @@ internal sealed class CrossShardStepGenerator(int seed, bool isRedis8)
         string[][] requests = _random.Next(10) switch
         {
             0 => [["MULTI"], .. Several(() => Words(Command(mayBlock: true))), ["EXEC"]],
-            1 => [["MULTI"], Eval(), .. Several(() => Chance(50) ? Eval() : Words(Command(mayBlock: true))), ["EXEC"]],
+            1 => [["MULTI"], .. Several(() => Chance(50) ? Eval() : Words(Command(mayBlock: true))), Eval(), ["EXEC"]],
             2 or 3 => [Eval()],
             _ => [Words(Command(mayBlock: true))],
         };
@@ -39,7 +36,8 @@ internal sealed class CrossShardStepGenerator(int seed, bool isRedis8)
     private string[] Eval()
     {
         string[] declared = [.. Enumerable.Range(0, _random.Next(3)).Select(_ => Key())];
-        return ["EVAL", Script, $"{declared.Length}", .. declared, .. Several(() => Words(Command(mayBlock: false) + " ;")).SelectMany(words => words)];
+        var calls = Enumerable.Range(0, _random.Next(1, Chance(20) ? 21 : 5)).SelectMany(_ => Words(Command(mayBlock: false) + " ;"));
+        return ["EVAL", Script, $"{declared.Length}", .. declared, .. calls];
     }
 
     private string Command(bool mayBlock) => _random.Next(40) switch

@@ -40,6 +40,22 @@ public sealed class LargeRoundTests(ITestOutputHelper output) : ExactlyOnceTestB
         Assert.Equal("0", Ask(Router, "EXISTS", "{b}source", "{a}0"));
     }
 
+    [Fact]
+    [Trait("Suite", "Long")]
+    public void A_transaction_that_makes_too_much_for_another_shard_is_undone_at_its_own()
+    {
+        const string Noise = "local noise = {} for n = 1, 16384 do noise[n] = string.char(math.random(0, 255)) end "
+            + "return redis.call('SET', KEYS[1], string.rep(table.concat(noise), 256))";
+        StartWithPatientRouter(TwoShards);
+        Assert.Equal("OK", Ask(Router, "EVAL", Noise, "1", "{b}source"));
+        var copies = string.Join(" | ", Enumerable.Range(0, 65).Select(number => $"COPY {{a}}first {{a}}{number}"));
+
+        var replies = Send(Connect(Router), $"MULTI | INCR {{b}}n | DEL {{a}}first | RENAME {{b}}source {{a}}first | {copies} | EXEC");
+
+        Assert.EndsWith("CROSSSLOT", replies, StringComparison.Ordinal);
+        Assert.Equal("1 0", Send(Connect(Router), "EXISTS {b}source | EXISTS {b}n {a}first {a}0"));
+    }
+
     [Theory]
     [InlineData("{a}large", "shard2")]
     [InlineData("{b}large", "shard1")]

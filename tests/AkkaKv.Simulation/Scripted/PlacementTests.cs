@@ -82,22 +82,22 @@ public sealed class PlacementTests(ITestOutputHelper output) : ExactlyOnceTestBa
         BeginUntilAwayIsClosed();
 
         Assert.StartsWith("TRYAGAIN", Ask(MasterOf(Away), "SET", Stranger, "1"));
-        Assert.Contains("rule is being changed", Ask(Router, "EVAL", $"return redis.call('SET', '{Stranger}', 1)", "1", AwayTag));
         Assert.Equal("1", Ask(Router, "RPUSH", $"{AwayTag}from", "moved"));
         string[] names = [.. Enumerable.Range(10, 90).Select(number => $"{Prefix}{number}").Where(IsAway)];
         Func<string?>[] writers =
         [
             Begin($"INCR {names[0]} | INCR {names[0]}"), Begin($"MULTI | INCR {names[1]} | INCR {names[2]} | EXEC"),
             Begin($"MSET {names[3]} 1 {AwayTag}x 1"), Begin($"MSET {{a}}y 1 {{b}}y 1 {names[4]} 1"),
+            Begin($"EVAL return(redis.call('INCR',KEYS[1])+redis.call('INCR','{names[5]}')) 1 {AwayTag}n"),
         ];
         Unpause(Home);
         Assert.Equal("", AwaitOutcome());
 
         Assert.Equal("1", Ask(Router, "RPUSH", Keys.Last(IsAway), "popped"));
         Await("the replies", () => writers.Append(mover).Append(popper).All(reply => reply() is not null));
-        Assert.Equal(["1 2", "OK QUEUED QUEUED 1 1", "OK", "OK"], writers.Select(reply => reply()));
+        Assert.Equal(["1 2", "OK QUEUED QUEUED 1 1", "OK", "OK", "2"], writers.Select(reply => reply()));
         Assert.Equal(("moved", $"{Keys.Last(IsAway)} popped"), (mover(), popper()));
-        AssertAllAt(Home, 6);
+        AssertAllAt(Home, 7);
     }
 
     [Fact]

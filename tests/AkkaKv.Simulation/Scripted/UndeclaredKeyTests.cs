@@ -54,25 +54,17 @@ public sealed class UndeclaredKeyTests(ITestOutputHelper output) : ExactlyOnceTe
     }
 
     [Theory]
-    [InlineData("EVAL redis.call('INCR',KEYS[1]);redis.call('GET','{a}n') 1 {b}n")]
-    [InlineData("MULTI | INCR {b}n | EVAL redis.call('GET','{a}n') 1 {b}n | EXEC")]
-    [InlineData("MULTI | EVAL redis.call('INCR',KEYS[1]) 1 {b}n | EVAL redis.call('GET','{a}n') 1 {b}n | EXEC")]
-    public void A_script_that_has_written_in_place_gets_an_error_with_the_key_and_the_remedy(string pipeline)
+    [InlineData("EVAL redis.call('INCR',KEYS[1]);return(redis.call('INCR','{a}n')) 1 {b}n", "1")]
+    [InlineData("EVAL redis.call('INCR',KEYS[1]);redis.call('INCR','{a}n');error('own') 1 {b}n", "ERR")]
+    [InlineData("MULTI | INCR {b}n | CLIENT SETNAME app | " + Increment + " {a}n | EXEC", "OK QUEUED QUEUED QUEUED 1 OK 1")]
+    [InlineData("MULTI | " + Increment + " {b}n | " + Increment + " {a}n | EXEC", "OK QUEUED QUEUED 1 1")]
+    public void A_script_that_has_written_in_place_runs_once_and_whole(string pipeline, string replies)
     {
         StartWithPatientRouter(TwoShards);
-        string? error = null;
-        Connect(Router).Send(Parse(pipeline), PatienceMs, (replies, _) => error = (replies[^1]!.IsError ? replies[^1]! : replies[^1]!.Items[^1]).Text);
-        Await("the reply", () => error is not null);
-        Assert.Contains("'{a}n' is on another shard", error);
-        Assert.Contains("Declare the key in KEYS, give the keys a common hash tag, or add a placement rule", error);
-        Assert.Equal("1", Ask(Router, "GET", "{b}n"));
-    }
-
-    [Fact]
-    public void A_script_that_has_published_in_place_does_not_begin_again()
-    {
-        StartWithPatientRouter(TwoShards);
-        Assert.Equal("ERR", Send(Connect(Router), "EVAL redis.call('PUBLISH','news',1);redis.call('GET','{a}n') 1 {b}n"));
+        var client = Connect(Router);
+        Assert.Equal(replies, Send(client, pipeline));
+        Assert.Equal("1 1", Send(client, "MGET {b}n {a}n"));
+        Assert.All(NodesOfFirstShard(), node => AwaitReply(Ask(MasterOf("shard1"), "DEBUG", "DIGEST"), node, "DEBUG", "DIGEST"));
     }
 
     [Fact]

@@ -75,9 +75,9 @@ internal static class ReplyClassifier
             return RequestOutcome.Unknown;
         }
 
-        // Treat an error about a non-local or undeclared key as a refusal. Each workload script uses a single hash slot, so the error occurs at the script's
+        // Treat an error about a non-local key as a refusal. Each workload script uses a single hash slot, so the error occurs at the script's
         // first command, before any write.
-        if (IsError(reply, "ERR Script attempted to access a non local key") || IsError(reply, "ERR Script attempted to access an undeclared key"))
+        if (IsError(reply, "ERR Script attempted to access a non local key"))
         {
             return RequestOutcome.Refused;
         }

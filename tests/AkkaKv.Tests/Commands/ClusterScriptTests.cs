@@ -59,7 +59,12 @@ public sealed class ClusterScriptTests : IDisposable
         _node.Learn(SlotMoveFixture.Begun);
         _node.Engine.Slots.Hold(true, 0);
 
-        Assert.Contains("is changing its shard", _node.Ask("EVAL", $"return redis.call({call})", "1", "bar"), StringComparison.Ordinal);
+        TestClient waiter = _node.Connect();
+        Assert.Empty(waiter.DoMany("EVAL", $"local count = redis.call('INCR', KEYS[1]) redis.call({call}) return count", "1", "bar"));
+        Assert.Equal("(integer) 0", _node.Line("EXISTS bar"));
+
+        _node.Engine.Slots.Hold(false, 0);
+        Assert.Equal(["(integer) 1"], waiter.ReceivedText());
     }
 
     [Fact]

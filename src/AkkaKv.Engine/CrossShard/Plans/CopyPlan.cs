@@ -60,20 +60,22 @@ internal class CopyPlan : CommandPlan
                 replies.Add(command.Denial ?? names.TranslateBack(decision.RunInSession(names.Translate(command.Row, arguments.View) ?? arguments)).ToArray());
             }
 
-            if (TryWriteBack(decision, names, mayDiscard: Commands.TrueForAll(ChangesOnlyCopies)))
+            // A command that only concerns the session, such as SELECT, is not undone.
+            bool isCommitted = TryCommit(decision, names);
+            foreach ((ClientCommand command, byte[] reply) in Commands.Zip(replies))
             {
-                replies.ForEach(reply => decision.AddKnownReply(reply));
+                decision.AddKnownReply(isCommitted || command is { Keys.Count: 0, Row.Publishes: false } ? reply : TooLargeToSend);
             }
         });
     }
 
     protected bool IsTooLarge(RoundDecision decision) => _copies.Sum(copy => (long)decision.Read(copy.Value).Length) > BytesMax;
 
-    /// <summary>Makes the copies, and removes them after <paramref name="run"/>.</summary>
+    /// <summary>Makes the copies, and removes them after <paramref name="run"/>. Everything is undone unless that has committed.</summary>
     protected void WithCopies(RoundDecision decision, Action<KeyCopies> run)
     {
         var names = new KeyCopies(decision.Record);
-        decision.Use(names);
+        decision.BeginTentative(names);
         try
         {
             _copies.ForEach(copy => Restore(decision, copy, names));
@@ -86,35 +88,31 @@ internal class CopyPlan : CommandPlan
                 Array.ForEach([.. Databases], database => decision.Read(Make(_self, database, "UNLINK", name)));
             }
 
-            decision.Use(null);
+            decision.EndTentative();
         }
     }
 
-    /// <summary>Lets <see cref="TryWriteBack"/> cover a key, in each database.</summary>
-    protected void AddCopies(CommandKey key) => _copies.AddRange(Databases.Select(database =>
+    private void AddCopies(CommandKey key) => _copies.AddRange(Databases.Select(database =>
         new Copy(key, Make(key.Shard, database, "DUMP", key.Name), Make(key.Shard, database, "PEXPIRETIME", key.Name))));
 
-    /// <summary>Makes the keys like their copies. If those have grown too large and the run may be discarded, refuses the commands instead.</summary>
-    protected bool TryWriteBack(RoundDecision decision, KeyCopies names, bool mayDiscard)
+    /// <summary>Commits the run, and makes the other shards' keys like their copies. Returns false instead if those have grown too large.</summary>
+    protected bool TryCommit(RoundDecision decision, KeyCopies names)
     {
         List<ShardCommand> writes = [.. _copies.Where(copy => copy.Key.IsWritten).SelectMany(copy => FindWrites(decision, copy, names))];
-        if (mayDiscard && !decision.HasRoomFor(writes.Sum(RoundDecision.BytesOf)))
+        if (!decision.HasRoomFor(writes.Sum(RoundDecision.BytesOf)))
         {
-            RefuseAsTooLarge(decision);
             return false;
         }
 
+        decision.Commit();
         writes.ForEach(write => decision.AddReply(PieceKind.Ignored, decision.Run(write)));
         return true;
     }
 
-    private void RefuseAsTooLarge(RoundDecision decision) => Commands.ForEach(_ => decision.AddKnownReply(TooLargeToSend));
-
-    private bool ChangesOnlyCopies(ClientCommand command) =>
-        command is { Keys.Count: > 0, Row.Publishes: false } && !command.Keys.Exists(key => key.IsWritten && key.Shard == _self);
+    protected void RefuseAsTooLarge(RoundDecision decision) => Commands.ForEach(_ => decision.AddKnownReply(TooLargeToSend));
 
     /// <summary>
-    /// The memory of this shard's values that a command puts whole into a key of another shard. It is checked in advance, because a RENAME cannot be undone.
+    /// The memory of this shard's values that a command puts whole into a key of another shard. It is checked in advance, which spares a huge dump.
     /// </summary>
     private long BytesSentWhole(RoundDecision decision, ClientCommand command)
     {
@@ -160,10 +158,6 @@ internal class CopyPlan : CommandPlan
 
         RespValue expiry = RunHere(decision, copy, "PEXPIRETIME", name);
         bool exists = expiry.Integer >= -1;
-        if (isTouched && exists && shard == _self)
-        {
-            return [Make(shard, database, "RENAME", name, key)];
-        }
 
         // Some writes touch no key, such as those to consumer groups.
         (RespValue value, RespValue formerExpiry) = (RunHere(decision, copy, "DUMP", name), decision.ReadValue(copy.Expiry));

@@ -32,7 +32,7 @@ internal sealed class ScriptPlan(
         bool isCommitted = false;
         WithCopies(decision, names =>
         {
-            attempt.Tentative = run = createTentativeRun(names, Databases, decision.NowMs, LacksMemory);
+            attempt.Tentative = run = createTentativeRun(names, Databases, LacksMemory);
             try
             {
                 replies.AddRange(Commands.TakeWhile(_ => !run.MustStop).Select(command => Run(decision, run, command)));
@@ -45,10 +45,13 @@ internal sealed class ScriptPlan(
             if (!run.IsDiscarded)
             {
                 accept();
-                run.OwnKeys.ForEach(key => AddCopies(new CommandKey(Position: 0, key, decision.Shard, IsWritten: true)));
 
                 // A node that stops inside the script records no decision, so no other shard may get a part.
-                isCommitted = !effects.IsDiscarding && TryWriteBack(decision, names, mayDiscard: true);
+                isCommitted = !effects.IsDiscarding && TryCommit(decision, names);
+                if (!isCommitted && !effects.IsDiscarding)
+                {
+                    RefuseAsTooLarge(decision);
+                }
             }
         });
 

@@ -10,8 +10,8 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Engine.CrossShard.Plans;
 
 /// <summary>
-/// A run of scripts and commands that can be discarded at any point. The engine cannot undo a write, so the coordinator's own keys are copied too before they
-/// are written, and messages are published afterwards.
+/// A run of a round's scripts and commands, which is undone if it misses a key. It works on the coordinator's own keys and on copies of the others. Its
+/// messages are published afterwards, each at the shard of its channel.
 /// </summary>
 /// <remarks>
 /// A run that misses a key is lost, but goes on for a while as if the key did not exist. So one further run is enough for many keys.
@@ -19,17 +19,15 @@ namespace AkkaKv.Engine.CrossShard.Plans;
 /// </remarks>
 /// <param name="copies">The copies of the other shards' keys that the round has locked.</param>
 /// <param name="databases">The databases in which those exist.</param>
-/// <param name="nowMs">The time at which all commands run.</param>
 internal sealed class TentativeRun(
-    KeyValueStore store, ShardScope scope, KeyLocks locks, PubSubHub pubSub, PartRunner partRunner, KeyCopies copies, HashSet<int> databases, long nowMs,
-    bool lacksMemory) : ITentativeRun
+    KeyValueStore store, ShardScope scope, KeyLocks locks, PubSubHub pubSub, KeyCopies copies, HashSet<int> databases, bool lacksMemory) : ITentativeRun
 {
     private const int MissedKeysMax = 4096;
 
     private readonly List<(int Position, KeySpec Spec)> _keys = [];
 
     /// <summary>Creates an instance. The engine's composition supplies the other arguments of the constructor.</summary>
-    public delegate TentativeRun Factory(KeyCopies copies, HashSet<int> databases, long nowMs, bool lacksMemory);
+    public delegate TentativeRun Factory(KeyCopies copies, HashSet<int> databases, bool lacksMemory);
 
     public KeyCopies Copies => copies;
 
@@ -37,9 +35,6 @@ internal sealed class TentativeRun(
 
     /// <summary>The client's command that is running.</summary>
     public ClientCommand? Command { get; set; }
-
-    /// <summary>The coordinator's keys that have a copy.</summary>
-    public List<byte[]> OwnKeys { get; } = [];
 
     /// <summary>The scripts' calls of PUBLISH and SPUBLISH.</summary>
     public Queue<(ClientCommand Source, ShardCommand Command)> Publications { get; } = new();
@@ -62,18 +57,16 @@ internal sealed class TentativeRun(
 
         _keys.Clear();
         CommandKeyExtractor.TryFind(row, request, _keys, withChannels: true);
-        foreach ((int position, KeySpec spec) in _keys)
+        foreach ((int position, _) in _keys)
         {
             ReadOnlySpan<byte> key = request[position];
-            bool isOwn = IsServed(key), isNew = !copies.Has(key);
-
-            // The call fails at a key that is locked here.
-            if (isNew && isOwn && !(KeyCopies.MayChange(row, spec) && locks.StateOf(key, writes: true) == LockState.Free))
+            bool isNew = !copies.Has(key);
+            if (isNew && IsServed(key) && locks.StateOf(key, KeyLocks.Writes(row)) == LockState.Free)
             {
                 continue;
             }
 
-            if (isNew && !isOwn)
+            if (isNew)
             {
                 (Missed ??= new UndeclaredKeys()).Keys.Add(key.ToArray());
                 copies.Add(key.ToArray());
@@ -85,38 +78,13 @@ internal sealed class TentativeRun(
                 (Missed ??= new UndeclaredKeys()).Databases.UnionWith(others);
                 return ScriptAttempt.DiscardedReply.ToArray();
             }
-
-            if (isNew && isOwn && CopyOwn(key.ToArray()) is { } error)
-            {
-                return error;
-            }
         }
 
         return row.Publishes ? PublishLater(row, request) : null;
     }
 
-    /// <summary>
-    /// The checks of a call see only the names of copies. So a key that may be leaving this shard counts as missed, and the next round waits for its lock.
-    /// </summary>
+    /// <summary>A key that may be leaving this shard counts as missed, like a locked one, so that the next round waits for it.</summary>
     private bool IsServed(ReadOnlySpan<byte> key) => scope.Owns(key) && !scope.Cluster!.IsClosed(key) && !scope.Cluster.Holds(scope.Cluster.SlotOf(key));
-
-    private byte[]? CopyOwn(byte[] key)
-    {
-        byte[] name = copies.Add(key);
-        foreach (int database in databases)
-        {
-            if (partRunner.RunAside(database, new OwnedRequestArguments("COPY"u8.ToArray(), key, name).View, nowMs) is [(byte)'-', ..] error)
-            {
-                copies.Remove(key);
-                return error;
-            }
-
-            copies.Touched.Remove(KeyCopies.IdOf(database, name));
-        }
-
-        OwnKeys.Add(key);
-        return null;
-    }
 
     private byte[] PublishLater(CommandRow row, in RequestArguments request)
     {
