@@ -1,3 +1,4 @@
+using System.Text.Json;
 using AkkaKv.Proof.Histories;
 using AkkaKv.Proof.Transactions;
 using AkkaKv.Protocol;
@@ -6,12 +7,19 @@ using AkkaKv.Simulation.Engine;
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
 /// <summary>
-/// Clients that append to shared keys and read them: in transactions with and without WATCH, by MGET, and by single commands. Their history must be strictly
-/// serializable.
+/// Clients that append to shared keys and read them: in transactions with and without WATCH, in scripts, by MGET, and by single commands. Their history
+/// must be strictly serializable.
 /// </summary>
 internal sealed class TransactionWorkload(WorkloadContext context, SimulationRandom random) : IVerifiableWorkloadKeys
 {
     private const int ViolationsShownMax = 3;
+
+    /// <summary>Runs the commands in ARGV. Only the first key is declared, so the script often writes before it meets another shard.</summary>
+    private const string Script = """
+        local replies = {}
+        for index, command in ipairs(ARGV) do replies[index] = redis.call(unpack(cjson.decode(command))) end
+        return replies
+        """;
 
     private readonly List<Period> _periods = [];
 
@@ -73,9 +81,17 @@ internal sealed class TransactionWorkload(WorkloadContext context, SimulationRan
     private static WorkloadRequest RequestOf(string[][] commands) =>
         WorkloadRequest.Transaction(commands) with { IsWrite = commands.Any(TransactionPlanner.IsAppend) };
 
+    private static WorkloadRequest ScriptOf(string[][] commands) =>
+        WorkloadRequest.Write(["EVAL", Script, "1", commands[0][1], .. commands.Select(command => JsonSerializer.Serialize(command))]);
+
     private static IEnumerable<TransactionStep> StepsOf(RequestResult answer, bool usesReply)
     {
         var (commands, reply) = (answer.Request.Commands, usesReply ? answer.Result : null);
+        if (commands is [["EVAL", _, _, _, .. var calls]])
+        {
+            return calls.SelectMany((call, index) => TransactionPlanner.StepsOf(JsonSerializer.Deserialize<string[]>(call)!, reply?[index]));
+        }
+
         if (commands is [var command])
         {
             return TransactionPlanner.StepsOf(command, reply);
@@ -108,7 +124,9 @@ internal sealed class TransactionWorkload(WorkloadContext context, SimulationRan
             return;
         }
 
-        var request = roll < 7 ? RequestOf(planner.DrawTransaction()) : RequestOf(roll < 9 ? planner.DrawMultiGet() : planner.DrawSingleKeyCommand());
+        var request = roll < 4 && context.Options.HasSharedTransactions ? ScriptOf(planner.DrawTransaction())
+            : roll < 7 ? RequestOf(planner.DrawTransaction())
+            : RequestOf(roll < 9 ? planner.DrawMultiGet() : planner.DrawSingleKeyCommand());
         Send(client, period, request, next);
     }
 
@@ -156,7 +174,8 @@ internal sealed class TransactionWorkload(WorkloadContext context, SimulationRan
         // An accepted loss can take a shard's part of a committed transaction, and the reply says so.
         var isExecuted = answer.Outcome == RequestOutcome.Executed && !(context.MayHaveLostSince(period.StartMs)
             && answer.Result.Items.Any(item => item.IsError && item.Text.StartsWith("UNKNOWNOUTCOME A shard no longer knows", StringComparison.Ordinal)));
-        if (isExecuted && answer.Request.Name == "EXEC" && !IsWhole(answer.Result, answer.Request.Commands.Length - 2))
+        var count = answer.Request.Commands is [["EVAL", _, _, _, .. var calls]] ? calls.Length : answer.Request.Commands.Length - 2;
+        if (isExecuted && answer.Request.Name is "EXEC" or "EVAL" && !IsWhole(answer.Result, count))
         {
             throw new InvariantViolation("transactions", $"{answer}: each command must have a result");
         }
