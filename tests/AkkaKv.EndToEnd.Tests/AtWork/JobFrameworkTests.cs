@@ -51,4 +51,30 @@ public sealed class JobFrameworkTests(ITestOutputHelper output)
         await frameworks.FinishAsync();
         output.WriteLine($"Ran once, through {rotation?.Finished ?? 0} moves: {frameworks}");
     }
+
+    [JobFrameworkTheory]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
+    [InlineData(1_000)]
+    public async Task BullMQ_without_a_placement_rule_works_while_three_machines_become_six(int jobs)
+    {
+        const string Program = "node-clients/bullmq-jobs.mjs";
+        var bullMq = new JobFramework("BullMQ", ["node", Program, "produce", "shop"], ["node", Program, "work", "shop"]);
+        using StartedCluster cluster = await StartedCluster.StartAsync();
+        using var frameworks = new JobFrameworkGroup([bullMq], cluster, cluster.Running);
+
+        // The sixth machine completes the second shard.
+        await frameworks.RunUntilAsync(jobs / 4);
+        await cluster.JoinAsync();
+        await cluster.JoinAsync();
+        await frameworks.RunThroughAsync(async () =>
+        {
+            await cluster.JoinAsync();
+            await cluster.AwaitStatusAsync("keys at two shards", status => status.Shards is [{ Keys: > 0 }, { Keys: > 0 }]);
+        });
+        await frameworks.AwaitProgressAsync();
+        await frameworks.RunUntilAsync(jobs);
+
+        await frameworks.FinishAsync();
+        output.WriteLine($"Ran once: {frameworks}");
+    }
 }

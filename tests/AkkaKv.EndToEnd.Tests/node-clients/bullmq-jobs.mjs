@@ -1,12 +1,12 @@
 // A BullMQ worker or producer for JobFrameworkTests. JobFramework.cs describes input and output.
-// Usage: node bullmq-jobs.mjs work|produce
+// Usage: node bullmq-jobs.mjs work|produce [PREFIX]
 import { appendFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { Queue, Worker } from 'bullmq';
 
 const { hostname, port, username, password } = new URL(process.env.REDIS_URL);
 const connection = { host: hostname, port: Number(port), username, password };
-const options = { connection };
+const options = { connection, prefix: process.argv[3] ?? 'bull' };
 
 if (process.argv[2] === 'work') {
   const worker = new Worker('jobs', async job => appendFileSync(process.env.JOB_LOG, `${job.data}\n`), options);
