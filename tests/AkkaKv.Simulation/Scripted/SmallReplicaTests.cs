@@ -58,6 +58,7 @@ public sealed class SmallReplicaTests(ITestOutputHelper output) : ExactlyOnceTes
     {
         var (small, _) = PromoteSmallReplica("allkeys-lru", otherLimit: "3mb", needsFullResync: false);
         Await("the eviction", () => Info(small, "stats", "evicted_keys") != "0", timeoutMs: 10_000);
+        World.Run(5_000);
         Assert.Equal(small, Master);
     }
 
