@@ -15,6 +15,9 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
     private const long ForgetAfterMs = 600_000;
     private const long ListenIntervalMs = 60_000;
 
+    /// <summary>A node that needs TLS closes every connection unanswered. One that is killed does so too, but not in this many lookups in a row.</summary>
+    private const int UnansweredLookupsMax = 5;
+
     private readonly List<DiscoveredClusterNode> _contacts =
         [new(access.Address, new NodeClusterReportReader(loop, access, access.Address) { MayBeSentinel = true })];
     private readonly UnshardedMasterSelector _single = new(access.Address);
@@ -23,6 +26,7 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
     private string _clusterId = "";
     private ClusterLayout? _last;
     private long _listenAtMs = long.MinValue;
+    private int _unansweredLookups;
 
     /// <summary>Makes one attempt to find the cluster's layout. Throws a transient <see cref="BackupException"/> while there is no master.</summary>
     public async Task<ClusterLayout> FindAsync(CancellationToken stop)
@@ -261,9 +265,11 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
                 $"{access.Address} is the router of an earlier release, which does not name its masters. Give the address of a data node or a sentinel");
         }
 
+        var mayNeedTls = failures.Count > 0 && failures.TrueForAll(failure => failure.Message.Contains("needs TLS", StringComparison.Ordinal));
+        _unansweredLookups = mayNeedTls ? _unansweredLookups + 1 : 0;
+
         // The router has just reached a master, so waiting would not help.
-        if (_last is null && access.Tls is null && views is [{ IsRouter: true, Peers: [var peer, ..] }] && failures.Count > 0
-            && failures.TrueForAll(failure => failure.Message.Contains("needs TLS", StringComparison.Ordinal)))
+        if (_last is null && access.Tls is null && views is [{ IsRouter: true, Peers: [var peer, ..] }] && _unansweredLookups >= UnansweredLookupsMax)
         {
             return new BackupException(BackupFailureKind.Usage,
                 $"The data nodes behind {access.Address} take only TLS. Give the address of one, such as {peer}, and the options for the "

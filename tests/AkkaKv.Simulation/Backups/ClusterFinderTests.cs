@@ -169,6 +169,27 @@ public sealed class ClusterFinderTests(ITestOutputHelper output) : BackupTestBas
         Await("the new master", () => _found!.Masters[0].Address.Host == Node(2).Address);
     }
 
+    [Theory]
+    [InlineData(300, false)]
+    [InlineData(PatienceMs, true)]
+    public void Only_data_nodes_that_keep_closing_connections_are_said_to_need_TLS(long closingMs, bool needsTls)
+    {
+        Start(Options(hasShards: false));
+        var (access, untilMs) = (AccessTo(Router), World.Queue.NowMs + closingMs);
+        World.Fabric.Sent += (end, _) =>
+        {
+            if (World.Queue.NowMs < untilMs && end.Peer.Port != SimulatedClusterTopology.RouterPort && World.Hosts.All(host => host.Address != end.Host))
+            {
+                World.Queue.After(0, end.Reset);
+            }
+        };
+
+        var failure = Record.Exception(() =>
+            Run((loop, stop) => ClusterLayoutMonitor.FindFirstAsync(loop, new ClusterFinder(loop, access), access, patienceMs: 10_000, stop)));
+
+        Assert.Contains(needsTls ? "take only TLS" : "no failure", failure?.Message ?? "no failure", StringComparison.Ordinal);
+    }
+
     private static ClusterOptions Options(bool hasShards) => hasShards ? Sharded(2) : new ClusterOptions { AppendFsync = null };
 
     private void KeepFinding(SimulatedHost entry)
