@@ -58,12 +58,17 @@ public sealed class SlotHandoverBlockingTests : IDisposable
     }
 
     [Fact]
-    public void A_script_of_another_slot_runs_and_cannot_reach_the_held_one()
+    public void A_script_of_another_slot_that_reaches_the_held_one_waits_and_then_runs_once()
     {
         _source.Engine.Slots.Hold(true, 0);
-        Assert.Single(_source.Connect().DoMany("EVAL", "return redis.call('INCR', ARGV[1])", "1", "bar", "hello"));
+        TestClient client = _source.Connect();
+        Assert.Empty(client.DoMany("EVAL", "redis.call('INCR', KEYS[1]) return redis.call('INCR', ARGV[1])", "1", "bar", "hello"));
+        Assert.Equal("(nil)", _source.Line("GET bar"));
+
         _source.Engine.Slots.Hold(false, 0);
-        Assert.Equal("\"1\"", _source.Line("GET hello"));
+        Assert.Single(client.ReceivedText());
+        Assert.Equal("\"1\"", _source.Line("GET bar"));
+        Assert.Equal("\"2\"", _source.Line("GET hello"));
     }
 
     [Fact]
