@@ -107,16 +107,16 @@ internal sealed class AttachedReplicas
     /// <summary>The quorum members most recently announced in the replication stream; empty if the shard has no quorum.</summary>
     public IReadOnlyList<string> QuorumMembers => _quorum?.MemberState.Members ?? [];
 
-    /// <summary>The attached member of the quorum that has the most memory; null if none is attached.</summary>
-    public AttachedReplica? LargestMember => _replicas.Values
-        .Where(replica => replica.Handshake.Member is { } member && QuorumMembers.Contains(member.Name))
-        .MaxBy(replica => replica.Handshake.Capacity);
-
     private long Now => _context.MonotonicMs;
 
     private bool AssumesNewestRedis => _context.Engine.Settings.Get(Setting.AssumeNewestRedis);
 
     private string SeedFingerprint => HashSeedFingerprint.Of(_context.Engine.Store.HashSeed);
+
+    /// <summary>The attached member of the quorum that has the most memory; null if none is attached.</summary>
+    public AttachedReplica? FindLargestMember(string? except) => _replicas.Values
+        .Where(replica => replica.Handshake.Member is { } member && member.Name != except && QuorumMembers.Contains(member.Name))
+        .MaxBy(replica => replica.Handshake.Capacity);
 
     /// <summary>The REPLCONF options that the session's client has sent as a replica.</summary>
     public ReplicaHandshake Handshake(ClientSession session) => _handshakes.GetOrCreateValue(session);

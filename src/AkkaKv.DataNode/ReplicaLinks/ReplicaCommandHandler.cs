@@ -170,7 +170,7 @@ internal sealed class ReplicaCommandHandler(
         if (refusal is null)
         {
             role.Promote();
-            smallMaster.OnTakeover();
+            smallMaster.OnTakeover(replicas.Handshake(session).Member?.Name);
         }
 
         return refusal;

@@ -19,8 +19,8 @@ internal sealed class SmallMasterHandover(ReplicationContext context, ShardQuoru
     /// <summary>More than any machine has, and safe to subtract.</summary>
     private const long Unlimited = long.MaxValue / 2;
 
-    /// <summary>How long a larger member may take to connect.</summary>
-    private const long ConnectMs = 3_000;
+    /// <summary>How long a larger member may take to connect. It was passed over, so it may be slow or have a stalled disk.</summary>
+    private const long ConnectMs = 15_000;
 
     /// <summary>How long the master serves before its first attempt, so that the failover that promoted it has ended.</summary>
     private const long SettleMs = 1_000;
@@ -30,6 +30,7 @@ internal sealed class SmallMasterHandover(ReplicationContext context, ShardQuoru
     private const long ServingMaxMs = 60_000;
 
     private HandoverStage _stage;
+    private string? _formerMaster;
     private long _tolerated;
     private long _successorSeenAt;
     private long? _servingSince;
@@ -55,8 +56,8 @@ internal sealed class SmallMasterHandover(ReplicationContext context, ShardQuoru
 
     private long Now => context.MonotonicMs;
 
-    /// <summary>Keeps the role, because the former master has chosen this node. That one may be about to stop.</summary>
-    public void OnTakeover() => _stage = HandoverStage.Over;
+    /// <summary>Rules out the master that has handed over to this node, because that one may be about to stop.</summary>
+    public void OnTakeover(string? formerMaster) => _formerMaster = formerMaster;
 
     /// <summary>Before each keyspace message, notices a change of the role.</summary>
     public void BeginTurn(IReplicationControl replication)
@@ -64,7 +65,7 @@ internal sealed class SmallMasterHandover(ReplicationContext context, ShardQuoru
         // A refused handover makes the node a replica for a moment, and must not begin the wait anew.
         if (replication.IsReplica && !failover.IsUnderWay)
         {
-            _stage = HandoverStage.AwaitingElection;
+            (_stage, _formerMaster) = (HandoverStage.AwaitingElection, null);
         }
         else if (_stage == HandoverStage.AwaitingElection && quorum.HasWonElection)
         {
@@ -105,7 +106,7 @@ internal sealed class SmallMasterHandover(ReplicationContext context, ShardQuoru
 
     private AttachedReplica? FindSuccessor()
     {
-        if (Limit == 0 || replicas.LargestMember is not { } largest || largest.Handshake.Capacity <= LargerFactor * Limit)
+        if (Limit == 0 || replicas.FindLargestMember(except: _formerMaster) is not { } largest || largest.Handshake.Capacity <= LargerFactor * Limit)
         {
             return null;
         }

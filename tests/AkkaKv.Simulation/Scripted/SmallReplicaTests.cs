@@ -54,10 +54,32 @@ public sealed class SmallReplicaTests(ITestOutputHelper output) : ExactlyOnceTes
     }
 
     [Fact]
+    public void A_small_replica_that_takes_over_in_a_planned_failover_waits_for_the_larger_one()
+    {
+        StartWithPatientRouter(new());
+        var (master, small, large) = (Master, Replicas[0], Replicas[1]);
+        Assert.Equal("OK", Ask(Router, "CONFIG", "SET", "maxmemory-policy", "allkeys-lru"));
+        Assert.Equal("OK", Ask(small, "CONFIG", "SET", "maxmemory", "3mb"));
+        Ask(Router, "EVAL", "for n = 1, 300 do redis.call('SETRANGE', n, 20000, 'x') end", "0");
+        World.Run(1_500);
+        var cut = Cut(small, large);
+        World.Fabric.Add(cut);
+
+        Assert.Equal("OK", Ask(master, "FAILOVER", "TO", small.Address, $"{SimulatedClusterTopology.DataPort}"));
+        AwaitLog(small, "leads epoch");
+        World.Run(5_000);
+        Assert.Equal("OK", Send(Connect(Router), "SET probe 2"));
+        World.Fabric.Remove(cut);
+
+        Await("the handover", () => Master == large, timeoutMs: 15_000);
+        Assert.Equal("0", Info(small, "stats", "evicted_keys"));
+    }
+
+    [Fact]
     public void Without_a_larger_member_the_new_master_keeps_its_role_and_its_limit()
     {
         var (small, _) = PromoteSmallReplica("allkeys-lru", otherLimit: "3mb", needsFullResync: false);
-        Await("the eviction", () => Info(small, "stats", "evicted_keys") != "0", timeoutMs: 10_000);
+        Await("the eviction", () => Info(small, "stats", "evicted_keys") != "0", timeoutMs: 20_000);
         World.Run(5_000);
         Assert.Equal(small, Master);
     }
