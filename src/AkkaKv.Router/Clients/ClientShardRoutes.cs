@@ -129,7 +129,12 @@ internal sealed class ClientShardRoutes(RoutedClient client)
         // scripts are not lost in a planned failover, because the old master sends them to the new one.
         var losesScripts = state.UsesScripts && !connection.IsTrusted && !(connection.HasItsId && connection.RetiredUntilMs is not null);
         var losesTracking = state.IsTracking && (state.RedirectsTracking || !state.IsResp3) && connection.Link is null;
-        if (connection.IsTunnel || state.IsMonitor || losesTracking || losesScripts)
+        if (connection.IsTunnel)
+        {
+            // A master closes the connection once it has sent a snapshot, and the client still needs the end of that.
+            client.EndAt(null);
+        }
+        else if (state.IsMonitor || losesTracking || losesScripts)
         {
             client.Dismiss(RouterErrorKind.StateLost);
         }

@@ -36,9 +36,12 @@ public abstract class PlainClientLibraryTests(MembersFixture members) : IDisposa
     {
         using var directory = new TestDirectory();
         string file = Path.Combine(directory.FullName, "copy.rdb");
-        await RespConnection.OnceAsync(members.Port, "SET", "in the snapshot", "1");
+
+        // The value is larger than the socket buffers, so the router still holds the end of it when the master closes the connection.
+        await RespConnection.OnceAsync(members.Port, "SET", "in the snapshot", new Random(1).GetHexString(24_000_000));
 
         (int code, string output) = await TestProcess.RunAsync("redis-cli", "-p", $"{members.Port}", "--rdb", file);
+        await RespConnection.OnceAsync(members.Port, "DEL", "in the snapshot");
 
         Assert.True((code == 0) == (members is ThreeMembersFixture), output);
         Assert.Contains(code == 0 ? "in the snapshot" : "SYNC with master failed", code == 0 ? await File.ReadAllTextAsync(file) : output);
