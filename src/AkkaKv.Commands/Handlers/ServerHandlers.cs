@@ -29,7 +29,7 @@ internal static class ServerHandlers
         var trustedRouter = new TrustedRouterCommands(
             engine.Server, engine.Replication, engine.Sessions, engine.Scripts, engine.Access, engine.Logins, engine.Routers,
             engine.Shard, engine.Catalog, engine.Handlers, new RouterResultCommands(engine.Results, engine.CrossShard),
-            new RouterWatchCommands(engine.Replication, engine.WatchedKeys), engine.Placement);
+            new RouterWatchCommands(engine.Replication, engine.WatchedKeys), engine.Placement, engine.Throttle);
         var routedClient = new RoutedClientCommand(
             engine.Server, engine.Replication, engine.Sessions, engine.Routers, engine.Admission, engine.Closing, trustedRouter, engine.Results,
             new CrossShardCommands(engine.CrossShard));

@@ -22,7 +22,7 @@ namespace AkkaKv.Commands.Handlers.Connection;
 internal sealed class TrustedRouterCommands(
     IServerControl server, IReplicationControl replication, SessionRegistry sessions, ScriptEngine scripts, AccessControl access, SessionAccessControl logins,
     RouterReconnectHistory routers, QuorumAccessState quorum, CatalogRequests catalog, CommandHandlerTable handlers, RouterResultCommands results,
-    RouterWatchCommands watches, ShardPlacement placement)
+    RouterWatchCommands watches, ShardPlacement placement, WriteThrottle throttle)
 {
     private const int FirstArgument = 3;
 
@@ -295,7 +295,7 @@ internal sealed class TrustedRouterCommands(
             access.Users.Any(user => user.Selectors.Count > 0 || user.Root is { AllKeys: false, Keys.Count: > 0 }) ? 1 : 0,
             quorum.Refusal is not null ? 1 : 0,
             quorum is { Refusal: null, WriteRefusal: null } && server.Loading is null && !replication.IsReplica
-                && context.Cluster is not { ShardName.Length: 0 } && !scripts.Running.IsBusy
+                && context.Cluster is not { ShardName.Length: 0 } && !scripts.Running.IsBusy && throttle.Refusal is null
                 && replication.GetFacts() is { Lease: null or { Right: MasterWritePermission.Granted } } or { Quorum.ServesWithoutLease: true } ? 1 : 0,
             access.Find("default") is { IsOpen: true, HasAllPermissions: true } ? 1 : 0,
             results.WantsRegister(context.Session) ? 1 : 0,
