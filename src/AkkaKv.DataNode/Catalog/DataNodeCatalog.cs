@@ -137,6 +137,7 @@ internal sealed class DataNodeCatalog : ICatalogHost
         }
 
         (_clusterId, _isLevelDue, _reported, _hasJoined) = (update.ClusterId, update.IsLevelDue, null, true);
+        _engine.CrossShard.IsLevelDue = _isLevelDue == true;
         Advance();
     }
 

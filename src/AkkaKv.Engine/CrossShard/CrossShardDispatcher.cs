@@ -69,14 +69,15 @@ internal sealed class CrossShardDispatcher(
         bool hasScript = row != KnownCommands.Exec || (session.Transaction?.AnyFlags & CommandFlags.RunsScript) > 0;
         bool mayReachOtherShards = otherShards.Coordinates(session) && !scope.Cluster!.OwnsAll;
         bool mayHaveToWait = attempt.LocalObstacle != ScriptObstacle.None && session is { Kind: SessionKind.Normal, Import: null } && !replication.IsReplica;
-        if (!hasScript || !(mayReachOtherShards || mayHaveToWait))
+        bool awaitsLevel = otherShards.AwaitsLevel(session);
+        if (!hasScript || !(mayReachOtherShards || mayHaveToWait || awaitsLevel))
         {
             return runner.Execute(session, row, request, nowMs);
         }
 
         (Transaction? transaction, int database) = (session.Transaction, session.DatabaseIndex);
         WatchedKey[] watched = transaction is null ? [] : [.. session.Watched.Keys];
-        attempt.BeginInPlace(session, mayReachOtherShards, nowMs);
+        attempt.BeginInPlace(session, mayReachOtherShards, awaitsLevel, nowMs);
         ScriptObstacle obstacle;
         UndeclaredKeys? missed;
         try

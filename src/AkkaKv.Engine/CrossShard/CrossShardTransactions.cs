@@ -78,6 +78,9 @@ public sealed class CrossShardTransactions
     /// <inheritdoc cref="OtherShards.Peers"/>
     public IShardPeers? Peers { get => _otherShards.Peers; set => _otherShards.Peers = value; }
 
+    /// <inheritdoc cref="OtherShards.IsLevelDue"/>
+    public bool IsLevelDue { get => _otherShards.IsLevelDue; set => _otherShards.IsLevelDue = value; }
+
     /// <inheritdoc cref="RunningRequest.IsInRound"/>
     internal bool IsRunningPart => _running.IsInRound;
 

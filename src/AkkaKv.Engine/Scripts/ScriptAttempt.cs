@@ -30,6 +30,7 @@ internal sealed class ScriptAttempt(KeyValueStore store, ShardScope scope, KeyLo
     // The request that is running in place.
     private ClientSession? _client;
     private bool _mayReachOtherShards;
+    private bool _awaitsLevel;
     private long _replyStart;
     private long _nowMs;
 
@@ -61,8 +62,8 @@ internal sealed class ScriptAttempt(KeyValueStore store, ShardScope scope, KeyLo
     private bool MayUndo => _client is not null && effects.IsTentative;
 
     /// <summary>Makes the client's next request one that can be undone.</summary>
-    public void BeginInPlace(ClientSession client, bool mayReachOtherShards, long nowMs) =>
-        (_client, _mayReachOtherShards, _replyStart, _nowMs) = (client, mayReachOtherShards, client.Output.Length, nowMs);
+    public void BeginInPlace(ClientSession client, bool mayReachOtherShards, bool awaitsLevel, long nowMs) =>
+        (_client, _mayReachOtherShards, _awaitsLevel, _replyStart, _nowMs) = (client, mayReachOtherShards, awaitsLevel, client.Output.Length, nowMs);
 
     public void EndInPlace() => (_client, Obstacle, Missed) = (null, ScriptObstacle.None, null);
 
@@ -137,6 +138,7 @@ internal sealed class ScriptAttempt(KeyValueStore store, ShardScope scope, KeyLo
         return cluster.Holds(slot) ? ScriptObstacle.MovingSlot
             : cluster.IsClosed(key) ? ScriptObstacle.ClosedPrefix
             : locks.Any && locks.StateOf(key, writes) != LockState.Free ? ScriptObstacle.StuckLock
+            : _awaitsLevel ? ScriptObstacle.UnknownSlots
             : !_mayReachOtherShards ? ScriptObstacle.None
             : !cluster.IsKnown ? ScriptObstacle.UnknownSlots
             : cluster.Owns(slot) ? ScriptObstacle.None

@@ -17,6 +17,24 @@ public sealed class UndoneEffectTests(ITestOutputHelper output) : ExactlyOnceTes
 
     private readonly List<string> _heard = [];
 
+    [Fact]
+    public void A_script_runs_whole_in_the_first_seconds_of_a_cluster()
+    {
+        const int Clients = 300;
+        const string Increments = "redis.call('INCR', KEYS[1]) return redis.call('INCR', ARGV[1])";
+        Launch(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2, NodesPerShard = 3, HasQuorum = true });
+        AwaitReply("OK", Router, "SET", "{b}count", "0");
+        for (var index = 0; index < Clients; index++)
+        {
+            Connect(Router).Call(["EVAL", Increments, "1", "{b}count", "{a}count"], PatienceMs, reply => _heard.Add(Show([reply])));
+            World.Run(10);
+        }
+
+        Await("all replies", () => _heard.Count == Clients);
+        Assert.DoesNotContain(_heard, reply => !reply.All(char.IsAsciiDigit));
+        Assert.Equal($"{Clients} {Clients}", Send(Connect(Router), "GET {a}count | GET {b}count"));
+    }
+
     [Theory]
     [InlineData("{b}count")]
     [InlineData("{a}count")]
