@@ -75,10 +75,12 @@ internal sealed class CrossShardPlanner(
             return $"CROSSSLOT A request with keys on several shards may have at most 128 MB; {Remedy}";
         }
 
-        ClientCommand? refused = commands.Find(command => (command.Row.Has(CommandFlags.Admin | CommandFlags.Write) && command.Keys.Count == 0)
-            || command.Row.ChangesCatalog || command.Row.Name == "migrate");
+        ClientCommand? refused = commands.Find(command => command.Denial is null && NeedsOneShard(command));
         return refused is null ? null : $"CROSSSLOT '{refused.Row.FullName}' cannot be part of a request with keys on several shards; {Remedy}";
     }
+
+    private static bool NeedsOneShard(ClientCommand command) =>
+        (command.Row.Has(CommandFlags.Admin | CommandFlags.Write) && command.Keys.Count == 0) || command.Row.ChangesCatalog || command.Row.Name == "migrate";
 
     private LockKind KindOf(ClientCommand command)
     {
