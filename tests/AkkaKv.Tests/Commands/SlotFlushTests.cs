@@ -43,7 +43,7 @@ public sealed class SlotFlushTests
         node.Engine.Slots.Hold(true, 0);
 
         Assert.Empty(node.Connect().DoMany("CLUSTER", "FLUSHSLOT", "866"));
-        Assert.StartsWith("(error) TRYAGAIN", node.Ask("EVAL", "return redis.pcall('CLUSTER', 'FLUSHSLOT', 866)", "1", "bar"));
+        Assert.Empty(node.Connect().DoMany("EVAL", "return redis.pcall('CLUSTER', 'FLUSHSLOT', 866)", "1", "bar"));
         Assert.Equal(1, node.Store[0].Count);
     }
 

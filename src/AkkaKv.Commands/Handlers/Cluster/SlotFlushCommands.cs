@@ -45,8 +45,7 @@ internal sealed class SlotFlushCommands(ForeignSlotKeys foreignKeys)
         }
         else if (cluster is not null && cluster.Holds(slot))
         {
-            // Refuse to flush a slot that is being moved. A command normally waits for the move, but not when it is called from a script that declared a key in
-            // a different slot.
+            // A command normally waits for the move, but not when it is called from a script that cannot be undone.
             context.Reply.Error("TRYAGAIN This slot is changing its shard; nothing was executed"u8);
         }
         else
