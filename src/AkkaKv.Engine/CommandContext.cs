@@ -171,6 +171,14 @@ public sealed class CommandContext
     /// <summary>Whether a command may use keys that it does not name, because no other shard can have them.</summary>
     internal bool HasAllKeys => Cluster is null or { OwnsAll: true, HoldsAny: false };
 
+    /// <summary>Replies with an error that one server would not give, and returns false. A script that has called the command is undone.</summary>
+    internal bool RefuseAcrossShards(string error)
+    {
+        _running.NeedsOneShard = true;
+        Reply.Error(error);
+        return false;
+    }
+
     /// <inheritdoc cref="IReplicationControl.IsBelowFeatureLevel"/>
     internal bool IsBelowFeatureLevel(int level) => _replication.IsBelowFeatureLevel(level);
 

@@ -22,7 +22,7 @@ internal readonly struct DecidedRequestRunner(CommandEngine engine, RequestDispa
         bool touchesData = row != KnownCommands.Exec ? !row.Has(CommandFlags.Admin)
             : session.Transaction!.Commands.Any(queued => !queued.Row.Has(CommandFlags.Admin));
         if (touchesData && (!gates.Check(session, row, request, nowMs).IsEmpty || gates.MustWait(session, row, request, nowMs)
-            || (row == KnownCommands.Exec && session.Watched.IsDirty)))
+            || (row == KnownCommands.Exec && (session.Watched.IsDirty || MayStopScript(session)))))
         {
             if (row == KnownCommands.Exec || IndexDropRequest.DeletesDocuments(row, request) == true || row.Name is "ft.dictadd" or "ft.dictdel")
             {
@@ -49,6 +49,10 @@ internal readonly struct DecidedRequestRunner(CommandEngine engine, RequestDispa
 
         return result;
     }
+
+    /// <summary>Whether a script of the transaction could meet a key that this shard cannot serve. After the agreement it could not begin again.</summary>
+    private bool MayStopScript(ClientSession session) => (session.Transaction!.AnyFlags & CommandFlags.RunsScript) != 0
+        && engine.Cluster is { } cluster && (cluster.HoldsAny || cluster.ClosedPrefix is not null || (session.IsRouted && !cluster.OwnsAll));
 
     /// <summary>Answers an agreed change of a library or index without running it. The shard's next master that may write takes it from the catalog.</summary>
     private static ExecutionResult AnswerFromCatalog(ClientSession session, CommandRow row, in RequestArguments request)

@@ -77,6 +77,7 @@ internal sealed class CrossShardDispatcher(
 
         (Transaction? transaction, int database) = (session.Transaction, session.DatabaseIndex);
         WatchedKey[] watched = transaction is null ? [] : [.. session.Watched.Keys];
+        var login = new SessionLogin(session);
         attempt.BeginInPlace(session, mayReachOtherShards, awaitsLevel, nowMs);
         ScriptObstacle obstacle;
         UndeclaredKeys? missed;
@@ -95,6 +96,8 @@ internal sealed class CrossShardDispatcher(
             attempt.EndInPlace();
         }
 
+        login.Restore(session);
+
         // EXEC has found the watched keys unchanged, and nothing was written since.
         (session.Transaction, session.DatabaseIndex) = (transaction, database);
         foreach (WatchedKey key in watched)
@@ -108,7 +111,8 @@ internal sealed class CrossShardDispatcher(
             ScriptObstacle.ClosedPrefix => rejections.Reject(session, row, SlotOwnershipCheck.Closed),
             ScriptObstacle.StuckLock => rejections.Reject(session, row, LockedKeyCheck.Stuck),
             ScriptObstacle.UnknownSlots => rejections.Reject(session, row, SlotOwnershipCheck.NotKnown),
-            _ => RepeatInRound(session, row, request, missed!, nowMs),
+            ScriptObstacle.RefusedCall => rejections.Reject(session, row, Encoding.UTF8.GetBytes(missed!.Refusal!)),
+            _ => RepeatInRound(session, row, request, missed ?? new UndeclaredKeys(), nowMs),
         };
     }
 

@@ -36,7 +36,11 @@ internal sealed class ScriptRestarts(
         waiting.Remove(wait.Session);
         wait.Session.Blocked = next;
         waiting.Add(wait.Session);
-        if (missed.Runs >= RunsMax)
+        if (missed.Refusal is { } refusal)
+        {
+            next.Error = refusal;
+        }
+        else if (missed.Runs >= RunsMax)
         {
             next.Error = $"ERR Script still reached a further undeclared key in its run {RunsMax}, and nothing was executed: "
                 + $"'{CommonErrorReplies.Shown(missed.Keys.LastOrDefault([]))}' is on another shard. {Remedy}";

@@ -39,7 +39,7 @@ internal sealed class SlotOwnershipCheck(
 
     public static ReadOnlySpan<byte> Closed => "TRYAGAIN A placement rule for these keys is being changed; nothing was executed"u8;
 
-    /// <summary>A master undoes the script instead, unless it is part of a transaction that changes the catalog.</summary>
+    /// <summary>Only a replica's client sees this. A master undoes the script, and lets it begin again.</summary>
     private static ReadOnlySpan<byte> NotServedNow => "ERR Script attempted to access an undeclared key that is locked or is changing its shard"u8;
 
     private static ReadOnlySpan<byte> Unassigned => "CLUSTERDOWN Hash slot not served"u8;
@@ -208,6 +208,7 @@ internal sealed class SlotOwnershipCheck(
     {
         if (caller.IsRouted && !cluster.OwnsAll)
         {
+            running.NeedsOneShard = true;
             return "ERR Script attempted to access the whole keyspace, but runs on one of several shards; send this command outside of a script"u8;
         }
 

@@ -19,4 +19,7 @@ internal interface ITentativeRun
 
     /// <summary>Prepares the copies for a call. Returns its reply if the call must not run.</summary>
     byte[]? Intercept(CommandRow row, in RequestArguments request, int database);
+
+    /// <inheritdoc cref="ScriptAttempt.Refuse"/>
+    void Refuse(string error);
 }

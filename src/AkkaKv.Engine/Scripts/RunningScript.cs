@@ -154,12 +154,24 @@ internal sealed class RunningScript(
 
     private ReadOnlySpan<byte> CallHere(CommandRow row, scoped in RequestArguments request)
     {
+        running.NeedsOneShard = false;
+        ReadOnlySpan<byte> reply = CheckAndRun(row, request);
+        if (running.NeedsOneShard && !attempt.MustStop)
+        {
+            attempt.Refuse(Encoding.UTF8.GetString(reply[1..^2]));
+        }
+
+        return reply;
+    }
+
+    private ReadOnlySpan<byte> CheckAndRun(CommandRow row, scoped in RequestArguments request)
+    {
         if (CheckState(row, request) is { IsEmpty: false } refusal)
         {
             return attempt.TryDiscard(row, request, DatabaseIndex) ? ScriptAttempt.DiscardedReply : Refuse(row, refusal);
         }
 
-        if (attempt.MustStop || !attempt.Admits(row))
+        if (attempt.MustStop || !attempt.Admits(row, isBeforeScript: true))
         {
             return ScriptAttempt.DiscardedReply;
         }

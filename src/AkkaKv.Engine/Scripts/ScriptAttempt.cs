@@ -13,6 +13,9 @@ internal enum ScriptObstacle
 {
     None,
     OtherShard,
+
+    /// <summary>The script calls a command that works only where one shard has all its keys.</summary>
+    RefusedCall,
     UnknownSlots,
     StuckLock,
     ClosedPrefix,
@@ -43,7 +46,7 @@ internal sealed class ScriptAttempt(KeyValueStore store, ShardScope scope, KeyLo
     /// <summary>What has ended the run in place.</summary>
     public ScriptObstacle Obstacle { get; private set; }
 
-    /// <summary>The keys of other shards that the run in place has reached; null if none.</summary>
+    /// <summary>What the run in place has needed of other shards; null if nothing.</summary>
     public UndeclaredKeys? Missed { get; private set; }
 
     public bool IsDiscarded => Obstacle != ScriptObstacle.None || Tentative is { IsDiscarded: true };
@@ -60,6 +63,10 @@ internal sealed class ScriptAttempt(KeyValueStore store, ShardScope scope, KeyLo
     };
 
     private bool MayUndo => _client is not null && effects.IsTentative;
+
+    /// <summary>Whether a command without keys changes more than its own session. Of administration, a router sends only reports to just any shard.</summary>
+    public static bool ChangesServer(CommandRow row) => row.Has(CommandFlags.Write) || row.ChangesCatalog
+        || (row.Has(CommandFlags.Admin) && (row.Routing is not { To: RoutingTarget.AnyShard or RoutingTarget.Router } || row.Parent?.Name == "cluster"));
 
     /// <summary>Makes the client's next request one that can be undone.</summary>
     public void BeginInPlace(ClientSession client, bool mayReachOtherShards, bool awaitsLevel, long nowMs) =>
@@ -91,15 +98,21 @@ internal sealed class ScriptAttempt(KeyValueStore store, ShardScope scope, KeyLo
     }
 
     /// <summary>Called before each command of the run. Returns false if the run is discarded instead.</summary>
-    public bool Admits(CommandRow row)
+    /// <param name="row">The command.</param>
+    /// <param name="isBeforeScript">Whether a script, or the rest of one, runs after it.</param>
+    public bool Admits(CommandRow row, bool isBeforeScript)
     {
         if (!MayUndo || CanBeRepeated(row))
         {
             return true;
         }
 
-        // The run can wait until a local obstacle has passed. Other shards stay, so then it is committed here.
-        Obstacle = LocalObstacle;
+        // The run must be committed before this command, so nothing may be left that could stop a script afterwards. A round puts the command off instead.
+        Obstacle = !isBeforeScript ? ScriptObstacle.None
+            : LocalObstacle != ScriptObstacle.None ? LocalObstacle
+            : _awaitsLevel ? ScriptObstacle.UnknownSlots
+            : _mayReachOtherShards ? ScriptObstacle.OtherShard
+            : ScriptObstacle.None;
         if (Obstacle == ScriptObstacle.None)
         {
             EndRun();
@@ -113,7 +126,7 @@ internal sealed class ScriptAttempt(KeyValueStore store, ShardScope scope, KeyLo
     {
         if (!MayUndo || row.Keys.Count == 0)
         {
-            return !_mayReachOtherShards && !Admits(row);
+            return !_mayReachOtherShards && !Admits(row, isBeforeScript: true);
         }
 
         _keys.Clear();
@@ -132,6 +145,23 @@ internal sealed class ScriptAttempt(KeyValueStore store, ShardScope scope, KeyLo
         return Obstacle != ScriptObstacle.None;
     }
 
+    /// <summary>After a call that one server would have run: discards the run, so that the whole request waits, or fails with the call's error.</summary>
+    public void Refuse(string error)
+    {
+        if (Tentative is { } run)
+        {
+            run.Refuse(error);
+        }
+        else if (MayUndo && _mayReachOtherShards)
+        {
+            (Obstacle, Missed) = (ScriptObstacle.RefusedCall, new UndeclaredKeys { RefusedCall = error });
+        }
+        else if (MayUndo)
+        {
+            Obstacle = _awaitsLevel ? ScriptObstacle.UnknownSlots : LocalObstacle;
+        }
+    }
+
     private ScriptObstacle FindObstacle(ClusterState cluster, ReadOnlySpan<byte> key, bool writes)
     {
         int slot = cluster.SlotOf(key);
@@ -148,7 +178,7 @@ internal sealed class ScriptAttempt(KeyValueStore store, ShardScope scope, KeyLo
     /// <summary>Whether a command has only effects that are undone, or that do no harm when they happen twice.</summary>
     private bool CanBeRepeated(CommandRow row)
     {
-        if (row.Routing is { Action: RouterAction.Login or RouterAction.Subscription })
+        if (row.Routing is { Action: RouterAction.Subscription })
         {
             return false;
         }
@@ -159,6 +189,6 @@ internal sealed class ScriptAttempt(KeyValueStore store, ShardScope scope, KeyLo
         }
 
         // Indexes follow only at the commit. With several shards, the commands that would notice are refused in scripts and transactions.
-        return row.Module == BuiltInModule.Search ? _mayReachOtherShards : !row.Has(CommandFlags.Write | CommandFlags.Admin) && !row.ChangesCatalog;
+        return row.Module == BuiltInModule.Search ? _mayReachOtherShards : !ChangesServer(row);
     }
 }

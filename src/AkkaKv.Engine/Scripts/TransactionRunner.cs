@@ -1,4 +1,5 @@
 using AkkaKv.Definitions.Access;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Access;
 using AkkaKv.Engine.Effects;
 using AkkaKv.Engine.Execution;
@@ -14,6 +15,7 @@ internal sealed class TransactionRunner(
     /// <summary>Runs the queued commands from inside EXEC, and propagates them as one transaction.</summary>
     public void Run(Transaction transaction)
     {
+        int lastScript = FindLastScript(transaction);
         context.IsInTransaction = true;
         effects.BeginGroup();
         attempt.BeginRun();
@@ -23,7 +25,7 @@ internal sealed class TransactionRunner(
             {
                 QueuedCommand queued = transaction.Commands[index];
                 context.Args = queued.Arguments.View;
-                if (IsStillAllowed(queued) && attempt.Admits(queued.Row))
+                if (IsStillAllowed(queued) && attempt.Admits(queued.Row, isBeforeScript: index < lastScript))
                 {
                     runner.Call(context.Session, queued.Row, queued.Arguments.View);
                 }
@@ -39,6 +41,17 @@ internal sealed class TransactionRunner(
             effects.PropagateNothing();
             context.IsInTransaction = false;
         }
+    }
+
+    private static int FindLastScript(Transaction transaction)
+    {
+        int index = (transaction.AnyFlags & CommandFlags.RunsScript) == 0 ? -1 : transaction.Commands.Count - 1;
+        while (index >= 0 && !transaction.Commands[index].Row.Has(CommandFlags.RunsScript))
+        {
+            index--;
+        }
+
+        return index;
     }
 
     /// <summary>Repeats the ACL check for a queued command; writes the error reply if it now fails.</summary>

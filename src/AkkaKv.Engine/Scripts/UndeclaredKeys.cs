@@ -12,6 +12,12 @@ internal sealed class UndeclaredKeys
     /// <summary>Whether a shard was above <c>maxmemory</c>. As in Redis, a script then runs, unless its first write may take memory.</summary>
     public bool LacksMemory { get; set; }
 
+    /// <summary>The error of a call that no further run would get past; otherwise null.</summary>
+    public string? RefusedCall { get; init; }
+
+    /// <summary>The request's reply after such a call.</summary>
+    public string? Refusal => RefusedCall is null ? null : $"{RefusedCall.TrimEnd('.')}. Nothing was executed";
+
     /// <summary>How many runs were discarded.</summary>
     public int Runs { get; private set; } = 1;
 

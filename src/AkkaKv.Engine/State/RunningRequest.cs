@@ -17,6 +17,9 @@ internal sealed class RunningRequest
     /// <summary>Set by the check of a request's slots in place of a redirection.</summary>
     public bool MaySpanShards { get; set; }
 
+    /// <summary>Set together with an error that a command gets only because the keys are spread over shards. A script that gets one is undone.</summary>
+    public bool NeedsOneShard { get; set; }
+
     /// <summary>The copies of keys on which commands are running.</summary>
     public KeyCopies? Copies { get; set; }
 

@@ -58,6 +58,9 @@ public sealed class UndeclaredKeyTests(ITestOutputHelper output) : ExactlyOnceTe
     [InlineData("EVAL redis.call('INCR',KEYS[1]);redis.call('INCR','{a}n');error('own') 1 {b}n", "ERR")]
     [InlineData("MULTI | INCR {b}n | CLIENT SETNAME app | " + Increment + " {a}n | EXEC", "OK QUEUED QUEUED QUEUED 1 OK 1")]
     [InlineData("MULTI | " + Increment + " {b}n | " + Increment + " {a}n | EXEC", "OK QUEUED QUEUED 1 1")]
+    [InlineData("MULTI | INCR {b}n | CONFIG GET databases | " + Increment + " {a}n | EXEC", "OK QUEUED QUEUED QUEUED 1 databases 16 1")]
+    [InlineData("MULTI | INCR {b}n | AUTH default any | " + Increment + " {a}n | EXEC", "OK QUEUED QUEUED QUEUED 1 OK 1")]
+    [InlineData("MULTI | INCR {b}n | UNSUBSCRIBE news | " + Increment + " {a}n | EXEC", "OK QUEUED QUEUED QUEUED 1 unsubscribe news 0 1")]
     public void A_script_that_has_written_in_place_runs_once_and_whole(string pipeline, string replies)
     {
         StartWithPatientRouter(TwoShards);
@@ -65,6 +68,38 @@ public sealed class UndeclaredKeyTests(ITestOutputHelper output) : ExactlyOnceTe
         Assert.Equal(replies, Send(client, pipeline));
         Assert.Equal("1 1", Send(client, "MGET {b}n {a}n"));
         Assert.All(NodesOfFirstShard(), node => AwaitReply(Ask(MasterOf("shard1"), "DEBUG", "DIGEST"), node, "DEBUG", "DIGEST"));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("redis.call('INCR', '{a}n')")]
+    public void A_call_that_needs_one_shard_undoes_the_whole_request(string atOtherShard)
+    {
+        StartWithPatientRouter(TwoShards);
+        var client = Connect(Router);
+        Assert.Equal("OK OK OK", Send(client, "TS.CREATE {b}series | TS.CREATE {a}series | FT.CREATE index SCHEMA name TAG"));
+        string[] calls =
+        [
+            "'KEYS', '*'", "'SCAN', 0", "'FLUSHALL'", "'SORT', '{b}list', 'BY', 'weight:*'", "'FT.SEARCH', 'index', '*'", "'TS.QUERYINDEX', 'a=b'",
+            "'FT.DROPINDEX', 'index'", "'TS.CREATERULE', '{b}series', '{a}series', 'AGGREGATION', 'sum', 10",
+        ];
+        foreach (var call in calls)
+        {
+            string[] request = ["EVAL", $"redis.call('INCR', KEYS[1]) {atOtherShard} redis.pcall({call})", "1", "{b}n"];
+            Assert.EndsWith(". Nothing was executed", Ask(client, request), StringComparison.Ordinal);
+            Assert.Equal(("OK QUEUED", "QUEUED"), (Send(client, "MULTI | INCR {b}n"), Ask(client, request)));
+            Assert.EndsWith(". Nothing was executed", Ask(client, "EXEC"), StringComparison.Ordinal);
+            Assert.Equal("0", Send(client, "EXISTS {b}n {a}n"));
+        }
+    }
+
+    [Fact]
+    public void A_login_in_a_transaction_that_begins_again_applies_only_to_the_commands_after_it()
+    {
+        StartWithPatientRouter(TwoShards);
+        AwaitReply("OK", Router, "ACL", "SETUSER", "app", "on", "nopass", "~*n", "+@all");
+        Assert.EndsWith("QUEUED 1 OK 1 1 ERR", Send(Connect(Router),
+            $"MULTI | {Increment} {{b}}secret | AUTH app any | {Increment} {{a}}n | {Increment} {{a}}again | {Increment} {{a}}secret | EXEC"));
     }
 
     [Fact]

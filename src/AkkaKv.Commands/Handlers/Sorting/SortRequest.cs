@@ -70,7 +70,7 @@ internal sealed class SortRequest
                 request.IsUnsorted |= !SortPattern.HasAsterisk(context.Args[i]);
                 if (SortPattern.HasAsterisk(context.Args[i]) && !context.HasAllKeys)
                 {
-                    context.Reply.Error("ERR BY option of SORT denied in Cluster mode."u8);
+                    context.RefuseAcrossShards("ERR BY option of SORT denied in Cluster mode.");
                     return null;
                 }
 
@@ -84,7 +84,7 @@ internal sealed class SortRequest
             {
                 if (SortPattern.HasAsterisk(context.Args[i + 1]) && !context.HasAllKeys)
                 {
-                    context.Reply.Error("ERR GET option of SORT denied in Cluster mode."u8);
+                    context.RefuseAcrossShards("ERR GET option of SORT denied in Cluster mode.");
                     return null;
                 }
 

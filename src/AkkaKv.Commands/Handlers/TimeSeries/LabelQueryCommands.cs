@@ -51,7 +51,7 @@ internal static class LabelQueryCommands
         }
         else if (cluster is { OwnsAll: false })
         {
-            context.Reply.Error(RoutedSearchRequests.Refusal(context.Row));
+            context.RefuseAcrossShards(RoutedSearchRequests.Refusal(context.Row));
         }
         else if (query.TryRead(context, args) && FindMatches(context, query, cluster is null ? null : new SearchedSlots(cluster)) is { } matches)
         {

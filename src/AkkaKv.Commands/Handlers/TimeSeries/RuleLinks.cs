@@ -108,15 +108,16 @@ internal static class RuleLinks
 
     /// <summary>Refuses to link two keys that a slot move could separate.</summary>
     public static bool RequireOneSlot(CommandContext context, ReadOnlySpan<byte> one, ReadOnlySpan<byte> other) =>
-        context.Cluster is null || context.IsReplicated || context.Require(
-            (ShareSlot(context, one, other) || (LinksAnySlots(context) && context.Cluster.OwnMove is null))
-                && !KeyCopies.IsCopy(one) && !KeyCopies.IsCopy(other),
-            "CROSSSLOT The keys of a compaction rule, and of a script that uses it, must be in one slot; give them a common hash tag or a placement rule"u8);
+        context.Cluster is null || context.IsReplicated
+        || ((ShareSlot(context, one, other) || (LinksAnySlots(context) && context.Cluster.OwnMove is null))
+            && !KeyCopies.IsCopy(one) && !KeyCopies.IsCopy(other))
+        || context.RefuseAcrossShards(
+            "CROSSSLOT The keys of a compaction rule, and of a script that uses it, must be in one slot; give them a common hash tag or a placement rule");
 
     /// <summary>Refuses to use the rules of the copy on which a request across shards works, because the other end of a rule does not know that name.</summary>
-    public static bool RequireOwnName(CommandContext context, SeriesView series) => context.Require(
-        !IsLinked(series) || context.Cluster is null || context.IsReplicated || !KeyCopies.IsCopy(series.Key),
-        "CROSSSLOT A series with a compaction rule cannot be used by a script with keys on several shards; give the keys a common hash tag"u8);
+    public static bool RequireOwnName(CommandContext context, SeriesView series) =>
+        !IsLinked(series) || context.Cluster is null || context.IsReplicated || !KeyCopies.IsCopy(series.Key) || context.RefuseAcrossShards(
+            "CROSSSLOT A series with a compaction rule cannot be used by a script with keys on several shards; give the keys a common hash tag");
 
     /// <summary>Refuses a RENAME that would take one end of a rule to another slot. Call it after both keys were looked up.</summary>
     public static bool AllowRename(CommandContext context, ReadOnlySpan<byte> from, ReadOnlySpan<byte> to)

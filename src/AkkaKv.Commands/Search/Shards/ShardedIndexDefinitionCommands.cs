@@ -32,7 +32,7 @@ internal static class ShardedIndexDefinitionCommands
             }
             else if (FindRefusal(context) is { } refusal)
             {
-                context.Reply.Error(refusal);
+                context.RefuseAcrossShards(refusal);
             }
             else
             {

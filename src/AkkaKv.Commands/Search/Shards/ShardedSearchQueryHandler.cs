@@ -76,7 +76,8 @@ internal static class ShardedSearchQueryHandler
     {
         if (!cluster.OwnsAll)
         {
-            throw new SearchException(RoutedSearchRequests.Refusal(context.Row));
+            context.RefuseAcrossShards(RoutedSearchRequests.Refusal(context.Row));
+            return;
         }
 
         SearchedSlots slots = new(cluster);

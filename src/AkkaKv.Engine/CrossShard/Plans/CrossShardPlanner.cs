@@ -80,7 +80,7 @@ internal sealed class CrossShardPlanner(
     }
 
     private static bool NeedsOneShard(ClientCommand command) =>
-        (command.Row.Has(CommandFlags.Admin | CommandFlags.Write) && command.Keys.Count == 0) || command.Row.ChangesCatalog || command.Row.Name == "migrate";
+        (command.Keys.Count == 0 && ScriptAttempt.ChangesServer(command.Row)) || command.Row.ChangesCatalog || command.Row.Name == "migrate";
 
     private LockKind KindOf(ClientCommand command)
     {

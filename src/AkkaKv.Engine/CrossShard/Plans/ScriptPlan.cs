@@ -1,5 +1,7 @@
+using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Effects;
 using AkkaKv.Engine.Scripts;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
 
@@ -30,6 +32,7 @@ internal sealed class ScriptPlan(
         TentativeRun? run = null;
         List<byte[]?> replies = [];
         bool isCommitted = false;
+        var login = new SessionLogin(Commands[0].Session);
         WithCopies(decision, names =>
         {
             attempt.Tentative = run = createTentativeRun(names, Databases, LacksMemory);
@@ -59,6 +62,10 @@ internal sealed class ScriptPlan(
         {
             Finish(decision, run!, replies);
         }
+        else
+        {
+            login.Restore(Commands[0].Session);
+        }
 
         return run!.Missed;
     }
@@ -67,6 +74,13 @@ internal sealed class ScriptPlan(
     private static byte[]? Run(RoundDecision decision, TentativeRun run, ClientCommand command)
     {
         run.Command = command;
+
+        // The scripts after a login run with its user's permissions.
+        if (command is { Denial: null, Row.Routing.Action: RouterAction.Login })
+        {
+            return decision.RunInSession(command.Arguments);
+        }
+
         if (command.Denial is not null || (!command.IsScript && (command.Keys.Count == 0 || command.Row.Publishes)))
         {
             return command.Denial;

@@ -45,14 +45,15 @@ internal sealed class TentativeRun(
     public bool IsDiscarded => Missed is not null;
 
     /// <summary>Whether a discarded run can find out nothing more.</summary>
-    public bool MustStop => Missed is { Databases.Count: > 0 } or { Keys.Count: >= MissedKeysMax };
+    public bool MustStop => Missed is { Databases.Count: > 0 } or { Keys.Count: >= MissedKeysMax } or { RefusedCall: not null };
 
     /// <summary>Makes the copies that a command needs. Returns null if it can run on them, and otherwise its reply.</summary>
     public byte[]? Intercept(CommandRow row, in RequestArguments request, int database)
     {
         if (row.Has(CommandFlags.Write) && (row.Keys.Count == 0 || row.Name == "migrate"))
         {
-            return Encoding.ASCII.GetBytes($"-ERR A script with keys on several shards cannot call '{row.FullName}'; send it outside of the script\r\n");
+            Refuse($"ERR A script with keys on several shards cannot call '{row.FullName}'; send it outside of the script");
+            return ScriptAttempt.DiscardedReply.ToArray();
         }
 
         _keys.Clear();
@@ -82,6 +83,9 @@ internal sealed class TentativeRun(
 
         return row.Publishes ? PublishLater(row, request) : null;
     }
+
+    /// <summary>A run that has missed a key works on wrong data, and the next one may not make this call.</summary>
+    public void Refuse(string error) => Missed ??= new UndeclaredKeys { RefusedCall = error };
 
     /// <summary>A key that may be leaving this shard counts as missed, like a locked one, so that the next round waits for it.</summary>
     private bool IsServed(ReadOnlySpan<byte> key) => scope.Owns(key) && !scope.Cluster!.IsClosed(key) && !scope.Cluster.Holds(scope.Cluster.SlotOf(key));
