@@ -105,4 +105,7 @@ public static class CommonErrorReplies
     /// <summary>Asks a router to send a request again while its client has no other in flight.</summary>
     public static ReadOnlySpan<byte> MustRunAlone =>
         "TRYAGAIN A transaction across shards must run alone, and its script has reached another shard; nothing was executed"u8;
+
+    /// <summary>Asks a router to send a request again after the earlier one that got <see cref="MustRunAlone"/>.</summary>
+    public static ReadOnlySpan<byte> MustRunLater => "TRYAGAIN A transaction across shards must run before this request; nothing was executed"u8;
 }

@@ -45,9 +45,6 @@ internal static class RouterErrors
     public static RouterError Overtaken { get; } =
         new(RouterErrorKind.Overtaken, "TRYAGAIN The master was unavailable and a later command may have taken effect; this command was not executed");
 
-    public static RouterError OvertakenScript { get; } = new(RouterErrorKind.Overtaken,
-        "TRYAGAIN The script has reached another shard for the first time, and a later command may have taken effect; this command was not executed");
-
     public static RouterError NoMaster { get; } = new(RouterErrorKind.NoMaster, "TRYAGAIN No master is reachable; the command was not executed");
 
     public static RouterError ReadUnanswered { get; } = new(RouterErrorKind.NoMaster, "TRYAGAIN No master could answer this read; nothing was changed");
@@ -143,6 +140,8 @@ internal static class RouterErrors
     public static bool IsDeclined(ReadOnlySpan<byte> reply) => reply.SequenceEqual(CommonErrorReplies.DeclinedReply);
 
     public static bool MustRunAlone(ReadOnlySpan<byte> reply) => reply is [(byte)'-', .. var error] && error.StartsWith(CommonErrorReplies.MustRunAlone);
+
+    public static bool MustRunLater(ReadOnlySpan<byte> reply) => reply is [(byte)'-', .. var error] && error.StartsWith(CommonErrorReplies.MustRunLater);
 
     /// <summary>Whether an error is a MOVED redirection to another shard.</summary>
     public static bool IsRedirection(ReadOnlySpan<byte> error) => error.StartsWith("-MOVED "u8);

@@ -120,6 +120,7 @@ internal sealed class CrossShardDispatcher(
     {
         if (session.Link!.AloneRequest != session.Link.Number)
         {
+            session.Link.IsHalted = session.Link.KeepsOrder;
             return rejections.Reject(session, row, CommonErrorReplies.MustRunAlone);
         }
 

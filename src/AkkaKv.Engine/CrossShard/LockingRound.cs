@@ -76,7 +76,7 @@ internal sealed class LockingRound
         }
 
         string[] others = [.. _wanted.Keys.Where(shard => shard != _self)];
-        _steps = new(isOrdered ? _wanted.Keys.Select(shard => new[] { shard }) : [[_self], others]);
+        _steps = new(isOrdered || others.Length == 0 ? _wanted.Keys.Select(shard => new[] { shard }) : [[_self], others]);
     }
 
     /// <summary>Creates an instance. The engine's composition supplies the other arguments of the constructor.</summary>

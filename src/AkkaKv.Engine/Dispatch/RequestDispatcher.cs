@@ -61,6 +61,11 @@ internal sealed class RequestDispatcher(
             return rejections.WrongArgumentCount(session, row);
         }
 
+        if (session.Link is { IsHalted: true } && MayOvertakeScript(session, row))
+        {
+            return rejections.Reject(session, row, CommonErrorReplies.MustRunLater);
+        }
+
         if (catalogGate.NeedsAttention && catalogGate.Dispatch(session, row, request, nowMs) is { } result)
         {
             return result;
@@ -145,6 +150,11 @@ internal sealed class RequestDispatcher(
             : row.Has(CommandFlags.RunsScript) || row == KnownCommands.Exec ? crossShardDispatcher.ExecuteInPlace(session, row, request, nowMs)
             : runner.Execute(session, row, request, nowMs);
     }
+
+    /// <summary>A router's own commands and the queueing of a transaction go on while its link is halted.</summary>
+    private static bool MayOvertakeScript(ClientSession session, CommandRow row) => session.Transaction is null
+        ? row.Publishes || (row.Keys.Count > 0 && !row.Has(CommandFlags.SubscribedContext))
+        : row == KnownCommands.Exec;
 
     private ExecutionResult ExecuteWhenPrepared(ClientSession session, CommandRow row, in RequestArguments request, long nowMs)
     {

@@ -34,6 +34,12 @@ public sealed class RouterLink
     /// <summary>The number of the last request beside which the client has had none in flight at any shard.</summary>
     internal long AloneRequest { get; set; }
 
+    /// <summary>Whether the router wants the requests behind a script that must run alone to be refused too, so that it can repeat them in order.</summary>
+    internal bool KeepsOrder { get; set; }
+
+    /// <summary>Whether such a script was refused, and the router has not yet begun to repeat.</summary>
+    internal bool IsHalted { get; set; }
+
     /// <summary>The router has the replies up to this request.</summary>
     internal long Acknowledged { get; set; }
 

@@ -21,6 +21,7 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
     private HashSet<CachedLuaScript>? _scripts;
     private (RoutedRequest Request, int Generation)? _lastAnswered;
     private bool _isHome;
+    private bool _keepsOrder;
     private int _requiredCount;
 
     public ClientShardRoute ShardRoute => lane;
@@ -48,6 +49,9 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
         get => _lastAnswered is var (request, generation) && request.Generation == generation ? request : null;
         set => _lastAnswered = value is null ? null : (value, value.Generation);
     }
+
+    /// <summary>Whether the master has refused a script that must run alone, and may be refusing the requests behind it.</summary>
+    public bool IsHalted { get; set; }
 
     public bool IsPaused { get; private set; }
 
@@ -148,6 +152,18 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
         if (Link is not null)
         {
             Ask(PositionRequest.View, reply => StreamPosition = reply.IsError ? null : reply.Text);
+        }
+    }
+
+    /// <summary>Called before a request is written. Lets a halted master go on, and asks it to halt behind a script that must run alone.</summary>
+    public void KeepOrder(bool isNeeded)
+    {
+        if (Link is not null && (_keepsOrder ? IsHalted : isNeeded))
+        {
+            (_keepsOrder, IsHalted) = (true, false);
+
+            // An older master refuses this. A script that it has let another write overtake gets an error.
+            Ask(RouterRequestBuilder.Routed("ORDERED").View, static _ => { });
         }
     }
 

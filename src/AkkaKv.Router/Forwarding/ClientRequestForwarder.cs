@@ -23,6 +23,9 @@ internal sealed class ClientRequestForwarder
 
     /// <summary>The client's in-flight request whose reply must arrive before the router forwards any more of that client's requests.</summary>
     private RoutedRequest? _barrier;
+
+    /// <summary>The route of the scripts in flight that are <see cref="ScriptReach.OwnShardSoFar"/>; null if there are none.</summary>
+    private ClientShardRoute? _scriptRoute;
     private DedicatedConnection? _aclCheckConnection;
     private long _sentByVersion;
 
@@ -217,8 +220,12 @@ internal sealed class ClientRequestForwarder
         }
 
         request.Reach = request.Command.IsPlain ? ScriptReach.OwnShard : _loop.ScriptReaches.Of(request);
-        var runsAlone = request.Reach != ScriptReach.OwnShard || Order.RunsAlone(request);
-        if (runsAlone && Routes.InFlight > 0)
+        var runsAlone = Order.RunsAlone(request);
+        if (Routes.InFlight == 0)
+        {
+            _scriptRoute = null;
+        }
+        else if (runsAlone || (_scriptRoute is not null && !MayFollowScript(request)))
         {
             return false;
         }
@@ -243,10 +250,27 @@ internal sealed class ClientRequestForwarder
         if (isSent)
         {
             Reads.OnSent(request);
+            if (request is { Reach: ScriptReach.OwnShardSoFar, State: RequestState.Sent })
+            {
+                _scriptRoute = request.ShardRoute;
+            }
         }
 
         _hasSentKeys |= isSent && request is { Slot: not RoutedRequest.NoSlot, Command: { MayWrite: true, Action: not RouterAction.Publish } };
         return isSent;
+    }
+
+    /// <summary>Whether a request can be repeated after a script in flight that turns out to need other shards: it only reads, or is refused with it.</summary>
+    private bool MayFollowScript(RoutedRequest request)
+    {
+        if (request.Transaction is not null)
+        {
+            return ChooseRoute(request) == _scriptRoute;
+        }
+
+        var command = request.Command;
+        return command is { IsPlain: true, MayWrite: false }
+            || ((command.IsPlain || command.Row?.Has(CommandFlags.RunsScript) == true) && !FanOut.Applies(request) && ChooseRoute(request) == _scriptRoute);
     }
 
     private bool TryAdoptRouting()

@@ -253,6 +253,7 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
         own?.LastAnswered = request.Root;
         if (RouterErrors.IsError(reply) && (RouterErrors.IsFromNonMaster(reply) || (client.Loop.Shards.HasSlots && RouterErrors.IsRedirection(reply))))
         {
+            own?.IsHalted |= RouterErrors.MustRunAlone(reply) || RouterErrors.MustRunLater(reply);
             OnRefused(connection, request, lacksMajority: RouterErrors.IsFenced(reply));
             return;
         }
@@ -368,11 +369,6 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
     private void OnExecuted(MasterConnection connection, RoutedRequest request, int replyLength)
     {
         client.Limits.OnReply(replyLength, request.Count);
-        if (request.Reach == ScriptReach.Unknown)
-        {
-            client.Loop.ScriptReaches.Learn(request, ScriptReach.OwnShard);
-        }
-
         if (RequestRetryHandler.MayWrite(request))
         {
             request.ShardRoute!.OnWritten(connection);

@@ -15,6 +15,12 @@ internal readonly struct RequestOrderRules(RoutedClient client)
     /// </summary>
     public bool RunsAlone(RoutedRequest request)
     {
+        // A request that is redirected is repeated after those for other slots, and nobody knows the slots of undeclared keys.
+        if (request.Reach > ScriptReach.OwnShardSoFar || (request.Reach == ScriptReach.OwnShardSoFar && Loop.Shards.AreSlotsMoving))
+        {
+            return true;
+        }
+
         var (action, to) = (request.Command.Action, request.Command.Rule.To);
         if (request.Transaction is { } transaction)
         {

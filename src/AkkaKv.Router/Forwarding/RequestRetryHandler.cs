@@ -159,10 +159,10 @@ internal sealed class RequestRetryHandler(RoutedClient client)
     /// <summary>The script may use the keys of any later request, at any shard.</summary>
     private void DecideScriptOfOtherShards(RoutedRequest request)
     {
-        client.Loop.ScriptReaches.Learn(request, ScriptReach.AnyShard);
+        client.Loop.ScriptReaches.NoteOtherShard(request);
         if (_laterWrite is not null)
         {
-            Replies.Fail(request, RouterErrors.OvertakenScript);
+            Replies.Fail(request, RouterErrors.Overtaken);
             return;
         }
 
@@ -175,6 +175,12 @@ internal sealed class RequestRetryHandler(RoutedClient client)
         if (RouterErrors.MustRunAlone(request.Reply.Span) && request.Reach != ScriptReach.AnyShard && client.Loop.ScriptReaches.IsNeeded)
         {
             DecideScriptOfOtherShards(request);
+            return;
+        }
+
+        if (RouterErrors.MustRunLater(request.Reply.Span) && !isOvertaken)
+        {
+            Repeat(request);
             return;
         }
 

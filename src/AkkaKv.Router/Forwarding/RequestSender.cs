@@ -138,6 +138,8 @@ internal sealed class RequestSender(RoutedClient client)
             request.FramesLeft = client.State.CountConfirmations(command, client.Loop.Requests.Parse(request));
         }
 
+        client.Loop.ScriptReaches.AskIfNew(request, own);
+        own.KeepOrder(isNeeded: request.Reach == ScriptReach.OwnShardSoFar);
         if (request.Reach == ScriptReach.AnyShard && own.Link is not null)
         {
             own.Ask(Alone.View);

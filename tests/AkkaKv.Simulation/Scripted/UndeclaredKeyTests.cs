@@ -61,6 +61,7 @@ public sealed class UndeclaredKeyTests(ITestOutputHelper output) : ExactlyOnceTe
     [InlineData("MULTI | INCR {b}n | CONFIG GET databases | " + Increment + " {a}n | EXEC", "OK QUEUED QUEUED QUEUED 1 databases 16 1")]
     [InlineData("MULTI | INCR {b}n | AUTH default any | " + Increment + " {a}n | EXEC", "OK QUEUED QUEUED QUEUED 1 OK 1")]
     [InlineData("MULTI | INCR {b}n | UNSUBSCRIBE news | " + Increment + " {a}n | EXEC", "OK QUEUED QUEUED QUEUED 1 unsubscribe news 0 1")]
+    [InlineData("INCR {a}n | MULTI | UNSUBSCRIBE news | " + Increment + " {b}n | EXEC", "1 OK QUEUED QUEUED unsubscribe news 0 1")]
     public void A_script_that_has_written_in_place_runs_once_and_whole(string pipeline, string replies)
     {
         StartWithPatientRouter(TwoShards);
@@ -158,12 +159,65 @@ public sealed class UndeclaredKeyTests(ITestOutputHelper output) : ExactlyOnceTe
         const string Around = "SET {a}n 5 | " + Increment + " {a}n | INCRBY {a}n 10 | " + Increment + " {a}n | GET {a}n";
         Assert.Equal(("OK 6 16 17 17", "OK 6 16 17 17"), (Send(client, Around), Send(client, Around)));
 
-        // These scripts have stayed at their shard so far, so the router sends the next requests without waiting for them.
+        // These scripts have stayed at their shard so far, so the router does not send them alone.
         const string BeforeRead = "EVAL return(redis.call('INCRBY',ARGV[1],2)) 1 {b}n", BeforeWrite = "EVAL return(redis.call('INCRBY',ARGV[1],3)) 1 {b}n";
         Assert.Equal("2 5", Send(client, $"{BeforeRead} {{b}}n | {BeforeWrite} {{b}}n"));
         Assert.Equal("OK 3 3", Send(client, $"SET {{a}}n 1 | {BeforeRead} {{a}}n | GET {{a}}n"));
-        Assert.Equal("TRYAGAIN OK 0", Send(client, $"{BeforeWrite} {{a}}n | SET {{a}}n 0 | GET {{a}}n"));
+        Assert.Equal("6 OK 0", Send(client, $"{BeforeWrite} {{a}}n | SET {{a}}n 0 | GET {{a}}n"));
         Assert.Equal("3 OK 0", Send(client, $"{BeforeWrite} {{a}}n | SET {{a}}n 0 | GET {{a}}n"));
+    }
+
+    [Theory]
+    [InlineData(1, "")]
+    [InlineData(2, "shard1")]
+    [InlineData(3, "shard2")]
+    public void No_request_of_a_pipeline_is_refused_or_overtakes_a_script_that_leaves_its_shard_for_the_first_time(int seed, string victim)
+    {
+        StartWithPatientRouter(TwoShards);
+        var (client, random, counts) = (Connect(Router), new Random(seed), new Dictionary<string, int> { ["{a}n"] = 0, ["{b}n"] = 0 });
+        Assert.Equal("OK", Send(client, "MSET {a}n 0 {b}n 0"));
+        for (var round = 0; round < 30; round++)
+        {
+            string[] scripts = [.. Enumerable.Range(0, 4).Select(version => $"EVAL return(redis.call('INCR',ARGV[1]))--{round}.{version} 1")];
+            Send(client, string.Join(" | ", scripts.Select(script => script + " {b}other {b}other")));
+            List<(string Request, string Reply)> steps = [.. Enumerable.Range(0, 25).Select(_ => Draw(scripts[random.Next(scripts.Length)]))];
+            if (round == 15 && victim.Length > 0)
+            {
+                var master = MasterOf(victim);
+                World.Queue.AfterMs(5, () => Kill(master));
+            }
+
+            Assert.Equal(string.Join(' ', steps.Select(step => step.Reply)), Send(client, string.Join(" | ", steps.Select(step => step.Request))));
+        }
+
+        string DrawKey() => random.Next(4) == 0 ? "{a}n" : "{b}n";
+
+        (string, string) Draw(string script)
+        {
+            var key = DrawKey();
+            return random.Next(7) switch
+            {
+                0 => ($"GET {key}", $"{counts[key]}"),
+                1 => ($"INCR {key}", $"{++counts[key]}"),
+                2 => ($"MULTI | INCR {key} | EXEC", $"OK QUEUED {++counts[key]}"),
+                3 => ($"MULTI | {script} {DrawKey()} {key} | EXEC", $"OK QUEUED {++counts[key]}"),
+                4 => ($"EVAL return(redis.call('INCR',KEYS[1])) 1 {key} | PUBLISH news 1", $"{++counts[key]} 0"),
+                _ => ($"{script} {DrawKey()} {key}", $"{++counts[key]}"),
+            };
+        }
+    }
+
+    [Theory]
+    [InlineData("KEYS[1]", "2")]
+    [InlineData("KEYS[1]..''", "1")]
+    public void Only_a_script_that_could_use_undeclared_keys_holds_back_a_write_to_another_shard(string key, string meanwhile)
+    {
+        StartWithPatientRouter(TwoShards);
+        var (client, first, second) = (Connect(Router), MasterOf("shard1"), MasterOf("shard2"));
+        var pipeline = $"EVAL return(redis.call('INCR',{key})) 1 {{b}}n | INCR {{a}}n";
+        Assert.Equal("1 1", Send(client, pipeline));
+        Assert.Equal("OK", Ask(first, "CLIENT", "PAUSE", "500", "WRITE"));
+        Assert.Equal("2 2", Send(client, pipeline, () => Assert.Equal(meanwhile, Ask(second, "GET", "{a}n"))));
     }
 
     [Theory]

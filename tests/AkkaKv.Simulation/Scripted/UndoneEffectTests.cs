@@ -74,6 +74,16 @@ public sealed class UndoneEffectTests(ITestOutputHelper output) : ExactlyOnceTes
     }
 
     [Fact]
+    public void An_undone_write_stays_out_of_the_index()
+    {
+        StartWithPatientRouter(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2 });
+        var client = Connect(Router);
+        Assert.Equal("OK 1", Send(client, "FT.CREATE idx SCHEMA state TAG | HSET {b}doc state old"));
+        Assert.Equal("ERR", Send(client, "EVAL redis.call('HSET',KEYS[1],'state','new');redis.call('KEYS','*') 1 {b}doc"));
+        Assert.Equal("1 {b}doc 0", Send(client, "FT.SEARCH idx @state:{old} NOCONTENT | FT.SEARCH idx @state:{new} NOCONTENT"));
+    }
+
+    [Fact]
     public void The_replicas_stay_in_the_right_database()
     {
         StartWithPatientRouter(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2 });

@@ -2,6 +2,7 @@ using System.Text;
 using AkkaKv.Commands.Handlers.Streams;
 using AkkaKv.Definitions;
 using AkkaKv.Engine.CrossShard;
+using AkkaKv.Engine.Scripts;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
@@ -9,7 +10,7 @@ using AkkaKv.Protocol.Records;
 namespace AkkaKv.Commands.Handlers.Connection;
 
 /// <summary>The CLIENT ROUTED subcommands of transactions across shards. Their sender has proved that it knows the cluster's secret.</summary>
-internal sealed class CrossShardCommands(CrossShardTransactions transactions)
+internal sealed class CrossShardCommands(CrossShardTransactions transactions, ScriptCache scripts)
 {
     private const int FirstArgument = 3;
 
@@ -48,6 +49,20 @@ internal sealed class CrossShardCommands(CrossShardTransactions transactions)
             return true;
         }
 
+        // CLIENT ROUTED ORDERED: serves the next requests, until one of them must run alone.
+        if (context.Args.Count == FirstArgument && context.IsWord(2, "ORDERED"u8) && context.Session.Link is { } ordered)
+        {
+            (ordered.KeepsOrder, ordered.IsHalted) = (true, false);
+            context.Reply.Ok();
+            return true;
+        }
+
+        if (context.Args.Count == FirstArgument + 2 && context.IsWord(2, "DECLARES"u8))
+        {
+            ReplyWhetherKeysAreDeclared(context, context.Args[FirstArgument + 1]);
+            return true;
+        }
+
         if (context.Args.Count == FirstArgument + 1 && context.IsWord(2, "LASTID"u8) && context.MayWait && transactions.Coordinates(context.Session)
             && !context.Owns(context.Args[FirstArgument]))
         {
@@ -82,6 +97,21 @@ internal sealed class CrossShardCommands(CrossShardTransactions transactions)
 
         (transaction.OtherWatches ??= []).Add((Encoding.UTF8.GetString(context.Args[FirstArgument]), link));
         context.Reply.Ok();
+    }
+
+    /// <summary>CLIENT ROUTED DECLARES TEXT|SHA script: replies with 1 if the <see cref="DeclaredKeyProof"/> holds, and null for an unknown digest.</summary>
+    private void ReplyWhetherKeysAreDeclared(CommandContext context, ReadOnlySpan<byte> script)
+    {
+        bool isText = context.IsWord(FirstArgument, "TEXT"u8);
+        CachedScript? cached = isText ? null : scripts.Find(script);
+        if (isText || cached is not null)
+        {
+            context.Reply.Integer(DeclaredKeyProof.Holds(context.Session.Commands, cached is null ? script : cached.Source) ? 1 : 0);
+        }
+        else
+        {
+            context.Reply.NullBulk();
+        }
     }
 
     /// <summary>CLIENT ROUTED UNCHANGED key…: replies with a time in nanoseconds for which none of the keys has changed.</summary>
