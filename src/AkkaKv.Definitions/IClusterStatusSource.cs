@@ -14,7 +14,7 @@ public interface IClusterStatusSource
     const string Pending = "pending";
 
     /// <summary>The state of this process's certificates and secret files, which sentinels learn from INFO.</summary>
-    (bool ExpiresSoon, bool HasReloadFailed) CredentialWarnings => default;
+    (bool ExpiresSoon, long SecondsLeft, bool HasReloadFailed) CredentialWarnings => default;
 
     /// <summary>The text of the <c>akkakv_status</c> section of INFO.</summary>
     /// <param name="isRedacted">Whether the status omits addresses and statistics, because the client's credentials could not be verified.</param>

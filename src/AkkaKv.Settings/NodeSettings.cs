@@ -141,7 +141,7 @@ public sealed record NodeSettings
     public IEnumerable<string> DeclaredPaths(string section) => Declared.Keys.Where(path => path.StartsWith(section + ".", StringComparison.Ordinal));
 
     /// <summary>Whether this process uses TLS on any listening port or outgoing connection.</summary>
-    public bool UsesTls => TlsPort is not null || TlsLink is not null;
+    public bool UsesTls => TlsPort is not null || TlsLink is not null || Tls.HasApplicationCertificate;
 
     /// <summary>Returns a setting's configured value from <see cref="Values"/>.</summary>
     public T Get<T>(Setting<T> setting)
@@ -234,6 +234,7 @@ public sealed record NodeSettings
             IsNamed = name.Length > 0,
             MemoryBudget = new(settings.Cluster.HasRoster ? ContainerMemory.ReadUnthrottledBytes(reader.Disk) : long.MaxValue),
             Gateway = settings.Gateway with { AnnouncesTlsPort = settings.Get(Setting.TlsReplication) },
+            Router = settings.Has(RoleSet.Gateway) && settings.Tls.HasApplicationCertificate ? settings.Router.WithTlsPort(reader) : settings.Router,
         };
         settings = AutoShardSettings.Read(reader) is { } found
             ? found.Apply(settings, reader)
@@ -387,12 +388,12 @@ public sealed record NodeSettings
         Take(true, "akkakv.http.tls-port", settings.Http.TlsPort);
     }
 
-    /// <summary>The path of a setting that opens a TLS port; null: there is none.</summary>
+    /// <summary>The path of a setting that opens a TLS port with the process's own certificate; null: there is none.</summary>
     private string? TlsPort => First(
         (Has(RoleSet.Data) && Gateway.TlsPort != 0, "akkakv.gateway.tls-port"),
         (Has(RoleSet.Sentinel) && Sentinel.TlsPort != 0, "akkakv.sentinel.tls-port"),
-        (Has(RoleSet.Gateway) && Router.TlsPort != 0, "akkakv.router.tls-port"),
-        (Http.TlsPort != 0, "akkakv.http.tls-port"),
+        (Has(RoleSet.Gateway) && Router.TlsPort != 0 && !Tls.HasApplicationCertificate, "akkakv.router.tls-port"),
+        (Http.TlsPort != 0 && !Tls.HasApplicationCertificate, "akkakv.http.tls-port"),
         (Cluster is { Enabled: true, Tls: true }, "akkakv.cluster.tls"));
 
     /// <summary>The path of a setting that turns on TLS for outgoing links; null: there is none.</summary>

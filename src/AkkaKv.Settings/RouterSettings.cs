@@ -72,4 +72,15 @@ public sealed record RouterSettings
             DrainTimeout = reader.Duration($"{At}.drain-timeout", TimeSpan.Zero, TimeSpan.FromHours(1)),
         };
     }
+
+    /// <summary>Makes the plain port the TLS port, unless there is one already.</summary>
+    internal RouterSettings WithTlsPort(SettingsReader reader)
+    {
+        if (this is { Port: 0, TlsPort: 0 })
+        {
+            reader.Report("akkakv.router.port", "expected a port, because akkakv.tls.application-cert-file is set");
+        }
+
+        return TlsPort != 0 ? this : this with { Port = 0, TlsPort = Port };
+    }
 }

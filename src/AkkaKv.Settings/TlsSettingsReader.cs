@@ -10,6 +10,8 @@ internal static class TlsSettingsReader
     {
         KeyPasswordSource = SourceOf(reader, Setting.TlsKeyPassword),
         ClientKeyPasswordSource = SourceOf(reader, Setting.TlsClientKeyPassword),
+        ApplicationCertFile = reader.Text("akkakv.tls.application-cert-file"),
+        ApplicationKeyFile = reader.Text("akkakv.tls.application-key-file"),
         VerifyNames = reader.Switch("akkakv.tls.verify-names"),
         HandshakeTimeout = reader.Duration("akkakv.tls.handshake-timeout", TimeSpan.FromMilliseconds(100), TimeSpan.FromMinutes(10)),
     };
@@ -36,6 +38,12 @@ internal static class TlsSettingsReader
     /// <summary>Checks that the certificate files for the process's TLS ports and links are configured.</summary>
     internal static void Check(SettingsReader reader, TlsSettings tls, string? port, string? link)
     {
+        if (tls.HasApplicationCertificate != (tls.ApplicationKeyFile.Length > 0))
+        {
+            var (missing, given) = tls.HasApplicationCertificate ? ("key", "cert") : ("cert", "key");
+            reader.Report($"akkakv.tls.application-{missing}-file", $"expected a file, because akkakv.tls.application-{given}-file is set");
+        }
+
         if (port is not null && (tls.CertFile.Length == 0 || tls.KeyFile.Length == 0))
         {
             reader.Report(tls.CertFile.Length == 0 ? "akkakv.tls.cert-file" : "akkakv.tls.key-file", $"expected a file, because {port} is set");

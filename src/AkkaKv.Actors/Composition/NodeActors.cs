@@ -12,6 +12,7 @@ using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Node.Certificates;
 using AkkaKv.Node.LifeCycle;
+using AkkaKv.Node.Operations;
 using AkkaKv.Node.Secrets;
 using AkkaKv.Platform;
 using AkkaKv.Settings;
@@ -30,6 +31,7 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
     private volatile ClusterActors? _cluster;
     private IActorRef _sentinel = ActorRefs.Nobody;
     private WriteFence? _fence;
+    private volatile CertificateReloader[] _certificates = [];
 
     /// <summary>The settings of the present data node. The other roles keep those with which the node has started.</summary>
     public NodeSettings Settings { get; private set; } = context.Settings;
@@ -52,8 +54,8 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
     /// <summary>The node's certificates; null before the start.</summary>
     public TlsContext? Tls { get; private set; }
 
-    /// <summary>Reloads the certificates, once the actors have started.</summary>
-    public CertificateReloader? Certificates { get; private set; }
+    /// <summary>The certificates of the router's port and of HTTPS; null before the start.</summary>
+    public TlsContext? ApplicationTls { get; private set; }
 
     /// <summary>Reloads the secrets that come from files, once the actors have started.</summary>
     public SecretReloader? Secrets { get; private set; }
@@ -89,7 +91,8 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
     /// <inheritdoc/>
     public void Start(Action listening, Action<Exception> failed)
     {
-        var tls = Tls = LoadTls();
+        (Tls, ApplicationTls) = LoadTls();
+        var tls = Tls;
         _system = context.Systems.CreateLocal(_settings);
         _system.RunOn(context.Machine, context.Control);
         context.Status.Register(_system);
@@ -105,13 +108,17 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
         void Finish()
         {
             Secrets = new SecretReloader(_settings.SecretFiles, context.Files, Log);
-            Certificates = new CertificateReloader(
+            var own = new CertificateReloader(
                 tls, [.. _settings.SecretFiles.Where(file => file is { IsKeyPassword: true, IsPipe: false })], context.Files, context.Machine, Log);
-            Certificates.Start();
+            _certificates = ApplicationTls == tls ? [own] : [own, new CertificateReloader(ApplicationTls, [], context.Files, context.Machine, Log)];
+            Array.ForEach(_certificates, reloader => reloader.Start());
             AreStarted = true;
             listening();
         }
     }
+
+    /// <summary>Reports the expiry of all certificates in use, and any reload problem; null while there are none.</summary>
+    public TlsReport? DescribeCertificates() => TlsReport.Combine([.. _certificates.Select(reloader => reloader.Describe()).OfType<TlsReport>()]);
 
     /// <inheritdoc/>
     public void StopDataNode(Action stopped)
@@ -189,7 +196,7 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
     /// <inheritdoc/>
     public void Terminate(Action terminated)
     {
-        Certificates?.Dispose();
+        Array.ForEach(_certificates, reloader => reloader.Dispose());
         context.Files.Dispose();
         if (_system is not { } system)
         {
@@ -239,7 +246,8 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
             context.Machine.Process, _settings.Router.MaxClients, Log, socketsPerClient: 1 + Math.Max(1, _settings.Shards.Count));
         Router = Local.ActorOf(
             RouterActor.Props(
-                _settings.Router with { MaxClients = maxClients, MemoryBudget = _settings.MemoryBudget }, tls, _settings.HasShards, _settings.Cluster.Secret),
+                _settings.Router with { MaxClients = maxClients, MemoryBudget = _settings.MemoryBudget }, ApplicationTls!, tls, _settings.HasShards,
+                _settings.Cluster.Secret),
             "router");
         Requests.OpenPort(Router, "akkakv.router", NoteEndPoint(next), failed);
     }
@@ -267,16 +275,18 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
         next();
     };
 
-    private TlsContext LoadTls()
+    private (TlsContext Own, TlsContext Applications) LoadTls()
     {
         try
         {
-            return new TlsContext(_settings.Tls);
+            var own = new TlsContext(_settings.Tls);
+            return (own, own.LoadForApplications());
         }
         catch (TlsConfigurationException) when (_settings is { ConfigFile: not null, UsesTls: false })
         {
             // Redis reads its certificates only when it needs them, so unused TLS settings that name missing files must not fail the start.
-            return new TlsContext(new TlsSettings());
+            var none = new TlsContext(new TlsSettings());
+            return (none, none);
         }
         catch (TlsConfigurationException failure)
         {

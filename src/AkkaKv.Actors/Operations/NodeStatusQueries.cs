@@ -16,6 +16,9 @@ public sealed class NodeStatusQueries(RunningNode node)
     /// <summary>The node's current certificates; null before its start.</summary>
     public TlsContext? Tls => node.Actors.Tls;
 
+    /// <summary>The certificates of the router's port and of HTTPS; null before the node's start.</summary>
+    public TlsContext? ApplicationTls => node.Actors.ApplicationTls;
+
     /// <summary>A report of the node's current state.</summary>
     public async Task<NodeReport> InspectAsync()
     {
@@ -30,7 +33,7 @@ public sealed class NodeStatusQueries(RunningNode node)
             Silent = report.Silent | (report.Data is null ? node.Settings.Roles & RoleSet.Data : RoleSet.None),
             IsStopping = node.State > NodeLifeCycleState.Serving,
             HasSecretReloadFailed = actors.Secrets is { HasFailed: true },
-            Tls = actors.Certificates?.Describe(),
+            Tls = actors.DescribeCertificates(),
         };
     }
 

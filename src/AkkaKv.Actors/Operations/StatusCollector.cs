@@ -22,15 +22,15 @@ internal sealed class StatusCollector(RunningNode node, IClock clock) : ICluster
 
     /// <summary>The state of the certificates and secret files of this process.</summary>
     public CredentialOutlook Credentials =>
-        CredentialOutlook.Of(node.Actors.Certificates?.Describe(), node.Actors.Secrets is { HasFailed: true }, clock.UnixMs());
+        CredentialOutlook.Of(node.Actors.DescribeCertificates(), node.Actors.Secrets is { HasFailed: true }, clock.UnixMs());
 
     /// <inheritdoc/>
-    public (bool ExpiresSoon, bool HasReloadFailed) CredentialWarnings
+    public (bool ExpiresSoon, long SecondsLeft, bool HasReloadFailed) CredentialWarnings
     {
         get
         {
-            var (expiresSoon, _, hasReloadFailed) = Credentials;
-            return (expiresSoon, hasReloadFailed);
+            var (expiresSoon, secondsLeft, hasReloadFailed) = Credentials;
+            return (expiresSoon, secondsLeft, hasReloadFailed);
         }
     }
 

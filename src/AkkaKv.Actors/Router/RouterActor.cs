@@ -26,14 +26,15 @@ public sealed class RouterActor : LightweightReceiveActor, IWithTimers
 
     /// <summary>Creates a router that opens its port when it receives <see cref="OpenPortsRequest"/>.</summary>
     /// <param name="settings">The router's settings.</param>
-    /// <param name="tls">The TLS certificates of the router's port and of its connections to masters.</param>
+    /// <param name="tls">The TLS certificates of the router's port.</param>
+    /// <param name="linkTls">The TLS certificates of its connections to masters.</param>
     /// <param name="hasShards">Whether the keys are sharded over several masters, which the node learns from the cluster.</param>
     /// <param name="secret">The cluster's secret; empty if it has none.</param>
-    public RouterActor(RouterSettings settings, TlsContext tls, bool hasShards, RotatingSecret secret)
+    public RouterActor(RouterSettings settings, TlsContext tls, TlsContext linkTls, bool hasShards, RotatingSecret secret)
     {
         _masterName = settings.MasterName;
         _router = new RouterCore(
-            settings, tls, hasShards, secret, Context.GetMachine(), Self.AsMailbox(), Context.GetActorLog().AsLog(), StatusCollector.Of(Context));
+            settings, tls, linkTls, hasShards, secret, Context.GetMachine(), Self.AsMailbox(), Context.GetActorLog().AsLog(), StatusCollector.Of(Context));
         Receive<MasterChanged>(_router.OnMasterChanged);
         Receive<FeatureLevelReached>(_router.OnFeatureLevel);
         Receive<ClusterView>(_router.OnShards);
@@ -54,8 +55,8 @@ public sealed class RouterActor : LightweightReceiveActor, IWithTimers
     private protected override bool SurvivesExceptions => true;
 
     /// <summary>The Akka props that create a <see cref="RouterActor"/>; see its constructor.</summary>
-    public static Props Props(RouterSettings settings, TlsContext tls, bool hasShards, RotatingSecret secret) =>
-        Akka.Actor.Props.Create(() => new RouterActor(settings, tls, hasShards, secret));
+    public static Props Props(RouterSettings settings, TlsContext tls, TlsContext linkTls, bool hasShards, RotatingSecret secret) =>
+        Akka.Actor.Props.Create(() => new RouterActor(settings, tls, linkTls, hasShards, secret));
 
     /// <inheritdoc/>
     protected override void PreStart()

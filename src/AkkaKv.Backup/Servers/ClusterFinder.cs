@@ -269,11 +269,12 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
         _unansweredLookups = mayNeedTls ? _unansweredLookups + 1 : 0;
 
         // The router has just reached a master, so waiting would not help.
-        if (_last is null && access.Tls is null && views is [{ IsRouter: true, Peers: [var peer, ..] }] && _unansweredLookups >= UnansweredLookupsMax)
+        var hasCertificate = access.Tls is { Settings.CertFile.Length: > 0 };
+        if (_last is null && !hasCertificate && views is [{ IsRouter: true, Peers: [var peer, ..] }] && _unansweredLookups >= UnansweredLookupsMax)
         {
             return new BackupException(BackupFailureKind.Usage,
-                $"The data nodes behind {access.Address} take only TLS. Give the address of one, such as {peer}, and the options for the "
-                    + "certificate files. In a directory of akkakv start these are ca.crt, node.crt and node.key");
+                $"The data nodes behind {access.Address} take only TLS, with a client certificate. Give the address of one, such as {peer}, "
+                    + "and the options for the certificate files. In a directory of akkakv start these are ca.crt, node.crt and node.key");
         }
 
         var reasons = views.Where(node => !IsOurs(node)).Select(node => $"{node.Address} is not known to belong to this cluster")

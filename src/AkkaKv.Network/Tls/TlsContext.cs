@@ -122,6 +122,28 @@ public sealed class TlsContext
         }
     }
 
+    /// <summary>Loads the context for applications and browsers, which follows this one's options. Without a certificate for them, it is this one.</summary>
+    /// <exception cref="TlsConfigurationException">Their certificate or key cannot be loaded.</exception>
+    public TlsContext LoadForApplications()
+    {
+        if (!Settings.HasApplicationCertificate)
+        {
+            return this;
+        }
+
+        try
+        {
+            var applications = new TlsContext(Settings.ForApplications());
+            applications.HandshakeFailed += ReportFailure;
+            SettingsChanged += () => applications.ChangeOptions(Settings.ForApplications());
+            return applications;
+        }
+        catch (TlsConfigurationException failure)
+        {
+            throw new TlsConfigurationException($"application-{failure.Setting}", failure.Message, failure);
+        }
+    }
+
     /// <summary>Whether this process's certificate would be accepted by a peer that trusts the same certificate authorities.</summary>
     public bool TrustsOwnCertificate()
     {
@@ -140,7 +162,7 @@ public sealed class TlsContext
 
     /// <summary>The options for a handshake with a server.</summary>
     /// <param name="host">The host name of the server being connected to.</param>
-    internal SslClientAuthenticationOptions ClientOptions(string host)
+    public SslClientAuthenticationOptions ClientOptions(string host)
     {
         var state = _state;
         var policy = TrustOnly(state.Credentials.Authorities);
@@ -157,7 +179,12 @@ public sealed class TlsContext
             ClientCertificateContext = state.Credentials.Client,
             CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
             CertificateChainPolicy = policy,
-            RemoteCertificateValidationCallback = state.Settings.VerifyNames ? VerifyAll : VerifyChain,
+            RemoteCertificateValidationCallback = state.Settings switch
+            {
+                { TrustsAnyServer: true } => static (_, _, _, _) => true,
+                { VerifyNames: true } => VerifyAll,
+                _ => VerifyChain,
+            },
 
             // Disable TLS session resumption if the client certificate needs intermediate certificates. An AkkaKv server verifies the client again on
             // resumption, and the session ticket does not contain them.

@@ -40,6 +40,15 @@ public sealed record TlsSettings
     /// <summary>The source of <see cref="ClientKeyPassword"/> if that password is read from a file; otherwise null.</summary>
     public KeyPasswordSource? ClientKeyPasswordSource { get; init; }
 
+    /// <summary>The certificate for the router's clients and for HTTPS; empty: <see cref="CertFile"/>.</summary>
+    public string ApplicationCertFile { get; init; } = "";
+
+    /// <summary>The private key file of <see cref="ApplicationCertFile"/>.</summary>
+    public string ApplicationKeyFile { get; init; } = "";
+
+    /// <summary>Whether applications see another certificate than the cluster's processes do.</summary>
+    public bool HasApplicationCertificate => ApplicationCertFile.Length > 0;
+
     /// <summary>The certificates of the authorities that are trusted; empty: none but those of <see cref="CaDir"/>.</summary>
     public string CaFile { get; init; } = "";
 
@@ -50,6 +59,9 @@ public sealed record TlsSettings
     /// Whether a server's certificate is checked against the system's authorities instead of the configured ones. Only the command-line tools set this.
     /// </summary>
     public bool TrustsSystemAuthorities { get; init; }
+
+    /// <summary>Whether a server's certificate is not checked at all. Only <c>akkakv ping</c> sets this, and then sends no secret.</summary>
+    public bool TrustsAnyServer { get; init; }
 
     /// <summary>Whether clients have to show a certificate.</summary>
     public TlsClientAuth AuthClients { get; init; } = TlsClientAuth.Yes;
@@ -85,4 +97,17 @@ public sealed record TlsSettings
     public bool HasSameFilesAs(TlsSettings other) =>
         (CertFile, KeyFile, KeyPassword, CaFile, CaDir) == (other.CertFile, other.KeyFile, other.KeyPassword, other.CaFile, other.CaDir)
         && (ClientCertFile, ClientKeyFile, ClientKeyPassword) == (other.ClientCertFile, other.ClientKeyFile, other.ClientKeyPassword);
+
+    /// <summary>The settings of the ports that show <see cref="ApplicationCertFile"/>. Their clients log in with a password.</summary>
+    internal TlsSettings ForApplications() => new()
+    {
+        CertFile = ApplicationCertFile,
+        KeyFile = ApplicationKeyFile,
+        AuthClients = TlsClientAuth.No,
+        Protocols = Protocols,
+        Ciphers = Ciphers,
+        CipherSuites = CipherSuites,
+        SessionCaching = SessionCaching,
+        HandshakeTimeout = HandshakeTimeout,
+    };
 }

@@ -13,7 +13,9 @@ internal static class CredentialHealthCheck
     /// <summary>Finds certificate and secret file problems of a data node, using its INFO.</summary>
     public static IEnumerable<HealthFinding> Run(ParsedInfoReply info)
     {
-        var seconds = Kinds.Where(kind => info[$"tls_{kind}_cert_serial"] != "none").Min(kind => info.Integer($"tls_{kind}_cert_expires_in_seconds"));
+        // The first field also covers the certificate for applications, but earlier releases do not have it.
+        var seconds = info.Integer("certificate_expires_in_seconds")
+            ?? Kinds.Where(kind => info[$"tls_{kind}_cert_serial"] != "none").Min(kind => info.Integer($"tls_{kind}_cert_expires_in_seconds"));
         return Run(new CredentialOutlook(info["certificate_expires_soon"] == "1" || seconds == 0, seconds ?? 0, info["credential_reload_failed"] == "1"));
     }
 

@@ -40,7 +40,8 @@ internal sealed class RouterCore
 
     /// <summary>Creates a router whose ports are still closed.</summary>
     /// <param name="settings">The router's settings.</param>
-    /// <param name="tls">The TLS certificates for the router's client port and for its outgoing connections.</param>
+    /// <param name="tls">The TLS certificates for the router's client port.</param>
+    /// <param name="linkTls">The TLS certificates for its outgoing connections.</param>
     /// <param name="hasShards">Whether several masters share the keys.</param>
     /// <param name="secret">The cluster's secret; empty if it has none.</param>
     /// <param name="machine">The router's clock and network.</param>
@@ -48,11 +49,11 @@ internal sealed class RouterCore
     /// <param name="log">The router's log.</param>
     /// <param name="status">Provides the cluster's status for operators.</param>
     public RouterCore(
-        RouterSettings settings, TlsContext tls, bool hasShards, RotatingSecret secret, MachineServices machine, IMailbox self, ILog log,
+        RouterSettings settings, TlsContext tls, TlsContext linkTls, bool hasShards, RotatingSecret secret, MachineServices machine, IMailbox self, ILog log,
         IClusterStatusSource? status)
     {
         (_settings, _tls, HasShards, _self, _log) = (settings, tls, hasShards, self, log);
-        _context = new RouterContext(machine, self, settings.TlsLinks ? tls : null, log);
+        _context = new RouterContext(machine, self, settings.TlsLinks ? linkTls : null, log);
         var limits = new RouterLimits
         {
             ParkTimeoutMs = (long)settings.ParkTimeout.TotalMilliseconds,

@@ -37,13 +37,21 @@ internal static class ConfigurationCheckCommand
     }
 
     /// <summary>Loads the certificates as a starting node would, and adds any failure to the problems.</summary>
-    private static LoadedConfiguration CheckCertificates(LoadedConfiguration loaded)
+    public static LoadedConfiguration CheckCertificates(LoadedConfiguration loaded)
     {
         try
         {
             if (loaded.Settings is { } settings)
             {
-                _ = new TlsContext(settings.Tls);
+                var tls = new TlsContext(settings.Tls);
+                tls.LoadForApplications();
+
+                // A member's router connects to its own data node, so it would answer no request.
+                if (settings is { Cluster.HasRoster: true, Router.TlsLinks: true } && !tls.TrustsOwnCertificate())
+                {
+                    throw new TlsConfigurationException("cert-file", $"the machines would refuse {settings.Tls.CertFile}: it is not from their authority, "
+                        + "or not valid now. Give a certificate for applications and browsers to akkakv start, with --tls-cert-file and --tls-key-file");
+                }
             }
 
             return loaded;

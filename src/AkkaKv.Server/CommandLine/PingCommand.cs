@@ -42,12 +42,9 @@ internal static class PingCommand
             using RespClient client = await RespClient.ConnectAsync(target.Endpoint, tls, cancel).ConfigureAwait(false);
             deadline.CancelAfter(PingTimeout);
             RespValue reply = await client.CallAsync(deadline.Token, "PING").ConfigureAwait(false);
-            bool needsLogin = reply.IsError && reply.Text.StartsWith("NOAUTH", StringComparison.Ordinal);
-            string[] login = needsLogin ? target.CreateLogin() : [];
+            string[] login = NeedsLogin(reply) ? target.CreateLogin() : [];
             Console.WriteLine(login.Length == 0 ? reply : await TryLoggedInAsync(client, login, deadline.Token).ConfigureAwait(false) ?? reply);
-
-            // A NOAUTH error counts as success: it shows that the server is alive, so a health check needs no password, and survives a stale one.
-            return !reply.IsError || needsLogin ? ExitCodes.Ok : ExitCodes.Failed;
+            return ExitCodeOf(reply);
         }
         catch (ConnectException e)
         {
@@ -56,8 +53,36 @@ internal static class PingCommand
         }
         catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)
         {
+            if (e is IOException && tls is null && await TryWithTlsAsync(target.Endpoint, cancel).ConfigureAwait(false) is { } reply)
+            {
+                Console.WriteLine(reply);
+                return ExitCodeOf(reply);
+            }
+
             Console.Error.WriteLine($"{target}: {(e is OperationCanceledException ? $"no answer within {PingTimeout.TotalSeconds:0} s" : e.Message)}");
             return ExitCodes.Failed;
+        }
+    }
+
+    private static bool NeedsLogin(RespValue reply) => reply.IsError && reply.Text.StartsWith("NOAUTH", StringComparison.Ordinal);
+
+    /// <summary>NOAUTH counts as success: it shows that the server is alive, so a health check needs no password, and survives a stale one.</summary>
+    private static int ExitCodeOf(RespValue reply) => !reply.IsError || NeedsLogin(reply) ? ExitCodes.Ok : ExitCodes.Failed;
+
+    /// <summary>Keeps a health check working when its port gets TLS. The server is not verified, so it gets no password. Null if there is no answer.</summary>
+    private static async Task<RespValue?> TryWithTlsAsync(HostPort address, CancellationToken cancel)
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        try
+        {
+            var tls = new TlsContext(new TlsSettings { TrustsAnyServer = true });
+            using RespClient client = await RespClient.ConnectAsync(address, tls, cancel).ConfigureAwait(false);
+            deadline.CancelAfter(PingTimeout);
+            return await client.CallAsync(deadline.Token, "PING").ConfigureAwait(false);
+        }
+        catch (Exception e) when (TcpConnector.IsFailure(e))
+        {
+            return null;
         }
     }
 

@@ -9,7 +9,7 @@ using AkkaKv.Server.Administration;
 namespace AkkaKv.Server.Health;
 
 /// <summary>Fetches the cluster's status from a single address. It connects to no other node, so it also works through one forwarded port.</summary>
-/// <param name="tls">The certificates for a RESP port; null: without TLS.</param>
+/// <param name="tls">The certificates for the port; null: without TLS, or the system's authorities for HTTPS.</param>
 /// <param name="login">The words of the login command; empty: no login.</param>
 internal sealed class StatusClient(TlsContext? tls, string[] login)
 {
@@ -41,9 +41,17 @@ internal sealed class StatusClient(TlsContext? tls, string[] login)
         }
     }
 
-    private static async Task<string> GetAsync(Uri url, CancellationToken cancel)
+    private async Task<string> GetAsync(Uri url, CancellationToken cancel)
     {
-        using var http = new HttpClient(OfflineTlsHttpHandler.Create(usesProxy: false))
+        var handler = OfflineTlsHttpHandler.Create(usesProxy: false);
+        if (tls is not null)
+        {
+            // Without the callback, the certificate must name the host, as is usual with HTTPS.
+            handler.SslOptions = tls.ClientOptions(url.IdnHost);
+            handler.SslOptions.RemoteCertificateValidationCallback = null;
+        }
+
+        using var http = new HttpClient(handler)
         {
             MaxResponseContentBufferSize = DocumentBytesMax,
         };

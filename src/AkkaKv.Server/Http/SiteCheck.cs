@@ -8,7 +8,8 @@ namespace AkkaKv.Server.Http;
 /// that points its own DNS name at this address, which it cannot do with an IP address or one of our names.
 /// </summary>
 /// <param name="names">The host names of this process.</param>
-internal sealed partial class SiteCheck(IEnumerable<string> names)
+/// <param name="isInCertificate">Whether the process's certificate has a name, which then is one of its own too.</param>
+internal sealed partial class SiteCheck(IEnumerable<string> names, Func<string, bool>? isInCertificate = null)
 {
     private readonly HashSet<string> _names = new([.. names, "localhost"], StringComparer.OrdinalIgnoreCase);
 
@@ -19,7 +20,7 @@ internal sealed partial class SiteCheck(IEnumerable<string> names)
     /// <summary>Why a request is refused; null if it is not.</summary>
     public string? FindProblem(HttpRequest request)
     {
-        if (HostOf(request) is not { } host || !(_names.Contains(host) || IPAddress.TryParse(host, out _)))
+        if (HostOf(request) is not { } host || !(_names.Contains(host) || IPAddress.TryParse(host, out _) || isInCertificate?.Invoke(host) == true))
         {
             return "This host name is not known to the node. Open the page by its IP address, or add the name to akkakv.http.names.";
         }

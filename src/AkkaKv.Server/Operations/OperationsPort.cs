@@ -36,7 +36,7 @@ internal sealed class OperationsPort : IDisposable
         var queries = new NodeStatusQueries(node);
         var opened = new OperationsPort(new PageRoutes(settings, queries, () => ClientPort.Of(settings, node.EndPoint)));
         Listen("port", http.Port, null);
-        Listen("tls-port", http.TlsPort, () => queries.Tls);
+        Listen("tls-port", http.TlsPort, () => queries.ApplicationTls);
         return opened;
 
         void Listen(string setting, int port, Func<TlsContext?>? certificates)

@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using AkkaKv.Actors.Operations;
 using AkkaKv.Network;
+using AkkaKv.Network.Tls;
 using AkkaKv.Server.Http;
 using AkkaKv.Settings;
 
@@ -13,7 +14,7 @@ internal sealed class PageRoutes : IDisposable
     private const string DataOff = "The key browser and the console are off. Start this process with akkakv.http.data = on.";
     private const string NoClientPort = "This process has no TCP port at which a client sees all keys. Open the page of a router.";
 
-    private readonly HttpSettings _settings;
+    private readonly NodeSettings _settings;
     private readonly NodeStatusQueries _node;
     private readonly Func<ClientPort?> _findClientPort;
     private readonly SiteCheck _site;
@@ -22,17 +23,21 @@ internal sealed class PageRoutes : IDisposable
 
     public PageRoutes(NodeSettings settings, NodeStatusQueries node, Func<ClientPort?> findClientPort)
     {
-        (_settings, _node, _findClientPort) = (settings.Http, node, findClientPort);
-        _site = new SiteCheck([
-            .. _settings.Names, .. ListenAddress.ParseAll(_settings.Host).Select(address => address.Host), settings.Gateway.ReachableHost,
+        (_settings, _node, _findClientPort) = (settings, node, findClientPort);
+        string[] names =
+        [
+            .. settings.Http.Names, .. ListenAddress.ParseAll(settings.Http.Host).Select(address => address.Host), settings.Gateway.ReachableHost,
             settings.Router.ReachableHost,
-        ]);
-        if (_settings.ServesData)
+        ];
+        _site = new SiteCheck(names, IsInApplicationCertificate);
+        if (settings.Http.ServesData)
         {
             _data = new DataRoutes(ConnectAsync);
             _sampler = new LoadSampler(node);
         }
     }
+
+    private TlsContext? ClientPortTls => _settings.Has(RoleSet.Gateway) ? _node.ApplicationTls : _node.Tls;
 
     /// <summary>Whether a path is one of these routes.</summary>
     public static bool Has(string path) => path is "/about" or "/history" || path.StartsWith("/data/", StringComparison.Ordinal);
@@ -76,10 +81,15 @@ internal sealed class PageRoutes : IDisposable
     private string? FindDataObstacle(HttpCall call) =>
         _data is null ? DataOff
         : _findClientPort() is null ? NoClientPort
-        : _settings.TlsPort != 0 && !call.IsEncrypted ? $"This node serves data only by HTTPS, at port {_settings.TlsPort}."
+        : call.IsEncrypted ? null
+        : _settings.Http.TlsPort != 0 ? $"This node serves data only by HTTPS, at port {_settings.Http.TlsPort}."
+        : _settings.Tls.HasApplicationCertificate ? "This node serves data only by HTTPS. Start it with a port in akkakv.http.tls-port."
         : null;
 
-    private Task<RespTunnel> ConnectAsync(PageLogin login, bool isLocal) => _findClientPort() is { } port && _node.Tls is { } tls
+    private bool IsInApplicationCertificate(string host) => _settings.Tls.HasApplicationCertificate && Uri.CheckHostName(host) == UriHostNameType.Dns
+        && _node.ApplicationTls?.Certificates.Server is { } certificate && certificate.MatchesHostname(host, allowWildcards: false);
+
+    private Task<RespTunnel> ConnectAsync(PageLogin login, bool isLocal) => _findClientPort() is { } port && ClientPortTls is { } tls
         ? RespTunnel.OpenAsync(port, tls, login, isLocal)
         : throw new PageRefusalException(503, "The node is starting.");
 }

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
@@ -12,6 +13,7 @@ internal sealed class JoinToken
 {
     private const string Prefix = "akkakv-";
     private const int SecretBytes = 32;
+    private const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
 
     /// <summary>The certificates do not depend on the machines' dates. Only another token replaces them.</summary>
     private static readonly (DateTimeOffset From, DateTimeOffset Until) Validity =
@@ -40,15 +42,66 @@ internal sealed class JoinToken
     /// <summary>Issues a certificate with a new key. It logs its holder in as the default user at the data nodes. All three texts are PEM.</summary>
     public (string Authority, string Certificate, string Key) IssueCertificate()
     {
-        using var authorityKey = ECDsa.Create(new ECParameters { Curve = ECCurve.NamedCurves.nistP256, D = Derive("certificate authority") });
-        var authorityRequest = new CertificateRequest("CN=AkkaKv cluster", authorityKey, HashAlgorithmName.SHA256);
-        authorityRequest.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, true));
-        using X509Certificate2 authority = authorityRequest.CreateSelfSigned(Validity.From, Validity.Until);
-
+        using X509Certificate2 authority = CreateAuthority();
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         using X509Certificate2 certificate = new CertificateRequest("CN=default", key, HashAlgorithmName.SHA256)
             .Create(authority, Validity.From, Validity.Until, RandomNumberGenerator.GetBytes(16));
         return (authority.ExportCertificatePem(), certificate.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
+    }
+
+    /// <summary>Issues a server's certificate for host names and IP addresses. It names no user. The text is PEM, and ends with the new key.</summary>
+    public string IssueForApplications(IEnumerable<string> hosts)
+    {
+        var names = new SubjectAlternativeNameBuilder();
+        foreach (string host in hosts)
+        {
+            if (IPAddress.TryParse(host, out IPAddress? address))
+            {
+                names.AddIpAddress(address);
+            }
+            else
+            {
+                names.AddDnsName(host);
+            }
+        }
+
+        using X509Certificate2 authority = CreateAuthority();
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest("O=AkkaKv machine", key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(names.Build());
+        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true));
+        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid(ServerAuthentication)], critical: false));
+
+        // Each machine's ca.crt has another serial number, so only the key may identify the authority.
+        request.CertificateExtensions.Add(
+            X509AuthorityKeyIdentifierExtension.CreateFromCertificate(authority, includeKeyIdentifier: true, includeIssuerAndSerial: false));
+        using X509Certificate2 certificate = request.Create(authority, Validity.From, Validity.Until, RandomNumberGenerator.GetBytes(16));
+        return $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}";
+    }
+
+    /// <summary>
+    /// Replaces the authority of an earlier release in a PEM text, because it lacks extensions that strict clients such as Python 3.13 demand. The key and the
+    /// name stay, so either certificate verifies what the other has issued. Returns null if there is nothing to replace.
+    /// </summary>
+    public string? RenewAuthority(string authorities)
+    {
+        using X509Certificate2 renewed = CreateAuthority();
+        var found = new X509Certificate2Collection();
+        found.ImportFromPem(authorities);
+        return found.Any(IsOutdated) ? string.Join('\n', found.Select(one => (IsOutdated(one) ? renewed : one).ExportCertificatePem())) : null;
+
+        bool IsOutdated(X509Certificate2 one) =>
+            one.GetPublicKeyString() == renewed.GetPublicKeyString() && !one.Extensions.OfType<X509KeyUsageExtension>().Any();
+    }
+
+    private X509Certificate2 CreateAuthority()
+    {
+        using var key = ECDsa.Create(new ECParameters { Curve = ECCurve.NamedCurves.nistP256, D = Derive("certificate authority") });
+        var request = new CertificateRequest("CN=AkkaKv cluster", key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, true));
+        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, critical: true));
+        request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
+        return request.CreateSelfSigned(Validity.From, Validity.Until);
     }
 
     private byte[] Derive(string purpose) => HKDF.Expand(HashAlgorithmName.SHA256, _secret, SecretBytes, Encoding.ASCII.GetBytes(purpose));

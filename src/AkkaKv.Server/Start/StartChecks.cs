@@ -48,6 +48,7 @@ internal static class StartChecks
         [
             (settings.Router.Host, settings.Router.Port), (settings.Gateway.Host, settings.Gateway.TlsPort), (host, settings.Cluster.Port),
             (settings.Sentinel.Host, settings.Sentinel.Port), (settings.Http.Host, settings.Http.Port),
+            (settings.Router.Host, settings.Router.TlsPort), (settings.Http.Host, settings.Http.TlsPort),
         ];
         var address = ListenAddress.ParseAll(host) is [{ IsWildcard: true }, ..] ? IPAddress.Any : Resolve("--advertise", host);
         foreach (int port in ports.Where(port => port.Host == host && port.Port != 0).Select(port => port.Port))

@@ -35,6 +35,7 @@ internal sealed class StartCommand
     private readonly Option<string?> _tokenFile = Text("--token-file", "file", "With --join: a copy of the file join-token of any machine.");
     private readonly Option<string?> _zone = Text("--zone", "name", "This machine's data center, rack or other failure domain.");
     private readonly Option<string[]> _sets = ConfigurationOptions.CreateSetOption();
+    private readonly StartTlsOptions _tls = new();
 
     /// <summary>Creates the <c>akkakv start</c> command.</summary>
     public static Command Create()
@@ -44,6 +45,7 @@ internal sealed class StartCommand
         {
             start._dataDir, start._advertise, start._join, start._tokenFile, start._zone, start._sets,
         };
+        start._tls.AddTo(command);
         command.SetAction(async (parsed, _) =>
         {
             try
@@ -76,18 +78,10 @@ internal sealed class StartCommand
         }
         else
         {
-            directory.FollowMove();
+            PrepareRestart(parsed, directory);
         }
 
-        NodeSettings settings = Require(Load(parsed, directory));
-        var greeting = new StartGreeting(directory, settings);
-        if (!isFirst)
-        {
-            CheckSameMachine(parsed, directory, settings, greeting.ReadRoster());
-            StartChecks.CheckPorts(settings);
-            NoteUnsavedOptions(parsed, directory);
-        }
-
+        var greeting = new StartGreeting(directory, Require(Load(parsed, directory)));
         using var ended = new CancellationTokenSource();
         Task greeted = Task.Run(() => greeting.RunAsync(ended.Token));
         int exitCode = await NodeCommand.ServeAsync(
@@ -136,6 +130,7 @@ internal sealed class StartCommand
             NodeSettings settings = Require(loaded);
             directory.AddToDraft([.. StartOptions.ToHocon(loaded, parsed.GetValue(_sets) ?? [])]);
             StartChecks.CheckPorts(settings);
+            PrepareTls(parsed, directory, settings);
 
             // A founder that holds the feature level must remain able to run the last release.
             bool resumes = !settings.Sentinel.HoldsFeatureLevel;
@@ -163,6 +158,22 @@ internal sealed class StartCommand
         }
 
         directory.Commit();
+    }
+
+    private void PrepareRestart(ParseResult parsed, StartDirectory directory)
+    {
+        directory.FollowMove();
+        NodeSettings settings = Require(Load(parsed, directory));
+        CheckSameMachine(parsed, directory, settings, new RosterFile(SystemDisk.Instance, settings.StateDirectory).Read()?.Roster);
+        StartChecks.CheckPorts(settings);
+        PrepareTls(parsed, directory, settings);
+        NoteUnsavedOptions(parsed, directory);
+    }
+
+    private void PrepareTls(ParseResult parsed, StartDirectory directory, NodeSettings settings)
+    {
+        _tls.Save(parsed, directory, settings);
+        Require(ConfigurationCheckCommand.CheckCertificates(Load(parsed, directory)));
     }
 
     /// <summary>A repeated first command only starts the machine again, so its options must agree with the directory.</summary>
@@ -214,7 +225,6 @@ internal sealed class StartCommand
     private static LoadedConfiguration Load(string[] options, StartDirectory directory)
     {
         string[] sets = [.. options, $"akkakv.data-dir={directory.NodeDirectory}"];
-        return ConfigurationLoader.Load(
-            SystemDisk.Instance, [directory.IsSetUp ? directory.Configuration : directory.Draft], sets, Environment.GetEnvironmentVariables());
+        return ConfigurationLoader.Load(SystemDisk.Instance, directory.ConfigurationFiles, sets, Environment.GetEnvironmentVariables());
     }
 }

@@ -19,7 +19,8 @@ internal sealed class StartDirectory(string path) : IDisposable
     private const string NodeFolder = "node";
     private const string DirectoryKey = "  directory = ";
 
-    private static readonly string[] SetupFiles = ["password", "join-token", "cluster-secret", "ca.crt", "node.crt", "node.key", "founding", "draft.conf"];
+    private static readonly string[] SetupFiles =
+        ["password", "join-token", "cluster-secret", "ca.crt", "node.crt", "node.key", "tls.conf", "tls.pem", "founding", "draft.conf"];
 
     private bool _wasCreated;
 
@@ -34,6 +35,20 @@ internal sealed class StartDirectory(string path) : IDisposable
 
     /// <summary>The configuration while the directory is being set up.</summary>
     public string Draft => In("draft.conf");
+
+    /// <summary>
+    /// The settings of <c>--tls</c>, if it was ever given. They are not in <see cref="Configuration"/>, where the last release would refuse them.
+    /// </summary>
+    public string TlsConfiguration => In("tls.conf");
+
+    /// <summary>The files that a start reads. Later ones override earlier ones.</summary>
+    public string[] ConfigurationFiles => [IsSetUp ? Configuration : Draft, .. new[] { TlsConfiguration }.Where(File.Exists)];
+
+    /// <summary>The certificate of the cluster's authority.</summary>
+    public string Authority => In("ca.crt");
+
+    /// <summary>The generated certificate for applications. Its key is in the same file, so a crash cannot replace only one of them.</summary>
+    public string ApplicationCertificate => In("tls.pem");
 
     /// <summary>The file with the password of applications and operators.</summary>
     public string Password => In("password");
@@ -101,7 +116,7 @@ internal sealed class StartDirectory(string path) : IDisposable
         Write(Token, token.Text);
         Write(Password, password);
         Write(In("cluster-secret"), token.ClusterSecret);
-        Write(In("ca.crt"), authority);
+        Write(Authority, authority);
         Write(In("node.crt"), certificate);
         Write(In("node.key"), key);
         CreatePrivateNodeDirectory();
@@ -138,13 +153,26 @@ internal sealed class StartDirectory(string path) : IDisposable
     /// <summary>Makes the configuration name the files of this directory, if it was written in another place.</summary>
     public void FollowMove()
     {
-        string[] lines = File.ReadAllLines(Configuration);
-        if (Array.FindIndex(lines, line => line.StartsWith(DirectoryKey, StringComparison.Ordinal)) is >= 0 and var index && lines[index] != DirectoryLine)
+        foreach (string file in ConfigurationFiles)
         {
-            lines[index] = DirectoryLine;
-            Write(Configuration, string.Join('\n', lines));
+            string[] lines = File.ReadAllLines(file);
+            if (Array.FindIndex(lines, line => line.StartsWith(DirectoryKey, StringComparison.Ordinal)) is >= 0 and var index && lines[index] != DirectoryLine)
+            {
+                lines[index] = DirectoryLine;
+                Write(file, string.Join('\n', lines));
+            }
         }
     }
+
+    /// <summary>Writes <see cref="TlsConfiguration"/>, given the absolute paths of the certificate for applications and of its key.</summary>
+    public void WriteTlsConfiguration(string certFile, string keyFile) => Write(TlsConfiguration, $$"""
+        # Written by `akkakv start --tls`, and read after akkakv.conf. To serve applications without TLS again, delete this file and restart.
+        define {
+        {{DirectoryLine}}
+        }
+        akkakv.tls.application-cert-file = {{DescribePath(certFile)}}
+        akkakv.tls.application-key-file = {{DescribePath(keyFile)}}
+        """);
 
     /// <inheritdoc/>
     public void Dispose() => _lock?.Dispose();
@@ -197,6 +225,10 @@ internal sealed class StartDirectory(string path) : IDisposable
     }
 
     private string In(string name) => Path.Combine(FullPath, name);
+
+    /// <summary>A path in HOCON. A file of this directory moves with it.</summary>
+    private string DescribePath(string file) =>
+        file == In(Path.GetFileName(file)) ? "${define.directory}" + HoconText.Quote("/" + Path.GetFileName(file)) : HoconText.Quote(file);
 
     private string Describe(string advertise, string zone, string seed) => $$"""
         # Written by the first `akkakv start`, and read by every later one. You may edit it, except for the name, the address and the ports of

@@ -19,6 +19,8 @@ internal sealed class StartGreeting(StartDirectory directory, NodeSettings setti
 
     private string Host => settings.Cluster.ReachableHost;
 
+    private bool HasTls => settings.Tls.HasApplicationCertificate;
+
     /// <summary>The stored roster; null until the machine is admitted.</summary>
     public Roster? ReadRoster() => new RosterFile(SystemDisk.Instance, settings.StateDirectory).Read()?.Roster;
 
@@ -36,17 +38,21 @@ internal sealed class StartGreeting(StartDirectory directory, NodeSettings setti
             }
         }
 
-        var router = new HostPort(settings.Router.ReachableHost, settings.Router.Port);
+        var router = new HostPort(settings.Router.ReachableHost, HasTls ? settings.Router.TlsPort : settings.Router.Port);
         while (router.Port != 0 && !await IsOpenAsync(router, cancel).ConfigureAwait(false))
         {
             await Task.Delay(PollInterval, cancel).ConfigureAwait(false);
         }
 
+        var (tls, tlsOptions) = !HasTls ? ("", "")
+            : Path.GetFullPath(settings.Tls.ApplicationCertFile) == directory.ApplicationCertificate
+                ? ($", with TLS. They must trust {directory.Authority}", " --tls")
+                : (", with TLS", " --tls-cert-file CERTIFICATE --tls-key-file KEY");
         Console.WriteLine($"""
-            AkkaKv takes clients at {router}. The password is in {directory.Password}.
+            AkkaKv takes clients at {router}{tls}. The password is in {directory.Password}.
             {Describe(roster.Machines.Count)}
             To add a machine, copy {directory.Token} to it, and run there:
-              akkakv start --data-dir DIR --advertise ITS_ADDRESS --join {Host} --token-file join-token
+              akkakv start --data-dir DIR --advertise ITS_ADDRESS --join {Host} --token-file join-token{tlsOptions}
             """);
     }
 

@@ -3,6 +3,8 @@ using System.Net.Sockets;
 using System.Text;
 using AkkaKv.Actors.Remoting;
 using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.EndToEnd.Tests.Tls;
+using AkkaKv.Network.Tls;
 using AkkaKv.Protocol;
 using AkkaKv.Server.Start;
 
@@ -109,6 +111,35 @@ public sealed class StartCommandTests : IDisposable
         Assert.Contains("only for this run: akkakv.keyspace.max-memory. ", second.Output, StringComparison.Ordinal);
         await Eventually.TrueAsync(
             "the saved option", async () => (await CallAsync(6, password, "CONFIG", "GET", "appendfsync")).Items is [_, { Text: "always" }], Patience);
+    }
+
+    [LinuxFact]
+    public async Task With_TLS_applications_and_browsers_see_a_certificate_of_their_own_which_is_reloaded()
+    {
+        await Start(13, "--tls", "--tls-name", "kv.example", "--set", "akkakv.http.tls-port=8443").LineAsync("with TLS", Patience);
+        string password = File.ReadAllText(In(13, "password")).Trim();
+        var trust = new TlsContext(new TlsSettings { CaFile = In(13, "ca.crt"), VerifyNames = true });
+        await Eventually.TrueAsync("a write", () => WritesAsync(trust), Patience);
+        await Assert.ThrowsAsync<IOException>(() => CallAsync(13, password: null, "PING"));
+        Assert.Contains("NOAUTH", await RunAsync(0, "ping", $"redis://:{password}@{Host(13)}"), StringComparison.Ordinal);
+
+        using var handler = new SocketsHttpHandler { UseProxy = false, SslOptions = trust.ClientOptions("kv.example") };
+        using var browser = new HttpClient(handler) { DefaultRequestHeaders = { Host = "kv.example" } };
+        using var login = new StringContent($"default\n{password}");
+        using HttpResponseMessage session = await browser.PostAsync($"https://{Host(13)}:8443/data/login", login);
+        Assert.Equal(HttpStatusCode.OK, session.StatusCode);
+
+        using var company = new TestCertificateAuthority();
+        StartDirectory.Write(In(13, "tls.pem"), $"{File.ReadAllText(company.Node.CertFile)}\n{File.ReadAllText(company.Node.KeyFile)}");
+        await Eventually.TrueAsync("the new certificate", () => WritesAsync(new TlsContext(new TlsSettings { CaFile = company.CaFile })), Patience);
+
+        async Task<bool> WritesAsync(TlsContext tls)
+        {
+            using var deadline = new CancellationTokenSource(Patience);
+            using RespClient client = await RespClient.ConnectAsync(new HostPort(Host(13), 6379), tls, deadline.Token);
+            await client.CallAsync(deadline.Token, "AUTH", password);
+            return (await client.CallAsync(deadline.Token, "SET", "greeting", "hello")).Text == "OK";
+        }
     }
 
     [Theory]

@@ -105,6 +105,8 @@ public sealed class ClusterHealthDiagnosisTests
         ["the master's disk fails"] = ("Down disk_error", c => c.Info(0, "aof_last_write_status:err")),
         ["a replica's save fails"] = ("Degraded disk_error", c => c.Info(1, "rdb_last_bgsave_status:err")),
         ["a replica refuses the sentinels"] = ("Degraded login_refused no_failover", c => c.Node(1, node => node with { RefusesLogin = true })),
+        ["the certificate for applications has expired"] = ("Degraded certificate_expired",
+            c => c.Info(1, "certificate_expires_soon:1|certificate_expires_in_seconds:0|tls_server_cert_expires_in_seconds:9999999")),
         ["a node's certificate expires"] = ("Healthy certificate_expiring", c => c.Info(1, "certificate_expires_soon:1|tls_server_cert_expires_in_seconds:60")),
         ["a node has no client certificate"] = ("Healthy", c => c.Info(1, "tls_client_cert_serial:none|tls_client_cert_expires_in_seconds:0")),
         ["the sentinels' certificate has expired"] = ("Degraded certificate_expired", c => c.Views(view => view with { Credentials = new(true, -1, false) })),

@@ -34,11 +34,16 @@ internal sealed class ServerInfoSections(
         text.Field("redis_build_id", facts.BuildId);
         text.Field("redis_mode", context.VisibleCluster is null ? "standalone" : "cluster");
         text.Field("akkakv_version", facts.ProductVersion);
-        (bool expiresSoon, bool hasReloadFailed) = getStatus()?.CredentialWarnings ?? default;
+        (bool expiresSoon, long secondsLeft, bool hasReloadFailed) = getStatus()?.CredentialWarnings ?? default;
         if (expiresSoon || hasReloadFailed)
         {
             text.Flag("certificate_expires_soon", expiresSoon);
             text.Flag("credential_reload_failed", hasReloadFailed);
+        }
+
+        if (expiresSoon)
+        {
+            text.Field("certificate_expires_in_seconds", Math.Max(0, secondsLeft));
         }
 
         text.Field("os", facts.OperatingSystem);
