@@ -262,7 +262,7 @@ internal sealed class DataNodeServerControl(DataNodeContext context, NodePersist
         {
             case FilePreparationKind.ReadAclFile:
                 var text = "";
-                parts.DiskQueue.Add(() => text = disk.ReadAllText(step.Path, Encoding.Latin1), error => done(new(error?.Message, text)));
+                parts.DiskQueue.Add(() => text = SavedText.ReadByteString(disk, step.Path), error => done(new(error?.Message, text)));
                 break;
             case FilePreparationKind.FindDirectory:
                 var exists = false;

@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace AkkaKv.Platform;
 
 /// <summary>Helper methods for common sequences of <see cref="IDisk"/> calls. None of them fsyncs.</summary>
@@ -32,10 +30,10 @@ public static class DiskExtensions
         return bytes.ToArray();
     }
 
-    /// <summary>Reads a small text file. A byte order mark overrides the encoding, which is UTF-8 unless one is given.</summary>
-    public static string ReadAllText(this IDisk disk, string path, Encoding? encoding = null)
+    /// <summary>Reads a small text file: as UTF-8, unless a byte order mark says otherwise.</summary>
+    public static string ReadAllText(this IDisk disk, string path)
     {
-        using var reader = new StreamReader(new MemoryStream(disk.ReadAllBytes(path)), encoding ?? Encoding.UTF8);
+        using var reader = new StreamReader(new MemoryStream(disk.ReadAllBytes(path)));
         return reader.ReadToEnd();
     }
 

@@ -74,7 +74,7 @@ internal static class GatewayUsers
     {
         try
         {
-            string text = reader.Disk.ReadAllText(file, Encoding.Latin1);
+            string text = SavedText.ReadByteString(reader.Disk, file);
             if (AclFile.Check(file, text) is { } errors)
             {
                 reader.Report(path, errors);

@@ -92,6 +92,13 @@ internal sealed class SourceOrTargetServerOptions
             using var file = File.OpenText(path);
             var text = new char[PasswordLengthMax + 1];
             var length = file.ReadBlock(text);
+
+            // The server would only answer that the password is wrong.
+            if (text.AsSpan(0, length).ContainsAny('\0', '\uFFFD'))
+            {
+                throw new IOException($"{path} is not UTF-8 text");
+            }
+
             return length <= PasswordLengthMax ? new string(text, 0, length).TrimEnd('\r', '\n') : throw new IOException($"{path} is too long for a password");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)

@@ -1,5 +1,6 @@
 using System.Text;
 using AkkaKv.Definitions;
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Server.RedisConf;
@@ -15,10 +16,10 @@ internal static class RedisConfReader
     /// <exception cref="RedisConfException">A line cannot be read.</exception>
     /// <exception cref="IOException">A file cannot be read.</exception>
     /// <exception cref="UnauthorizedAccessException">This user may not read a file.</exception>
-    public static IEnumerable<RedisDirective> ReadFile(string file) => Read(Plain(File.ReadAllBytes(file)), file, before: 0, depth: 0);
+    public static IEnumerable<RedisDirective> ReadFile(string file) => Read(SavedText.ToUtf8(File.ReadAllBytes(file)), file, before: 0, depth: 0);
 
     /// <summary>All directives of a text, numbered as if <paramref name="before"/> other lines preceded it.</summary>
-    public static IEnumerable<RedisDirective> ReadText(byte[] text, string source, int before) => Read(Plain(text), source, before, depth: 0);
+    public static IEnumerable<RedisDirective> ReadText(byte[] text, string source, int before) => Read(SavedText.ToUtf8(text), source, before, depth: 0);
 
     private static IEnumerable<RedisDirective> Read(byte[] text, string source, int before, int depth)
     {
@@ -77,7 +78,7 @@ internal static class RedisConfReader
             throw new RedisConfException(directive, "Bad directive or wrong number of arguments");
         }
 
-        return Files(directive.Words[0], source).SelectMany(file => Read(Plain(File.ReadAllBytes(file)), file, before: 0, depth + 1));
+        return Files(directive.Words[0], source).SelectMany(file => Read(SavedText.ToUtf8(File.ReadAllBytes(file)), file, before: 0, depth + 1));
     }
 
     /// <summary>Resolves an include relative to the working directory, as Redis does, or else relative to the including file.</summary>
@@ -102,13 +103,4 @@ internal static class RedisConfReader
             : [.. Directory.EnumerateFiles(folder).Where(file => GlobPattern.IsMatch(name, Encoding.UTF8.GetBytes(Path.GetFileName(file))))
                 .Order(StringComparer.Ordinal)];
     }
-
-    /// <summary>Removes a byte order mark and converts UTF-16, both of which Windows editors may write.</summary>
-    private static byte[] Plain(byte[] text) => text switch
-    {
-        [0xEF, 0xBB, 0xBF, ..] => text[3..],
-        [0xFF, 0xFE, ..] => Encoding.UTF8.GetBytes(Encoding.Unicode.GetString(text, 2, text.Length - 2)),
-        [0xFE, 0xFF, ..] => Encoding.UTF8.GetBytes(Encoding.BigEndianUnicode.GetString(text, 2, text.Length - 2)),
-        _ => text,
-    };
 }
