@@ -13,9 +13,6 @@ internal sealed class HttpPort : IDisposable
     /// <summary>The maximum number of concurrent connections; operators and scrapers are few.</summary>
     private const int ConnectionsMax = 64;
 
-    /// <summary>How long a client may take to send a head or a body, or to read a response.</summary>
-    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
-
     private readonly Func<HttpCall, Task<HttpResponse>> _answer;
     private readonly Func<TlsContext?>? _certificates;
     private readonly CancellationTokenSource _stop = new();
@@ -77,55 +74,15 @@ internal sealed class HttpPort : IDisposable
     private async Task ServeConnectionAsync(Socket socket)
     {
         using var plain = new NetworkStream(socket);
-        var peer = ((IPEndPoint)socket.RemoteEndPoint!).Address;
+        var connection = new HttpConnection(((IPEndPoint)socket.RemoteEndPoint!).Address, isEncrypted: _certificates is not null, _answer, _stop.Token);
         if (_certificates is null)
         {
-            await ServeRequestsAsync(plain, peer).ConfigureAwait(false);
+            await connection.ServeAsync(plain).ConfigureAwait(false);
         }
         else if (_certificates() is { } certificates)
         {
             using Stream encrypted = await TlsStreams.AcceptAsync(plain, certificates, _stop.Token).ConfigureAwait(false);
-            await ServeRequestsAsync(encrypted, peer).ConfigureAwait(false);
+            await connection.ServeAsync(encrypted).ConfigureAwait(false);
         }
-    }
-
-    private async Task ServeRequestsAsync(Stream stream, IPAddress peer)
-    {
-        var reader = new HttpReader(stream);
-        while (true)
-        {
-            using CancellationTokenSource receiving = StartDeadline();
-            (HttpReadStatus status, HttpRequest request) = await reader.ReadHeadAsync(receiving.Token).ConfigureAwait(false);
-            if (status == HttpReadStatus.Incomplete)
-            {
-                return;
-            }
-
-            await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-            var call = new HttpCall(request, peer, IsEncrypted: _certificates is not null, ReadBodyAsync);
-            HttpResponse response = status == HttpReadStatus.Refused ? HttpCall.Invalid : await _answer(call).ConfigureAwait(false);
-            bool keepsAlive = request.KeepsAlive && !reader.HasUnreadBody;
-            using CancellationTokenSource sending = StartDeadline();
-            await stream.WriteAsync(response.ToBytes(withBody: request.Method != "HEAD", keepsAlive), sending.Token).ConfigureAwait(false);
-            if (!keepsAlive)
-            {
-                // Closing with unread input would reset the connection, and the client might never see why it was refused.
-                await reader.SkipBodyAsync(sending.Token).ConfigureAwait(false);
-                return;
-            }
-        }
-
-        async Task<byte[]> ReadBodyAsync()
-        {
-            using CancellationTokenSource deadline = StartDeadline();
-            return await reader.ReadBodyAsync(deadline.Token).ConfigureAwait(false);
-        }
-    }
-
-    private CancellationTokenSource StartDeadline()
-    {
-        var deadline = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
-        deadline.CancelAfter(RequestTimeout);
-        return deadline;
     }
 }

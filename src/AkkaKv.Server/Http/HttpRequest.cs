@@ -27,6 +27,7 @@ internal readonly record struct HttpRequest(string Method, string Path, bool Kee
     public const int LengthMax = 8 * 1024;
 
     private static readonly SearchValues<byte> TokenEnds = SearchValues.Create(" \t\r\n"u8);
+    private static readonly string[] ProxyHeaderPrefixes = ["forwarded", "x-forwarded-", "x-real-ip", "via"];
 
     /// <summary>The length of the body that follows the head, in bytes.</summary>
     public long BodyLength { get; init; }
@@ -39,6 +40,9 @@ internal readonly record struct HttpRequest(string Method, string Path, bool Kee
 
     /// <summary>The <c>Authorization</c> header; null if there is none.</summary>
     public string? Authorization { get; init; }
+
+    /// <summary>Whether the request has a header that proxies add.</summary>
+    public bool IsForwarded { get; init; }
 
     /// <summary>Parses the head of the request at the start of the received bytes.</summary>
     /// <param name="received">The received bytes.</param>
@@ -62,12 +66,12 @@ internal readonly record struct HttpRequest(string Method, string Path, bool Kee
 
         ReadOnlySpan<byte> head = received[..(length - 2)];
         int lineEnd = head.IndexOf("\r\n"u8);
-        if (!TryReadLine(head[..lineEnd], out string method, out string path, out bool isNewest))
+        if (HasStrayLineEnd(head) || !TryReadLine(head[..lineEnd], out string method, out string path, out bool isNewest))
         {
             return HttpReadStatus.Refused;
         }
 
-        bool keepsAlive = isNewest;
+        bool keepsAlive = isNewest, isForwarded = false;
         string? host = null, origin = null, authorization = null, contentLength = null;
         for (head = head[(lineEnd + 2)..]; head.Length > 0; head = head[(lineEnd + 2)..])
         {
@@ -88,6 +92,7 @@ internal readonly record struct HttpRequest(string Method, string Path, bool Kee
                 return HttpReadStatus.Refused;
             }
 
+            isForwarded |= IsProxyHeader(Encoding.Latin1.GetString(head[..colon]));
             Collect(head[..colon], "host"u8, value, ref host);
             Collect(head[..colon], "origin"u8, value, ref origin);
             Collect(head[..colon], "authorization"u8, value, ref authorization);
@@ -99,9 +104,21 @@ internal readonly record struct HttpRequest(string Method, string Path, bool Kee
             return HttpReadStatus.Refused;
         }
 
-        request = new HttpRequest(method, path, keepsAlive) { BodyLength = bodyLength, Host = host, Origin = origin, Authorization = authorization };
+        request = new HttpRequest(method, path, keepsAlive)
+        {
+            BodyLength = bodyLength,
+            Host = host,
+            Origin = origin,
+            Authorization = authorization,
+            IsForwarded = isForwarded,
+        };
         return HttpReadStatus.Ok;
     }
+
+    /// <summary>A proxy may end a line at a lone CR, LF or NUL. It would then see other headers, and another body, than this server does.</summary>
+    private static bool HasStrayLineEnd(ReadOnlySpan<byte> head) => head.CountAny("\r\n\0"u8) != 2 * head.Count("\r\n"u8);
+
+    private static bool IsProxyHeader(string name) => Array.Exists(ProxyHeaderPrefixes, prefix => name.StartsWith(prefix, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>Joins the values of a repeated header with commas, as HTTP does. No check accepts such a list.</summary>
     private static void Collect(ReadOnlySpan<byte> name, ReadOnlySpan<byte> wanted, ReadOnlySpan<byte> value, ref string? values)

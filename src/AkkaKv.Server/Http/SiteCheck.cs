@@ -13,8 +13,13 @@ internal sealed partial class SiteCheck(IEnumerable<string> names, Func<string, 
 {
     private readonly HashSet<string> _names = new([.. names, "localhost"], StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Whether the browser runs on this machine. A proxy on this machine does not count, because it passes on another host.</summary>
-    public static bool IsLocal(HttpCall call) => IsLoopback(call.Peer) && HostOf(call.Request) is { } host
+    /// <summary>Whether the browser runs on this machine.</summary>
+    /// <remarks>
+    /// A proxy on this machine has a loopback address too, and may put it into <c>Host</c>. So the request must be as a browser sends a POST: with an origin,
+    /// without a proxy's headers, and on a connection that stays open. A remote program can choose the origin, but not the other two.
+    /// </remarks>
+    public static bool IsLocal(HttpCall call) =>
+        IsLoopback(call.Peer) && call.Request is { Origin: not null, IsForwarded: false, KeepsAlive: true } && HostOf(call.Request) is { } host
         && (host.Equals("localhost", StringComparison.OrdinalIgnoreCase) || (IPAddress.TryParse(host, out IPAddress? address) && IsLoopback(address)));
 
     /// <summary>Why a request is refused; null if it is not.</summary>

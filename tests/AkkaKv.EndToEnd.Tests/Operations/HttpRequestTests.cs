@@ -38,6 +38,8 @@ public sealed class HttpRequestTests
     [InlineData("POST / HTTP/1.1\r\nContent-Length: 99999999999999999999\r\n\r\n")]
     [InlineData("POST / HTTP/1.1\r\nContent-Length: 5\r\nContent-Length: 6\r\n\r\nhello")]
     [InlineData("POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n")]
+    [InlineData("POST / HTTP/1.1\r\nAccept: */*\nContent-Length: 5\r\n\r\n")]
+    [InlineData("GET /\rHost: node HTTP/1.1\r\n\r\n")]
     public void Anything_but_a_page_request_is_refused(string text) =>
         Assert.Equal(HttpReadStatus.Refused, HttpRequest.TryRead(Encoding.Latin1.GetBytes(text), out _, out _));
 
@@ -80,10 +82,25 @@ public sealed class HttpRequestTests
     [InlineData("::ffff:127.0.0.1", "127.0.0.1:8080", true)]
     [InlineData("10.0.0.2", "localhost:8080", false)]
     [InlineData("127.0.0.1", "kv.example", false)]
-    public void A_browser_is_local_only_if_both_its_address_and_its_URL_are(string peer, string host, bool isLocal) => Assert.Equal(isLocal, SiteCheck.IsLocal(
-        new HttpCall(new HttpRequest("POST", "/", true) { Host = host }, IPAddress.Parse(peer), false, () => Task.FromResult<byte[]>([]))));
+    public void A_browser_is_local_only_if_both_its_address_and_its_URL_are(string peer, string host, bool isLocal) =>
+        Assert.Equal(isLocal, IsLocal(peer, $"HTTP/1.1\r\nHost: {host}\r\nOrigin: http://{host}"));
+
+    [Theory]
+    [InlineData("HTTP/1.1")]
+    [InlineData("HTTP/1.0\r\nOrigin: http://127.0.0.1:8080\r\nConnection: close")]
+    [InlineData("HTTP/1.1\r\nOrigin: http://127.0.0.1:8080\r\nX-Forwarded-For: 10.0.0.2")]
+    [InlineData("HTTP/1.1\r\nOrigin: http://127.0.0.1:8080\r\nForwarded: for=10.0.0.2")]
+    [InlineData("HTTP/1.1\r\nOrigin: http://127.0.0.1:8080\r\nVia: 1.1 proxy")]
+    public void The_client_of_a_proxy_that_sends_our_own_address_as_the_host_is_not_local(string lines) =>
+        Assert.False(IsLocal("127.0.0.1", $"{lines}\r\nHost: 127.0.0.1:8080"));
 
     [Fact]
     public void A_request_without_end_is_refused_when_the_buffer_is_full() =>
         Assert.Equal(HttpReadStatus.Refused, HttpRequest.TryRead(new byte[HttpRequest.LengthMax], out _, out _));
+
+    private static bool IsLocal(string peer, string lines)
+    {
+        Assert.Equal(HttpReadStatus.Ok, HttpRequest.TryRead(Encoding.Latin1.GetBytes($"POST /data/login {lines}\r\n\r\n"), out HttpRequest request, out _));
+        return SiteCheck.IsLocal(new HttpCall(request, IPAddress.Parse(peer), false, () => Task.FromResult<byte[]>([])));
+    }
 }

@@ -64,10 +64,10 @@ public sealed class PageDataRouteTests : IDisposable
     public async Task A_server_without_a_password_serves_only_a_browser_on_its_own_machine()
     {
         using DataNode node = await DataNode.StartAsync($"akkakv.http.port={_port}", DataOn, "akkakv.http.names=[kv.example]");
-        (HttpStatusCode status, string reason) = await PostAsync("login", "default\n", ("Host", "kv.example"));
+        (HttpStatusCode status, string reason) = await PostAsync("login", "default\n", ("Host", "kv.example"), ("Origin", "http://kv.example"));
         Assert.Equal(HttpStatusCode.Forbidden, status);
         Assert.Contains("Set a password", reason);
-        Assert.Equal(HttpStatusCode.OK, (await PostAsync("login", "default\n")).Status);
+        Assert.Equal(HttpStatusCode.OK, (await PostAsync("login", "default\n", ("Origin", _site))).Status);
     }
 
     [Fact]

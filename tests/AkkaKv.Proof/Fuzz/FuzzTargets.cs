@@ -27,6 +27,7 @@ internal static class FuzzTargets
         (ArrayFuzzTarget.TargetName, () => new ArrayFuzzTarget()),
         (ArchiveManifestFuzzTarget.TargetName, () => new ArchiveManifestFuzzTarget()),
         (ReplicationFuzzTarget.TargetName, () => new ReplicationFuzzTarget()),
+        (HttpFuzzTarget.TargetName, () => new HttpFuzzTarget()),
         (HoconFuzzTarget.TargetName, () => new HoconFuzzTarget()),
         (SearchQueryFuzzTarget.TargetName, () => new SearchQueryFuzzTarget()),
         (IndexSchemaFuzzTarget.TargetName, () => new IndexSchemaFuzzTarget()),

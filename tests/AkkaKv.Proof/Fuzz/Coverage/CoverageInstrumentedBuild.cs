@@ -27,6 +27,7 @@ internal sealed class CoverageInstrumentedBuild : IDisposable
             Fuzzer.Instrument(Path.Combine(_directory.FullName, $"{name}.dll"), _ => true, Options.Value);
         }
 
+        Fuzzer.Instrument(Path.Combine(_directory.FullName, "akkakv.dll"), type => type.Contains("Server.Http.", StringComparison.Ordinal), Options.Value);
         Fuzzer.Instrument(Path.Combine(_directory.FullName, "AkkaKv.Keyspace.dll"), type => type.Contains("AkkaKv.Keyspace.Values.", StringComparison.Ordinal),
             Options.Value);
         Fuzzer.Instrument(Path.Combine(_directory.FullName, "AkkaKv.Modules.dll"), type => !type.Contains("AkkaKv.Modules.Vectors.", StringComparison.Ordinal),
