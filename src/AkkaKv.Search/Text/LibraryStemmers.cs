@@ -22,7 +22,7 @@ internal sealed class LibraryStemmers
     // A stem can be a little longer than its word.
     private readonly char[] _characters = new char[2 * WordLengthMax];
 
-    private delegate ReadOnlySpan<char> WordStemmer(char[] word, int length);
+    private delegate Span<char> WordStemmer(char[] word, int length);
 
     /// <inheritdoc cref="Stemming.Stem"/>
     public static ReadOnlySpan<byte> Stem(SearchLanguage language, ReadOnlySpan<byte> word, Span<byte> buffer)
@@ -43,6 +43,10 @@ internal sealed class LibraryStemmers
         SearchLanguage.Hindi => InPlace(new Lucene.Net.Analysis.Hi.HindiNormalizer().Normalize, new Lucene.Net.Analysis.Hi.HindiStemmer().Stem),
         SearchLanguage.Greek => InPlace(NormalizeGreek, new Lucene.Net.Analysis.El.GreekStemmer().Stem),
 
+        // These two know only the substitutes that older character sets had for some letters.
+        SearchLanguage.Hungarian => WithSubstitutes("őű", "õû", Of(new Snowball.Ext.HungarianStemmer())),
+        SearchLanguage.Romanian => WithSubstitutes("șț", "şţ", Of(new Snowball.Ext.RomanianStemmer())),
+
         // As in Redis, Malay has the stemmer of Indonesian, and Tagalog has none.
         SearchLanguage.Indonesian or SearchLanguage.Malay => Of(new Lucene.Net.Analysis.Id.IndonesianStemmer()),
         SearchLanguage.Tagalog => (word, length) => word.AsSpan(0, length),
@@ -54,12 +58,10 @@ internal sealed class LibraryStemmers
         SearchLanguage.Finnish => Of(new Snowball.Ext.FinnishStemmer()),
         SearchLanguage.French => Of(new Snowball.Ext.FrenchStemmer()),
         SearchLanguage.German => Of(new Snowball.Ext.GermanStemmer()),
-        SearchLanguage.Hungarian => Of(new Snowball.Ext.HungarianStemmer()),
         SearchLanguage.Irish => Of(new Snowball.Ext.IrishStemmer()),
         SearchLanguage.Italian => Of(new Snowball.Ext.ItalianStemmer()),
         SearchLanguage.Norwegian => Of(new Snowball.Ext.NorwegianStemmer()),
         SearchLanguage.Portuguese => Of(new Snowball.Ext.PortugueseStemmer()),
-        SearchLanguage.Romanian => Of(new Snowball.Ext.RomanianStemmer()),
         SearchLanguage.Russian => Of(new Snowball.Ext.RussianStemmer()),
         SearchLanguage.Spanish => Of(new Snowball.Ext.SpanishStemmer()),
         SearchLanguage.Swedish => Of(new Snowball.Ext.SwedishStemmer()),
@@ -70,13 +72,25 @@ internal sealed class LibraryStemmers
     /// <summary>The Greek stemmer expects letters without accents, and no final form of sigma.</summary>
     private static int NormalizeGreek(char[] word, int length)
     {
-        const string Marked = "άέήίϊΐόύϋΰώς", Plain = "αεηιιιουυυωσ";
-        foreach (ref char letter in word.AsSpan(0, length))
-        {
-            letter = Marked.IndexOf(letter) is >= 0 and int index ? Plain[index] : letter;
-        }
-
+        ReplaceLetters(word.AsSpan(0, length), "άέήίϊΐόύϋΰώς", "αεηιιιουυυωσ");
         return length;
+    }
+
+    /// <summary>Both spellings of a word get the same stem, which has the proper letters.</summary>
+    private static WordStemmer WithSubstitutes(string proper, string substitutes, WordStemmer stemmer) => (word, length) =>
+    {
+        ReplaceLetters(word.AsSpan(0, length), proper, substitutes);
+        Span<char> stem = stemmer(word, length);
+        ReplaceLetters(stem, substitutes, proper);
+        return stem;
+    };
+
+    private static void ReplaceLetters(Span<char> word, string from, string to)
+    {
+        foreach (ref char letter in word)
+        {
+            letter = from.IndexOf(letter) is >= 0 and int index ? to[index] : letter;
+        }
     }
 
     private static WordStemmer InPlace(Func<char[], int, int> normalize, Func<char[], int, int> stem) =>
