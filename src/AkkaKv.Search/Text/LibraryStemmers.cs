@@ -22,8 +22,6 @@ internal sealed class LibraryStemmers
     // A stem can be a little longer than its word.
     private readonly char[] _characters = new char[2 * WordLengthMax];
 
-    private delegate Span<char> WordStemmer(char[] word, int length);
-
     /// <inheritdoc cref="Stemming.Stem"/>
     public static ReadOnlySpan<byte> Stem(SearchLanguage language, ReadOnlySpan<byte> word, Span<byte> buffer)
     {
@@ -41,11 +39,11 @@ internal sealed class LibraryStemmers
     {
         SearchLanguage.Arabic => InPlace(new Lucene.Net.Analysis.Ar.ArabicNormalizer().Normalize, new Lucene.Net.Analysis.Ar.ArabicStemmer().Stem),
         SearchLanguage.Hindi => InPlace(new Lucene.Net.Analysis.Hi.HindiNormalizer().Normalize, new Lucene.Net.Analysis.Hi.HindiStemmer().Stem),
-        SearchLanguage.Greek => InPlace(NormalizeGreek, new Lucene.Net.Analysis.El.GreekStemmer().Stem),
+        SearchLanguage.Greek => InPlace(StemmerCorrections.NormalizeGreek, new Lucene.Net.Analysis.El.GreekStemmer().Stem),
 
         // These two know only the substitutes that older character sets had for some letters.
-        SearchLanguage.Hungarian => WithSubstitutes("őű", "õû", Of(new Snowball.Ext.HungarianStemmer())),
-        SearchLanguage.Romanian => WithSubstitutes("șț", "şţ", Of(new Snowball.Ext.RomanianStemmer())),
+        SearchLanguage.Hungarian => StemmerCorrections.WithSubstitutes("őű", "õû", Of(new Snowball.Ext.HungarianStemmer())),
+        SearchLanguage.Romanian => StemmerCorrections.WithSubstitutes("șț", "şţ", Of(new Snowball.Ext.RomanianStemmer())),
 
         // As in Redis, Malay has the stemmer of Indonesian, and Tagalog has none.
         SearchLanguage.Indonesian or SearchLanguage.Malay => Of(new Lucene.Net.Analysis.Id.IndonesianStemmer()),
@@ -55,43 +53,19 @@ internal sealed class LibraryStemmers
         SearchLanguage.Catalan => Of(new Snowball.Ext.CatalanStemmer()),
         SearchLanguage.Danish => Of(new Snowball.Ext.DanishStemmer()),
         SearchLanguage.Dutch => Of(new Snowball.Ext.DutchStemmer()),
-        SearchLanguage.Finnish => Of(new Snowball.Ext.FinnishStemmer()),
+        SearchLanguage.Finnish => StemmerCorrections.Finnish(Of(new Snowball.Ext.FinnishStemmer())),
         SearchLanguage.French => Of(new Snowball.Ext.FrenchStemmer()),
-        SearchLanguage.German => Of(new Snowball.Ext.GermanStemmer()),
+        SearchLanguage.German => StemmerCorrections.German(Of(new Snowball.Ext.GermanStemmer())),
         SearchLanguage.Irish => Of(new Snowball.Ext.IrishStemmer()),
         SearchLanguage.Italian => Of(new Snowball.Ext.ItalianStemmer()),
         SearchLanguage.Norwegian => Of(new Snowball.Ext.NorwegianStemmer()),
         SearchLanguage.Portuguese => Of(new Snowball.Ext.PortugueseStemmer()),
-        SearchLanguage.Russian => Of(new Snowball.Ext.RussianStemmer()),
+        SearchLanguage.Russian => StemmerCorrections.Russian(Of(new Snowball.Ext.RussianStemmer())),
         SearchLanguage.Spanish => Of(new Snowball.Ext.SpanishStemmer()),
         SearchLanguage.Swedish => Of(new Snowball.Ext.SwedishStemmer()),
         SearchLanguage.Turkish => Of(new Snowball.Ext.TurkishStemmer()),
         _ => throw new ArgumentOutOfRangeException(nameof(language)),
     };
-
-    /// <summary>The Greek stemmer expects letters without accents, and no final form of sigma.</summary>
-    private static int NormalizeGreek(char[] word, int length)
-    {
-        ReplaceLetters(word.AsSpan(0, length), "άέήίϊΐόύϋΰώς", "αεηιιιουυυωσ");
-        return length;
-    }
-
-    /// <summary>Both spellings of a word get the same stem, which has the proper letters.</summary>
-    private static WordStemmer WithSubstitutes(string proper, string substitutes, WordStemmer stemmer) => (word, length) =>
-    {
-        ReplaceLetters(word.AsSpan(0, length), proper, substitutes);
-        Span<char> stem = stemmer(word, length);
-        ReplaceLetters(stem, substitutes, proper);
-        return stem;
-    };
-
-    private static void ReplaceLetters(Span<char> word, string from, string to)
-    {
-        foreach (ref char letter in word)
-        {
-            letter = from.IndexOf(letter) is >= 0 and int index ? to[index] : letter;
-        }
-    }
 
     private static WordStemmer InPlace(Func<char[], int, int> normalize, Func<char[], int, int> stem) =>
         (word, length) => word.AsSpan(0, stem(word, normalize(word, length)));
