@@ -5,7 +5,7 @@ namespace AkkaKv.Cluster;
 /// <summary>Decides the cluster id for a sentinel that has none: it adopts the id that the data nodes report, or creates a new one.</summary>
 /// <remarks>
 /// Only the voter with the smallest id creates a cluster id, and only while every other voter and enough data nodes report that they have none. So a cluster
-/// gets one id however its processes start or are upgraded, and none as long as a voter runs a version without ids. Time is monotonic milliseconds.
+/// gets one id however its processes start. Time is monotonic milliseconds.
 /// </remarks>
 /// <param name="myId">This sentinel's id.</param>
 /// <param name="voters">

@@ -37,9 +37,6 @@ public sealed record NodeAnnouncement(ImmutableArray<string> Roles, string Host,
     /// <summary>Describes the slot map that a data node has saved; null from other roles.</summary>
     public NodeBootstrapReport? Witness { get; init; }
 
-    /// <summary>Set by a data node that has just started, to request <see cref="Upgrade.ClusterSettingsReply"/> from another data node.</summary>
-    public bool AsksForSettings { get; init; }
-
     /// <summary>The node's <c>akkakv.zone</c>, for the status.</summary>
     public string Zone { get; init; } = "";
 
@@ -52,8 +49,11 @@ public sealed record NodeAnnouncement(ImmutableArray<string> Roles, string Host,
     /// <summary>From a sentinel: the feature level to which it is ready to raise the cluster.</summary>
     public int ReadyLevel { get; init; } = FeatureLevels.Initial;
 
-    /// <summary>From a sentinel: whether the level stays as it is until an operator acts, because it is held or an older program may take part.</summary>
+    /// <summary>From a sentinel: whether the cluster gets no catalog until an operator acts, for example by starting a missing voter.</summary>
     public bool KeepsLevelBack { get; init; }
+
+    /// <summary>From a sentinel: whether it has <c>hold-feature-level</c>, so that a new cluster must begin at the level of the last release.</summary>
+    public bool HoldsLevel { get; init; }
 
     /// <summary>From a data node: what it has of the catalog.</summary>
     public CatalogReport? Catalog { get; init; }

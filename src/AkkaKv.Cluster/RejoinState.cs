@@ -22,7 +22,4 @@ public sealed class RejoinState
 
     /// <summary>Whether the last notice of a sentinel named another node as the master. A keyspace that is stuck in a script reads it.</summary>
     public bool IsOtherMasterNamed { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
-
-    /// <summary>Tells the current actor system of a new <see cref="FeatureLevel"/>.</summary>
-    public Action<int>? OnFeatureLevel { get; set; }
 }

@@ -121,7 +121,6 @@ internal static partial class ConfigurationLoader
             }
 
             settings = settings with { Declared = declared, DeclaredUserLines = declaredUsers, Rewritten = rewritten };
-            settings = settings with { IsNewNode = problems.Count == 0 && settings.HasShards && IsNewNode(disk, settings) };
             if (settings.AutoShards is not null && problems.Count == 0)
             {
                 settings = WithShardAssignment(disk, settings, problems);
@@ -201,20 +200,6 @@ internal static partial class ConfigurationLoader
         {
             problems.Add(e.Message);
             return settings;
-        }
-    }
-
-    private static bool IsNewNode(IDisk disk, NodeSettings settings)
-    {
-        try
-        {
-            return !StateFiles.HasDataOrSavedSettings(disk, settings.StateDirectory, settings)
-                && StateFiles.Data(disk, settings.DataHome, settings).Count == 0;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // The node reports an unreadable directory when it loads its data.
-            return false;
         }
     }
 

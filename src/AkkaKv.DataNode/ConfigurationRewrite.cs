@@ -41,7 +41,7 @@ internal sealed class ConfigurationRewrite
 
     private bool WereUsersRewritten => _settings.Rewritten.Any(path => path.StartsWith(Users, StringComparison.Ordinal));
 
-    /// <summary>Tells the engine at startup which users and settings an earlier CONFIG REWRITE saved, so that it can offer them to new nodes.</summary>
+    /// <summary>Tells the engine at startup which users and settings an earlier CONFIG REWRITE saved, so that a first catalog can import them.</summary>
     public void RecordSaved()
     {
         foreach (var parameter in RewritableParameters().Where(WasRewritten))

@@ -51,7 +51,6 @@ internal sealed class DataNodeCompositionRoot : ISaveAndLoadHost, IReplicationLi
         if (settings.HasShards)
         {
             var cluster = Engine.Cluster = InitialClusterState.Of(settings, machine.Clock.UnixMs());
-            Engine.SettingsWait = InitialClusterState.CreateSettingsWait(settings);
             Mover = new SlotMover(new SlotMoveServices(context, Engine, Replication, Streams));
             Bootstrap = new ClusterBootstrapStateExchange(machine, cluster, Replication, context.Shell, log);
             Engine.CrossShard.Peers = Peers = Replication.Quorum.IsOn ? new ShardPeers(context, Engine, Replication, Aof.Commits) : null;

@@ -1,6 +1,5 @@
 using System.Net;
 using AkkaKv.Engine.Cluster;
-using AkkaKv.Engine.Upgrade;
 using AkkaKv.Settings;
 using AkkaKv.Slots;
 
@@ -33,9 +32,4 @@ internal static class InitialClusterState
 
         return cluster;
     }
-
-    /// <summary>Creates the node's wait for the users and settings; null if it has no cluster to fetch them from yet.</summary>
-    public static StartupSettingsSyncGate? CreateSettingsWait(NodeSettings settings) => settings.AwaitedCluster is null
-        ? new StartupSettingsSyncGate { IsNewNode = settings.IsNewNode && settings.ConfigFile is null, IsSpare = settings.IsSpare }
-        : null;
 }

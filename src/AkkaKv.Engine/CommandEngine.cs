@@ -28,7 +28,6 @@ using AkkaKv.Engine.State;
 using AkkaKv.Engine.Statistics;
 using AkkaKv.Engine.Storage;
 using AkkaKv.Engine.Tracking;
-using AkkaKv.Engine.Upgrade;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
@@ -118,7 +117,7 @@ public sealed class CommandEngine : IDisposable
         _memory = new MaxMemoryAccounting(store, server, replication, Sessions, stored, _modules, Tracking);
         LazyFree = new LazyFree(server, store);
         Expiry = new ExpiredKeyRemover(store, settings, server, replication, _random, Authority, Statistics, replicaExpiry, Effects, LazyFree);
-        MoveMarks = new SlotMoveWriteTagger(settings, replication, hiddenKeys, Effects);
+        MoveMarks = new SlotMoveWriteTagger(settings, hiddenKeys, Effects);
         var foreignKeyRemover = new ForeignKeyRemover(store, _scope, Authority, ForeignKeys, Effects, LazyFree, MoveMarks);
         var migrations = new MigrationCompletion(store, replication, MigratingKeys, Pause, Waiting, Effects);
 
@@ -326,9 +325,6 @@ public sealed class CommandEngine : IDisposable
         }
     }
 
-    /// <summary>Fetches the users and settings while the cluster has no catalog; null if there is no other node to fetch them from.</summary>
-    public StartupSettingsSyncGate? SettingsWait { get; set; }
-
     /// <summary>Applies changes of slot ownership to sessions and keys.</summary>
     public SlotOwnership Slots { get; }
 
@@ -509,7 +505,7 @@ public sealed class CommandEngine : IDisposable
     public UnconfirmedChanges CreateUnconfirmedChanges() => new(Store, Replication, Propagation);
 
     /// <summary>Creates the filter that picks the writes to moving slots from the replication stream.</summary>
-    public SlotMoveStream CreateSlotMoveStream(SlotMove move) => new(Store, Replication, _modules, _scope, move);
+    public SlotMoveStream CreateSlotMoveStream(SlotMove move) => new(Store, _modules, _scope, move);
 
     /// <summary>Creates this shard's check of a change of the placement rules.</summary>
     public PlacementCheck CreatePlacementCheck() => new(Store, Replication, _scope, _otherShards, ForeignKeys, Results, Placement, BackgroundWork);

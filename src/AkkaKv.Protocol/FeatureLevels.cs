@@ -6,7 +6,7 @@ namespace AkkaKv.Protocol;
 /// </summary>
 public static class FeatureLevels
 {
-    /// <summary>The level of a node that has not learned its cluster's yet, and of programs that announce none.</summary>
+    /// <summary>The level of a node that has not learned its cluster's yet, of a cluster without an id, and of the directories of f12ec17.</summary>
     public const int Initial = 1;
 
     /// <summary>A master without a lease serves while the members of its quorum confirm it.</summary>
@@ -15,10 +15,7 @@ public static class FeatureLevels
     /// <summary>The sentinels agree on a catalog of users, settings and functions.</summary>
     public const int Catalog = 2;
 
-    /// <summary>Messages between nodes follow <c>messages.proto</c>.</summary>
-    public const int MessageSchema = 2;
-
-    /// <summary>The replication stream and the files have the records of <c>records.proto</c>.</summary>
+    /// <summary>The replication stream and the files carry state in the records of <c>records.proto</c>.</summary>
     public const int StreamRecords = 2;
 
     /// <summary>The results of routers' writes travel in the replication stream.</summary>
@@ -36,23 +33,17 @@ public static class FeatureLevels
     /// <summary>Machines tell each other which machines they have lost, and former voters say when their leases end.</summary>
     public const int VoterReports = 3;
 
-    /// <summary>Clients may create time series.</summary>
-    public const int TimeSeries = 2;
-
     /// <summary>In a cluster with one shard, a rule may link time series in different slots.</summary>
     public const int RulesAcrossSlots = 3;
-
-    /// <summary>Clients may create arrays.</summary>
-    public const int Arrays = 2;
-
-    /// <summary>Clients may create suggestions, synonyms and dictionaries, and indexes with options that the last release refuses.</summary>
-    public const int SearchExtensions = 2;
 
     /// <summary>A quorum's members tell their master how much memory they have.</summary>
     public const int MemberMemory = 3;
 
     /// <summary>Every process offers and accepts a <see cref="MemberProof"/>, so none depends on <c>masterauth</c>.</summary>
     public const int MemberIdentity = 3;
+
+    /// <summary>The level that a program must support to join this one in a cluster.</summary>
+    public const int OldestPeer = 2;
 
     /// <summary>The highest level that this program supports.</summary>
     public const int Supported = 3;

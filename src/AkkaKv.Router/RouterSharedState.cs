@@ -2,7 +2,6 @@ using AkkaKv.Definitions;
 using AkkaKv.Platform;
 using AkkaKv.Router.Clients;
 using AkkaKv.Router.Forwarding;
-using AkkaKv.Router.Upgrade;
 
 namespace AkkaKv.Router;
 
@@ -24,7 +23,7 @@ public sealed class RouterSharedState(RouterLimits limits, RotatingSecret secret
     /// <summary>Whether the cluster has a catalog, so that any one master can change users, settings and functions for all.</summary>
     public bool HasCatalog { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
-    /// <summary>Whether the cluster is about to get its catalog; see <see cref="CatalogWait"/>.</summary>
+    /// <summary>Whether the cluster is about to get its catalog; see <see cref="Forwarding.CatalogWait"/>.</summary>
     internal bool AwaitsCatalog { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     internal RouterLimits Limits => limits;
@@ -32,8 +31,6 @@ public sealed class RouterSharedState(RouterLimits limits, RotatingSecret secret
     internal CurrentAndPreviousSecret Secret => secret.Value;
 
     internal RouterScriptCache Scripts { get; } = new();
-
-    internal IndexDefinitionChangeQueue Changes { get; } = new();
 
     /// <summary>The total buffer memory, in bytes, of those router clients whose buffers are large; see <see cref="ClientLimits"/>.</summary>
     internal long HeldBytes => Volatile.Read(ref _heldBytes);

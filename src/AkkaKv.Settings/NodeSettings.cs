@@ -125,9 +125,6 @@ public sealed record NodeSettings
     /// <summary>The paths at which an earlier CONFIG REWRITE overrides the configuration.</summary>
     public IReadOnlySet<string> Rewritten { get; init; } = new HashSet<string>();
 
-    /// <summary>In a cluster with shards: whether the data node's directory had neither data nor a file of saved settings at the start.</summary>
-    public bool IsNewNode { get; init; }
-
     /// <summary>Whether a secret of these settings comes from a file.</summary>
     public bool IsFromFile(RotatingSecret secret) => SecretFiles.Any(file => file.Secret == secret);
 

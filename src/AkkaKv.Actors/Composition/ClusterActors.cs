@@ -181,7 +181,6 @@ internal sealed class ClusterActors : IClusterActorSystem
     {
         var system = _context.Systems.CreateCluster(MembershipSettings, _tls, _memory);
         RequiredFeatureLevel.Of(system).Follow(_memory);
-        Upgrade.PreviousMessageLayouts.Follow((ExtendedActorSystem)system, _memory);
         system.RunOn(_context.Machine, _context.Control);
         _context.Status.Register(system);
         system.EventStream.SetLogLevel(_local.EventStream.LogLevel);

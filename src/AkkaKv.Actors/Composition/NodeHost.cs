@@ -56,7 +56,7 @@ public sealed class NodeHost : INodeLifeCycleListener
 
     void INodeLifeCycleListener.OnStarted() => _started.SetResult();
 
-    NodeSettings INodeLifeCycleListener.OnDataNodeRestart() => _node.Settings with { IsNewNode = false };
+    NodeSettings INodeLifeCycleListener.OnDataNodeRestart() => _node.Settings;
 
     void INodeLifeCycleListener.OnStopRefused(string reason) => throw new InvalidOperationException("A node refused a signal that was not sent.");
 

@@ -89,8 +89,8 @@ internal static class FailoverWarmUp
         leadership.RecordLease(lease.Epoch, hasPast: false, lease.IsEstablished(now: 0));
         if (leadership.NextMark() is { } mark)
         {
-            leadership.Marked(mark, mark.Encode(FeatureLevels.Supported).Length);
-            QuorumEpochMarker.TryRead(StreamRecords.Encode(new() { QuorumMark = new() { Members = { Name } } }, FeatureLevels.Supported).View[2]);
+            leadership.Marked(mark, mark.Encode().Length);
+            QuorumEpochMarker.TryRead(StreamRecords.Encode(new() { QuorumMark = new() { Members = { Name } } }).View[2]);
         }
 
         leadership.UpdateCommittedOffset(long.MaxValue);

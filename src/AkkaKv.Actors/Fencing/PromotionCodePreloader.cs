@@ -36,7 +36,7 @@ internal static class PromotionCodePreloader
         "Commands.Handlers.Connection.ClientFilter", "Commands.Handlers.Connection.RoutedClientCommand", "Commands.Handlers.Connection.TrustedRouterCommands",
         "Engine.Sessions.RouterReconnectHistory", "Engine.Sessions.Transaction", "Engine.Execution.CommandRunner", "Engine.Scripts.TransactionRunner",
         "Engine.Execution.BlockedCommandRunner", "Engine.Propagation.WriteCommandPropagator",
-        "Engine.Clients.BlockedSessions", "Engine.Catalog.ShardSettings", "Engine.Upgrade.ShardWideUsersAndConfig",
+        "Engine.Clients.BlockedSessions", "Engine.Catalog.ShardSettings", "Engine.Catalog.ShardWideUsersAndConfig",
         "Engine.Scripts.ReplicatedScripts", "Engine.Maintenance.EngineHostEventHandler",
     ];
 

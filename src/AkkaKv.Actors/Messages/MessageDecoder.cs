@@ -27,12 +27,12 @@ internal static class MessageDecoder
             ViewDigest = m.HasViewDigest ? m.ViewDigest : null,
             ClusterId = m.ClusterId,
             Witness = m.Witness is { } w ? new(w.ShardName, w.ShardSize, w.HasQuorum, w.MapVersion) : null,
-            AsksForSettings = m.AsksForSettings,
             Zone = m.Zone,
             SupportedLevel = m.SupportedLevel,
             FeatureLevel = m.FeatureLevel,
             ReadyLevel = m.ReadyLevel,
             KeepsLevelBack = m.KeepsLevelBack,
+            HoldsLevel = m.HoldsLevel,
             Catalog = m.Catalog,
         },
         { Status: { Address: { } at, Master: { } master } m } =>

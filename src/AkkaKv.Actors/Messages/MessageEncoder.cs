@@ -89,12 +89,12 @@ internal static class MessageEncoder
             MasterName = m.MasterName,
             ClusterId = m.ClusterId,
             Witness = Encode(m.Witness),
-            AsksForSettings = m.AsksForSettings,
             Zone = m.Zone,
             SupportedLevel = m.SupportedLevel,
             FeatureLevel = m.FeatureLevel,
             ReadyLevel = m.ReadyLevel,
             KeepsLevelBack = m.KeepsLevelBack,
+            HoldsLevel = m.HoldsLevel,
             Catalog = m.Catalog,
         };
         if (m.ViewDigest is { } digest)

@@ -6,10 +6,8 @@ using AkkaKv.Actors.Dispatch;
 using AkkaKv.Actors.Operations;
 using AkkaKv.Cluster;
 using AkkaKv.Cluster.Catalog;
-using AkkaKv.Cluster.Upgrade;
 using AkkaKv.DataNode.Peers;
 using AkkaKv.DataNode.Placement;
-using AkkaKv.DataNode.Upgrade;
 using AkkaKv.Network;
 using AkkaKv.Node.Identity;
 using AkkaKv.Node.LifeCycle;
@@ -43,7 +41,6 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
     private readonly PublishRelay _published;
     private NodeAnnouncement _self;
     private IActorRef _keyspace;
-    private ClusterSettingsExchange? _settings;
     private CatalogRelay _catalog;
     private TopologyUpdater _topology;
     private FailoverDnsPrefetcher _addresses;
@@ -67,7 +64,7 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
         _memory = PersistedClusterState.IsKeptBy(settings) ? new PersistedClusterState(settings, _workScheduler, machine, _log) : null;
         _messenger = new NodeMessenger(_links, _members, _memory);
         var holdsLevel = local.Sentinel is not null && settings?.Sentinel.HoldsFeatureLevel == true;
-        _announcer = new NodeAnnouncer(self with { KeepsLevelBack = holdsLevel }, local, _members, _messenger, _memory, rejoin, machine.Clock);
+        _announcer = new NodeAnnouncer(self with { HoldsLevel = holdsLevel }, local, _members, _messenger, _memory, rejoin, machine.Clock);
         ConnectRoles(local);
 
         // Akka's Identify serves as the acknowledgement request, because every actor answers it, also on nodes of earlier versions.
@@ -84,7 +81,6 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
         Receive<NodeAnnouncement>(OnAnnouncement);
         Receive<FeatureLevelVote>(_announcer.OnVote);
         Receive<SlotMapRequest>(_ => OnMapAsked());
-        Receive<ClusterSettingsReply>(told => _settings?.OnUpdate(told));
         Receive<CatalogMessage>(OnCatalog);
         Receive<ActorIdentity>(OnProbeAnswered);
         Receive<DataNodeStatus>(OnStatus);
@@ -133,10 +129,6 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
         _subscription = _membership.Subscribe(Self);
         _workScheduler.StartPeriodicTimer(nameof(Repeat), NodeAnnouncer.RepeatInterval, NodeAnnouncer.RepeatInterval, Repeat);
         _announcer.Start(_links.Self);
-        if (_self.ViewDigest is not null)
-        {
-            _settings?.Fetch();
-        }
     }
 
     /// <summary>Akka restarts the actor with the arguments of its first start, which may name a former data node.</summary>
@@ -170,12 +162,7 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
     {
         var machine = Context.GetMachine();
         _catalog = new CatalogRelay(local, _announcer);
-        _settings = local.Keyspace is null
-            ? null
-            : new ClusterSettingsExchange(local.Keyspace, _announcer, _members, _messenger, _rejoin, _workScheduler, machine);
-        _topology = new TopologyUpdater(
-            _self, local, _memory, _rejoin, _settings is null ? null : _settings.Fetch, machine.Network,
-            new ForgottenFailoverDetector(CountSentinels, machine.Clock));
+        _topology = new TopologyUpdater(_self, local, _memory, _rejoin, machine.Network, new ForgottenFailoverDetector(CountSentinels, machine.Clock));
         _addresses = new FailoverDnsPrefetcher(_self, local, _members, _rejoin, machine);
     }
 
@@ -192,7 +179,6 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
         {
             // The sentinels send only what has changed since the view that this node announces.
             _keyspace.Tell(_rejoin.Shards, Self);
-            _settings?.Fetch();
         }
     }
 
@@ -230,15 +216,9 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
 
     private void OnAnnouncement(NodeAnnouncement announcement)
     {
-        var sender = ReplyTo;
-        if (!_announcer.HandleAnnouncement(announcement, Sender.GetNode(), sender))
+        if (!_announcer.HandleAnnouncement(announcement, Sender.GetNode(), ReplyTo))
         {
             return;
-        }
-
-        if (announcement.AsksForSettings)
-        {
-            _settings?.OnRequest(sender);
         }
 
         _sentinel.Tell(announcement, Sender);

@@ -23,9 +23,8 @@ namespace AkkaKv.Commands.Catalog;
 /// reply.</item>
 /// </list>
 /// <para>After a start or a promotion, <c>DataNodeCatalog</c> holds clients until a <c>CatalogCheck</c> shows that the node has missed nothing. With shards, a
-/// node without a copy refuses them (<c>ClusterState.AwaitsUsers</c>). Below feature level 2, changes travel as commands in the replication stream, and
-/// <c>CatalogImport</c> moves them into the catalog later. That code is in <c>src/Upgrade</c>, and level 2 needs none of it; the rest of a node reaches it
-/// through <c>CommandEngine.BeforeCatalog</c>, <c>CommandEngine.SettingsWait</c> and the node actor's <c>ClusterSettingsExchange</c>. The settings of one shard
+/// node without a copy refuses them (<c>ClusterState.AwaitsUsers</c>). A cluster without shards may have no catalog. Its changes travel as commands
+/// in the replication stream (<c>ShardWideUsersAndConfig</c>), and <c>CatalogImport</c> moves them into a later catalog. The settings of one shard
 /// always travel in its stream (<c>ShardSettings</c>).</para>
 /// </remarks>
 public sealed class CatalogRequests : CatalogGate

@@ -4,7 +4,6 @@ using AkkaKv.Commands;
 using AkkaKv.Commands.Catalog;
 using AkkaKv.DataNode.Durability;
 using AkkaKv.DataNode.Saving;
-using AkkaKv.DataNode.Upgrade;
 using AkkaKv.Engine;
 using AkkaKv.Engine.Catalog;
 using AkkaKv.Engine.Host;
@@ -79,19 +78,18 @@ internal sealed class DataNodeCatalog : ICatalogHost
         engine.Catalog.IsOn = record.FeatureLevel >= FeatureLevels.Catalog || _local.Current is not null;
         _local.Apply();
         _checksWithSlots = _local.Current is null && engine.Cluster is { AwaitsUsers: true };
-        Recheck(holds: ExpectsAnswers);
+        Recheck();
     }
 
     /// <inheritdoc/>
     public bool IsIsolated => !_engine.Replication.IsReplica && _fence?.Holds() == false;
 
     /// <inheritdoc/>
-    /// <remarks>A router can learn the master from a sentinel that this node has met only on its client port so far.</remarks>
-    public bool TakesChanges => Requests.IsOn || (_isLevelDue ?? (_clusterId == ClusterIds.Pending
+    /// <remarks>
+    /// Shards have no other way to agree on a change. A router can learn the master from a sentinel that this node has met only on its client port so far.
+    /// </remarks>
+    public bool TakesChanges => Requests.IsOn || _engine.Cluster is not null || (_isLevelDue ?? (_clusterId == ClusterIds.Pending
         && _engine.Sessions.All.Any(session => SentinelIdentity.ClusterIdOf(session.Name) == ClusterIds.Pending)));
-
-    /// <summary>Sentinels of a cluster that is being upgraded may not answer a check.</summary>
-    private bool ExpectsAnswers => Requests.IsOn || !ClusterIds.IsId(_clusterId);
 
     private long Version => _local.Current?.Version ?? 0;
 
@@ -131,7 +129,7 @@ internal sealed class DataNodeCatalog : ICatalogHost
         }
 
         Requests.IsOn |= update.FeatureLevel >= FeatureLevels.Catalog;
-        if (Requests.IsUnchecked && (!_hasJoined || _clusterId != update.ClusterId) && (Requests.IsOn || !ClusterIds.IsId(update.ClusterId)))
+        if (Requests.IsUnchecked && (!_hasJoined || _clusterId != update.ClusterId))
         {
             _holdsUntil = Now + HoldMaxMs;
         }
@@ -149,7 +147,7 @@ internal sealed class DataNodeCatalog : ICatalogHost
     {
         if (Requests.IsOn)
         {
-            Recheck(holds: true);
+            Recheck();
             Requests.Review(isPromoted: true);
         }
     }
@@ -254,18 +252,18 @@ internal sealed class DataNodeCatalog : ICatalogHost
         _local.Receive(catalog, _import);
     }
 
-    private void Recheck(bool holds)
+    private void Recheck()
     {
-        (Requests.IsUnchecked, _hasHeldForLease, _holdsUntil) = (true, false, holds ? Now + HoldMaxMs : 0);
+        (Requests.IsUnchecked, _hasHeldForLease, _holdsUntil) = (true, false, Now + HoldMaxMs);
         BeginCheck();
     }
 
     private void CheckWithSlots()
     {
-        if (_checksWithSlots && Requests.IsMasterWithSlots)
+        if (_checksWithSlots && (Requests.IsMasterWithSlots || (!Requests.IsOn && _engine.Cluster!.IsKnown)))
         {
             _checksWithSlots = false;
-            Recheck(holds: ExpectsAnswers);
+            Recheck();
         }
     }
 
@@ -323,6 +321,11 @@ internal sealed class DataNodeCatalog : ICatalogHost
         if (Requests.IsUnchecked && _changes.HeldVersion is null && _check.Confirms(Version) && !(_checksWithSlots && _engine.Cluster!.AwaitsUsers))
         {
             (Requests.IsUnchecked, _checksWithSlots) = (false, false);
+            if (!Requests.IsOn)
+            {
+                // Sentinels that know the slots know of no catalog, so there are no users to wait for.
+                _engine.Cluster?.AwaitsUsers = false;
+            }
         }
 
         if (!Requests.IsUnchecked || !HoldsClients())

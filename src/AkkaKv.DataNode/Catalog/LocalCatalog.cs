@@ -1,7 +1,6 @@
 using AkkaKv.Cluster.Catalog;
 using AkkaKv.Commands;
 using AkkaKv.DataNode.Saving;
-using AkkaKv.DataNode.Upgrade;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Engine;
 using AkkaKv.Engine.Catalog;

@@ -557,7 +557,7 @@ internal sealed class ShardQuorum : IWriteQuorumState
         mark = mark with { PowerLoss = loss };
         LogPowerLoss(mark);
         _history.StartBacklog(_machine.Random.NextReplicationId());
-        _history.Buffer.Append(mark.Encode(FeatureLevel));
+        _history.Buffer.Append(mark.Encode());
         leadership.Marked(mark, _history.Offset);
         _journal!.Marked();
         if (!isFirst)

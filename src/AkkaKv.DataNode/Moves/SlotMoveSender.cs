@@ -150,7 +150,6 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
         _dump = new SnapshotCommandDump(snapshot, key => isMoving[placement.SlotOf(key)], expiredAtMs, host.Machine.Clock, host.Machine.Workers)
         {
             BatchesStrings = gathersStrings,
-            FeatureLevel = host.Engine.Replication.FeatureLevel,
             UsesLfu = host.Engine.Settings.MaxMemoryPolicy.IsLfu,
         };
         return true;

@@ -5,7 +5,6 @@ using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Effects;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Sessions;
-using AkkaKv.Engine.Upgrade;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Engine.Catalog;

@@ -1,6 +1,5 @@
 using System.Text;
 using AkkaKv.Definitions.Table;
-using AkkaKv.Engine.Host;
 using AkkaKv.Keyspace;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
@@ -29,13 +28,13 @@ public sealed class SlotMoveStream
     private int _database;
     private bool _areFunctionsChanged;
 
-    internal SlotMoveStream(KeyValueStore store, IReplicationControl replication, EngineModules modules, ShardScope scope, SlotMove move)
+    internal SlotMoveStream(KeyValueStore store, EngineModules modules, ShardScope scope, SlotMove move)
     {
         _store = store;
         _modules = modules;
         _scope = scope;
         _move = move;
-        _commands = new KeyCommandWriter(Output, replication.FeatureLevel);
+        _commands = new KeyCommandWriter(Output);
     }
 
     private enum MovingKeyOverlap

@@ -80,7 +80,7 @@ internal static class StreamRecordHandler
     }
 
     /// <summary>Applies the attributes of imported keys; null stands for unreadable ones.</summary>
-    public static void ApplyKeyAttributes(CommandContext context, KeyAttributes? attributes)
+    private static void ApplyKeyAttributes(CommandContext context, KeyAttributes? attributes)
     {
         if (attributes is not null && CopiedKeyMetadataBatch.TryApply(attributes, context.Database, context.KeyUse.Adopt))
         {

@@ -261,7 +261,7 @@ public sealed class WriteCommandPropagator
     }
 
     /// <summary>Sends replicas a notice at once, ahead of the running request's writes. The append-only file does not get it.</summary>
-    internal void SendToReplicas(StreamRecord notice) => SendToReplicas(StreamRecords.Encode(notice, _replication.FeatureLevel).View);
+    internal void SendToReplicas(StreamRecord notice) => SendToReplicas(StreamRecords.Encode(notice).View);
 
     /// <summary>
     /// Propagates a record that builds state, in one transaction with the running request's writes. Needs <see cref="FeatureLevels.StreamRecords"/>.
@@ -270,7 +270,7 @@ public sealed class WriteCommandPropagator
     {
         if (HasStreamConsumers)
         {
-            RequestWriter.Write(_pending, StreamRecords.Encode(record, FeatureLevels.StreamRecords).View);
+            RequestWriter.Write(_pending, StreamRecords.Encode(record).View);
             _pendingCount++;
         }
     }

@@ -4,7 +4,6 @@ using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Engine.State;
 using AkkaKv.Engine.Storage;
-using AkkaKv.Engine.Upgrade;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
 using Google.Protobuf;

@@ -2,7 +2,6 @@ using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.Effects;
-using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
@@ -13,10 +12,10 @@ namespace AkkaKv.Engine.Storage;
 /// Marks the writes in the replication stream that only copy or remove keys for a slot move, so that replicas publish no keyspace events for them. A replica
 /// cannot infer this from its slot map, which is not part of the stream and may be ahead of it or behind.
 /// </summary>
-internal sealed class SlotMoveWriteTagger(ServerSettings settings, IReplicationControl replication, HiddenKeys hiddenKeys, CommandEffects effects)
+internal sealed class SlotMoveWriteTagger(ServerSettings settings, HiddenKeys hiddenKeys, CommandEffects effects)
 {
-    // Encoded once for each feature level, because it precedes every write of a move.
-    private (int Level, OwnedRequestArguments Command) _mark;
+    // Encoded once, because it precedes every write of a move.
+    private readonly OwnedRequestArguments _mark = StreamRecords.Encode(new() { SlotMove = true });
 
     /// <summary>
     /// On a master: sends replicas a record that flags the next propagated write as part of a slot move. Nothing is sent if keyspace events are off, or
@@ -26,12 +25,7 @@ internal sealed class SlotMoveWriteTagger(ServerSettings settings, IReplicationC
     {
         if (settings.NotifyKeyspaceEvents != KeyspaceEvents.None && !effects.IsInGroup)
         {
-            if (replication.FeatureLevel is var level && level != _mark.Level)
-            {
-                _mark = (level, StreamRecords.Encode(new() { SlotMove = true }, level));
-            }
-
-            effects.SendToReplicas(_mark.Command.View);
+            effects.SendToReplicas(_mark.View);
         }
     }
 

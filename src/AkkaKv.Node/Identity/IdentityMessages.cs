@@ -32,7 +32,7 @@ internal sealed record ClusterRecordUpdate(string ClusterId, long DurableMapVers
     /// <summary>The feature level on this node's disk.</summary>
     public int FeatureLevel { get; init; } = FeatureLevels.Initial;
 
-    /// <inheritdoc cref="Upgrade.FeatureLevelForecast.IsDue"/>
+    /// <inheritdoc cref="FeatureLevelForecast.IsDue"/>
     public bool? IsLevelDue { get; init; }
 }
 

@@ -18,7 +18,6 @@ internal sealed class PersistedClusterState
     private readonly ClusterRecordFile _file;
     private readonly ClusterIdSelector? _idSelector;
     private readonly bool _hasShards;
-    private readonly bool _hasRoster;
     private readonly IActorWorkScheduler _scheduler;
     private readonly ILog _log;
     private NodeBootstrapReport? _bootstrapReport;
@@ -35,7 +34,7 @@ internal sealed class PersistedClusterState
         (_scheduler, _machine, _log) = (turns, machine, log);
         _file = new ClusterRecordFile(machine.Disk, settings.StateDirectory);
         _durable = Record = _file.Read(settings.Membership);
-        (_hasShards, _hasRoster) = (settings.HasShards, settings.Cluster.HasRoster);
+        _hasShards = settings.HasShards;
         if (settings.Has(RoleSet.Data))
         {
             _bootstrapReport = BootstrapReportOf(settings);
@@ -158,8 +157,7 @@ internal sealed class PersistedClusterState
             }
             else if (choice.MayCreate(now) && (knowsSlots || !_hasShards))
             {
-                // No machine could join below the roster's level, so even a held level begins there.
-                Create(_hasRoster ? Math.Max(firstLevel, FeatureLevels.Roster) : firstLevel);
+                Create(firstLevel);
             }
         }
 

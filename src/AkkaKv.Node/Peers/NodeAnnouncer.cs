@@ -1,7 +1,6 @@
 using AkkaKv.Cluster;
 using AkkaKv.Cluster.Catalog;
 using AkkaKv.Node.Identity;
-using AkkaKv.Node.Upgrade;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Settings;
@@ -33,7 +32,7 @@ internal sealed class NodeAnnouncer(
     private DataNodeStatus? _status;
     private CatalogReport? _catalog;
     private int _departureRepeatsLeft;
-    private (int Ready, bool KeepsBack) _vote = (FeatureLevels.Initial, self.KeepsLevelBack);
+    private (int Ready, bool KeepsBack) _vote = (FeatureLevels.Initial, false);
 
     /// <summary>Whether this node has begun to leave the cluster.</summary>
     public bool IsLeaving { get; private set; }
@@ -102,7 +101,7 @@ internal sealed class NodeAnnouncer(
         TellSeeds(status);
     }
 
-    /// <summary>Sends the sentinels what this node's keyspace has of the catalog. Older sentinels understand only the announcement that contains it.</summary>
+    /// <summary>Sends the sentinels what this node's keyspace has of the catalog. Until the node has a level, they get the whole announcement.</summary>
     public void Report(CatalogReport report)
     {
         var hasReported = _catalog is not null;
@@ -241,16 +240,11 @@ internal sealed class NodeAnnouncer(
 
     /// <summary>A new cluster need not wait for nodes that have never run, because it has no older release to go back to.</summary>
     private void Tick() =>
-        memory?.Tick(rejoin.Shards.Map is not null, IsLevelDue == true ? _forecast.CommonLevel : FeatureLevels.Initial, clock.MonotonicMs);
+        memory?.Tick(rejoin.Shards.Map is not null, IsLevelDue == true ? _forecast.CommonLevel : FeatureLevels.OldestPeer, clock.MonotonicMs);
 
     private void LearnLevel(int level)
     {
-        if (level != rejoin.FeatureLevel)
-        {
-            rejoin.FeatureLevel = level;
-            rejoin.OnFeatureLevel?.Invoke(level);
-        }
-
+        rejoin.FeatureLevel = level;
         if (new FeatureLevelReached(level, IsLevelDue == true) is var reached && reached != _toldRouter)
         {
             local.Router?.Post(_toldRouter = reached);

@@ -11,15 +11,12 @@ namespace AkkaKv.Node.Peers;
 /// <param name="local">The actors of this node.</param>
 /// <param name="memory">The node's persisted cluster state, used to reject slot maps that contradict it; null on a router.</param>
 /// <param name="rejoin">Stores what this node currently knows about the shards and the slot map.</param>
-/// <param name="fetchSettings">
-/// Fetches the cluster's users and settings from other data nodes when this node gets its first slot map; null if this is not a data node.
-/// </param>
 /// <param name="network">The network, used to compare host names.</param>
 /// <param name="forgotten">
 /// Decides when this node accepts a master whose epoch is older than the one it knows, because the sentinels have forgotten a failover.
 /// </param>
 internal sealed class TopologyUpdater(
-    NodeAnnouncement self, LocalRoleMailboxes local, PersistedClusterState? memory, RejoinState rejoin, Action? fetchSettings,
+    NodeAnnouncement self, LocalRoleMailboxes local, PersistedClusterState? memory, RejoinState rejoin,
     INetwork network, ForgottenFailoverDetector forgotten)
 {
     private static readonly TimeSpan LookupTimeout = TimeSpan.FromSeconds(5);
@@ -43,11 +40,6 @@ internal sealed class TopologyUpdater(
         {
             rejoin.Shards = view;
             local.Keyspace?.Post(view);
-            if (known.Map is null && view.Map is not null)
-            {
-                fetchSettings?.Invoke();
-            }
-
             local.Router?.Post(view);
         }
 

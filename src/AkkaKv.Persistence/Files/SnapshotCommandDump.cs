@@ -35,9 +35,6 @@ public sealed class SnapshotCommandDump(
     /// <summary>Whether the access clocks of the keys are LFU counters.</summary>
     public bool UsesLfu { get; init; }
 
-    /// <summary>The feature level that the receiver is known to support.</summary>
-    public int FeatureLevel { get; init; } = FeatureLevels.Initial;
-
     /// <summary>Whether all keys have been written.</summary>
     public bool IsComplete { get; private set; }
 
@@ -50,7 +47,7 @@ public sealed class SnapshotCommandDump(
     /// <summary>Writes keys for about a millisecond, or for the time earned, and returns that chunk of commands, which may be empty.</summary>
     public OutputBuffer WritePiece(long earnedNanoseconds = 0)
     {
-        _commands ??= new KeyCommandWriter(_output, FeatureLevel);
+        _commands ??= new KeyCommandWriter(_output);
         var until = clock.Nanoseconds + Math.Max(earnedNanoseconds, SliceNanoseconds);
         var bytesMax = BackgroundShare.BytesFor(earnedNanoseconds, PieceBytesMax);
         var dump = this;

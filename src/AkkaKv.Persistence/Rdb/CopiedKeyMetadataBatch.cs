@@ -55,7 +55,7 @@ public sealed class CopiedKeyMetadataBatch
         return true;
     }
 
-    internal static ConsumerSeen Consumer(ReadOnlySpan<byte> key, ReadOnlySpan<byte> group, ReadOnlySpan<byte> consumer, long seenAtMs) =>
+    private static ConsumerSeen Consumer(ReadOnlySpan<byte> key, ReadOnlySpan<byte> group, ReadOnlySpan<byte> consumer, long seenAtMs) =>
         new() { Key = ByteString.CopyFrom(key), Group = ByteString.CopyFrom(group), Consumer = ByteString.CopyFrom(consumer), UnixMs = seenAtMs };
 
     /// <summary>Adds a key's access clock and encoding to the batch.</summary>
@@ -75,13 +75,11 @@ public sealed class CopiedKeyMetadataBatch
     internal void AddConsumer(ReadOnlySpan<byte> key, ReadOnlySpan<byte> group, ReadOnlySpan<byte> consumer, long seenAtMs) =>
         _batch.Consumers.Add(Consumer(key, group, consumer, seenAtMs));
 
-    /// <summary>Returns the command that carries the batch at a feature level, and empties the batch.</summary>
-    internal OwnedRequestArguments Take(int featureLevel)
+    /// <summary>Returns the command that carries the batch, and empties the batch.</summary>
+    internal OwnedRequestArguments Take()
     {
         _batch.Keys = UnsafeByteOperations.UnsafeWrap(_keys.WrittenMemory);
-        var command = featureLevel < FeatureLevels.StreamRecords
-            ? new OwnedRequestArguments("PING"u8.ToArray(), Upgrade.PreviousKeyAttributes.Write(_batch))
-            : StreamRecords.Encode(new() { KeyAttributes = _batch }, featureLevel);
+        var command = StreamRecords.Encode(new() { KeyAttributes = _batch });
         _keys.ResetWrittenCount();
         _batch.KeyLengths.Clear();
         _batch.Flags.Clear();

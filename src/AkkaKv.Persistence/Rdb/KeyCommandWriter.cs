@@ -11,8 +11,7 @@ namespace AkkaKv.Persistence.Rdb;
 /// several commands and is complete after the last one.
 /// </summary>
 /// <param name="output">The buffer that receives the commands.</param>
-/// <param name="featureLevel">The feature level that the other server is known to support.</param>
-public sealed class KeyCommandWriter(OutputBuffer output, int featureLevel = FeatureLevels.Initial) : IRecreateValueCommandSink
+public sealed class KeyCommandWriter(OutputBuffer output) : IRecreateValueCommandSink
 {
     /// <summary>
     /// The maximum argument count and size in bytes of one command that adds elements to a collection. Further elements go into the next command.
@@ -122,7 +121,7 @@ public sealed class KeyCommandWriter(OutputBuffer output, int featureLevel = Fea
 
         if (!Attributes.IsEmpty)
         {
-            Write(Attributes.Take(featureLevel).View);
+            Write(Attributes.Take().View);
         }
     }
 

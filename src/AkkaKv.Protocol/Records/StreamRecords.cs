@@ -1,5 +1,4 @@
 using System.Text;
-using AkkaKv.Protocol.Upgrade;
 using Google.Protobuf;
 
 namespace AkkaKv.Protocol.Records;
@@ -7,7 +6,7 @@ namespace AkkaKv.Protocol.Records;
 /// <summary>Encodes the records of <c>records.proto</c>, which carry what no Redis command can express.</summary>
 /// <remarks>
 /// A record is the command <c>REPLCONF capa record:PAYLOAD</c>. Redis ignores capabilities that it does not know, also in a transaction and in an append-only
-/// file. The previous release ignores them too, so records need <see cref="FeatureLevels.StreamRecords"/>.
+/// file. So a node whose replicas may be Redis servers sends only notices this way; state needs <see cref="FeatureLevels.StreamRecords"/>.
 /// </remarks>
 public static class StreamRecords
 {
@@ -16,10 +15,8 @@ public static class StreamRecords
 
     internal static ReadOnlySpan<byte> Prefix => "record:"u8;
 
-    /// <summary>The command that carries a record in a cluster with the given feature level.</summary>
-    public static OwnedRequestArguments Encode(StreamRecord record, int featureLevel) => new(
-        "REPLCONF"u8.ToArray(), "capa"u8.ToArray(),
-        featureLevel < FeatureLevels.StreamRecords ? PreviousNotices.Write(record) : [.. Prefix, .. record.ToByteArray()]);
+    /// <summary>The command that carries a record.</summary>
+    public static OwnedRequestArguments Encode(StreamRecord record) => new("REPLCONF"u8.ToArray(), "capa"u8.ToArray(), [.. Prefix, .. record.ToByteArray()]);
 
     /// <summary>Whether a command carries a record.</summary>
     /// <param name="command">Any command.</param>
@@ -35,7 +32,7 @@ public static class StreamRecords
     public static bool TryDecode(ReadOnlySpan<byte> capability, out StreamRecord? record)
     {
         var isRecord = capability.StartsWith(Prefix);
-        record = isRecord ? Parse(capability[Prefix.Length..]) : PreviousNotices.Read(capability);
+        record = isRecord ? Parse(capability[Prefix.Length..]) : TextNotices.Read(capability);
         return isRecord || record is not null;
     }
 

@@ -20,13 +20,13 @@ public sealed record QuorumEpochMarker(long Epoch, IReadOnlyList<string> Members
     public PowerLoss? PowerLoss { get; init; }
 
     /// <summary>Encodes this announcement of the master's epoch as a command for the replication stream.</summary>
-    public byte[] Encode(int featureLevel)
+    public byte[] Encode()
     {
         var output = new ArrayBufferWriter<byte>();
         var record = new StreamRecord { QuorumMark = new() { Epoch = Epoch, Members = { Members }, Readmitted = Readmitted } };
         record.QuorumMark.WritesMissingFrom = PowerLoss?.WritesMissingFrom ?? 0;
         record.QuorumMark.ResumedAt = PowerLoss?.ResumedAt ?? 0;
-        RequestWriter.Write(output, StreamRecords.Encode(record, featureLevel).View);
+        RequestWriter.Write(output, StreamRecords.Encode(record).View);
         return output.WrittenSpan.ToArray();
     }
 

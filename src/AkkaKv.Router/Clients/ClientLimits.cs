@@ -118,13 +118,6 @@ internal sealed class ClientLimits(RoutedClient client)
     /// </summary>
     public bool MustPause(DedicatedConnection connection)
     {
-        // Do not pause reading replies for a client that is changing search index definitions on all shards. The reply is short, and other clients are waiting
-        // for the change to finish.
-        if (client.IndexChangeEntry.IsQueued)
-        {
-            return false;
-        }
-
         var allowed = PauseBytes + client.Queue.RequestBytes;
         if (client.UnsentBytes > allowed && !client.State.Listens)
         {

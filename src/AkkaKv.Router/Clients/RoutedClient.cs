@@ -3,7 +3,6 @@ using AkkaKv.Node.Operations;
 using AkkaKv.Protocol;
 using AkkaKv.Router.Forwarding;
 using AkkaKv.Router.Requests;
-using AkkaKv.Router.Upgrade;
 
 namespace AkkaKv.Router.Clients;
 
@@ -37,7 +36,6 @@ internal sealed class RoutedClient : RouterEndpoint
         Notices = new ClientFailoverNotifier(this);
         Replies = new OrderedClientReplyWriter(this);
         Forwarder = new ClientRequestForwarder(this);
-        IndexChangeEntry = new IndexChangeQueueEntry(this);
     }
 
     public RouterLoop Loop { get; }
@@ -65,8 +63,6 @@ internal sealed class RoutedClient : RouterEndpoint
     public OrderedClientReplyWriter Replies { get; }
 
     public ClientRequestForwarder Forwarder { get; }
-
-    public IndexChangeQueueEntry IndexChangeEntry { get; }
 
     public OutputBuffer Output { get; } = new();
 
@@ -204,7 +200,6 @@ internal sealed class RoutedClient : RouterEndpoint
             Replies.Emit();
         }
         while (_needsReview && !IsRemoved);
-        IndexChangeEntry.LeaveIfDone();
     }
 
     public void Flush()
@@ -426,7 +421,6 @@ internal sealed class RoutedClient : RouterEndpoint
         Output.Clear();
         Routes.Disconnect();
         Limits.Release();
-        IndexChangeEntry.LeaveIfDone();
         Loop.Remove(this);
     }
 }

@@ -2,7 +2,6 @@ using AkkaKv.Definitions.Table;
 using AkkaKv.Router.Clients;
 using AkkaKv.Router.Masters;
 using AkkaKv.Router.Requests;
-using AkkaKv.Router.Upgrade;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Router.Forwarding;
@@ -372,11 +371,6 @@ internal sealed class ClientRequestForwarder
             return true;
         }
 
-        if (request.Details!.Rounds?.AwaitedShard is { } awaited)
-        {
-            return Timeouts.WaitOrGiveUp(request, Routes.Of(awaited));
-        }
-
         var unsent = parts.FindAll(part => part.State == RequestState.Unsent);
         if (unsent.Exists(part => _sender.MustDrain(part, part.ShardRoute!)))
         {
@@ -387,11 +381,6 @@ internal sealed class ClientRequestForwarder
         if (connections.Contains(null))
         {
             return unsent.Where((_, i) => connections[i] is null).Select(part => part.ShardRoute).ToList().Exists(lane => Timeouts.WaitOrGiveUp(request, lane));
-        }
-
-        if (!_client.IndexChangeEntry.TryTake(request))
-        {
-            return request.State != RequestState.Unsent;
         }
 
         request.State = RequestState.Sent;

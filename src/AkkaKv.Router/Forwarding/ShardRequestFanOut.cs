@@ -8,7 +8,6 @@ using AkkaKv.Router.Masters;
 using AkkaKv.Router.Merging;
 using AkkaKv.Router.Requests;
 using AkkaKv.Router.Searching;
-using AkkaKv.Router.Upgrade;
 
 namespace AkkaKv.Router.Forwarding;
 
@@ -144,8 +143,7 @@ internal sealed class ShardRequestFanOut(RoutedClient client)
     private MultiRoundRequest? BeginRounds(RoutedRequest request) => request.Command.Rule switch
     {
         { To: RoutingTarget.Query } => new DistributedQuery(client, request),
-        { To: RoutingTarget.IndexDefinitions } when client.Loop.Common.HasCatalog => new DistributedIndexChange(client, request),
-        { To: RoutingTarget.IndexDefinitions } => new IndexDefinitionChange(client, request),
+        { To: RoutingTarget.IndexDefinitions } => new DistributedIndexChange(client, request),
         { To: RoutingTarget.Owners } => new DistributedIndexInfo(client, request),
         _ => null,
     };

@@ -4,7 +4,6 @@ using AkkaKv.Protocol;
 using AkkaKv.Router.Clients;
 using AkkaKv.Router.Merging;
 using AkkaKv.Router.Requests;
-using AkkaKv.Router.Upgrade;
 
 namespace AkkaKv.Router.Searching;
 
@@ -30,9 +29,6 @@ internal sealed class DistributedIndexChange : MultiRoundRequest
     /// <summary>The error for an attempt that may have made the change. A later attempt may fail only because it has.</summary>
     private byte[]? _doubt;
 
-    /// <summary>The reply of an attempt that has made the change at a master without a catalog, which imports it.</summary>
-    private byte[]? _success;
-
     public DistributedIndexChange(RoutedClient client, RoutedRequest request)
         : base(client, request) =>
         _deletesDocuments = IndexDropRequest.DeletesDocuments(request.Command.Row!, client.Loop.Requests.Parse(request)) == true;
@@ -52,12 +48,7 @@ internal sealed class DistributedIndexChange : MultiRoundRequest
             return;
         }
 
-        if (IndexDefinitionChange.IsReceipt(parts[0].Reply, out var success))
-        {
-            _success ??= success;
-            Repeat(SearchErrors.LevelUnknown.Reply);
-        }
-        else if (RouterErrors.HidesReply(reply))
+        if (RouterErrors.HidesReply(reply))
         {
             Repeat(_doubt ??= reply.ToArray());
         }
@@ -72,7 +63,7 @@ internal sealed class DistributedIndexChange : MultiRoundRequest
         }
         else
         {
-            Fail(_success ?? _doubt ?? reply.ToArray());
+            Fail(_doubt ?? reply.ToArray());
         }
     }
 

@@ -31,11 +31,6 @@ internal abstract class MultiRoundRequest(RoutedClient client, RoutedRequest req
     /// <summary>Whether all shards have answered the current round of sub-requests, so that the next round can be sent.</summary>
     public bool IsRoundOver { get; private set; } = true;
 
-    /// <summary>
-    /// A shard that must be available before the next sub-requests are sent, although none of them is addressed to that shard; null if there is none.
-    /// </summary>
-    public virtual RoutedShard? AwaitedShard => null;
-
     protected RoutedClient Client => client;
 
     protected RoutedRequest Request => request;

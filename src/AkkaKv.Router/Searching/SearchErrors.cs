@@ -19,9 +19,6 @@ internal static class SearchErrors
         RouterErrors.Refused(
             "ERR The shards' results together exceed 1 GB or client-query-buffer-limit; narrow the query, lower its LIMIT or ask for fewer fields");
 
-    public static RouterError LevelUnknown { get; } =
-        new(RouterErrorKind.UnknownOutcome, "UNKNOWNOUTCOME A master has not heard of the cluster's feature level, and may have made the change alone");
-
     public static RouterError IndexMissing(string shard) =>
         RouterErrors.Refused(
             $"ERR Shard '{shard}' lacks this index or alias, which other shards have; repeat the command that created or dropped it through the router");

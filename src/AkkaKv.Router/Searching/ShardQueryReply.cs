@@ -32,7 +32,7 @@ internal sealed record ShardQueryReply(string Fingerprint, string NextStage, Lis
     }
 
     /// <summary>Parses a space-separated list of slot ranges; null if the value is something else.</summary>
-    public static List<SlotRange>? ReadSlots(ReadOnlyMemory<byte> value)
+    private static List<SlotRange>? ReadSlots(ReadOnlyMemory<byte> value)
     {
         if (TextOf(value) is not { } text)
         {

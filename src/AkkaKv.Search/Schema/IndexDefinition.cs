@@ -76,12 +76,6 @@ public sealed record IndexDefinition
     /// <summary>The schema's fields, ordered by <see cref="FieldDefinition.Number"/>.</summary>
     public required IReadOnlyList<FieldDefinition> Fields { get; init; }
 
-    /// <summary>Whether the definition has something that programs of feature level 1 refuse.</summary>
-    public bool HasExtensions =>
-        Language != SearchLanguage.English || (LanguageField ?? PayloadField) is not null || Synonyms.Count > 0 || IndexesAll || IsAsync
-        || IdleSecondsMax is not null || Fields.Any(one => one is GeoShapeField or TextField { IsPhonetic: true })
-        || Fields.Any(one => one is VectorField { IsWidened: true } or VectorField { Vamana: not null } or VectorField { HasSeveral: true });
-
     /// <summary>The field that queries call by this name, or null.</summary>
     public FieldDefinition? FindField(string name) => Fields.FirstOrDefault(field => field.Name == name);
 }

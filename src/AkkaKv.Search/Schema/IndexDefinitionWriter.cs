@@ -48,7 +48,7 @@ public static class IndexDefinitionWriter
         return [.. words.Select(Encoding.Latin1.GetBytes)];
     }
 
-    /// <summary>Writes nothing for defaults, so that a program of feature level 1 reads the same request and computes the same fingerprint.</summary>
+    /// <summary>Writes nothing for defaults, so that a definition has the same request and fingerprint in every release.</summary>
     private static string[] ExtensionsOf(IndexDefinition index) =>
     [
         .. If(index.Language != SearchLanguage.English, "LANGUAGE", SearchLanguages.NameOf(index.Language)),

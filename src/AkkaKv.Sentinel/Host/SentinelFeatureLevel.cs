@@ -20,9 +20,11 @@ internal sealed class SentinelFeatureLevel(
         journal.State.OlderProcesses, settings.Sentinel.HoldsFeatureLevel, clock.SentinelMs());
 
     /// <summary>Why this sentinel keeps the level from rising; null if it does not.</summary>
-    public string? Obstacle => profile.AwaitsFeatureLevel
-        ? _agreement.FindObstacle(masters.Masters, ClusterIds.IsId(profile.ClusterId) && shards?.Slots.View.IsComplete != false, Now)
-        : null;
+    public string? Obstacle => profile.AwaitsFeatureLevel ? CatalogObstacle ?? _agreement.FindObstacle(masters.Masters, KnowsCluster, Now) : null;
+
+    private string? CatalogObstacle => profile.FeatureLevel < FeatureLevels.Catalog ? _agreement.FindCatalogObstacle(KnowsCluster, Now) : null;
+
+    private bool KnowsCluster => ClusterIds.IsId(profile.ClusterId) && shards?.Slots.View.IsComplete != false;
 
     private long Now => clock.SentinelMs();
 
@@ -52,9 +54,11 @@ internal sealed class SentinelFeatureLevel(
 
         _agreement.Expire(Now);
         Save();
-        var ready = Obstacle is null ? FeatureLevels.Supported : profile.FeatureLevel;
+        var ready = Obstacle is null ? FeatureLevels.Supported
+            : CatalogObstacle is null ? Math.Max(profile.FeatureLevel, FeatureLevels.Catalog)
+            : profile.FeatureLevel;
         var keepsBack = ready == profile.FeatureLevel && _agreement.IsLasting(ClusterIds.IsId(profile.ClusterId), Now);
-        var agreed = _agreement.AreOthersReady(Now) ? ready : profile.FeatureLevel;
+        var agreed = Math.Max(profile.FeatureLevel, _agreement.FindAgreedLevel(ready, Now));
 
         // Only the level that brings the catalog cannot be raised through it.
         ownNode.Post(new FeatureLevelVote(ready, Math.Min(agreed, FeatureLevels.Catalog), keepsBack));

@@ -9,6 +9,7 @@ namespace AkkaKv.Sentinel.State;
 /// held, or be the only one that knows an older process. The level never falls, so every node adopts the highest that it hears or finds in a catalog.
 /// A replaced router cannot be told from a stopped one, so a silent router or spare is forgotten after an hour; otherwise the level would never rise.
 /// A new cluster begins at the highest level, unless the level is held, an older program has joined, or a voter is more than 6 s late.
+/// Level 1 cannot be held, because no program that lacks the next one can join. The cluster leaves it when all voters run, which its first catalog needs.
 /// Time is monotonic milliseconds.
 /// </remarks>
 /// <param name="otherVoters">The names of the other declared voters, by id, without Redis Sentinels.</param>
@@ -79,23 +80,28 @@ public sealed class FeatureLevelAgreement(IReadOnlyDictionary<string, string> ot
         : masters.FirstOrDefault(master => master.OlderNode is not null) is { } shard ? $"waits for the data node {shard.OlderNode} to run this release"
         : OlderProcesses is [var older, ..]
             ? $"waits for the process with the cluster address {older} to run this release; if it was replaced, see SENTINEL FORGET-PROCESS"
-        : otherVoters.FirstOrDefault(voter => !IsHeard(voter.Key, now)).Value is { } silent ? $"waits for the sentinel {silent}"
+        : FindCatalogObstacle(knowsCluster, now);
+
+    /// <summary>The part of <see cref="FindObstacle"/> that also keeps a cluster from its first catalog.</summary>
+    public string? FindCatalogObstacle(bool knowsCluster, long now) =>
+        otherVoters.FirstOrDefault(voter => !IsHeard(voter.Key, now)).Value is { } silent ? $"waits for the sentinel {silent}"
         : !knowsCluster || now - startedAt < AnnouncedWithinMs ? "waits for the cluster to form"
         : null;
 
     /// <summary>
-    /// Whether an obstacle is here to stay. One that outlasts the start may be a stopped older program, unless the cluster is so new that it has no id.
+    /// Whether an obstacle to the first catalog is here to stay. One that outlasts the start is, unless the cluster is so new that it has no id.
     /// Such a cluster gets one only with all its voters, so a majority does not wait long for the rest. Call it at least every second.
     /// </summary>
     public bool IsLasting(bool hasClusterId, long now)
     {
         var silent = otherVoters.Keys.Count(id => !IsHeard(id, now));
         _incompleteSince = silent > 0 && silent * 2 <= otherVoters.Count ? _incompleteSince ?? now : null;
-        return isHeld || _olderHeardAt.Count > 0 || (hasClusterId ? now - startedAt >= AnnouncedWithinMs : now - _incompleteSince >= VotersWaitMs);
+        return hasClusterId ? now - startedAt >= AnnouncedWithinMs : now - _incompleteSince >= VotersWaitMs;
     }
 
-    /// <summary>Whether all other sentinels that run are ready. The level rises if this one is ready too.</summary>
-    public bool AreOthersReady(long now) => _sentinels.All(other => other.Value.ReadyLevel >= FeatureLevels.Supported || !IsHeard(other.Key, now));
+    /// <summary>The highest level for which this sentinel and all others that run are ready.</summary>
+    public int FindAgreedLevel(int readyLevel, long now) =>
+        _sentinels.Where(other => IsHeard(other.Key, now)).Select(other => other.Value.ReadyLevel).Append(readyLevel).Min();
 
     private bool IsHeard(string id, long now) => _sentinels.TryGetValue(id, out var heard) && now - heard.At < AnnouncedWithinMs;
 }

@@ -1,16 +1,13 @@
 namespace AkkaKv.EndToEnd.Tests.Released;
 
-/// <summary>A test that runs the programs which <c>tests/build-released</c> publishes.</summary>
+/// <summary>A test that runs the program which <c>tests/build-released</c> publishes.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 internal sealed class RequiresReleasesFactAttribute : FactAttribute
 {
     public RequiresReleasesFactAttribute() => Skip = LastRelease.Length == 0 || !OperatingSystem.IsLinux()
-        ? "needs Linux and the last releases: run tests/build-released, and set RELEASED_PROGRAM"
+        ? "needs Linux and the last release: run tests/build-released, and set RELEASED_PROGRAM"
         : null;
 
     /// <summary>The program of e796840, which has feature level 2.</summary>
     public static string LastRelease => Environment.GetEnvironmentVariable("RELEASED_PROGRAM") ?? "";
-
-    /// <summary>The program of f12ec17, which has feature level 1.</summary>
-    public static string ReleaseOfLevel1 => $"{Path.GetDirectoryName(LastRelease)}-f12ec17/akkakv";
 }

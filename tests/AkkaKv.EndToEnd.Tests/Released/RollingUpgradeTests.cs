@@ -1,14 +1,14 @@
 using AkkaKv.EndToEnd.Tests.Harness;
-using AkkaKv.Slots;
 
 namespace AkkaKv.EndToEnd.Tests.Released;
 
 /// <summary>
-/// Upgrades a cluster that runs f12ec17 (two shards with quorum writes) one process at a time, while clients increment counters through the router.
+/// Upgrades a cluster of the last release (two shards with a quorum) one process at a time, while clients increment counters through the router.
 /// </summary>
+[Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
 public sealed class RollingUpgradeTests : IAsyncLifetime
 {
-    private static readonly string ReleasedProgram = RequiresReleasesFactAttribute.ReleaseOfLevel1;
+    private static readonly string ReleasedProgram = RequiresReleasesFactAttribute.LastRelease;
 
     private readonly List<TestProcess> _upgraded = [];
     private readonly Dictionary<int, TestProcess> _running = [];
@@ -23,6 +23,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
         // over its role first.
         _cluster = await LocalCluster.StartShardsAsync(ReleasedProgram, shards: 2, replicas: 2, "--set", "akkakv.sentinel.master-defaults.down-after=3s");
         _routerPort = _cluster.RouterPort;
+        await AwaitStatusAsync("level 2");
         await _clients.UseAsync(_routerPort);
         await _clients.AssertProgressAsync("the start");
     }
@@ -39,7 +40,6 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
     {
         await UpgradeSentinelsAsync();
         await UpgradeShardAsync(0);
-        await MoveDocumentToOldShardAsync();
         await MoveSlotsBothWaysAsync();
         await UpgradeShardAsync(1);
         await UpgradeRouterAsync();
@@ -50,19 +50,6 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
     }
 
     [RequiresReleasesFact]
-    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
-    public async Task The_opposite_order_works_too()
-    {
-        await UpgradeRouterAsync();
-        await UpgradeShardAsync(1);
-        await MoveSlotsBothWaysAsync();
-        await UpgradeShardAsync(0);
-        await UpgradeSentinelsAsync();
-        await AssertUpgradedClusterSurvivesAsync();
-    }
-
-    [RequiresReleasesFact]
-    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task An_upgrade_is_rolled_back_while_the_feature_level_is_held()
     {
         await UpgradeRouterAsync();
@@ -70,7 +57,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
         await UpgradeShardAsync(0);
         await UpgradeShardAsync(1);
         await MoveSlotsBothWaysAsync();
-        await AwaitStatusAsync("level 1; held");
+        await AwaitStatusAsync("level 2; held");
 
         _isRollingBack = true;
         await UpgradeRouterAsync();
@@ -92,7 +79,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
     private async Task ForgetOldRouterAsync()
     {
         var address = $"127.0.0.1:{_cluster.RouterPort + Server.Local.LocalClusterOptions.RemotingOffset}";
-        await AwaitStatusAsync($"level 1; waits for the process with the cluster address {address}");
+        await AwaitStatusAsync($"level 2; waits for the process with the cluster address {address}");
         foreach (var port in _cluster.SentinelPorts)
         {
             await Eventually.TrueAsync($"{port} forgetting the router", async () =>
@@ -112,7 +99,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
         {
             await StopAsync(port);
             var (code, output) = await TestProcess.RunAsync(ReleasedProgram, "node", _cluster.ConfigurationFile(port));
-            Assert.True(code != 0 && output.Contains("it has format ", StringComparison.Ordinal), output);
+            Assert.True(code != 0 && output.Contains("supports only level 2", StringComparison.Ordinal), output);
             Launch(port, "node", _cluster.ConfigurationFile(port));
             await WaitUntilReadyAsync(port + Server.Local.LocalClusterOptions.HttpOffset);
         }
@@ -189,15 +176,6 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
             Assert.True(code == 0, output);
             await _clients.AssertProgressAsync($"the move of slots {slots}");
         }
-    }
-
-    private async Task MoveDocumentToOldShardAsync()
-    {
-        var master = await MasterOfAsync(0);
-        await RespConnection.OnceAsync(master, "JSON.SET", "b", "$", "[1]");
-        var (code, output) = await TestProcess.RunAsync(TestProcess.Program, "cluster", "move", $"127.0.0.1:{await MasterOfAsync(1)}", $"{KeySlot.Of("b"u8)}");
-        Assert.True(code == 0, output);
-        Assert.Equal("[1]", (await RespConnection.OnceAsync(_routerPort, "JSON.GET", "b")).Text);
     }
 
     /// <summary>The state written by the old and the new processes must be enough for a failover in each shard.</summary>

@@ -64,7 +64,7 @@ internal sealed class TemporarySourceTree : IDisposable
             File.WriteAllText(originals.Keep(PathOf(change.File)), change.Apply(File.ReadAllText(PathOf(change.File))));
         }
 
-        foreach (var project in mutant.Changes.Select(change => ProjectOf(change.File)).Distinct())
+        foreach (var project in mutant.Changes.Select(change => change.File.Split('/')[1]).Distinct())
         {
             await BuildAsync($"src/{project}", "--no-restore", "--no-dependencies");
             var assembly = project == "AkkaKv.Server" ? "akkakv.dll" : $"{project}.dll";
@@ -105,9 +105,6 @@ internal sealed class TemporarySourceTree : IDisposable
 
     /// <inheritdoc/>
     public void Dispose() => _directory.Delete(recursive: true);
-
-    /// <summary>The files below <c>src/Upgrade</c> are compiled into the project that their folder names.</summary>
-    private static string ProjectOf(string file) => file.Split('/') is var parts && parts[1] == "Upgrade" ? $"AkkaKv.{parts[2]}" : parts[1];
 
     private string PathOf(string file) => Path.Combine(_directory.FullName, file);
 

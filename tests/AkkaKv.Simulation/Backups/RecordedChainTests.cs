@@ -144,7 +144,7 @@ public sealed class RecordedChainTests(ITestOutputHelper output) : BackupRecorde
     public void A_password_that_is_set_through_a_router_is_not_recorded()
     {
         // Only a cluster without a catalog has settings in its replication stream.
-        Start(SingleServer with { Routers = 1, SentinelTuning = ["sentinel.hold-feature-level=on"] });
+        StartWithoutCatalog(SingleServer with { Routers = 1 });
         Follow();
 
         Assert.Equal("OK", Ask(Router, "CONFIG", "SET", "maxmemory-samples", "7", "requirepass", "sesame"));

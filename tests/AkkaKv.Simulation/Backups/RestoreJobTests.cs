@@ -113,7 +113,7 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : RestoreJobTestBa
     [Fact]
     public void A_restore_waits_for_its_target_and_says_that_users_are_unsaved_without_an_ACL_file()
     {
-        Start(SingleServer with { SentinelTuning = ["sentinel.hold-feature-level=on"] });
+        StartWithoutCatalog(SingleServer);
         Do(World, "ACL SETUSER app on nopass +get");
         Create();
         Do(World, "ACL DELUSER app");

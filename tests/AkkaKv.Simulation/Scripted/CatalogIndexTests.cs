@@ -269,55 +269,6 @@ public sealed class CatalogIndexTests(ITestOutputHelper output) : CatalogTestBas
     }
 
     [Fact]
-    public void Indexes_from_before_the_level_has_risen_are_imported_and_a_difference_is_logged()
-    {
-        Start(TwoShards with { SentinelTuning = ["sentinel.hold-feature-level=on"], HasQuorum = false, NodesPerShard = 1 });
-        AwaitReply("OK", Router, Create.Split(' '));
-        Order(Router, "FT.ALIASADD current idx", "FT.CREATE dropped SCHEMA f TAG", "FT.DROPINDEX dropped");
-        var routed = Connect(MasterOf("shard2"));
-        Assert.Equal("OK", Ask(routed, "CLIENT", "ROUTED", "12345"));
-        Ask(routed, "FT.CREATE", "partly", "SCHEMA", "f", "TAG");
-        var lacking = MasterOf("shard1");
-
-        SimulatedHost[] sentinels = [.. World.SentinelHosts];
-        Kill(sentinels);
-        Array.ForEach(sentinels, sentinel => sentinel.Tuning = ["sentinel.hold-feature-level=off"]);
-        Restart(sentinels);
-        AwaitLog(lacking, "This shard lacked the search index or alias partly");
-        World.Run(2_000);
-        SimulatedHost[] nodes = [.. World.DataHosts];
-        Kill(nodes);
-        Array.ForEach(nodes, node => node.Wipe());
-        Restart(nodes);
-        AwaitOrder();
-
-        AwaitNames("idx partly");
-        Assert.Equal("0", Count("current"));
-    }
-
-    [Fact]
-    public void No_change_is_lost_while_the_level_rises()
-    {
-        Start(TwoShards with { SentinelTuning = ["sentinel.hold-feature-level=on"] });
-        AwaitReply("OK", Router, Create.Split(' '));
-        foreach (var sentinel in World.SentinelHosts.ToList())
-        {
-            sentinel.Tuning = ["sentinel.hold-feature-level=off"];
-            Kill(sentinel);
-            Restart(sentinel);
-        }
-
-        var fields = 1;
-        for (var endMs = World.Queue.NowMs + 10_000; World.Queue.NowMs < endMs && fields < 1_000; World.Run(10))
-        {
-            Order(Router, $"FT.ALTER idx SCHEMA ADD f{fields++} TAG");
-        }
-
-        AwaitFeatureLevel();
-        Assert.Equal(fields, Call(Router, "FT.INFO", "idx")[7].Items.Count);
-    }
-
-    [Fact]
     public void A_temporary_index_gets_its_whole_time_after_a_failover_and_then_leaves_the_catalog()
     {
         StartWithCatalog(TwoShards with { Shards = 1 });

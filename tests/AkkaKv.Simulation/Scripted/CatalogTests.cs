@@ -422,34 +422,4 @@ public sealed class CatalogTests(ITestOutputHelper output) : CatalogTestBase(out
         replica.Hardware.IsDiskStalled = false;
         Await("the replica's file", () => ReadFile(replica, PathOf(replica, "catalog")).Contains(Setting, StringComparison.Ordinal));
     }
-
-    [Fact]
-    public void Changes_made_while_the_level_was_held_are_imported_and_a_deletion_wins()
-    {
-        Start(TwoShards with { SentinelTuning = ["sentinel.hold-feature-level=on"], AppendFsync = "always" });
-        Order(Router, "ACL SETUSER kept on >word", "ACL SETUSER disputed on >word", $"CONFIG SET {Setting} 7");
-        var routed = Connect(MasterOf("shard2"));
-        Assert.Equal("OK", Ask(routed, "CLIENT", "ROUTED", "12345"));
-        Ask(routed, "ACL", "DELUSER", "disputed");
-        Assert.Equal("lib", Ask(MasterOf("shard1"), "FUNCTION", "LOAD", Library("lib", 1)));
-        Assert.Equal("lib", Ask(MasterOf("shard2"), "FUNCTION", "LOAD", Library("lib", 2)));
-        var differs = false;
-        World.Logged += (_, line) => differs |= line.Contains("disagreed about the function library lib", StringComparison.Ordinal);
-        List<string> needless = [];
-        World.Logged += (_, line) => needless.AddRange(line.Contains("disagreed about the user kept", StringComparison.Ordinal) ? [line] : []);
-
-        SimulatedHost[] sentinels = [.. World.SentinelHosts];
-        Kill(sentinels);
-        Array.ForEach(sentinels, sentinel => sentinel.Tuning = ["sentinel.hold-feature-level=off"]);
-        Restart(sentinels);
-        AwaitFeatureLevel();
-        AwaitLog(MasterOf("shard1"), "disagreed about the user disputed");
-        Await("the warning about the library", () => differs);
-        World.Run(2_000);
-        Assert.Empty(needless);
-        RestartAll();
-
-        Assert.All(World.DataHosts, node =>
-            Assert.Equal(("7", true, false), (ValueAt(node), Accepts(node, "kept", "word"), Accepts(node, "disputed", "word"))));
-    }
 }

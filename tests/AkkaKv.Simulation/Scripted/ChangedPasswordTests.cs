@@ -39,15 +39,14 @@ public sealed class ChangedPasswordTests(ITestOutputHelper output) : PasswordCha
     }
 
     [Theory]
-    [InlineData(false, "off")]
-    [InlineData(true, "off")]
-    [InlineData(false, "on")]
-    [InlineData(true, "on")]
-    public void A_node_with_a_changed_password_takes_only_the_other_rules_from_its_master(bool hasShards, string holdsLevel)
+    [InlineData(false, true)]
+    [InlineData(true, true)]
+    [InlineData(false, false)]
+    public void A_node_with_a_changed_password_takes_only_the_other_rules_from_its_master(bool hasShards, bool hasCatalog)
     {
         Configure(Old, $"gateway.users.app.rules=on >{Old}");
         var layout = hasShards ? DataNodeLayout.DeclaredShards : DataNodeLayout.OneMaster;
-        StartWithOldPassword(new() { Layout = layout, HasQuorum = false, Sentinels = 1, SentinelTuning = [$"sentinel.hold-feature-level={holdsLevel}"] });
+        StartWithOldPassword(new() { Layout = layout, HasQuorum = false, Sentinels = hasCatalog ? 1 : 3 }, hasCatalog);
         Order(Router, $"CONFIG SET requirepass {Old} masterauth {Old}", $"ACL SETUSER default >{New} >{Leaked}", $"ACL SETUSER app >{Leaked} +echo");
         var (unchanged, changed) = (Node(2), Node(3));
 

@@ -87,7 +87,7 @@ public sealed class FeatureLevelTests(ITestOutputHelper output) : ScriptedTestBa
 
         Assert.Equal("OK", Ask(Router, "ACL", "SETUSER", "other"));
         Assert.Equal("OK", Ask(Router, "TS.CREATE", "series"));
-        AssertLevelStays(FeatureLevels.Catalog);
+        AssertLevelStays();
 
         Release([Sentinel]);
         Await("the level on all disks", () => all.All(HasRisen), timeoutMs: 15_000);
@@ -121,13 +121,13 @@ public sealed class FeatureLevelTests(ITestOutputHelper output) : ScriptedTestBa
     }
 
     [Fact]
-    public void While_the_level_is_held_a_master_needs_its_lease()
+    public void Without_a_level_a_master_needs_its_lease()
     {
-        Start(Held);
+        StartWithoutCatalog(new());
         var master = Master;
-        AssertLevelStays();
+        Assert.Equal("OK", Ask(master, "SET", "key", "value"));
 
-        Kill([.. World.SentinelHosts]);
+        Kill([.. World.SentinelHosts.SkipLast(1)]);
         World.Run(3_000);
         Assert.StartsWith("READONLY", Ask(master, "SET", "key", "value"));
     }
@@ -162,9 +162,9 @@ public sealed class FeatureLevelTests(ITestOutputHelper output) : ScriptedTestBa
         return all;
     }
 
-    private void AssertLevelStays(int level = FeatureLevels.Initial)
+    private void AssertLevelStays()
     {
         World.Run(15_000);
-        Assert.All(World.DataHosts.Union(World.SentinelHosts), host => Assert.Contains($"\"format\": {level}", ReadFile(host, PathOf(host, "cluster.json"))));
+        Assert.All(World.DataHosts.Union(World.SentinelHosts), host => Assert.Contains("\"format\": 2", ReadFile(host, PathOf(host, "cluster.json"))));
     }
 }

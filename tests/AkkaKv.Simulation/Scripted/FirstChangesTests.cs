@@ -6,8 +6,6 @@ namespace AkkaKv.Simulation.Scripted;
 /// <summary>Changes of users, settings, functions and indexes that arrive before the cluster has its catalog.</summary>
 public sealed class FirstChangesTests(ITestOutputHelper output) : CatalogTestBase(output)
 {
-    private static readonly string[] Held = ["sentinel.hold-feature-level=on"];
-
     [Theory]
     [InlineData(false, false)]
     [InlineData(false, true)]
@@ -149,50 +147,22 @@ public sealed class FirstChangesTests(ITestOutputHelper output) : CatalogTestBas
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_change_waits_for_the_catalog_after_a_start_with_the_directories_of_the_first_level(bool hasShards)
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void A_new_cluster_whose_level_any_voter_holds_begins_with_a_catalog(int number)
     {
-        Start((hasShards ? TwoShards : new()) with { SentinelTuning = Held, AppendFsync = "always" });
-        SimulatedHost[] all = [.. World.Hosts.Where(host => host.Process is not null)];
-        Kill(all);
-        Array.ForEach([.. World.SentinelHosts], sentinel => sentinel.Tuning = ["sentinel.hold-feature-level=off"]);
-        Restart(all);
+        Launch(new());
+        var voter = World.SentinelHosts.ElementAt(number);
+        Kill(voter);
+        voter.Tuning = ["sentinel.hold-feature-level=on"];
+        Restart(voter);
         AwaitReply("PONG", Router, "PING");
         Order(Router, "ACL SETUSER early on >word");
-
         AssertStored("early");
-    }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_change_does_not_wait_for_a_level_that_is_held(bool hasShards)
-    {
-        Launch((hasShards ? TwoShards : new()) with { SentinelTuning = Held });
-        AwaitReply("PONG", Router, "PING");
-        Order(Router, $"CONFIG SET {Setting} 7");
-
-        Await("the value at all nodes", () => World.DataHosts.All(node => ValueAt(node) == "7"));
-        AwaitClusterId();
-        Assert.All(World.DataHosts, node => Assert.Equal("1", Info(node, "replication", "feature_level")));
-    }
-
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_waiting_change_is_made_without_the_catalog_if_a_stopped_node_keeps_the_level_back(bool hasShards)
-    {
-        Start((hasShards ? TwoShards : new()) with { SentinelTuning = Held });
-        var replica = World.DataHosts.First(node => Info(node, "replication", "role") == "slave");
-        SimulatedHost[] sentinels = [.. World.SentinelHosts];
-        Kill([replica, .. sentinels]);
-        Array.ForEach(sentinels, sentinel => sentinel.Tuning = ["sentinel.hold-feature-level=off"]);
-        Restart(sentinels);
-        World.Run(2_000);
-        Order(Router, $"CONFIG SET {Setting} 7");
-
-        Await("the value at all nodes", () => World.DataHosts.Except([replica]).All(node => ValueAt(node) == "7"));
+        World.Run(5_000);
+        Assert.All(World.DataHosts, node => Assert.Equal("2", Info(node, "replication", "feature_level")));
     }
 
     private void LaunchUntilRouted(ClusterOptions options)

@@ -90,17 +90,11 @@ public sealed class IndexDefinitionTests(ITestOutputHelper output) : ScriptedTes
         AwaitDefined(Master);
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_shard_that_had_no_slots_has_the_definitions_of_the_source_when_it_serves_again(bool hasCatalog)
+    [Fact]
+    public void A_shard_that_had_no_slots_has_the_definitions_of_the_source_when_it_serves_again()
     {
-        string[] tuning = hasCatalog ? [] : ["sentinel.hold-feature-level=on"];
-        Start(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2, AppendFsync = null, DownAfterMs = 30_000, SentinelTuning = tuning });
-        if (hasCatalog)
-        {
-            AwaitFeatureLevel();
-        }
+        Start(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2, AppendFsync = null, DownAfterMs = 30_000 });
+        AwaitFeatureLevel();
 
         var (source, target) = (MasterOf("shard1"), MasterOf("shard2"));
         Assert.All(World.SentinelHosts, sentinel => Assert.Equal("OK", Ask(sentinel, "SENTINEL", "CONFIG", "SET", "balance", "no")));
@@ -108,7 +102,7 @@ public sealed class IndexDefinitionTests(ITestOutputHelper output) : ScriptedTes
         BeginMove(target, source);
         AwaitReply("OK", source, "SET", "a", "1");
         Do(Router, "FT.DROPINDEX stale", "FT.CREATE early PREFIX 1 none: SCHEMA f TAG");
-        Assert.Equal(hasCatalog ? "early" : "stale", Names(target));
+        Assert.Equal("early", Names(target));
         Call(source, ["MSET", .. Enumerable.Range(0, 40_000).Select(number => $"{{a}}{number}")]);
 
         // Change the index definitions while a slot move is copying the keys.

@@ -30,7 +30,7 @@ public abstract class PasswordChangeTestBase(ITestOutputHelper output) : Scripte
         static string[] User(string port) => [$"{port}.users.app.rules=on ~* +@all", $"{port}.users.app.password-file={PasswordFile}"];
     }
 
-    private protected void StartWithOldPassword(ClusterOptions options)
+    private protected void StartWithOldPassword(ClusterOptions options, bool hasCatalog = true)
     {
         _sentinel.AddRange(options.SentinelTuning);
         Launch(options with { DataTuning = _data, SentinelTuning = _sentinel });
@@ -42,6 +42,12 @@ public abstract class PasswordChangeTestBase(ITestOutputHelper output) : Scripte
         }
 
         World.ClientPassword = Old;
+        if (!hasCatalog)
+        {
+            FormWithoutLastVoter();
+            return;
+        }
+
         AwaitOrder();
         AwaitClusterId();
     }

@@ -12,23 +12,6 @@ public sealed class RestartedShardTests(ITestOutputHelper output) : ScriptedTest
     private static readonly ClusterOptions TwoNodes = new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2, NodesPerShard = 1, HasQuorum = false };
 
     [Fact]
-    public void A_restarted_shard_fetches_the_users_even_if_it_reaches_the_other_shard_late()
-    {
-        Start(TwoNodes with { SentinelTuning = ["sentinel.hold-feature-level=on"] });
-        Assert.Equal("OK", Ask(Router, "ACL", "SETUSER", "worker", "on", ">secret", "+@all"));
-        Links.FirewallRule[] cut = [new(Node(1).Address, Node(2).Address, SimulatedClusterTopology.ClusterPort, Links.PacketDeliveryOutcome.Dropped)];
-
-        Kill(Node(1));
-        World.Run(10_000);
-        World.Fabric.Add(cut);
-        Restart(Node(1));
-        World.Run(20_000);
-        World.Fabric.Remove(cut);
-
-        AwaitReply("OK", Node(1), "AUTH", "worker", "secret");
-    }
-
-    [Fact]
     public void A_client_admitted_by_a_shard_without_a_password_cannot_read_from_a_protected_shard()
     {
         Start(TwoNodes);

@@ -5,11 +5,9 @@ using Xunit.Abstractions;
 namespace AkkaKv.Simulation.Scripted;
 
 /// <summary>Tests which nodes get the users and settings that survived a restart of all processes because CONFIG REWRITE had saved them.</summary>
-public class SavedClusterSettingsTests(ITestOutputHelper output) : ScriptedTestBase(output)
+public sealed class SavedClusterSettingsTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     private readonly List<string> _configuration = ["gateway.users.app.rules=on >secret +get", "gateway.users.retired.rules=on >secret +get"];
-
-    private protected virtual string[] SentinelTuning => [];
 
     [Theory]
     [InlineData(false)]
@@ -90,7 +88,7 @@ public class SavedClusterSettingsTests(ITestOutputHelper output) : ScriptedTestB
     [Fact]
     public void A_value_saved_on_the_master_alone_does_not_reach_replicas_that_restart()
     {
-        Start(new() { Layout = DataNodeLayout.FoundShards, SentinelTuning = SentinelTuning });
+        Start(new() { Layout = DataNodeLayout.FoundShards });
         var master = MasterOf("shard1");
         Order(master, "CONFIG SET lfu-log-factor 9", "CONFIG REWRITE");
 
@@ -102,7 +100,7 @@ public class SavedClusterSettingsTests(ITestOutputHelper output) : ScriptedTestB
 
     private void StartWithSavedValues(int shards, DataNodeLayout layout = DataNodeLayout.FoundShards, bool restarts = true)
     {
-        Start(new() { Layout = layout, Shards = shards, DataTuning = _configuration, SentinelTuning = SentinelTuning });
+        Start(new() { Layout = layout, Shards = shards, DataTuning = _configuration });
         AwaitLog(Sentinel, shards == 2 ? "shard2 8192-16383" : "shard1 0-16383");
         Order(Router, "ACL SETUSER rt on >secret ~* +get", "CONFIG SET lfu-log-factor 9 slowlog-max-len 77");
         Assert.Equal(1, Call(Router, "ACL", "DELUSER", "retired").Integer);
@@ -138,10 +136,4 @@ public class SavedClusterSettingsTests(ITestOutputHelper output) : ScriptedTestB
 
     private void Order(SimulatedHost host, params string[] commands) =>
         Assert.All(commands, command => Assert.Equal("OK", Ask(host, command.Split(' '))));
-}
-
-/// <summary>The same in a cluster without a catalog.</summary>
-public sealed class HeldLevelSavedClusterSettingsTests(ITestOutputHelper output) : SavedClusterSettingsTests(output)
-{
-    private protected override string[] SentinelTuning => ["sentinel.hold-feature-level=on"];
 }

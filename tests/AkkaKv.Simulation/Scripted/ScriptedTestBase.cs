@@ -121,6 +121,20 @@ public abstract class ScriptedTestBase(ITestOutputHelper output) : IDisposable
     private protected void AwaitClusterId(ClusterSimulation? cluster = null) =>
         Await("the cluster id at all data nodes", () => (cluster ?? World).DataHosts.All(node => ClusterIds.IsId(Info(node, "replication", "cluster_id"))));
 
+    /// <summary>Starts a cluster without shards whose third voter never runs, so that it gets no id, no feature level and no catalog.</summary>
+    private protected void StartWithoutCatalog(ClusterOptions options)
+    {
+        Launch(options with { Sentinels = 3 });
+        FormWithoutLastVoter();
+    }
+
+    /// <summary>Lets a cluster that was just launched run until its sentinels have stopped waiting for the last of them.</summary>
+    private protected void FormWithoutLastVoter()
+    {
+        Kill(World.SentinelHosts.Last());
+        World.Run(15_000);
+    }
+
     /// <summary>Waits until all data nodes have stored the newest feature level.</summary>
     private protected void AwaitFeatureLevel() =>
         Await("the feature level", () => World.DataHosts.All(node => Info(node, "replication", "feature_level") == $"{FeatureLevels.Supported}"));

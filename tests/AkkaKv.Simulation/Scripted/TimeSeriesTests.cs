@@ -64,12 +64,4 @@ public sealed class TimeSeriesTests(ITestOutputHelper output) : ExactlyOnceTestB
 
         Assert.Equal("20 0 1 10 6 {a}s", Send(client, "TS.ADD {a}s 20 8 | TS.RANGE {a}d - + | TS.QUERYINDEX k=v"));
     }
-
-    [Fact]
-    public void No_series_is_created_while_the_feature_level_is_held()
-    {
-        Start(new() { SentinelTuning = ["sentinel.hold-feature-level=on"] });
-        AwaitClusterId();
-        Assert.Contains("need feature level 2", Ask(Master, "TS.ADD", "s", "1", "1"), StringComparison.Ordinal);
-    }
 }

@@ -12,7 +12,7 @@ internal static class ReplyClassifier
 
     private static readonly string[] Refusals =
         ["TRYAGAIN ", "NOQUORUM ", "READONLY ", "NOREPLICAS ", "LOADING ", "MISCONF ", "CLUSTERDOWN ", "MASTERDOWN ", "OOM ", "BUSY ", "EXECABORT ",
-            "UNBLOCKED force ", "NOSCRIPT ", NoFunction, "ERR Time series need feature level", "ERR Arrays need feature level"];
+            "UNBLOCKED force ", "NOSCRIPT ", NoFunction];
 
     /// <summary>
     /// Classifies a request's outcome from the replies to its commands. An error that is not a known refusal or unknown-outcome error is treated as the

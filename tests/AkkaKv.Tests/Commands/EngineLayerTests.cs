@@ -15,14 +15,12 @@ public sealed class EngineLayerTests
         ["Effects"],
         ["Storage"],
         ["Execution", "Access", nameof(CommandContext), nameof(CommandHandler), nameof(CommandHandlerTable)],
-        ["Scripts", "ScriptsAsCommands"],
-        ["Results", "Catalog", "Ownership", "Placement", "Eviction", "Upgrade"],
+        ["Scripts"],
+        ["Results", "Catalog", "Ownership", "Placement", "Eviction"],
         ["Checks"],
         ["CrossShard"],
         ["Dispatch", "Maintenance"],
-
-        // The gate sends requests to the whole engine, as a client does.
-        [nameof(CommandEngine), "StartupSettingsSyncGate"],
+        [nameof(CommandEngine)],
     ];
 
     private static readonly Type[] Types = CodeReferences.TypesOf(typeof(CommandEngine).Assembly);

@@ -118,7 +118,7 @@ public sealed class RecordedResultTests : IDisposable
     public void Damaged_replies_count_as_an_error_on_a_replica()
     {
         var record = new LinkResultsRecord(_registration, LinkId, 0, 2, [5, 1]).ToRecord();
-        _replica.Engine.Execute(_stream.Session, StreamRecords.Encode(record, FeatureLevels.RequestResults).View, _replica.NowMs);
+        _replica.Engine.Execute(_stream.Session, StreamRecords.Encode(record).View, _replica.NowMs);
 
         Assert.Equal(1, _stream.Session.Reply.ErrorCount);
     }

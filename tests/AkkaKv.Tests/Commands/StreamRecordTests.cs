@@ -126,7 +126,7 @@ public sealed class StreamRecordTests : IDisposable
         Assert.Empty(target.Engine.Definitions.GetRecords());
 
         var tooLong = new KeyAttributes { Keys = ByteString.CopyFromUtf8("a"), KeyLengths = { uint.MaxValue, 2 }, Flags = { 0, 0 }, AccessClocks = { 0, 0 } };
-        OwnedRequestArguments attributes = StreamRecords.Encode(new() { KeyAttributes = tooLong }, FeatureLevels.StreamRecords);
+        OwnedRequestArguments attributes = StreamRecords.Encode(new() { KeyAttributes = tooLong });
         Assert.Equal("(error) ERR Malformed key attributes", import.Ask("REPLCONF", "capa", Encoding.Latin1.GetString(attributes.View[2])));
     }
 
@@ -137,8 +137,7 @@ public sealed class StreamRecordTests : IDisposable
         {
             var random = new Random(seed);
             StreamRecord record = RandomRecord(random);
-            bool hasPreviousForm = record is { QuorumMark: not null } or { Flush: not null } or { HasSlotMove: true };
-            Assert.True(StreamRecords.TryDecode(StreamRecords.Encode(record, hasPreviousForm ? random.Next(1, 3) : 2).View, out StreamRecord? read));
+            Assert.True(StreamRecords.TryDecode(StreamRecords.Encode(record).View, out StreamRecord? read));
             Assert.Equal(record, read);
 
             byte[] payload = record.ToByteArray();

@@ -2,16 +2,11 @@ using System.Collections.Immutable;
 using System.Reflection;
 using System.Runtime.Serialization;
 using System.Text.Json;
-using Akka.Actor;
-using Akka.Serialization;
 using AkkaKv.Actors.Messages;
-using AkkaKv.Actors.Upgrade;
 using AkkaKv.Cluster;
 using AkkaKv.Cluster.Catalog;
 using AkkaKv.Cluster.Consensus;
 using AkkaKv.Cluster.Machines;
-using AkkaKv.Cluster.Upgrade;
-using AkkaKv.Protocol;
 using AkkaKv.Sentinel.Messages;
 using AkkaKv.Slots;
 using AkkaKv.Tests.Support;
@@ -29,7 +24,7 @@ public sealed class MessageSerializerTests
     [
         .. typeof(NodeMessage).Assembly.GetTypes().Concat(typeof(PeerMessage).Assembly.GetTypes())
             .Select(type => type is { IsGenericTypeDefinition: true, BaseType.Name: "ConsensusMessage`1" } ? type.MakeGenericType(typeof(SlotMap)) : type)
-            .Where(type => !type.IsAbstract && Kinds.Any(type.IsAssignableTo) && type != typeof(ClusterSettingsReply)),
+            .Where(type => !type.IsAbstract && Kinds.Any(type.IsAssignableTo)),
     ];
 
     private static IEnumerable<object> Examples =>
@@ -92,23 +87,10 @@ public sealed class MessageSerializerTests
     }
 
     [Fact]
-    public void The_layouts_of_the_previous_release_are_written_until_the_feature_level_rises_and_lose_no_field()
+    public void Every_message_is_written_by_the_schema()
     {
         using var node = new TestNodeActorSystem();
-        var (serialization, state) = (node.Sys.Serialization, new RejoinState());
-        PreviousMessageLayouts.Follow((ExtendedActorSystem)node.Sys, state);
-        Assert.NotEqual(MessageSerializer.Id, serialization.FindSerializerForType(typeof(LeaseGrant)).Identifier);
-
-        // The voters have generations only above that level.
-        foreach (var message in Examples.Select(message => message is LeaseGrant grant ? grant with { Generation = 0 } : message))
-        {
-            var serializer = serialization.FindSerializerFor(message);
-            var read = serialization.Deserialize(serializer.ToBinary(message), serializer.Identifier, Serialization.ManifestFor(serializer, message));
-            Assert.Equal(Describe(message), Describe(read));
-        }
-
-        state.OnFeatureLevel!(FeatureLevels.MessageSchema);
-        Assert.All(Types, type => Assert.IsType<MessageSerializer>(serialization.FindSerializerForType(type)));
+        Assert.All(Types, type => Assert.IsType<MessageSerializer>(node.Sys.Serialization.FindSerializerForType(type)));
     }
 
     private static string Describe(object message) => message.GetType().Name + Convert.ToHexString(MessageSerializer.Write(message))

@@ -149,8 +149,7 @@ internal static class ArrayWriteCommands
     private static bool Fits(ulong start, int count) => start <= ulong.MaxValue - (ulong)count;
 
     /// <summary>Looks up a key that the command creates if it is missing.</summary>
-    private static bool TryFind(CommandContext context, out KeyValueEntry entry) =>
-        context.TryWrite(context.Args[1], DataType.Array, out entry) && (entry.Exists || context.RequireFeatureLevel(FeatureLevels.Arrays, "Arrays"));
+    private static bool TryFind(CommandContext context, out KeyValueEntry entry) => context.TryWrite(context.Args[1], DataType.Array, out entry);
 
     private static ArrayEditor Edit(CommandContext context, KeyValueEntry entry) => new(context.Database, context.Args[1], entry);
 

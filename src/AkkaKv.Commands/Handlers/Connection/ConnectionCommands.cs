@@ -2,13 +2,11 @@ using AkkaKv.Commands.Handlers.Keys;
 using AkkaKv.Engine.Access;
 using AkkaKv.Engine.Channels;
 using AkkaKv.Engine.Clients;
-using AkkaKv.Engine.Dispatch;
 using AkkaKv.Engine.Observers;
 using AkkaKv.Engine.Ownership;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Engine.Tracking;
 using AkkaKv.Keyspace;
-using AkkaKv.Persistence.Upgrade;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Connection;
@@ -22,12 +20,6 @@ internal sealed class ConnectionCommands(
         if (context.Args.Count > 2)
         {
             context.WrongArgumentCount();
-            return;
-        }
-
-        if (context.Session.Import is not null && context.Args.Count == 2 && PreviousKeyAttributes.IsBatch(context.Args[1]))
-        {
-            StreamRecordHandler.ApplyKeyAttributes(context, PreviousKeyAttributes.Read(context.Args[1]));
             return;
         }
 

@@ -42,8 +42,7 @@ internal static class SuggestionCommands
         }
 
         if (!context.TryWrite(args[1], ModuleTypes.Suggestions, out KeyValueEntry entry)
-            || !context.Require(DoubleReader.TryParse(args[3], out double score), "ERR invalid score"u8)
-            || !(entry.Exists || context.RequireFeatureLevel(FeatureLevels.SearchExtensions, "Suggestions")))
+            || !context.Require(DoubleReader.TryParse(args[3], out double score), "ERR invalid score"u8))
         {
             return;
         }

@@ -2,7 +2,6 @@ using AkkaKv.Definitions.Access;
 using AkkaKv.Engine.Access;
 using AkkaKv.Engine.Catalog;
 using AkkaKv.Engine.Host;
-using AkkaKv.Engine.Upgrade;
 
 namespace AkkaKv.Commands.Handlers.Server;
 

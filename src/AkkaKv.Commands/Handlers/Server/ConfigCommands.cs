@@ -5,7 +5,6 @@ using AkkaKv.Definitions.Parameters;
 using AkkaKv.Engine.Catalog;
 using AkkaKv.Engine.Eviction;
 using AkkaKv.Engine.Ownership;
-using AkkaKv.Engine.Upgrade;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Server;

@@ -11,7 +11,6 @@ using AkkaKv.Engine.Results;
 using AkkaKv.Engine.Scripts;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Engine.Storage;
-using AkkaKv.Engine.Upgrade;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Server;

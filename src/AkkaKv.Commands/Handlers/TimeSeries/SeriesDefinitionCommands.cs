@@ -98,8 +98,7 @@ internal static class SeriesDefinitionCommands
     private static bool TryReadNew(CommandContext context, int start, out SeriesSettings settings, out byte[]? labels)
     {
         settings = SeriesArguments.DefaultSettings(context);
-        return SeriesArguments.TryReadLabels(context, start, out labels) && SeriesArguments.TryReadSettings(context, start, ref settings)
-            && context.RequireFeatureLevel(FeatureLevels.TimeSeries, "Time series");
+        return SeriesArguments.TryReadLabels(context, start, out labels) && SeriesArguments.TryReadSettings(context, start, ref settings);
     }
 
     private static KeyValueEntry Store(CommandContext context, in SeriesSettings settings, byte[]? labels)

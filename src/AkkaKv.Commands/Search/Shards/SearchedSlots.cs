@@ -45,9 +45,6 @@ internal sealed class SearchedSlots
     public static SlotMap RequireAny(ClusterState cluster) =>
         cluster.HasSlots ? cluster.NewestMap! : throw new SearchException("TRYAGAIN A shard's master does not have its slots; no partial result is given");
 
-    /// <summary>Formats a list of hash slots for a shard's reply to a router.</summary>
-    public static string Describe(IEnumerable<SlotSpan> spans) => string.Join(' ', SlotRange.Join(spans.Select(span => span.Range)));
-
     /// <summary>
     /// Wraps a search query's steps so that the query fails as soon as a searched hash slot moves to another shard, because that slot's keys are then being
     /// removed.
@@ -62,7 +59,7 @@ internal sealed class SearchedSlots
         }
     }
 
-    public override string ToString() => Describe(_spans);
+    public override string ToString() => string.Join(' ', SlotRange.Join(_spans.Select(span => span.Range)));
 
     /// <summary>
     /// Throws if a hash slot that the query searches has moved to another shard. Each slot range records the slot map version that assigned it, so a range that

@@ -1,5 +1,4 @@
 using AkkaKv.Commands.Handlers.Search;
-using AkkaKv.Commands.Upgrade;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Cluster;
@@ -14,6 +13,9 @@ namespace AkkaKv.Commands.Search.Shards;
 /// </summary>
 internal static class ShardedIndexDefinitionCommands
 {
+    /// <summary>A router of e796840 that knows no level yet expects each shard to delete its documents, but the first would drop the index for all.</summary>
+    private const string RouterLacksLevel = "TRYAGAIN The router has not heard of the cluster's new feature level yet; nothing was executed";
+
     /// <summary>Wraps a handler that changes definitions, or throws a <see cref="AkkaKv.Search.SearchException"/>.</summary>
     public static CommandHandler Of(CommandHandler change)
     {
@@ -36,11 +38,6 @@ internal static class ShardedIndexDefinitionCommands
             }
             else
             {
-                if (isFromRouter && !context.Indexes.Agreed.IsOn)
-                {
-                    IndexChangeReceipt.WriteHead(context);
-                }
-
                 usual(context);
             }
         };
@@ -51,7 +48,7 @@ internal static class ShardedIndexDefinitionCommands
         ClusterState? cluster, bool hasCatalog, ClientSession session, CommandRow row, in RequestArguments request, bool isNested) =>
         cluster is not { OwnsAll: false } || IsInternal(session) ? null
         : !RoutedSearchRequests.IsFromRouter(session, row, request, isNested) ? RoutedSearchRequests.Refusal(row)
-        : hasCatalog ? IndexChangeReceipt.FindRefusal(row, request)
+        : hasCatalog && IndexDropRequest.DeletesDocuments(row, request) == true ? RouterLacksLevel
         : null;
 
     /// <summary>Whether a session replays a replication stream or a file, imports a slot move, or belongs to a restore.</summary>

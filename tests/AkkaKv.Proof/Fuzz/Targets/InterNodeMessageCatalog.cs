@@ -2,9 +2,6 @@ using Akka.Actor;
 using Akka.Configuration;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Messages;
-using AkkaKv.Cluster;
-using AkkaKv.Protocol;
-using AkkaKv.Sentinel.Messages;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
 
@@ -41,9 +38,8 @@ internal static class InterNodeMessageCatalog
     [
         (7001, "node-announcement/1"), (7001, "data-node-status/1"), (7001, "master-changed/1"),
         (7001, "sentinel-view-asked/1"), (7001, "sentinel-view/1"), (7001, "master-leaves/1"), (7001, "membership-asked/1"), (7001, "other-cluster/1"),
-        (7001, "node-announcement/2"), (7001, "shards-told/1"), (7001, "message-published/1"),
-        (7004, "slot-ballot-joined/1"), (7004, "slot-map-chosen/1"),
-        (7001, "members-reached/1"), (7001, "slot-map-asked/1"), (7001, "slot-map-recalled/1"), (7001, "settings-told/1"), (Hyperion, ""),
+        (7001, "node-announcement/2"), (7001, "members-reached/1"), (7002, "sentinel-hello/4"), (7002, "vote-request/2"), (7003, "lease-request/2"),
+        (7003, "lease-grant/2"), (Hyperion, ""),
         (MessageSerializer.Id, MessageSerializer.Version),
     ];
 
@@ -85,24 +81,4 @@ internal static class InterNodeMessageCatalog
         FieldType.Int64 or FieldType.SFixed64 => (long)random.Next(4),
         _ => (object)random.Next(-1, 4),
     };
-
-    /// <summary>Random examples of the messages that AkkaKv nodes send each other, with their manifests.</summary>
-    public static IEnumerable<(object Message, string Manifest)> Examples(Random random)
-    {
-        string text = new((char)random.Next(32, 500), random.Next(0, 50));
-        var address = new HostPort(random.Next(2) == 0 ? "127.0.0.1" : text, random.Next(65536));
-        yield return (new SentinelHello(
-            "mymaster", text, address, random.NextInt64(), address, random.NextInt64(), random.Next(2) == 0, text, random.Next(), FailoverPhase.Leading,
-            random.Next())
-        {
-            Replicas = new AddressSet([address, new HostPort(text, random.Next())]),
-        }, "sentinel-hello/3");
-        yield return (new ElectionCandidacyAnnouncement("mymaster", text), "candidacy-notice/1");
-        yield return (new VoteRequest("mymaster", text, random.NextInt64(), random.Next()), "vote-request/2");
-        yield return (new VoteReply("mymaster", text, random.Next(), text, random.NextInt64()), "vote-reply/1");
-        yield return (new ReplicaForgotten("mymaster", text, address), "replica-forgotten/1");
-        yield return (new LeaseRequest("mymaster", text, random.Next(), random.NextInt64(), address, random.Next(2) == 0), "lease-request/1");
-        yield return (new LeaseReturned("mymaster", text, random.Next()), "lease-returned/1");
-        yield return (new LeaseGrant("mymaster", text, random.Next(), random.NextInt64(), text, random.Next(), random.Next()), "lease-grant/1");
-    }
 }

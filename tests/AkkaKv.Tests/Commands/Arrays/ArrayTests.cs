@@ -174,15 +174,6 @@ public sealed class ArrayTests : IDisposable
             string.Join(' ', listener.Received().Select(message => message[2].Text.Split("__:")[1])));
     }
 
-    [Fact]
-    public void A_cluster_below_the_feature_level_creates_no_array()
-    {
-        _node.Replication.IsInCluster = true;
-        Assert.All((string[])["ARSET k 0 a", "ARMSET k 0 a", "ARINSERT k a", "ARRING k 1 a"], line => Assert.Contains("feature level 2", _node.Line(line)));
-        _node.Replication.FeatureLevel = FeatureLevels.Arrays;
-        Assert.Equal("(integer) 1", _node.Line("ARSET k 0 a"));
-    }
-
     private static byte[] TextOf(ArrayElement element) => element.ToText(new byte[ArrayElement.BufferLength]).ToArray();
 
     private static string RandomNumber(Random random, int kind) => (random.Next(4) == 0 ? "-" : "") + kind switch

@@ -19,10 +19,6 @@ internal sealed class FakeReplication : IReplicationControl, IReplicationStream
 
     public int FeatureLevel { get; set; } = FeatureLevels.Initial;
 
-    public bool IsInCluster { get; set; }
-
-    public bool IsBelowFeatureLevel(int level) => IsInCluster && FeatureLevel < level;
-
     public long? QuorumGeneration { get; set; }
 
     public bool LeadsQuorum => QuorumGeneration is not null && !IsReplica;

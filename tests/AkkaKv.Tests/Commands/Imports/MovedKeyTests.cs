@@ -2,14 +2,13 @@ using System.Text.RegularExpressions;
 using AkkaKv.Persistence;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Platform;
-using AkkaKv.Protocol;
 using AkkaKv.Tests.Commands.Harness;
 using static AkkaKv.Tests.Commands.Imports.SlotMoveFixture;
 
 namespace AkkaKv.Tests.Commands.Imports;
 
 /// <summary>Tests that a key looks the same to clients after its hash slot has moved to another shard.</summary>
-public class MovedKeyTests : IDisposable
+public sealed class MovedKeyTests : IDisposable
 {
     private static readonly string Long = new('x', 100);
 
@@ -123,17 +122,6 @@ public class MovedKeyTests : IDisposable
         Assert.Equal($"(integer) {expected}", _target.Line($"OBJECT {use} hello"));
     }
 
-    [Theory]
-    [InlineData("\u0001ÿÿÿÿ")]
-    [InlineData("\u0001\u0005\0\0\0hello\0")]
-    [InlineData("\u0009\0\0\0\0")]
-    public void Malformed_attributes_are_refused_and_other_clients_get_an_echo(string records)
-    {
-        string batch = $"akkakv-key-attributes-1\n{records}";
-        Assert.Equal("(error) ERR Malformed key attributes", _target.StartImport().Ask("PING", batch));
-        Assert.StartsWith("\"akkakv", _target.Ask("PING", batch));
-    }
-
     [Fact]
     public void Entries_that_a_group_reads_during_the_move_are_counted()
     {
@@ -190,15 +178,13 @@ public class MovedKeyTests : IDisposable
         }
     }
 
-    protected virtual int FeatureLevel => FeatureLevels.Supported;
-
     private void MoveAll(long targetBehindMs = 0)
     {
         _target.NowMs = _source.NowMs - targetBehindMs;
         TestClient connection = _target.StartImport();
         var dump = new SnapshotCommandDump(_source.Store.TryBeginSnapshot(inParts: true)!, _ => true, _source.NowMs, SystemClock.Instance,
             SystemBackgroundWorkRunner.Instance)
-        { UsesLfu = _source.Settings.MaxMemoryPolicy.IsLfu, FeatureLevel = FeatureLevel };
+        { UsesLfu = _source.Settings.MaxMemoryPolicy.IsLfu };
         while (!dump.IsComplete)
         {
             _target.Send(connection, dump.WritePiece());

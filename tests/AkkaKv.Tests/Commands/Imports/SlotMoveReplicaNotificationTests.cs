@@ -73,7 +73,8 @@ public sealed class SlotMoveReplicaNotificationTests
         TestClient listener = replica.Listen(), master = replica.Follow();
         foreach (string command in stream)
         {
-            master.DoMany(command.Split(' '));
+            // A record's bytes may include a blank.
+            master.DoMany(command.Split(' ', command.StartsWith("REPLCONF", StringComparison.Ordinal) ? 3 : int.MaxValue));
         }
 
         return listener.ReceivedText();

@@ -145,15 +145,6 @@ public sealed class SeriesCommandTests : IDisposable
     }
 
     [Fact]
-    public void A_cluster_below_the_feature_level_creates_no_series()
-    {
-        _node.Replication.IsInCluster = true;
-        Assert.All((string[])["TS.CREATE s", "TS.ADD s 1 1", "TS.INCRBY s 1"], line => Assert.Contains("need feature level 2", _node.Line(line)));
-        _node.Replication.FeatureLevel = FeatureLevels.TimeSeries;
-        Assert.Equal("OK", Run("TS.CREATE s"));
-    }
-
-    [Fact]
     public void Adding_and_reading_samples_allocates_nothing()
     {
         Run("TS.CREATE s DUPLICATE_POLICY SUM|TS.CREATE d|TS.CREATERULE s d AGGREGATION avg 10");

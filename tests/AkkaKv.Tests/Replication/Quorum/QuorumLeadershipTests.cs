@@ -147,18 +147,17 @@ public class QuorumLeadershipTests
         Assert.Equal(["a:1", "b:1", "d:1"], leadership.NextMark()!.Members);
     }
 
-    [Theory]
-    [InlineData(FeatureLevels.Initial)]
-    [InlineData(FeatureLevels.StreamRecords)]
-    public void A_quorum_mark_survives_a_round_trip(int level)
+    [Fact]
+    public void A_quorum_mark_survives_a_round_trip()
     {
         var mark = new QuorumEpochMarker(7, Members, "token");
         var batch = new RequestBatch();
-        byte[] bytes = mark.Encode(level);
+        byte[] bytes = mark.Encode();
         Assert.Equal(ParseStatus.Ok, new RequestParser().Parse(bytes, 0, bytes.Length, batch, out _));
         QuorumEpochMarker read = QuorumEpochMarker.TryRead(batch[0][2])!;
         Assert.Equal((mark.Epoch, mark.Readmitted), (read.Epoch, read.Readmitted));
         Assert.Equal(mark.Members, read.Members);
+        Assert.Equal(["a:1", "b:2"], QuorumEpochMarker.TryRead("quorum:7:token:a:1,b:2"u8)!.Members);
         Assert.Null(QuorumEpochMarker.TryRead("psync2"u8));
         Assert.Null(QuorumEpochMarker.TryRead("quorum:x::a:1"u8));
     }

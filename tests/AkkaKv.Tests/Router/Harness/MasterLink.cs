@@ -1,4 +1,6 @@
 using System.Text;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Engine;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Sessions;
@@ -91,6 +93,11 @@ internal sealed class MasterLink : ISessionHost
         {
             _master.OnRequest(string.Join(' ', Enumerable.Range(0, request.View.Count).Select(i => Encoding.Latin1.GetString(request.View[i]))));
             _isClosing |= _master.Node.Engine.Execute(_session, request.View, _master.Node.NowMs) == ExecutionResult.Close;
+            if (_session.LastCommand is { Routing.To: RoutingTarget.IndexDefinitions } row
+                && !IndexDropRequest.IsStep(row, request.View, IndexDropRequest.DeleteOption))
+            {
+                _master.OnIndexChange?.Invoke(_master, request);
+            }
 
             // A master may close a released connection. The simulator has the gateway that keeps it.
             _isClosing |= _session.Router is { IsReleased: true };

@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Definitions;
 using AkkaKv.Platform;
+using AkkaKv.Protocol;
 using AkkaKv.Router;
 using AkkaKv.Slots;
 
@@ -222,8 +223,20 @@ internal sealed class RouterSimulation : IRouterHost, IClock, IDisposable
 
     private TestMaster AddNode(string shard, bool isTrusted)
     {
-        _nodes.Add(new TestMaster(shard, _nodes.Count, _hasSlots, isTrusted));
+        _nodes.Add(new TestMaster(shard, _nodes.Count, _hasSlots, isTrusted) { OnIndexChange = ShareIndexChange });
         return _nodes[^1];
+    }
+
+    /// <summary>Stands in for the catalog.</summary>
+    private void ShareIndexChange(TestMaster first, OwnedRequestArguments request)
+    {
+        foreach (var node in _masters.Where(master => master.Shard != first.Shard).Select(master => master.Node))
+        {
+            var client = node.Connect();
+            client.Line("CLIENT ROUTED 1000000");
+            node.Engine.Execute(client.Session, request.View, node.NowMs);
+            node.Engine.Disconnect(client.Session);
+        }
     }
 
     private bool Work()

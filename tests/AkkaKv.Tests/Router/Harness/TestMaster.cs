@@ -1,5 +1,6 @@
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Engine.Cluster;
+using AkkaKv.Protocol;
 using AkkaKv.Slots;
 using AkkaKv.Tests.Commands.Harness;
 
@@ -35,6 +36,9 @@ internal sealed class TestMaster : IDisposable
 
     /// <summary>While set, the master executes requests, but its replies do not arrive.</summary>
     public bool HoldsReplies { get; set; }
+
+    /// <summary>Called after each request of the router that the catalog would take to the other shards.</summary>
+    public Action<TestMaster, OwnedRequestArguments>? OnIndexChange { get; init; }
 
     public bool IsDead { get; private set; }
 

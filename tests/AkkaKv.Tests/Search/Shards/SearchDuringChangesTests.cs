@@ -144,7 +144,8 @@ public sealed class SearchDuringChangesTests : ShardedSearchTestBase
     {
         Replay(World.Master, "FT.ALTER idx SCHEMA ADD t TAG");
         Client.Send(Search);
-        Assert.Equal("OK", World.Connect().Ask("FT.ALTER idx SCHEMA ADD t TAG"));
+        Replay(World[1], "FT.ALTER idx SCHEMA ADD t TAG");
+        Replay(World[2], "FT.ALTER idx SCHEMA ADD t TAG");
 
         Assert.Equal(AllFound, Client.ReadAfter(100));
     }

@@ -77,6 +77,14 @@ public sealed class SearchOverShardsTests : ShardedSearchTestBase
     }
 
     [Fact]
+    public void Dropping_an_index_with_its_documents_deletes_those_of_all_shards()
+    {
+        Fill();
+
+        Assert.Equal("OK|0", Client.Ask("FT.DROPINDEX idx DD|DBSIZE"));
+    }
+
+    [Fact]
     public void Any_client_can_read_a_cursor()
     {
         // Replace a master, so that this client's search results are merged by a different shard than those of a new client.

@@ -1,5 +1,4 @@
 using System.Text;
-using AkkaKv.Commands;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 using AkkaKv.Tests.Router.Harness;
@@ -36,8 +35,4 @@ public abstract class ShardedSearchTestBase() : RouterTestBase(shards: 3)
         World.Pass(milliseconds);
         return Client.ReadValues().Single().Text;
     }
-
-    protected byte[][][] DefinitionsOf(int shard) => [.. World[shard].Node.Engine.Indexes.GetDefinitionRequests()];
-
-    protected string IndexesOfEachShard() => string.Concat(Enumerable.Range(0, 3).Select(shard => World[shard].Ask("FT._LIST")));
 }

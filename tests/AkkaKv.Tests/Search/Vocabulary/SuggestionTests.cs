@@ -1,6 +1,5 @@
 using AkkaKv.Persistence;
 using AkkaKv.Persistence.Rdb;
-using AkkaKv.Protocol;
 using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Search.Vocabulary;
@@ -80,30 +79,6 @@ public sealed class SuggestionTests : IDisposable
         Ask("SET text 1");
         Ask("FT.SUGADD s word inf");
         Assert.StartsWith(error, Ask(line));
-    }
-
-    [Theory]
-    [InlineData("FT.SUGADD s word 1")]
-    [InlineData("FT.DICTADD d word")]
-    [InlineData("FT.SYNUPDATE old g car auto")]
-    [InlineData("FT.ALTER old SKIPINITIALSCAN SCHEMA ADD n NUMERIC")]
-    [InlineData("FT.ALTER old SCHEMA ADD g GEOSHAPE")]
-    [InlineData("FT.CREATE i LANGUAGE german SCHEMA t TEXT")]
-    [InlineData("FT.CREATE i LANGUAGE_FIELD l SCHEMA t TEXT")]
-    [InlineData("FT.CREATE i PAYLOAD_FIELD p SCHEMA t TEXT")]
-    [InlineData("FT.CREATE i SCHEMA t TEXT PHONETIC dm:en")]
-    [InlineData("FT.CREATE i ASYNC SCHEMA t TEXT")]
-    [InlineData("FT.CREATE i TEMPORARY 60 SCHEMA t TEXT")]
-    [InlineData("FT.CREATE i INDEXALL ENABLE SCHEMA t TEXT")]
-    [InlineData("FT.CREATE i SCHEMA v VECTOR FLAT 6 TYPE INT8 DIM 1 DISTANCE_METRIC L2")]
-    [InlineData("FT.CREATE i SCHEMA v VECTOR SVS-VAMANA 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2")]
-    public void What_an_older_node_cannot_read_waits_for_the_feature_level(string line)
-    {
-        _node.Replication.IsInCluster = true;
-        Assert.Equal("OK", Ask("FT.CREATE old LANGUAGE english INDEXALL DISABLE SCHEMA t TEXT"));
-        Assert.Contains("need feature level 2", Ask(line));
-        _node.Replication.FeatureLevel = FeatureLevels.SearchExtensions;
-        Assert.False(_node.Do(line.Split(' ')).IsError);
     }
 
     [Fact]

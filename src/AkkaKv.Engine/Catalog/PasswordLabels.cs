@@ -1,9 +1,8 @@
 using AkkaKv.Definitions.Access;
-using AkkaKv.Engine.Catalog;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Sessions;
 
-namespace AkkaKv.Engine.Upgrade;
+namespace AkkaKv.Engine.Catalog;
 
 /// <summary>Gives a node's <see cref="ConfiguredPasswords"/> precedence over those that other nodes send as commands.</summary>
 /// <remarks>
@@ -21,9 +20,6 @@ internal sealed class PasswordLabels(IServerControl server, ConfiguredPasswords 
     private (string Subject, string Mark)? _label;
 
     private ConfiguredPasswords Passwords => configuredPasswords;
-
-    public static bool IsLabel(byte[][] request) =>
-        request is [_, _, var name] && AclByteStringConverter.Of(name).StartsWith(LabelWord + " ", StringComparison.Ordinal);
 
     /// <summary>
     /// Returns the requests that forward a change to another node. A password change is preceded by a request that carries the fingerprint of this node's

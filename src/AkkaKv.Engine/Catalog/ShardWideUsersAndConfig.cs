@@ -1,16 +1,15 @@
 using System.Text;
 using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Parameters;
-using AkkaKv.Engine.Catalog;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 
-namespace AkkaKv.Engine.Upgrade;
+namespace AkkaKv.Engine.Catalog;
 
 /// <summary>
-/// How users and cluster-wide parameters that are set through a router spread before the cluster has a catalog. The master replicates each change, and resends
-/// all of them to replicas that attach later; its successor does the same.
+/// How users and cluster-wide parameters that are set through a router spread without a catalog: where the sentinels have no cluster port, or a
+/// voter has never run. The master replicates each change, and resends all of them to replicas that attach later; its successor does the same.
 /// </summary>
 public sealed class ShardWideUsersAndConfig
 {
@@ -28,7 +27,7 @@ public sealed class ShardWideUsersAndConfig
         _access = access;
         _catalogStatus = catalogStatus;
         _shardSettings = shardSettings;
-        Saved = new SavedUsersAndConfig(settings, access, this);
+        Saved = new SavedUsersAndConfig(settings, access);
         Labels = new PasswordLabels(server, configuredPasswords);
     }
 
@@ -91,9 +90,6 @@ public sealed class ShardWideUsersAndConfig
         }
     }
 
-    /// <summary>The answer to a starting node: the saved users and settings, which only a new node takes, then those that were set through a router.</summary>
-    public IEnumerable<byte[][]> GetSettingsForStartingNode() => Saved.GetRequests().Concat(_shardSettings.GetRequests(forOtherShard: true));
-
     /// <summary>The recorded users and parameters, as requests that apply them on another node.</summary>
     internal IEnumerable<byte[][]> GetRequests()
     {
@@ -120,54 +116,8 @@ public sealed class ShardWideUsersAndConfig
     }
 
     /// <summary>The requests that set a parameter on another node.</summary>
-    internal byte[][][] RequestsFor(string parameter, string value) =>
+    private byte[][][] RequestsFor(string parameter, string value) =>
         Labels.Label(ConfiguredPasswords.SubjectOf(ConfigTable.Find(parameter)), Encode(["CONFIG", "SET", parameter, value], Encoding.UTF8.GetBytes));
-
-    /// <summary>The requests that define a user on another node as it is here, or remove it if this node has no such user.</summary>
-    internal byte[][][] RequestsFor(string user) => _access.Find(user) is { } found
-        ? Labels.Label(ConfiguredPasswords.SubjectOf(user), Encode(found))
-        : [Encode(["ACL", "DELUSER", user], AclByteStringConverter.Bytes)];
-
-    /// <summary>
-    /// Applies another node's saved values, except where this node has a newer value that was set through a router. They count as saved here too, so that they
-    /// are passed on only to new nodes.
-    /// </summary>
-    /// <param name="requests">The saved values, from <see cref="SavedUsersAndConfig.GetRequests"/>.</param>
-    /// <param name="execute">Executes requests as if they came from the master.</param>
-    internal void ApplySaved(IReadOnlyList<byte[][]> requests, Action<List<byte[][]>> execute)
-    {
-        List<byte[][]> missing = FindMissing(requests);
-
-        // A saved requirepass would replace the newer passwords of the default user. Its label goes with it, or the label would apply to a later request.
-        int password = missing.FindIndex(request => request is [_, _, var name, _] && Ascii.Equals(name, Setting.RequirePass.Name));
-        if (password >= 0 && _users.Contains(AccessControl.DefaultName))
-        {
-            int first = password > 0 && PasswordLabels.IsLabel(missing[password - 1]) ? password - 1 : password;
-            missing.RemoveRange(first, password - first + 1);
-        }
-
-        (string[] parameters, string[] users) = ([.. _parameters.Keys], [.. _users, .. _removedUsers]);
-        execute(missing);
-        foreach (string name in _parameters.Keys.Except(parameters).ToList())
-        {
-            _parameters.Remove(name);
-            Saved.Add(ConfigTable.Find(name)!);
-        }
-
-        foreach (string name in _users.Concat(_removedUsers).Except(users).ToList())
-        {
-            _users.Remove(name);
-            _removedUsers.Remove(name);
-            Saved.AddUser(name);
-        }
-    }
-
-    /// <summary>
-    /// From the commands that another node's <see cref="GetRequests"/> returned, selects those that set a parameter or user that this node has not set yet. A
-    /// password fingerprint that precedes a selected command is kept with it.
-    /// </summary>
-    internal List<byte[][]> FindMissing(IReadOnlyList<byte[][]> requests) =>
-        [.. requests.Where((request, at) => Lacks(PasswordLabels.IsLabel(request) ? requests.ElementAtOrDefault(at + 1) ?? [] : request))];
 
     /// <summary>Hands over the users and settings that belong in the catalog, and forgets them.</summary>
     public List<(CatalogWrite Write, bool IsSaved)> TakeForCatalog(CatalogValues values)
@@ -196,10 +146,6 @@ public sealed class ShardWideUsersAndConfig
     private bool IsRecorded(ClientSession by) => by.IsOtherNode || (by.IsRouted && IsOn);
 
     private void Reapply(ClientSession by, CatalogKey[] keys) => Array.ForEach(by.IsOtherNode ? keys : [], key => _catalogStatus.Host?.Reapply(key));
-
-    private bool Lacks(byte[][] request) => request is [_, var subcommand, var name, ..] && (subcommand.AsSpan().SequenceEqual("SET"u8)
-        ? !_parameters.ContainsKey(Encoding.UTF8.GetString(name)) && !_shardSettings.Sets(Encoding.UTF8.GetString(name))
-        : !_users.Contains(AclByteStringConverter.Of(name)) && !_removedUsers.Contains(AclByteStringConverter.Of(name)));
 
     /// <summary>
     /// Encodes a user as an ACL SETUSER command, with hashed passwords. The ACL rules are sent as they were originally written, because rules recomputed from

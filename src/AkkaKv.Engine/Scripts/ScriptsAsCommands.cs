@@ -1,11 +1,10 @@
 using AkkaKv.Engine.Effects;
-using AkkaKv.Engine.Scripts;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 
-namespace AkkaKv.Engine.Upgrade;
+namespace AkkaKv.Engine.Scripts;
 
-/// <summary>Replicates scripts as the previous release does: by SCRIPT commands, which no file keeps, and which are repeated when a replica attaches.</summary>
+/// <summary>Replicates scripts where there is no feature level: by SCRIPT commands, which no file keeps, and which are repeated for each new replica.</summary>
 internal static class ScriptsAsCommands
 {
     /// <summary>Precedes the SHA-1 of a script that the replica may evict, after <c>REPLCONF capa</c>.</summary>

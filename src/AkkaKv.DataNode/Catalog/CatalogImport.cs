@@ -1,11 +1,10 @@
 using AkkaKv.Cluster.Catalog;
 using AkkaKv.Commands;
-using AkkaKv.DataNode.Catalog;
 using AkkaKv.Engine;
 using AkkaKv.Engine.Catalog;
 using AkkaKv.Protocol;
 
-namespace AkkaKv.DataNode.Upgrade;
+namespace AkkaKv.DataNode.Catalog;
 
 /// <summary>
 /// Moves the users and settings that a node got before the cluster had a catalog into it. Each master adds what the catalog lacks. Where masters disagree,

@@ -1,13 +1,12 @@
 using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Parameters;
-using AkkaKv.Engine.Catalog;
 using AkkaKv.Protocol;
 
-namespace AkkaKv.Engine.Upgrade;
+namespace AkkaKv.Engine.Catalog;
 
 /// <summary>
-/// The users and parameters that override this node's configuration because CONFIG REWRITE saved them before the last start. A master offers them to new nodes,
-/// which have no other way to learn them once all nodes have restarted.
+/// The users and parameters that override this node's configuration because CONFIG REWRITE saved them before the last start.
+/// A master imports them into the cluster's first catalog.
 /// </summary>
 /// <remarks>
 /// They are kept apart from <see cref="ShardWideUsersAndConfig"/>, whose values replace those of any node. A saved value may be older than another node's value
@@ -15,27 +14,15 @@ namespace AkkaKv.Engine.Upgrade;
 /// </remarks>
 public sealed class SavedUsersAndConfig
 {
-    /// <summary>The request that follows the saved values in a master's answer. Earlier releases skip it, because it names no user or parameter.</summary>
-    private static readonly byte[][] EndMark = [[.. "ECHO"u8], [.. "end-of-saved-settings"u8]];
-
     private readonly ServerSettings _settings;
     private readonly AccessControl _access;
-    private readonly ShardWideUsersAndConfig _beforeCatalog;
     private readonly List<ConfigParameter> _parameters = [];
     private readonly SortedSet<string> _users = new(StringComparer.Ordinal);
 
-    internal SavedUsersAndConfig(ServerSettings settings, AccessControl access, ShardWideUsersAndConfig beforeCatalog)
+    internal SavedUsersAndConfig(ServerSettings settings, AccessControl access)
     {
         _settings = settings;
         _access = access;
-        _beforeCatalog = beforeCatalog;
-    }
-
-    /// <summary>Splits a master's answer into the saved values and those that were set through a router.</summary>
-    public static (byte[][][] Saved, byte[][][] Changed) Split(IReadOnlyList<byte[][]> requests)
-    {
-        int end = requests.ToList().FindIndex(request => request is [_, var word] && word.AsSpan().SequenceEqual(EndMark[1]));
-        return ([.. requests.Take(end)], [.. requests.Skip(end + 1)]);
     }
 
     /// <summary>Records a saved parameter, unless its value applies only to this node or shard, or to a restore in progress.</summary>
@@ -70,7 +57,7 @@ public sealed class SavedUsersAndConfig
             users.Find(name) is { } user ? AclUserRules.Describe(_access.Files.ForSaving(user), AclRuleFormat.Portable, _access.RepliesAsRedis8) : null;
     }
 
-    /// <summary>Stops offering a parameter, because CONFIG SET has replaced the saved value.</summary>
+    /// <summary>Forgets a parameter, because CONFIG SET has replaced the saved value.</summary>
     public void Remove(ConfigParameter parameter) => _parameters.Remove(parameter);
 
     /// <summary>Returns the keys of the saved values, and forgets them.</summary>
@@ -80,16 +67,5 @@ public sealed class SavedUsersAndConfig
         _parameters.Clear();
         _users.Clear();
         return keys;
-    }
-
-    /// <summary>The saved users and parameters as requests that apply them on another node, followed by the end mark; empty if there are none.</summary>
-    public IEnumerable<byte[][]> GetRequests()
-    {
-        List<byte[][]> requests =
-        [
-            .. _parameters.SelectMany(parameter => _beforeCatalog.RequestsFor(parameter.Name, parameter.Show(_settings))),
-            .. _users.SelectMany(_beforeCatalog.RequestsFor),
-        ];
-        return requests.Count == 0 ? [] : [.. requests, EndMark];
     }
 }

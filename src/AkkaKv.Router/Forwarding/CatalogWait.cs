@@ -2,7 +2,7 @@ using AkkaKv.Definitions;
 using AkkaKv.Router.Clients;
 using AkkaKv.Router.Requests;
 
-namespace AkkaKv.Router.Upgrade;
+namespace AkkaKv.Router.Forwarding;
 
 /// <summary>Delays requests that need the catalog's feature level while the cluster is about to reach it.</summary>
 internal static class CatalogWait

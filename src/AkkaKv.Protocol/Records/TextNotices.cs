@@ -1,20 +1,11 @@
 using System.Buffers.Text;
 using System.Text;
-using AkkaKv.Protocol.Records;
 
-namespace AkkaKv.Protocol.Upgrade;
+namespace AkkaKv.Protocol.Records;
 
-/// <summary>The texts that the previous release sends and reads after <c>REPLCONF capa</c>, in place of three kinds of record.</summary>
-internal static class PreviousNotices
+/// <summary>The texts after <c>REPLCONF capa</c> that stand for three kinds of record in the archives and streams of earlier releases.</summary>
+internal static class TextNotices
 {
-    public static byte[] Write(StreamRecord record) => Encoding.UTF8.GetBytes(record switch
-    {
-        { HasSlotMove: true } => "slot-move",
-        { Flush: { } flush } => FormattableString.Invariant($"flush {flush.UnixMs} {flush.Client}"),
-        { QuorumMark: { } mark } => FormattableString.Invariant($"quorum:{mark.Epoch}:{mark.Readmitted}:{string.Join(',', mark.Members)}"),
-        _ => throw new ArgumentException($"The previous release has no form of {record.KindCase}.", nameof(record)),
-    });
-
     /// <summary>Returns null for any other capability.</summary>
     public static StreamRecord? Read(ReadOnlySpan<byte> capability)
     {
