@@ -11,6 +11,10 @@ internal interface INodeProcessEnvironment
     /// <summary>Reads the configuration, before each start of the node or its data node. Returns null if it is invalid, after reporting why.</summary>
     LoadedConfiguration? LoadConfiguration();
 
+    /// <summary>Checks that the node can join the programs that run in its cluster, before it writes any file.</summary>
+    /// <exception cref="NodeStartException">It cannot.</exception>
+    void CheckPeers(NodeSettings settings);
+
     /// <summary>Opens the log for one run of the node, after which it is disposed.</summary>
     ILoggerFactory OpenLog(NodeSettings settings);
 

@@ -113,6 +113,7 @@ internal sealed class NodeProcess : INodeLifeCycleListener
     {
         while (_environment.LoadConfiguration() is { Settings: { } settings } configuration)
         {
+            _environment.CheckPeers(settings);
             _run = new NodeRunResources(settings, _environment.OpenLog(settings));
             if (TryStart(_run, configuration))
             {

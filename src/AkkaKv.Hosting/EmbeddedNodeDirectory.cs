@@ -1,4 +1,5 @@
 using System.Globalization;
+using AkkaKv.Actors.Remoting;
 using AkkaKv.Configuration;
 using AkkaKv.Configuration.State;
 using AkkaKv.Network;
@@ -70,6 +71,7 @@ internal sealed class EmbeddedNodeDirectory : IDisposable
                 return new EmbeddedNodeDirectory(loaded, held: null, temporary);
             }
 
+            UnfinishedUpgradeCheck.Run(settings);
             if (StateDirectory.Open(MachineServices.Real, settings) is not { } held)
             {
                 continue;

@@ -1,5 +1,6 @@
 using System.Runtime;
 using AkkaKv.Actors.Composition;
+using AkkaKv.Actors.Remoting;
 using AkkaKv.Configuration;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Node.Operations;
@@ -29,6 +30,9 @@ internal sealed class ServerProcessEnvironment(Func<LoadedConfiguration?> load, 
         SocketTuning.UseThreads(loaded?.Settings?.Get(Setting.IoThreads) ?? 1);
         return loaded;
     }
+
+    /// <inheritdoc/>
+    public void CheckPeers(NodeSettings settings) => UnfinishedUpgradeCheck.Run(settings);
 
     /// <inheritdoc/>
     public ILoggerFactory OpenLog(NodeSettings settings)

@@ -14,6 +14,9 @@ internal enum ConnectionRefusalReason : byte
 
     /// <summary>The peer node's TLS certificate is missing or not trusted.</summary>
     OtherAuthority = 7,
+
+    /// <summary>The caller wanted no connection; see <see cref="UnfinishedUpgradeCheck"/>.</summary>
+    OnlyAskedLevel = 8,
 }
 
 /// <summary>One of two nodes refused the handshake. Only an operator can fix that.</summary>

@@ -13,8 +13,7 @@ namespace AkkaKv.Actors.Remoting;
 /// <remarks>
 /// Without TLS the connection is unprotected after the handshake: an attacker who can modify packets can modify messages.
 /// <para>
-/// The Challenge and the Proof end with the feature level that their sender supports. Programs without levels accept a longer Challenge but no longer Proof,
-/// so the Proof has a level only if the Challenge had one.
+/// The Challenge and the Proof end with the feature level that their sender supports. Those of f12ec17 have none.
 /// </para>
 /// </remarks>
 /// <param name="secret">The secret that this node uses for outgoing connections.</param>
@@ -47,6 +46,17 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
 
     private static ReadOnlySpan<byte> Magic => "AKKA"u8;
 
+    /// <summary>Returns the feature level that the called node's program supports, and ends the handshake before either side has proved anything.</summary>
+    public static async Task<int> AskLevelAsync(Stream stream, string caller, string called, CancellationToken cancellation)
+    {
+        var hello = EncodeHello(caller, called, RandomNumberGenerator.GetBytes(NonceLength));
+        await LengthPrefixedFrames.WriteAsync(stream, hello, cancellation).ConfigureAwait(false);
+        var challenge = await ReadAsync(stream, HandshakeFrameKind.Challenge, cancellation).ConfigureAwait(false);
+        byte[] end = [(byte)HandshakeFrameKind.Refusal, (byte)ConnectionRefusalReason.OnlyAskedLevel];
+        await LengthPrefixedFrames.WriteAsync(stream, end, cancellation).ConfigureAwait(false);
+        return LevelOf(challenge, 1 + NonceLength);
+    }
+
     /// <summary>Runs the caller's side of the handshake.</summary>
     /// <param name="stream">The connection to the called node.</param>
     /// <param name="called">The address of the node to connect to.</param>
@@ -65,8 +75,7 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
             throw objection;
         }
 
-        var proof = Prove(_secret.Current, HandshakeFrameKind.Proof, hello, challenge);
-        proof = challenge.Length > 1 + NonceLength ? [.. proof, FeatureLevels.Supported] : proof;
+        byte[] proof = [.. Prove(_secret.Current, HandshakeFrameKind.Proof, hello, challenge), FeatureLevels.Supported];
         await LengthPrefixedFrames.WriteAsync(stream, proof, cancellation).ConfigureAwait(false);
         var welcome = await ReadAsync(stream, HandshakeFrameKind.Welcome, cancellation).ConfigureAwait(false);
         if (!CryptographicOperations.FixedTimeEquals(welcome, Prove(_secret.Current, HandshakeFrameKind.Welcome, hello, challenge)))
@@ -140,9 +149,16 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
     internal static byte[] EncodeHello(string caller, string called, ReadOnlySpan<byte> nonce) =>
         [(byte)HandshakeFrameKind.Hello, .. Magic, Version, .. LengthPrefixed(caller), .. LengthPrefixed(called), .. nonce];
 
-    private NodeRefusedException? CheckLevel(byte[] frame, int position) => (frame.Length > position ? frame[position] : FeatureLevels.Initial) >= RequiredLevel
-        ? null
-        : new(ConnectionRefusalReason.OtherVersion, byThisSide: true, $"the other program lacks the cluster's feature level {RequiredLevel}; upgrade it");
+    private static int LevelOf(byte[] frame, int position) => frame.Length > position ? frame[position] : FeatureLevels.Initial;
+
+    private NodeRefusedException? CheckLevel(byte[] frame, int position)
+    {
+        var level = LevelOf(frame, position);
+        var problem = level < FeatureLevels.OldestPeer ? $"the other program has only feature level {level}. {UnfinishedUpgradeCheck.Remedy}"
+            : level < RequiredLevel ? $"the other program lacks the cluster's feature level {RequiredLevel}; upgrade it"
+            : null;
+        return problem is null ? null : new(ConnectionRefusalReason.OtherVersion, byThisSide: true, problem);
+    }
 
     private static byte[] LengthPrefixed(string text)
     {

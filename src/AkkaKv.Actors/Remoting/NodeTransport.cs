@@ -138,7 +138,7 @@ public sealed class NodeTransport : Transport
     }
 
     /// <summary>Whether a connection failure is of a kind that unknown peers, the network or other versions can cause.</summary>
-    private static bool IsExpected(Exception e) => e is NodeRefusedException or InvalidDataException or ObjectDisposedException || TcpConnector.IsFailure(e);
+    internal static bool IsExpected(Exception e) => e is NodeRefusedException or InvalidDataException or ObjectDisposedException || TcpConnector.IsFailure(e);
 
     private string Explain(Exception e) => e switch
     {
@@ -264,7 +264,8 @@ public sealed class NodeTransport : Transport
         catch (Exception e) when (IsExpected(e) || e is UriFormatException)
         {
             await stream.DisposeAsync().ConfigureAwait(false);
-            if (!_shutdown.IsCancellationRequested && _logThrottle.IsDue($"{caller.Address} {e.Message}", Environment.TickCount64))
+            if (!_shutdown.IsCancellationRequested && e is not NodeRefusedException { Reason: ConnectionRefusalReason.OnlyAskedLevel }
+                && _logThrottle.IsDue($"{caller.Address} {e.Message}", Environment.TickCount64))
             {
                 _log.Warning("Connection from {0} closed: {1}", caller, Explain(e));
             }

@@ -153,6 +153,11 @@ internal sealed class SimulatedNodeProcess : INodeProcessEnvironment
     /// </summary>
     public ILoggerFactory OpenLog(NodeSettings settings) => new ProcessLog((text, cause) => Log(text, cause is IOException ? null : cause));
 
+    public void CheckPeers(NodeSettings settings)
+    {
+        // All simulated processes run this program.
+    }
+
     public IActorSystemFactory CreateActorSystems(LoadedConfiguration configuration, ILoggerFactory loggers) => _systems;
 
     public IDisposable? OpenOperationsPort(NodeSettings settings, RunningNode node)

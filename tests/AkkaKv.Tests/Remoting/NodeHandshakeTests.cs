@@ -46,6 +46,17 @@ public sealed class NodeHandshakeTests
         Assert.Contains("it was addressed as tcp://nodes@10.0.0.3:3, but is tcp://nodes@10.0.0.2:2", Assert.IsType<NodeRefusedException>(answer).Message);
     }
 
+    [Fact]
+    public async Task A_program_without_a_feature_level_is_refused_with_the_remedy()
+    {
+        var (near, far) = Connect();
+        await LengthPrefixedFrames.WriteAsync(far, [2, .. new byte[32]], default);
+
+        var refused = await Assert.ThrowsAsync<NodeRefusedException>(() => new NodeHandshake("a secret", Caller).InitiateAsync(near, Called, default))
+            .WaitAsync(Deadline);
+        Assert.Contains("Finish the upgrade to 1.0.0", refused.Message);
+    }
+
     [Theory]
     [InlineData(1, 99)]
     [InlineData(99, 1)]
