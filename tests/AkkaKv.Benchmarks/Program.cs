@@ -35,6 +35,7 @@ const string usage =
     {LatencyBenchmarkOptions.Usage}
     {MemoryBenchmarkOptions.Usage}
     {ScriptBenchmarkOptions.Usage}
+    {UndoCostBenchmark.Usage}
     {DocumentBenchmarkOptions.Usage}
     {TimeSeriesBenchmark.Usage}
     {VectorBenchmarkOptions.Usage}
@@ -75,6 +76,7 @@ try
         ["latency", .. var rest] => LatencyComparisonBenchmark.Execute(LatencyBenchmarkOptions.Parse(rest)),
         ["memory", .. var rest] => MemoryUsageBenchmark.Execute(MemoryBenchmarkOptions.Parse(rest)),
         ["lua", .. var rest] => ScriptBenchmark.Execute(ScriptBenchmarkOptions.Parse(rest)),
+        ["undo", .. var rest] => UndoCostBenchmark.Execute(rest),
         ["documents", .. var rest] => JsonAndBloomBenchmark.Execute(DocumentBenchmarkOptions.Parse(rest)),
         ["series", .. var rest] => TimeSeriesBenchmark.Execute(rest),
         ["vectors", .. var rest] => VectorSearchBenchmark.Execute(VectorBenchmarkOptions.Parse(rest)),
