@@ -199,7 +199,14 @@ internal sealed class CommandEffects(
     public void KeyMayHaveChanged(ReadOnlySpan<byte> key) => observers.KeyMayHaveChanged(key);
 
     /// <inheritdoc cref="KeyObservers.CatchUp"/>
-    public void UpdateObservers(long nowMs) => observers.CatchUp(nowMs);
+    public void UpdateObservers(long nowMs)
+    {
+        // A key can be queued without a held effect, for example by a command that ran out of memory. No index may read its tentative value.
+        if (!IsTentative)
+        {
+            observers.CatchUp(nowMs);
+        }
+    }
 
     /// <summary>Lets the clients that are blocked on a key look at it again, although it was not reported as changed.</summary>
     public void Wake(Database database, ReadOnlySpan<byte> key)
