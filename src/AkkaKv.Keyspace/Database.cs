@@ -130,9 +130,11 @@ public sealed class Database
         }
 
         var offered = value.Length >= LargeValueReceiveBuffer.LengthMin && Heap.Context.AdoptableBuffer is { } large && large.Holds(value) ? large : null;
+
+        // The undo log can keep a long value's block, which is cheaper than a copy.
         if (offered is null && slot.Exists && old.Type == DataType.String && StoredValueHandle.ShouldShrinkInPlace(old, value.Length)
             && (old.HasExpirySpace || !expires)
-            && !old.IsShared)
+            && !old.IsShared && !(old.IsOutlined && Contents.Undo is not null))
         {
             Contents.Undo?.BeforeChange(Contents, old);
             value.CopyTo(old.ValueRoom(value.Length));

@@ -21,7 +21,7 @@ public sealed class UndoLog
 
     // The records of the changed keys, by hash. After a collision, a key is merely saved once more.
     private readonly Dictionary<ulong, UndoRecord> _keys = [];
-    private readonly HashSet<(nint Key, UInt128 Part)> _savedParts = [];
+    private readonly HashSet<PartId> _savedParts = [];
     private UndoRecord _newest;
     private UndoRecord _key;
     private int _database;
@@ -31,7 +31,7 @@ public sealed class UndoLog
     /// <summary>Whether changes are being recorded.</summary>
     public bool IsOpen => _heaps.Undo is not null;
 
-    private NativeHeap Heap => field ??= _store.CreateDerivedHeap();
+    private UndoRecordStack Records => field ??= new UndoRecordStack(_store, _heaps);
 
     private ref KeyState Selected => ref _key.State<KeyState>();
 
@@ -148,16 +148,17 @@ public sealed class UndoLog
 
     /// <summary>Like <see cref="AddPart"/>, but the caller fills the bytes.</summary>
     internal UndoRecord ReservePart<T>(byte operation, in T state, ReadOnlySpan<byte> name, int bytesLength)
-        where T : unmanaged => Append(UndoRecord.Create(Heap, UndoRecordKind.Part, operation, state, name, bytesLength));
+        where T : unmanaged => Append(UndoRecord.Create(Records, UndoRecordKind.Part, operation, state, name, bytesLength));
 
     /// <summary>Like <see cref="AddPart"/>, for the whole content of a node that changes often. Only its first version is kept.</summary>
-    internal void AddPartOnce<T>(UInt128 id, byte operation, in T state, ReadOnlySpan<byte> bytes)
+    internal void AddPartOnce<T>((ulong High, ulong Low) id, byte operation, in T state, ReadOnlySpan<byte> bytes)
         where T : unmanaged
     {
-        if (!_savedParts.Contains((_key.Address, id)))
+        var part = new PartId(_key.Address, id.High, id.Low);
+        if (!_savedParts.Contains(part))
         {
             AddPart(operation, state, name: default, bytes);
-            _savedParts.Add((_key.Address, id));
+            _savedParts.Add(part);
         }
     }
 
@@ -207,7 +208,7 @@ public sealed class UndoLog
     /// <summary>Makes the next records refer to a key. Returns false if it needs none.</summary>
     private bool SelectUnsaved(DatabaseContents contents, ReadOnlySpan<byte> key)
     {
-        if (!IsSelected(contents, key) && !(_keys.TryGetValue(HashOf(contents, key), out _key) && IsSelected(contents, key)))
+        if (!IsSelected(contents, key) && !TrySelectEarlier(contents, key))
         {
             AddKey(contents, key);
         }
@@ -215,17 +216,33 @@ public sealed class UndoLog
         return !Selected.IsSaved;
     }
 
+    private bool TrySelectEarlier(DatabaseContents contents, ReadOnlySpan<byte> key)
+    {
+        Deselect();
+        return _keys.Count > 0 && _keys.TryGetValue(HashOf(IndexOf(contents), key), out _key) && IsSelected(contents, key);
+    }
+
+    /// <summary>A key enters the table only here, so a run that changes one key needs none.</summary>
+    private void Deselect()
+    {
+        if (_key.Exists)
+        {
+            _keys[HashOf(Selected.Database, _key.Name)] = _key;
+            _key = default;
+        }
+    }
+
     private bool IsSelected(DatabaseContents contents, ReadOnlySpan<byte> key) =>
         _key.Exists && key.SequenceEqual(_key.Name) && DatabaseOf(_key).Contents == contents;
 
     private UndoRecord AddKey(DatabaseContents contents, ReadOnlySpan<byte> key)
     {
+        Deselect();
         var state = new KeyState(IndexOf(contents), IsSaved: false);
-        _key = Append(UndoRecord.Create(Heap, UndoRecordKind.Key, operation: 0, state, key, bytesLength: 0));
-        return _keys[HashOf(contents, key)] = _key;
+        return _key = Append(UndoRecord.Create(Records, UndoRecordKind.Key, operation: 0, state, key, bytesLength: 0));
     }
 
-    private ulong HashOf(DatabaseContents contents, ReadOnlySpan<byte> key) => contents.Hasher.Hash(key) + (ulong)IndexOf(contents);
+    private ulong HashOf(int database, ReadOnlySpan<byte> key) => _store[database].Contents.Hasher.Hash(key) + (ulong)database;
 
     private int IndexOf(DatabaseContents contents)
     {
@@ -240,7 +257,7 @@ public sealed class UndoLog
     private Database DatabaseOf(UndoRecord key) => _store[key.State<KeyState>().Database];
 
     private UndoRecord Append<T>(UndoRecordKind kind, in T state)
-        where T : unmanaged => Append(UndoRecord.Create(Heap, kind, operation: 0, state, name: default, bytesLength: 0));
+        where T : unmanaged => Append(UndoRecord.Create(Records, kind, operation: 0, state, name: default, bytesLength: 0));
 
     private UndoRecord Append(UndoRecord record)
     {
@@ -252,7 +269,7 @@ public sealed class UndoLog
     {
         var record = _newest;
         _newest = record.Previous;
-        record.Free(Heap);
+        record.Free(Records);
     }
 
     private void Close()
@@ -269,6 +286,8 @@ public sealed class UndoLog
     }
 
     private record struct KeyState(int Database, bool IsSaved);
+
+    private readonly record struct PartId(nint Key, ulong High, ulong Low);
 
     private readonly record struct SavedValue(KeyValueMemoryBlock Entry, long ExpireAtMs);
 }

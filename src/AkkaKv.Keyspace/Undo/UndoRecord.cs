@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace.Undo;
 
@@ -21,7 +20,7 @@ internal enum UndoRecordKind : byte
     Part,
 }
 
-/// <summary>One record of an <see cref="UndoLog"/>, in one block of native memory: a header, a fixed state, a name and further bytes.</summary>
+/// <summary>One record of an <see cref="UndoLog"/>, in one block of memory: a header, a fixed state, a name and further bytes.</summary>
 internal readonly unsafe struct UndoRecord
 {
     private readonly Header* _header;
@@ -47,10 +46,10 @@ internal readonly unsafe struct UndoRecord
     public Span<byte> Bytes => new((byte*)(_header + 1) + _header->StateLength + _header->NameLength, _header->BytesLength);
 
     /// <summary>Allocates a record. The caller fills its <see cref="Bytes"/>.</summary>
-    public static UndoRecord Create<T>(NativeHeap heap, UndoRecordKind kind, byte operation, in T state, ReadOnlySpan<byte> name, int bytesLength)
+    public static UndoRecord Create<T>(UndoRecordStack stack, UndoRecordKind kind, byte operation, in T state, ReadOnlySpan<byte> name, int bytesLength)
         where T : unmanaged
     {
-        var header = (Header*)heap.Allocate((long)sizeof(Header) + sizeof(T) + name.Length + bytesLength, out var sizeClass);
+        var header = (Header*)stack.Push((long)sizeof(Header) + sizeof(T) + name.Length + bytesLength, out var sizeClass);
         *header = new Header
         {
             StateLength = sizeof(T),
@@ -76,7 +75,7 @@ internal readonly unsafe struct UndoRecord
         _header->Key = key._header;
     }
 
-    public void Free(NativeHeap heap) => heap.Free((byte*)_header, _header->SizeClass);
+    public void Free(UndoRecordStack stack) => stack.Pop((byte*)_header, _header->SizeClass);
 
     private struct Header
     {

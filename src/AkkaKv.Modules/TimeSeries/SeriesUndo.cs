@@ -33,7 +33,7 @@ internal static unsafe class SeriesUndo
         {
             var first = index == 0 ? long.MinValue : chunks[index - 1].LastTime + 1;
             var last = index == chunks.Length - 1 ? long.MaxValue : chunks[index].LastTime;
-            undo.AddPartOnce(new UInt128((ulong)first, (ulong)last), Period, new SavedPeriod(first, last, chunks[index]), chunks[index].Data.Span);
+            undo.AddPartOnce(((ulong)first, (ulong)last), Period, new SavedPeriod(first, last, chunks[index]), chunks[index].Data.Span);
         }
     }
 

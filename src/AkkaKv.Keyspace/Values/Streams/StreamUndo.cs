@@ -16,7 +16,7 @@ internal static unsafe class StreamUndo
         undo.AddPart(Counters, new SavedCounters(stream->Length, stream->EntriesAdded, stream->LastId, stream->FirstId, stream->MaxDeletedId));
 
     public static void SaveNode(this UndoLog undo, IdTreeCursor node) =>
-        undo.AddPartOnce(new UInt128(node.Id.Ms, node.Id.Sequence), Node, node.Id, new StreamBlock(node.Value).Pack);
+        undo.AddPartOnce((node.Id.Ms, node.Id.Sequence), Node, node.Id, new StreamBlock(node.Value).Pack);
 
     /// <summary>Saves that no node begins at the id of an entry that is about to be added.</summary>
     public static void SaveMissingNode(this UndoLog undo, StreamId id) => undo.AddPart(Node, id);
