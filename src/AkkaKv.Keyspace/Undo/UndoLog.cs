@@ -16,6 +16,8 @@ public sealed class UndoLog
     /// <summary>Clearing a table takes time by its capacity, so one large run must not leave a large table behind.</summary>
     private const int KeptCapacityMax = 64;
 
+    private const int SlowPartsMax = 64;
+
     private readonly KeyValueStore _store;
     private readonly SharedHeapState _heaps;
 
@@ -162,6 +164,9 @@ public sealed class UndoLog
         }
     }
 
+    /// <summary>Counts parts whose undoing takes time by the size of the value. Returns false if the value has so many that it should be copied.</summary>
+    internal bool AllowsSlowParts(int count) => (Selected.SlowParts += count) <= SlowPartsMax;
+
     /// <summary>A set that is being built has an empty name, and is in no table.</summary>
     private static unsafe bool IsStored(DatabaseContents contents, KeyValueMemoryBlock entry) =>
         !entry.Key.IsEmpty || contents.Table.Find(entry.Key, contents.Table.Hash(entry.Key)).Entry.Address == entry.Address;
@@ -285,7 +290,7 @@ public sealed class UndoLog
         }
     }
 
-    private record struct KeyState(int Database, bool IsSaved);
+    private record struct KeyState(int Database, bool IsSaved, int SlowParts = 0);
 
     private readonly record struct PartId(nint Key, ulong High, ulong Low);
 

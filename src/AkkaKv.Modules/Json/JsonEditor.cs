@@ -49,7 +49,7 @@ public readonly unsafe struct JsonEditor
     /// <summary>Replaces the JSON value at a location. An empty location replaces the whole document.</summary>
     public void Replace(ReadOnlySpan<int> location, JsonValue value)
     {
-        JsonUndo.BeforeChange(_location, location);
+        JsonUndo.BeforeReplace(_location, location);
         if (location.IsEmpty)
         {
             ReplaceDocument(value);
@@ -140,7 +140,7 @@ public readonly unsafe struct JsonEditor
     /// <summary>Removes consecutive elements of an array.</summary>
     public void RemoveRange(ReadOnlySpan<int> location, int start, int count)
     {
-        JsonUndo.BeforeRemove(_location, location, start, count);
+        JsonUndo.BeforeRemoveRange(_location, location, start, count);
         var target = FindContainer(location, JsonKind.Array, 0);
         if (JsonBinaryFormat.IsTable(target.Value))
         {
@@ -155,15 +155,7 @@ public readonly unsafe struct JsonEditor
     /// <summary>Removes the array elements or object members at the given positions, which must ascend strictly.</summary>
     public void RemoveChildren(ReadOnlySpan<int> location, ReadOnlySpan<int> positions)
     {
-        if (positions is [var only])
-        {
-            JsonUndo.BeforeRemove(_location, location, only, count: 1);
-        }
-        else
-        {
-            JsonUndo.BeforeChange(_location, location);
-        }
-
+        JsonUndo.BeforeRemoveChildren(_location, location, positions);
         var target = JsonEditTarget.Find(_location.Block, location);
         if (JsonBinaryFormat.IsTable(target.Value))
         {
@@ -187,7 +179,7 @@ public readonly unsafe struct JsonEditor
     /// <summary>Appends valid UTF-8 to a JSON string in the document.</summary>
     public void AppendText(ReadOnlySpan<int> location, ReadOnlySpan<byte> text)
     {
-        JsonUndo.BeforeChange(_location, location);
+        JsonUndo.BeforeAppendText(_location, location);
         var target = JsonEditTarget.Find(_location.Block, location);
         ThrowIfNot(target, JsonKind.String);
         var oldLength = JsonBinaryFormat.TextOf(target.Value).Length;
@@ -211,6 +203,26 @@ public readonly unsafe struct JsonEditor
 
         text.CopyTo(new Span<byte>(JsonBinaryFormat.WriteStringHead(head, length) + oldLength, text.Length));
         CountText(JsonEscapes.EscapedLength(text));
+    }
+
+    /// <summary>Moves the member that <see cref="AddMember"/> has just appended before the one at a position.</summary>
+    internal void MoveLastMember(ReadOnlySpan<int> location, int position)
+    {
+        var container = At(location);
+        if (JsonBinaryFormat.IsTable(container.Address))
+        {
+            LargeJsonContainerEdits.MoveLastMember(JsonContainerTableHeader.Of(container.Address), position);
+            return;
+        }
+
+        var start = JsonEditTarget.StartOf(container.Address, position);
+        var members = new Span<byte>(start, (int)(container.Address + container.Packed.Length - start));
+        var othersSize = (int)(JsonEditTarget.StartOf(container.Address, container.Count - 1) - start);
+
+        // Three reversals exchange two adjacent ranges.
+        members[..othersSize].Reverse();
+        members[othersSize..].Reverse();
+        members.Reverse();
     }
 
     private static bool Fits(in JsonEditTarget target, long growth) => JsonBinaryFormat.SizeOf(target.Outer) + growth <= JsonBinaryFormat.PackedMax;

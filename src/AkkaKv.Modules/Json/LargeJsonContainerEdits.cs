@@ -92,6 +92,21 @@ internal static unsafe class LargeJsonContainerEdits
         return textSize;
     }
 
+    public static void MoveLastMember(JsonContainerTableHeader* table, int position)
+    {
+        var row = stackalloc byte[2 * JsonBinaryFormat.CellSize];
+        Buffer.MemoryCopy(JsonContainerTableHeader.Row(table, table->Rows - 1), row, table->RowSize, table->RowSize);
+        MoveRows(table, position, position + 1, table->Rows - 1 - position);
+        Buffer.MemoryCopy(row, JsonContainerTableHeader.Row(table, position), table->RowSize, table->RowSize);
+        foreach (ref var rowNumber in JsonContainerTableHeader.Index(table))
+        {
+            if (rowNumber > position)
+            {
+                rowNumber = rowNumber == table->Rows ? position + 1 : rowNumber + 1;
+            }
+        }
+    }
+
     private static void CloseGaps(JsonContainerTableHeader* table, ReadOnlySpan<int> gaps)
     {
         for (var gap = 0; gap < gaps.Length; gap++)

@@ -69,15 +69,20 @@ internal readonly unsafe struct SeriesEditor
         return database.Create(key, ModuleTypes.TimeSeries, ValueLayout.Structured, new ReadOnlySpan<byte>(header, sizeof(SeriesHeader))).Entry;
     }
 
-    public void SetSettings(in SeriesSettings settings) => EditDefinition()->Settings = settings;
+    public void SetSettings(in SeriesSettings settings)
+    {
+        Undo?.SaveSettings(_header);
+        _header->Settings = settings;
+    }
 
     public void SetLabels(LabelSet labels)
     {
+        Undo?.SaveLabels(_header);
         var index = _contents.IndexOf<LabelIndex>();
         index.Remove(View);
         try
         {
-            EditDefinition()->SetLabels(Heap, labels.Bytes);
+            _header->SetLabels(Heap, labels.Bytes);
         }
         finally
         {
@@ -85,16 +90,16 @@ internal readonly unsafe struct SeriesEditor
         }
     }
 
-    public void SetSource(ReadOnlySpan<byte> key) => EditDefinition()->Source.Replace(Heap, key);
+    public void SetSource(ReadOnlySpan<byte> key) => EditRules()->Source.Replace(Heap, key);
 
-    public void ClearSource() => EditDefinition()->Source.Free(Heap);
+    public void ClearSource() => EditRules()->Source.Free(Heap);
 
     public void AddRule(ReadOnlySpan<byte> destination, Aggregator aggregator, BucketGrid grid) =>
-        EditDefinition()->AddRule(Heap, destination, new CompactionRule { Aggregator = aggregator, Grid = grid, OpenBucket = CompactionRule.NoBucket });
+        EditRules()->AddRule(Heap, destination, new CompactionRule { Aggregator = aggregator, Grid = grid, OpenBucket = CompactionRule.NoBucket });
 
-    public void RemoveRule(int index) => EditDefinition()->RemoveRule(Heap, index);
+    public void RemoveRule(int index) => EditRules()->RemoveRule(Heap, index);
 
-    public void RedirectRule(int index, ReadOnlySpan<byte> destination) => EditDefinition()->Rules[index].Destination.Replace(Heap, destination);
+    public void RedirectRule(int index, ReadOnlySpan<byte> destination) => EditRules()->Rules[index].Destination.Replace(Heap, destination);
 
     public PutOutcome Put(Sample sample, DuplicatePolicy policy)
     {
@@ -154,7 +159,7 @@ internal readonly unsafe struct SeriesEditor
         _ => null,
     };
 
-    private SeriesHeader* EditDefinition()
+    private SeriesHeader* EditRules()
     {
         _contents.Undo?.BeforeChange(_contents, _entry);
         return _header;

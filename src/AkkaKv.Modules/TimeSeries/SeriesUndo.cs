@@ -1,13 +1,20 @@
 using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Undo;
 
 namespace AkkaKv.Modules.TimeSeries;
 
-/// <summary>Saves and restores the chunks of a series. A change of its settings, labels or rules copies the whole series.</summary>
+/// <summary>Saves and restores the chunks, settings and labels of a series. A change of its rules copies the whole series.</summary>
 internal static unsafe class SeriesUndo
 {
     private const byte Rule = 0;
     private const byte Period = 1;
+    private const byte Settings = 2;
+    private const byte Labels = 3;
+
+    public static void SaveSettings(this UndoLog undo, SeriesHeader* series) => undo.AddPart(Settings, series->Settings);
+
+    public static void SaveLabels(this UndoLog undo, SeriesHeader* series) => undo.AddPart(Labels, state: false, bytes: series->Labels.Span);
 
     /// <summary>Saves the open buckets of the rules.</summary>
     public static void SaveRules(this UndoLog undo, SeriesHeader* series)
@@ -40,15 +47,27 @@ internal static unsafe class SeriesUndo
     public static void Apply(Database database, KeyValueEntry entry, UndoRecord record)
     {
         var series = SeriesHeader.Of(entry.Block);
-        if (record.Operation == Rule)
+        switch (record.Operation)
         {
-            var rule = record.State<SavedRule>();
-            (series->Rules[rule.Index].OpenBucket, series->Rules[rule.Index].State) = (rule.OpenBucket, rule.State);
-            return;
+            case Rule:
+                var rule = record.State<SavedRule>();
+                (series->Rules[rule.Index].OpenBucket, series->Rules[rule.Index].State) = (rule.OpenBucket, rule.State);
+                break;
+            case Settings:
+                series->Settings = record.State<SeriesSettings>();
+                break;
+            case Labels:
+                new SeriesEditor(database, entry).SetLabels(new LabelSet(record.Bytes));
+                break;
+            default:
+                RestorePeriod(ref series->Chunks, database.Contents.Heap, record);
+                break;
         }
+    }
 
-        var (saved, heap) = (record.State<SavedPeriod>(), database.Contents.Heap);
-        ref var chunks = ref series->Chunks;
+    private static void RestorePeriod(ref ChunkList chunks, NativeHeap heap, UndoRecord record)
+    {
+        var saved = record.State<SavedPeriod>();
         var index = chunks.IndexOf(saved.First);
         var end = index;
         while (end < chunks.Count && chunks.All[end].FirstTime <= saved.Last)

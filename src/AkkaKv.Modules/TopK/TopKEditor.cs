@@ -35,9 +35,11 @@ public readonly ref struct TopKEditor
     /// <param name="expelled">The item that was expelled from the top-k list; valid until the next change.</param>
     public bool Add(ReadOnlySpan<byte> item, uint increment, out ReadOnlySpan<byte> expelled)
     {
-        _location.BeginChange();
+        var undo = _location.BeginPartialChange(isLarge: true);
+        undo?.SaveBuckets(View, item);
 
         // Allocate first, so that nothing has changed if memory runs out.
+        undo?.SaveLeaders(_location.Entry);
         MakeRoom(item.Length);
         var list = View;
         var leaders = list.HeapItems;

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Snapshots;
+using AkkaKv.Keyspace.Undo;
 using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Modules.Sketches;
 
@@ -10,7 +11,7 @@ namespace AkkaKv.Modules.TopK;
 /// The operations of top-k lists. RDB files hold k, the width, the depth, the decay, the buckets as one string, the heap of the top k items as another, and
 /// then each item's text followed by a zero byte.
 /// </summary>
-internal sealed class TopKTypeOperations() : ModuleTypeOperations("TopK-TYPE", version: 0)
+internal sealed class TopKTypeOperations() : ModuleTypeOperations("TopK-TYPE", version: 0), IPartialUndoOperations
 {
     private const int ItemsPerSlice = 1024;
 
@@ -43,6 +44,8 @@ internal sealed class TopKTypeOperations() : ModuleTypeOperations("TopK-TYPE", v
             list.Put(position, text.Slice(list.Head.TextEnd, lengths[position]), leaders[position].Fingerprint, leaders[position].Count);
         }
     }
+
+    public void Undo(Database database, KeyValueEntry entry, UndoRecord record) => TopKUndo.Apply(database, entry, record);
 
     internal override void Digest(KeyValueEntry entry, ref ValueDigest digest)
     {

@@ -53,7 +53,7 @@ public readonly ref struct TopKView
 
     internal int TextStart => SizeOf(K, Width, Depth);
 
-    private int HeapItemsStart => SizeOf(0, Width, Depth);
+    internal int HeapItemsStart => SizeOf(0, Width, Depth);
 
     /// <summary>Whether a top-k list with this k, width and depth is within the size limits.</summary>
     public static bool Allows(long k, long width, long depth) =>

@@ -20,6 +20,9 @@ internal static class DenseRegisters
     private const int GroupBytes = GroupLength * BitsEach / 8;
     private const int LastGroup = HyperLogLogFormat.RegisterCount - GroupLength;
 
+    /// <summary>The first of the one or two bytes that hold a register.</summary>
+    public static int OffsetOf(int register) => register * BitsEach / 8;
+
     /// <summary>Reads one register of a dense HyperLogLog.</summary>
     public static byte Get(ReadOnlySpan<byte> registers, int register)
     {

@@ -71,7 +71,7 @@ internal static class HyperLogLogCommands
         }
 
         // PFCOUNT caches its estimate in the value, so this read counts as a write and is replicated.
-        Span<byte> value = context.OpenString(key, entry.StringValue.Length);
+        Span<byte> value = context.OpenString(key, entry.StringValue.Length, written: ..HyperLogLogFormat.HeaderSize);
         if (!HyperLogLogFormat.TryReadEstimate(value, out long estimate))
         {
             if (!HyperLogLogValue.TryEstimate(value, out estimate))

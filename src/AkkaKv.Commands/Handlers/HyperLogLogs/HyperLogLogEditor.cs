@@ -31,7 +31,8 @@ internal ref struct HyperLogLogEditor
     {
         if (entry.Exists)
         {
-            return new HyperLogLogEditor(context, key, context.OpenString(key, entry.StringValue.Length));
+            Range? written = HyperLogLogFormat.IsDense(entry.StringValue) ? ..HyperLogLogFormat.HeaderSize : null;
+            return new HyperLogLogEditor(context, key, context.OpenString(key, entry.StringValue.Length, written));
         }
 
         Span<byte> value = context.OpenString(key, HyperLogLogFormat.HeaderSize + SparseRegisters.EmptySize);
@@ -47,6 +48,8 @@ internal ref struct HyperLogLogEditor
     {
         if (HyperLogLogFormat.IsDense(_buffer))
         {
+            int start = HyperLogLogFormat.HeaderSize + DenseRegisters.OffsetOf(register);
+            _context.Database.BeforeStringWrite(_key, start..(start + 2));
             return DenseRegisters.Raise(_buffer[HyperLogLogFormat.HeaderSize..], register, value)
                 ? RegisterUpdateResult.Raised
                 : RegisterUpdateResult.Unchanged;
@@ -99,7 +102,7 @@ internal ref struct HyperLogLogEditor
             Raise(i, maxima[i]);
         }
 
-        DenseRegisters.SetAll(_buffer[HyperLogLogFormat.HeaderSize..], maxima);
+        DenseRegisters.SetAll(_context.OpenString(_key, _length)[HyperLogLogFormat.HeaderSize..], maxima);
     }
 
     /// <summary>Converts a sparse HyperLogLog to the dense encoding and keeps its cached estimate. Returns false if the value is corrupt.</summary>

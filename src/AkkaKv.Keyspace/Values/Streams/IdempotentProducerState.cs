@@ -70,6 +70,20 @@ internal unsafe struct IdempotentProducerState
         producer->Newest = element.Address;
     }
 
+    /// <summary>Adds an XADD deduplication id as the stream producer's oldest.</summary>
+    public static void Prepend(IdempotentProducerState* producer, ReadOnlySpan<byte> name, StreamId entryId, NativeHeap heap, KeyHasher hasher)
+    {
+        var newest = producer->Newest;
+        Append(producer, name, entryId, heap, hasher);
+        if (newest != null)
+        {
+            XAddDeduplicationEntry.Of(producer->Newest)->Next = producer->Oldest;
+            XAddDeduplicationEntry.Of(newest)->Next = null;
+            producer->Oldest = producer->Newest;
+            producer->Newest = newest;
+        }
+    }
+
     /// <summary>Removes one of a stream producer's XADD deduplication ids. Takes constant time for the oldest id, which is the usual case.</summary>
     public static void Remove(IdempotentProducerState* producer, byte* element, NativeHeap heap, KeyHasher hasher)
     {

@@ -66,7 +66,7 @@ public readonly unsafe ref struct StreamProducerEditor
     /// </summary>
     public void SetCounters(long added, long duplicates)
     {
-        _location.BeginChange();
+        _location.BeginPartialChange()?.SaveProducerCounters(Root);
         Root->Added = added;
         Root->Duplicates = duplicates;
     }
@@ -78,8 +78,11 @@ public readonly unsafe ref struct StreamProducerEditor
     public void Record(ReadOnlySpan<byte> producerName, ReadOnlySpan<byte> name, StreamId entryId)
     {
         Debug.Assert(Root != null && Root->MaxSize > 0);
-        _location.BeginChange();
         var element = Producers.Find(producerName);
+        var earlier = element.IsNull ? default : new CollectionElementHashTable(&IdempotentProducerState.Of(element)->Ids, Heap, _location.Hasher).Find(name);
+
+        // Only a replica meets an earlier occurrence, so the undo log has no record for its place.
+        _location.BeginPartialChange(isLarge: earlier.IsNull)?.SaveProducer(Root, producerName, element);
         var isNew = element.IsNull;
         if (!isNew)
         {
@@ -93,7 +96,6 @@ public readonly unsafe ref struct StreamProducerEditor
         }
 
         var producer = IdempotentProducerState.Of(element);
-        var earlier = new CollectionElementHashTable(&producer->Ids, Heap, _location.Hasher).Find(name);
         if (!earlier.IsNull)
         {
             Remove(producer, earlier.Address);
@@ -117,6 +119,30 @@ public readonly unsafe ref struct StreamProducerEditor
         {
             _location.ExpiringProducers.Set(_location.Block.Key, IdempotentProducersHeader.NextExpiryMs(_location.Block));
         }
+    }
+
+    /// <summary>Takes back the last <see cref="Record"/>, which has already saved the producer for running snapshots.</summary>
+    internal void UndoRecording(ReadOnlySpan<byte> producerName, ReadOnlySpan<byte> evictedName, StreamId? evictedEntryId)
+    {
+        var element = Producers.Find(producerName);
+        var producer = IdempotentProducerState.Of(element);
+        var before = Heap.UsedBytes;
+        Remove(producer, producer->Newest);
+        Root->Added--;
+        if (evictedEntryId is { } entryId)
+        {
+            IdempotentProducerState.Prepend(producer, evictedName, entryId, Heap, _location.Hasher);
+            Root->IdCount++;
+        }
+        else if (producer->Oldest == null)
+        {
+            ByExpiry.Remove(producer->ExpiryKey);
+            IdempotentProducerState.FreeIds(element, Heap);
+            Producers.Remove(producerName);
+        }
+
+        Stream->Bytes += Heap.UsedBytes - before;
+        UpdateExpiryIndex();
     }
 
     /// <summary>
@@ -149,6 +175,11 @@ public readonly unsafe ref struct StreamProducerEditor
         }
 
         Stream->Bytes += Heap.UsedBytes - before;
+        UpdateExpiryIndex();
+    }
+
+    private void UpdateExpiryIndex()
+    {
         if (Root->Producers.Count == 0)
         {
             _location.ExpiringProducers.Remove(_location.Block.Key);

@@ -2,7 +2,7 @@ using AkkaKv.Keyspace.Undo;
 
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>Saves and restores a stream's nodes, groups, consumers and pending entries. A change of its producers copies the whole stream.</summary>
+/// <summary>Saves and restores a stream's nodes, groups, consumers, pending entries and producers. New limits for producers copy the whole stream.</summary>
 internal static unsafe class StreamUndo
 {
     private const byte Counters = 0;
@@ -10,6 +10,8 @@ internal static unsafe class StreamUndo
     private const byte Group = 2;
     private const byte Consumer = 3;
     private const byte Pending = 4;
+    private const byte ProducerCounters = 5;
+    private const byte Producer = 6;
 
     /// <summary>Saves the stream's length and ids.</summary>
     public static void SaveCounters(this UndoLog undo, StreamValueHeader* stream) =>
@@ -53,6 +55,16 @@ internal static unsafe class StreamUndo
         undo.SaveGroup(group.Name, group);
     }
 
+    public static void SaveProducerCounters(this UndoLog undo, IdempotentProducersHeader* producers) => undo.AddPart(ProducerCounters, producers->State);
+
+    /// <summary>Saves that a producer, which may be new, is about to get an id. If that evicts its oldest id, the record has it.</summary>
+    public static void SaveProducer(this UndoLog undo, IdempotentProducersHeader* producers, ReadOnlySpan<byte> name, KeyValueMemoryBlock element)
+    {
+        var producer = new IdempotentProducerView(element);
+        var evicts = !element.IsNull && producer.IdCount >= producers->MaxSize;
+        undo.AddPart(Producer, new SavedProducer(producers->Added, evicts ? producer.Oldest.EntryId : null), name, evicts ? producer.Oldest.Name : default);
+    }
+
     public static void Apply(Database database, KeyValueEntry entry, UndoRecord record)
     {
         var stream = database.EditStream(entry);
@@ -71,7 +83,13 @@ internal static unsafe class StreamUndo
             case Consumer:
                 RestoreConsumer(stream.Groups, stream.View.FindGroup(record.Name), record.Bytes, record.State<SavedConsumer>());
                 break;
-            default:
+            case ProducerCounters:
+                stream.Producers.SetCounters(record.State<IdempotencyState>().Added, record.State<IdempotencyState>().Duplicates);
+                break;
+            case Producer when stream.View.Idempotency.Added != record.State<SavedProducer>().Added:
+                stream.Producers.UndoRecording(record.Name, record.Bytes, record.State<SavedProducer>().EvictedEntryId);
+                break;
+            case Pending:
                 RestorePending(stream.Groups, stream.View.FindGroup(record.Name), record.Bytes, record.State<SavedPending>());
                 break;
         }
@@ -135,4 +153,6 @@ internal static unsafe class StreamUndo
     private readonly record struct SavedConsumer(bool Exists, long SeenAtMs, long ActiveAtMs);
 
     private readonly record struct SavedPending(bool Exists, PendingEntryState State);
+
+    private readonly record struct SavedProducer(long Added, StreamId? EvictedEntryId);
 }
