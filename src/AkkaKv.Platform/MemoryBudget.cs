@@ -1,6 +1,6 @@
 namespace AkkaKv.Platform;
 
-/// <summary>Divides the memory of a process among its data, its router and its queries. All threads may use it.</summary>
+/// <summary>Divides the memory of a process among its data, its router, its queries and its scripts. All threads may use it.</summary>
 /// <remarks>
 /// The data come first, and only maxmemory limits them, so no key is evicted for a query or a slow client. The router and the queries each get half of what the
 /// data and the runtime leave at the moment. Fixed shares would refuse a large request on a machine that is nearly empty.
@@ -13,6 +13,7 @@ public sealed class MemoryBudget(long limitBytes = long.MaxValue)
     // A machine whose data leave nothing must still serve ordinary requests.
     private const long RouterBytesMin = 64 * 1024 * 1024;
     private const long QueryBytesMin = 32 * 1024 * 1024;
+    private const long ScriptBytesMin = 64 * 1024 * 1024;
 
     private long _dataBytes;
 
@@ -24,6 +25,9 @@ public sealed class MemoryBudget(long limitBytes = long.MaxValue)
 
     private long SpareBytes => limitBytes - RuntimeBytes - Volatile.Read(ref _dataBytes);
 
-    /// <summary>Records how much memory the data node uses.</summary>
+    /// <summary>Records how much memory the data node uses, including what Lua holds between scripts.</summary>
     public void ReportData(long bytes) => Volatile.Write(ref _dataBytes, bytes);
+
+    /// <summary>The limit of a Lua state for its next script. A script runs alone and briefly, so it may take all that is left.</summary>
+    public long LimitScript(long usedBytes, long configuredBytes) => usedBytes + Math.Min(configuredBytes - usedBytes, Math.Max(SpareBytes, ScriptBytesMin));
 }

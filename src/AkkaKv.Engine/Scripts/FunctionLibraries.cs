@@ -43,7 +43,7 @@ internal sealed class FunctionLibraries(ServerSettings settings, MaxMemoryAccoun
         get
         {
             _lua ??= LuaRuntimeFactory.NewRuntime(runningScript, settings.RedisVersion);
-            _lua.MemoryLimit = settings.ScriptMemoryLimit;
+            _lua.MemoryLimit = settings.MemoryBudget.LimitScript(_lua.UsedMemory, settings.ScriptMemoryLimit);
             return _lua;
         }
     }

@@ -75,7 +75,7 @@ internal sealed class ScriptCache(ServerSettings settings, ServerStatistics stat
         get
         {
             _lua ??= LuaRuntimeFactory.NewRuntime(runningScript, settings.RedisVersion);
-            _lua.MemoryLimit = settings.ScriptMemoryLimit;
+            _lua.MemoryLimit = settings.MemoryBudget.LimitScript(_lua.UsedMemory, settings.ScriptMemoryLimit);
             return _lua;
         }
     }

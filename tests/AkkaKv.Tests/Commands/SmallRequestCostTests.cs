@@ -96,6 +96,21 @@ public sealed class SmallRequestCostTests : IDisposable
     }
 
     [Fact]
+    public void Lua_gets_only_what_the_data_leave_of_a_machine_and_counts_in_its_budget()
+    {
+        MemoryBudget budget = _node.Settings.MemoryBudget = new MemoryBudget(1024 * Megabyte);
+        budget.ReportData(900 * Megabyte);
+        _node.Do("FUNCTION", "LOAD", "#!lua name=l\nlocal kept redis.register_function('keep', function(_, a) kept = string.rep('x', a[1]) return 1 end)");
+
+        Assert.Contains("memory", _node.Ask("EVAL", $"return #string.rep('x', {70 * Megabyte})", "0"), StringComparison.Ordinal);
+        Assert.Contains("memory", _node.Line($"FCALL keep 0 {70 * Megabyte}"), StringComparison.Ordinal);
+        Assert.Equal(1, _node.Do("FCALL", "keep", "0", $"{20 * Megabyte}").Integer);
+
+        _node.Advance(100);
+        Assert.InRange(budget.RouterBytesMax, 380 * Megabyte, 406 * Megabyte);
+    }
+
+    [Fact]
     public void Only_the_first_late_sample_rewrites_a_huge_chunk()
     {
         AddSamples(33_000);
