@@ -48,11 +48,7 @@ internal ref struct HyperLogLogEditor
     {
         if (HyperLogLogFormat.IsDense(_buffer))
         {
-            int start = HyperLogLogFormat.HeaderSize + DenseRegisters.OffsetOf(register);
-            _context.Database.BeforeStringWrite(_key, start..(start + 2));
-            return DenseRegisters.Raise(_buffer[HyperLogLogFormat.HeaderSize..], register, value)
-                ? RegisterUpdateResult.Raised
-                : RegisterUpdateResult.Unchanged;
+            return RaiseDense(register, value);
         }
 
         int header = HyperLogLogFormat.HeaderSize;
@@ -139,6 +135,20 @@ internal ref struct HyperLogLogEditor
         {
             _buffer = _context.OpenString(_key, _length);
         }
+    }
+
+    private readonly RegisterUpdateResult RaiseDense(int register, byte value)
+    {
+        Span<byte> registers = _buffer[HyperLogLogFormat.HeaderSize..];
+        if (DenseRegisters.Get(registers, register) >= value)
+        {
+            return RegisterUpdateResult.Unchanged;
+        }
+
+        int start = HyperLogLogFormat.HeaderSize + DenseRegisters.OffsetOf(register);
+        _context.Database.BeforeStringWrite(_key, start..(start + 2));
+        DenseRegisters.Set(registers, register, value);
+        return RegisterUpdateResult.Raised;
     }
 }
 
