@@ -54,8 +54,14 @@ internal static class DocumentCommands
     private static void Write(CommandContext context, SearchIndexCatalogEntry index, ReadOnlySpan<byte> key)
     {
         KeyValueEntry entry = context.LookupRead(key);
-        context.Indexes.Updates.CatchUp(context.NowMs);
-        if (!index.IsBuilt)
+        context.Effects.UpdateObservers(context.NowMs);
+        if (context.Effects.IsTentative)
+        {
+            // The run must see its own writes. The index reads the key again when they are committed or undone, before any other client can search.
+            context.Indexes.Updates.KeyMayHaveChanged(key);
+        }
+
+        if (!index.IsBuilt || context.Effects.IsTentative)
         {
             index.Index.Refresh(key, context.NowMs);
         }
