@@ -1,4 +1,6 @@
 using System.Text;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Memory;
@@ -32,17 +34,18 @@ public sealed class StoreUndoTests
     [Trait("Suite", "Slow")]
     public void Undone_writes_leave_no_trace_in_the_store_or_in_a_running_snapshot(string type)
     {
-        HashSet<string> effective = [];
+        HashSet<string> effective = [], encodings = [];
         for (var seed = 0; seed < int.Parse(Environment.GetEnvironmentVariable("UNDO_SEEDS") ?? "1"); seed++)
         {
             foreach (var size in (int[])[3, 8, 60, Large])
             {
-                using var run = new RandomWrites(type, seed, size, effective);
-                run.Check(rounds: size == Large ? 30 : 150);
+                using var run = new RandomWrites(type, seed, size, effective, encodings);
+                run.Check(rounds: size == Large ? 30 : 120);
             }
         }
 
         Assert.Empty(NamesIn(WritePatterns.ByType[type]).Except(effective));
+        Assert.Empty(WritePatterns.Encodings.GetValueOrDefault(type, []).Except(encodings));
     }
 
     [Theory]
@@ -54,10 +57,16 @@ public sealed class StoreUndoTests
     [InlineData("XADD k # f value", "XADD k * f v;XGROUP CREATE k g 0;XREADGROUP GROUP g c COUNT 2 STREAMS k >;XACK k g 1;XTRIM k MINID 5")]
     [InlineData("ARSET k # value#", "ARINSERT k x;ARDEL k 5")]
     [InlineData("JSON.SET k $ [] NX;JSON.ARRAPPEND k $ [#]", "JSON.NUMINCRBY k $[7][0] 1;JSON.ARRPOP k;JSON.ARRAPPEND k $ 1")]
+    [InlineData("JSON.SET k $ {} NX;JSON.SET k $.m# #", "JSON.DEL k $.m7;JSON.MERGE k $ {\"m8\":null,\"m9\":null}")]
+    [InlineData("JSON.SET k $ [] NX;JSON.ARRAPPEND k $ #", "JSON.ARRTRIM k $ 0 -200;JSON.DEL k $[1,5]")]
+    [InlineData("JSON.SET k $ \"\" NX;JSON.STRAPPEND k $ \"text#\"", "JSON.STRAPPEND k $ \"x\";JSON.STRAPPEND k $ \"y\"")]
+    [InlineData("XADD k IDMP p # * f value", "XADD k IDMP p new * f v;XADD k IDMP p new * f v;XADD k IDMP q new * f v")]
+    [InlineData("TOPK.RESERVE k 10 5000 4 0.9", "TOPK.ADD k a b c")]
+    [InlineData("PFADD k #;PFADD l #;SET # x", "PFADD k new;PFADD l new;PFCOUNT k")]
     [InlineData("BF.INSERT k CAPACITY 200000 ITEMS #", "BF.ADD k new")]
     [InlineData("CF.INSERT k CAPACITY 200000 ITEMS #", "CF.ADD k new;CF.DEL k 1")]
     [InlineData("CMS.INITBYDIM k 20000 3", "CMS.INCRBY k new 1")]
-    [InlineData("TS.ADD k #0 0.#", "TS.ADD k * 1")]
+    [InlineData("TS.ADD k #0 0.#", "TS.ADD k * 1;TS.ALTER k RETENTION 0 LABELS a b")]
     [InlineData("VADD k VALUES 2 1 # e# M 4 EF 2", "VREM k e1;VADD k VALUES 2 1 1 new M 4")]
     [InlineData("FT.SUGADD k word# 1", "FT.SUGADD k new 1;FT.SUGDEL k word1")]
     public void The_log_counts_as_memory_and_takes_only_as_much_as_the_change(string growth, string writes)
@@ -78,6 +87,39 @@ public sealed class StoreUndoTests
         Assert.InRange(node.Store.UsedMemory, 64_000, long.MaxValue);
     }
 
+    /// <summary>A command that runs out of memory queues its keys like this.</summary>
+    [Fact]
+    public void An_index_does_not_read_a_queued_key_before_its_change_is_committed()
+    {
+        using var node = new TestNode();
+        node.Line("FT.CREATE i SCHEMA t TAG");
+        node.Line("HSET k t old");
+
+        node.Engine.Effects.BeginTentative();
+        node.Engine.Effects.KeyMayHaveChanged("k"u8);
+        node.Line("HSET k t new");
+        node.Engine.Effects.RollBack();
+
+        Assert.Equal(1, node.Do("FT.SEARCH", "i", "@t:{old}")[0].Integer);
+    }
+
+    [Fact]
+    public void A_run_gets_the_document_that_it_has_added_and_the_index_forgets_it()
+    {
+        using var node = new TestNode();
+        node.Line("FT.CREATE i SCHEMA t TAG");
+
+        node.Engine.Effects.BeginTentative();
+        node.Line("HSET k t new");
+        Assert.False(node.Do("FT.MGET", "i", "k", "other")[0].IsNull);
+        node.Engine.Effects.RollBack();
+
+        Assert.Equal(0, node.Do("FT.SEARCH", "i", "@t:{new}", "NOCONTENT")[0].Integer);
+    }
+
+    /// <summary>Only Redis 8 has names for all encodings.</summary>
+    private static ServerSettings Redis8() => new() { RedisVersion = RedisVersion.Redis88 };
+
     private static IEnumerable<string> NamesIn(string[] patterns) =>
         patterns.SelectMany(pattern => pattern.Split(';')).Select(line => NameOf(line.Split(' ')));
 
@@ -85,14 +127,17 @@ public sealed class StoreUndoTests
         CommandTable.Default.FindForCall(new OwnedRequestArguments([.. words.Select(Encoding.Latin1.GetBytes)]).View)!.FullName;
 
     /// <summary>One store, in which batches of random writes are kept or undone.</summary>
-    private sealed class RandomWrites(string type, int seed, int size, HashSet<string> effective) : IDisposable
+    private sealed class RandomWrites(string type, int seed, int size, HashSet<string> effective, HashSet<string> encodings) : IDisposable
     {
-        private readonly TestNode _node = new(store: new KeyValueStore(16, hashSeed: 7, guarded: true));
+        private readonly TestNode _node = new(Redis8(), new KeyValueStore(16, hashSeed: 7, guarded: true));
         private readonly Random _random = new((seed * 10_000) + size);
         private readonly string[] _patterns = WritePatterns.ByType[type];
         private readonly List<string> _batch = [];
 
         private KeyValueStore Store => _node.Store;
+
+        /// <summary>The memory of the search indexes and the undo log.</summary>
+        private long DerivedBytes => Store.UsedMemory - Store[0].Contents.Heap.UsedBytes;
 
         public void Dispose() => _node.Dispose();
 
@@ -101,6 +146,7 @@ public sealed class StoreUndoTests
             _node.Line("HIMPORT PREPARE fields f1 f2");
             _node.Line("FT.CREATE documents FILTER exists(@none) SCHEMA f1 TAG none TAG");
             _node.Line($"CONFIG SET stream-node-max-entries 7 list-max-listpack-size {(size == Large ? -1 : 9)}");
+            Array.ForEach(StoreDescription.IndexDefinitions, definition => Assert.False(_node.Do(definition.Split(' ')).IsError));
             for (var round = 0; round < rounds; round += 30)
             {
                 for (var step = 0; step < size * WritePatterns.Keys.Length; step++)
@@ -108,22 +154,41 @@ public sealed class StoreUndoTests
                     Run(_patterns[0]);
                 }
 
-                CheckDuringSnapshot();
+                if (round == 0)
+                {
+                    CheckEachEncoding();
+                }
+
+                CheckDuringSnapshot(batches: 30, _ => CheckRandomBatch());
             }
 
             CheckNothingHasLeaked();
         }
 
-        private void CheckDuringSnapshot()
+        /// <summary>Undoes each pattern on all keys, in each of their encodings.</summary>
+        private void CheckEachEncoding()
         {
-            var (expected, output) = (Describe(_node, withEncodings: false), new OutputBuffer());
+            string[] patterns = [.. _patterns, .. WritePatterns.OfAnyKey];
+            foreach (var conversion in WritePatterns.Conversions.GetValueOrDefault(type, []).Prepend("PING"))
+            {
+                Array.ForEach(WritePatterns.Keys, key => Run(conversion.Replace("@", key)));
+                encodings.UnionWith(WritePatterns.Keys.Select(key => _node.Do("OBJECT", "ENCODING", key)).Where(it => !it.IsNull).Select(it => it.Text));
+                var before = StoreDescription.Of(_node, isSameStore: true);
+                CheckDuringSnapshot(
+                    patterns.Length, index => CheckUndone(before, WritePatterns.Keys.Select(key => WritePatterns.WithFirstKey(patterns[index], key))));
+            }
+        }
+
+        private void CheckDuringSnapshot(int batches, Action<int> checkBatch)
+        {
+            var (expected, output) = (StoreDescription.Of(_node, isSameStore: false), new OutputBuffer());
             var preamble = new RdbPreamble(RdbPreamble.CompatibleVersion, 1_700_000_000, 1, Replication: null);
             var writer = new StoreRdbWriter(Store.TryBeginSnapshot(inParts: true)!, output, preamble, RdbFormat.Stream);
-            using var loaded = new TestNode { NowMs = _node.NowMs };
+            using var loaded = new TestNode(Redis8()) { NowMs = _node.NowMs };
             var isSaved = false;
-            for (var round = 0; round < 30; round++)
+            for (var round = 0; round < batches; round++)
             {
-                CheckBatch();
+                checkBatch(round);
                 isSaved = isSaved || writer.Continue(1 + _random.Next(size * 20));
             }
 
@@ -135,33 +200,44 @@ public sealed class StoreUndoTests
             var reader = new RdbReader(new RdbKeyspaceLoader(loaded.Store));
             reader.Feed(output.ToArray());
             reader.Complete();
-            AssertSame(expected, Describe(loaded, withEncodings: false));
+            AssertSame(expected, StoreDescription.Of(loaded, isSameStore: false));
         }
 
-        private void CheckBatch()
+        private void CheckRandomBatch()
         {
-            var isUndone = _random.Next(4) > 0;
-            var before = isUndone ? Describe(_node, withEncodings: true) : "";
+            if (_random.Next(4) > 0)
+            {
+                CheckUndone(StoreDescription.Of(_node, isSameStore: true), DrawPatterns(countMax: 16));
+                return;
+            }
+
+            RunTentatively(DrawPatterns(countMax: 3), isUndone: false);
+            _node.Engine.Effects.Commit(_node.Client.Session, _node.NowMs);
+        }
+
+        private IEnumerable<string> DrawPatterns(int countMax) => Enumerable.Range(0, 1 + _random.Next(countMax))
+            .Select(_ => _random.Next(5) == 0 ? WritePatterns.OfAnyKey : _patterns).Select(patterns => patterns[_random.Next(patterns.Length)]);
+
+        private void CheckUndone(string before, IEnumerable<string> patterns)
+        {
+            var (nowMs, derivedBytes) = (_node.NowMs, DerivedBytes);
+            RunTentatively(patterns, isUndone: true);
+            _node.NowMs = nowMs;
+            _node.Engine.Effects.RollBack();
+            Assert.Equal(derivedBytes, DerivedBytes);
+            AssertSame(before, StoreDescription.Of(_node, isSameStore: true));
+        }
+
+        private void RunTentatively(IEnumerable<string> patterns, bool isUndone)
+        {
             _batch.Clear();
-            Store.Undo.Begin();
+            _node.Engine.Effects.BeginTentative();
 
             // Keys and fields expire within the batch, too.
             _node.NowMs += 20;
-            for (var left = 1 + _random.Next(isUndone ? 16 : 3); left > 0; left--)
+            foreach (var pattern in patterns)
             {
-                var patterns = _random.Next(5) == 0 ? WritePatterns.OfAnyKey : _patterns;
-                Run(patterns[_random.Next(patterns.Length)]);
-            }
-
-            if (isUndone)
-            {
-                _node.NowMs -= 20;
-                Store.Undo.RollBack();
-                AssertSame(before, Describe(_node, withEncodings: true));
-            }
-            else
-            {
-                Store.Undo.Commit();
+                Run(pattern, isUndone);
             }
         }
 
@@ -180,7 +256,7 @@ public sealed class StoreUndoTests
             Assert.InRange(heap.UsedBytes - headers - databases.Sum(database => database.TableMemory), 0, type is "hashes" or "streams" ? 128 : 0);
         }
 
-        private void Run(string pattern)
+        private void Run(string pattern, bool isUndone = false)
         {
             foreach (var line in pattern.Split(';'))
             {
@@ -191,7 +267,7 @@ public sealed class StoreUndoTests
                 _node.Line("MULTI");
                 _node.Do(words);
                 _node.Line("EXEC");
-                if (_node.Propagated.Length > 0 && Store.Undo.IsOpen)
+                if (_node.Propagated.Length > 0 && isUndone)
                 {
                     effective.Add(NameOf(words));
                 }
@@ -207,40 +283,5 @@ public sealed class StoreUndoTests
             Assert.True(expected == actual, $"Seed {seed}, size {size}, after {string.Join("; ", _batch)}\n"
                 + $"{string.Concat(expected.Skip(from).Take(200))}\n{string.Concat(actual.Skip(from).Take(200))}");
         }
-
-        private static string Describe(TestNode node, bool withEncodings)
-        {
-            var text = new StringBuilder();
-            foreach (var database in (Database[])[node.Store[1], node.Store[0]])
-            {
-                node.Line($"SELECT {database.Index}");
-                foreach (var key in WritePatterns.Keys)
-                {
-                    var kind = node.Do("TYPE", key).Text;
-                    text.Append($" key '{key}' {kind} {node.Ask("PEXPIRETIME", key)} {Read(node, key, kind, withEncodings)}");
-                    text.Append(withEncodings ? node.Ask("OBJECT", "ENCODING", key) : "");
-                }
-
-                text.Append($" {database.Count} {database.ExpiringCount} {database.NextExpireAtMs} {database.ExpiringHashCount} {database.NextFieldExpiryMs}");
-                text.Append(node.Line("TS.QUERYINDEX kind=(0,1,2,3,4)"));
-            }
-
-            return text.ToString();
-        }
-
-        /// <summary>A dump is exact, but for some types it also shows the order of a table, or where the nodes end.</summary>
-        private static string Read(TestNode node, string key, string kind, bool isSameStore) => kind switch
-        {
-            "hash" => string.Join(' ', node.Do("HKEYS", key).Items.Select(name => name.Text).Order(StringComparer.Ordinal).Chunk(500)
-                .Select(names => node.Ask(["HPEXPIRETIME", key, "FIELDS", $"{names.Length}", .. names]) + node.Ask(["HMGET", key, .. names]))),
-            "set" => node.Ask("SORT_RO", key, "ALPHA"),
-            "zset" when isSameStore => node.Ask("ZRANGE", key, "0", "-1", "WITHSCORES"),
-            "list" => node.Ask("LRANGE", key, "0", "-1"),
-            "stream" when isSameStore => node.Ask("XINFO", "STREAM", key, "FULL", "COUNT", "0"),
-            "stream" => node.Ask("XRANGE", key, "-", "+") + node.Ask("XPENDING", key, "g", "-", "+", "9999") + node.Ask("XINFO", "GROUPS", key),
-            "zset" => node.Ask("ZRANGE", key, "0", "-1"),
-            "vectorset" => node.Ask("DEBUG", "DIGEST-VALUE", key) + node.Ask("VRANGE", key, "-", "+"),
-            _ => node.Ask("DUMP", key),
-        };
     }
 }

@@ -68,11 +68,12 @@ internal static class WritePatterns
         ["streams"] =
         [
             "XADD @ 1-* f ~;XGROUP CREATE @ g 0;XREADGROUP GROUP g c? COUNT 1 STREAMS @ >",
-            "XADD @ MAXLEN # * f ~", "XADD @ IDMP p? i? * f ~", "XCFGSET @ IDMP-MAXSIZE 1?", "XIDMPRECORD @ p i# 1-#", "XDEL @ 1-# 1-#",
+            "XADD @ MAXLEN # * f ~", "XADD @ IDMP p? i? * f ~", "XCFGSET @ IDMP-MAXSIZE ?", "XIDMPRECORD @ p i# 1-#", "XDEL @ 1-# 1-#",
             "XDELEX @ DELREF IDS 1 1-#", "XTRIM @ MINID 1-#", "XTRIM @ MAXLEN # DELREF", "XTRIM @ MAXLEN # ACKED", "XSETID @ 1-#0",
             "XGROUP DESTROY @ g", "XGROUP SETID @ g 1-#", "XGROUP CREATECONSUMER @ g c#", "XGROUP DELCONSUMER @ g c?",
             "XREADGROUP GROUP g c? COUNT 3 STREAMS @ 0", "XREADGROUP GROUP g c? COUNT 3 CLAIM 0 STREAMS @ >", "XACK @ g 1-# 1-#",
             "XACKDEL @ g IDS 1 1-#", "XCLAIM @ g c? 0 1-# 1-# FORCE", "XAUTOCLAIM @ g c? 0 1-# COUNT 3", "XNACK @ g FAIL IDS 3 1-# 1-? 1-?",
+            "XADD @ IDMP p i? * f ~;XADD @ IDMP p i? * f ~;XADD @ IDMPAUTO p * f ~",
         ],
         ["arrays"] =
         [
@@ -86,6 +87,8 @@ internal static class WritePatterns
             "JSON.DEL @ $.o.m#", "JSON.DEL @ $.a[#]", "JSON.DEL @ $.a[?,#]", "JSON.FORGET @ $.o.m#.t", "JSON.CLEAR @ $.o.m#", "JSON.CLEAR @ $.a",
             "JSON.ARRINSERT @ $.a ? 1 '~'", "JSON.ARRAPPEND @ $..l #", "JSON.ARRPOP @ $.a #", "JSON.ARRTRIM @ $.a ? -1?", "JSON.NUMINCRBY @ $.n #",
             "JSON.NUMMULTBY @ $.n 0.5", "JSON.NUMPOWBY @ $.n 0.5", "JSON.STRAPPEND @ $.s '~'", "JSON.TOGGLE @ $.b",
+            "JSON.DEL @ $.o['m#','m#','m#','m?']", "JSON.DEL @ $.o.*", "JSON.DEL @ $.o;JSON.SET @ $.o {} NX", "JSON.ARRTRIM @ $.a # -#",
+            "JSON.SET @ $ {'o':{},'a':[],'n':#,'s':'~','b':true}",
         ],
         ["bloom filters"] =
         [
@@ -130,6 +133,32 @@ internal static class WritePatterns
             "FT.SUGADD @ w# 2 INCR PAYLOAD ~", "FT.SUGDEL @ w#",
         ],
     };
+
+    /// <summary>Writes that take grown values to their other encodings, one after another.</summary>
+    public static readonly Dictionary<string, string[]> Conversions = new()
+    {
+        ["strings"] = ["SET @ #", "SET @ x", "SETRANGE @ 20000 x"],
+        ["hyperloglogs"] = ["PFDEBUG TODENSE @"],
+        ["hashes"] = ["HSETEX @ EX 900 FIELDS 2 f1 # f# #"],
+        ["sets"] = ["SADD @ m#"],
+        ["streams"] = ["XCFGSET @ IDMP-MAXSIZE 2;XADD @ IDMP p i1 * f ~;XADD @ IDMP p i2 * f ~"],
+        ["documents"] = [$"JSON.STRAPPEND @ $.s '{new string('x', 5_000)}'"],
+        ["time series"] = ["TS.CREATERULE a b AGGREGATION sum 9", "DEL @;TS.CREATE @ ENCODING UNCOMPRESSED CHUNK_SIZE 48;TS.MADD @ 1 1 @ 5 2 @ 9 3 @ 99 4"],
+        ["vector sets"] = ["VSETATTR @ e# {'n':#}"],
+    };
+
+    /// <summary>The replies of OBJECT ENCODING that the sizes and conversions must reach.</summary>
+    public static readonly Dictionary<string, string[]> Encodings = new()
+    {
+        ["strings"] = ["int", "embstr", "raw"],
+        ["hashes"] = ["listpack", "listpackex", "hashtable"],
+        ["sets"] = ["intset", "listpack", "hashtable"],
+        ["sorted sets"] = ["listpack", "skiplist"],
+        ["places"] = ["listpack", "skiplist"],
+        ["lists"] = ["listpack", "quicklist"],
+    };
+
+    public static string WithFirstKey(string pattern, string key) => string.Join(key, pattern.Split('@', 2));
 
     public static string Fill(string word, Random random, int size) => string.Concat(word.Select(symbol => symbol switch
     {
