@@ -14,7 +14,7 @@ internal sealed class UndoCostBenchmark(string program, string earlierProgram, i
           --akkakv PATH      the akkakv program; by default the one that src/AkkaKv.Server was built to
           --shards A,B       the numbers of shards (1,2)
           --members N        members of each large collection (1000000)
-          --rounds N         turns of each script, after as many for warming up (31)
+          --rounds N         turns of each script, after as many for warming up (21)
           --base-port PORT   first port of the topologies (7400)
         """;
 
@@ -40,14 +40,14 @@ internal sealed class UndoCostBenchmark(string program, string earlierProgram, i
     {
         var arguments = new BenchmarkArguments(given, Usage);
         var before = arguments.Text("--before", "") is { Length: > 0 } path ? path : throw arguments.Wrong("--before is missing.");
-        var (shards, turns) = (arguments.Numbers("--shards", [1, 2], max: 4), arguments.Number("--rounds", 31, max: 1_000));
+        var (shards, turns) = (arguments.Numbers("--shards", [1, 2], max: 4), arguments.Number("--rounds", 21, max: 1_000));
         var benchmark = new UndoCostBenchmark(
             arguments.Text("--akkakv", SideBySideBenchmarkOptions.BuiltProgram), before, arguments.Number("--members", 1_000_000), turns,
             arguments.Number("--base-port", 7400, max: 50_000));
         arguments.End();
         if (LoadGenerator.CanRun())
         {
-            Console.WriteLine($"{Clients} clients with pipelines of {Pipeline} at the router, no replicas. Processor time of the masters for a script. "
+            Console.WriteLine($"{Clients} clients with pipelines of {Pipeline} at the router, shards of three nodes. Processor time of the masters for a script. "
                 + $"Medians of {turns} turns; in brackets {MedianWithConfidenceInterval.Bounds(turns)}.");
             MarkdownTable.Header("shards", "script writes", "µs", "before, µs", "ratio");
             Array.ForEach(shards, benchmark.Compare);
@@ -65,7 +65,7 @@ internal sealed class UndoCostBenchmark(string program, string earlierProgram, i
 
     private void Compare(int shards)
     {
-        string[] topology = ["--shards", $"{shards}", "--replicas", "0"];
+        string[] topology = ["--shards", $"{shards}"];
         using var ours = new LocalClusterProcesses(program, basePort, topology);
         using var earlier = new LocalClusterProcesses(earlierProgram, basePort + (shards * LocalClusterProcesses.ShardOffset), topology);
         var (ourBatches, earlierBatches) = (Prepare(ours), Prepare(earlier));
