@@ -18,7 +18,7 @@ internal interface IKeyObserver
     /// <param name="key">The key's name.</param>
     void KeyChanged(ClientSession? by, Database database, ReadOnlySpan<byte> key);
 
-    /// <summary>A command ran out of memory, and may have changed a key without reporting it.</summary>
+    /// <summary>A key may change without a report, because a command ran out of memory or because an index has read its tentative value.</summary>
     void KeyMayHaveChanged(ReadOnlySpan<byte> key)
     {
     }

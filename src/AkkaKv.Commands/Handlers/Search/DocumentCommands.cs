@@ -58,7 +58,7 @@ internal static class DocumentCommands
         if (context.Effects.IsTentative)
         {
             // The run must see its own writes. The index reads the key again when they are committed or undone, before any other client can search.
-            context.Indexes.Updates.KeyMayHaveChanged(key);
+            context.Effects.KeyMayHaveChanged(key);
         }
 
         if (!index.IsBuilt || context.Effects.IsTentative)
