@@ -47,7 +47,7 @@ internal sealed class UndoCostBenchmark(string program, string earlierProgram, i
         arguments.End();
         if (LoadGenerator.CanRun())
         {
-            Console.WriteLine($"{Clients} clients with pipelines of {Pipeline} at the router, shards of three nodes. Processor time of the masters for a script. "
+            Console.WriteLine($"{Clients} clients with pipelines of {Pipeline} at the router, shards of three nodes without files. Processor time of the masters for a script. "
                 + $"Medians of {turns} turns; in brackets {MedianWithConfidenceInterval.Bounds(turns)}.");
             MarkdownTable.Header("shards", "script writes", "µs", "before, µs", "ratio");
             Array.ForEach(shards, benchmark.Compare);
@@ -65,7 +65,8 @@ internal sealed class UndoCostBenchmark(string program, string earlierProgram, i
 
     private void Compare(int shards)
     {
-        string[] topology = ["--shards", $"{shards}"];
+        // Only with a quorum can scripts reach other shards, and so need undo. Further sentinels and snapshots would only add noise.
+        string[] topology = ["--shards", $"{shards}", "--sentinels", "1", "--set", "akkakv.persistence.save=", "--set", "akkakv.persistence.appendonly=off"];
         using var ours = new LocalClusterProcesses(program, basePort, topology);
         using var earlier = new LocalClusterProcesses(earlierProgram, basePort + (shards * LocalClusterProcesses.ShardOffset), topology);
         var (ourBatches, earlierBatches) = (Prepare(ours), Prepare(earlier));
