@@ -47,8 +47,8 @@ internal sealed class UndoCostBenchmark(string program, string earlierProgram, i
         arguments.End();
         if (LoadGenerator.CanRun())
         {
-            Console.WriteLine($"{Clients} clients with pipelines of {Pipeline} at the router, shards of three nodes without files. Processor time of the masters for a script. "
-                + $"Medians of {turns} turns; in brackets {MedianWithConfidenceInterval.Bounds(turns)}.");
+            Console.WriteLine($"{Clients} clients with pipelines of {Pipeline} at the router, shards of three nodes without files. "
+                + $"Processor time of the masters for a script. Medians of {turns} turns; in brackets {MedianWithConfidenceInterval.Bounds(turns)}.");
             MarkdownTable.Header("shards", "script writes", "µs", "before, µs", "ratio");
             Array.ForEach(shards, benchmark.Compare);
         }
@@ -95,11 +95,29 @@ internal sealed class UndoCostBenchmark(string program, string earlierProgram, i
         {
             if (workload.Filling is not null)
             {
-                LoadGenerator.Fill(cluster.MasterPort(0), workload.Filling, members);
+                Fill(cluster.MasterPort(0), workload.Filling.Split(' '));
             }
 
             var digest = router.Call("SCRIPT", "LOAD", string.Concat(workload.Calls.Select(call => $"redis.call({call}) ")) + "return 1");
             return new RequestBatch($"EVALSHA {digest} {workload.Keys} # {members}", Pipeline, workload.Filling is null ? SmallKeys : members);
+        });
+    }
+
+    /// <summary>Repeats the words after the key for many members in one command, except for XADD, which takes only one.</summary>
+    private void Fill(int port, string[] words)
+    {
+        var perCommand = words[0] == "XADD" ? 1 : 500;
+        using var master = new RespConnection(port);
+        master.SendMany((members + perCommand - 1) / perCommand, (request, command) =>
+        {
+            request.Add(words[0]).Add(words[1]);
+            for (var member = command * perCommand; member < Math.Min(members, (command + 1) * perCommand); member++)
+            {
+                foreach (var word in words.AsSpan(2))
+                {
+                    request.Add(word == "#" ? $"{member:D12}" : word);
+                }
+            }
         });
     }
 
