@@ -5,6 +5,7 @@ using AkkaKv.DataNode.Saving;
 using AkkaKv.DataNode.Saving.Aof;
 using AkkaKv.Engine;
 using AkkaKv.Network;
+using AkkaKv.Network.Channels;
 using AkkaKv.Platform;
 
 namespace AkkaKv.DataNode;
@@ -156,6 +157,7 @@ internal sealed class KeyspaceWorkContext(CommandEngine engine, ReplyDurabilityG
 
         // A client blocked on a pop is answered during another client's request, so its reply must wait until the removal of the element is durable.
         var isAfterWrite = Commits.HasWrittenSince(_positionAtBegin);
+        using var batch = ChannelSendBatch.Begin(keepsOrder: true);
         foreach (var connection in _withOutput)
         {
             if (connection.MayAnswer(this))

@@ -18,19 +18,10 @@ public sealed record ConnectRequest(string Host, int Port, TlsContext? Tls = nul
     public TimeSpan? Timeout { get; init; }
 
     /// <summary>
-    /// Asks for this outgoing socket to be served by the same I/O threads as incoming connections. That is faster, but blocks a thread while connecting. The
-    /// option applies only when connecting to an IP address, without a source or a timeout.
-    /// </summary>
-    public bool SharesAcceptedThreads { get; init; }
-
-    /// <summary>
-    /// Marks a long-lived connection, which is opened rarely enough that connecting may occupy a thread. As with <see cref="SharesAcceptedThreads"/>, the
-    /// socket is then served by the same I/O threads as incoming connections, but host names and a <see cref="Source"/> address are supported too.
+    /// Marks a long-lived connection, which is opened rarely enough that connecting may occupy a thread. The socket is then served by the same I/O threads as
+    /// incoming connections, which is faster.
     /// </summary>
     public bool IsLongLived { get; init; }
-
-    /// <summary>With <see cref="SharesAcceptedThreads"/>, the name that the server's certificate must have; null: <see cref="Host"/>.</summary>
-    public string? CertifiedHost { get; init; }
 
     /// <summary>The socket's <see cref="ConnectedSocket.PreferredThread"/>. A TLS handshake already needs that thread.</summary>
     public int? PreferredThread { get; init; }

@@ -61,6 +61,9 @@ public interface INetwork
     /// </summary>
     bool TryAtEndOfRound(Action action);
 
+    /// <summary>As <see cref="TryAtEndOfRound"/>, but runs the action as one more socket event, which counts for <see cref="HasEventsLeft"/>.</summary>
+    bool TryAddEvent(Action action) => TryAtEndOfRound(action);
+
     /// <summary>
     /// Makes a call that is usually quick but may block, such as a write to a file, and then calls <paramref name="done"/>. If it does block, another
     /// thread takes over the sockets. Only an action of <see cref="TryAtEndOfRound"/> may use this, outside any actor.

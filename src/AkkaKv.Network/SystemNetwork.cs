@@ -49,6 +49,9 @@ public sealed class SystemNetwork : INetwork
     public bool TryAtEndOfRound(Action action) => Io.EpollLoop.TryAtEndOfRound(action);
 
     /// <inheritdoc/>
+    public bool TryAddEvent(Action action) => EpollLoop.TryAddEvent(action);
+
+    /// <inheritdoc/>
     public void RunBlocking(Action work, Action done)
     {
         EpollLoop.RunBlocking(work);
@@ -81,8 +84,6 @@ public sealed class SystemNetwork : INetwork
             {
                 { Timeout: { } timeout } =>
                     await TcpConnector.ConnectAsync(request.Host, request.Port, request.Tls, request.Source, timeout).ConfigureAwait(false),
-                { SharesAcceptedThreads: true, Source: null } when IPAddress.TryParse(request.Host, out var address) =>
-                    await OnOwnThreadsAsync(ConnectBlocking(new IPEndPoint(address, request.Port)), request).ConfigureAwait(false),
                 { IsLongLived: true } => await OnOwnThreadsAsync(
                     await TcpConnector.ConnectAsync(request.Host, request.Port, CancellationToken.None, request.Source, isUnwatched: true)
                         .ConfigureAwait(false),
@@ -97,29 +98,8 @@ public sealed class SystemNetwork : INetwork
     }
 
     private static Task<SystemSocket> OnOwnThreadsAsync(Socket socket, ConnectRequest request) => TcpConnector.SecureAsync(
-        socket, request.CertifiedHost ?? request.Host, request.Port, request.Tls, TcpConnector.HandshakeTimeout,
+        socket, request.Host, request.Port, request.Tls, TcpConnector.HandshakeTimeout,
         new LoopChoice(request.ServesKeyspace, request.PreferredThread));
-
-    private static Socket ConnectBlocking(IPEndPoint endPoint)
-    {
-        var socket = new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        using var deadline = new CancellationTokenSource(TcpConnector.Timeout);
-        try
-        {
-            using (deadline.Token.UnsafeRegister(static late => ((Socket)late!).Dispose(), socket))
-            {
-                socket.Connect(endPoint);
-            }
-
-            // Check for a timeout even though the connect succeeded, because the timeout's callback may have closed the socket just afterwards.
-            return deadline.IsCancellationRequested ? throw new SocketException((int)SocketError.TimedOut) : socket;
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
-    }
 
     private static async Task<bool> IsOwnHostAsync(string host)
     {

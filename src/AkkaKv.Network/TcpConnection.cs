@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Net;
+using AkkaKv.Network.Channels;
 using AkkaKv.Network.Io;
 using AkkaKv.Protocol;
 
@@ -31,12 +32,13 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     private const int DirectReceiveBytesMax = 256 * 1024;
 
     private readonly ConnectedSocket _socket;
-    private readonly TrafficCounters _traffic;
     private readonly SocketIo _io;
     private readonly EpollInbox? _inbox;
     private readonly Lock _sendLock = new();
     private readonly OutputBuffer _queued = new();
     private readonly OutputBuffer _sending = new();
+    private TrafficCounters _traffic;
+    private ChannelMultiplexer? _channels;
     private bool _sendInProgress;
     private bool _closeWhenSent;
     private int _closed;
@@ -173,6 +175,23 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         }
     }
 
+    /// <summary>Makes the connection carry channels. Its later input goes to them instead of <see cref="OnInput"/>.</summary>
+    /// <inheritdoc cref="ChannelMultiplexer" path="/param[@name='deliver' or @name='accepted']"/>
+    protected void CarryChannels(Action<Action> deliver, Action<ConnectedSocket>? accepted)
+    {
+        // The channels count their own bytes.
+        _traffic = new TrafficCounters();
+        var channels = new ChannelMultiplexer(this, _socket.Workers, deliver, accepted);
+        Interlocked.Exchange(ref _channels, channels);
+        if (IsClosed)
+        {
+            channels.End();
+        }
+    }
+
+    /// <summary>Opens a channel, after <see cref="CarryChannels"/>.</summary>
+    protected ConnectedSocket OpenChannel() => _channels!.Open();
+
     /// <summary>Goes on receiving after <see cref="OnInput"/> had returned false.</summary>
     protected void ContinueReceiving() => ReceiveLoop();
 
@@ -232,7 +251,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     }
 
     /// <summary>Queues output without sending it. If it returns true, the caller must call <see cref="SendLoop"/>; nothing is sent until then.</summary>
-    protected bool Enqueue(OutputBuffer output)
+    protected internal bool Enqueue(OutputBuffer output)
     {
         lock (_sendLock)
         {
@@ -335,6 +354,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
             _held.End();
         }
         OnClosed();
+        Volatile.Read(ref _channels)?.End();
     }
 
     /// <summary>
@@ -486,13 +506,19 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
             HoldInput(_input.Unread);
         }
 
-        return OnInput();
+        if (_channels is null)
+        {
+            return OnInput();
+        }
+
+        InputStart += _channels.Receive(Buffer.AsSpan(InputStart..InputEnd));
+        return true;
     }
 
     /// <summary>
     /// Sends until the send queue is empty or the socket's buffer is full. Only one thread may send at a time; see <see cref="Enqueue"/> for which.
     /// </summary>
-    protected void SendLoop()
+    protected internal void SendLoop()
     {
         int sent;
         do

@@ -8,11 +8,8 @@ public interface IRouterHost
     /// <summary>Connects to a master. The endpoint gets <see cref="RouterEndpoint.OnConnected"/> or <see cref="RouterEndpoint.OnClosed"/>.</summary>
     /// <param name="master">The master's address.</param>
     /// <param name="endpoint">The endpoint that receives the events of the new connection to the master.</param>
-    /// <param name="beside">
-    /// An existing connection to the same master, passed only if the new connection will be shared by many clients. It supplies an address that is known to be
-    /// reachable.
-    /// </param>
-    void Connect(MasterAddress master, RouterEndpoint endpoint, IRouterSocket? beside);
+    /// <param name="isBusy">Whether the connection will carry the requests of many clients, and so should be served by their thread.</param>
+    void Connect(MasterAddress master, RouterEndpoint endpoint, bool isBusy);
 
     /// <summary>A client id that no other client of any router has.</summary>
     long NextClientId();
@@ -42,8 +39,11 @@ public interface IRouterSocket
     /// <summary>Resumes receiving after <see cref="RouterEndpoint.WantsInput"/> was false, and offers the unconsumed input again.</summary>
     void ResumeInput();
 
-    /// <summary>Passes all later events to another endpoint, which gets no <see cref="RouterEndpoint.OnConnected"/> for it.</summary>
-    void HandOver(RouterEndpoint successor);
+    /// <summary>Makes the connection carry channels. Its endpoint gets no more input.</summary>
+    void CarryChannels();
+
+    /// <summary>Opens a channel for an endpoint, which gets no <see cref="RouterEndpoint.OnConnected"/> for it.</summary>
+    IRouterSocket OpenChannel(RouterEndpoint user);
 
     /// <summary>Sends the connection's last bytes, then closes the connection.</summary>
     void SendAndClose(OutputBuffer bytes);

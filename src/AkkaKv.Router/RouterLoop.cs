@@ -1,3 +1,4 @@
+using AkkaKv.Network.Channels;
 using AkkaKv.Node.Operations;
 using AkkaKv.Platform;
 using AkkaKv.Router.Clients;
@@ -26,8 +27,8 @@ namespace AkkaKv.Router;
 /// <item><c>ClientStateSync</c> replays each change of a client's state on its other connections. A client's subscriptions, including shard channels, exist at
 /// every shard, so a slot move loses no message.</item>
 /// <item>Each client has a <c>DedicatedConnection</c> to a home shard. <c>CLIENT LIST</c>, <c>CLIENT KILL</c> and <c>ACL DELUSER</c> find the client there,
-/// whichever router they come through. <c>IdleClientPacer</c> moves idle clients after a failover, and <c>SpareConnections</c> keeps the sockets of those that
-/// have left.</item>
+/// whichever router they come through. <c>IdleClientPacer</c> moves idle clients after a failover.</item>
+/// <item>Both kinds of connection are channels of one <c>ShardLink</c>, if the master trusts the router.</item>
 /// <item>When a request is refused or lost, the router forwards nothing more for that client until all its outstanding replies have arrived.
 /// <c>RequestRetryHandler</c> then decides what becomes of each request.</item>
 /// </list>
@@ -203,9 +204,12 @@ public sealed class RouterLoop
         }
 
         // Flush the connections to masters first, so that the masters work while the clients are answered.
-        foreach (var connection in _dueConnections)
+        using (ChannelSendBatch.Begin(keepsOrder: false))
         {
-            connection.Flush();
+            foreach (var connection in _dueConnections)
+            {
+                connection.Flush();
+            }
         }
 
         _dueConnections.Clear();

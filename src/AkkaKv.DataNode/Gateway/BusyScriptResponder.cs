@@ -24,9 +24,6 @@ public sealed class BusyScriptResponder(IClock clock)
         set => Volatile.Write(ref field, value);
     }
 
-    /// <summary>The connections that have no session, but can bring a new client's requests at any moment.</summary>
-    internal ReleasedConnections Released { get; } = new();
-
     /// <summary>
     /// Registers a new client connection. Its session begins when the keyspace actor processes the message that announces the connection, or earlier if clients
     /// are answered during a long script.
@@ -71,12 +68,6 @@ public sealed class BusyScriptResponder(IClock clock)
         foreach (var connection in opening)
         {
             connection.BeginIfAnnounced(turn);
-        }
-
-        foreach (var connection in Released.ToArray().OfType<ClientConnection>())
-        {
-            connection.TakeOverReading();
-            connection.AnswerWhileBusy(turn);
         }
 
         foreach (var session in turn.Engine.Sessions.All)

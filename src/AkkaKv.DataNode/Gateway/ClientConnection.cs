@@ -68,7 +68,10 @@ internal sealed class ClientConnection(ConnectedSocket socket, ClientConnectionS
     /// <summary>Begins the client's session. Called inside the keyspace actor.</summary>
     public void Begin(KeyspaceWorkContext turn)
     {
-        Admit(turn, IsBeyondLimit);
+        BeginSession(turn, UnixAddress ?? RemoteEndPoint.ToString(), UnixAddress ?? LocalEndPoint.ToString());
+        Session.IsUnix = UnixAddress is not null;
+        turn.Engine.Admission.Admit(Session, IsBeyondLimit);
+        Session.Unblocked += _ => PostBatch();
         StartReceiving();
     }
 
@@ -83,7 +86,7 @@ internal sealed class ClientConnection(ConnectedSocket socket, ClientConnectionS
             return;
         }
 
-        PrepareSession(turn);
+        LogInByCertificate(turn.Engine, Session, turn.NowMs);
         while (NextRequest < Batch.Count)
         {
             if (TrySkipAcknowledgement(Session))
@@ -113,7 +116,7 @@ internal sealed class ClientConnection(ConnectedSocket socket, ClientConnectionS
             return;
         }
 
-        PrepareSession(turn);
+        LogInByCertificate(turn.Engine, Session, turn.NowMs);
         _executedFrom = NextRequest == 0 ? BatchStart : -1;
         turn.Engine.Store.AdoptableBuffer = Large;
         ChangesBefore = turn.Engine.Propagation.Changes;
@@ -122,26 +125,8 @@ internal sealed class ClientConnection(ConnectedSocket socket, ClientConnectionS
         _executedFrom = -1;
     }
 
-    private void Admit(KeyspaceWorkContext turn, bool isCrowded)
-    {
-        BeginSession(turn, UnixAddress ?? RemoteEndPoint.ToString(), UnixAddress ?? LocalEndPoint.ToString());
-        Session.IsUnix = UnixAddress is not null;
-        turn.Engine.Admission.Admit(Session, isCrowded);
-        Session.Unblocked += _ => PostBatch();
-    }
-
-    private void PrepareSession(KeyspaceWorkContext turn)
-    {
-        if (HasSessionEnded)
-        {
-            Admit(turn, isCrowded: true);
-        }
-
-        LogInByCertificate(turn.Engine, Session, turn.NowMs);
-    }
-
-    /// <summary>Ends the session of a router's client, and keeps the connection. The confirmation reveals no data, so it waits for nothing.</summary>
-    private void Release(KeyspaceWorkContext turn)
+    /// <summary>Ends the session, and takes each channel that the router opens for a new client. The confirmation reveals no data.</summary>
+    private void BecomeLink(KeyspaceWorkContext turn)
     {
         if (!MaySendNow || Session.HasTouchedData)
         {
@@ -151,8 +136,20 @@ internal sealed class ClientConnection(ConnectedSocket socket, ClientConnectionS
 
         SendNow();
         End(turn);
-        Services.Desk.Released.Add(this);
+        CarryChannels(DeliverLater, channel => Services.Gateway.Post(new SocketAccepted(channel)));
         EndBatch(isAfterWrite: false, isAboutData: false);
+
+        // The thread that has posted this batch may run a long script next.
+        TakeOverReading();
+    }
+
+    /// <summary>A channel's request may run a long script on this thread. The link must be read meanwhile, because SCRIPT KILL comes on it too.</summary>
+    private void DeliverLater(Action channelEvent)
+    {
+        if (!Services.Round.Network.TryAddEvent(channelEvent))
+        {
+            Services.Workers.Run(channelEvent);
+        }
     }
 
     private void ExecuteBatch(KeyspaceWorkContext turn)
@@ -238,9 +235,9 @@ internal sealed class ClientConnection(ConnectedSocket socket, ClientConnectionS
 
         turn.Engine.Recorder.EndBatch();
         SendMessagesFirst(session);
-        if (session.Router is { IsReleased: true })
+        if (session.Router is { BecomesLink: true })
         {
-            Release(turn);
+            BecomeLink(turn);
         }
         else if (MayAnswer(turn))
         {

@@ -73,12 +73,6 @@ internal sealed class ClientPorts(
     /// <summary>Accepts a new client, or refuses it if even the reserve of <see cref="ConnectionAdmission"/> is used up.</summary>
     public void Admit(ConnectedSocket socket)
     {
-        if (_connections.Count >= inForce.MaxClients && context.Desk.Released.TakeAny() is { } released)
-        {
-            Forget(released);
-            released.Close();
-        }
-
         _socketsMax = Math.Max(_socketsMax, (long)inForce.MaxClients + inForce.ReservedConnections);
         if (_connections.Count >= _socketsMax)
         {

@@ -1,3 +1,5 @@
+using AkkaKv.Network.Channels;
+
 namespace AkkaKv.DataNode.Gateway;
 
 /// <summary>
@@ -24,6 +26,7 @@ internal sealed class DeferredReplies
     /// <summary>Sends all deferred replies. It is safe to call this while a command is executing.</summary>
     public void Send()
     {
+        using var batch = _unsent.Count > 1 ? ChannelSendBatch.Begin(keepsOrder: true) : null;
         while (_unsent.TryDequeue(out var next))
         {
             try

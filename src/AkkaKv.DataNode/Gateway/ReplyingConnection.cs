@@ -18,6 +18,7 @@ internal abstract class ReplyingConnection(ConnectedSocket socket, ClientConnect
     private readonly ReadReplyRanges _reads = new();
     private ClientSession? _session;
     private OutputBufferLimitEnforcer _output;
+    private bool _hasSessionEnded;
     private bool _sendsAtEnd;
     private bool _isDeferred;
     private RepliesAwaitingDurability? _held;
@@ -53,8 +54,6 @@ internal abstract class ReplyingConnection(ConnectedSocket socket, ClientConnect
     /// <summary>The bytes of the running batch that are not yet counted in the window of held replies.</summary>
     protected long RequestBytes { get; set; }
 
-    protected bool HasSessionEnded { get; private set; }
-
     /// <summary>Whether replies were discarded. Nothing more is executed or answered.</summary>
     protected bool HasDroppedReplies { get; private set; }
 
@@ -70,8 +69,7 @@ internal abstract class ReplyingConnection(ConnectedSocket socket, ClientConnect
     protected void BeginSession(KeyspaceWorkContext turn, string peerAddress, string ownAddress)
     {
         Turn = turn;
-        (_session, _held, _output, HasSessionEnded) = (turn.Engine.Connect(this, peerAddress, ownAddress, turn.NowMs), null, default, false);
-        Services.Desk.Released.Remove(this);
+        _session = turn.Engine.Connect(this, peerAddress, ownAddress, turn.NowMs);
     }
 
     /// <summary>Ends the client's session.</summary>
@@ -79,10 +77,9 @@ internal abstract class ReplyingConnection(ConnectedSocket socket, ClientConnect
     {
         DropLarge();
         _held?.Discard();
-        Services.Desk.Released.Remove(this);
-        if (_session is not null && !HasSessionEnded)
+        if (_session is not null && !_hasSessionEnded)
         {
-            HasSessionEnded = true;
+            _hasSessionEnded = true;
             turn.Engine.Disconnect(_session);
         }
     }

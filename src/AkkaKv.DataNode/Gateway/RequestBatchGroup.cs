@@ -30,7 +30,6 @@ internal sealed class RequestBatchGroup
     /// </summary>
     private const long DurationMaxMs = 5;
 
-    private readonly INetwork _network;
     private readonly IMailbox _keyspace;
     private readonly Action _post;
 
@@ -42,7 +41,9 @@ internal sealed class RequestBatchGroup
     // The connections whose batches the keyspace has taken for execution. Only the keyspace uses this queue.
     private readonly Queue<ClientConnection> _taken = new();
 
-    public RequestBatchGroup(INetwork network, IMailbox keyspace) => (_network, _keyspace, _post) = (network, keyspace, Post);
+    public RequestBatchGroup(INetwork network, IMailbox keyspace) => (Network, _keyspace, _post) = (network, keyspace, Post);
+
+    public INetwork Network { get; }
 
     /// <summary>The replies that are held back until all request batches of the group have run. Only the keyspace actor uses them.</summary>
     public DeferredReplies Replies { get; } = new();
@@ -52,7 +53,7 @@ internal sealed class RequestBatchGroup
     /// wait in a group.
     /// </summary>
     /// <param name="mayWait">Whether executing the request batch may be delayed until other clients' sockets have been read.</param>
-    public bool ShouldGroup(bool mayWait) => _unpostedRequests > 0 || (mayWait && _network.HasEventsLeft);
+    public bool ShouldGroup(bool mayWait) => _unpostedRequests > 0 || (mayWait && Network.HasEventsLeft);
 
     /// <summary>
     /// Adds a connection's request batch to the group of batches that run together, from any thread. The batch may be executed before this method returns.
@@ -67,7 +68,7 @@ internal sealed class RequestBatchGroup
 
         // Each socket thread hands the grouped request batches to the keyspace by the end of its own event loop iteration, so that no thread has to wait for
         // another.
-        if (!mayWait || _unpostedRequests >= RequestsMax || !_network.HasEventsLeft || !_network.TryAtEndOfRound(_post))
+        if (!mayWait || _unpostedRequests >= RequestsMax || !Network.HasEventsLeft || !Network.TryAtEndOfRound(_post))
         {
             Post();
         }

@@ -39,8 +39,8 @@ public sealed class RouterConnectionState(string address, string localAddress)
     /// <summary>Whether the router shares this connection among clients or dedicates it to one.</summary>
     public RouterConnectionRole Role { get; internal set; }
 
-    /// <summary>Whether the router's client has left. The session ends with this request, and the connection's next request begins another.</summary>
-    public bool IsReleased { get; internal set; }
+    /// <summary>Whether the session ends with this request, and the connection then carries a channel for each of the router's sessions.</summary>
+    public bool BecomesLink { get; internal set; }
 
     internal DeclinedRequests Declines { get; set; }
 

@@ -126,6 +126,18 @@ public sealed unsafe class EpollLoop
         return true;
     }
 
+    /// <inheritdoc cref="INetwork.TryAddEvent"/>
+    internal static bool TryAddEvent(Action action)
+    {
+        if (_round is not { IsHandedOff: false } round)
+        {
+            return false;
+        }
+
+        round.Added.Enqueue(action);
+        return true;
+    }
+
     /// <summary>Begins to watch a socket for input. False if the system refuses.</summary>
     internal bool Add(int descriptor, EpollIo? owner)
     {
@@ -206,7 +218,10 @@ public sealed unsafe class EpollLoop
             Start(successor);
         };
 
-        public bool HasUndelivered => _next < _count;
+        public bool HasUndelivered => _next < _count || Added.Count > 0;
+
+        /// <summary>The events of channels, which are delivered after those of the sockets.</summary>
+        public Queue<Action> Added { get; } = new();
 
         /// <summary>The actions to run after all events have been delivered.</summary>
         public Queue<Action> AtEnd { get; } = new();
@@ -219,6 +234,11 @@ public sealed unsafe class EpollLoop
             Volatile.Write(ref Loop._awakeSince, Environment.TickCount64);
             _count = other._count - other._next;
             Unsafe.CopyBlock(_events, other._events + (other._next * LinuxCalls.EventSize), (uint)(_count * LinuxCalls.EventSize));
+            while (other.Added.TryDequeue(out var added))
+            {
+                Added.Enqueue(added);
+            }
+
             while (other.AtEnd.TryDequeue(out var action))
             {
                 AtEnd.Enqueue(action);
@@ -254,6 +274,10 @@ public sealed unsafe class EpollLoop
             }
 
             RunPosted();
+            while (!IsHandedOff && Added.TryDequeue(out var added))
+            {
+                added();
+            }
 
             // An action that a deferred one queues waits until after the next poll, so that it serves new events too. After a lone event that poll would most
             // likely find nothing, and only delay a replica's confirmation.
@@ -286,7 +310,7 @@ public sealed unsafe class EpollLoop
         {
             _next = 0;
             Volatile.Write(ref Loop._awakeSince, 0);
-            _count = LinuxCalls.WaitEpoll(Loop._epoll, _events, EventsMax, AtEnd.Count == 0 && Loop.Inbox?.TrySleep() != false ? -1 : 0);
+            _count = LinuxCalls.WaitEpoll(Loop._epoll, _events, EventsMax, AtEnd.Count + Added.Count == 0 && Loop.Inbox?.TrySleep() != false ? -1 : 0);
             Loop.Inbox?.MarkAwake();
             Volatile.Write(ref Loop._awakeSince, Environment.TickCount64);
             if (_count >= 0)

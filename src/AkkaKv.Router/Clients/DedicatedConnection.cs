@@ -69,11 +69,6 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
 
     private RoutedClient Client => lane.Client;
 
-    /// <summary>Whether the client has left by itself, and the master will send nothing more for it.</summary>
-    private bool IsReusable => Client is { IsRemoved: true, IsDismissed: false, State: { Listens: false, IsTracking: false } } && !Loop.IsDraining
-        && this is { WasReady: true, IsTrusted: true, RetiredUntilMs: null, IsIdle: true, IsPaused: false, IsTunnel: false, OpenTransaction: null }
-        && !IsInsideFrame;
-
     /// <summary>
     /// Whether the client's connection state has already been replayed to the master on this connection. From then on, every change of that state must be
     /// forwarded too.
@@ -262,11 +257,9 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
 
     protected override void OnTrusted(bool wasDismissed, bool isReplica) => lane.OnTrusted(this, wasDismissed, isReplica);
 
-    protected override IRouterSocket? TakeSpare() => Shard.Spares.TryTake(this);
-
     protected override void CloseSocket()
     {
-        if (!(IsReusable && Shard.Spares.TryAdd(Socket!)) && !lane.TryCloseLater(this))
+        if (!lane.TryCloseLater(this))
         {
             base.CloseSocket();
         }

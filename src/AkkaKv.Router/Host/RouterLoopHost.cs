@@ -116,18 +116,9 @@ internal sealed class RouterLoopHost : IRouterHost
     public void OnDefect(Exception defect) =>
         _context.Log.Error(defect, "An internal error occurred while handling a connection. The router continues. Please report this as a bug");
 
-    void IRouterHost.Connect(MasterAddress master, RouterEndpoint endpoint, IRouterSocket? beside)
+    void IRouterHost.Connect(MasterAddress master, RouterEndpoint endpoint, bool isBusy)
     {
-        // Open the socket to the master with a blocking connect where possible, because only then can the I/O threads of the client sockets serve it too.
-        // Blocking is brief if we already have a connection to the same IP address.
-        var request = beside is RouterSocket open
-            ? new ConnectRequest(open.RemoteEndPoint.Address.ToString(), master.Port, _context.LinkTls)
-            {
-                SharesAcceptedThreads = true,
-                CertifiedHost = master.Host,
-                PreferredThread = _thread,
-            }
-            : new ConnectRequest(master.Host, master.Port, _context.LinkTls);
+        var request = new ConnectRequest(master.Host, master.Port, _context.LinkTls) { IsLongLived = isBusy, PreferredThread = _thread };
         _context.Machine.Network.Connect(request, result =>
         {
             if (!result.IsConnected)

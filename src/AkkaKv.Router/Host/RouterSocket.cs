@@ -7,8 +7,7 @@ namespace AkkaKv.Router.Host;
 internal sealed class RouterSocket(ConnectedSocket socket, TrafficCounters traffic, RouterLoopHost host, RouterEndpoint endpoint)
     : TcpConnection(socket, traffic), IRouterSocket
 {
-    /// <summary>Read it only with the loop's lock, because it may change until then.</summary>
-    private RouterEndpoint _endpoint = endpoint;
+    private readonly TrafficCounters _traffic = traffic;
     private volatile bool _wantsDrained;
 
     /// <summary>Called once, when the connection has ended.</summary>
@@ -36,7 +35,15 @@ internal sealed class RouterSocket(ConnectedSocket socket, TrafficCounters traff
         ContinueReceivingLater();
     }
 
-    void IRouterSocket.HandOver(RouterEndpoint successor) => _endpoint = successor;
+    /// <summary>A router's work is short, so the channels get their input at once, and in the order in which the master has sent it.</summary>
+    void IRouterSocket.CarryChannels() => CarryChannels(static notify => notify(), accepted: null);
+
+    IRouterSocket IRouterSocket.OpenChannel(RouterEndpoint user)
+    {
+        var channel = new RouterSocket(OpenChannel(), _traffic, host, user);
+        channel.StartReceiving();
+        return channel;
+    }
 
     void IRouterSocket.SendAndClose(OutputBuffer bytes)
     {
@@ -57,8 +64,8 @@ internal sealed class RouterSocket(ConnectedSocket socket, TrafficCounters traff
         using var turn = host.Enter();
         try
         {
-            InputStart = _endpoint.OnInput(Buffer, InputStart, InputEnd);
-            return _endpoint.WantsInput;
+            InputStart = endpoint.OnInput(Buffer, InputStart, InputEnd);
+            return endpoint.WantsInput;
         }
         catch (Exception defect)
         {
@@ -69,12 +76,12 @@ internal sealed class RouterSocket(ConnectedSocket socket, TrafficCounters traff
     }
 
     /// <inheritdoc/>
-    protected override void OnEndOfInput() => host.Run(() => _endpoint.OnEndOfInput());
+    protected override void OnEndOfInput() => host.Run(endpoint.OnEndOfInput);
 
     /// <inheritdoc/>
     protected override void OnClosed()
     {
-        host.Run(() => _endpoint.OnClosed());
+        host.Run(endpoint.OnClosed);
         Ended?.Invoke();
     }
 
@@ -87,6 +94,6 @@ internal sealed class RouterSocket(ConnectedSocket socket, TrafficCounters traff
         }
 
         _wantsDrained = false;
-        host.Run(() => _endpoint.OnDrained());
+        host.Run(endpoint.OnDrained);
     }
 }

@@ -30,6 +30,9 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     private readonly ReplyScanner _scanner = new();
     private readonly ByteBuffer _frame = new();
     private ConnectionWatchdog _watchdog;
+
+    /// <summary>The link of which this connection is a channel, and whose watchdog serves for it; null if it has a socket of its own.</summary>
+    private ShardLink? _carrier;
     private bool _isScheduled;
     private bool _collectsFrame;
     private bool _isMember;
@@ -65,7 +68,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     /// <summary>The deadline for closing the connection after its node has stopped being the master; null while it is the master.</summary>
     public long? RetiredUntilMs { get; set; }
 
-    public bool IsUsable => State == ConnectionState.Ready && RetiredUntilMs is null;
+    public bool IsUsable => State == ConnectionState.Ready && RetiredUntilMs is null && _carrier is not { State: ConnectionState.Closed };
 
     /// <summary>Whether the router waits for replies to requests of its own.</summary>
     public bool HasOwnRequests => _ownCount > 0;
@@ -86,8 +89,8 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
 
     protected RouterLoop Loop => shard.Loop;
 
-    /// <summary>Whether only a part of a reply or a push message has arrived.</summary>
-    protected bool IsInsideFrame => _scanner.InReply;
+    /// <summary>Whether the connection could be closed without losing a reply.</summary>
+    protected virtual bool IsUnused => IsIdle;
 
     /// <summary>The client id that the master is to give this connection.</summary>
     protected abstract long Id { get; }
@@ -104,17 +107,25 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     protected virtual bool OffersProof => !shard.RejectsProof;
 
     /// <summary>Begins to connect to the master.</summary>
-    public void Open(IRouterSocket? beside = null)
+    public void Open()
     {
         shard.Add(this);
-        if (TakeSpare() is { } spare)
+        _carrier = CarriesClients ? shard.FindLink() : null;
+        if (_carrier is null)
         {
-            OnConnected(spare);
+            OpenSocket();
         }
         else
         {
-            Loop.Host.Connect(address, this, beside);
+            _carrier.Add(this);
         }
+    }
+
+    /// <summary>Connects without a link.</summary>
+    public void OpenSocket()
+    {
+        _carrier = null;
+        Loop.Host.Connect(address, this, isBusy: this is ShardLink or SharedConnection);
     }
 
     /// <summary>Registers a client request that has been written to <see cref="Output"/>, so that the master's reply can be matched to it.</summary>
@@ -141,7 +152,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     public void Retire(long untilMs)
     {
         RetiredUntilMs = Math.Min(RetiredUntilMs ?? untilMs, untilMs);
-        if (State != ConnectionState.Ready || IsIdle)
+        if (State != ConnectionState.Ready || IsUnused)
         {
             Close();
         }
@@ -149,15 +160,16 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
 
     public void Watch()
     {
-        if (Socket is { } socket)
+        if (Socket is { } socket && _carrier is null)
         {
             _watchdog.Cron(socket);
-            Link?.Cron();
         }
+
+        Link?.Cron();
     }
 
     /// <summary>Closes a connection whose link is broken. Its writes must not arrive when the link is back, after later writes have run.</summary>
-    public void Abandon()
+    public virtual void Abandon()
     {
         Socket?.DiscardOutputOnClose();
         Lose($"it has been silent for {SilentMs} ms");
@@ -176,6 +188,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         _frame.Clear();
         _ownCount = 0;
         shard.Remove(this);
+        _carrier?.Remove(this);
         LoseRequests();
         OnEnded();
     }
@@ -183,7 +196,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     public void Flush()
     {
         _isScheduled = false;
-        _watchdog.OnSent();
+        (_carrier ?? this)._watchdog.OnSent();
         Socket?.Send(Output);
     }
 
@@ -220,7 +233,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
 
     public override int OnInput(byte[] buffer, int start, int end)
     {
-        _watchdog.OnInput();
+        (_carrier ?? this)._watchdog.OnInput();
         var bytes = buffer.AsSpan(0, end);
         var position = start;
         while (position < end && State != ConnectionState.Closed)
@@ -282,9 +295,6 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     {
     }
 
-    /// <summary>An open socket to use in place of a new one, if there is any.</summary>
-    protected virtual IRouterSocket? TakeSpare() => null;
-
     protected virtual void CloseSocket() => Socket?.Close();
 
     protected abstract void OnReady();
@@ -337,7 +347,8 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         if (IsUsable && (!CarriesClients || this is SharedConnection))
         {
             Loop.Statistics.LostLinks++;
-            Loop.Host.Warn($"Lost the link to the master {address.Host}:{address.Port} for {(CarriesClients ? "clients' requests" : "the router")}: {cause}");
+            var purpose = this is ShardLink or SharedConnection ? "clients' requests" : "the router";
+            Loop.Host.Warn($"Lost the link to the master {address.Host}:{address.Port} for {purpose}: {cause}");
         }
 
         Close();

@@ -30,6 +30,7 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     private readonly HashSet<MasterConnection> _connections = [];
     private readonly Dictionary<(ConnectionSharingKey Identity, bool CarriesWrites), SharedConnection> _shared = [];
     private readonly HashSet<RoutedClient> _waiters = [];
+    private ShardLink? _link;
     private bool _isReportedDown;
     private bool _isDown;
     private bool _isUnreachable;
@@ -50,8 +51,6 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     public ShardRegistration Registration => field ??= new ShardRegistration(this);
 
     public LostLinkResolver LostLinks => field ??= new LostLinkResolver(this);
-
-    public SpareConnections Spares { get; } = new(loop);
 
     public IReadOnlyCollection<MasterConnection> Connections => _connections;
 
@@ -176,8 +175,25 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
         }
 
         var connection = _shared[(identity, carriesWrites)] = new SharedConnection(this, control.Address, identity, carriesWrites);
-        connection.Open(beside: control.Socket);
+        connection.Open();
         return connection;
+    }
+
+    /// <summary>Returns the link to the master, which may still be connecting; null if each connection needs a socket of its own.</summary>
+    public ShardLink? FindLink()
+    {
+        if (!loop.Common.Secret.IsSet || RejectsProof || _link is { IsUnsupported: true })
+        {
+            return null;
+        }
+
+        if (_link is null or { State: ConnectionState.Closed })
+        {
+            _link = new ShardLink(this, Master!);
+            _link.Open();
+        }
+
+        return _link;
     }
 
     /// <summary>Gives up a shared connection on which the master declines every request. It closes when all of those are answered.</summary>
@@ -250,9 +266,9 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
             return;
         }
 
-        // The spare connections may have broken too, which only their next clients would notice.
+        // The master may come back as a newer release.
         Control = null;
-        Spares.CloseAll();
+        _link = _link is { IsUnsupported: true } ? null : _link;
 
         // A master that rejects the connection with an error reply still counts as reachable, so that clients get that error.
         var isUnreachable = control is { Socket: null } or { WasReady: false, Refusal: null, IsTrusted: false }
@@ -333,14 +349,12 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
             connection.Close();
         }
 
-        Spares.CloseExpired();
-        return isWatched || _shared.Count > 0 || !Spares.IsEmpty;
+        return isWatched || _shared.Count > 0;
     }
 
     public void Close()
     {
         (Master, Control) = (null, null);
-        Spares.CloseAll();
         foreach (var connection in _connections.ToArray())
         {
             connection.Close();
@@ -374,7 +388,7 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     private void RetireAll(long untilMs)
     {
         _shared.Clear();
-        Spares.CloseAll();
+        _link = null;
         _hasRetired = true;
         foreach (var connection in _connections.ToArray())
         {

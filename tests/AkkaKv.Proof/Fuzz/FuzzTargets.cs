@@ -10,6 +10,7 @@ internal static class FuzzTargets
     private static readonly (string Name, Func<IFuzzTarget> Make)[] All =
     [
         (RequestParserFuzzTarget.TargetName, () => new RequestParserFuzzTarget()),
+        (ChannelFuzzTarget.TargetName, () => new ChannelFuzzTarget()),
         (RdbFuzzTarget.TargetName, () => new RdbFuzzTarget()),
         ("hashtemplates", () => new RdbFuzzTarget("hashtemplates", random => RandomNewerRdb.Templates(random).File)),
         ("roaring", () => new RdbFuzzTarget("roaring", random => RandomNewerRdb.Bitmap(random).File)),

@@ -12,13 +12,13 @@ public sealed class SystemNetworkTests
     [InlineData(false, false)]
     [InlineData(true, false)]
     [InlineData(false, true)]
-    public async Task Connecting_reports_the_socket(bool hasTimeout, bool sharesAcceptedThreads)
+    public async Task Connecting_reports_the_socket(bool hasTimeout, bool isLongLived)
     {
         using var listener = new TcpAcceptor(new IPEndPoint(IPAddress.Loopback, 0), 10, accepted => accepted.Dispose());
         var request = new ConnectRequest("127.0.0.1", listener.LocalEndPoint.Port)
         {
             Timeout = hasTimeout ? Deadline : null,
-            SharesAcceptedThreads = sharesAcceptedThreads,
+            IsLongLived = isLongLived,
         };
 
         var result = await Answer<ConnectResult>(done => SystemNetwork.Instance.Connect(request, done));

@@ -86,6 +86,6 @@ public sealed class IdleClientTests : RouterTestBase
         _idle.ForEach(client => client.Socket.HasEnded = true);
         World.Settle();
 
-        Assert.InRange(World.OpenSockets, 2, 3);
+        Assert.InRange(World.OpenSockets, 3, 4);
     }
 }

@@ -74,9 +74,11 @@ public sealed class SharedConnectionTests() : RouterTestBase(shards: 1)
         var idle = World.OpenSockets;
         Client.Ask("SET k 1");
         Client.Ask("GET k|QUIT");
-        Assert.True(World.OpenSockets > idle);
+        Assert.True(World.OpenSockets > idle + 1);
 
         World.Pass(11_000);
-        Assert.Equal((idle, 0), (World.OpenSockets, World.Loop.ClientCount));
+
+        // The link stays for the next client.
+        Assert.Equal((idle + 1, 0), (World.OpenSockets, World.Loop.ClientCount));
     }
 }

@@ -33,6 +33,14 @@ internal sealed class MemorySocket : ConnectedSocket
 
     internal override IBackgroundWorkRunner Workers { get; } = new ManualBackgroundWorkRunner();
 
+    /// <summary>Returns <see cref="Sent"/>, and forgets it.</summary>
+    public string TakeSent()
+    {
+        var sent = Sent;
+        _io.Sent.Clear();
+        return sent;
+    }
+
     /// <summary>Delivers bytes from the peer to a connection that is waiting to receive.</summary>
     public void Arrive(string text)
     {

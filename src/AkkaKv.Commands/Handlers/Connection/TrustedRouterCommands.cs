@@ -49,10 +49,11 @@ internal sealed class TrustedRouterCommands(
             link.Declines = DeclinedRequests.HeldReads;
             context.Reply.Ok();
         }
-        else if (count == 0 && context.IsWord(2, "RELEASE"u8) && !context.IsInScript)
+        else if (count == 0 && context.IsWord(2, "LINK"u8) && context.Session.IsMember)
         {
-            link.IsReleased = true;
-            context.Reply.Ok();
+            // A session cannot end inside a long script.
+            link.BecomesLink = !context.IsInScript;
+            context.Reply.Integer(link.BecomesLink ? 1 : 0);
         }
         else if (count == 1 && context.IsWord(2, "KILLED"u8) && DecimalNumber.TryParse(context.Args[FirstArgument], out long unlistedMs))
         {

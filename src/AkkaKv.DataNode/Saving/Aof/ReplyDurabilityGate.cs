@@ -1,3 +1,4 @@
+using AkkaKv.Network.Channels;
 using AkkaKv.Platform;
 
 namespace AkkaKv.DataNode.Saving.Aof;
@@ -137,6 +138,7 @@ internal sealed class ReplyDurabilityGate(IClock clock, IWriteQuorumState? quoru
             Release(_held, Quorum?.AnswerableOffset ?? long.MaxValue);
         }
 
+        using var batch = _released.Count > 1 ? ChannelSendBatch.Begin(keepsOrder: true) : null;
         while (_released.TryDequeue(out var released))
         {
             released.SendReleased();

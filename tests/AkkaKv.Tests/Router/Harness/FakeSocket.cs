@@ -4,9 +4,8 @@ using AkkaKv.Router;
 namespace AkkaKv.Tests.Router.Harness;
 
 /// <summary>A connection of the router whose other end is a test's client or master. Bytes move only in <see cref="Deliver"/>.</summary>
-internal sealed class FakeSocket(RouterEndpoint endpoint) : IRouterSocket
+internal sealed class FakeSocket(RouterEndpoint endpoint, Func<RouterEndpoint, FakeSocket>? openChannel = null) : IRouterSocket
 {
-    private RouterEndpoint _endpoint = endpoint;
     private bool _isPaused;
     private bool _hasNews;
     private bool _isEndReported;
@@ -46,7 +45,10 @@ internal sealed class FakeSocket(RouterEndpoint endpoint) : IRouterSocket
 
     public void ResumeInput() => (_isPaused, _hasNews) = (false, true);
 
-    public void HandOver(RouterEndpoint successor) => _endpoint = successor;
+    public void CarryChannels() => Assert.NotNull(openChannel);
+
+    /// <summary>A channel is just another connection here. The simulator has the real ones.</summary>
+    public IRouterSocket OpenChannel(RouterEndpoint user) => openChannel!(user);
 
     public void SendAndClose(OutputBuffer bytes)
     {
@@ -75,14 +77,14 @@ internal sealed class FakeSocket(RouterEndpoint endpoint) : IRouterSocket
             _hasNews = false;
             byte[] input = [.. ToRouter];
             var before = GC.GetAllocatedBytesForCurrentThread();
-            ToRouter.RemoveRange(0, _endpoint.OnInput(input, 0, input.Length));
+            ToRouter.RemoveRange(0, endpoint.OnInput(input, 0, input.Length));
             AllocatedBytes += GC.GetAllocatedBytesForCurrentThread() - before;
-            _isPaused = !_endpoint.WantsInput;
+            _isPaused = !endpoint.WantsInput;
         }
         else
         {
             _isEndReported = true;
-            _endpoint.OnEndOfInput();
+            endpoint.OnEndOfInput();
         }
 
         return true;

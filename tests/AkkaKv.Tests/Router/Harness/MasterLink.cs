@@ -98,9 +98,6 @@ internal sealed class MasterLink : ISessionHost
             {
                 _master.OnIndexChange?.Invoke(_master, request);
             }
-
-            // A master may close a released connection. The simulator has the gateway that keeps it.
-            _isClosing |= _session.Router is { IsReleased: true };
         }
 
         return _requests.Count < waiting;

@@ -208,7 +208,7 @@ internal sealed class RouterSimulation : IRouterHost, IClock, IDisposable
 
     public void Dispose() => _nodes.ForEach(node => node.Dispose());
 
-    void IRouterHost.Connect(MasterAddress master, RouterEndpoint endpoint, IRouterSocket? beside) => _connecting.Enqueue((master, endpoint));
+    void IRouterHost.Connect(MasterAddress master, RouterEndpoint endpoint, bool isBusy) => _connecting.Enqueue((master, endpoint));
 
     long IRouterHost.NextClientId() => ++_lastId;
 
@@ -248,7 +248,7 @@ internal sealed class RouterSimulation : IRouterHost, IClock, IDisposable
             Open(_connecting.Dequeue());
         }
 
-        foreach (var socket in _sockets)
+        foreach (var socket in _sockets.ToArray())
         {
             hasWorked |= socket.Deliver();
         }
@@ -273,9 +273,18 @@ internal sealed class RouterSimulation : IRouterHost, IClock, IDisposable
             return;
         }
 
-        var socket = new FakeSocket(wanted.Endpoint);
+        wanted.Endpoint.OnConnected(Accept(master, wanted.Endpoint));
+    }
+
+    private FakeSocket Accept(TestMaster master, RouterEndpoint endpoint)
+    {
+        var socket = new FakeSocket(endpoint, openChannel: user => Accept(master, user)) { HasEnded = master.IsDead };
         _sockets.Add(socket);
-        master.Accept(socket);
-        wanted.Endpoint.OnConnected(socket);
+        if (!master.IsDead)
+        {
+            master.Accept(socket);
+        }
+
+        return socket;
     }
 }

@@ -4,8 +4,8 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>A router's new client takes over the connection of one that has left, and cannot tell.</summary>
-public sealed class SpareConnectionTests(ITestOutputHelper output) : ScriptedTestBase(output)
+/// <summary>A router's clients share one socket to the master, and cannot tell.</summary>
+public sealed class ShardLinkTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     private int _opened;
 
@@ -57,7 +57,7 @@ public sealed class SpareConnectionTests(ITestOutputHelper output) : ScriptedTes
     }
 
     [Fact]
-    public void Spare_connections_take_no_clients_place()
+    public void The_link_takes_no_clients_place()
     {
         StartCounting();
         var admin = Connect(Master);
@@ -85,18 +85,32 @@ public sealed class SpareConnectionTests(ITestOutputHelper output) : ScriptedTes
     }
 
     [Fact]
-    public void Unused_connections_are_closed()
+    public void Blocked_subscribed_and_busy_clients_share_one_socket()
     {
         StartCounting();
-        Assert.Equal("PONG", Visit("PING"));
-        Assert.NotEqual(1, CountOpen());
+        var popped = 0;
+        for (var index = 0; index < 100; index++)
+        {
+            Connect(Router).Call(["BLPOP", "jobs", "0"], PatienceMs, job => popped += job![1].Text == "job" ? 1 : 0);
+            Ask(Connect(Router), "SUBSCRIBE", "news");
+        }
 
-        World.Run(31_000);
+        var large = string.Concat(Enumerable.Range(0, 300_000));
+        Assert.Equal(("OK", large), (Visit("SET", "large", large), Visit("GET", "large")));
+        Assert.Equal(("100", "100"), (Visit("PUBLISH", "news", "1"), Visit(["RPUSH", "jobs", .. Enumerable.Repeat("job", 100)])));
+        Assert.Equal(100, popped);
 
-        // Only the control connection is left.
-        Assert.Equal(1, CountOpen());
+        // The other one is the control connection.
+        Assert.Equal(2, World.Fabric.OpenEnds.Count(end => IsToMaster(end) && !end.IsClosed));
+    }
 
-        int CountOpen() => World.Fabric.OpenEnds.Count(end => IsToMaster(end) && !end.IsClosed);
+    [Fact]
+    public void A_connection_without_the_secret_cannot_become_a_link()
+    {
+        StartCounting();
+        var stranger = Connect(Master);
+        Assert.StartsWith("ERR", Ask(stranger, "CLIENT", "ROUTED", "LINK"), StringComparison.Ordinal);
+        Assert.Equal("PONG", Ask(stranger, "PING"));
     }
 
     private bool IsToMaster(SimulatedTcpEndpoint end) => end.Host == Router.Address && end.Peer.Port == SimulatedClusterTopology.DataPort;
