@@ -160,7 +160,7 @@ internal sealed class SlotOwnershipCheck(
     {
         if (row.Keys.Count == 0)
         {
-            return UsesWholeKeyspace(row) ? CheckWholeKeyspaceCall(cluster, caller, row) : default;
+            return UsesWholeKeyspace(row) ? CheckWholeKeyspaceCall(cluster, caller) : default;
         }
 
         bool mayUseAnySlot = caller.IsRouted && otherShards.IsOn;
@@ -204,7 +204,7 @@ internal sealed class SlotOwnershipCheck(
 
     private static bool UsesWholeKeyspace(CommandRow row) => row.FullName is "keys" or "scan" or "dbsize" or "randomkey" or "flushdb" or "flushall" or "swapdb";
 
-    private ReadOnlySpan<byte> CheckWholeKeyspaceCall(ClusterState cluster, ClientSession caller, CommandRow row)
+    private ReadOnlySpan<byte> CheckWholeKeyspaceCall(ClusterState cluster, ClientSession caller)
     {
         if (caller.IsRouted && !cluster.OwnsAll)
         {
@@ -212,11 +212,7 @@ internal sealed class SlotOwnershipCheck(
             return "ERR Script attempted to access the whole keyspace, but runs on one of several shards; send this command outside of a script"u8;
         }
 
-        // Refuse a script's FLUSHALL, FLUSHDB or SWAPDB while any hash slot is being handed over to another shard. The script can be running during the
-        // handover, because it waits only for the slots of its declared keys.
-        return cluster.HoldsAny && row.Has(CommandFlags.Write) && !replication.IsReplica
-            ? NotServedNow
-            : default;
+        return default;
     }
 
     private bool HasUnnamedKeys(ClusterState cluster, Transaction transaction) =>

@@ -126,7 +126,7 @@ internal sealed class ScriptAttempt(KeyValueStore store, ShardScope scope, KeyLo
     {
         if (!MayUndo || row.Keys.Count == 0)
         {
-            return !_mayReachOtherShards && !Admits(row, isBeforeScript: true);
+            return false;
         }
 
         _keys.Clear();
