@@ -576,21 +576,23 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         }
         _traffic.AddSent(sent);
         _sending.Consume(sent);
-        bool close;
+        bool close, hasMore;
         lock (_sendLock)
         {
             _queued.MoveTo(_sending);
             _held.Sending = _sending.Capacity;
             _held.Queued = 0;
             _held.ReportIfCounted();
-            if (_sending.Length > 0)
-            {
-                return true;
-            }
-
-            _sendInProgress = false;
+            _sendInProgress = hasMore = _sending.Length > 0;
             close = _closeWhenSent;
         }
+
+        _channels?.OfferRoom();
+        if (hasMore)
+        {
+            return true;
+        }
+
         if (close)
         {
             Close();

@@ -22,13 +22,16 @@ internal readonly record struct ChannelFrame(ChannelFrameKind Kind, uint Channel
 {
     public const int HeaderBytes = 9;
 
-    /// <summary>How many bytes a channel may have sent that its peer has not read.</summary>
-    public const int WindowBytes = 256 * 1024;
+    /// <summary>How many unread bytes the end that opens a channel may have sent. A router keeps unanswered requests anyway, within its own limits.</summary>
+    public const int RequestWindowBytes = 4 * 1024 * 1024;
+
+    /// <summary>The same for the other direction. A router stops reading a channel only when it holds as much for that client already.</summary>
+    public const int ReplyWindowBytes = 1024 * 1024;
 
     public bool IsValid => Kind switch
     {
         ChannelFrameKind.Open or ChannelFrameKind.Close => Bytes == 0,
-        ChannelFrameKind.Data or ChannelFrameKind.Credit => Bytes is > 0 and <= WindowBytes,
+        ChannelFrameKind.Data or ChannelFrameKind.Credit => Bytes is > 0 and <= RequestWindowBytes,
         _ => false,
     };
 

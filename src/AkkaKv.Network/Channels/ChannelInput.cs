@@ -14,7 +14,7 @@ internal struct ChannelInput
     {
         if (_bytes is null || _start + Length + arrived.Length > _bytes.Length)
         {
-            var next = ArrayPool<byte>.Shared.Rent((2 * Length) + arrived.Length);
+            var next = ArrayPool<byte>.Shared.Rent(Length + (Length / 4) + arrived.Length);
             Length = Read(next);
             _bytes = next;
         }

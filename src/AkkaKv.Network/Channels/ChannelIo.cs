@@ -20,12 +20,15 @@ internal enum ChannelState
 internal sealed class ChannelIo(ChannelMultiplexer multiplexer, uint number, ChannelState state) : SocketIo
 {
     /// <summary>Credit is returned in steps of this size, so that ordinary requests need no frames for it.</summary>
-    private const int CreditStepBytes = ChannelFrame.WindowBytes / 4;
+    private const int CreditStepBytes = ChannelFrame.ReplyWindowBytes / 4;
+
+    /// <summary>Longer output takes turns with that of other channels.</summary>
+    private const int PieceBytesMax = 64 * 1024;
 
     private volatile ChannelState _state = state;
     private ChannelInput _input;
     private int _readWithoutCredit;
-    private int _credit = ChannelFrame.WindowBytes;
+    private int _credit = multiplexer.SendWindowBytes;
     private bool _isDrained = true;
     private bool _hasStarted;
     private bool _awaitsInput;
@@ -92,7 +95,8 @@ internal sealed class ChannelIo(ChannelMultiplexer multiplexer, uint number, Cha
         return count;
     }
 
-    public override int Send(OutputBuffer output) => Send(output.First.Span);
+    public override int Send(OutputBuffer output) =>
+        output.Length > PieceBytesMax && _state <= ChannelState.Open && multiplexer.MustWaitForRoom(Writable) ? Pending : Send(output.First.Span);
 
     /// <inheritdoc cref="Send(OutputBuffer)"/>
     public int Send(ReadOnlySpan<byte> bytes)
@@ -117,7 +121,7 @@ internal sealed class ChannelIo(ChannelMultiplexer multiplexer, uint number, Cha
                 new ChannelFrame(ChannelFrameKind.Open, number).WriteTo(multiplexer.Frames);
             }
 
-            count = Math.Min(bytes.Length, _credit);
+            count = Math.Min(bytes.Length, Math.Min(_credit, PieceBytesMax));
             _credit -= count;
             new ChannelFrame(ChannelFrameKind.Data, number, count).WriteTo(multiplexer.Frames);
             multiplexer.Frames.Write(bytes[..count]);
@@ -166,7 +170,7 @@ internal sealed class ChannelIo(ChannelMultiplexer multiplexer, uint number, Cha
                 return true;
             }
 
-            if (_input.Length + _readWithoutCredit + bytes.Length > ChannelFrame.WindowBytes)
+            if (_input.Length + _readWithoutCredit + bytes.Length > multiplexer.ReceiveWindowBytes)
             {
                 return false;
             }
@@ -189,7 +193,7 @@ internal sealed class ChannelIo(ChannelMultiplexer multiplexer, uint number, Cha
         bool wakes;
         lock (multiplexer.Gate)
         {
-            if (_state != ChannelState.Open || _credit + bytes > ChannelFrame.WindowBytes)
+            if (_state != ChannelState.Open || _credit + bytes > multiplexer.SendWindowBytes)
             {
                 return _state != ChannelState.Open;
             }

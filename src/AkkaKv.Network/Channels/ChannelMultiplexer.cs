@@ -13,7 +13,11 @@ namespace AkkaKv.Network.Channels;
 /// <param name="accepted">Gets the channels that the peer opens; null at the end that opens them.</param>
 internal sealed class ChannelMultiplexer(TcpConnection carrier, IBackgroundWorkRunner workers, Action<Action> deliver, Action<ConnectedSocket>? accepted)
 {
+    /// <summary>Large output waits while the connection has this much to send, so that a short request never queues behind more.</summary>
+    private const int BacklogBytesMax = 256 * 1024;
+
     private readonly Dictionary<uint, ChannelIo> _channels = [];
+    private readonly Queue<Action> _waitingForRoom = new();
     private uint _lastNumber;
     private bool _hasEnded;
 
@@ -25,11 +29,17 @@ internal sealed class ChannelMultiplexer(TcpConnection carrier, IBackgroundWorkR
 
     public IBackgroundWorkRunner Workers => workers;
 
+    public int SendWindowBytes => accepted is null ? ChannelFrame.RequestWindowBytes : ChannelFrame.ReplyWindowBytes;
+
+    public int ReceiveWindowBytes => accepted is null ? ChannelFrame.ReplyWindowBytes : ChannelFrame.RequestWindowBytes;
+
     /// <summary>Guards this object and its channels. No owner is called and no socket is used while it is held.</summary>
     public Lock Gate { get; } = new();
 
     /// <summary>The frames that wait for <see cref="Flush"/>.</summary>
     public OutputBuffer Frames { get; } = new();
+
+    private bool HasRoom => _hasEnded || Frames.Length + carrier.UnsentBytes < BacklogBytesMax;
 
     /// <summary>Opens a channel. The peer learns of it with its first bytes.</summary>
     public ConnectedSocket Open()
@@ -77,6 +87,35 @@ internal sealed class ChannelMultiplexer(TcpConnection carrier, IBackgroundWorkR
         carrier.SendLoop();
     }
 
+    /// <summary>Whether large output must wait. If so, <paramref name="resume"/> is called at its turn.</summary>
+    public bool MustWaitForRoom(Action resume)
+    {
+        lock (Gate)
+        {
+            if (HasRoom)
+            {
+                return false;
+            }
+
+            _waitingForRoom.Enqueue(resume);
+            return true;
+        }
+    }
+
+    /// <summary>Called after each send of the connection. The caller may hold its own locks.</summary>
+    public void OfferRoom()
+    {
+        lock (Gate)
+        {
+            if (_waitingForRoom.Count == 0 || !HasRoom)
+            {
+                return;
+            }
+        }
+
+        workers.Run(ResumeSenders);
+    }
+
     /// <summary>Ends all channels after the input that they have got. The caller may hold its own locks.</summary>
     public void End()
     {
@@ -87,12 +126,29 @@ internal sealed class ChannelMultiplexer(TcpConnection carrier, IBackgroundWorkR
         }
 
         workers.Run(() => Array.ForEach(channels, channel => channel.OnPeerClosed()));
+        OfferRoom();
     }
 
     public void Deliver(Action notification) => deliver(notification);
 
     /// <summary>Call it with the <see cref="Gate"/>. Frames that are still on their way to the channel are dropped.</summary>
     public void Remove(uint number) => _channels.Remove(number);
+
+    private void ResumeSenders()
+    {
+        while (TakeNext() is { } resume)
+        {
+            resume();
+        }
+
+        Action? TakeNext()
+        {
+            lock (Gate)
+            {
+                return HasRoom && _waitingForRoom.TryDequeue(out var next) ? next : null;
+            }
+        }
+    }
 
     private ChannelSocket Add(uint number, ChannelState state) =>
         new(this, _channels[number] = new ChannelIo(this, number, _hasEnded ? ChannelState.ClosedByPeer : state));

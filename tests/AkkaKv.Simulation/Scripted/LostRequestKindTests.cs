@@ -189,30 +189,28 @@ public sealed class LostRequestKindTests(ITestOutputHelper output) : ExactlyOnce
     [InlineData("3", "tracker's link")]
     [InlineData("2", "receiver's link")]
     [InlineData("3", "receiver's link")]
+    [InlineData("2", "common link")]
+    [InlineData("3", "common link")]
     public void The_receiver_of_redirected_invalidations_is_told_to_drop_its_cache(string protocol, string lost)
     {
-        StartWithPatientRouter(new());
+        StartWithPatientRouter(new() { Routers = 2 });
 
-        // Let the router close its spare connections, so that each client gets a new one.
-        World.Run(31_000);
-        var earlier = LinksOf(Master);
-        var (receiver, told) = (Connect(Router), new List<RespValue>());
+        // Only the first router loses its link.
+        var second = World.Hosts.Last(host => host.HasRouter);
+        var (receiver, told) = (Connect(lost == "tracker's link" ? second : Router), new List<RespValue>());
         Ask(receiver, "HELLO", protocol);
         var id = Ask(receiver, "CLIENT", "ID");
         Ask(receiver, protocol == "2" ? ["SUBSCRIBE", "__redis__:invalidate"] : ["PING"]);
         receiver.Pushed += told.Add;
-        var others = LinksOf(Master);
-        var client = Connect(Router);
+        var client = Connect(lost == "receiver's link" ? second : Router);
         Send(client, $"CLIENT TRACKING ON REDIRECT {id} | GET n");
         if (lost == "master")
         {
             Kill(Master);
         }
-
-        foreach (var end in lost == "master" ? [] : lost == "tracker's link" ? LinksOf(Master).Except(others) : others.Except(earlier))
+        else
         {
-            end.Reset();
-            end.Peer.Reset();
+            BreakLinks(Master);
         }
 
         Await("the invalidation of all keys", () => told.Exists(message => message.Items[^1].IsNull));

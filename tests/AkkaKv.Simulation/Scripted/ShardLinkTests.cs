@@ -88,17 +88,19 @@ public sealed class ShardLinkTests(ITestOutputHelper output) : ScriptedTestBase(
     public void Blocked_subscribed_and_busy_clients_share_one_socket()
     {
         StartCounting();
-        var popped = 0;
+        var (popped, heard) = (0, 0);
         for (var index = 0; index < 100; index++)
         {
             Connect(Router).Call(["BLPOP", "jobs", "0"], PatienceMs, job => popped += job![1].Text == "job" ? 1 : 0);
-            Ask(Connect(Router), "SUBSCRIBE", "news");
+            var subscriber = Connect(Router);
+            Ask(subscriber, "SUBSCRIBE", "news");
+            subscriber.Pushed += _ => heard++;
         }
 
         var large = string.Concat(Enumerable.Range(0, 300_000));
         Assert.Equal(("OK", large), (Visit("SET", "large", large), Visit("GET", "large")));
         Assert.Equal(("100", "100"), (Visit("PUBLISH", "news", "1"), Visit(["RPUSH", "jobs", .. Enumerable.Repeat("job", 100)])));
-        Assert.Equal(100, popped);
+        Assert.Equal((100, 100), (popped, heard));
 
         // The other one is the control connection.
         Assert.Equal(2, World.Fabric.OpenEnds.Count(end => IsToMaster(end) && !end.IsClosed));

@@ -48,18 +48,34 @@ public sealed class ChannelTests : IDisposable
     [Fact]
     public void A_channel_that_is_not_read_holds_one_window_and_delays_no_other()
     {
-        const int Bytes = 10 * ChannelFrame.WindowBytes;
+        const int Bytes = 3 * ChannelFrame.ReplyWindowBytes;
         var (slow, other) = (Open(), Open());
         slow.Near.IsSlow = true;
         slow.Far.Write(new byte[Bytes]);
         slow.Far.CloseWhenSent();
         other.Far.Write([1]);
         Exchange();
-        Assert.Equal((Bytes - ChannelFrame.WindowBytes, 1), (slow.Far.UnsentBytes, other.Near.Received.Count));
+        Assert.Equal((Bytes - ChannelFrame.ReplyWindowBytes, 1), (slow.Far.UnsentBytes, other.Near.Received.Count));
 
         slow.Near.Resume();
         Exchange();
         Assert.Equal((Bytes, true, false), (slow.Near.Received.Count, slow.Near.IsClosed, other.Near.IsClosed));
+    }
+
+    [Fact]
+    public void A_short_request_overtakes_a_large_value()
+    {
+        const int Bytes = 3_000_000;
+        var (large, other) = (Open(), Open());
+        using (ChannelSendBatch.Begin(keepsOrder: false))
+        {
+            large.Near.Write(new byte[Bytes]);
+            other.Near.Write("short"u8);
+        }
+
+        Assert.InRange(_nearSocket.Sent.IndexOf("short", StringComparison.Ordinal), 0, Bytes / 10);
+        Exchange();
+        Assert.Equal(Bytes, large.Far.Received.Count);
     }
 
     [Fact]
@@ -97,7 +113,7 @@ public sealed class ChannelTests : IDisposable
     [InlineData("a channel that is open already", "010100000000000000", 0)]
     [InlineData("a negative length", "0201000000FFFFFFFF", 0)]
     [InlineData("credit that was not used", "030100000001000000", 0)]
-    [InlineData("more than the window", "020100000000000400", ChannelFrame.WindowBytes)]
+    [InlineData("more than the window", "020100000000004000", ChannelFrame.RequestWindowBytes)]
     public void A_frame_that_breaks_the_protocol_ends_the_connection(string fault, string header, int payloadBytes)
     {
         Open().Far.IsSlow = true;
