@@ -35,6 +35,9 @@ internal sealed class CatalogChangeQueue(LocalCatalog local, IRandomSource rando
     private const long StageMaxMs = 5_000;
     private const long RepeatAfterMs = 500;
 
+    /// <summary>A sentinel forgets a change that is not repeated for 3 s.</summary>
+    private const long RepeatAfterMaxMs = 2_500;
+
     private const string Undecided = "UNKNOWNOUTCOME The sentinels have not confirmed the change in time; it may still take effect";
     private const string NotEverywhere = "UNKNOWNOUTCOME The change was made, but not every master has confirmed it; akkakv status shows those that lag";
 
@@ -45,7 +48,7 @@ internal sealed class CatalogChangeQueue(LocalCatalog local, IRandomSource rando
     private CatalogChange _request = new();
     private long _baseVersion;
     private long _stageSince;
-    private long _sentAt;
+    private long _repeatAt;
     private int _attempts;
 
     /// <summary>When a change last succeeded. The time of a change that waits behind successful ones does not run.</summary>
@@ -169,7 +172,7 @@ internal sealed class CatalogChangeQueue(LocalCatalog local, IRandomSource rando
             {
                 Propose(catalog, check(), now);
             }
-            else if (_stage is Stage.Proposed or Stage.Chosen && now - _sentAt >= RepeatAfterMs)
+            else if (_stage is Stage.Proposed or Stage.Chosen && now >= _repeatAt)
             {
                 Send(check(), now);
             }
@@ -218,7 +221,8 @@ internal sealed class CatalogChangeQueue(LocalCatalog local, IRandomSource rando
     /// <summary>Each attempt goes to one sentinel, because several would make competing proposals.</summary>
     private void Send(CatalogCheck check, long now)
     {
-        _sentAt = now;
+        // A large change takes longer, and its repetition would begin a competing ballot at the next sentinel.
+        _repeatAt = now + Math.Min(RepeatAfterMaxMs, RepeatAfterMs + (_request.CalculateSize() / CatalogResendPacer.BytesPerMs));
         if (check.Sentinels.ToList() is { Count: > 0 } sentinels)
         {
             var request = _request.Clone();

@@ -44,6 +44,7 @@ internal sealed class DataNodeCatalog : ICatalogHost
     private readonly UnagreedIndexes _indexes;
     private readonly PlacementProposal _placement;
     private readonly Func<CatalogCheck> _getCheck;
+    private readonly CatalogResendPacer _recalls = new();
     private CatalogCheck _check = new(0);
     private CatalogReport? _reported;
     private string _clusterId;
@@ -112,9 +113,11 @@ internal sealed class DataNodeCatalog : ICatalogHost
         {
             _changes.OnAcknowledged(message.Acknowledged, Now);
         }
-        else if (message.Recall && _local.Current is { } catalog)
+        else if (message.Recall && _local.Current is { } catalog && _recalls.MaySend(Now))
         {
-            Send(new CatalogEnvelope { Recalled = CatalogEncoding.Encode(catalog) });
+            var recalled = CatalogEncoding.Encode(catalog);
+            _recalls.OnSent(recalled, Now);
+            Send(new CatalogEnvelope { Recalled = recalled });
         }
 
         Advance();

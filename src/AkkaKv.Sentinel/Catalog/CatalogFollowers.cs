@@ -20,6 +20,9 @@ internal sealed class CatalogFollowers(Func<IEnumerable<string>?> shardsWithSlot
     private const long RepeatAfterMs = 500;
 
     private readonly Dictionary<HostPort, Follower> _nodes = [];
+
+    /// <summary>The nodes that have not confirmed what was sent to them. A congested node falls silent too, so these outlast <see cref="Expire"/>.</summary>
+    private readonly Dictionary<HostPort, CatalogResendPacer> _unconfirmed = [];
     private ClusterCatalog? _chosen;
 
     /// <summary>The newest catalog that a data node has sent. Nodes only ever get catalogs that were chosen.</summary>
@@ -41,7 +44,12 @@ internal sealed class CatalogFollowers(Func<IEnumerable<string>?> shardsWithSlot
         (node.Mailbox, node.Report, node.HeardAt, node.Announcement) = (mailbox, report, now, announcement ?? node.Announcement);
         var isInStep = report.RefusedVersion == 0 && Math.Min(report.AppliedVersion, report.StoredVersion) >= (_chosen?.Version ?? 0);
         node.InStepAt = isInStep ? now : node.InStepAt;
-        if (now - node.SentAt < RepeatAfterMs)
+        if (report.Id == _chosen?.Id)
+        {
+            _unconfirmed.Remove(address);
+        }
+
+        if (now - node.SentAt < RepeatAfterMs || _unconfirmed.GetValueOrDefault(address)?.MaySend(now) == false)
         {
             return;
         }
@@ -53,7 +61,7 @@ internal sealed class CatalogFollowers(Func<IEnumerable<string>?> shardsWithSlot
         }
         else if (_chosen is not null && report.Id != _chosen.Id && report.Version <= _chosen.Version)
         {
-            Send(node, CatalogEncoding.Encode(_chosen), now);
+            Send(address, CatalogEncoding.Encode(_chosen), now);
         }
     }
 
@@ -63,10 +71,10 @@ internal sealed class CatalogFollowers(Func<IEnumerable<string>?> shardsWithSlot
         var before = _chosen;
         _chosen = chosen;
         EncodedCatalog? difference = null, whole = null;
-        foreach (var node in _nodes.Values.Where(node => node.Report.Version < chosen.Version))
+        foreach (var (address, node) in _nodes.Where(entry => entry.Value.Report.Version < chosen.Version))
         {
             var hasBase = before is not null && (node.Report.Id == before.Id || node.SentId == before.Id);
-            Send(node, hasBase ? difference ??= CatalogEncoding.Encode(chosen, before) : whole ??= CatalogEncoding.Encode(chosen), now);
+            Send(address, hasBase ? difference ??= CatalogEncoding.Encode(chosen, before) : whole ??= CatalogEncoding.Encode(chosen), now);
         }
     }
 
@@ -123,8 +131,11 @@ internal sealed class CatalogFollowers(Func<IEnumerable<string>?> shardsWithSlot
             ? null : $"too few data nodes of {string.Join(", ", missing.Select(name => name.Length > 0 ? name : "the master"))} have reported";
     }
 
-    private static void Send(Follower node, EncodedCatalog catalog, long now)
+    private void Send(HostPort address, EncodedCatalog catalog, long now)
     {
+        var node = _nodes[address];
+        _unconfirmed.TryAdd(address, new CatalogResendPacer());
+        _unconfirmed[address].OnSent(catalog, now);
         (node.SentId, node.SentAt) = (catalog.ChangeIds[0], now);
         node.Mailbox?.Post(new CatalogMessage(new CatalogEnvelope { Chosen = catalog }));
     }

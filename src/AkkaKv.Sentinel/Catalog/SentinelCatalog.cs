@@ -41,6 +41,7 @@ internal sealed class SentinelCatalog
     private readonly CatalogFollowers _followers;
     private readonly ConsensusEffectQueue<ClusterCatalog> _todo;
     private readonly Dictionary<ulong, (ulong BaseId, long Since, long AskedAt, IMailbox Master)> _changes = [];
+    private readonly Dictionary<string, CatalogResendPacer> _sentWhole = [];
 
     /// <summary>The state that is on the disk, or is being written.</summary>
     private ConsensusState<ClusterCatalog> _state;
@@ -212,9 +213,12 @@ internal sealed class SentinelCatalog
         _peers.RecordMailbox(vote.SenderId, sender);
         if (vote.Step == CatalogVote.Types.Step.BaseMissing)
         {
-            if (_announced is not null)
+            _sentWhole.TryAdd(vote.SenderId, new CatalogResendPacer());
+            if (_announced is not null && _sentWhole[vote.SenderId].MaySend(Now))
             {
-                sender.Post(Wrap(CatalogConsensus.Encode(_announced with { SenderId = _profile.MyId }, known: null)));
+                var whole = CatalogConsensus.Encode(_announced with { SenderId = _profile.MyId }, known: null);
+                _sentWhole[vote.SenderId].OnSent(whole.Value, Now);
+                sender.Post(Wrap(whole));
             }
         }
         else if (consensus.Decode(vote) is { } message)
