@@ -106,6 +106,21 @@ public sealed class ShardLinkTests(ITestOutputHelper output) : ScriptedTestBase(
         Assert.Equal(2, World.Fabric.OpenEnds.Count(end => IsToMaster(end) && !end.IsClosed));
     }
 
+    [Theory]
+    [InlineData("{a}jobs")]
+    [InlineData("{b}jobs")]
+    public void A_killed_client_takes_no_element_at_any_shard(string key)
+    {
+        Start(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2, Routers = 2 });
+        var (victim, admin) = (Connect(Router), Connect(World.Hosts.Last(host => host.HasRouter)));
+        var id = Ask(victim, "CLIENT", "ID");
+        victim.Call(["BLPOP", key, "0"], PatienceMs, _ => { });
+        World.Run(3_000);
+        World.Fabric.OpenEnds.Where(IsToMaster).ToList().ForEach(end => end.ExtraDelayUs = 200_000);
+
+        Assert.Equal(("1", "1", "job"), (Ask(admin, "CLIENT", "KILL", "ID", id), Ask(admin, "RPUSH", key, "job"), Ask(admin, "LPOP", key)));
+    }
+
     [Fact]
     public void A_connection_without_the_secret_cannot_become_a_link()
     {

@@ -60,12 +60,15 @@ internal sealed class ClientKillCommand(
 
             // An application that disconnects "all other clients" does not mean the sentinels and the slot moves.
             bool isSpared = context.Session.IsRouted && session is { IsMember: true, Kind: SessionKind.Normal };
-            if (session.IsClosing || !counts || isSpared || !chosen(session))
+
+            // Until its router hears of the kill, a client that is blocked at another shard could still be given an element.
+            bool waitsHere = session is { Router.Role: RouterConnectionRole.Extra, Blocked: not null };
+            if (session.IsClosing || !(counts || waitsHere) || isSpared || !chosen(session))
             {
                 continue;
             }
 
-            closed++;
+            closed += counts ? 1 : 0;
             if (session == context.Session)
             {
                 // A client that kills itself still gets the reply.
