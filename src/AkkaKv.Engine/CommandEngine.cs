@@ -192,7 +192,7 @@ public sealed class CommandEngine : IDisposable
         TentativeRun.Factory createTentativeRun = (copies, databases, lacksMemory) => new TentativeRun(
             store, _scope, locks, PubSub, copies, databases, lacksMemory);
         CrossShardPlanner.Factory createPlanner = (session, undeclared) => new CrossShardPlanner(
-            store, settings, _scope, Effects, Logins, attempt, Scripts, createTentativeRun, session, undeclared);
+            store, settings, _scope, Effects, Logins, attempt, Scripts, _random, createTentativeRun, session, undeclared);
         var restarts = new ScriptRestarts(Waiting, roundStatistics, roundSteps, createPlanner);
         RoundReplies.Factory createReplies = decided => new RoundReplies(Recorder, Waiting, Effects, Results, decided);
         RoundDecision.Factory createDecision = (round, kind) => new RoundDecision(

@@ -7,6 +7,9 @@ internal sealed class RandomSequence(ulong seed)
 
     private ulong _state = seed;
 
+    /// <summary>Continues with the sequence of another seed.</summary>
+    public void Restart(ulong from) => _state = from;
+
     /// <summary>Returns the next 64 random bits.</summary>
     public ulong Next()
     {

@@ -12,6 +12,9 @@ internal sealed class UndeclaredKeys
     /// <summary>Whether a shard was above <c>maxmemory</c>. As in Redis, a script then runs, unless its first write may take memory.</summary>
     public bool LacksMemory { get; set; }
 
+    /// <summary>The seed of the last run's random choices. With another, SPOP would lead the next run to other keys.</summary>
+    public ulong? Seed { get; set; }
+
     /// <summary>The error of a call that no further run would get past; otherwise null.</summary>
     public string? RefusedCall { get; init; }
 

@@ -95,6 +95,21 @@ public sealed class UndeclaredKeyTests(ITestOutputHelper output) : ExactlyOnceTe
     }
 
     [Fact]
+    public void A_script_names_its_keys_after_random_members()
+    {
+        const string Take = "for _, id in ipairs(redis.call('SPOP', ARGV[1], 19)) do redis.call('INCR', id) end return 1";
+        StartWithPatientRouter(TwoShards);
+        var client = Connect(Router);
+        foreach (var set in (string[])["{a}ids", "{b}ids"])
+        {
+            string[] ids = [.. Enumerable.Range(0, 5_000).Select(id => $"task:{set[1]}:{id}")];
+            Ask(client, ["SADD", set, .. ids]);
+            Assert.All(Enumerable.Range(0, 20), _ => Assert.Equal("1", Ask(client, "EVAL", Take, "1", "{b}n", set)));
+            Assert.Equal(("380", "4620"), (Ask(client, ["EXISTS", .. ids]), Ask(client, "SCARD", set)));
+        }
+    }
+
+    [Fact]
     public void A_login_in_a_transaction_that_begins_again_applies_only_to_the_commands_after_it()
     {
         StartWithPatientRouter(TwoShards);

@@ -20,7 +20,7 @@ namespace AkkaKv.Engine.CrossShard.Plans;
 /// <param name="undeclared">What the discarded runs of the request's scripts have missed.</param>
 internal sealed class CrossShardPlanner(
     KeyValueStore store, ServerSettings settings, ShardScope scope, CommandEffects effects, SessionAccessControl logins, ScriptAttempt attempt,
-    ScriptEngine scripts, TentativeRun.Factory createTentativeRun, ClientSession session, UndeclaredKeys? undeclared)
+    ScriptEngine scripts, RandomSequence random, TentativeRun.Factory createTentativeRun, ClientSession session, UndeclaredKeys? undeclared)
 {
     /// <summary>The largest request that runs on several shards, in bytes.</summary>
     public const long BytesMax = 128 * 1024 * 1024;
@@ -199,9 +199,10 @@ internal sealed class CrossShardPlanner(
         // A script may write any of the keys, also one that only another command names.
         keys = keys.ConvertAll(key => key with { IsWritten = plan.Kind != LockKind.Read });
         HashSet<int> databases = [.. DatabasesOf(commands), .. undeclared?.Databases ?? []];
-        plan.Commands.Add(new ScriptPlan(effects, attempt, createTentativeRun, commands, keys, databases, _self)
+        plan.Commands.Add(new ScriptPlan(effects, attempt, random, createTentativeRun, commands, keys, databases, _self)
         {
             LacksMemory = undeclared is { LacksMemory: true },
+            Seed = undeclared?.Seed,
         });
         plan.At(_self).LocksAll = true;
         return keys;

@@ -12,12 +12,15 @@ namespace AkkaKv.Engine.CrossShard.Plans;
 /// <see cref="TentativeRun"/>, and takes effect only if that has missed none.
 /// </summary>
 internal sealed class ScriptPlan(
-    CommandEffects effects, ScriptAttempt attempt, TentativeRun.Factory createTentativeRun, List<ClientCommand> commands, IEnumerable<CommandKey> keys,
-    HashSet<int> databases, string self)
+    CommandEffects effects, ScriptAttempt attempt, RandomSequence random, TentativeRun.Factory createTentativeRun, List<ClientCommand> commands,
+    IEnumerable<CommandKey> keys, HashSet<int> databases, string self)
     : CopyPlan(commands, keys, databases, self)
 {
     /// <inheritdoc cref="UndeclaredKeys.LacksMemory"/>
     public bool LacksMemory { get; init; }
+
+    /// <inheritdoc cref="UndeclaredKeys.Seed"/>
+    public ulong? Seed { get; init; }
 
     /// <summary>Runs the request. If it has had all its keys, calls <paramref name="accept"/> and commits it; otherwise returns what it has missed.</summary>
     public UndeclaredKeys? TryDecide(RoundDecision decision, Action accept)
@@ -33,9 +36,11 @@ internal sealed class ScriptPlan(
         List<byte[]?> replies = [];
         bool isCommitted = false;
         var login = new SessionLogin(Commands[0].Session);
+        (ulong seed, ulong afterwards) = (Seed ?? random.Next(), random.Next());
         WithCopies(decision, names =>
         {
             attempt.Tentative = run = createTentativeRun(names, Databases, LacksMemory);
+            random.Restart(seed);
             try
             {
                 replies.AddRange(Commands.TakeWhile(_ => !run.MustStop).Select(command => Run(decision, run, command)));
@@ -43,6 +48,7 @@ internal sealed class ScriptPlan(
             finally
             {
                 attempt.Tentative = null;
+                random.Restart(afterwards);
             }
 
             if (!run.IsDiscarded)
@@ -67,7 +73,8 @@ internal sealed class ScriptPlan(
             login.Restore(Commands[0].Session);
         }
 
-        return run!.Missed;
+        run!.Missed?.Seed = seed;
+        return run.Missed;
     }
 
     /// <summary>Returns null for a command whose effect could not be discarded, such as PUBLISH or SELECT. Its reply depends on no key.</summary>
