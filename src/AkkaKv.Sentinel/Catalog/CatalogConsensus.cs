@@ -8,18 +8,49 @@ internal sealed class CatalogConsensus(
     string myId, DeclaredVoters voters, ConsensusState<ClusterCatalog> memory, ClusterCatalog first, CatalogFollowers followers, long now, ulong seed)
     : RegisterConsensus<ClusterCatalog>(myId, voters, memory, now, seed)
 {
+    private readonly int _majority = voters.Majority;
+
+    /// <summary>The catalogs that each sentinel had when it last opened a ballot.</summary>
+    private readonly Dictionary<string, ulong[]> _knownIds = [];
+
+    /// <summary>Each sentinel's last promise to this one, with the catalog that it had accepted.</summary>
+    private readonly Dictionary<string, (Ballot Ballot, ulong? Id)> _promises = [];
+
     /// <inheritdoc/>
     protected override ClusterCatalog? First => first;
 
-    /// <summary>Encodes a message. Only the messages of an ordinary change are differences; a promise has the whole catalog.</summary>
+    /// <summary>
+    /// Encodes a message without the entries that its receivers have. Otherwise each ballot would move the whole catalog between all voters, and on a slow
+    /// network time out by that, again and again.
+    /// </summary>
+    /// <param name="send">The message and its receiver.</param>
+    /// <param name="chosen">The catalog that the other sentinels should have.</param>
+    public CatalogVote Encode(SendConsensusMessage<ClusterCatalog> send, ClusterCatalog? chosen)
+    {
+        var vote = Encode(send.Message, send.Message switch
+        {
+            BallotPromised<ClusterCatalog> m => new[] { m.Accepted, chosen }.FirstOrDefault(known =>
+                known?.Version <= m.Accepted?.Version && _knownIds.GetValueOrDefault(send.SentinelId!, []).Contains(known!.Id)),
+            ValueProposed<ClusterCatalog> m when IsAtMajority(m) => m.Value,
+            ValueProposed<ClusterCatalog> m when chosen?.Version + 1 != m.Value.Version => null,
+            _ => chosen,
+        });
+        if (send.Message is BallotOpened<ClusterCatalog>)
+        {
+            vote.KnownIds.Add(new[] { Accepted, Chosen }.OfType<ClusterCatalog>().Select(known => known.Id));
+        }
+
+        return vote;
+    }
+
+    /// <summary>Encodes a message.</summary>
     /// <param name="message">The message.</param>
-    /// <param name="known">The catalog that the other sentinels should have.</param>
+    /// <param name="known">The catalog from which the message's is a difference; null: it is sent whole.</param>
     public static CatalogVote Encode(ConsensusMessage<ClusterCatalog> message, ClusterCatalog? known) => message switch
     {
         BallotOpened<ClusterCatalog> m => Vote(CatalogVote.Types.Step.Opened, m, m.Ballot),
-        BallotPromised<ClusterCatalog> m => Vote(CatalogVote.Types.Step.Promised, m, m.Ballot, m.AcceptedIn, m.Accepted),
-        ValueProposed<ClusterCatalog> m =>
-            Vote(CatalogVote.Types.Step.Proposed, m, m.Ballot, null, m.Value, known?.Version + 1 == m.Value.Version ? known : null),
+        BallotPromised<ClusterCatalog> m => Vote(CatalogVote.Types.Step.Promised, m, m.Ballot, m.AcceptedIn, m.Accepted, known),
+        ValueProposed<ClusterCatalog> m => Vote(CatalogVote.Types.Step.Proposed, m, m.Ballot, null, m.Value, known),
         ValueAccepted<ClusterCatalog> m => Vote(CatalogVote.Types.Step.Accepted, m, m.Ballot),
         BallotRefused<ClusterCatalog> m => Vote(CatalogVote.Types.Step.Refused, m, m.Ballot, m.Promised),
         ValueChosen<ClusterCatalog> m => Vote(CatalogVote.Types.Step.Chosen, m, m.Ballot, null, m.Value, known),
@@ -31,6 +62,15 @@ internal sealed class CatalogConsensus(
     {
         var (sender, ballot, other) = (vote.SenderId, CatalogEncoding.Decode(vote.Ballot), CatalogEncoding.Decode(vote.OtherBallot));
         var value = vote.Value is null ? null : CatalogEncoding.Decode(vote.Value, Chosen, Accepted);
+        if (vote.Step == CatalogVote.Types.Step.Opened)
+        {
+            _knownIds[sender] = [.. vote.KnownIds];
+        }
+        else if (vote.Step == CatalogVote.Types.Step.Promised)
+        {
+            _promises[sender] = (ballot, value?.Id);
+        }
+
         return vote.Step switch
         {
             CatalogVote.Types.Step.Opened => new BallotOpened<ClusterCatalog>(sender, ballot),
@@ -51,6 +91,13 @@ internal sealed class CatalogConsensus(
 
     /// <inheritdoc/>
     protected override string? FindMissingReports(ClusterCatalog? newest, long now) => followers.FindMissingReports(VersionOf(newest), now);
+
+    /// <summary>Whether enough voters have just shown that they have the proposed catalog. The others ask for it when they hear that it is chosen.</summary>
+    private bool IsAtMajority(ValueProposed<ClusterCatalog> proposal)
+    {
+        var promises = _promises.Values.Where(promise => promise.Ballot == proposal.Ballot).ToList();
+        return promises.Count >= Math.Max(1, _majority - 1) && promises.TrueForAll(promise => promise.Id == proposal.Value.Id);
+    }
 
     private static CatalogVote Vote(
         CatalogVote.Types.Step step, ConsensusMessage<ClusterCatalog> message, Ballot ballot, Ballot? other = null, ClusterCatalog? value = null,

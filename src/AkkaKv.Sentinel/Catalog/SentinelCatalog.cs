@@ -321,7 +321,7 @@ internal sealed class SentinelCatalog
     private void Send(SendConsensusMessage<ClusterCatalog> send)
     {
         _announced = send.Message as ValueChosen<ClusterCatalog> ?? _announced;
-        _peers.Send(send.SentinelId, Wrap(CatalogConsensus.Encode(send.Message, Chosen)));
+        _peers.Send(send.SentinelId, Wrap(_consensus!.Encode(send, Chosen)));
     }
 
     private void Write(ConsensusState<ClusterCatalog> state)

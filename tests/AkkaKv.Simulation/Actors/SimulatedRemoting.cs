@@ -114,7 +114,7 @@ internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMembe
         public void Send(int length, Action deliver)
         {
             BacklogBytes += length;
-            _lastArrivalUs = Math.Max(_lastArrivalUs, fabric.Queue.NowUs + fabric.DrawDelayUs());
+            _lastArrivalUs = Math.Max(_lastArrivalUs, fabric.Queue.NowUs + fabric.DrawDelayUs()) + (length * fabric.Weather.MessageByteUs);
             _messages.Enqueue((length, deliver, _lastArrivalUs));
             if (!_isTransmitting)
             {

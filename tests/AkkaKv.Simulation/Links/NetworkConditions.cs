@@ -10,4 +10,7 @@ namespace AkkaKv.Simulation.Links;
 internal sealed record NetworkConditions(long DelayMinUs, long DelayMaxUs, double SpikeChance, long SpikeMaxUs, double SplitChance, int WindowBytes)
 {
     public static readonly NetworkConditions Calm = new(50, 300, 0, 0, 0.01, 256 * 1024);
+
+    /// <summary>How long a byte of an actor's message occupies its connection; 0: the bandwidth has no limit.</summary>
+    public long MessageByteUs { get; init; }
 }

@@ -8,11 +8,11 @@ public sealed class LargeCatalogChangeTests(ITestOutputHelper output) : CatalogT
     [Fact]
     public void A_large_dictionary_on_slow_links_does_not_keep_users_from_being_changed()
     {
-        StartWithCatalog(TwoShards);
+        StartWithCatalog(TwoShards with { Sentinels = 5 });
         Order(Router, $"FT.DICTADD first {Words()}", $"FT.DICTADD second {Words()}");
-        World.Fabric.Weather = new NetworkConditions(20_000, 20_000, 0, 0, 0, WindowBytes: 32 * 1024);
+        World.Fabric.Weather = NetworkConditions.Calm with { MessageByteUs = 1 };
         Ask(Router, $"FT.DICTADD third {Words()}".Split(' '));
-        World.Run(3_000);
+        World.Run(5_000);
 
         Order(Router, "ACL SETUSER late on nopass");
         Assert.Equal(9_000, Call(Router, "FT.DICTDUMP", "third").Items.Count);
