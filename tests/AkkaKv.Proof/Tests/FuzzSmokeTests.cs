@@ -27,6 +27,7 @@ public sealed class FuzzSmokeTests
     [InlineData("archive", 2_000)]
     [InlineData("replication", 10_000)]
     [InlineData("http", 1_000)]
+    [InlineData("channels", 1_000)]
     [InlineData("hocon", 10_000)]
     [InlineData("query", 3_000)]
     [InlineData("schema", 3_000)]

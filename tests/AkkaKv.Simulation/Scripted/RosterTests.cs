@@ -147,7 +147,7 @@ public sealed class RosterTests(ITestOutputHelper output) : ScriptedTestBase(out
         Await("the assignment", () => World.Monitoring.InfoOf(Node(2))?.Quorum is { IsWhole: true });
         Join(3);
         Join(4);
-        Array.ForEach([3, 4], number => Assert.Equal("OK", Ask(Node(number), "CONFIG", "SET", "replica-priority", "200")));
+        Assert.Equal("OK", Ask(Node(2), "CONFIG", "SET", "replica-priority", "1"));
         Operator.Remove(Node(1));
         AwaitMachines();
         Assert.Equal(Node(2), World.Monitoring.Masters.Single());
