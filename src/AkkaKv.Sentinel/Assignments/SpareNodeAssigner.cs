@@ -158,8 +158,12 @@ internal sealed class SpareNodeAssigner(
             return null;
         }
 
-        return FindRemovedShard(view) is { } givenUp ? placement with { ShardName = givenUp } : placement;
+        return FindRemovedShard(view) is { } givenUp ? placement with { ShardName = givenUp } : LacksMachinesForNewShard(view) ? null : placement;
     }
+
+    /// <summary>Whether the present shards need some of the spares. A sentinel that has just started has not found their vacancies yet.</summary>
+    private bool LacksMachinesForNewShard(ClusterView view) =>
+        roster.Wanted?.Count < (view.Shards.Count(shard => view.HasOrAwaitsSlots(shard.Name)) + 1) * roster.NodesPerShard;
 
     /// <summary>
     /// Whether spare nodes should wait for nodes in other zones before they form a shard. Nodes that are started together do not join at the same moment, and a

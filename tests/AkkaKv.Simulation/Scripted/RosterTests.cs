@@ -140,6 +140,19 @@ public sealed class RosterTests(ITestOutputHelper output) : ScriptedTestBase(out
     }
 
     [Fact]
+    public void Three_machines_that_join_a_restarted_founder_complete_its_shard_instead_of_forming_another()
+    {
+        Found();
+        Join(2);
+        Kill(Node(1));
+        Restart(Node(1));
+        Join(3, 4, 5);
+
+        Await("a quorum of three", () => World.Monitoring.InfoOf(Node(1))?.Quorum?.Members is { Count: 3 });
+        Assert.Single(World.Monitoring.Masters);
+    }
+
+    [Fact]
     public void A_master_without_its_quorum_file_does_not_wait_for_a_machine_that_has_left()
     {
         Found();
