@@ -26,8 +26,8 @@ internal sealed class SlotTransferAttempt
     private const long ThrottleMs = 5;
     private const long CommitPollMs = 1;
 
-    /// <summary>How long a handover waits for the clients that watch keys of its slots.</summary>
-    private const long WatchWaitMaxMs = 200;
+    /// <summary>How long a handover waits for the clients that watch keys of its slots. On a busy machine, a short transaction takes long too.</summary>
+    private const long WatchWaitMaxMs = 1_000;
 
     private readonly SlotMoveServices _host;
     private readonly SlotMove _move;

@@ -18,3 +18,4 @@ if __name__ == '__main__':
         queue.enqueue('rq_jobs.record', line.strip())
     taken = server.llen(queue.intermediate_queue_key) + queue.started_job_registry.count
     print(f'unfinished: {queue.count + taken + queue.failed_job_registry.count}')
+    print(f'queued: {queue.count}, taken: {taken}, of those started: {queue.started_job_registry.count}')

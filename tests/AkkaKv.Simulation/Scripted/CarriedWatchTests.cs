@@ -153,8 +153,10 @@ public sealed class CarriedWatchTests(ITestOutputHelper output) : ExactlyOnceTes
     }
 
     /// <summary>Each client begins its next transaction at once, so one of them always watches a key of the moving slot.</summary>
-    [Fact]
-    public void A_slot_move_aborts_no_short_transaction()
+    [Theory]
+    [InlineData(20)]
+    [InlineData(600)]
+    public void A_slot_move_aborts_no_short_transaction(int watchMs)
     {
         StartWithPatientRouter(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2 });
         var (done, aborted) = (0, 0);
@@ -171,7 +173,7 @@ public sealed class CarriedWatchTests(ITestOutputHelper output) : ExactlyOnceTes
         Assert.Equal(0, aborted);
 
         void Repeat(SimulatedRespClient client, string watch, string transaction) => client.Send(Parse(watch), PatienceMs, (_, _) =>
-            World.Queue.After(20_000, () => client.Send(Parse(transaction), PatienceMs, (replies, _) =>
+            World.Queue.AfterMs(watchMs, () => client.Send(Parse(transaction), PatienceMs, (replies, _) =>
             {
                 (done, aborted) = (done + 1, aborted + (replies[^1] is { Items.Count: 1 } ? 0 : 1));
                 Repeat(client, watch, transaction);
