@@ -42,4 +42,7 @@ public sealed class DeclaredVoters : IVoters
 
     /// <summary>Whether the sentinel with the given id is a voter, whose down reports and votes count.</summary>
     public bool Includes(string id) => _ids.Contains(id);
+
+    /// <summary>A sentinel's place, from 0, in an order that begins with the given one. Those without a vote come last.</summary>
+    public int PlaceOf(string id, string firstId) => id == firstId ? 0 : 1 + _ids.Where(voter => voter != firstId).TakeWhile(voter => voter != id).Count();
 }

@@ -16,7 +16,7 @@ namespace AkkaKv.Commands.Catalog;
 /// <list type="number">
 /// <item>The router sends the request to one master. This class holds it back, and <c>CatalogChangePlanner</c> works out which entries it would write.</item>
 /// <item><c>CatalogChangeQueue</c> checks that a majority of the sentinels answers, and asks one of them for the version after the master's own.</item>
-/// <item><c>SentinelCatalog</c> proposes the version. Every sentinel sends a chosen one to the data nodes that it hears (<c>CatalogFollowers</c>).</item>
+/// <item><c>SentinelCatalog</c> proposes the version. The sentinels send a chosen one to the data nodes that it hears (<c>CatalogFollowers</c>).</item>
 /// <item>Each node stores it and applies it (<c>LocalCatalog</c>), unless <c>CatalogPrecedence</c> finds a later value in the node's own files. Functions and
 /// search indexes are written by the masters and reach the replicas in the stream (<c>CatalogLibraries</c>, <c>CatalogIndexes</c>).</item>
 /// <item>When the nodes have reported the version, the sentinel acknowledges it. The request then runs at its master as on a single server, which gives the

@@ -47,6 +47,9 @@ internal sealed class CatalogChangeQueue(LocalCatalog local, IRandomSource rando
     /// <summary>The request for the first waiting change, from <see cref="Stage.Proposed"/> on.</summary>
     private CatalogChange _request = new();
     private long _baseVersion;
+
+    /// <summary>How much longer each stage may take because of the size of the change.</summary>
+    private long _transferMs;
     private long _stageSince;
     private long _repeatAt;
     private int _attempts;
@@ -96,7 +99,9 @@ internal sealed class CatalogChangeQueue(LocalCatalog local, IRandomSource rando
 
         if (catalog.ChangeIds.Contains(_request.Id))
         {
-            (_stage, _stageSince) = (Stage.Chosen, now);
+            // From now on the request only asks for the acknowledgement. Without a base, no sentinel can propose it.
+            _request = new CatalogChange { Id = _request.Id };
+            (_stage, _stageSince, _repeatAt) = (Stage.Chosen, now, Math.Min(_repeatAt, now + RepeatAfterMs));
         }
         else if (catalog.Version - _baseVersion <= catalog.ChangeIds.Length)
         {
@@ -153,7 +158,7 @@ internal sealed class CatalogChangeQueue(LocalCatalog local, IRandomSource rando
             {
                 Finish(isAgreed: false, CommonErrorReplies.CatalogNotAgreed);
             }
-            else if (_stage is Stage.Proposed or Stage.Chosen && now - _stageSince >= StageMaxMs)
+            else if (_stage is Stage.Proposed or Stage.Chosen && now - _stageSince >= StageMaxMs + _transferMs)
             {
                 Finish(isAgreed: false, _stage == Stage.Chosen ? NotEverywhere : Undecided);
                 local.Apply();
@@ -214,6 +219,7 @@ internal sealed class CatalogChangeQueue(LocalCatalog local, IRandomSource rando
         else
         {
             (_request, _baseVersion, _stage, _stageSince, _attempts) = (change, catalog.Version, Stage.Proposed, now, 0);
+            _transferMs = CatalogResendPacer.TransferMs(change);
             Send(check, now);
         }
     }
@@ -222,7 +228,7 @@ internal sealed class CatalogChangeQueue(LocalCatalog local, IRandomSource rando
     private void Send(CatalogCheck check, long now)
     {
         // A large change takes longer, and its repetition would begin a competing ballot at the next sentinel.
-        _repeatAt = now + Math.Min(RepeatAfterMaxMs, RepeatAfterMs + (_request.CalculateSize() / CatalogResendPacer.BytesPerMs));
+        _repeatAt = now + Math.Min(RepeatAfterMaxMs, RepeatAfterMs + CatalogResendPacer.TransferMs(_request));
         if (check.Sentinels.ToList() is { Count: > 0 } sentinels)
         {
             var request = _request.Clone();

@@ -116,7 +116,7 @@ internal sealed class DataNodeCatalog : ICatalogHost
         else if (message.Recall && _local.Current is { } catalog && _recalls.MaySend(Now))
         {
             var recalled = CatalogEncoding.Encode(catalog);
-            _recalls.OnSent(recalled, Now);
+            _recalls.OnSent(recalled, recalled.Version, Now);
             Send(new CatalogEnvelope { Recalled = recalled });
         }
 

@@ -6,9 +6,14 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Sentinel.Catalog;
 
 /// <summary>What a sentinel knows about the data nodes' copies of the catalog. It sends them the chosen version. Time is monotonic milliseconds.</summary>
+/// <remarks>
+/// All sentinels send a small change at once, so a node gets it if it hears any of them. With a large one they take turns, and the first copy usually ends
+/// that. Otherwise a megabyte would cross the network once for each pair of a sentinel and a node.
+/// </remarks>
 /// <param name="shardsWithSlots">The shards that own slots; null while that is unknown. Without shards it gives the one empty name.</param>
+/// <param name="turnsAhead">How many sentinels send a large change before this one.</param>
 /// <param name="startedAt">When the sentinel started.</param>
-internal sealed class CatalogFollowers(Func<IEnumerable<string>?> shardsWithSlots, long startedAt)
+internal sealed class CatalogFollowers(Func<IEnumerable<string>?> shardsWithSlots, Func<int> turnsAhead, long startedAt)
 {
     /// <summary>How long a node may be silent before it counts as unreachable. Nodes report every second.</summary>
     private const long SilenceMaxMs = 2_500;
@@ -19,11 +24,23 @@ internal sealed class CatalogFollowers(Func<IEnumerable<string>?> shardsWithSlot
     /// <summary>How long a message may take to show in the node's report.</summary>
     private const long RepeatAfterMs = 500;
 
+    /// <summary>A message that takes less is small.</summary>
+    private const long TurnMinMs = 100;
+
+    /// <summary>The longest delay that one dead sentinel causes.</summary>
+    private const long TurnMaxMs = 2_000;
+
+    /// <summary>How long after a copy was due it is forgotten, if its node is still silent.</summary>
+    private const long ForgetAfterMs = 60_000;
+
     private readonly Dictionary<HostPort, Follower> _nodes = [];
 
-    /// <summary>The nodes that have not confirmed what was sent to them. A congested node falls silent too, so these outlast <see cref="Expire"/>.</summary>
+    /// <summary>The nodes that have not confirmed the chosen catalog. A congested node falls silent too, so these outlast <see cref="_nodes"/>.</summary>
     private readonly Dictionary<HostPort, CatalogResendPacer> _unconfirmed = [];
     private ClusterCatalog? _chosen;
+
+    /// <summary>The catalog that was chosen before. A node that has it needs only the difference.</summary>
+    private ClusterCatalog? _previous;
 
     /// <summary>The newest catalog that a data node has sent. Nodes only ever get catalogs that were chosen.</summary>
     public ClusterCatalog? Recalled { get; set; }
@@ -61,20 +78,33 @@ internal sealed class CatalogFollowers(Func<IEnumerable<string>?> shardsWithSlot
         }
         else if (_chosen is not null && report.Id != _chosen.Id && report.Version <= _chosen.Version)
         {
-            Send(address, CatalogEncoding.Encode(_chosen), now);
+            var copy = CatalogEncoding.Encode(_chosen, report.Id == _previous?.Id ? _previous : null);
+            if (_unconfirmed.ContainsKey(address))
+            {
+                Send(address, copy, now);
+            }
+            else
+            {
+                SendInTurn(address, copy, now);
+            }
         }
     }
 
     /// <summary>Sends a newly chosen catalog to the nodes that lack it.</summary>
     public void Publish(ClusterCatalog chosen, long now)
     {
-        var before = _chosen;
-        _chosen = chosen;
+        (_previous, _chosen) = (_chosen, chosen);
         EncodedCatalog? difference = null, whole = null;
         foreach (var (address, node) in _nodes.Where(entry => entry.Value.Report.Version < chosen.Version))
         {
-            var hasBase = before is not null && (node.Report.Id == before.Id || node.SentId == before.Id);
-            Send(address, hasBase ? difference ??= CatalogEncoding.Encode(chosen, before) : whole ??= CatalogEncoding.Encode(chosen), now);
+            if (_previous is not null && (node.Report.Id == _previous.Id || node.SentId == _previous.Id))
+            {
+                SendInTurn(address, difference ??= CatalogEncoding.Encode(chosen, _previous), now);
+            }
+            else if (_unconfirmed.GetValueOrDefault(address)?.MaySend(now) != false)
+            {
+                SendInTurn(address, whole ??= CatalogEncoding.Encode(chosen), now);
+            }
         }
     }
 
@@ -86,6 +116,14 @@ internal sealed class CatalogFollowers(Func<IEnumerable<string>?> shardsWithSlot
             if (now - node.HeardAt >= SilenceMaxMs)
             {
                 _nodes.Remove(address);
+            }
+        }
+
+        foreach (var (address, pacer) in _unconfirmed)
+        {
+            if (!_nodes.ContainsKey(address) && pacer.MaySend(now - ForgetAfterMs))
+            {
+                _unconfirmed.Remove(address);
             }
         }
     }
@@ -131,11 +169,25 @@ internal sealed class CatalogFollowers(Func<IEnumerable<string>?> shardsWithSlot
             ? null : $"too few data nodes of {string.Join(", ", missing.Select(name => name.Length > 0 ? name : "the master"))} have reported";
     }
 
+    /// <summary>Sends a copy now, or leaves it to the node's first report after the turns of the other sentinels.</summary>
+    private void SendInTurn(HostPort address, EncodedCatalog catalog, long now)
+    {
+        _unconfirmed.TryAdd(address, new CatalogResendPacer());
+        var turnMs = Math.Min(CatalogResendPacer.TransferMs(catalog), TurnMaxMs);
+        if (turnMs >= TurnMinMs && turnsAhead() is > 0 and var turns)
+        {
+            _unconfirmed[address].WaitUntil(now + (turns * turnMs));
+        }
+        else
+        {
+            Send(address, catalog, now);
+        }
+    }
+
     private void Send(HostPort address, EncodedCatalog catalog, long now)
     {
         var node = _nodes[address];
-        _unconfirmed.TryAdd(address, new CatalogResendPacer());
-        _unconfirmed[address].OnSent(catalog, now);
+        _unconfirmed[address].OnSent(catalog, catalog.Version, now);
         (node.SentId, node.SentAt) = (catalog.ChangeIds[0], now);
         node.Mailbox?.Post(new CatalogMessage(new CatalogEnvelope { Chosen = catalog }));
     }

@@ -72,7 +72,7 @@ internal sealed class SentinelCatalog
             settings.Sentinel.Voters.Where(name => !SentinelIds.Is(name)).DefaultIfEmpty(settings.Name)
                 .Select(name => SentinelIds.Of(settings.Cluster.Name, name)));
         _followers = new CatalogFollowers(
-            () => shards is null ? [""] : shards.Slots.View.Map is { } map ? map.Shards.Where((_, index) => map.HasSlots(index)) : null, Now);
+            () => shards is null ? [""] : shards.Slots.View.Map is { } map ? map.Shards.Where((_, index) => map.HasSlots(index)) : null, CountTurnsAhead, Now);
         _todo = new(Write, Send, Learn);
         _file = new CatalogFile(machine.Disk, settings.StateDirectory, CatalogFile.SentinelName);
         var (catalog, record) = _file.Read(log);
@@ -217,7 +217,7 @@ internal sealed class SentinelCatalog
             if (_announced is not null && _sentWhole[vote.SenderId].MaySend(Now))
             {
                 var whole = CatalogConsensus.Encode(_announced with { SenderId = _profile.MyId }, known: null);
-                _sentWhole[vote.SenderId].OnSent(whole.Value, Now);
+                _sentWhole[vote.SenderId].OnSent(whole, whole.Value.Version, Now);
                 sender.Post(Wrap(whole));
             }
         }
@@ -233,6 +233,9 @@ internal sealed class SentinelCatalog
     }
 
     private static CatalogMessage Wrap(CatalogVote vote) => new(new CatalogEnvelope { Vote = vote });
+
+    /// <summary>The sentinel that has proposed a change is the first to know that it is chosen, and has just been alive.</summary>
+    private int CountTurnsAhead() => _voters.PlaceOf(_profile.MyId, _state.AcceptedIn.Proposer);
 
     private CatalogConsensus? Join()
     {

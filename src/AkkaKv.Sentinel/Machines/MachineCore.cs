@@ -1,4 +1,5 @@
 using AkkaKv.Cluster;
+using AkkaKv.Cluster.Catalog;
 using AkkaKv.Cluster.Machines;
 using AkkaKv.Network;
 using AkkaKv.Node.Identity;
@@ -52,6 +53,9 @@ internal sealed class MachineCore
     private readonly long _startedAt;
     private readonly long _generationAtStart;
     private readonly MachineContacts _contacts;
+
+    /// <summary>By the id of each voter that was sent a handover, which has the whole catalog.</summary>
+    private readonly Dictionary<string, CatalogResendPacer> _handovers = new(StringComparer.Ordinal);
     private long _standsByFrom = long.MinValue;
     private ClusterRecordUpdate? _cluster;
     private VoterHandover? _offered;
@@ -145,6 +149,11 @@ internal sealed class MachineCore
             return;
         }
 
+        if (roster.Generation != before?.Generation)
+        {
+            _handovers.Clear();
+        }
+
         _contacts.Expect(roster.Machines.Where(machine => before?.Find(machine.Id) is null), _clock.MonotonicMs);
         _log.Info(
             "The cluster has the machines {0}; {1} {2}", string.Join(", ", roster.Machines.Select(one => one.IsLeaving ? $"{one.Name} (leaving)" : one.Name)),
@@ -176,7 +185,7 @@ internal sealed class MachineCore
             return;
         }
 
-        var offer = hello.AwaitsHandover ? _succession.Offer : null;
+        var offer = hello.AwaitsHandover && _succession.Offer is { } ready && TryBeginHandover(hello.Machine, ready) ? ready : null;
         if (offer is not null || hello.RosterVersion < roster.Version)
         {
             sender.Post(new MachineMessage(new MachineEnvelope { ClusterId = _cluster!.ClusterId, Roster = roster, Handover = offer }));
@@ -219,8 +228,23 @@ internal sealed class MachineCore
         // A share that completes a majority is merged at once, so the first offer may be a merge.
         if (_succession.Offer is { } offer && offer.Generation != _offered?.Generation && roster!.FormerVoters.Contains(_self.Id))
         {
-            Send(roster.Voters, new MachineEnvelope { Roster = roster, Handover = _offered = offer });
+            _offered = offer;
+            Send(roster.Voters.Where(voter => TryBeginHandover(voter, offer)), new MachineEnvelope { Roster = roster, Handover = offer });
         }
+    }
+
+    /// <summary>Notes that a voter is sent a handover. Returns false if the last one may still be on its way, because the voter asks every second.</summary>
+    private bool TryBeginHandover(Machine voter, VoterHandover handover)
+    {
+        _handovers.TryAdd(voter.Id, new CatalogResendPacer());
+        var (pacer, now) = (_handovers[voter.Id], _clock.MonotonicMs);
+        if (!pacer.MaySend(now))
+        {
+            return false;
+        }
+
+        pacer.OnSent(handover, handover.Generation, now);
+        return true;
     }
 
     private List<(Machine, long)> FindAbsent(Roster? roster) =>

@@ -11,10 +11,12 @@ public sealed class CatalogFollowersTests : IMailbox
 {
     private const long Start = 10_000;
 
-    private readonly CatalogFollowers _followers = new(() => [""], startedAt: 0);
+    private static readonly ClusterCatalog Chosen = ClusterCatalog.First("id", 1).After(new CatalogChange { Id = 2 });
+
+    private readonly CatalogFollowers _followers = new(() => [""], turnsAhead: () => 2, startedAt: 0);
     private readonly List<CatalogEnvelope> _sent = [];
 
-    public CatalogFollowersTests() => _followers.Publish(ClusterCatalog.First("id", 1).After(new CatalogChange { Id = 2 }), Start);
+    public CatalogFollowersTests() => _followers.Publish(Chosen, Start);
 
     [Theory]
     [InlineData(true, 2, 2, true, true)]
@@ -40,6 +42,28 @@ public sealed class CatalogFollowersTests : IMailbox
         Assert.Equal(["node:6379"], _followers.FindLagging(Start + 3_000));
         Report(new CatalogReport { Id = 2, Version = 2, AppliedVersion = 2, StoredVersion = 2 }, Start + 4_000);
         Assert.Empty(_followers.FindLagging(Start + 4_000));
+    }
+
+    [Fact]
+    public void A_large_change_is_sent_as_a_difference_when_the_sentinels_ahead_have_had_their_turns()
+    {
+        var behind = new CatalogReport { Id = 2, Version = 2, AppliedVersion = 2, StoredVersion = 2 };
+        var entry = new EncodedEntry { Key = new EncodedKey { Name = "large" }, Value = new string('x', 2_000_000) };
+        Report(behind, Start);
+        _followers.Publish(Chosen.After(new CatalogChange { Id = 3, Entries = { entry } }), Start);
+
+        Report(behind, Start + 3_999);
+        Assert.Empty(_sent);
+        Report(behind, Start + 4_000);
+        Assert.Equal(2UL, Assert.Single(_sent).Chosen.BaseId);
+    }
+
+    [Fact]
+    public void A_small_change_is_sent_at_once()
+    {
+        Report(new CatalogReport { Id = 2, Version = 2, AppliedVersion = 2, StoredVersion = 2 }, Start);
+        _followers.Publish(Chosen.After(new CatalogChange { Id = 3 }), Start);
+        Assert.Equal(3, Assert.Single(_sent).Chosen.Version);
     }
 
     void IMailbox.Post(object message) => _sent.Add(((CatalogMessage)message).Body);
