@@ -12,6 +12,7 @@ using AkkaKv.Engine.Sessions;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Node.LifeCycle;
+using AkkaKv.Persistence.Aof;
 using AkkaKv.Platform;
 using AkkaKv.Slots;
 
@@ -32,6 +33,7 @@ internal sealed class DataNodeServerControl(DataNodeContext context, NodePersist
     private readonly IClock _clock = context.Machine.Clock;
     private readonly TrafficCounters _traffic = context.Traffic;
     private readonly SnapshotBeforeFlush _beforeFlush = new(context.Machine, persistence.DiskQueue, context.Log);
+    private readonly AofBeforeFlush _aofBeforeFlush = new(context.Machine.Disk, aof, persistence.DiskQueue, context.Log);
     private readonly TlsFileReader _tlsFiles = new(context.Machine.Workers, context.Shell.Keyspace);
     private readonly ProcessStatistics _statistics = new(context.Settings, context.Machine, context.Traffic, tls);
 
@@ -84,7 +86,15 @@ internal sealed class DataNodeServerControl(DataNodeContext context, NodePersist
     public string? Reload(DebugReloadOptions options) => persistence.Reload(options);
 
     /// <inheritdoc/>
-    public void KeepSnapshotBeforeFlush() => _beforeFlush.Keep(persistence.File.FilePath);
+    public void KeepSnapshotBeforeFlush()
+    {
+        _beforeFlush.Keep(persistence.File.FilePath);
+        if (!persistence.HasSavePoints)
+        {
+            var store = parts.Engine.Store;
+            _aofBeforeFlush.Keep(new FlushMark(_clock.UnixMs(), Enumerable.Range(0, store.DatabaseCount).Sum(index => (long)store[index].Count)));
+        }
+    }
 
     /// <inheritdoc/>
     public void DataSetFlushed() => persistence.DataSetFlushed();

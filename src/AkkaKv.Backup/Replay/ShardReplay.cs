@@ -5,11 +5,11 @@ using AkkaKv.Backup.Targets;
 namespace AkkaKv.Backup.Replay;
 
 /// <summary>Replays one shard's snapshot, and its log up to a restore point, into empty slots.</summary>
-internal sealed class ShardReplay(JobEventLoop loop, IArchiveReader archive, IKeyWriteTarget target, JobProgress progress)
+internal sealed class ShardReplay(JobEventLoop loop, IChainReader archive, IKeyWriteTarget target, JobProgress progress)
 {
     private readonly SpooledHistory? _history = target as SpooledHistory;
 
-    public static string NameOfLog(IArchiveReader archive, string chainId) => $"The log that follows {archive.NameOfBase(chainId)}";
+    public static string NameOfLog(IChainReader archive, string chainId) => $"The log that follows {archive.NameOfBase(chainId)}";
 
     public async Task<ReplayStreamState> RunAsync(ShardRestorePosition shard, ReplayKeySelection selection, CancellationToken stop)
     {

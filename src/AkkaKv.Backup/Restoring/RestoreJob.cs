@@ -62,7 +62,7 @@ internal static class RestoreJob
         }
 
         using var cluster = await OpenAsync(loop, access, options, progress, stop);
-        using var source = new RdbFileSource(loop, paths, options, progress);
+        using var source = new FileRestoreSource(loop, paths, options, progress);
         return await RunAsync(loop, source, cluster, options, progress, stop);
     }
 

@@ -23,6 +23,8 @@ internal sealed class RestoreFootprint
         _slots[slot] = _slots[slot].Plus(new(0, 0, 0, 0, bytes, bytes, longest));
     }
 
+    public void CopyKeyCounts(long[] keysBySlot) => Array.ConvertAll(_slots, share => share.Keys).CopyTo(keysBySlot, 0);
+
     public Share Of(SlotSet slots) => _slots.Where((_, slot) => slots.Has(slot)).Aggregate(default(Share), (sum, one) => sum.Plus(one));
 
     /// <summary>The number and memory of all keys and of those without an expiry time, and the sizes of the requests that write them.</summary>

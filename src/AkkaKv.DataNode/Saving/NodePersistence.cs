@@ -84,6 +84,9 @@ internal sealed class NodePersistence
     /// <summary>Whether writes are refused because the last save failed and <c>stop-writes-on-bgsave-error</c> is on.</summary>
     public bool RefusesWrites => !_lastSaveOk && _stopWritesOnError && _savePoints.Count > 0;
 
+    /// <summary>Whether the node takes snapshots by itself.</summary>
+    public bool HasSavePoints => _savePoints.Count > 0;
+
     /// <summary>Whether an operation of the <see cref="DiskQueue"/> hangs, so that no change of quorum.json could be recorded.</summary>
     public bool IsQueueStalled => _queueStall.IsStalled;
 

@@ -8,7 +8,8 @@ namespace AkkaKv.DataNode.Saving;
 /// </summary>
 internal sealed class SnapshotBeforeFlush(MachineServices machine, DiskQueue queue, ILog log)
 {
-    private const string Prefix = "before-flush-";
+    /// <summary>Begins the name of whatever a node keeps from before a flush.</summary>
+    public const string Prefix = "before-flush-";
 
     /// <summary>
     /// For this long after an RDB file was preserved, a file of less than half its size does not replace it, so that a second flush does not destroy the copy

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text;
 using AkkaKv.Backup;
 using AkkaKv.Backup.Restoring;
+using AkkaKv.Persistence.Aof;
 
 namespace AkkaKv.Server.Backups;
 
@@ -12,7 +13,7 @@ internal static class RestoreCommand
     {
         var source = new Argument<string[]>("SOURCE")
         {
-            Description = "An archive (a directory or s3://bucket/prefix), RDB files, or a directory of them.",
+            Description = "An archive (a directory or s3://bucket/prefix), RDB files, a directory of them, or what each shard has kept at a flush.",
             Arity = ArgumentArity.OneOrMore,
         };
         var at = new Option<string?>("--at")
@@ -66,7 +67,7 @@ internal static class RestoreCommand
         CommandLineTimeFormat.ParseTime(text) ?? throw new BackupException(
             BackupFailureKind.Usage, $"--at: expected a time such as 2026-03-01T14:05:09Z, or Unix time, found '{text}'");
 
-    /// <summary>The RDB files that the arguments name; none for an archive.</summary>
+    /// <summary>The RDB files and the directories of a flush that the arguments name; none for an archive.</summary>
     private static List<string> FindFiles(string[] sources)
     {
         if (sources.FirstOrDefault(word => word.StartsWith("--", StringComparison.Ordinal)) is { } option)
@@ -79,7 +80,7 @@ internal static class RestoreCommand
             return [];
         }
 
-        if (sources is [var directory] && Directory.Exists(directory))
+        if (sources is [var directory] && Directory.Exists(directory) && !IsOfFlush(directory))
         {
             // A directory with subfolders is an archive. Any other directory must contain only RDB files, because an RDB file next to other files may be just
             // the base snapshot of an append-only file.
@@ -95,8 +96,10 @@ internal static class RestoreCommand
                 : [.. entries.Select(entry => entry.FullName).Order(StringComparer.Ordinal)];
         }
 
-        return sources.FirstOrDefault(path => !File.Exists(path)) is { } missing
+        return sources.FirstOrDefault(path => !File.Exists(path) && !IsOfFlush(path)) is { } missing
             ? throw new BackupException(BackupFailureKind.Usage, $"There is no file {missing}. Name one archive, or RDB files")
             : [.. sources.Select(path => Path.GetFullPath(path))];
     }
+
+    private static bool IsOfFlush(string path) => Directory.Exists(path) && File.Exists(Path.Combine(path, FlushedAofDirectory.ListName));
 }

@@ -3,6 +3,7 @@ using System.Net;
 using System.Security.Cryptography;
 using AkkaKv.Cluster.Machines;
 using AkkaKv.Configuration;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel.Machines;
@@ -149,6 +150,11 @@ internal sealed class StartCommand
             if (resumes)
             {
                 directory.ResumeAfterPowerLoss();
+            }
+
+            if (settings.Values.Get(Setting.AppendOnly))
+            {
+                directory.DropSavePoints();
             }
         }
         catch

@@ -135,13 +135,11 @@ internal sealed class StartDirectory(string path) : IDisposable
     public static void Write(string file, string text) => DurableFiles.Write(SystemDisk.Instance, file, Encoding.UTF8.GetBytes(text + "\n"));
 
     /// <summary>Adds the setting to the draft, before any option that overrides it. The last release refuses it, so not every new directory gets it.</summary>
-    public void ResumeAfterPowerLoss()
-    {
-        List<string> lines = [.. File.ReadAllLines(Draft)];
-        int persistence = lines.FindIndex(line => line.StartsWith("  persistence {", StringComparison.Ordinal));
-        lines.Insert(persistence + 1, "  replication.quorum.resume-after-power-loss = on");
-        Write(Draft, string.Join('\n', lines));
-    }
+    public void ResumeAfterPowerLoss() => InsertAfterPersistence("  replication.quorum.resume-after-power-loss = on");
+
+    /// <summary>Turns periodic snapshots off in the draft, before any option that overrides this. They would only repeat the append-only file.</summary>
+    public void DropSavePoints() =>
+        InsertAfterPersistence("  # The append-only file has every write. Delete the next line if you turn it off.", "  persistence.save = \"\"");
 
     /// <summary>Makes the draft the configuration. From then on the directory belongs to its cluster.</summary>
     public void Commit()
@@ -192,6 +190,13 @@ internal sealed class StartDirectory(string path) : IDisposable
         {
             Directory.Delete(FullPath);
         }
+    }
+
+    private void InsertAfterPersistence(params string[] added)
+    {
+        List<string> lines = [.. File.ReadAllLines(Draft)];
+        lines.InsertRange(lines.FindIndex(line => line.StartsWith("  persistence {", StringComparison.Ordinal)) + 1, added);
+        Write(Draft, string.Join('\n', lines));
     }
 
     /// <summary>A directory that existed before keeps its mode, because it may be a volume that belongs to another user.</summary>

@@ -19,10 +19,17 @@ public sealed class ClusterBackupTests
         var time = DateTimeOffset.UtcNow;
         await BackupCommandRunner.RunAsync(0, ["backup", "create", archive.FullName, .. cluster.Members[1].ToolOptions("--from")]);
         await Task.WhenAll(clients.Select(client => client.StopAsync()));
+        var flushTime = DateTimeOffset.UtcNow;
         Assert.Equal("OK", (await cluster.Members[0].CallAsync("FLUSHALL")).Text);
         await BackupCommandRunner.RunAsync(0, ["restore", archive.FullName, .. cluster.Members[2].ToolOptions("--to")]);
 
         await Task.WhenAll(clients.Select(client => client.AssertRestoredAsync(balancer.Port, time, isOrdered: true)));
         Assert.Empty(balancer.Incidents);
+
+        // The members take no snapshots. What one has kept at the flush also has the writes after the backup.
+        Assert.Equal("", (await cluster.Members[0].CallAsync("CONFIG", "GET", "save"))[1].Text);
+        var kept = Path.Combine(cluster.Members[1].DataFolder, "before-flush-appendonly.aof");
+        await BackupCommandRunner.RunAsync(0, ["restore", kept, "--replace", .. cluster.Members[2].ToolOptions("--to")]);
+        await Task.WhenAll(clients.Select(client => client.AssertRestoredAsync(balancer.Port, flushTime, isOrdered: true)));
     }
 }

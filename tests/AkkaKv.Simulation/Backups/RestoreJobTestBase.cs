@@ -19,6 +19,9 @@ public abstract class RestoreJobTestBase(ITestOutputHelper output) : BackupTestB
     private protected void Do(ClusterSimulation cluster, params string[] lines) =>
         Assert.All(lines, line => Assert.False(Call(EntryOf(cluster), line.Split(' ')).IsError));
 
+    private protected RestoreReport RestoreFiles(RestoreOptions options, params string[] paths) =>
+        Run((loop, stop) => RestoreJob.FromFilesAsync(loop, paths, AccessTo(World), options, new JobProgress(), stop));
+
     private protected void Create(long? retentionMs = null) =>
         Run((loop, stop) => BackupJob.CreateAsync(
             loop, AccessTo(World), new DirectoryArchiveStore(loop, Archive), new(), new() { RetentionMs = retentionMs }, new JobProgress(), stop));

@@ -272,9 +272,6 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : RestoreJobTestBa
         Assert.Equal(expected, DataOf(World));
     }
 
-    private RestoreReport RestoreFiles(RestoreOptions options, params string[] paths) =>
-        Run((loop, stop) => RestoreJob.FromFilesAsync(loop, paths, AccessTo(World), options, new JobProgress(), stop));
-
     /// <summary>Runs SAVE on the server, and copies the resulting RDB file to the disk of the simulated backup tool.</summary>
     private string Save(string path, Func<byte[], byte[]>? change = null)
     {

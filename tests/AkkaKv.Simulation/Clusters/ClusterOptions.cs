@@ -51,6 +51,9 @@ internal sealed record ClusterOptions
     /// </summary>
     public bool AreVotersDiscovered { get; init; }
 
+    /// <summary>The setting that <c>akkakv start</c> writes beside its append-only file.</summary>
+    public const string NoSavePoints = "persistence.save=";
+
     /// <summary><c>appendfsync</c>; null: there is no append-only file.</summary>
     public string? AppendFsync { get; init; } = "everysec";
 
@@ -144,6 +147,7 @@ internal sealed record ClusterOptions
     [
         $"persistence.appendonly={(AppendFsync is null ? "off" : "on")}",
         $"persistence.appendfsync={AppendFsync ?? "everysec"}",
+        .. HasRoster && AppendFsync is not null ? (string[])[NoSavePoints] : [],
         $"keyspace.max-memory={MaxMemoryBytes}",
         $"keyspace.eviction.policy={Eviction switch { EvictionPolicy.VolatileLru => "volatile-" + Recency, EvictionPolicy.AllKeysLru => "allkeys-" + Recency,
             EvictionPolicy.AllKeysRandom => "allkeys-random", _ => "noeviction" }}",

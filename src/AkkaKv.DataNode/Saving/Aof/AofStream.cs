@@ -122,6 +122,18 @@ internal sealed class AofStream
         _queue.Append(bytes);
     }
 
+    /// <summary>Queues the mark of a flush. Call it between two commands, which may be those of a transaction.</summary>
+    public void Append(FlushMark mark)
+    {
+        _queue.Append(mark.ToLine());
+
+        // No command follows if a script has turned propagation off.
+        if (!_isInsideCommand)
+        {
+            EndOfCommand();
+        }
+    }
+
     /// <summary>Marks the end of a complete command or transaction in the append-only file's stream.</summary>
     public void EndOfCommand()
     {

@@ -1,25 +1,20 @@
 using AkkaKv.Backup.Replay;
 using AkkaKv.Backup.Staging;
 using AkkaKv.Commands.Search;
-using AkkaKv.Platform;
+using AkkaKv.Persistence.Aof;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Restoring;
 
-/// <summary>Restores from plain RDB files, such as one dump from each master of a cluster.</summary>
+/// <summary>Restores from local files, such as one dump from each master of a cluster, or the directories that its nodes have kept at a flush.</summary>
 /// <remarks>
-/// An RDB file does not say which hash slots its server owned, so every key is restored. A slot migration can leave part of a slot's keys in another shard's
+/// Such files do not say which hash slots their server owned, so every key is restored. A slot migration can leave part of a slot's keys in another shard's
 /// file. So the file with the most keys of a slot is written last, and its values win.
 /// </remarks>
-internal sealed class RdbFileSource(JobEventLoop loop, IReadOnlyList<string> paths, RestoreOptions options, JobProgress progress)
+internal sealed class FileRestoreSource(JobEventLoop loop, IReadOnlyList<string> paths, RestoreOptions options, JobProgress progress)
     : IRestoreSource, IDisposable
 {
-    private const int PieceBytes = 1024 * 1024;
-
-    /// <summary>
-    /// The RDB files to restore. They are kept open, so that every pass reads the same data even if a server replaces a file with a new save in the meantime.
-    /// </summary>
-    private readonly List<IDiskFile> _files = [];
+    private readonly List<IShardData> _files = [];
     private readonly List<(int File, SlotSet Slots)> _passes = [];
 
     public IReadOnlyList<string> Users => [];
@@ -29,9 +24,12 @@ internal sealed class RdbFileSource(JobEventLoop loop, IReadOnlyList<string> pat
         var bytes = 0L;
         foreach (var path in paths)
         {
-            var file = await AccessAsync(path, () => loop.Machine.Disk.Open(path, FileMode.Open, FileAccess.Read));
+            IShardData file = await SourceFile.AccessAsync(loop, path, () => new FlushedAofDirectory(loop.Machine.Disk, path).Exists)
+                ? new FlushedShardData(loop, path, keys.Options, options, progress)
+                : new RdbShardData(loop, path, options, progress);
             _files.Add(file);
-            bytes += await AccessAsync(path, () => file.Length);
+            await file.OpenAsync(stop);
+            bytes += file.Bytes;
         }
 
         using var history = new SpooledHistory(loop, keys.Options);
@@ -39,17 +37,17 @@ internal sealed class RdbFileSource(JobEventLoop loop, IReadOnlyList<string> pat
         progress.Begin("verifying", bytes);
         for (var file = 0; file < paths.Count && paths.Count > 1; file++)
         {
-            await ReplayAsync(file, history, SlotSet.All, counts[file], stop);
+            await _files[file].ReplayAsync(history, SlotSet.All, counts[file], stop);
         }
 
         var shared = PlanPasses(counts);
         var passes = _passes.FindAll(pass => !pass.Slots.IsEmpty);
         var (libraries, indexes) = (FunctionLibrarySet.Empty, IndexDefinitionSet.Empty);
         var hasKeys = Array.ConvertAll(counts, slots => slots.Any(count => count > 0));
-        progress.Begin("verifying", passes.Sum(pass => _files[pass.File].Length));
+        progress.Begin("verifying", passes.Sum(pass => _files[pass.File].Bytes));
         foreach (var (file, slots) in passes)
         {
-            var state = await ReplayAsync(file, history, slots, keysBySlot: null, stop);
+            var state = await _files[file].ReplayAsync(history, slots, keysBySlot: null, stop);
             libraries = state.Libraries.Union(libraries);
 
             // A file without keys may come from a shard without slots, which still lists indexes that have since been dropped.
@@ -78,7 +76,7 @@ internal sealed class RdbFileSource(JobEventLoop loop, IReadOnlyList<string> pat
     public void Dispose() => _files.ForEach(file => file.Dispose());
 
     /// <summary>
-    /// Plans the order in which the RDB files are restored, so that the file with the most keys of a hash slot is written last. Returns the slots that have
+    /// Plans the order in which the files are restored, so that the file with the most keys of a hash slot is written last. Returns the slots that have
     /// keys in several files.
     /// </summary>
     private SlotSet PlanPasses(long[][] counts)
@@ -99,36 +97,5 @@ internal sealed class RdbFileSource(JobEventLoop loop, IReadOnlyList<string> pat
         _passes.AddRange(lost.Select((ranges, file) => (file, new SlotSet(ranges))));
         _passes.AddRange(lost.Select((ranges, file) => (file, SlotSet.All.Except(new SlotSet(ranges)))));
         return new SlotSet(lost.SelectMany(ranges => ranges));
-    }
-
-    private async Task<ReplayStreamState> ReplayAsync(int file, SpooledHistory into, SlotSet slots, long[]? keysBySlot, CancellationToken stop)
-    {
-        var writer = new SelectedKeyWriter(into, new ReplayKeySelection(slots, options.Match), new SwapDbMap([]));
-        using var replay = new BaseSnapshotReplay(loop, writer) { KeysBySlot = keysBySlot };
-        return await replay.RunAsync(paths[file], ReadAsync(file), progress, stop);
-    }
-
-    private async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(int file)
-    {
-        var buffer = new byte[PieceBytes];
-        var offset = 0L;
-        while (await AccessAsync(paths[file], () => _files[file].Read(buffer, offset)) is > 0 and var length)
-        {
-            offset += length;
-            yield return buffer.AsMemory(0, length);
-        }
-    }
-
-    private async Task<T> AccessAsync<T>(string path, Func<T> access)
-    {
-        try
-        {
-            return await loop.OffloadAsync(access);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or NotSupportedException)
-        {
-            throw new BackupException(
-                e is UnauthorizedAccessException ? BackupFailureKind.Denied : BackupFailureKind.Damaged, $"Cannot read {path}: {e.Message}");
-        }
     }
 }

@@ -1,0 +1,17 @@
+using AkkaKv.Backup.Replay;
+using AkkaKv.Backup.Staging;
+
+namespace AkkaKv.Backup.Restoring;
+
+/// <summary>The keys of one server in local files, which do not say which slots it owned.</summary>
+internal interface IShardData : IDisposable
+{
+    /// <summary>The bytes that one pass reads.</summary>
+    long Bytes { get; }
+
+    /// <summary>Opens the files. Call it first.</summary>
+    Task OpenAsync(CancellationToken stop);
+
+    /// <summary>Writes the wanted keys of some slots over those that the history has. With <paramref name="keysBySlot"/>, it only counts them there.</summary>
+    Task<ReplayStreamState> ReplayAsync(SpooledHistory into, SlotSet slots, long[]? keysBySlot, CancellationToken stop);
+}

@@ -1,0 +1,119 @@
+using System.Text;
+using AkkaKv.Backup;
+using AkkaKv.Simulation.Clusters;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Backups;
+
+/// <summary>The way back from a flush for nodes that have an append-only file and take no snapshots.</summary>
+public sealed class FlushRecoveryTests(ITestOutputHelper output) : RestoreJobTestBase(output)
+{
+    private const string KeptName = "before-flush-appendonly.aof";
+
+    private int _copies;
+
+    [Fact]
+    public void Every_write_before_a_flush_is_restored_after_more_flushes_a_rewrite_and_a_restart()
+    {
+        Start(WithoutSavePoints(SingleServer));
+        Do(World, "SET early 1", "FLUSHALL", "MSET a 1 b 2", "SET expiring 1 EX 1000");
+        Rewrite(Node(1));
+        Do(World, "RPUSH list x y", "INCR a", "COPY list other DB 1", "SWAPDB 0 1", "HSET hash field value", $"SET long {new string('x', 3_000_000)}");
+        var expected = DataOf(World);
+
+        Do(World, "FLUSHDB", "FLUSHALL", "SET later 1");
+        World.Run(120_000);
+        Do(World, "FLUSHALL", "SET later 2");
+        Rewrite(Node(1));
+        Stop(Node(1));
+        Restart(Node(1));
+        AwaitOrder();
+
+        RestoreFiles(new() { Replaces = true }, CopyKept(Node(1)));
+        Assert.Equal(expected, DataOf(World));
+        Assert.DoesNotContain(Node(1).Disk.Files, file => file.Path.EndsWith("dump.rdb", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void The_shards_are_restored_together_although_one_has_deleted_the_keys_that_it_has_moved()
+    {
+        Start(WithoutSavePoints(Sharded(2)));
+        AwaitFeatureLevel();
+        var (source, target) = (MasterOf("shard1"), MasterOf("shard2"));
+        Do(World, "MSET {b}1 moved {b}2 moved", "RPUSH {b}list x", "SET {c}1 stays", "SET {a}1 other");
+        Assert.Equal("OK", Ask(source, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "3300", "3300", "NODE", Ask(target, "CLUSTER", "MYID")));
+        AwaitReply("3", target, "CLUSTER", "COUNTKEYSINSLOT", "3300");
+        Do(World, "RPUSH {b}list y");
+        var expected = DataOf(World);
+
+        Do(World, "FLUSHALL");
+        AwaitOrder();
+
+        // A replica's files serve as well as its master's.
+        var replica = World.DataHosts.First(node => Info(node, "replication", "master_host") == target.Address);
+        var report = RestoreFiles(new(), CopyKept(replica), CopyKept(source));
+        Assert.Equal(expected, DataOf(World));
+        Assert.Equal((5, 5), (report.BaseKeys, report.Keys));
+    }
+
+    [Fact]
+    public void A_transaction_with_a_flush_is_left_out_whole_at_the_master_and_at_a_replica()
+    {
+        Start(WithoutSavePoints(Sharded(1)));
+        AwaitFeatureLevel();
+        Do(World, "SET a old");
+        var expected = DataOf(World);
+        var link = Connect(Router);
+        Assert.All((string[])["MULTI", "SET a new", "FLUSHALL", "SET b new", "EXEC"], line => Assert.NotEqual(NoAnswer, Ask(link, line.Split(' '))));
+        AwaitOrder();
+
+        foreach (var copy in World.DataHosts.Select(node => CopyKept(node)).ToList())
+        {
+            RestoreFiles(new() { Replaces = true }, copy);
+            Assert.Equal(expected, DataOf(World));
+        }
+    }
+
+    [Fact]
+    public void Only_matching_keys_are_restored_and_a_damaged_file_is_refused()
+    {
+        Start(WithoutSavePoints(SingleServer));
+        Do(World, "SET draft precious", "COPY draft user:1", "FLUSHALL", "SET draft new");
+
+        var damaged = CopyKept(Node(1), text => text.Replace("precious", "precioux", StringComparison.Ordinal));
+        var failure = Assert.Throws<BackupException>(() => RestoreFiles(new() { Replaces = true }, damaged));
+        Assert.Equal(BackupFailureKind.Damaged, failure.Failure);
+        Assert.Contains("incr.aof is damaged: wrong checksum", failure.Message);
+
+        RestoreFiles(new() { Replaces = true, Match = "user:*"u8.ToArray() }, CopyKept(Node(1)));
+        Assert.Equal(["precious", "new"], Call(Node(1), "MGET", "user:1", "draft").Items.Select(value => value.Text));
+    }
+
+    private static ClusterOptions WithoutSavePoints(ClusterOptions options) =>
+        options with { AppendFsync = "everysec", DataTuning = [ClusterOptions.NoSavePoints] };
+
+    private void Rewrite(SimulatedHost node)
+    {
+        Assert.False(Call(node, "BGREWRITEAOF").IsError);
+        Await("the end of the rewrite", () => Info(node, "persistence", "aof_rewrite_in_progress") == "0");
+    }
+
+    /// <summary>Copies what a node has kept to the disk of the simulated backup tool, and returns the directory there.</summary>
+    private string CopyKept(SimulatedHost node, Func<string, string>? change = null)
+    {
+        var (kept, copy) = (PathOf(node, KeptName + "/"), $"/copy{++_copies}");
+        Await("the kept files", () => ReadFile(node, kept + "flush").Length > 0);
+        var files = node.Disk.Snapshot().Files.Where(file => file.Path.StartsWith(kept, StringComparison.Ordinal))
+            .ToDictionary(file => $"{copy}/{Path.GetFileName(file.Path)}", file => Encoding.Latin1.GetString(file.Bytes));
+        Run((loop, _) => loop.OffloadAsync(() =>
+        {
+            loop.Machine.Disk.CreateDirectory(copy);
+            foreach (var (path, text) in files)
+            {
+                using var file = loop.Machine.Disk.Open(path, FileMode.Create, FileAccess.Write);
+                file.Write(Encoding.Latin1.GetBytes(change?.Invoke(text) ?? text), 0);
+            }
+        }));
+        return copy;
+    }
+}
