@@ -21,8 +21,11 @@ internal sealed class ArrayGrepCommand
 
     // The work may grow with the bytes that are searched, but not with their product with the size of the patterns.
     private const long StepsBase = 1 << 25;
-    private const int StepsPerByte = 64;
-    private const int StepsPerByteAndPredicate = 4;
+    private const int StepsPerByte = 8;
+
+    // What one pass of a predicate over a value may take for itself. An expression needs no more once its transitions are cached.
+    private const int OwnStepsPerByte = 4;
+    private const int OwnExpressionStepsPerByte = 1;
 
     private static readonly string[] KindNames = ["EXACT", "MATCH", "GLOB", "RE"];
 
@@ -53,6 +56,7 @@ internal sealed class ArrayGrepCommand
         }
 
         _predicates.Clear();
+        _matcher.Reset();
     }
 
     private void Search(CommandContext context, in ArrayView array, ulong? start, ulong? end)
@@ -167,18 +171,23 @@ internal sealed class ArrayGrepCommand
 
     private bool Passes(in RequestArguments args, ReadOnlySpan<byte> value)
     {
-        _budget.Allow((value.Length + 1L) * (StepsPerByte + (StepsPerByteAndPredicate * _predicates.Count)));
+        _budget.Allow((value.Length + 1L) * StepsPerByte);
         foreach (Predicate predicate in _predicates)
         {
+            long sharedSteps = _budget.StepsLeft;
+            _budget.Allow((value.Length + 1L) * (predicate.Kind == PredicateKind.Expression ? OwnExpressionStepsPerByte : OwnStepsPerByte));
             ReadOnlySpan<byte> pattern = args[predicate.PatternAt];
             bool passes = predicate.Kind switch
             {
                 PredicateKind.Exact => SubstringSearch.AreEqual(value, pattern, _ignoresCase),
                 PredicateKind.Substring => SubstringSearch.Contains(value, pattern, _ignoresCase, _budget),
                 PredicateKind.Glob => MatchesGlob(pattern, value),
-                _ => _matcher.IsMatch(predicate.States!, value),
+                _ => _matcher.IsMatch(predicate.PatternAt, predicate.States!, value),
             };
-            if (passes != _needsAll)
+
+            // Unused steps expire, or many cheap predicates would pay for an expensive one.
+            _budget.Allow(Math.Min(sharedSteps - _budget.StepsLeft, 0));
+            if (passes != _needsAll || _budget.HasFailed)
             {
                 return passes;
             }

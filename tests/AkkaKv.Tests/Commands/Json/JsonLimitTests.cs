@@ -61,7 +61,8 @@ public sealed class JsonLimitTests : JsonCommandTestBase
         Given($"[`{new string('a', 1000)}b`,`{Repeated("\u00c3\u00a9", 10_000)}`]");
         Assert.Equal("[]", Get("$[?@=~'^(a+)+$']"));
         Assert.Equal("[]", Get("$[?@=~'(a{1,20}){20}c']"));
-        Assert.StartsWith(TooManySteps, Get($"$[?@=~'[^\\\\w{new string('x', 2000)}]']"));
+        Assert.Equal("[]", Get($"$[?@=~'[^\\\\w{new string('x', 2000)}]']"));
+        Assert.StartsWith(TooManySteps, Get($"$[?@=~'[\\\\w{new string('x', 2000)}]{{9000}}!']"));
         Assert.Equal("ERR the regular expression is too large", Get("$[?@=~'((a|b){100}){100}']"));
         Assert.Equal("ERR the regular expression is too large", Get($"$[?@=~'{new string('a', JsonPathLimits.PatternLengthMax + 1)}']"));
     }

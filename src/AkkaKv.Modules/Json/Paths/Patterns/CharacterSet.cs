@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Text;
 
 namespace AkkaKv.Modules.Json.Paths.Patterns;
@@ -17,16 +18,18 @@ internal sealed class CharacterSet
     ];
 
     private readonly Predicate<Rune> _contains;
-    private readonly UInt128 _ascii;
+    private readonly ulong _lowAscii;
+    private readonly ulong _highAscii;
 
     /// <param name="contains">Tests whether a code point is in the set.</param>
     /// <param name="steps">The maximum cost of testing one character against the set, in the steps that count towards a JSON path's work limit.</param>
     public CharacterSet(Predicate<Rune> contains, int steps)
     {
         (_contains, Steps) = (contains, steps);
-        for (int code = 0; code < 128; code++)
+        for (int code = 0; code < 64; code++)
         {
-            _ascii |= contains(new Rune(code)) ? UInt128.One << code : 0;
+            _lowAscii |= contains(new Rune(code)) ? 1UL << code : 0;
+            _highAscii |= contains(new Rune(64 + code)) ? 1UL << code : 0;
         }
     }
 
@@ -56,7 +59,8 @@ internal sealed class CharacterSet
         return categories == 0 ? null : rune => ((categories >> (int)Rune.GetUnicodeCategory(rune)) & 1) != 0;
     }
 
-    public bool Contains(Rune rune) => rune.IsAscii ? ((ulong)(_ascii >> rune.Value) & 1) != 0 : _contains(rune);
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public bool Contains(Rune rune) => rune.IsAscii ? (((rune.Value < 64 ? _lowAscii : _highAscii) >> (rune.Value & 63)) & 1) != 0 : _contains(rune);
 
     private static bool IsInRanges(string ranges, int code)
     {

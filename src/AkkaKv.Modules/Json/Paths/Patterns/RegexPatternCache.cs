@@ -26,11 +26,17 @@ internal sealed class RegexPatternCache(JsonPathStepBudget budget)
     /// The number of regular expressions at the front of the cache whose compilation cost has already been charged to the current command's budget.
     /// </summary>
     private int _chargedCount;
+    private long _compiledCount;
 
-    public void Begin() => _chargedCount = 0;
+    public void Begin()
+    {
+        _chargedCount = 0;
+        _matcher.Reset();
+    }
 
     /// <summary>Whether <paramref name="pattern"/> occurs in <paramref name="text"/>. As in RedisJSON, an invalid pattern occurs nowhere.</summary>
-    public bool IsMatch(ReadOnlySpan<byte> text, ReadOnlySpan<byte> pattern) => Find(pattern)?.States is { } states && _matcher.IsMatch(states, text);
+    public bool IsMatch(ReadOnlySpan<byte> text, ReadOnlySpan<byte> pattern) =>
+        Find(pattern) is { States: { } states } found && _matcher.IsMatch(found.Number, states, text);
 
     private CachedRegex? Find(ReadOnlySpan<byte> source)
     {
@@ -73,8 +79,8 @@ internal sealed class RegexPatternCache(JsonPathStepBudget budget)
             return null;
         }
 
-        return new CachedRegex(source.ToArray(), budget.IsLimited, states, compiler.Size);
+        return new CachedRegex(++_compiledCount, source.ToArray(), budget.IsLimited, states, compiler.Size);
     }
 
-    private sealed record CachedRegex(byte[] Source, bool IsLimited, RegexAutomatonState[]? States, long Size);
+    private sealed record CachedRegex(long Number, byte[] Source, bool IsLimited, RegexAutomatonState[]? States, long Size);
 }
