@@ -41,28 +41,6 @@ internal sealed class RangeQuery
     }
 }
 
-/// <summary>The result of a <see cref="RangeQuery"/>: a time for each row, and the values of all rows in one list.</summary>
-internal sealed class SampleRows
-{
-    public List<long> Times { get; } = [];
-
-    public List<double> Values { get; } = [];
-
-    public int Count => Times.Count;
-
-    public void Add(Sample sample)
-    {
-        Times.Add(sample.Time);
-        Values.Add(sample.Value);
-    }
-
-    public void Clear()
-    {
-        ReusedLists.Clear(Times);
-        ReusedLists.Clear(Values);
-    }
-}
-
 /// <summary>Lists that serve one command after another.</summary>
 internal static class ReusedLists
 {

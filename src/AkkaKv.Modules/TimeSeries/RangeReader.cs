@@ -47,9 +47,9 @@ internal sealed class RangeReader
     /// <summary>Appends the next batch of rows. Returns whether more may follow.</summary>
     public bool ReadBatch(SampleRows rows)
     {
-        for (var end = rows.Count + BatchRows; _rowsLeft > 0 && rows.Count < end;)
+        for (var end = rows.StoredCount + BatchRows; _rowsLeft > 0 && rows.StoredCount < end;)
         {
-            if (!(Query.Aggregators.Count == 0 ? ReadNextSample(rows) : ReadNextBucket(rows, end)))
+            if (!(Query.Aggregators.Count == 0 ? ReadNextSample(rows) : ReadNextBucket(rows)))
             {
                 _rowsLeft = 0;
             }
@@ -100,11 +100,11 @@ internal sealed class RangeReader
     }
 
     /// <summary>Returns whether another bucket follows.</summary>
-    private bool ReadNextBucket(SampleRows rows, int batchEnd)
+    private bool ReadNextBucket(SampleRows rows)
     {
         var time = Query.ReportsEmptyBuckets ? _time : _samples.Current.Time;
         var (start, last) = (Query.Grid.StartOf(time), Query.Grid.LastOf(time));
-        var isBeforeNumber = _hasSample && (_samples.Current.Time < start || _samples.Current.Time > last) && !double.IsNaN(_samples.Current.Value);
+        var isEmpty = !_hasSample || _samples.Current.Time < start || _samples.Current.Time > last;
         ReadBucket(start, last, rows);
         if (Query.IsReverse ? start <= _low : last >= _high)
         {
@@ -112,29 +112,47 @@ internal sealed class RangeReader
         }
 
         _time = Query.IsReverse ? start - 1 : last + 1;
-        if (isBeforeNumber && !Query.Aggregators.Contains(Aggregator.TimeWeightedAverage))
+        if (isEmpty && !Query.Aggregators.Contains(Aggregator.TimeWeightedAverage))
         {
-            RepeatEmptyRow(rows, Math.Min(batchEnd - rows.Count, _rowsLeft));
+            RepeatEmptyRow(rows);
         }
 
         return _hasSample || Query.ReportsEmptyBuckets;
     }
 
-    /// <summary>The further empty buckets before the next sample have the same neighbours, and so the same values.</summary>
-    private void RepeatEmptyRow(SampleRows rows, long countMax)
+    /// <summary>The further empty buckets before the next sample or the end of the range have the same neighbours, and so the same values.</summary>
+    private void RepeatEmptyRow(SampleRows rows)
     {
-        var (durationMs, width) = (Query.Grid.DurationMs, Query.Width);
-        var count = Math.Min(Math.Abs(_samples.Current.Time - _time) / durationMs, countMax);
-        _rowsLeft -= count;
-        for (; count > 0; count--)
+        var distanceMs = Math.Abs((Query.IsReverse ? _low : _high) - _time);
+        if (_hasSample)
         {
-            rows.Times.Add(BucketGrid.Add(Query.IsReverse ? _time - durationMs + 1 : _time, Query.RowOffsetMs));
-            _time += Query.IsReverse ? -durationMs : durationMs;
-            for (var column = 0; column < width; column++)
-            {
-                rows.Values.Add(rows.Values[^width]);
-            }
+            distanceMs = Math.Min(distanceMs, Math.Abs(_samples.Current.Time - _time));
         }
+
+        // A sample that the filters leave out is a neighbour too.
+        if (_ahead is { } ahead)
+        {
+            distanceMs = Math.Min(distanceMs, Math.Abs(ahead.Time - _time));
+        }
+
+        var (durationMs, width) = (Query.Grid.DurationMs, Query.Width);
+        var count = Math.Min(distanceMs / durationMs, _rowsLeft);
+        if (count == 0)
+        {
+            return;
+        }
+
+        // The run gets a stored row of its own, because the bucket before it may be cut off at either end of time.
+        rows.Times.Add(BucketGrid.Add(Query.IsReverse ? _time - durationMs + 1 : _time, Query.RowOffsetMs));
+        for (var column = 0; column < width; column++)
+        {
+            rows.Values.Add(rows.Values[^width]);
+        }
+
+        var stepMs = Query.IsReverse ? -durationMs : durationMs;
+        rows.RepeatLast(count - 1, stepMs);
+        _time += count * stepMs;
+        _rowsLeft -= count;
     }
 
     private void ReadBucket(long start, long last, SampleRows rows)

@@ -116,11 +116,11 @@ internal static class LabelQueryCommands
     private static List<SeriesMatch>? FindMatches(CommandContext context, LabelQuery query, SearchedSlots? slots, long partBytesLeft = long.MaxValue)
     {
         List<SeriesMatch> matches = [];
+        var filters = new LabelFilterSet(query.Filters);
         foreach (byte[] key in CandidatesOf(context.Database, query))
         {
             bool isSearched = slots?.Filter is not { } filter || filter(slots.Placement.SlotOf(key));
-            if (!isSearched || context.LookupQuiet(key) is not { Exists: true } entry
-                || !query.Filters.TrueForAll(one => one.Passes(new SeriesView(entry).Labels)))
+            if (!isSearched || context.LookupQuiet(key) is not { Exists: true } entry || !filters.Passes(new SeriesView(entry).Labels))
             {
                 continue;
             }

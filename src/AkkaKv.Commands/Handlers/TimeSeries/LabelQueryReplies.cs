@@ -79,33 +79,47 @@ internal static class LabelQueryReplies
     private static SampleRows Reduce(LabelQuery query, List<SeriesMatch> members)
     {
         RangeQuery range = query.Reader.Query;
-        var cursors = new PriorityQueue<int, (long Order, int Member)>();
-        void Enqueue(int member, int row)
-        {
-            if (row < members[member].Rows.Count)
-            {
-                long time = members[member].Rows.Times[row];
-                cursors.Enqueue(row, (range.IsReverse ? ~time : time, member));
-            }
-        }
-
-        for (int member = 0; member < members.Count; member++)
-        {
-            Enqueue(member, 0);
-        }
-
+        SampleRowCursor[] cursors = [.. members.Select(member => new SampleRowCursor(member.Rows))];
+        var waiting = new PriorityQueue<int, (long Order, int Member)>();
+        List<int> current = [.. Enumerable.Range(0, members.Count)];
         var reduced = new SampleRows();
-        while (reduced.Count < range.RowsMax && cursors.TryPeek(out _, out var first))
+        while (reduced.Count < range.RowsMax)
         {
-            (BucketState state, long time) = (default, range.IsReverse ? ~first.Order : first.Order);
-            while (cursors.TryPeek(out int row, out var next) && next.Order == first.Order)
+            foreach (int member in current)
             {
-                state.Add(query.Reducer, new Sample(time, members[next.Member].Rows.Values[row]), time);
-                cursors.Dequeue();
-                Enqueue(next.Member, row + 1);
+                if (cursors[member].MoveNext())
+                {
+                    waiting.Enqueue(member, (range.IsReverse ? ~cursors[member].Time : cursors[member].Time, member));
+                }
+            }
+
+            if (!waiting.TryPeek(out int first, out _))
+            {
+                break;
+            }
+
+            (BucketState state, long time) = (default, cursors[first].Time);
+            long repeats = range.RowsMax - reduced.Count - 1;
+            current.Clear();
+            while (waiting.TryPeek(out int member, out _) && cursors[member].Time == time)
+            {
+                state.Add(query.Reducer, new Sample(time, members[member].Rows.Values[cursors[member].Row]), time);
+                repeats = Math.Min(repeats, cursors[member].RepeatsLeft);
+                current.Add(waiting.Dequeue());
+            }
+
+            // While all of these members repeat their rows and no other member joins them, the result repeats too.
+            if (repeats > 0 && waiting.TryPeek(out int other, out _))
+            {
+                repeats = Math.Min(repeats, (Math.Abs(cursors[other].Time - time) - 1) / range.Grid.DurationMs);
             }
 
             reduced.Add(new Sample(time, state.Count == 0 && query.Reducer == Aggregator.Sum ? double.NaN : state.Result(query.Reducer)));
+            reduced.RepeatLast(repeats, cursors[first].StepMs);
+            foreach (int member in current)
+            {
+                cursors[member].Skip(repeats);
+            }
         }
 
         return reduced;

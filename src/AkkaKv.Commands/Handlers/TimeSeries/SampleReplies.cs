@@ -1,5 +1,7 @@
 using System.Buffers.Text;
 using System.Globalization;
+using System.Runtime.CompilerServices;
+using System.Text.Unicode;
 using AkkaKv.Modules.TimeSeries;
 using AkkaKv.Protocol;
 
@@ -40,10 +42,11 @@ internal static class SampleReplies
     /// <summary>Writes rows without the header of their array. A value that repeats in its column, as in empty buckets, is formatted once.</summary>
     public static void RowItems(this ReplyWriter reply, SampleRows rows)
     {
-        int width = rows.Values.Count / Math.Max(rows.Count, 1);
+        int width = rows.Width;
+        int nextRepeat = 0;
         Span<byte> texts = stackalloc byte[width * TextLengthMax];
         Span<int> lengths = stackalloc int[width];
-        for (int row = 0; row < rows.Count; row++)
+        for (int row = 0; row < rows.StoredCount; row++)
         {
             reply.Array(1 + width);
             reply.Integer(rows.Times[row]);
@@ -57,6 +60,11 @@ internal static class SampleReplies
                 }
 
                 reply.Literal(text[..lengths[column]]);
+            }
+
+            if (rows.RepeatsOf(row, ref nextRepeat) is { Count: > 0 } repeats && !reply.Muted)
+            {
+                WriteRepeats(reply.Output, rows.Times[row], repeats, texts, lengths);
             }
         }
     }
@@ -96,6 +104,34 @@ internal static class SampleReplies
         if (reply.RespVersion != 2 && fields > 1)
         {
             reply.Array(fields);
+        }
+    }
+
+    /// <summary>Writes rows that differ only in their times, by changing the digits in one encoded row.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static void WriteRepeats(OutputBuffer output, long time, RepeatedRows repeats, ReadOnlySpan<byte> texts, ReadOnlySpan<int> lengths)
+    {
+        Span<byte> row = stackalloc byte[texts.Length + TextLengthMax];
+        Utf8.TryWrite(row, CultureInfo.InvariantCulture, $"*{1 + lengths.Length}\r\n:", out int timeAt);
+        int digitCount = 0;
+        int length = 0;
+        for (long left = repeats.Count; left > 0; left--)
+        {
+            time += repeats.StepMs;
+            Utf8Formatter.TryFormat(time, row[timeAt..], out int written);
+            if (written != digitCount)
+            {
+                digitCount = written;
+                "\r\n"u8.CopyTo(row[(timeAt + digitCount)..]);
+                length = timeAt + digitCount + 2;
+                for (int column = 0; column < lengths.Length; column++)
+                {
+                    texts.Slice(column * TextLengthMax, lengths[column]).CopyTo(row[length..]);
+                    length += lengths[column];
+                }
+            }
+
+            output.Write(row[..length]);
         }
     }
 

@@ -12,7 +12,7 @@ namespace AkkaKv.Commands.Handlers.TimeSeries;
 internal sealed record SeriesMatch(byte[] Key, byte[] Labels, SampleRows Rows)
 {
     /// <summary>The bytes that <see cref="Write"/> takes.</summary>
-    public long Size => (4L * sizeof(int)) + Key.Length + Labels.Length + (sizeof(long) * ((long)Rows.Count + Rows.Values.Count));
+    public long Size => (4L * sizeof(int)) + Key.Length + Labels.Length + (sizeof(long) * Rows.Count * (1 + Rows.Width));
 
     /// <summary>Adds the matches of a partial result to a list. Returns false if the bytes are malformed, since any client can send them.</summary>
     public static bool TryReadAll(ReadOnlySpan<byte> bytes, int width, List<SeriesMatch> matches)
@@ -39,8 +39,30 @@ internal sealed record SeriesMatch(byte[] Key, byte[] Labels, SampleRows Rows)
     {
         Put(output, Key);
         Put(output, Labels);
-        Put(output, MemoryMarshal.AsBytes(CollectionsMarshal.AsSpan(Rows.Times)));
-        Put(output, MemoryMarshal.AsBytes(CollectionsMarshal.AsSpan(Rows.Values)));
+        int width = Rows.Width;
+        int timeBytes = (int)Rows.Count * sizeof(long);
+        int valueBytes = timeBytes * width;
+        int length = (2 * sizeof(int)) + timeBytes + valueBytes;
+        Span<byte> target = output.GetSpan(length);
+        Span<long> times = MemoryMarshal.Cast<byte, long>(Reserve(ref target, timeBytes));
+        Span<double> values = MemoryMarshal.Cast<byte, double>(Reserve(ref target, valueBytes));
+        var cursor = new SampleRowCursor(Rows);
+        for (int row = 0; cursor.MoveNext(); row++)
+        {
+            times[row] = cursor.Time;
+            CollectionsMarshal.AsSpan(Rows.Values).Slice(cursor.Row * width, width).CopyTo(values[(row * width)..]);
+        }
+
+        output.Advance(length);
+    }
+
+    /// <summary>Writes the length of a byte string, and returns the room for its bytes.</summary>
+    private static Span<byte> Reserve(scoped ref Span<byte> target, int length)
+    {
+        BinaryPrimitives.WriteInt32LittleEndian(target, length);
+        Span<byte> room = target.Slice(sizeof(int), length);
+        target = target[(sizeof(int) + length)..];
+        return room;
     }
 
     private static void Put(IBufferWriter<byte> output, ReadOnlySpan<byte> bytes) =>

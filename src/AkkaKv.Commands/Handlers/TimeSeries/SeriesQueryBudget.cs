@@ -16,6 +16,9 @@ internal sealed class SeriesQueryBudget
     /// <summary>The most values of one command that come from empty buckets. Two samples can be a trillion buckets apart.</summary>
     private const long EmptyValuesMax = 10_000_000;
 
+    /// <summary>What an empty bucket's time-weighted average counts as. Each is computed and formatted, whereas other values only repeat.</summary>
+    private const int InterpolatedValueWeight = 10;
+
     private long _bytesLeft;
     private long _addedBytesLeft;
     private long _emptyValues;
@@ -43,10 +46,18 @@ internal sealed class SeriesQueryBudget
     /// <summary>Charges the empty buckets of the series that the reader has just opened.</summary>
     public void ChargeEmptyBuckets(RangeReader reader)
     {
-        _emptyValues += Math.Min(reader.EmptyRowsMin, EmptyValuesMax + 1) * reader.Query.Width;
+        int rowWeight = 0;
+        foreach (Aggregator aggregator in reader.Query.Aggregators)
+        {
+            rowWeight += aggregator == Aggregator.TimeWeightedAverage ? InterpolatedValueWeight : 1;
+        }
+
+        _emptyValues += Math.Min(reader.EmptyRowsMin, EmptyValuesMax + 1) * rowWeight;
         if (_emptyValues > EmptyValuesMax)
         {
-            throw new SearchException($"ERR TSDB: EMPTY would add more than {EmptyValuesMax} values; use longer buckets, a shorter range or COUNT");
+            throw new SearchException(
+                $"ERR TSDB: EMPTY would add more than {EmptyValuesMax} values, or {EmptyValuesMax / InterpolatedValueWeight} with twa; "
+                + "use longer buckets, a shorter range or COUNT");
         }
 
         ChargeAdded(

@@ -83,7 +83,7 @@ internal sealed class TimeSeriesFuzzTarget : IFuzzTarget
 
     private byte[] Dump() => DumpPayload.Create(Database.Find("key"u8), compress: false).ToArray();
 
-    private int CountRows(bool isReverse)
+    private long CountRows(bool isReverse)
     {
         var rows = new SampleRows();
         _reader.Begin(isReverse);
