@@ -104,7 +104,7 @@ public sealed class AggregateRequest : IQueryRequest
 
     private IEnumerable<WorkYieldPoint> Write(PipelineRun run, QueryExecutionContext scope)
     {
-        var result = new AggregateResult(Pipeline, run.Rows, run.Total, _isCounted);
+        var result = new AggregateResult(Pipeline, run.Rows, run.Total, _isCounted, _cursor is null ? run.Budget : null);
         return _cursor is null ? result.Write(scope.Reply, 0, result.Count) : _cursors.Open(result, _cursor, scope);
     }
 }

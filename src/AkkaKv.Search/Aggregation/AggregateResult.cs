@@ -15,7 +15,8 @@ namespace AkkaKv.Search.Aggregation;
 /// Whether Redis would know the total number of results before it starts replying to this aggregation. If not, Redis streams the rows and reports as the total
 /// the number of rows seen so far, which in RESP2 is at most 1.
 /// </param>
-internal sealed class AggregateResult(AggregationPipeline pipeline, RowSorter rows, long total, bool isCounted)
+/// <param name="budget">The budget in which the reply takes the place of the rows as they are written; null if a cursor keeps the rows.</param>
+internal sealed class AggregateResult(AggregationPipeline pipeline, RowSorter rows, long total, bool isCounted, AggregationBudget? budget)
 {
     private const int ValueUnits = 4;
 
@@ -64,8 +65,16 @@ internal sealed class AggregateResult(AggregationPipeline pipeline, RowSorter ro
         for (int position = start; position < end; position++)
         {
             rows.Read(position, row);
+            long rowStart = reply.Output.Length;
+            long properties = CountProperties(row, out long valueBytes);
+            if (budget is not null)
+            {
+                rows.Drop(position);
+                budget.Take(valueBytes);
+            }
+
             reply.Literal(isWrapped ? "%2\r\n+extra_attributes\r\n"u8 : []);
-            reply.Map(CountProperties(row));
+            reply.Map(properties);
             foreach (PipelineOutput output in _outputs)
             {
                 ExpressionValue value = row[output.Column];
@@ -89,6 +98,7 @@ internal sealed class AggregateResult(AggregationPipeline pipeline, RowSorter ro
 
             reply.Literal(isWrapped ? "+values\r\n*0\r\n"u8 : []);
             AggregateLimits.CheckQueryBytes(reply.Output.Length - lengthBefore);
+            budget?.Take(reply.Output.Length - rowStart - valueBytes);
             if (meter.EndsStep(_width))
             {
                 yield return default;
@@ -119,9 +129,10 @@ internal sealed class AggregateResult(AggregationPipeline pipeline, RowSorter ro
         }
     }
 
-    private long CountProperties(ExpressionValue[] row)
+    private long CountProperties(ExpressionValue[] row, out long bytes)
     {
-        long properties = 0, bytes = 0;
+        long properties = 0;
+        bytes = 0;
         foreach (PipelineOutput output in _outputs)
         {
             ExpressionValue value = row[output.Column];

@@ -113,7 +113,7 @@ public sealed class HybridRequest : IQueryRequest
         }
 
         ReplyWriter reply = scope.Reply;
-        var result = new AggregateResult(_plan.Pipeline, run.Rows, run.Total, isCounted: true);
+        var result = new AggregateResult(_plan.Pipeline, run.Rows, run.Total, isCounted: true, run.Budget);
         reply.Map(4);
         reply.SimpleString("total_results"u8);
         reply.Integer(run.Total);

@@ -16,7 +16,7 @@ internal class DistinctReducer(int column, AggregationBudget budget) : Reducer(c
     private readonly DistinctKeyTable _pairs = new(budget);
     private readonly ChunkedList<double> _occurrences = new(budget);
     private readonly ChunkedList<int> _distinct = new(budget);
-    private readonly ExpressionValueWriter _pair = new();
+    private readonly ExpressionValueWriter _pair = budget.NewWriter();
 
     protected AggregationBudget Budget => budget;
 
@@ -33,6 +33,7 @@ internal class DistinctReducer(int column, AggregationBudget budget) : Reducer(c
         {
             _occurrences.Add(0);
             _distinct[state.Group]++;
+            OnDistinctValue(state);
         }
 
         _occurrences[pair] += state.Second.Number;
@@ -46,6 +47,11 @@ internal class DistinctReducer(int column, AggregationBudget budget) : Reducer(c
         {
             Import(new ReducerState(group, value, ExpressionValue.Of(1)));
         }
+    }
+
+    /// <summary>Is called when a group gets a value that it did not have.</summary>
+    protected virtual void OnDistinctValue(in ReducerState state)
+    {
     }
 
     protected ReducerState StateOf(int pair)

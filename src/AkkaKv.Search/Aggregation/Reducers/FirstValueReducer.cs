@@ -13,7 +13,7 @@ internal sealed class FirstValueReducer(int column, SortColumn? by, AggregationB
 {
     // For each group, the best FIRST_VALUE candidate row so far, encoded as its sort value, rank, document key and the value to return.
     private readonly ChunkedList<byte[]?> _firsts = new(budget);
-    private readonly ExpressionValueWriter _encoded = new();
+    private readonly ExpressionValueWriter _encoded = budget.NewWriter();
 
     public override void AddGroup() => _firsts.Add(null);
 

@@ -15,7 +15,7 @@ internal abstract class LowestHashReducer(int column, int size, AggregationBudge
         (a, b) => a.Hash.CompareTo(b.Hash));
 
     private readonly ChunkedList<List<(double Hash, ExpressionValue Item)>> _samples = new(budget);
-    private readonly ExpressionValueWriter _hashed = new();
+    private readonly ExpressionValueWriter _hashed = budget.NewWriter();
 
     protected AggregationBudget Budget => budget;
 

@@ -10,7 +10,7 @@ namespace AkkaKv.Search.Aggregation.Reducers;
 /// </summary>
 internal sealed class RandomSampleReducer(int column, int size, AggregationBudget budget) : LowestHashReducer(column, size, budget)
 {
-    private readonly ExpressionValueWriter _items = new();
+    private readonly ExpressionValueWriter _items = budget.NewWriter();
 
     protected override bool TakesItems => true;
 
@@ -18,9 +18,11 @@ internal sealed class RandomSampleReducer(int column, int size, AggregationBudge
     public override ExpressionValue ResultOf(int group)
     {
         _items.Reset();
+        long size = SampleOf(group).Sum(static entry => (long)ExpressionValueWriter.SizeOf(entry.Item));
+        AggregateLimits.CheckRowBytes(size);
+        _items.Reserve((int)size);
         foreach ((_, ExpressionValue item) in SampleOf(group))
         {
-            AggregateLimits.CheckRowBytes((long)_items.Pending.Length + item.Length);
             _items.Encode(item);
         }
 

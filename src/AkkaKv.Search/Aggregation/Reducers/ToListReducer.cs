@@ -7,8 +7,13 @@ namespace AkkaKv.Search.Aggregation.Reducers;
 /// <summary>The TOLIST reducer of FT.AGGREGATE, which returns each group's distinct values in ascending order.</summary>
 internal sealed class ToListReducer(int column, AggregationBudget budget) : DistinctReducer(column, budget)
 {
+    // Short lists share arrays of up to this size.
+    private const int SharedBytesMax = 64 * 1024;
+
     private readonly ChunkedList<ExpressionValue> _lists = new(budget);
+    private readonly ChunkedList<int> _listBytes = new(budget);
     private readonly ExpressionValueWriter _items = new();
+    private long _totalBytes;
 
     protected override bool TakesItems => true;
 
@@ -16,6 +21,7 @@ internal sealed class ToListReducer(int column, AggregationBudget budget) : Dist
     {
         base.AddGroup();
         _lists.Add(ExpressionValue.Of([]).AsList(0));
+        _listBytes.Add(0);
     }
 
     public override IEnumerable<WorkYieldPoint> Finish()
@@ -23,12 +29,12 @@ internal sealed class ToListReducer(int column, AggregationBudget budget) : Dist
         int count = 0;
         return VisitInOrder(state =>
         {
-            int size = ExpressionValueWriter.SizeOf(state.First);
-            AggregateLimits.CheckRowBytes((long)_items.Pending.Length + size);
+            if (count == 0)
+            {
+                MakeRoom(_listBytes[state.Group]);
+            }
 
-            // The output buffer grows by doubling, so it may use up to twice as much memory as its content.
-            Budget.Take(2L * size);
-            Budget.Meter.AddBytes(size);
+            Budget.Meter.AddBytes(state.First.Length);
             _items.Encode(state.First);
             if (++count == base.ResultOf(state.Group).Number)
             {
@@ -38,4 +44,22 @@ internal sealed class ToListReducer(int column, AggregationBudget budget) : Dist
     }
 
     public override ExpressionValue ResultOf(int group) => _lists[group];
+
+    protected override void OnDistinctValue(in ReducerState state)
+    {
+        int size = ExpressionValueWriter.SizeOf(state.First);
+        AggregateLimits.CheckRowBytes((long)_listBytes[state.Group] + size);
+        _listBytes[state.Group] += size;
+        _totalBytes += size;
+    }
+
+    private void MakeRoom(int listBytes)
+    {
+        if (listBytes > _items.Room)
+        {
+            int size = (int)Math.Max(listBytes, Math.Min(_totalBytes, SharedBytesMax));
+            Budget.Take(size + AggregationBudget.ArrayOverheadBytes);
+            _items.WriteInto(GC.AllocateUninitializedArray<byte>(size));
+        }
+    }
 }

@@ -1,5 +1,6 @@
 using AkkaKv.Search.Documents;
 using AkkaKv.Search.Execution;
+using AkkaKv.Search.Expressions;
 
 namespace AkkaKv.Search.Aggregation.Running;
 
@@ -20,6 +21,9 @@ internal sealed class AggregationBudget(long bytesMax, SharedQueryMemoryBudget.Q
         share.Add(bytes);
         Bytes += bytes;
     }
+
+    /// <summary>Creates a scratch buffer whose arrays are charged. Each of thousands of reducers can have one.</summary>
+    public ExpressionValueWriter NewWriter() => new(Take);
 
     public void Release(long bytes)
     {

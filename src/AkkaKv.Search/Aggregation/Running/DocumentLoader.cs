@@ -78,7 +78,10 @@ internal sealed class DocumentLoader(AggregationPipeline pipeline, SearchIndex i
     private ExpressionValue ReadAll(HashSet<string> excluded, ExpressionValueWriter texts)
     {
         int count = 0;
-        foreach ((byte[] name, byte[] value) in _reader.ReadAll())
+        List<(byte[] Name, byte[] Value)> fields = _reader.ReadAll();
+        long size = fields.Sum(static field => ExpressionValueWriter.SizeOf([ExpressionValue.Of(field.Name), ExpressionValue.Of(field.Value)]));
+        texts.Reserve((int)size);
+        foreach ((byte[] name, byte[] value) in fields)
         {
             if (excluded.Count == 0 || !excluded.Contains(Encoding.Latin1.GetString(name)))
             {

@@ -16,7 +16,7 @@ internal sealed class GroupByExecutor(GroupByStageTerminator grouping, Aggregati
 
     private readonly DistinctKeyTable _groups = new(budget);
     private readonly Reducer[] _reducers = [.. grouping.Reducers.Select(create => create(budget))];
-    private readonly ExpressionValueWriter _key = new();
+    private readonly ExpressionValueWriter _key = budget.NewWriter();
     private readonly ExpressionValue[] _values = new ExpressionValue[grouping.Columns.Length];
     private readonly ExpressionValueReader[] _itemsLeft = new ExpressionValueReader[grouping.Columns.Length];
 

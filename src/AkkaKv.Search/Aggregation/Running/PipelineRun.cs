@@ -34,6 +34,8 @@ internal sealed class PipelineRun
         _collector = CollectorOf(pipeline.Stages[0]);
     }
 
+    public AggregationBudget Budget => _budget;
+
     /// <summary>The rows of the reply, after <see cref="Finish"/>.</summary>
     public RowSorter Rows => (RowSorter)_collector;
 

@@ -10,6 +10,9 @@ internal sealed class RowSorter : RowCollector
 {
     private const double ExactMax = 1L << 53;
 
+    // An entry of the priority queue has two references, and the queue's array may be half empty.
+    private const int QueueEntryBytes = 32;
+
     private readonly SortStageTerminator _sorting;
     private readonly AggregationBudget _budget;
     private readonly long _keptMax;
@@ -86,8 +89,8 @@ internal sealed class RowSorter : RowCollector
             }
         }
 
-        // Reset the scratch buffer: a cursor may keep this object for minutes, and its memory limit counts only the rows.
-        _encoded.Reset();
+        // A cursor may keep this object for minutes, and its memory limit counts only the rows.
+        _encoded.WriteInto([]);
         Array.Clear(_scratch);
         _best?.Clear();
         _best?.TrimExcess();
@@ -101,6 +104,14 @@ internal sealed class RowSorter : RowCollector
     {
         Decode(_rows[_sorting.Offset + position], row);
         row[AggregationPipeline.RankColumn] = ExpressionValue.Of(position);
+    }
+
+    /// <summary>Drops a row that has been read for the last time, so that the rows and the reply are not both held in full.</summary>
+    public void Drop(int position)
+    {
+        int index = _sorting.Offset + position;
+        Account(-(_rows[index].Length + AggregationBudget.ArrayOverheadBytes));
+        _rows[index] = [];
     }
 
     private void Decode(byte[] encoded, ExpressionValue[] row)
@@ -138,34 +149,30 @@ internal sealed class RowSorter : RowCollector
 
     private void Keep(ExpressionValue[] row)
     {
-        long size = 0;
+        long size = ExpressionValueWriter.SizeOf(row);
         foreach (SortColumn key in _sorting.Keys)
         {
             size += ExpressionValueWriter.SizeOf(row[key.Column]);
         }
 
-        foreach (ExpressionValue value in row)
-        {
-            size += ExpressionValueWriter.SizeOf(value);
-        }
-
         AggregateLimits.CheckRowBytes(size);
         _budget.Meter.AddBytes(4 * size);
-        _encoded.Reset();
+        Account(size + AggregationBudget.ArrayOverheadBytes);
+        byte[] kept = GC.AllocateUninitializedArray<byte>((int)size);
+        _encoded.WriteInto(kept);
         foreach (SortColumn key in _sorting.Keys)
         {
             _encoded.Encode(row[key.Column]);
         }
 
         _encoded.Encode(row);
-        Account(_encoded.Pending.Length + AggregationBudget.ArrayOverheadBytes);
-        byte[] kept = _encoded.Pending.ToArray();
         if (_best is null)
         {
             Append(kept);
         }
         else if (_best.Count < _keptMax)
         {
+            _budget.Take(QueueEntryBytes);
             _best.Enqueue(kept, kept);
         }
         else
