@@ -34,6 +34,9 @@ internal sealed class MatchContext
 
     public QueryYieldCounter Meter { get; } = new();
 
+    /// <summary>The terms that the query's patterns have been expanded to, and that it holds as sources of candidates.</summary>
+    public int ExpandedTermCount { get; set; }
+
     public int Document { get; private set; }
 
     /// <summary>The indexed data of the document being matched. It is valid only until the query pauses to let other requests run.</summary>

@@ -14,6 +14,7 @@ internal sealed class TermExpansion
     private static readonly byte[] StemPrefix = IndexTermEncoding.Of(TermKind.Stem, 0, default);
 
     private readonly TermPattern _pattern;
+    private readonly FuzzyWordAutomaton? _automaton;
 
     // The prefix shared by all words or tags that the pattern can match.
     private readonly byte[] _prefix;
@@ -21,6 +22,7 @@ internal sealed class TermExpansion
     public TermExpansion(TermKind kind, int field, TermPattern pattern)
     {
         _pattern = pattern;
+        _automaton = FuzzyWordAutomaton.Of(pattern);
         int fixedLength = pattern.Kind switch
         {
             TermPatternKind.Prefix => pattern.Text.Length,
@@ -30,11 +32,9 @@ internal sealed class TermExpansion
         _prefix = IndexTermEncoding.Of(kind, field, pattern.Text.AsSpan(0, fixedLength));
     }
 
-    public bool Selects(ReadOnlySpan<byte> name) => name.StartsWith(_prefix)
-        ? TermMatcher.Matches(_pattern, name[IndexTermEncoding.HeadLength..])
-        : name.StartsWith(StemPrefix) && TermMatcher.MatchesStem(_pattern, name[IndexTermEncoding.HeadLength..]);
+    public bool Selects(ReadOnlySpan<byte> name) => Selects(name, out _);
 
-    /// <summary>The cost of matching a term against the pattern with <see cref="Selects"/>, in the work units that decide when a query yields.</summary>
+    /// <summary>The cost of matching a term against the pattern, in the work units that decide when a query yields.</summary>
     public int UnitsOf(ReadOnlySpan<byte> name) => _pattern.Kind switch
     {
         TermPatternKind.Fuzzy => 2 + (Math.Min(name.Length, _pattern.Text.Length) / 2),
@@ -77,14 +77,53 @@ internal sealed class TermExpansion
                 return name.ToArray();
             }
 
-            if (!visit(batch[i], Selects(name)))
+            if (!visit(batch[i], Selects(name, out int hopelessLength)))
             {
                 return null;
             }
 
             endsStep = meter.EndsStep(UnitsOf(name));
+            if (hopelessLength > 0)
+            {
+                ReadOnlySpan<byte> hopeless = name[..(IndexTermEncoding.HeadLength + hopelessLength)];
+                if (terms.NameOf(batch[count - 1]).StartsWith(hopeless))
+                {
+                    return FirstNameAfterAll(hopeless);
+                }
+
+                while (terms.NameOf(batch[i + 1]).StartsWith(hopeless))
+                {
+                    i++;
+                }
+            }
         }
 
         return null;
+    }
+
+    /// <summary>The lowest name above all that have a prefix. The prefix ends with a valid character, so its last byte is not the highest.</summary>
+    private static byte[] FirstNameAfterAll(ReadOnlySpan<byte> prefix)
+    {
+        byte[] name = prefix.ToArray();
+        name[^1]++;
+        return name;
+    }
+
+    private bool Selects(ReadOnlySpan<byte> name, out int hopelessLength)
+    {
+        hopelessLength = 0;
+        bool isStem = !name.StartsWith(_prefix);
+        if (isStem && !name.StartsWith(StemPrefix))
+        {
+            return false;
+        }
+
+        ReadOnlySpan<byte> text = name[IndexTermEncoding.HeadLength..];
+        if (_automaton is not null)
+        {
+            return _automaton.Matches(text, isStem, out hopelessLength);
+        }
+
+        return isStem ? TermMatcher.MatchesStem(_pattern, text) : TermMatcher.Matches(_pattern, text);
     }
 }

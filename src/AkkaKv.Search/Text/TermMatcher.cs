@@ -24,6 +24,18 @@ internal static class TermMatcher
         && (IsWithinEdits(pattern.Text, stem, pattern.EditsMax - 1)
             || IsWithinEdits(pattern.Text.AsSpan(CharacterLength(pattern.Text)), stem, pattern.EditsMax - 1));
 
+    /// <summary>The bytes of the first character; 0 for an empty text.</summary>
+    public static int CharacterLength(ReadOnlySpan<byte> text)
+    {
+        int length = Math.Min(1, text.Length);
+        while (length < text.Length && (text[length] & 0xC0) == 0x80)
+        {
+            length++;
+        }
+
+        return length;
+    }
+
     // Matches a wildcard pattern. It backtracks only to the last star, so the time is at most the product of the two lengths.
     private static bool MatchesWildcard(ReadOnlySpan<byte> pattern, ReadOnlySpan<byte> term)
     {
@@ -86,16 +98,5 @@ internal static class TermMatcher
         }
 
         return true;
-    }
-
-    private static int CharacterLength(ReadOnlySpan<byte> text)
-    {
-        int length = Math.Min(1, text.Length);
-        while (length < text.Length && (text[length] & 0xC0) == 0x80)
-        {
-            length++;
-        }
-
-        return length;
     }
 }

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using AkkaKv.Keyspace;
 using AkkaKv.Search.Execution;
 using AkkaKv.Search.Indexes;
@@ -95,7 +96,7 @@ internal sealed class MissingFieldCondition(MatchContext context, MissingFieldQu
 
 /// <summary>
 /// A query condition that a document contains a term matching a pattern. The test compares the document's own terms with the pattern. Expanding the pattern to
-/// all matching terms serves only to find candidates, and is abandoned if there is a cheaper way.
+/// all matching terms finds candidates, and is abandoned if there is a cheaper way. A short, complete expansion also spares the test its comparisons.
 /// </summary>
 internal abstract class PatternCondition(MatchContext context, double weight, TermExpansion expansion) : QueryMatchCondition(context, weight)
 {
@@ -104,8 +105,18 @@ internal abstract class PatternCondition(MatchContext context, double weight, Te
     /// </summary>
     public const int TermsMax = 1 << 18;
 
+    /// <summary>The same limit for all patterns of a query together, each of which holds a list of its terms.</summary>
+    private const int QueryTermsMax = 4 * TermsMax;
+
     // A cost estimate for query planning: scanning this many index terms costs as much as testing one candidate document.
     private const int TermsPerCandidate = 8;
+
+    // The most terms whose ids are sorted for lookups. The sort does not yield.
+    private const int SortedTermsMax = 4096;
+
+    // The ids of all terms that the pattern selects, in order. They hold as long as the index's terms have this version.
+    private List<int> _sortedTerms = [];
+    private long _sortedTermsVersion = -1;
 
     public override ConditionCost Cost => ConditionCost.Pattern;
 
@@ -115,7 +126,9 @@ internal abstract class PatternCondition(MatchContext context, double weight, Te
     {
         List<int> terms = [];
         long documents = 0, visited = 0;
-        bool IsWorthIt() => terms.Count <= TermsMax && documents <= limit && visited / TermsPerCandidate <= limit;
+        long version = Context.Terms.Version;
+        int termsMax = Math.Min(TermsMax, QueryTermsMax - Context.ExpandedTermCount);
+        bool IsWorthIt() => terms.Count <= termsMax && documents <= limit && visited / TermsPerCandidate <= limit;
         bool Visit(int term, bool isSelected)
         {
             visited++;
@@ -134,6 +147,13 @@ internal abstract class PatternCondition(MatchContext context, double weight, Te
         }
 
         Candidates = IsWorthIt() ? CandidateDocuments.OfTerms(Context.Terms, terms, documents, Context.Meter) : null;
+        Context.ExpandedTermCount += Candidates is null ? 0 : terms.Count;
+        if (Candidates is not null && terms.Count <= SortedTermsMax)
+        {
+            terms.Sort();
+            Context.Meter.Add(terms.Count);
+            (_sortedTerms, _sortedTermsVersion) = (terms, version);
+        }
     }
 
     /// <summary>
@@ -146,17 +166,30 @@ internal abstract class PatternCondition(MatchContext context, double weight, Te
         {
             ReadOnlySpan<ulong> occurrences = TermOccurrence.OfFirstTerm(rest);
             rest = rest[occurrences.Length..];
-            ReadOnlySpan<byte> name = TermOccurrence.IsInText(occurrences[0]) == isInText
-                ? Context.Terms.NameOf(TermOccurrence.TermOf(occurrences[0]))
-                : default;
-            Context.Spend(name.IsEmpty ? 1 : expansion.UnitsOf(name));
-            if (expansion.Selects(name))
+            if (TermOccurrence.IsInText(occurrences[0]) != isInText)
+            {
+                Context.Spend(1);
+            }
+            else if (Selects(TermOccurrence.TermOf(occurrences[0])))
             {
                 return occurrences;
             }
         }
 
         return default;
+    }
+
+    private bool Selects(int term)
+    {
+        if (_sortedTermsVersion == Context.Terms.Version)
+        {
+            Context.Spend(1);
+            return CollectionsMarshal.AsSpan(_sortedTerms).BinarySearch(term) >= 0;
+        }
+
+        ReadOnlySpan<byte> name = Context.Terms.NameOf(term);
+        Context.Spend(expansion.UnitsOf(name));
+        return expansion.Selects(name);
     }
 }
 

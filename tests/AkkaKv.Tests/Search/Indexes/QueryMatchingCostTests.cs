@@ -39,7 +39,7 @@ public sealed class QueryMatchingCostTests(QueryMatchingCostTests.LargeIndexFixt
     [InlineData("*")]
     [InlineData("-common")]
     [InlineData("*nothing")]
-    [InlineData("%nothing%")]
+    [InlineData("%%%wordxxxx%%%")]
     [InlineData("@n:[0 inf] -@all:{yes}")]
     public void A_long_query_is_sliced_even_if_it_finds_nothing(string query) => Assert.InRange(Store.StepsOf(query), 4, 100);
 
