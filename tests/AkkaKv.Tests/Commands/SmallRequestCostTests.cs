@@ -138,8 +138,55 @@ public sealed class SmallRequestCostTests : IDisposable
         _node.Do("ARSET", "k", "0", "found", new string('b', 20_000));
 
         AssertRefused(
-            $"ARGREP k - + EXACT found {predicate.Replace("LONG", LongWord, StringComparison.Ordinal)}", "ERR the patterns take too many steps", 4 * Megabyte);
+            $"ARGREP k - + EXACT found {predicate.Replace("LONG", LongWord, StringComparison.Ordinal)}", "ERR the patterns take too many steps", 12 * Megabyte);
         Assert.Single(_node.Do("ARGREP", "k", "-", "+", "RE", "f").Items);
+    }
+
+    [Fact]
+    public void Cheap_predicates_do_not_pay_for_an_expensive_one()
+    {
+        _node.Do("ARSET", "k", "0", new Random(1).GetString("ab", Megabyte / 2));
+
+        AssertRefused($"ARGREP k - + {Repeat("EXACT x", 249)} RE a[ab]{{200}}c", "ERR the patterns take too many steps", 16 * Megabyte);
+    }
+
+    [Fact]
+    public void ARGREP_searches_a_megabyte_with_nested_repetitions()
+    {
+        _node.Do("ARSET", "k", "0", new string('a', Megabyte), new string('a', Megabyte) + "b");
+
+        Assert.Equal("[(integer) 1]", _node.Line("ARGREP k - + RE (a{1,100}){1,50}b"));
+    }
+
+    [Theory]
+    [InlineData("ARMGET k", "0")]
+    [InlineData("FT.MGET i", "a")]
+    public void A_value_that_is_named_many_times_is_charged(string request, string name)
+    {
+        _node.Line("FT.CREATE i SCHEMA n NUMERIC");
+        _node.Do("HSET", "a", "text", new string('x', Megabyte));
+        _node.Do("ARSET", "k", "0", new string('x', Megabyte));
+
+        AssertRefused($"{request} {Repeat(name, 500)}", "OOM the repeated values", 32 * Megabyte);
+        Assert.Equal(3, _node.Do($"{request} {Repeat(name, 3)}".Split(' ')).Items.Count);
+    }
+
+    [Fact]
+    public void Different_values_are_read_however_large_they_are_together()
+    {
+        _node.Do(["ARSET", "k", "0", .. Enumerable.Repeat(new string('x', Megabyte), 20)]);
+
+        Assert.Equal(20, _node.Do(["ARMGET", "k", .. Enumerable.Range(0, 20).Select(index => $"{index}")]).Items.Count);
+    }
+
+    [Fact]
+    public void Interpolated_empty_buckets_count_tenfold()
+    {
+        _node.Line("CONFIG SET maxmemory 0");
+        _node.Line("TS.ADD s 0 1");
+        _node.Line("TS.ADD s 1100000 2");
+
+        AssertRefused("TS.RANGE s - + AGGREGATION twa 1 EMPTY", "ERR TSDB: EMPTY would add more", Megabyte);
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using AkkaKv.Commands.Handlers.Sketches;
 using AkkaKv.Definitions;
 using AkkaKv.Keyspace.Values.Arrays;
@@ -29,10 +30,16 @@ internal static class ArrayReadCommands
     {
         if (context.TryReadArray(out ArrayView array) && context.AreIndexes(step: 1))
         {
+            var budget = new RepeatedReplyBudget(context);
             context.Reply.Array(context.Args.Count - 2);
             for (int position = 2; position < context.Args.Count; position++)
             {
-                context.Reply.ValueAt(array, context.IndexAt(position));
+                ulong index = context.IndexAt(position);
+                context.Reply.ValueAt(array, index);
+                if (!budget.TryCharge(MemoryMarshal.AsBytes(new ReadOnlySpan<ulong>(in index))))
+                {
+                    return;
+                }
             }
         }
     }

@@ -17,10 +17,15 @@ internal static class DocumentCommands
     public static void GetMany(CommandContext context)
     {
         SearchIndexCatalogEntry index = FindIndex(context);
+        var budget = new RepeatedReplyBudget(context);
         context.Reply.Array(context.Args.Count - 2);
         for (int position = 2; position < context.Args.Count; position++)
         {
             Write(context, index, context.Args[position]);
+            if (!budget.TryCharge(context.Args[position]))
+            {
+                return;
+            }
         }
     }
 
