@@ -120,7 +120,7 @@ internal sealed class SplitClusterDetectorActor : LightweightReceiveActor, IWith
         {
             _formerMembers?.Write(_cluster.State.Members
                 .Where(member => member.Status == MemberStatus.Up && !_seeds.Contains(member.Address))
-                .Select(member => new HostPort(member.Address.Host!, member.Address.Port!.Value)));
+                .Select(member => member.Address.ToHostPort()));
             _isSavingMembersFailing = false;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

@@ -30,7 +30,7 @@ internal sealed class ActorClusterLinks(IActorContext context, IActorRef? sender
 
     /// <summary>Converts a node's host and cluster port to its Akka address; the reverse of <see cref="NodeAddresses.ToHostPort"/>.</summary>
     public Address AddressOf(HostPort node) =>
-        node.Host.Length == 0 ? _local : new Address(_membership.SelfAddress.Protocol, _local.System, node.Host, node.Port);
+        node.Host.Length == 0 ? _local : node.ToAddress(_membership.SelfAddress.Protocol, _local.System);
 }
 
 /// <summary>
@@ -39,7 +39,14 @@ internal sealed class ActorClusterLinks(IActorContext context, IActorRef? sender
 internal static class NodeAddresses
 {
     /// <summary>Converts an Akka address to the node's host and cluster port. A local address has an empty host.</summary>
-    public static HostPort ToHostPort(this Address address) => new(address.Host ?? "", address.Port ?? 0);
+    public static HostPort ToHostPort(this Address address) => new(address.Host?.Trim('[', ']') ?? "", address.Port ?? 0);
+
+    /// <summary>Converts a node's host and cluster port to an Akka address. That is a URI, so an IPv6 address needs brackets.</summary>
+    public static Address ToAddress(this HostPort node, string protocol, string system)
+    {
+        bool needsBrackets = node.Host.Contains(':') && !node.Host.StartsWith('[');
+        return new Address(protocol, system, needsBrackets ? $"[{node.Host}]" : node.Host, node.Port);
+    }
 
     /// <summary>Returns the host and cluster port of the node on which an actor runs.</summary>
     public static HostPort GetNode(this IActorRef actor) => actor.Path.Address.ToHostPort();

@@ -12,6 +12,7 @@ using AkkaKv.Cluster;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Platform;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Actors.Remoting;
 
@@ -85,8 +86,8 @@ public sealed class NodeTransport : Transport
         var announced = (Host: Config.GetString("public-hostname", ""), Port: Config.GetInt("public-port"));
         _acceptors = TcpAcceptors.Open(
             host, Config.GetInt("port"), ListenBacklog, socket => _ = AcceptInboundAsync(socket, (IPEndPoint)socket.RemoteEndPoint!));
-        _local = new Address(SchemeIdentifier, System.Name, announced.Host.Length > 0 ? announced.Host : host,
-            announced.Port != 0 ? announced.Port : _acceptors[0].LocalEndPoint.Port);
+        var self = new HostPort(announced.Host.Length > 0 ? announced.Host : host, announced.Port != 0 ? announced.Port : _acceptors[0].LocalEndPoint.Port);
+        _local = self.ToAddress(SchemeIdentifier, System.Name);
         foreach (var acceptor in _acceptors)
         {
             acceptor.Start();
@@ -170,7 +171,7 @@ public sealed class NodeTransport : Transport
     private async Task<Stream> DialAsync(Address remote, string secret, CancellationToken cancellation)
     {
         Stream stream = new NetworkStream(
-            await TcpConnector.ConnectAsync(remote.Host, remote.Port!.Value, cancellation).ConfigureAwait(false), ownsSocket: true);
+            await TcpConnector.ConnectAsync(remote.ToHostPort().Host, remote.Port!.Value, cancellation).ConfigureAwait(false), ownsSocket: true);
         try
         {
             if (_tls is not null)

@@ -1,5 +1,5 @@
 using System.Net.Sockets;
-using Akka.Actor;
+using AkkaKv.Actors.Composition;
 using AkkaKv.Cluster;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
@@ -75,6 +75,6 @@ public static class UnfinishedUpgradeCheck
             return null;
         }
 
-        string AddressOf(HostPort node) => new Address(cluster.Tls ? "ssl.tcp" : "tcp", cluster.Name, node.Host, node.Port).ToString();
+        string AddressOf(HostPort node) => node.ToAddress(cluster.Tls ? "ssl.tcp" : "tcp", cluster.Name).ToString();
     }
 }

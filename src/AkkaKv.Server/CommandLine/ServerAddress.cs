@@ -87,6 +87,12 @@ internal sealed record ServerAddress(HostPort Endpoint, bool IsTls = false, stri
             return endpoint;
         }
 
+        // A port can follow an IPv6 address only after brackets, so without them the whole text is the address.
+        if (text.Contains(':') && !text.StartsWith('[') && IPAddress.TryParse(text, out _))
+        {
+            return new HostPort(text, DefaultPort);
+        }
+
         // A number is a port without its host, which the system would take for an IPv4 address. A leading dash is a mistyped option.
         var isHost = text is ['[', .., ']']
             ? IPAddress.TryParse(text[1..^1], out _)

@@ -15,6 +15,8 @@ public sealed class CliParsingTests
     [InlineData("db1", "db1:6379")]
     [InlineData("db1:7000", "db1:7000")]
     [InlineData("[::1]", "[::1]:6379")]
+    [InlineData("fd00::11", "[fd00::11]:6379")]
+    [InlineData("[fd00::11]:7000", "[fd00::11]:7000")]
     [InlineData("redis://db1/", "db1:6379")]
     [InlineData("REDISS://[::1]/2", "[::1]:6379")]
     [InlineData("redis://:7000", "127.0.0.1:7000")]
