@@ -23,9 +23,12 @@ internal sealed class CliConnection : IDisposable
     private (RespClient Client, Task<RespValue> Next)? _open;
     private bool _wasRefused;
 
+    /// <summary>Whether the user has named the host, or a server has answered there. A session never moves to another server.</summary>
+    private bool _isHostSettled;
+
     public CliConnection(CliOptions options, CliOutput output)
     {
-        (Address, _output) = (options.Address.Endpoint, output);
+        (Address, _isHostSettled, _output) = (options.Address.Endpoint, options.HasHost, output);
         var login = options.Address.CreateLogin();
         State = new SessionState(login.Length > 0 ? CliRequest.Of(login) : null, options.Address.Database ?? 0, options.Protocol);
         try
@@ -43,7 +46,7 @@ internal sealed class CliConnection : IDisposable
         }
     }
 
-    public HostPort Address { get; }
+    public HostPort Address { get; private set; }
 
     public SessionState State { get; }
 
@@ -130,7 +133,8 @@ internal sealed class CliConnection : IDisposable
         string failure;
         try
         {
-            client = await RespClient.ConnectAsync(Address, _tls, deadline.Token).ConfigureAwait(false);
+            client = await DialAsync(deadline.Token).ConfigureAwait(false);
+            _isHostSettled = true;
             var refusal = await SetUpAsync(client, login, deadline.Token).ConfigureAwait(false);
             _wasRefused = refusal is not null;
             if (refusal is null)
@@ -152,6 +156,19 @@ internal sealed class CliConnection : IDisposable
 
         client?.Dispose();
         throw new CliException(failure);
+    }
+
+    private async Task<RespClient> DialAsync(CancellationToken cancel)
+    {
+        try
+        {
+            return await RespClient.ConnectAsync(Address, _tls, cancel).ConfigureAwait(false);
+        }
+        catch (ConnectException) when (!_isHostSettled && OwnServerAddress.Find(Address.Port) is { } own)
+        {
+            Address = own;
+            return await RespClient.ConnectAsync(Address, _tls, cancel).ConfigureAwait(false);
+        }
     }
 
     /// <summary>Returns the server's refusal, or null. After a refusal the user's commands would run as another user or in another database.</summary>

@@ -14,7 +14,7 @@ internal sealed class CliOptions
         Runs the command. Without one, it runs the lines of standard input, or shows a prompt in a terminal.
 
         Connecting:
-          -h HOST              The default is 127.0.0.1.
+          -h HOST              The default is 127.0.0.1, or else the only address at which this machine has the port open.
           -p PORT              The default is 6379.
           -u URL               redis://[[USER:]PASSWORD@]HOST[:PORT][/DATABASE], or rediss:// for TLS.
           -a, --pass PASSWORD  The default is $REDISCLI_AUTH, which other users cannot see.
@@ -56,6 +56,9 @@ internal sealed class CliOptions
 
     /// <summary>The server, with the login and database of the options.</summary>
     public ServerAddress Address { get; private set; } = ServerAddress.Default;
+
+    /// <summary>Whether an option has named the host.</summary>
+    public bool HasHost { get; private set; }
 
     /// <summary>The files that the TLS options name.</summary>
     public TlsSettings TlsFiles { get; private set; } = new();
@@ -118,12 +121,14 @@ internal sealed class CliOptions
                 break;
             case "-h":
                 Address = Address with { Endpoint = Address.Endpoint with { Host = ReadHost() } };
+                HasHost = true;
                 break;
             case "-p":
                 Address = Address with { Endpoint = Address.Endpoint with { Port = ReadNumber(name, 1, ushort.MaxValue) } };
                 break;
             case "-u":
                 ReadUrl();
+                HasHost = true;
                 break;
             case "-a" or "--pass":
                 Address = Address with { Password = ReadText(name) };

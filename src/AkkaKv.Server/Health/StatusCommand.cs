@@ -70,6 +70,11 @@ internal sealed class StatusCommand
     private async Task<int> RunAsync(ParseResult parsed)
     {
         var text = parsed.GetValue(_address)!;
+        if (parsed.GetResult(_address) is not { Tokens.Count: > 0 } && OwnServerAddress.Find(ServerAddress.Default.Endpoint.Port) is { } own)
+        {
+            text = own.ToString();
+        }
+
         var url = Uri.TryCreate(text, UriKind.Absolute, out var uri) && uri is { Scheme: "http" or "https", UserInfo: "" } ? uri : null;
         var address = url is not null ? new ServerAddress(new HostPort(url.IdnHost, url.Port))
             : ServerAddress.TryParse(text, out var given) ? given
