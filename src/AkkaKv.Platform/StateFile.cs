@@ -7,6 +7,10 @@ namespace AkkaKv.Platform;
 /// <param name="name">The state file's name.</param>
 public sealed class StateFile(IDisk disk, string directory, string name)
 {
+    /// <summary>What an operator does about a damaged file whose content the node cannot learn again.</summary>
+    public const string JoinAgainRemedy =
+        "move the whole data directory aside and join the cluster again with an empty one, or restore a backup if no other node has the data";
+
     private bool _isDirectoryDurable;
 
     /// <summary>The path of the state file.</summary>

@@ -50,7 +50,7 @@ public sealed class ConfigRewriteFile(IDisk disk, string directory)
         }
         catch (Exception problem) when (problem is JsonException or InvalidOperationException or KeyNotFoundException)
         {
-            throw new FormatException($"is damaged: {problem.Message}", problem);
+            throw new FormatException("is damaged: remove it to start without the settings that CONFIG REWRITE has saved", problem);
         }
     }
 

@@ -60,7 +60,7 @@ public sealed record ManualClusterMembership(ShardNode Self, int BusPort, Bootst
         }
         catch (Exception problem) when (problem is JsonException or InvalidOperationException or KeyNotFoundException or FormatException)
         {
-            throw new FormatException(isOther ? $"{path} was written by another version" : $"{path} is damaged: {problem.Message}", problem);
+            throw new FormatException(isOther ? $"{path} was written by another version" : $"{path} is damaged: {StateFile.JoinAgainRemedy}", problem);
         }
     }
 

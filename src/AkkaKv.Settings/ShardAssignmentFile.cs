@@ -54,7 +54,7 @@ public sealed class ShardAssignmentFile(IDisk disk, string directory)
         }
         catch (Exception problem) when (problem is JsonException or InvalidOperationException or KeyNotFoundException)
         {
-            throw new FormatException($"{_file.FilePath} is damaged: {problem.Message}", problem);
+            throw new FormatException($"{_file.FilePath} is damaged: {StateFile.JoinAgainRemedy}", problem);
         }
     }
 

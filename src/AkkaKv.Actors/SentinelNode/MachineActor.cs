@@ -98,7 +98,11 @@ internal sealed class MachineActor : LightweightReceiveActor, IWithTimers, IMach
         {
             MachineDirectory.Open(machine.Disk, settings, machine.Random);
         }
-        catch (Exception problem) when (problem is FormatException or IOException or UnauthorizedAccessException)
+        catch (FormatException problem)
+        {
+            throw new NodeStartException($"akkakv.data-dir: {problem.Message}", problem);
+        }
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {
             throw new NodeStartException($"akkakv.data-dir: the machine's state cannot be read or written: {problem.Message}", problem);
         }

@@ -116,7 +116,11 @@ internal sealed class SentinelActor : LightweightReceiveActor, IWithTimers
         {
             file.Write(SentinelConfiguration.Identify(settings, file.Read(), machine.Random));
         }
-        catch (Exception problem) when (problem is FormatException or IOException or UnauthorizedAccessException)
+        catch (FormatException problem)
+        {
+            throw new NodeStartException($"akkakv.data-dir: {problem.Message}", problem);
+        }
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {
             throw new NodeStartException($"akkakv.data-dir: the sentinel's state cannot be read or written: {problem.Message}", problem);
         }

@@ -17,7 +17,7 @@ public sealed class RosterFile(IDisk disk, string directory)
     /// <summary>Reads the record; null if there is no file.</summary>
     /// <exception cref="FormatException">The file is damaged.</exception>
     public MachineRecord? Read() => _file.Read() is { } bytes
-        ? Decode(bytes) ?? throw new FormatException($"{_file.FilePath} is damaged. Join this machine again with an empty directory")
+        ? Decode(bytes) ?? throw new FormatException($"{_file.FilePath} is damaged: {StateFile.JoinAgainRemedy}")
         : null;
 
     /// <summary>Durably replaces the record. Throws what <see cref="IDisk"/> throws.</summary>

@@ -45,7 +45,14 @@ internal sealed class ClusterRecordFile(IDisk disk, string directory)
         {
             throw new NodeStartException($"akkakv.data-dir: {FilePath} cannot be used: {problem.Message}. Start the newer release", problem);
         }
-        catch (Exception problem) when (problem is FormatException or IOException or UnauthorizedAccessException)
+        catch (FormatException problem)
+        {
+            throw new NodeStartException(
+                $"akkakv.data-dir: {FilePath} is damaged: if this node belongs to the cluster that it is configured for, "
+                    + "remove the file, and the node learns its content again",
+                problem);
+        }
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {
             throw new NodeStartException(
                 $"akkakv.data-dir: {FilePath} cannot be read: {problem.Message}. If this node belongs to the cluster that it is configured for, "

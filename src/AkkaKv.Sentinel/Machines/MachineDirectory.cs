@@ -36,7 +36,7 @@ public static class MachineDirectory
         file.Write(record);
         if (record.VotingGeneration == record.Roster?.Generation)
         {
-            votes.Write(votes.Read() ?? throw new FormatException($"{votes.FilePath} is missing. Join this machine again with an empty directory"));
+            votes.Write(votes.Read(StateFile.JoinAgainRemedy) ?? throw new FormatException($"{votes.FilePath} is missing: {StateFile.JoinAgainRemedy}"));
         }
     }
 

@@ -15,7 +15,7 @@ internal sealed class VoterFiles(IDisk disk, string directory, ILog log)
     public VoterHandover Read()
     {
         var file = new SentinelStateFile(disk, directory);
-        var state = file.Read() ?? throw new FormatException($"{file.FilePath} is missing");
+        var state = file.Read(StateFile.JoinAgainRemedy) ?? throw new FormatException($"{file.FilePath} is missing");
         var (catalog, record) = new CatalogFile(disk, directory, CatalogFile.SentinelName).Read(log);
         record.Catalog = catalog is null ? null : CatalogEncoding.Encode(catalog);
         return new VoterHandover

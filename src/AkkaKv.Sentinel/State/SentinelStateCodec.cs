@@ -100,6 +100,20 @@ public static class SentinelStateCodec
         }
     }
 
+    /// <summary>Whether the bytes are a state in another format, as opposed to a damaged one.</summary>
+    public static bool HasOtherFormat(ReadOnlyMemory<byte> bytes)
+    {
+        try
+        {
+            using var document = JsonDocument.Parse(bytes);
+            return document.RootElement.GetProperty("format").GetInt32() != Format;
+        }
+        catch (Exception problem) when (problem is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)
+        {
+            return false;
+        }
+    }
+
     private static void WriteMasters(Utf8JsonWriter json, string name, IReadOnlyList<PersistedMasterState> masters)
     {
         json.WriteStartArray(name);
