@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Net;
+using System.Net.Sockets;
 using System.Security.Cryptography;
 using AkkaKv.Cluster.Machines;
 using AkkaKv.Configuration;
@@ -21,7 +22,6 @@ internal sealed class StartCommand
     /// <summary>The command's name.</summary>
     public const string Name = "start";
 
-    private const string Loopback = "127.0.0.1";
     private const int PasswordDigits = 32;
 
     private readonly Option<string> _dataDir = new("--data-dir")
@@ -31,21 +31,27 @@ internal sealed class StartCommand
         Required = true,
     };
 
-    private readonly Option<string?> _advertise = Text("--advertise", "host", $"The address at which others reach this machine. The default is {Loopback}.");
-    private readonly Option<string?> _join = Text("--join", "host", "Any machine of the cluster to join. Without it, a first start founds a cluster.");
+    private readonly Option<bool> _noNewCluster = new("--no-new-cluster")
+    {
+        Description = "Fail instead of founding a cluster if the directory is empty. For services, whose disk may be missing.",
+    };
+
+    private readonly StartAddressOptions _addresses = new();
     private readonly Option<string?> _tokenFile = Text("--token-file", "file", "With --join: a copy of the file join-token of any machine.");
     private readonly Option<string?> _zone = Text("--zone", "name", "This machine's data center, rack or other failure domain.");
     private readonly Option<string[]> _sets = ConfigurationOptions.CreateSetOption();
     private readonly StartTlsOptions _tls = new();
 
+    /// <summary>The settings that <c>--listen</c> and <c>--port</c> stand for. They are known once the machine's address is.</summary>
+    private string[] _addressSets = [];
+
     /// <summary>Creates the <c>akkakv start</c> command.</summary>
     public static Command Create()
     {
         var start = new StartCommand();
-        var command = new Command(Name, "Run one machine of a cluster. Later starts need only --data-dir.")
-        {
-            start._dataDir, start._advertise, start._join, start._tokenFile, start._zone, start._sets,
-        };
+        var command = new Command(Name, "Run one machine of a cluster. Later starts need only --data-dir.") { start._dataDir };
+        start._addresses.AddTo(command);
+        Array.ForEach<Option>([start._tokenFile, start._noNewCluster, start._zone, start._sets], command.Add);
         start._tls.AddTo(command);
         command.SetAction(async (parsed, _) =>
         {
@@ -82,7 +88,9 @@ internal sealed class StartCommand
             PrepareRestart(parsed, directory);
         }
 
-        var greeting = new StartGreeting(directory, Require(Load(parsed, directory)));
+        NodeSettings settings = Require(Load(parsed, directory));
+        WarnOfLoopbackName(settings);
+        var greeting = new StartGreeting(directory, settings);
         using var ended = new CancellationTokenSource();
         Task greeted = Task.Run(() => greeting.RunAsync(ended.Token));
         int exitCode = await NodeCommand.ServeAsync(
@@ -102,19 +110,25 @@ internal sealed class StartCommand
 
     private async Task SetUpAsync(ParseResult parsed, StartDirectory directory)
     {
-        var (advertise, join, tokenFile) = (parsed.GetValue(_advertise) ?? Loopback, parsed.GetValue(_join), parsed.GetValue(_tokenFile));
+        var (advertise, join, tokenFile) = (_addresses.ChooseAdvertise(parsed), _addresses.ReadJoin(parsed), parsed.GetValue(_tokenFile));
         if ((join is null) != (tokenFile is null))
         {
             throw new AdminException("To join a cluster, give both --join and --token-file.");
         }
 
-        IPAddress own = StartChecks.Resolve("--advertise", advertise);
-        if (join is not null && StartChecks.Resolve("--join", join) is var other
-            && (other.Equals(own) || IPAddress.IsLoopback(own) != IPAddress.IsLoopback(other)))
+        if (join is null && parsed.GetValue(_noNewCluster))
         {
-            throw new AdminException(other.Equals(own)
-                ? $"--join names this machine itself, {advertise}. Give each machine its own address with --advertise."
-                : $"{join} and {advertise} cannot reach each other, because only one is a loopback address. Check --advertise.");
+            throw new AdminException($"{directory.FullPath} belongs to no cluster, and --no-new-cluster forbids founding one. "
+                + "Check that its disk is mounted. If the disk is lost, give --advertise, --join and --token-file.");
+        }
+
+        _addressSets = _addresses.ToSets(parsed, advertise);
+        IPAddress own = StartChecks.Resolve("--advertise", advertise);
+        string? listen = _addresses.ReadListen(parsed);
+        IPAddress listening = listen is null ? own : StartChecks.Resolve("--listen", listen);
+        if (join is not null)
+        {
+            StartChecks.CheckJoin(join, advertise, listensElsewhere: !listening.Equals(own));
         }
 
         JoinToken token = tokenFile is null ? JoinToken.Create() : StartDirectory.ReadToken(tokenFile);
@@ -123,14 +137,19 @@ internal sealed class StartCommand
         {
             if (join is null)
             {
-                await StartChecks.CheckNotMissedAsync(own).ConfigureAwait(false);
+                await StartChecks.CheckNotMissedAsync(advertise, listening).ConfigureAwait(false);
             }
 
             directory.WriteDraft(advertise, parsed.GetValue(_zone) ?? "", join ?? advertise, token, RandomNumberGenerator.GetHexString(PasswordDigits, true));
             LoadedConfiguration loaded = Load(parsed, directory);
             NodeSettings settings = Require(loaded);
-            directory.AddToDraft([.. StartOptions.ToHocon(loaded, parsed.GetValue(_sets) ?? [])]);
+            directory.AddToDraft([.. StartOptions.ToHocon(loaded, [.. _addressSets, .. parsed.GetValue(_sets) ?? []])]);
             StartChecks.CheckPorts(settings);
+            if (!listening.Equals(own))
+            {
+                await StartChecks.CheckForwardedAsync(settings).ConfigureAwait(false);
+            }
+
             PrepareTls(parsed, directory, settings);
 
             // A founder that holds the feature level must remain able to run the last release.
@@ -168,10 +187,21 @@ internal sealed class StartCommand
 
     private void PrepareRestart(ParseResult parsed, StartDirectory directory)
     {
+        directory.CheckNotEmptied();
         directory.FollowMove();
+        _addressSets = _addresses.ToSets(parsed, Require(Load(parsed, directory)).Cluster.ReachableHost);
         NodeSettings settings = Require(Load(parsed, directory));
         CheckSameMachine(parsed, directory, settings, new RosterFile(SystemDisk.Instance, settings.StateDirectory).Read()?.Roster);
-        StartChecks.CheckPorts(settings);
+        try
+        {
+            StartChecks.CheckPorts(settings);
+        }
+        catch (AdminException failure)
+        {
+            // The machine has used these ports before, so this is no mistake in its configuration. During a boot, the address may come later.
+            throw new IOException(failure.Message, failure);
+        }
+
         PrepareTls(parsed, directory, settings);
         NoteUnsavedOptions(parsed, directory);
     }
@@ -191,21 +221,39 @@ internal sealed class StartCommand
             throw new AdminException($"{directory.FullPath} belongs to another cluster than the token. To join, give an empty directory.");
         }
 
-        if (parsed.GetValue(_join) is not null && parsed.GetValue(_tokenFile) is null)
+        string? join = _addresses.ReadJoin(parsed);
+        if (join is not null && parsed.GetValue(_tokenFile) is null)
         {
             throw new AdminException($"{directory.FullPath} belongs to a cluster already. Start it without --join, or give an empty directory.");
         }
 
-        if (parsed.GetValue(_join) is { } join && roster?.Machines is [var only] && only.Host == settings.Cluster.ReachableHost && only.Host != join)
+        string own = StartAddressOptions.Normalize(settings.Cluster.ReachableHost);
+        if (join is not null && roster?.Machines is [var only] && only.Host == settings.Cluster.ReachableHost && join != own)
         {
             throw new AdminException(
                 $"{directory.FullPath} has founded a cluster of its own. To join {join}, give an empty directory and that machine's token.");
         }
 
-        if (parsed.GetValue(_advertise) is { } advertise && advertise != settings.Cluster.ReachableHost)
+        if (_addresses.ReadAdvertise(parsed) is { } advertise && advertise != own)
         {
             throw new AdminException(
                 $"{directory.FullPath} belongs to the machine {settings.Cluster.ReachableHost}. For another address, join with an empty directory.");
+        }
+    }
+
+    private static void WarnOfLoopbackName(NodeSettings settings)
+    {
+        try
+        {
+            string host = settings.Cluster.Host;
+            if (host == settings.Cluster.ReachableHost && StartChecks.FindLoopbackName(host, Dns.GetHostAddresses) is { } warning)
+            {
+                Console.Error.WriteLine(warning);
+            }
+        }
+        catch (SocketException)
+        {
+            // The name had an address a moment ago. If it still has none, the node says so when it opens its ports.
         }
     }
 
@@ -222,7 +270,7 @@ internal sealed class StartCommand
     private string[] SetsOf(ParseResult parsed)
     {
         string[] zone = parsed.GetValue(_zone) is { } name ? [$"akkakv.zone={name}"] : [];
-        return [.. zone, .. parsed.GetValue(_sets) ?? []];
+        return [.. zone, .. _addressSets, .. parsed.GetValue(_sets) ?? []];
     }
 
     private LoadedConfiguration Load(ParseResult parsed, StartDirectory directory) => Load(SetsOf(parsed), directory);

@@ -148,6 +148,16 @@ internal sealed class StartDirectory(string path) : IDisposable
         Dispose();
     }
 
+    /// <summary>Refuses a configuration without content, with which the process would be a standalone server without a password.</summary>
+    /// <exception cref="AdminException">The configuration was emptied.</exception>
+    public void CheckNotEmptied()
+    {
+        if (File.ReadAllText(Configuration).All(letter => letter == '\0' || char.IsWhiteSpace(letter)))
+        {
+            throw new AdminException($"{Configuration} is empty: put a copy back, or {StateFile.JoinAgainRemedy}.");
+        }
+    }
+
     /// <summary>Makes the configuration name the files of this directory, if it was written in another place.</summary>
     public void FollowMove()
     {
@@ -254,6 +264,7 @@ internal sealed class StartDirectory(string path) : IDisposable
           router { host = ${define.address}, port = 6379, tls-links = on }
           redis-version = "8.8"
           gateway.acl-categories = "redis"
+          gateway.enable-debug-command = no
           keyspace.max-memory = "60%"
           persistence { appendonly = on, appendfsync = everysec }
 

@@ -4,6 +4,7 @@ using AkkaKv.Network.Tls;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Server.Administration;
+using AkkaKv.Server.Page;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Server.Start;
@@ -38,8 +39,11 @@ internal sealed class StartGreeting(StartDirectory directory, NodeSettings setti
             }
         }
 
-        var router = new HostPort(settings.Router.ReachableHost, HasTls ? settings.Router.TlsPort : settings.Router.Port);
-        while (router.Port != 0 && !await IsOpenAsync(router, cancel).ConfigureAwait(false))
+        // The router shares the advertised address, unless it was given one of its own.
+        string routerHost = settings.Router.Host == settings.Cluster.Host ? Host : settings.Router.ReachableHost;
+        var router = new HostPort(routerHost, HasTls ? settings.Router.TlsPort : settings.Router.Port);
+        while (router.Port != 0 && ClientPort.Of(settings, listening: null) is { } port
+            && !await IsOpenAsync(port.Local with { Port = router.Port }, cancel).ConfigureAwait(false))
         {
             await Task.Delay(PollInterval, cancel).ConfigureAwait(false);
         }

@@ -30,7 +30,7 @@ public sealed class StartCommandTests : IDisposable
     [LinuxFact]
     public async Task Three_machines_form_a_cluster_that_outlives_its_founder()
     {
-        TestProcess founder = Start(1);
+        TestProcess founder = Start(1, "--set", "akkakv.gateway.enable-debug-command=yes");
         await founder.LineAsync("no redundancy yet", Patience);
         Assert.StartsWith("NOAUTH", (await CallAsync(1, password: null, "GET", "greeting")).Text, StringComparison.Ordinal);
         Assert.Equal("OK", (await CallAsync(1, Password, "SET", "greeting", "hello")).Text);
@@ -83,6 +83,17 @@ public sealed class StartCommandTests : IDisposable
         Directory.Move(In(7, ""), In(8, ""));
         await Run("start", "--data-dir", In(8, "")).LineAsync("takes clients", Patience);
         await Eventually.TrueAsync("the key", async () => (await CallAsync(7, password, "GET", "greeting")).Text == "hello", Patience);
+    }
+
+    [LinuxFact]
+    public async Task A_machine_joins_one_with_an_IPv6_address_which_remembers_its_port()
+    {
+        TestProcess founder = Run("start", "--data-dir", In(1, ""), "--advertise", "[0::1]", "--port", "6391");
+        await founder.LineAsync("takes clients at [::1]:6391", Patience);
+        await Start(14, "--no-new-cluster", "--join", "::1", "--token-file", In(1, "join-token")).LineAsync("The cluster has two machines", Patience);
+        await Eventually.TrueAsync("a write", async () => (await CallAsync(14, Password, "SET", "greeting", "hello")).Text == "OK", Patience);
+        Assert.Equal("hello", await RunAsync(0, "cli", "-h", "::1", "-p", "6391", "get", "greeting"));
+        Assert.Contains("akkakv.router.port = 6391", File.ReadAllText(In(1, "akkakv.conf")), StringComparison.Ordinal);
     }
 
     [LinuxFact]
@@ -161,6 +172,7 @@ public sealed class StartCommandTests : IDisposable
         Assert.Equal($"Port 6379 of {Host(9)} is in use by another process.", await RunAsync(2, Arguments(9)));
         Assert.Equal("To join a cluster, give both --join and --token-file.", await RunAsync(2, Arguments(9, "--join", Host(8))));
         Assert.Contains("is not a join token", await RunAsync(2, Arguments(9, "--join", Host(8), "--token-file", _directory.Write("notes", "hello"))));
+        Assert.Contains("belongs to no cluster", await RunAsync(2, Arguments(9, "--no-new-cluster")), StringComparison.Ordinal);
         Assert.False(Directory.Exists(In(9, "")));
         Assert.Contains("is not empty", await RunAsync(2, "start", "--data-dir", _directory.FullName, "--advertise", Host(9)), StringComparison.Ordinal);
     }

@@ -16,7 +16,8 @@ internal static class MemberSoakRun
     /// <summary>Runs the soak, and leaves the members' logs in <paramref name="directory"/>.</summary>
     public static async Task<SoakResult> RunAsync(SoakOptions options, string directory, TextWriter output, CancellationToken stop)
     {
-        using StartedCluster cluster = await StartedCluster.StartAsync(options.Members);
+        // The copies are compared by DEBUG DIGEST.
+        using StartedCluster cluster = await StartedCluster.StartAsync(options.Members, new() { Settings = ["akkakv.gateway.enable-debug-command=yes"] });
         try
         {
             return await RunAsync(options, cluster, output, stop);
