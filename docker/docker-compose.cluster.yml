@@ -3,6 +3,9 @@
 #   export REDISCLI_AUTH=$(docker compose -f docker/docker-compose.cluster.yml exec -T machine-1 cat /data/password)
 #   redis-cli -p 7001 set greeting hello       # or port 7002 or 7003
 #
+# Once the cluster exists, make sure that machine-1 never founds a second one:
+#   echo MACHINE_1_OPTIONS=--no-new-cluster >> docker/.env
+#
 # The others read the token from the first machine's volume, at their first start only. If that volume is lost, give machine-1 the options --join and --token-file
 # too.
 
@@ -34,7 +37,7 @@ services:
         SDK_IMAGE: ${SDK_IMAGE:-mcr.microsoft.com/dotnet/sdk:10.0}
         RUNTIME_IMAGE: ${RUNTIME_IMAGE:-mcr.microsoft.com/dotnet/runtime:10.0}
         PUBLISHED: ${PUBLISHED:-}
-    command: start --data-dir /data --advertise 172.30.72.11
+    command: start --data-dir /data --advertise 172.30.72.11 ${MACHINE_1_OPTIONS:-}
     ports: ["127.0.0.1:7001:6379"]
     volumes: ["machine-1:/data"]
     networks: { akkakv: { ipv4_address: 172.30.72.11 } }
