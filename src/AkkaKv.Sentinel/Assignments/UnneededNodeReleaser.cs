@@ -63,8 +63,10 @@ internal sealed class UnneededNodeReleaser(NodeRoster roster, ZoneRepairCoordina
     /// Whether a new shard that has no slots yet should be kept, because it may still start serving. Before the cluster's first slot map exists, shards get
     /// time to load their files. A shard added later has no data to load, so it is kept only if it can already serve.
     /// </summary>
-    private bool MayBegin(Shard shard, ClusterView view, long now) =>
-        view.Map is null ? roster.KeepsWorking(shard, now) && !roster.IsMasterElsewhere(shard, now) : roster.CanServe(shard, now);
+    /// <remarks>A founder's shard is kept however long its port is unreachable, because a single spare would never form another.</remarks>
+    private bool MayBegin(Shard shard, ClusterView view, long now) => view.Map is null
+        ? (roster.Wanted is not null || roster.KeepsWorking(shard, now)) && !roster.IsMasterElsewhere(shard, now)
+        : roster.CanServe(shard, now);
 
     private void FreeNodes(ClusterView view, long now)
     {

@@ -2,6 +2,7 @@ using AkkaKv.Cluster.Machines;
 using AkkaKv.Simulation.Checks;
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Engine;
+using AkkaKv.Simulation.Links;
 using AkkaKv.Simulation.Operators;
 using AkkaKv.Simulation.Workloads;
 using Xunit.Abstractions;
@@ -51,6 +52,21 @@ public sealed class RosterTests(ITestOutputHelper output) : ScriptedTestBase(out
         World.Run(6_000);
         Assert.InRange(client.Count, 100, long.MaxValue);
         Assert.InRange(client.LongestWaitMs, 0, 1_000);
+    }
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData(SimulatedClusterTopology.DataPort)]
+    public void A_founder_that_cannot_reach_itself_at_first_serves_once_it_can(int? port)
+    {
+        Launch(RosterWorld.Plain);
+        FirewallRule[] rules = [new(Node(1).Address, Node(1).Address, port, PacketDeliveryOutcome.Rejected)];
+        World.Fabric.Add(rules);
+        World.Run(60_000);
+
+        World.Fabric.Remove(rules);
+        AwaitOrder();
+        Write(Node(1), "late");
     }
 
     [Fact]
