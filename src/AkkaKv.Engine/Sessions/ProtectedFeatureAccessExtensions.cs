@@ -10,9 +10,13 @@ internal static class ProtectedFeatureAccessExtensions
     public static bool Allows(this ProtectedFeatureAccess action, ClientSession session) => action switch
     {
         ProtectedFeatureAccess.Yes => true,
-        ProtectedFeatureAccess.Local => session.IsUnix
-            || (IPEndPoint.TryParse(session.Address, out IPEndPoint? client)
-                && IPAddress.IsLoopback(client.Address.IsIPv4MappedToIPv6 ? client.Address.MapToIPv4() : client.Address)),
+
+        // A router on this machine may have a remote client, and a remote peer may name any client.
+        ProtectedFeatureAccess.Local => (session.IsUnix || IsLoopback(session.Address))
+            && (session.ShownAddress == session.Address || IsLoopback(session.ShownAddress)),
         _ => false,
     };
+
+    private static bool IsLoopback(string address) => IPEndPoint.TryParse(address, out IPEndPoint? client)
+        && IPAddress.IsLoopback(client.Address.IsIPv4MappedToIPv6 ? client.Address.MapToIPv4() : client.Address);
 }
