@@ -9,6 +9,13 @@ internal static partial class ChildProcesses
     /// <summary>The path of the benchmark executable, for running one of its modes in a separate process.</summary>
     public static string Self { get; } = Path.Combine(AppContext.BaseDirectory, typeof(ChildProcesses).Assembly.GetName().Name!);
 
+    /// <summary>The resident memory of a process now, in bytes.</summary>
+    public static long ResidentBytes(int processId)
+    {
+        using var process = Process.GetProcessById(processId);
+        return process.WorkingSet64;
+    }
+
     /// <summary>
     /// User and system time of all threads. On Linux it comes from the scheduler's clock, because <see cref="Process.TotalProcessorTime"/> counts in steps of
     /// 10 ms.

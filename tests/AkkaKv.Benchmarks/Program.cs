@@ -67,6 +67,7 @@ try
         ["attach"] => ReplicaAttachLatencyBenchmark.Execute(1_000_000),
         ["attach", var keys] => ReplicaAttachLatencyBenchmark.Execute(int.Parse(keys)),
         ["cluster", .. var rest] => ClusterCostBenchmark.Execute(WholeClusterOptions.Parse(rest)),
+        ["arrivals", .. var rest] => ClientArrivalBenchmark.Execute(WholeClusterOptions.Parse(rest)),
         ["percentiles", .. var rest] => ClusterLatencyBenchmark.Execute(WholeClusterOptions.Parse(rest)),
         ["jobs", .. var rest] => JobRateBenchmark.Execute(WholeClusterOptions.Parse(rest)),
         ["redis", .. var rest] => ThroughputComparisonBenchmark.Execute(SideBySideBenchmarkOptions.Parse(rest)),

@@ -17,7 +17,8 @@ internal sealed record ReportSection(string Name, string Mode, string Full, stri
     /// </summary>
     public static readonly ReportSection[] All =
     [
-        new("cluster", "cluster --akkakv PATH", "--rounds 6", MinutesMax: 12),
+        new("cluster", "cluster --akkakv PATH", "--rounds 6", MinutesMax: 25),
+        new("arrivals", "arrivals --akkakv PATH --clusters start", "", MinutesMax: 3),
         new("percentiles", "percentiles --akkakv PATH --clusters start --peers redis", "--rounds 4", MinutesMax: 5),
         new("jobs", "jobs --akkakv PATH --clusters start,1 --peers redis", "--rounds 3", MinutesMax: 10),
         new("requests", "redis --akkakv PATH --peers redis,valkey,floor", "--rounds 21 --round-ms 20", MinutesMax: 12),

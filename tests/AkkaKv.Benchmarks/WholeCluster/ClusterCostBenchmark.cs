@@ -11,18 +11,29 @@ internal static class ClusterCostBenchmark
     private const int Clients = 50;
     private const int Keys = 100_000;
     private const int PoolSize = 30;
+    private const int ShortConnectionsPerSecond = 1_000;
 
     private static readonly TimeSpan Turn = TimeSpan.FromMilliseconds(500);
 
     /// <summary>After a turn, the peers' replicas get this long to do their part of it.</summary>
     private static readonly TimeSpan CatchUp = TimeSpan.FromMilliseconds(30);
 
+    private static readonly (string Name, string Request)[] OtherRequests =
+    [
+        ("INCR", "INCR counter:#"),
+        ("a script on two keys", "EVAL redis.call('incr',KEYS[1])return(redis.call('incr',KEYS[2])) 2 counter:# counter:#"),
+        ("EXEC on two keys", "MULTI;INCR counter:#;INCR counter:#;EXEC"),
+        ("MSET of ten", $"MSET{string.Concat(Enumerable.Repeat(" counter:# 1", 10))}"),
+        ("MGET of ten", $"MGET{string.Concat(Enumerable.Repeat(" counter:#", 10))}"),
+    ];
+
     public static int Execute(WholeClusterOptions options) => !LoadGenerator.CanRun() ? 0 : ReplicatedServer.WithAll(options, servers =>
     {
         Console.WriteLine(
             $"{Clients} clients, {Keys:N0} keys. Medians of {options.Rounds} turns; in brackets {MedianWithConfidenceInterval.Bounds(options.Rounds)}.");
-        MarkdownTable.Header("", "server", "µs of processor time", $"over {servers[0].Name}", "requests/s");
         var generators = servers.ToDictionary(server => server, server => server.Connect(Clients, Keys));
+        MeasureFirstSeconds(options, generators);
+        MarkdownTable.Header("", "server", "µs of processor time", $"over {servers[0].Name}", "requests/s");
         foreach (var pipeline in (int[])[1, 16])
         {
             foreach (var request in (string[])[ThroughputTestCase.Get, ThroughputTestCase.Set])
@@ -32,12 +43,54 @@ internal static class ClusterCostBenchmark
             }
         }
 
-        // No client leaves before the end, because a router would give its link to the master to the next one.
+        foreach (var (name, request) in OtherRequests)
+        {
+            var batch = new RequestBatch(request, pipeline: 1, Keys);
+            Measure(options, servers, name, (server, time) => generators[server].Run(batch, time).Requests);
+        }
+
+        Measure(options, servers, "connect, AUTH, GET, close", ConnectAndClose);
         List<RespConnection> open = [];
         Measure(options, servers, "connect, AUTH, EXISTS, stay open", (server, _) => OpenPool(server, open));
         open.ForEach(connection => connection.Dispose());
         Array.ForEach([.. generators.Values], generator => generator.Dispose());
     });
+
+    /// <summary>Compares the first period of load, in which .NET optimises the code, with the third. Only the keys have been stored before.</summary>
+    private static void MeasureFirstSeconds(WholeClusterOptions options, Dictionary<ReplicatedServer, LoadGenerator> generators)
+    {
+        var period = options.WarmUp / 2;
+        var batch = new RequestBatch(OtherRequests[0].Request, pipeline: 1, Keys);
+        MarkdownTable.Header("server", $"µs of processor time for an INCR in the first {period.TotalSeconds} s", "later", "ratio");
+        foreach (var (server, generator) in generators)
+        {
+            var first = RunPeriod();
+            RunPeriod();
+            var later = RunPeriod();
+            MarkdownTable.Row(server.Name, MarkdownTable.Number(first), MarkdownTable.Number(later), $"{first / later:F2}");
+
+            double RunPeriod()
+            {
+                var before = server.ProcessorTime;
+                var requests = generator.Run(batch, period).Requests;
+                return (server.ProcessorTime - before).TotalMicroseconds / requests;
+            }
+        }
+    }
+
+    /// <summary>One client after the other, as with PHP. Their number is limited, because each leaves a port unusable for a minute.</summary>
+    private static long ConnectAndClose(ReplicatedServer server, TimeSpan time)
+    {
+        var (count, clock) = (0, Stopwatch.StartNew());
+        for (; clock.Elapsed < time && count < ShortConnectionsPerSecond * time.TotalSeconds; count++)
+        {
+            using var connection = new RespConnection(server.Addresses[count % server.Addresses.Length]);
+            connection.Call(server.Login);
+            connection.Call("GET key");
+        }
+
+        return count;
+    }
 
     private static long OpenPool(ReplicatedServer server, List<RespConnection> open)
     {

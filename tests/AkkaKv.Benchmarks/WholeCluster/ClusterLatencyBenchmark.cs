@@ -31,30 +31,37 @@ internal static class ClusterLatencyBenchmark
             generator.Run(new RequestBatch($"{ThroughputTestCase.Set};{ThroughputTestCase.Get}", 1, Keys), options.WarmUp);
         }
 
-        foreach (var request in (string[])[ThroughputTestCase.Get, ThroughputTestCase.Set])
+        (string Name, Func<ReplicatedServer, string> Request)[] rows =
+        [
+            ("GET", _ => ThroughputTestCase.Get),
+            ("SET", _ => ThroughputTestCase.Set),
+            ("SET that a replica has", server => server.IsAsynchronous ? $"{ThroughputTestCase.Set};WAIT 1 0" : ThroughputTestCase.Set),
+        ];
+        foreach (var (name, request) in rows)
         {
             RunClients(servers, request, options.WarmUp);
             foreach (var (server, latencies) in servers.Zip(RunClients(servers, request, duration)))
             {
                 var (median, slow) = (latencies.Percentile(0.5), latencies.Percentile(0.99));
-                MarkdownTable.Row(request.Split(' ')[0], server.Name, $"{median / 1000:N0}", $"{slow / 1000:N0}", $"{latencies.Percentile(0.999) / 1000:N0}",
+                MarkdownTable.Row(name, server.Name, $"{median / 1000:N0}", $"{slow / 1000:N0}", $"{latencies.Percentile(0.999) / 1000:N0}",
                     $"{latencies.Max / 1000:N0}", $"{(double)slow / median:N1}");
             }
         }
     });
 
-    private static LatencyHistogram[] RunClients(IReadOnlyList<ReplicatedServer> servers, string request, TimeSpan duration) => Task.WhenAll(
-        servers.Select(server => Task.Factory.StartNew(() => RunClient(server, request, duration), TaskCreationOptions.LongRunning))).Result;
+    private static LatencyHistogram[] RunClients(IReadOnlyList<ReplicatedServer> servers, Func<ReplicatedServer, string> request, TimeSpan duration) =>
+        Task.WhenAll(servers.Select(server => Task.Factory.StartNew(() => RunClient(server, request(server), duration), TaskCreationOptions.LongRunning)))
+            .Result;
 
     private static LatencyHistogram RunClient(ReplicatedServer server, string request, TimeSpan duration)
     {
         using var client = new BlockingClient(server.Port);
-        client.Time(new RequestBatch(server.Login, 1, keys: 0).From(0));
+        client.Time(new RequestBatch(server.Login, 1, keys: 0), number: 0);
         var (batch, latencies) = (new RequestBatch(request, 1, Keys), new LatencyHistogram());
         for (var (clock, number) = (Stopwatch.StartNew(), 0); clock.Elapsed < duration; Thread.Sleep(Pause))
         {
             // A stall also delays the requests that the client would have sent meanwhile.
-            for (var latency = client.Time(batch.From(number++)); latency > TimeSpan.Zero; latency -= Pause)
+            for (var latency = client.Time(batch, number++); latency > TimeSpan.Zero; latency -= Pause)
             {
                 latencies.Add((long)latency.TotalNanoseconds);
             }
@@ -71,13 +78,16 @@ internal static class ClusterLatencyBenchmark
 
         public BlockingClient(int port) => _connection.Connect(IPAddress.Loopback, port);
 
-        public TimeSpan Time(ReadOnlySpan<byte> request)
+        public TimeSpan Time(RequestBatch batch, long number)
         {
+            var request = batch.From(number);
+            var repliesLeft = batch.Replies;
             var began = Stopwatch.GetTimestamp();
             _connection.Client.Send(request);
             while (_connection.Client.Receive(_input) is var received and > 0)
             {
-                if (_replies.Count(_input.AsSpan(0, received)) > 0)
+                repliesLeft -= _replies.Count(_input.AsSpan(0, received));
+                if (repliesLeft == 0)
                 {
                     return Stopwatch.GetElapsedTime(began);
                 }

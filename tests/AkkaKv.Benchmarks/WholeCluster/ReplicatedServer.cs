@@ -8,7 +8,7 @@ using AkkaKv.Benchmarks.SideBySide;
 namespace AkkaKv.Benchmarks.WholeCluster;
 
 /// <summary>Three copies of the data with append-only files: an AkkaKv cluster, or a peer's master with two replicas.</summary>
-internal sealed class ReplicatedServer(string name, int port, Func<TimeSpan> processorTime, Action end) : IDisposable
+internal sealed class ReplicatedServer(string name, int port, Func<TimeSpan> processorTime, Func<long> residentBytes, Action end) : IDisposable
 {
     public string Name => name;
 
@@ -24,6 +24,12 @@ internal sealed class ReplicatedServer(string name, int port, Func<TimeSpan> pro
 
     /// <summary>The processor time of all processes so far, with nothing subtracted.</summary>
     public TimeSpan ProcessorTime => processorTime();
+
+    /// <summary>The resident memory of all processes.</summary>
+    public long ResidentBytes => residentBytes();
+
+    /// <summary>Whether a write is answered before any replica has it.</summary>
+    public bool IsAsynchronous { get; private init; }
 
     /// <summary>Starts the installed peers, and then the clusters. Runs the measurement, and ends them all.</summary>
     /// <param name="options">The servers to start.</param>
@@ -95,7 +101,7 @@ internal sealed class ReplicatedServer(string name, int port, Func<TimeSpan> pro
     private static ReplicatedServer StartMembers(string program, int port)
     {
         var members = new StartedMembers(program, port);
-        return new ReplicatedServer("`akkakv start`", port, () => members.ProcessorTime, members.Dispose)
+        return new ReplicatedServer("`akkakv start`", port, () => members.ProcessorTime, () => members.ResidentBytes, members.Dispose)
         {
             Password = members.Password,
             Addresses = [.. StartedMembers.Hosts.Select(host => new IPEndPoint(IPAddress.Parse(host), port))],
@@ -108,7 +114,8 @@ internal sealed class ReplicatedServer(string name, int port, Func<TimeSpan> pro
         Polling.UntilAccepted(port, "MSETNX {b}ready 1 {a}ready 1");
         return new ReplicatedServer(
             shards == 1 ? "`akkakv local`" : $"`akkakv local --shards {shards}`", port,
-            () => cluster.TotalProcessorTime("router", "master", "replica", "sentinel"), cluster.Dispose);
+            () => cluster.TotalProcessorTime("router", "master", "replica", "sentinel"),
+            () => cluster.Members.Sum(member => ChildProcesses.ResidentBytes(member.Id)), cluster.Dispose);
     }
 
     private static ReplicatedServer StartPeer(string program)
@@ -119,7 +126,10 @@ internal sealed class ReplicatedServer(string name, int port, Func<TimeSpan> pro
         Polling.Until("the replicas", () => connection.Call("SET replicated 1").Length > 0 && connection.Call("WAIT 2 100") == ":2");
         return new ReplicatedServer(
             ComparedServerExecutables.Describe(master), master.Port, () => TimeSpan.FromTicks(nodes.Sum(node => node.ProcessorTime.Ticks)),
-            () => Array.ForEach(nodes, node => node.Dispose()));
+            () => nodes.Sum(node => node.ResidentBytes), () => Array.ForEach(nodes, node => node.Dispose()))
+        {
+            IsAsynchronous = true,
+        };
 
         ServerProcess StartReplica() => ServerProcess.StartPeer(program, "--appendonly", "yes", "--replicaof", "127.0.0.1", $"{master.Port}");
     }

@@ -45,6 +45,8 @@ internal sealed class StartedMembers : IDisposable
     /// <inheritdoc cref="ReplicatedServer.ProcessorTime"/>
     public TimeSpan ProcessorTime => TimeSpan.FromTicks(_members.Sum(member => ChildProcesses.ProcessorTime(member).Ticks));
 
+    public long ResidentBytes => _members.Sum(member => ChildProcesses.ResidentBytes(member.Id));
+
     public void Dispose()
     {
         foreach (var member in _members)
