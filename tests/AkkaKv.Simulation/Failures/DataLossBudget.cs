@@ -24,6 +24,7 @@ internal sealed class DataLossBudget
         (_world, _isReckless) = (world, isReckless);
         world.Monitoring.Heard += OnHeard;
         world.Ended += OnEnded;
+        world.Starting += OnStarting;
     }
 
     /// <summary>Whether faults may hit several nodes of a shard at once.</summary>
@@ -157,6 +158,15 @@ internal sealed class DataLossBudget
         if (_world.Options.AppendFsync is null || new QuorumFile(host.Disk.Mount(), host.Directory).Read() is { KeptBy: DurabilityLevel.Memory, EndedAt: null })
         {
             Suspect(host, 0);
+        }
+    }
+
+    /// <summary>A machine with a new disk is no member any more. A fault may come before the monitoring has heard that from it.</summary>
+    private void OnStarting(SimulatedHost host)
+    {
+        if (_world.Options.HasRoster && MachineOperator.RosterOf(host) is null)
+        {
+            _members[host] = [];
         }
     }
 
