@@ -4,7 +4,6 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using AkkaKv.Cluster.Machines;
 using AkkaKv.Configuration;
-using AkkaKv.Definitions.Parameters;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel.Machines;
@@ -171,7 +170,8 @@ internal sealed class StartCommand
                 directory.ResumeAfterPowerLoss();
             }
 
-            if (settings.Values.Get(Setting.AppendOnly))
+            // The typed settings are still those of a spare, which has no files.
+            if (SettingValueSyntax.TrySwitch(loaded.Effective.Settings["akkakv.persistence.appendonly"].Entry.Text, out bool isOn) && isOn)
             {
                 directory.DropSavePoints();
             }
