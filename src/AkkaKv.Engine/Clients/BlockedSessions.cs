@@ -249,10 +249,10 @@ internal sealed class BlockedSessions(
     public void SlotsDecided() => _slotsDecided = true;
 
     /// <summary>
-    /// Suspends the clients that are blocked on keys in the given hash slots. Their requests run again once it is decided which shard owns those slots.
+    /// Suspends the clients that are blocked on keys, and would read or write one in the given hash slots. Their requests run again once it is decided which
+    /// shard owns those slots.
     /// </summary>
-    public void HoldBack(Func<int, bool> isConcerned) =>
-        HoldBackWhere(wait => wait.Keys.Exists(awaited => isConcerned(scope.Rules.SlotOf(awaited.Key))));
+    public void HoldBack(Func<int, bool> isConcerned) => HoldBackWhere(wait => wait.AllKeys().Any(key => isConcerned(scope.Rules.SlotOf(key))));
 
     /// <summary>Suspends some of the clients that are blocked on keys, until the next <see cref="SlotsDecided"/>.</summary>
     public void HoldBackWhere(Func<BlockedOnKeys, bool> isConcerned)

@@ -20,4 +20,12 @@ public sealed record BlockedOnKeys(OwnedRequestArguments Request, CommandRow Row
 
     /// <summary>How long the command executed before it blocked, in nanoseconds.</summary>
     internal long Nanoseconds { get; set; }
+
+    /// <summary>The awaited keys, and the others that the command uses when it is served, such as the destination of a BLMOVE.</summary>
+    internal IEnumerable<byte[]> AllKeys()
+    {
+        List<(int Position, KeySpec Spec)> named = [];
+        CommandKeyExtractor.TryFind(Row, Request.View, named);
+        return Keys.Select(awaited => awaited.Key).Concat(named.Select(key => Request.View[key.Position].ToArray()));
+    }
 }

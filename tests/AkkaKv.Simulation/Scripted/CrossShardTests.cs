@@ -387,6 +387,29 @@ public sealed class CrossShardTests(ITestOutputHelper output) : ExactlyOnceTestB
         Assert.Equal("first second 0", Send(Connect(Router), "LRANGE {a}list 0 -1 | EXISTS {a}n"));
     }
 
+    [Theory]
+    [InlineData("BRPOPLPUSH {b}from {c}to 0", "RPUSH {b}from job", "LRANGE {c}to 0 -1")]
+    [InlineData("BLMOVE {b}from {c}to LEFT LEFT 0", "RPUSH {b}from job", "LRANGE {c}to 0 -1")]
+    [InlineData("BZMOVE {b}from {c}to MIN 0", "ZADD {b}from 1 job", "ZRANGE {c}to 0 -1")]
+    public void A_blocked_move_follows_its_destination_to_another_shard(string move, string push, string read)
+    {
+        StartWithPatientRouter(TwoShards);
+        var (source, target) = (MasterOf("shard1"), MasterOf("shard2"));
+        string? moved = null;
+        Connect(Router).Send(Parse(move), PatienceMs, (replies, _) => moved = Show(replies));
+        AwaitReply("blocked_clients:1", source, "INFO", "clients");
+
+        var slot = Ask(source, "CLUSTER", "KEYSLOT", "{c}to");
+        Assert.Equal("OK", Ask(source, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", slot, slot, "NODE", Ask(target, "CLUSTER", "MYID")));
+        AwaitReply("MOVED", source, "EXISTS", "{c}to");
+        Assert.Equal("1", Send(Connect(Router), push));
+
+        Await("the move", () => moved is not null);
+        Assert.StartsWith("job", moved);
+        Assert.Equal("job", Send(Connect(Router), read));
+        Assert.Empty(Call(source, "KEYS", "*}to").Items);
+    }
+
     private SimulatedHost[] NodesOf(string shard) => [.. World.DataHosts.Chunk(World.Options.NodesPerShard).ElementAt(shard[^1] - '1')];
 
     private void StartWithStalledCommit(ClusterOptions options)
