@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Net;
-using AkkaKv.Network.Channels;
 using AkkaKv.Network.Io;
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Network;
@@ -38,7 +38,6 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     private readonly OutputBuffer _queued = new();
     private readonly OutputBuffer _sending = new();
     private TrafficCounters _traffic;
-    private ChannelMultiplexer? _channels;
     private bool _sendInProgress;
     private bool _closeWhenSent;
     private int _closed;
@@ -134,6 +133,8 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// <inheritdoc cref="SocketIo.HasPeerEnded"/>
     protected bool HasPeerEnded => _io.HasPeerEnded;
 
+    private protected IBackgroundWorkRunner Workers => _socket.Workers;
+
     /// <summary>New input has arrived. Returns true to receive more at once, false if <see cref="ContinueReceiving"/> will be called later.</summary>
     protected abstract bool OnInput();
 
@@ -161,6 +162,22 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     {
     }
 
+    /// <summary>Passes on the bytes that have just been received. Returns whether to keep receiving.</summary>
+    private protected virtual bool TakeInput() => OnInput();
+
+    /// <summary>Called each time that the socket has taken output. The caller may hold its own locks.</summary>
+    private protected virtual void OnSendFinished()
+    {
+    }
+
+    /// <summary>Called after <see cref="OnClosed"/>.</summary>
+    private protected virtual void OnSocketReleased()
+    {
+    }
+
+    /// <summary>Leaves the connection's further bytes out of the traffic counters.</summary>
+    private protected void StopCountingTraffic() => _traffic = new TrafficCounters();
+
     /// <summary>
     /// Ensures on every operating system that <see cref="OnPeerEnded"/> is called even while receiving is paused. Call it before a long pause.
     /// </summary>
@@ -174,23 +191,6 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
             ReceiveLoop();
         }
     }
-
-    /// <summary>Makes the connection carry channels. Its later input goes to them instead of <see cref="OnInput"/>.</summary>
-    /// <inheritdoc cref="ChannelMultiplexer" path="/param[@name='deliver' or @name='accepted']"/>
-    protected void CarryChannels(Action<Action> deliver, Action<ConnectedSocket>? accepted)
-    {
-        // The channels count their own bytes.
-        _traffic = new TrafficCounters();
-        var channels = new ChannelMultiplexer(this, _socket.Workers, deliver, accepted);
-        Interlocked.Exchange(ref _channels, channels);
-        if (IsClosed)
-        {
-            channels.End();
-        }
-    }
-
-    /// <summary>Opens a channel, after <see cref="CarryChannels"/>.</summary>
-    protected ConnectedSocket OpenChannel() => _channels!.Open();
 
     /// <summary>Goes on receiving after <see cref="OnInput"/> had returned false.</summary>
     protected void ContinueReceiving() => ReceiveLoop();
@@ -354,7 +354,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
             _held.End();
         }
         OnClosed();
-        Volatile.Read(ref _channels)?.End();
+        OnSocketReleased();
     }
 
     /// <summary>
@@ -506,13 +506,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
             HoldInput(_input.Unread);
         }
 
-        if (_channels is null)
-        {
-            return OnInput();
-        }
-
-        InputStart += _channels.Receive(Buffer.AsSpan(InputStart..InputEnd));
-        return true;
+        return TakeInput();
     }
 
     /// <summary>
@@ -587,7 +581,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
             close = _closeWhenSent;
         }
 
-        _channels?.OfferRoom();
+        OnSendFinished();
         if (hasMore)
         {
             return true;

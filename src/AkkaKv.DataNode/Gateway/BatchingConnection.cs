@@ -2,6 +2,7 @@ using AkkaKv.Engine;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Keyspace;
 using AkkaKv.Network;
+using AkkaKv.Network.Channels;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 
@@ -16,7 +17,7 @@ namespace AkkaKv.DataNode.Gateway;
 /// socket's thread resumes; otherwise the thread that finishes the batch does.
 /// </remarks>
 internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounters traffic, IMailbox keyspace, RequestBatchGroup round)
-    : TcpConnection(socket, traffic)
+    : ChannelCarrier(socket, traffic)
 {
     private const int Posted = 0;
     private const int DoneDuringPost = 1;

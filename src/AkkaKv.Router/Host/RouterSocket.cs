@@ -1,11 +1,12 @@
 using AkkaKv.Network;
+using AkkaKv.Network.Channels;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Router.Host;
 
 /// <summary>A router's TCP connection to a client or a master. It passes socket events to its <c>RouterEndpoint</c> on the router's event loop.</summary>
 internal sealed class RouterSocket(ConnectedSocket socket, TrafficCounters traffic, RouterLoopHost host, RouterEndpoint endpoint)
-    : TcpConnection(socket, traffic), IRouterSocket
+    : ChannelCarrier(socket, traffic), IRouterSocket
 {
     private readonly TrafficCounters _traffic = traffic;
     private volatile bool _wantsDrained;

@@ -1,10 +1,11 @@
 using AkkaKv.Network;
+using AkkaKv.Network.Channels;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Tests.Support;
 
 /// <summary>A connection that carries channels, or one of those channels, which collects its input.</summary>
-internal sealed class TestChannelConnection(ConnectedSocket socket) : TcpConnection(socket, new TrafficCounters())
+internal sealed class TestChannelConnection(ConnectedSocket socket) : ChannelCarrier(socket, new TrafficCounters())
 {
     private bool _isPaused;
 
