@@ -25,6 +25,9 @@ public abstract class ConnectedSocket : IDisposable
     /// <summary>Whether the socket uses TLS.</summary>
     public abstract bool IsEncrypted { get; }
 
+    /// <summary>Whether this is one of the channels that another connection carries.</summary>
+    public virtual bool IsChannel => false;
+
     /// <summary>
     /// Which of the <see cref="INetwork.SocketThreads"/> should serve the socket, if the system allows a choice; null: any. Set it before a connection takes
     /// over the socket.

@@ -28,6 +28,9 @@ internal sealed class ClientConnection(ConnectedSocket socket, ClientConnectionS
     /// <summary>Whether the node already had <c>maxclients</c> connections when this one came.</summary>
     public bool IsBeyondLimit { get; init; }
 
+    /// <summary>Whether this is a channel of a router's link. Only a connection that has proved the cluster's secret becomes a link.</summary>
+    public bool IsChannel { get; init; }
+
     /// <summary>Raised on the sending thread when the send queue becomes empty, so that a stream can queue its next part.</summary>
     public event Action? Drained;
 
@@ -70,6 +73,7 @@ internal sealed class ClientConnection(ConnectedSocket socket, ClientConnectionS
     {
         BeginSession(turn, UnixAddress ?? RemoteEndPoint.ToString(), UnixAddress ?? LocalEndPoint.ToString());
         Session.IsUnix = UnixAddress is not null;
+        Session.IsUnopenedChannel = IsChannel;
         turn.Engine.Admission.Admit(Session, IsBeyondLimit);
         Session.Unblocked += _ => PostBatch();
         StartReceiving();

@@ -89,6 +89,7 @@ internal sealed class ClientPorts(
         var connection = new ClientConnection(socket, context)
         {
             UnixAddress = socket.IsUnix ? _unixAddress : null,
+            IsChannel = socket.IsChannel,
             IsBeyondLimit = _connections.Count >= inForce.MaxClients,
         };
         _connections.Add(connection);

@@ -112,7 +112,7 @@ public sealed class ConnectionAdmission(IServerControl server, ServerSettings se
     /// <summary>A router that does not begin with CHALLENGE understands a refusal only as the reply to its first request.</summary>
     private static bool IsIntroduction(ClientSession session, in RequestArguments request) => Is(request, 0, "CLIENT"u8) && request.Count > 2
         ? (Is(request, 1, "SETNAME"u8) && request[2].StartsWith("sentinel-"u8))
-            || (Is(request, 1, "ROUTED"u8) && (session.RouterChallenge is not null || Is(request, 2, "CHALLENGE"u8)))
+            || (Is(request, 1, "ROUTED"u8) && (session.RouterChallenge is not null || session.IsUnopenedChannel || Is(request, 2, "CHALLENGE"u8)))
         : Is(request, 0, "AUTH"u8) || Is(request, 0, "REPLCONF"u8) || IsOfSlotMove(request);
 
     /// <summary>A source opens its link with IMPORTSLOTS. A target's calls to the source are so short that they need no place.</summary>

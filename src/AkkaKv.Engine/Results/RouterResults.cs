@@ -88,11 +88,17 @@ internal sealed class RouterResults(
     /// <summary>A registration whose results are complete; null if it is unknown, or older than an accepted loss.</summary>
     public RouterRegistration? Find(long id) => stored.Find(id) is { } found && found.Generation == replication.QuorumGeneration ? found : null;
 
-    public RouterRegistration Register()
+    /// <summary>A positive name for a link or a registration, which no other node or run will choose.</summary>
+    public long MakeRandomId()
     {
         Span<byte> random = stackalloc byte[sizeof(long)];
         server.FillRandom(random);
-        long id = (BitConverter.ToInt64(random) & long.MaxValue) | 1;
+        return (BitConverter.ToInt64(random) & long.MaxValue) | 1;
+    }
+
+    public RouterRegistration Register()
+    {
+        long id = MakeRandomId();
         Propagate(new() { RouterRegistered = new() { Registration = id, Generation = replication.QuorumGeneration!.Value } });
         return stored.Find(id)!;
     }

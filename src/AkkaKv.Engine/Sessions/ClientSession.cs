@@ -88,6 +88,9 @@ public sealed class ClientSession
     /// <summary>The numbers and replies of a trusted router's requests; null unless the shard has a quorum.</summary>
     public RouterLink? Link { get; internal set; }
 
+    /// <summary>Whether this is a channel of a router's proved link, on which the router has not named its client yet.</summary>
+    public bool IsUnopenedChannel { get; set; }
+
     /// <summary>The challenge that a router must answer to prove that it knows the cluster's secret.</summary>
     internal string? RouterChallenge { get; set; }
 

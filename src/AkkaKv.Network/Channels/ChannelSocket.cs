@@ -15,6 +15,8 @@ internal sealed class ChannelSocket(ChannelMultiplexer multiplexer, ChannelIo io
 
     public override bool IsEncrypted => multiplexer.Carrier.IsTls;
 
+    public override bool IsChannel => true;
+
     internal override long Number => multiplexer.Carrier.SocketNumber;
 
     internal override bool HasInput => io.HasInput;

@@ -63,9 +63,9 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
 
     public override bool WantsInput => !IsPaused;
 
-    protected override long Id => Client.Id;
+    public override long Id => Client.Id;
 
-    protected override string[] Origin => [Client.Address, Client.LocalAddress, RouterRequestBuilder.Number(Loop.NowMs - Client.ConnectedAtMs)];
+    public override string[] Origin => [Client.Address, Client.LocalAddress, RouterRequestBuilder.Number(Loop.NowMs - Client.ConnectedAtMs)];
 
     private RoutedClient Client => lane.Client;
 
@@ -270,7 +270,7 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
     protected override void OnEnded() => lane.OnEnded(this);
 
     /// <summary>In RESP2, only the connection's state distinguishes a push message from a reply.</summary>
-    protected override bool MayBePush(byte type) => type switch
+    public override bool MayBePush(byte type) => type switch
     {
         (byte)'>' => true,
         (byte)'*' =>
@@ -279,7 +279,7 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
         _ => false,
     };
 
-    protected override bool TryTakePush(ReadOnlySpan<byte> frame)
+    public override bool TryTakePush(ReadOnlySpan<byte> frame)
     {
         if (!MayBePush(frame[0]))
         {

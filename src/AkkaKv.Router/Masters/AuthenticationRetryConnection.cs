@@ -5,7 +5,7 @@ namespace AkkaKv.Router.Masters;
 /// </summary>
 internal sealed class AuthenticationRetryConnection(RoutedShard shard, MasterAddress address) : MasterConnection(shard, address)
 {
-    protected override long Id { get; } = shard.Loop.Host.NextClientId();
+    public override long Id { get; } = shard.Loop.Host.NextClientId();
 
     protected override bool OffersProof => true;
 

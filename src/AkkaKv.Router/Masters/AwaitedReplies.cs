@@ -27,6 +27,9 @@ internal sealed class AwaitedReplies
     /// <summary>How many of those have left this queue.</summary>
     public long AnsweredCount { get; private set; }
 
+    /// <summary>The client request that the master's next reply answers; null if that reply is for the router itself, or no reply is due.</summary>
+    public RoutedRequest? NextRequest => TryPeek(out var next) ? next.Request : null;
+
     private Queue<AwaitedReply> Front => _members.Count > 0 ? _members : _sent;
 
     public void Enqueue(AwaitedReply awaited)

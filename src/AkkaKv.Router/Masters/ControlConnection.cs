@@ -23,9 +23,9 @@ internal sealed class ControlConnection(RoutedShard shard, MasterAddress address
 
     public override bool HasTimedOut => base.HasTimedOut || (!IsIdle && Math.Min(SilentMs, Loop.NowMs - _askedAtMs) >= Loop.Limits.SilenceTimeoutMs);
 
-    protected override long Id { get; } = shard.Loop.Host.NextClientId();
+    public override long Id { get; } = shard.Loop.Host.NextClientId();
 
-    protected override bool CarriesClients => false;
+    public override bool CarriesClients => false;
 
     /// <summary>Adds a client to the router's next activity report to the master, so that the master's CLIENT LIST does not show that client as idle.</summary>
     public void NoteActivity(long clientId, string command)

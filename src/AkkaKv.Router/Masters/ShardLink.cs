@@ -16,9 +16,9 @@ internal sealed class ShardLink(RoutedShard shard, MasterAddress address) : Mast
     /// <summary>Whether the master has no links at all, as Redis and earlier releases.</summary>
     public bool IsUnsupported { get; private set; }
 
-    protected override long Id { get; } = shard.Loop.Host.NextClientId();
+    public override long Id { get; } = shard.Loop.Host.NextClientId();
 
-    protected override bool CarriesClients => false;
+    public override bool CarriesClients => false;
 
     protected override bool IsUnused => _connections.Count == 0;
 

@@ -39,7 +39,7 @@ internal sealed class SharedConnection(RoutedShard shard, MasterAddress address,
     /// </summary>
     public bool IsObsolete => State == ConnectionState.Closed ? WasReady || Loop.NowMs - UsedAtMs >= RetryMs : IsIdle && Loop.NowMs - UsedAtMs >= UnusedMaxMs;
 
-    protected override long Id { get; } = shard.Loop.Host.NextClientId();
+    public override long Id { get; } = shard.Loop.Host.NextClientId();
 
     protected override void SendSetup()
     {

@@ -99,9 +99,9 @@ internal sealed class LostLinkResolver(RoutedShard shard)
     /// <summary>The questions have a connection of their own, because their answers wait for the quorum.</summary>
     private sealed class QuestionConnection(LostLinkResolver resolver, RoutedShard shard, MasterAddress address) : MasterConnection(shard, address)
     {
-        protected override long Id { get; } = shard.Loop.Host.NextClientId();
+        public override long Id { get; } = shard.Loop.Host.NextClientId();
 
-        protected override bool CarriesClients => false;
+        public override bool CarriesClients => false;
 
         protected override void SendSetup()
         {

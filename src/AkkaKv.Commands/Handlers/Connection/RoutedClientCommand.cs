@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Access;
@@ -14,16 +13,13 @@ namespace AkkaKv.Commands.Handlers.Connection;
 
 /// <summary>
 /// Implements CLIENT ROUTED, with which a router identifies a connection as its own. Once the router has authenticated with the CHALLENGE and TRUST
-/// subcommands, it may use <see cref="TrustedRouterCommands"/>. The cluster's other processes use CHALLENGE and MEMBER.
+/// subcommands, or with OPEN on a channel, it may use <see cref="TrustedRouterCommands"/>. The cluster's other processes use CHALLENGE and MEMBER.
 /// </summary>
 internal sealed class RoutedClientCommand(
     IServerControl server, IReplicationControl replication, SessionRegistry sessions, RouterReconnectHistory routers, ConnectionAdmission admission,
     ClientSessionCloser closer, TrustedRouterCommands trustedRouter, RouterResults results, CrossShardCommands crossShard)
 {
     private const int ChallengeBytes = 16;
-
-    /// <summary>A link is named by so many hexadecimal digits of its challenge, which give a positive number.</summary>
-    private const int LinkDigits = 15;
 
     public void Run(CommandContext context)
     {
@@ -40,6 +36,10 @@ internal sealed class RoutedClientCommand(
         else if (context.Args.Count == 8 && context.IsWord(2, "TRUST"u8))
         {
             Trust(context);
+        }
+        else if (context.Args.Count == 7 && context.IsWord(2, "OPEN"u8) && context.Session.IsUnopenedChannel)
+        {
+            OpenChannel(context);
         }
         else if (context.Args.Count > 3 && context.IsWord(2, "MEMBER"u8))
         {
@@ -72,11 +72,7 @@ internal sealed class RoutedClientCommand(
 
         // Mark the session as routed before changing its id. The change fails if the client's broken connection still holds the id; the router then continues
         // without the id, but still needs the session to count as routed.
-        context.Session.IsRouted = true;
-
-        // The router's client may already have written over the router's other connections, so a later WAIT on this session must cover all writes up to the
-        // current replication offset.
-        context.Session.WriteOffset = replication.Offset;
+        BeginRoutedSession(context);
 
         // The router of a killed client reconnects to ask why, which must not bring the client's id back into CLIENT LIST.
         if (routers.WasClosedDeliberately(id) || !sessions.TryRename(context.Session, id))
@@ -86,6 +82,15 @@ internal sealed class RoutedClientCommand(
         }
 
         context.Reply.Ok();
+    }
+
+    private void BeginRoutedSession(CommandContext context)
+    {
+        context.Session.IsRouted = true;
+
+        // The router's client may already have written over the router's other connections, so a later WAIT on this session must cover all writes up to the
+        // current replication offset.
+        context.Session.WriteOffset = replication.Offset;
     }
 
     private void Challenge(CommandContext context)
@@ -154,18 +159,59 @@ internal sealed class RoutedClientCommand(
         {
             SessionAccessControl.LogInMember(session);
         }
-        else if (!sessions.TryRename(session, id))
-        {
-            if (sessions.Find(id) is { IsRouted: true } former)
-            {
-                closer.Abort(former, "its router has replaced the connection");
-            }
 
-            context.Reply.Error("TRYAGAIN The client's former connection is being closed"u8);
-            return;
+        if (id == 0 || TryTakeId(context, id))
+        {
+            AdmitRouter(context, id, args[5], args[6], ageMs);
+        }
+    }
+
+    /// <summary>
+    /// CLIENT ROUTED OPEN id address local-address age-ms: the first request on a channel, whose link has proved the secret. It has the arguments and the reply
+    /// of TRUST, but never grants the members' identity. A refusal ends the channel, because the router has sent further requests without waiting.
+    /// </summary>
+    private void OpenChannel(CommandContext context)
+    {
+        (ClientSession session, RequestArguments args) = (context.Session, context.Args);
+        session.IsUnopenedChannel = false;
+        BeginRoutedSession(context);
+        if (!DecimalNumber.TryParse(args[3], out long id) || id < 1 || !DecimalNumber.TryParse(args[6], out long ageMs))
+        {
+            context.Reply.Error(CommonErrorReplies.Syntax);
+        }
+        else if (TryTakeId(context, id))
+        {
+            AdmitRouter(context, id, args[4], args[5], ageMs);
         }
 
-        if (args[5].IsEmpty)
+        if (session.Router is null)
+        {
+            session.IsClosing = true;
+        }
+    }
+
+    /// <summary>Gives the session the id of the router's client, or replies with an error.</summary>
+    private bool TryTakeId(CommandContext context, long id)
+    {
+        if (sessions.TryRename(context.Session, id))
+        {
+            return true;
+        }
+
+        if (sessions.Find(id) is { IsRouted: true } former)
+        {
+            closer.Abort(former, "its router has replaced the connection");
+        }
+
+        context.Reply.Error("TRYAGAIN The client's former connection is being closed"u8);
+        return false;
+    }
+
+    /// <summary>Makes the session one of a trusted router, unless it is beyond <c>maxclients</c>.</summary>
+    private void AdmitRouter(CommandContext context, long id, ReadOnlySpan<byte> address, ReadOnlySpan<byte> localAddress, long ageMs)
+    {
+        ClientSession session = context.Session;
+        if (address.IsEmpty)
         {
             admission.Recognize(session);
         }
@@ -177,11 +223,11 @@ internal sealed class RoutedClientCommand(
         }
 
         session.CreatedAtMs = context.NowMs - ageMs;
-        session.Router = new RouterConnectionState(Encoding.UTF8.GetString(args[5]), Encoding.UTF8.GetString(args[6]))
+        session.Router = new RouterConnectionState(Encoding.UTF8.GetString(address), Encoding.UTF8.GetString(localAddress))
         {
-            Role = args[5].IsEmpty ? RouterConnectionRole.Shared : RouterConnectionRole.Extra,
+            Role = address.IsEmpty ? RouterConnectionRole.Shared : RouterConnectionRole.Extra,
         };
-        results.Open(session, long.Parse(challenge.AsSpan(0, LinkDigits), NumberStyles.HexNumber, CultureInfo.InvariantCulture));
+        results.Open(session, results.MakeRandomId());
         context.Reply.Array(session.Link is null ? 3 : 5);
         context.Reply.Bulk(server.Facts.RunId);
         session.IsDisconnected = routers.WasClosedDeliberately(id);

@@ -17,10 +17,11 @@ internal sealed class MasterLink : ISessionHost
     private readonly Queue<OwnedRequestArguments> _requests = new();
     private bool _isClosing;
 
-    public MasterLink(TestMaster master, FakeSocket socket)
+    public MasterLink(TestMaster master, FakeSocket socket, bool isChannel)
     {
         (_master, _socket) = (master, socket);
         _session = master.Node.Engine.Connect(this, "10.0.0.9:50000", $"{master.Address}", master.Node.NowMs);
+        _session.IsUnopenedChannel = isChannel;
     }
 
     public bool HasEnded => _socket.HasEnded;

@@ -273,16 +273,16 @@ internal sealed class RouterSimulation : IRouterHost, IClock, IDisposable
             return;
         }
 
-        wanted.Endpoint.OnConnected(Accept(master, wanted.Endpoint));
+        wanted.Endpoint.OnConnected(Accept(master, wanted.Endpoint, isChannel: false));
     }
 
-    private FakeSocket Accept(TestMaster master, RouterEndpoint endpoint)
+    private FakeSocket Accept(TestMaster master, RouterEndpoint endpoint, bool isChannel)
     {
-        var socket = new FakeSocket(endpoint, openChannel: user => Accept(master, user)) { HasEnded = master.IsDead };
+        var socket = new FakeSocket(endpoint, openChannel: user => Accept(master, user, isChannel: true)) { HasEnded = master.IsDead };
         _sockets.Add(socket);
         if (!master.IsDead)
         {
-            master.Accept(socket);
+            master.Accept(socket, isChannel);
         }
 
         return socket;

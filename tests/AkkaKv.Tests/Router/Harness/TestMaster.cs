@@ -79,7 +79,7 @@ internal sealed class TestMaster : IDisposable
         DropConnections(afterBytes);
     }
 
-    public void Accept(FakeSocket socket) => _links.Add(new MasterLink(this, socket));
+    public void Accept(FakeSocket socket, bool isChannel) => _links.Add(new MasterLink(this, socket, isChannel));
 
     public void OnRequest(string request)
     {
