@@ -21,15 +21,16 @@ internal sealed class ClientConnection(ConnectedSocket socket, ClientConnectionS
 
     /// <summary>The start of the running batch in the receive buffer; -1 if no batch is running.</summary>
     private int _executedFrom = -1;
+    private bool _isBeyondLimit;
 
     /// <summary>The address shown for both ends of a Unix socket connection, <c>path:0</c>; null for TCP.</summary>
     public string? UnixAddress { get; init; }
 
-    /// <summary>Whether the node already had <c>maxclients</c> connections when this one came.</summary>
-    public bool IsBeyondLimit { get; init; }
-
     /// <summary>Whether this is a channel of a router's link. Only a connection that has proved the cluster's secret becomes a link.</summary>
     public bool IsChannel { get; init; }
+
+    /// <summary>Has admitted this connection, and admits its channels if it becomes a link.</summary>
+    public ClientPorts? Ports { get; init; }
 
     /// <summary>Raised on the sending thread when the send queue becomes empty, so that a stream can queue its next part.</summary>
     public event Action? Drained;
@@ -50,13 +51,24 @@ internal sealed class ClientConnection(ConnectedSocket socket, ClientConnectionS
     }
 
     /// <summary>Registers a new client connection with the keyspace actor, which then starts receiving the client's requests.</summary>
-    public void Open()
+    /// <param name="isBeyondLimit">Whether the node already had <c>maxclients</c> connections when this one came.</param>
+    public void Open(bool isBeyondLimit)
     {
+        _isBeyondLimit = isBeyondLimit;
         Services.Desk.Announce(this);
 
-        // Post to the keyspace from a worker thread. Otherwise the keyspace could run inline on the thread that accepts connections, and a long script would
+        // Post to the keyspace later. Otherwise the keyspace could run inline on the thread that accepts connections or reads the link, and a long script would
         // block new connections.
-        Services.Workers.Run(() => Services.Keyspace.Post(new ConnectionOpened(this)));
+        if (IsChannel)
+        {
+            DeliverLater(PostOpened);
+        }
+        else
+        {
+            Services.Workers.Run(PostOpened);
+        }
+
+        void PostOpened() => Services.Keyspace.Post(new ConnectionOpened(this));
     }
 
     /// <summary>Begins the client's session, unless the session has begun already. Called inside the keyspace actor.</summary>
@@ -74,7 +86,7 @@ internal sealed class ClientConnection(ConnectedSocket socket, ClientConnectionS
         BeginSession(turn, UnixAddress ?? RemoteEndPoint.ToString(), UnixAddress ?? LocalEndPoint.ToString());
         Session.IsUnix = UnixAddress is not null;
         Session.IsUnopenedChannel = IsChannel;
-        turn.Engine.Admission.Admit(Session, IsBeyondLimit);
+        turn.Engine.Admission.Admit(Session, _isBeyondLimit);
         Session.Unblocked += _ => PostBatch();
         StartReceiving();
     }
@@ -140,7 +152,7 @@ internal sealed class ClientConnection(ConnectedSocket socket, ClientConnectionS
 
         SendNow();
         End(turn);
-        CarryChannels(DeliverLater, channel => Services.Gateway.Post(new SocketAccepted(channel)));
+        CarryChannels(DeliverLater, Ports!.Admit);
         EndBatch(isAfterWrite: false, isAboutData: false);
 
         // The thread that has posted this batch may run a long script next.
@@ -297,7 +309,14 @@ internal sealed class ClientConnection(ConnectedSocket socket, ClientConnectionS
     protected override void OnClosed()
     {
         Services.Keyspace.Post(new ConnectionClosed(this));
-        Services.Gateway.Post(new SocketClosed(this));
+        if (IsChannel)
+        {
+            Ports!.Forget(this);
+        }
+        else
+        {
+            Services.Gateway.Post(new SocketClosed(this));
+        }
     }
 
     /// <inheritdoc/>

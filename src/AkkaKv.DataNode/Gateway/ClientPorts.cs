@@ -9,6 +9,10 @@ using AkkaKv.Settings;
 namespace AkkaKv.DataNode.Gateway;
 
 /// <summary>A data node's RESP ports and Unix socket. Admits or refuses clients, and counts their connections.</summary>
+/// <remarks>
+/// The gateway admits and forgets sockets. The channels of a link are admitted and forgotten on the thread that serves them, because waking the gateway would
+/// cost more than all the rest of a short session.
+/// </remarks>
 /// <param name="settings">The addresses and ports to listen on.</param>
 /// <param name="inForce">The current settings, which decide which and how many clients are admitted. CONFIG SET changes them inside the keyspace actor.</param>
 /// <param name="tls">The certificates of the TLS port.</param>
@@ -18,6 +22,7 @@ namespace AkkaKv.DataNode.Gateway;
 internal sealed class ClientPorts(
     GatewaySettings settings, ServerSettings inForce, TlsContext tls, INetwork network, ClientConnectionServices context, ILog log)
 {
+    private readonly Lock _gate = new();
     private readonly HashSet<TcpConnection> _connections = [];
     private readonly string? _unixAddress = settings.UnixSocket is { } unix ? unix.Path + ":0" : null;
     private IListener? _tcp;
@@ -70,15 +75,15 @@ internal sealed class ClientPorts(
         }
     }
 
-    /// <summary>Accepts a new client, or refuses it if even the reserve of <see cref="ConnectionAdmission"/> is used up.</summary>
+    /// <summary>Accepts a new client, or refuses it if even the reserve of <see cref="ConnectionAdmission"/> is used up. Safe from any thread.</summary>
     public void Admit(ConnectedSocket socket)
     {
-        _socketsMax = Math.Max(_socketsMax, (long)inForce.MaxClients + inForce.ReservedConnections);
-        if (_connections.Count >= _socketsMax)
+        if (!HasRoom())
         {
             socket.Refuse("-ERR max number of clients reached\r\n"u8);
             return;
         }
+
         socket.ServesKeyspace = true;
         socket.SetKeepalive(inForce.TcpKeepaliveSeconds);
         if (IsRefusedByProtectedMode(socket))
@@ -86,26 +91,57 @@ internal sealed class ClientPorts(
             RefuseByProtectedMode(socket);
             return;
         }
+
         var connection = new ClientConnection(socket, context)
         {
             UnixAddress = socket.IsUnix ? _unixAddress : null,
             IsChannel = socket.IsChannel,
-            IsBeyondLimit = _connections.Count >= inForce.MaxClients,
+            Ports = this,
         };
-        _connections.Add(connection);
-        connection.Open();
+        connection.Open(isBeyondLimit: Add(connection) > inForce.MaxClients);
     }
 
-    /// <summary>Stops counting a client connection that has ended.</summary>
-    public void Forget(TcpConnection connection) => _connections.Remove(connection);
+    /// <summary>Stops counting a client connection that has ended. Safe from any thread.</summary>
+    public void Forget(TcpConnection connection)
+    {
+        lock (_gate)
+        {
+            _connections.Remove(connection);
+        }
+    }
 
     /// <summary>Closes the client ports and all client connections.</summary>
     public void Close()
     {
         CloseListeners();
-        foreach (var connection in _connections)
+        TcpConnection[] open;
+        lock (_gate)
+        {
+            open = [.. _connections];
+        }
+
+        foreach (var connection in open)
         {
             connection.Close();
+        }
+    }
+
+    private bool HasRoom()
+    {
+        lock (_gate)
+        {
+            _socketsMax = Math.Max(_socketsMax, (long)inForce.MaxClients + inForce.ReservedConnections);
+            return _connections.Count < _socketsMax;
+        }
+    }
+
+    /// <summary>Counts a connection, and returns how many there are now.</summary>
+    private int Add(TcpConnection connection)
+    {
+        lock (_gate)
+        {
+            _connections.Add(connection);
+            return _connections.Count;
         }
     }
 
@@ -128,7 +164,7 @@ internal sealed class ClientPorts(
             return;
         }
         var client = new RefusedClient(socket, context.Traffic, context.Gateway);
-        _connections.Add(client);
+        Add(client);
         client.Refuse(ProtectedMode.Refusal);
     }
 }
