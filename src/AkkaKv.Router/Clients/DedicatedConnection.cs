@@ -17,12 +17,19 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
     private const int LoadedScriptsMax = 1_000;
 
     private static readonly OwnedRequestArguments PositionRequest = RouterRequestBuilder.Routed("POSITION");
+    private static readonly OwnedRequestArguments UserRequest = RouterRequestBuilder.Routed("WHOAMI");
 
     private HashSet<CachedLuaScript>? _scripts;
     private (RoutedRequest Request, int Generation)? _lastAnswered;
     private bool _isHome;
     private bool _keepsOrder;
     private int _requiredCount;
+
+    /// <summary>The unanswered questions of <see cref="FollowLogin"/>.</summary>
+    private int _questionsBehindLogins;
+
+    /// <summary>Takes the answer to the first of those; null unless its login may have changed the user.</summary>
+    private Action<RespValue>? _takeUser;
 
     public ClientShardRoute ShardRoute => lane;
 
@@ -60,6 +67,13 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
     /// sent now they would run even if the master refuses the change.
     /// </summary>
     public bool HasPendingStateChange => _requiredCount > 0 && IsUsable;
+
+    /// <summary>
+    /// Whether a new client's login may follow the setup before that is answered. A login changes nothing but the session, and if any part of the setup is
+    /// refused, the connection is closed before the login's reply is read. The requests behind the login wait for that reply.
+    /// </summary>
+    public bool TakesFirstLogin => State == ConnectionState.Introducing && IsChannel && !Client.Routes.WasAdmitted && !lane.HasFailed
+        && Shard is { IsUp: true, TakesRequests: true };
 
     public override bool WantsInput => !IsPaused;
 
@@ -114,11 +128,29 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
         Ask(RouterRequestBuilder.Routed("HOME", isHome ? "YES" : "NO").View);
     }
 
-    /// <summary>Asks the master for the client's current user.</summary>
+    /// <summary>Called when a login has been written. Asks for the user right behind it, which saves <see cref="AskForUser"/> its round trip.</summary>
+    public void FollowLogin()
+    {
+        if (!IsTrusted)
+        {
+            return;
+        }
+
+        _questionsBehindLogins++;
+        Ask(UserRequest.View, reply =>
+        {
+            var takeUser = _takeUser;
+            _takeUser = null;
+            _questionsBehindLogins--;
+            takeUser?.Invoke(reply);
+        });
+    }
+
+    /// <summary>Finds out the client's current user from the master. Call it in the setup, or with the reply to a request that may have changed the user.</summary>
     public void AskForUser(Action then)
     {
         var logins = Client.State.LoginCount;
-        Require(RouterRequestBuilder.Routed("WHOAMI"), frames: 1, reply =>
+        var takeUser = ExpectSuccess(reply =>
         {
             // Ignore this master's answer about the client's user if the client has logged in again in the meantime, through another master.
             if (logins == Client.State.LoginCount)
@@ -128,6 +160,14 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
 
             then();
         });
+        if (_questionsBehindLogins > 0)
+        {
+            _takeUser = takeUser;
+        }
+        else
+        {
+            Ask(UserRequest.View, takeUser);
+        }
     }
 
     /// <summary>
@@ -138,7 +178,7 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
     {
         if (IsUsable && IsTrusted && !HasPendingStateChange)
         {
-            Require(RouterRequestBuilder.Routed("WHOAMI"));
+            Require(UserRequest);
         }
     }
 
@@ -290,6 +330,9 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
         var isPush = frame[0] switch
         {
             (byte)'+' => char.IsAsciiDigit((char)frame[1]),
+
+            // The answer to WHOAMI begins with a user's name, which may end in any word. No message of RESP2 is that short.
+            _ when frame.StartsWith("*2\r\n"u8) => false,
             _ when word.EndsWith("subscribe"u8) => IsIdle || NextAwaited is { Command.Action: not RouterAction.Subscription },
             _ => frame[0] == '>' || word.EndsWith("message"u8),
         };
@@ -327,10 +370,13 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
     /// Sends the master a connection setup request, and closes the connection if it fails. Otherwise the client's requests would run with the wrong permissions
     /// or in the wrong database.
     /// </summary>
-    private void Require(OwnedRequestArguments request, int frames = 1, Action<RespValue>? then = null)
+    private void Require(OwnedRequestArguments request, int frames = 1) => Ask(request.View, ExpectSuccess(then: null), frames);
+
+    /// <summary>Delays the client's requests until the returned action has got a reply that is no error.</summary>
+    private Action<RespValue> ExpectSuccess(Action<RespValue>? then)
     {
         _requiredCount++;
-        Ask(request.View, frames: frames, onReply: reply =>
+        return reply =>
         {
             _requiredCount--;
             Client.Schedule();
@@ -346,6 +392,6 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
             }
 
             Close();
-        });
+        };
     }
 }

@@ -179,7 +179,7 @@ internal sealed class ClientRequestForwarder
 
         if (!Routes.IsAdmitted)
         {
-            return Routes.InFlight == 0 && Timeouts.WaitOrGiveUp(request, Routes.Home);
+            return Routes.InFlight == 0 && (TrySendFirstLogin(request) || Timeouts.WaitOrGiveUp(request, Routes.Home));
         }
 
         // A pipeline that is cut after MULTI has not named the transaction's shard yet, and a wrong guess would stall it for a round trip.
@@ -257,6 +257,28 @@ internal sealed class ClientRequestForwarder
 
         _hasSentKeys |= isSent && request is { Slot: not RoutedRequest.NoSlot, Command: { MayWrite: true, Action: not RouterAction.Publish } };
         return isSent;
+    }
+
+    /// <summary>Sends a new client's login right behind the setup of its connection. Returns false for any other request, which must wait.</summary>
+    private bool TrySendFirstLogin(RoutedRequest request)
+    {
+        if (request.Command.Action != RouterAction.Login || Routes.Home?.Own is not { TakesFirstLogin: true } own)
+        {
+            return false;
+        }
+
+        if (!request.IsPlanned)
+        {
+            _planner.Plan(request);
+        }
+
+        if (request.State != RequestState.Unsent)
+        {
+            return true;
+        }
+
+        _barrier = request;
+        return _sender.TrySend(request, own.ShardRoute, own);
     }
 
     /// <summary>Whether a request can be repeated after a script in flight that turns out to need other shards: it only reads, or is refused with it.</summary>

@@ -156,6 +156,11 @@ internal sealed class RequestSender(RoutedClient client)
 
         ClientTransactionState.OnSent(request, own);
         lane.OnSent(own, request);
+        if (request is { Command.Action: RouterAction.Login, Transaction: null })
+        {
+            own.FollowLogin();
+        }
+
         return true;
     }
 

@@ -93,6 +93,8 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     /// <summary>Whether the connection could be closed without losing a reply.</summary>
     protected virtual bool IsUnused => IsIdle;
 
+    protected bool IsChannel => _carrier is not null;
+
     protected virtual bool OffersProof => !shard.RejectsProof;
 
     private MasterReplyReader Replies => field ??= new MasterReplyReader(this, _awaited);
@@ -209,7 +211,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
 
         (Socket, State) = (socket, ConnectionState.Greeting);
         var handshake = new MasterHandshake(this);
-        if (_carrier is not null)
+        if (IsChannel)
         {
             handshake.BeginOnChannel();
         }
@@ -269,10 +271,10 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         Close();
     }
 
-    /// <summary>Called after each reply to a request of the router's own.</summary>
+    /// <summary>Called after each reply to a request of the router's own. The setup ends where a client's first request begins.</summary>
     public void BecomeReadyIfAnswered()
     {
-        if (State != ConnectionState.Introducing || HasOwnRequests)
+        if (State != ConnectionState.Introducing || (HasOwnRequests && NextAwaited is null))
         {
             return;
         }
