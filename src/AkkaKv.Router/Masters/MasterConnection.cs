@@ -150,7 +150,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         }
     }
 
-    public void Watch()
+    public virtual void Watch()
     {
         if (Socket is { } socket && _carrier is null)
         {

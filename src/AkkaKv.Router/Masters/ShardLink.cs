@@ -13,8 +13,17 @@ internal sealed class ShardLink(RoutedShard shard, MasterAddress address) : Mast
     private readonly HashSet<MasterConnection> _connections = [];
     private bool _isDeclined;
 
+    /// <summary>The time since the socket was connected, until the link is ready. It counts runs of the cron, as the <see cref="ConnectionWatchdog"/> does.</summary>
+    private long _handshakeMs;
+
     /// <summary>Whether the master has no links at all, as Redis and earlier releases.</summary>
     public bool IsUnsupported { get; private set; }
+
+    /// <summary>
+    /// A link whose handshake hangs keeps all clients from a master that may well answer on other sockets. Nothing is lost by giving it up, as it has carried no
+    /// request.
+    /// </summary>
+    public override bool HasTimedOut => base.HasTimedOut || (!WasReady && _handshakeMs >= Loop.Limits.LinkTimeoutMs);
 
     public override long Id { get; } = shard.Loop.Host.NextClientId();
 
@@ -39,8 +48,22 @@ internal sealed class ShardLink(RoutedShard shard, MasterAddress address) : Mast
         }
     }
 
+    public override void Watch()
+    {
+        base.Watch();
+        if (State is ConnectionState.Greeting or ConnectionState.Introducing)
+        {
+            _handshakeMs += (long)RouterLoop.CronInterval.TotalMilliseconds;
+        }
+    }
+
     public override void Abandon()
     {
+        if (!WasReady && Shard.Control is { IsAnswering: true })
+        {
+            Loop.Host.Warn($"The master {Address.Host}:{Address.Port} has not answered on a new link for {_handshakeMs} ms. The router connects again");
+        }
+
         base.Abandon();
         Array.ForEach([.. _connections], connection => connection.Close());
     }
