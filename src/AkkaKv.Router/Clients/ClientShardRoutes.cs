@@ -68,6 +68,12 @@ internal sealed class ClientShardRoutes(RoutedClient client)
             client.Dismiss(RouterErrorKind.StateLost);
         }
 
+        // A login that has followed the setup to a master that is down must not wait for it. It is sent again, to another shard if one is up.
+        if (Home is { InFlight: > 0, Shard.IsUp: false, Own: { WasReady: false } unanswered } && Home.Current == unanswered)
+        {
+            unanswered.Close();
+        }
+
         if (Home?.Shard is not { HasSlots: true, IsUp: true })
         {
             MoveHome(Shards.PickLive(client.Id) ?? (Home?.Shard is { HasSlots: true } kept ? kept : Shards.All.FirstOrDefault(shard => shard.HasSlots)));

@@ -130,6 +130,64 @@ public sealed class ShardLinkTests(ITestOutputHelper output) : ScriptedTestBase(
         Assert.Equal("PONG", Ask(stranger, "PING"));
     }
 
+    [Fact]
+    public void A_connection_without_the_secret_cannot_pass_for_a_channel()
+    {
+        StartCounting();
+        var stranger = Connect(Master);
+        Assert.StartsWith("ERR", Ask(stranger, "CLIENT", "ROUTED", "OPEN", "7", "a", "b", "0"), StringComparison.Ordinal);
+        Assert.StartsWith("ERR", Ask(stranger, "CLIENT", "ROUTED", "USER", "default", "0", "PASSWORD"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_new_client_logs_in_and_reads_in_two_round_trips()
+    {
+        const long delayMs = 100;
+        StartCounting();
+        Assert.Equal("OK", Visit("ACL", "SETUSER", "ann", "on", ">secret", "+@all", "~*"));
+        var earlier = Connect(Router);
+        Assert.Equal(("OK", "0"), (Ask(earlier, "AUTH", "ann", "secret"), Ask(earlier, "EXISTS", "k")));
+        World.Fabric.OpenEnds.Where(IsToMaster).ToList().ForEach(end => end.ExtraDelayUs = delayMs * 1_000);
+        var (client, replies) = (Connect(Router), new List<string?>());
+
+        client.Call(["AUTH", "ann", "secret"], PatienceMs, reply => replies.Add(reply?.Text));
+        client.Call(["EXISTS", "k"], PatienceMs, reply => replies.Add(reply?.Text));
+        World.Run((2 * delayMs) + (delayMs / 2));
+
+        Assert.Equal(["OK", "0"], replies);
+    }
+
+    [Fact]
+    public void A_login_beyond_maxclients_gets_only_the_refusal()
+    {
+        StartCounting();
+        Assert.Equal("OK", Ask(Connect(Master), "CONFIG", "SET", "maxclients", "1"));
+        World.Fabric.OpenEnds.Where(IsToMaster).ToList().ForEach(end => end.ExtraDelayUs = 50_000);
+
+        Assert.Equal("ERR max number of clients reached", Visit("HELLO", "3"));
+    }
+
+    [Fact]
+    public void A_link_that_is_never_answered_is_replaced()
+    {
+        StartCounting();
+        var stalled = 0;
+        var link = World.Fabric.OpenEnds.Where(end => IsToMaster(end) && !end.IsClosed).MaxBy(end => end.Port)!;
+        World.Fabric.Opened += end =>
+        {
+            // The packets are acknowledged, as by a proxy that passes nothing on.
+            if (IsToMaster(end) && stalled++ == 0)
+            {
+                end.ExtraDelayUs = 600_000_000;
+            }
+        };
+        link.Reset();
+
+        AwaitReply("OK", Router, "SET", "k", "1");
+
+        AwaitLog(Router, "has not answered on a new link");
+    }
+
     private bool IsToMaster(SimulatedTcpEndpoint end) => end.Host == Router.Address && end.Peer.Port == SimulatedClusterTopology.DataPort;
 
     private void StartCounting()

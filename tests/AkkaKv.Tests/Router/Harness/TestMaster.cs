@@ -31,6 +31,9 @@ internal sealed class TestMaster : IDisposable
     /// <summary>The client requests that this test master has received. The router's own control commands are not included.</summary>
     public List<string> Requests { get; } = [];
 
+    /// <summary>The router's own commands that this test master has received, without CLIENT ROUTED.</summary>
+    public List<string> RouterRequests { get; } = [];
+
     /// <summary>While set, the master reads no requests.</summary>
     public bool IsFrozen { get; set; }
 
@@ -83,7 +86,11 @@ internal sealed class TestMaster : IDisposable
 
     public void OnRequest(string request)
     {
-        if (!request.StartsWith("CLIENT ROUTED", StringComparison.Ordinal))
+        if (request.StartsWith("CLIENT ROUTED ", StringComparison.Ordinal))
+        {
+            RouterRequests.Add(request["CLIENT ROUTED ".Length..]);
+        }
+        else
         {
             Requests.Add(request);
         }
