@@ -107,8 +107,9 @@ internal sealed class ClientState
     public IEnumerable<OwnedRequestArguments> Settings => _settings.Values.Concat(_tracking).Concat(_fieldsets?.Values.AsEnumerable() ?? []);
 
     /// <summary>The requests that replay the subscriptions.</summary>
-    public IEnumerable<OwnedRequestArguments> Subscriptions =>
-        _subscriptions.Zip(SubscribeCommands).Where(kind => kind.First.Count > 0).Select(kind => RouterRequestBuilder.Of([kind.Second, .. kind.First]));
+    public IEnumerable<OwnedRequestArguments> Subscriptions => IsSubscribed
+        ? _subscriptions.Zip(SubscribeCommands).Where(kind => kind.First.Count > 0).Select(kind => RouterRequestBuilder.Of([kind.Second, .. kind.First]))
+        : [];
 
     public void SetUser(string? user, bool hasPassword, long nowMs) =>
         (IsUserKnown, User, HasPassword, LoggedInAtMs, _identity) = (true, user, hasPassword, nowMs, null);

@@ -18,6 +18,8 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
 
     private static readonly OwnedRequestArguments PositionRequest = RouterRequestBuilder.Routed("POSITION");
     private static readonly OwnedRequestArguments UserRequest = RouterRequestBuilder.Routed("WHOAMI");
+    private static readonly OwnedRequestArguments HomeRequest = RouterRequestBuilder.Routed("HOME", "YES");
+    private static readonly OwnedRequestArguments NotHomeRequest = RouterRequestBuilder.Routed("HOME", "NO");
 
     private HashSet<CachedLuaScript>? _scripts;
     private (RoutedRequest Request, int Generation)? _lastAnswered;
@@ -125,7 +127,7 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
         }
 
         _isHome = isHome;
-        Ask(RouterRequestBuilder.Routed("HOME", isHome ? "YES" : "NO").View);
+        Ask((isHome ? HomeRequest : NotHomeRequest).View);
     }
 
     /// <summary>Called when a login has been written. Asks for the user right behind it, which saves <see cref="AskForUser"/> its round trip.</summary>
