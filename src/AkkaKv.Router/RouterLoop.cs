@@ -36,9 +36,9 @@ namespace AkkaKv.Router;
 /// ends those whose packets are not acknowledged. <c>ClientLimits</c> bounds memory: a client with more than 16 to 256 outstanding requests, or after a reply
 /// of more than 32 KB, leaves the shared connections.</para>
 /// <para>Each connection begins with a <c>MasterHandshake</c>, after which a replica refuses the client's requests. A router that has proved the cluster's
-/// secret, on the connection or on its link, may also use <c>TrustedRouterCommands</c>: it logs a client in by name, replays state
-/// regardless of the user's permissions, and fetches the master's settings that the router must apply too. The master remembers which clients it has
-/// disconnected on purpose (<c>RouterReconnectHistory</c>), so the router can distinguish <c>CLIENT KILL</c> from a broken connection.</para>
+/// secret, on the connection or on its link, may also use <c>TrustedRouterCommands</c>: it logs a client in by name, replays state regardless of the user's
+/// permissions, and fetches the master's settings that the router must apply too. The master remembers which clients it has disconnected on purpose
+/// (<c>RouterReconnectHistory</c>), so the router can distinguish <c>CLIENT KILL</c> from a broken connection.</para>
 /// </remarks>
 public sealed class RouterLoop
 {

@@ -148,7 +148,7 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
         });
     }
 
-    /// <summary>Finds out the client's current user from the master. Call it in the setup, or with the reply to a request that may have changed the user.</summary>
+    /// <summary>Asks the master for the client's user. Call it in the setup, or with the reply to a request that may have changed the user.</summary>
     public void AskForUser(Action then)
     {
         var logins = Client.State.LoginCount;

@@ -13,15 +13,15 @@ internal sealed class ShardLink(RoutedShard shard, MasterAddress address) : Mast
     private readonly HashSet<MasterConnection> _connections = [];
     private bool _isDeclined;
 
-    /// <summary>The time since the socket was connected, until the link is ready. It counts runs of the cron, as the <see cref="ConnectionWatchdog"/> does.</summary>
+    /// <summary>How long the handshake has taken so far. As in <see cref="ConnectionWatchdog"/>, time is counted in runs of the cron.</summary>
     private long _handshakeMs;
 
     /// <summary>Whether the master has no links at all, as Redis and earlier releases.</summary>
     public bool IsUnsupported { get; private set; }
 
     /// <summary>
-    /// A link whose handshake hangs keeps all clients from a master that may well answer on other sockets. Nothing is lost by giving it up, as it has carried no
-    /// request.
+    /// A link whose handshake hangs keeps all clients from a master that may well answer on other sockets. Nothing is lost by giving it up, as it has carried
+    /// no request.
     /// </summary>
     public override bool HasTimedOut => base.HasTimedOut || (!WasReady && _handshakeMs >= Loop.Limits.LinkTimeoutMs);
 
