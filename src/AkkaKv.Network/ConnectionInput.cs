@@ -18,7 +18,11 @@ internal struct ConnectionInput()
     /// <summary>A connection that once needed a larger receive buffer starts with a larger one next time, up to this many bytes.</summary>
     private const int InitialSizeMax = 256 * 1024;
 
+    /// <summary>Input that is known to be shorter than this is received into the connection's own small array.</summary>
+    private const int SmallSize = 512;
+
     private int _initialSize = ReceiveBuffers.Size;
+    private byte[]? _small;
 
     /// <summary>The buffer; the unread input is in [<see cref="Start"/>, <see cref="End"/>).</summary>
     public byte[] Bytes { get; private set; } = [];
@@ -55,11 +59,21 @@ internal struct ConnectionInput()
     }
 
     /// <summary>Makes room for at least one more byte. Returns false if memory runs out, which must close only the connection that sent too much.</summary>
-    public bool TryMakeRoom()
+    /// <param name="waitingBytes">How many bytes are ready to be received; null if that is not known.</param>
+    public bool TryMakeRoom(int? waitingBytes)
     {
         try
         {
-            MakeRoom();
+            // One read of a link can bring requests for thousands of channels. Each would hold a pooled buffer until its turn, far more than the pool has.
+            if (Bytes.Length < ReceiveBuffers.Size && Unread + waitingBytes < SmallSize)
+            {
+                MoveTo(_small ??= new byte[SmallSize]);
+            }
+            else
+            {
+                MakeRoom();
+            }
+
             return End < Bytes.Length;
         }
         catch (OutOfMemoryException)

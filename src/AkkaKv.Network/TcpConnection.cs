@@ -454,7 +454,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         }
     }
 
-    private int ReceiveBuffered() => _input.TryMakeRoom() ? _io.Receive(Buffer.AsMemory(InputEnd)) : SocketIo.Failed;
+    private int ReceiveBuffered() => _input.TryMakeRoom(_io.WaitingBytes) ? _io.Receive(Buffer.AsMemory(InputEnd)) : SocketIo.Failed;
 
     private int ReceiveDirect()
     {

@@ -42,6 +42,8 @@ internal sealed class ChannelIo(ChannelMultiplexer multiplexer, uint number, Cha
 
     public override bool WaitsWithoutBuffer => true;
 
+    public override int? WaitingBytes => _input.Length;
+
     public override bool HasPeerEnded => _state == ChannelState.ClosedByPeer;
 
     public override IReadOnlyList<string> CertifiedNames => multiplexer.Carrier.CertifiedNames;

@@ -42,6 +42,9 @@ internal abstract class SocketIo
     /// <summary>Whether a connection can wait for input without holding a receive buffer.</summary>
     public abstract bool WaitsWithoutBuffer { get; }
 
+    /// <summary>How many bytes are ready to be received; null if only a system call could tell. More may arrive at any time.</summary>
+    public virtual int? WaitingBytes => null;
+
     /// <summary>
     /// Whether the peer has closed its sending side; data that it sent earlier may still be unread. The value is up to date only while the connection is
     /// receiving, or after <see cref="WatchPeer"/>.

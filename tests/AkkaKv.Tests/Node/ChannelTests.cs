@@ -45,6 +45,21 @@ public sealed class ChannelTests : IDisposable
         Assert.All(directions, direction => Assert.True(direction.Sent.SequenceEqual(direction.To.Received)));
     }
 
+    [Theory]
+    [InlineData(1, 512)]
+    [InlineData(511, 512)]
+    [InlineData(512, 16 * 1024)]
+    public void A_short_request_that_waits_for_its_turn_holds_no_pooled_buffer(int requestBytes, int bufferBytes)
+    {
+        var (near, far) = Open();
+        far.IsSlow = true;
+
+        near.Write(new byte[requestBytes]);
+        Exchange();
+
+        Assert.Equal((requestBytes, bufferBytes), (far.Received.Count, far.ReceiveBufferBytes));
+    }
+
     [Fact]
     public void A_channel_that_is_not_read_holds_one_window_and_delays_no_other()
     {

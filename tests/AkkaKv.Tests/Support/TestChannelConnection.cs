@@ -13,6 +13,8 @@ internal sealed class TestChannelConnection(ConnectedSocket socket) : ChannelCar
 
     public List<byte> Received { get; } = [];
 
+    public int ReceiveBufferBytes => Buffer.Length;
+
     /// <summary>Whether the channel stops reading after its next input, until <see cref="Resume"/>.</summary>
     public bool IsSlow { get; set; }
 
