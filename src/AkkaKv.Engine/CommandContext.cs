@@ -150,6 +150,8 @@ public sealed class CommandContext
     /// <summary>The bytes that count towards maxmemory now.</summary>
     internal long CountedBytes => _memory.CountedBytes;
 
+    internal AddedReplies AddedReplies => _memory.AddedReplies;
+
     internal AccessClockConverter KeyUse => _clocks.KeyUseAt(NowMs);
 
     internal ServerStatistics Statistics { get; }

@@ -1,3 +1,5 @@
+using AkkaKv.Engine.Sessions;
+
 namespace AkkaKv.Commands.Handlers;
 
 /// <summary>
@@ -6,10 +8,10 @@ namespace AkkaKv.Commands.Handlers;
 /// <remarks>The first copy of a value is free, so that everything that is stored can be read. Short replies and short items are not examined.</remarks>
 internal struct RepeatedReplyBudget(CommandContext context)
 {
-    private const long FreeReplyBytes = 1024 * 1024;
     private const long FreeItemBytes = 256;
 
     private readonly long _replyStart = context.Reply.Output.Length;
+    private readonly long _earlierBytes = context.Session.AddedReplyBytes;
     private long _itemStart = context.Reply.Output.Length;
     private HashSet<byte[]>? _names;
     private long _bytesLeft;
@@ -19,24 +21,31 @@ internal struct RepeatedReplyBudget(CommandContext context)
     {
         long itemBytes = context.Reply.Output.Length - _itemStart;
         _itemStart += itemBytes;
-        if (itemBytes <= FreeItemBytes || _itemStart - _replyStart <= FreeReplyBytes)
+        if (itemBytes <= FreeItemBytes || _itemStart - _replyStart <= AddedReplies.OrdinaryBytes(context.IsInTransaction))
         {
             return true;
         }
 
         if (_names is null)
         {
-            context.Queries.UpdateLimits();
-            _bytesLeft = context.Queries.Memory.FreeBytes;
+            context.Queries.UpdateLimits(context);
+            _bytesLeft = context.Queries.Memory.FreeBytes - _earlierBytes;
             _names = new HashSet<byte[]>(ByteKeyComparer.Instance);
         }
 
-        _bytesLeft -= _names.Add(name.ToArray()) ? 0 : itemBytes;
-        if (_bytesLeft >= 0)
+        if (_names.Add(name.ToArray()))
         {
             return true;
         }
 
+        _bytesLeft -= itemBytes;
+        if (_bytesLeft >= 0)
+        {
+            context.AddedReplies.Add(context.Session, itemBytes);
+            return true;
+        }
+
+        context.Session.AddedReplyBytes = _earlierBytes;
         context.Reply.Output.Truncate(_replyStart);
         context.Reply.Error("OOM the repeated values need more memory than queries may use; name each only once"u8);
         return false;

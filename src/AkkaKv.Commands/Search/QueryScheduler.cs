@@ -38,7 +38,7 @@ internal sealed class QueryScheduler(CommandEngine engine)
     public long HeldBytes => Memory.Bytes + _replies.Bytes;
 
     /// <summary>Adapts the memory limits to maxmemory, and to what the data leave of the machine's memory.</summary>
-    public void UpdateLimits()
+    public void UpdateLimits(CommandContext context)
     {
         long maxMemory = engine.Settings.MaxMemory;
         long share = maxMemory == 0 ? MemoryBytesMax : Math.Clamp(maxMemory / 4, MemoryBytesMin, MemoryBytesMax);
@@ -46,6 +46,7 @@ internal sealed class QueryScheduler(CommandEngine engine)
         engine.Indexes.Cursors.BytesLimit = share;
         Memory.BytesMax = Math.Min(share, available / 2);
         _replies.BytesMax = Math.Min(2 * share, available - Memory.BytesMax);
+        context.AddedReplies.ExemptBytesMax = _replies.BytesMax;
     }
 
     /// <summary>
@@ -59,11 +60,12 @@ internal sealed class QueryScheduler(CommandEngine engine)
     public void Run(CommandContext context, SearchIndexCatalogEntry? entry, long? timeoutMs, QuerySteps steps)
     {
         engine.Indexes.Updates.CatchUp(context.NowMs);
-        UpdateLimits();
+        UpdateLimits(context);
         long now = engine.Server.TimestampNanoseconds;
         long limitMs = timeoutMs ?? engine.Settings.Get(Setting.SearchTimeoutMs);
-        var query = new RunningQuery(entry, steps, context.Reply, _replies)
+        var query = new RunningQuery(entry, steps, context.Session, _replies, context.AddedReplies)
         {
+            OrdinaryBytes = AddedReplies.OrdinaryBytes(context.IsInTransaction),
             DeadlineNanoseconds = limitMs is <= 0 or > int.MaxValue ? long.MaxValue : now + (limitMs * NanosecondsPerMs),
         };
         bool isFull = context.MayWait && _running.Count >= RunningMax;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using AkkaKv.Definitions;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 using AkkaKv.Search;
 using AkkaKv.Search.Execution;
@@ -17,13 +18,19 @@ internal delegate IEnumerable<WorkYieldPoint> QuerySteps(ReplyWriter reply, long
 /// <summary>A query in progress: it waits for its index, runs its steps, and buffers its reply until that is complete.</summary>
 /// <param name="entry">The index that the query reads; null if it reads no index.</param>
 /// <param name="steps">Creates the query's steps.</param>
-/// <param name="client">The writer for the reply to the query's client.</param>
+/// <param name="session">The query's client.</param>
 /// <param name="replies">The memory for the unfinished replies of all queries.</param>
-internal sealed class RunningQuery(SearchIndexCatalogEntry? entry, QuerySteps steps, ReplyWriter client, SharedQueryMemoryBudget replies)
+/// <param name="added">Counts the finished reply until it is sent.</param>
+internal sealed class RunningQuery(SearchIndexCatalogEntry? entry, QuerySteps steps, ClientSession session, SharedQueryMemoryBudget replies, AddedReplies added)
 {
     private const string TimeoutError = "Timeout limit was reached";
 
-    private readonly ReplyWriter _reply = new(new OutputBuffer()) { RespVersion = client.RespVersion, ShortestDoubles = client.ShortestDoubles };
+    private readonly ReplyWriter _reply = new(new OutputBuffer())
+    {
+        RespVersion = session.Reply.RespVersion,
+        ShortestDoubles = session.Reply.ShortestDoubles,
+    };
+
     private readonly SharedQueryMemoryBudget.QueryMemoryReservation _replyMemory = new(replies);
     private IEnumerator<WorkYieldPoint>? _steps;
 
@@ -32,20 +39,27 @@ internal sealed class RunningQuery(SearchIndexCatalogEntry? entry, QuerySteps st
     /// <summary>When the query times out, in nanoseconds of the monotonic clock.</summary>
     public required long DeadlineNanoseconds { get; set; }
 
+    /// <summary>A reply up to this size is never refused for the session's earlier replies.</summary>
+    public required long OrdinaryBytes { get; init; }
+
     /// <summary>Runs one step of the query. Returns true once the client has its reply, which may be an error.</summary>
     public bool Advance(long nowMs)
     {
         try
         {
-            if (TakeStep(nowMs))
+            bool hasMore = TakeStep(nowMs);
+            RequireRoomBesideEarlierReplies();
+            if (hasMore)
             {
                 _replyMemory.Resize(_reply.Output.Length);
                 return false;
             }
 
-            if (!client.Muted)
+            if (!session.Reply.Muted)
             {
-                _reply.Output.MoveTo(client.Output);
+                long bytes = _reply.Output.Length;
+                _reply.Output.MoveTo(session.Output);
+                added.Add(session, bytes > AddedReplies.SmallBytes ? bytes : 0);
             }
 
             Reset();
@@ -80,6 +94,21 @@ internal sealed class RunningQuery(SearchIndexCatalogEntry? entry, QuerySteps st
         _replyMemory.Clear();
     }
 
+    /// <summary>A query without an index is exempt: a cursor would lose the rows of a refused reply.</summary>
+    private void RequireRoomBesideEarlierReplies()
+    {
+        if (entry is null || _reply.Output.Length <= OrdinaryBytes)
+        {
+            return;
+        }
+
+        AddedReplies.ForgetSent(session);
+        if (session.AddedReplyBytes > AddedReplies.SmallBytes && session.AddedReplyBytes + _reply.Output.Length > replies.BytesMax)
+        {
+            throw new SearchException($"OOM The unsent replies of queries need more than {replies.BytesMax} bytes together: send fewer queries at once");
+        }
+    }
+
     private bool TakeStep(long nowMs)
     {
         if (entry is { IsDropped: true })
@@ -102,6 +131,6 @@ internal sealed class RunningQuery(SearchIndexCatalogEntry? entry, QuerySteps st
     private void Fail(string error)
     {
         Reset();
-        client.Error(error);
+        session.Reply.Error(error);
     }
 }

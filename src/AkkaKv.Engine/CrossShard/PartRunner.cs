@@ -25,6 +25,7 @@ internal sealed class PartRunner(
     public List<ByteString> RunCommitted(IEnumerable<PartCommand> commands, long nowMs)
     {
         running.IsCommitting = true;
+        Session.AddedReplyBytes = 0;
         try
         {
             return [.. commands.Select(command => Run(command, nowMs))];

@@ -101,11 +101,11 @@ internal sealed class MaxMemoryEnforcer(
         _exceededSince = server.TimestampNanoseconds;
     }
 
-    /// <summary>The bytes by which memory exceeds maxmemory. Large removed values that are still being freed do not count.</summary>
+    /// <summary>The bytes by which memory exceeds maxmemory. Large removed values that are still being freed do not count, nor do added replies.</summary>
     private long Excess(long replyBytes)
     {
         long excess = settings.MaxMemory == 0 ? 0 : CountedBytes + replyBytes - settings.MaxMemory;
-        return excess > 0 ? excess - store.ReclaimBytes - replication.ToleratedMemoryExcess : excess;
+        return excess > 0 ? excess - store.ReclaimBytes - replication.ToleratedMemoryExcess - memory.AddedReplies.CountExemptBytes() : excess;
     }
 
     /// <summary>Whether keys may be evicted now: not on a replica that leaves eviction to its master, while loading, or during a pause.</summary>

@@ -199,6 +199,12 @@ internal sealed class CommandRunner(
             context.Row = row;
         }
 
+        // The replies of a committed round leave the output one by one, but are all held until the round ends.
+        if (session.AddedReplyBytes > replied && !running.IsCommitting)
+        {
+            AddedReplies.ForgetSent(session);
+        }
+
         session.HasTouchedData |= row.MayRevealData;
         session.HasRunDataCommand |= row.IsDataCommand;
         session.Effects |= RetrySafeCommands.EffectsOf(row, request, context.IsInTransaction);

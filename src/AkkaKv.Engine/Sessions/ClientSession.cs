@@ -294,6 +294,9 @@ public sealed class ClientSession
     /// </summary>
     internal long CountedStateBytes { get; set; }
 
+    /// <summary>The part of the unsent replies that <see cref="AddedReplies"/> counts.</summary>
+    internal long AddedReplyBytes { get; set; }
+
     /// <summary>The census that counts this session; null unless it is an open connection.</summary>
     internal SessionCensus? Census { get; set; }
 

@@ -25,6 +25,9 @@ internal sealed class MaxMemoryAccounting(
     /// <summary>Memory that belongs to no connection: tracked keys, scripts and libraries, search cursors, the fixed part of indexes, and results.</summary>
     public long SharedOverhead => trackingTable.Bytes + ScriptBytes + FunctionBytes + modules.Bytes + stored.Bytes + RoundRecordBytes;
 
+    /// <summary>The part of <see cref="ClientBytes"/> that queries have made up.</summary>
+    public AddedReplies AddedReplies { get; } = new();
+
     /// <summary>The memory of the cached scripts. Their owner keeps it up to date.</summary>
     public long ScriptBytes { get; set; }
 

@@ -33,6 +33,7 @@ internal static class LabelQueryCommands
         try
         {
             Run(context, new LabelQuery(kind, module.Reader, module.Budget));
+            module.Budget.End(context);
         }
         catch (SearchException e)
         {

@@ -1,3 +1,4 @@
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Modules.TimeSeries;
 using AkkaKv.Search;
 
@@ -20,16 +21,22 @@ internal sealed class SeriesQueryBudget
     private const int InterpolatedValueWeight = 10;
 
     private long _bytesLeft;
-    private long _addedBytesLeft;
+    private long _addedBytesMax;
+    private long _addedBytes;
+    private long _replyStart;
     private long _emptyValues;
 
     public void Begin(CommandContext context)
     {
-        context.Queries.UpdateLimits();
+        context.Queries.UpdateLimits(context);
         _bytesLeft = context.Settings.MemoryBudget.QueryBytesMax - context.Queries.HeldBytes;
-        _addedBytesLeft = context.Queries.Memory.FreeBytes;
-        _emptyValues = 0;
+        long freeBytes = context.Queries.Memory.FreeBytes;
+        _addedBytesMax = Math.Max(freeBytes - context.Session.AddedReplyBytes, Math.Min(freeBytes, AddedReplies.OrdinaryBytes(context.IsInTransaction)));
+        (_addedBytes, _emptyValues, _replyStart) = (0, 0, context.Reply.Output.Length);
     }
+
+    /// <summary>Counts what the command has added to its finished reply against the session's next commands.</summary>
+    public void End(CommandContext context) => context.AddedReplies.Add(context.Session, Math.Min(_addedBytes, context.Reply.Output.Length - _replyStart));
 
     public void Charge(long bytes)
     {
@@ -70,8 +77,8 @@ internal sealed class SeriesQueryBudget
 
     private void ChargeAdded(long bytes, string error)
     {
-        _addedBytesLeft -= bytes;
-        if (_addedBytesLeft < 0)
+        _addedBytes += bytes;
+        if (_addedBytes > _addedBytesMax)
         {
             throw new SearchException(error);
         }

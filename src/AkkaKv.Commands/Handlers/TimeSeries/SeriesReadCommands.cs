@@ -90,6 +90,7 @@ internal static class SeriesReadCommands
                 module.Budget.Begin(context);
                 Open(context, module.Reader, new SeriesView(entry), module.Budget);
                 WriteRows(context.Reply, module.Reader, module.Rows, module.Budget);
+                module.Budget.End(context);
             }
             catch (SearchException e)
             {
