@@ -19,13 +19,14 @@ internal sealed class ArrayGrepCommand
     // Enough for the most and longest expressions, unless counted repetitions multiply them.
     private const int TotalStatesMax = 2 * PredicatesMax * ExpressionLengthMax;
 
-    // The work may grow with the bytes that are searched, but not with their product with the size of the patterns.
+    // The work may grow with the bytes that are searched, but not with their product with the number or the size of the patterns.
     private const long StepsBase = 1 << 25;
-    private const int StepsPerByte = 8;
+    private const int StepsPerByte = 12;
+    private const int StepsPerValue = 108;
 
-    // What one pass of a predicate over a value may take for itself. An expression needs no more once its transitions are cached.
-    private const int OwnStepsPerByte = 4;
-    private const int OwnExpressionStepsPerByte = 1;
+    // What it takes to begin a search or an expression, however short the value is.
+    private const int SearchStartSteps = 2;
+    private const int ExpressionStartSteps = 4;
 
     private static readonly string[] KindNames = ["EXACT", "MATCH", "GLOB", "RE"];
 
@@ -135,7 +136,8 @@ internal sealed class ArrayGrepCommand
             kind++;
         }
 
-        _predicates.Add(new Predicate((PredicateKind)kind, patternAt, States: null));
+        GlobShape glob = (PredicateKind)kind == PredicateKind.Glob ? GlobShape.Of(context.Args[patternAt]) : default;
+        _predicates.Add(new Predicate((PredicateKind)kind, patternAt, glob, States: null));
         return context.Require(kind < KindNames.Length, CommonErrorReplies.Syntax)
             && context.Require(_predicates.Count <= PredicatesMax, "ERR too many predicates, maximum is 250"u8)
             && context.Require(
@@ -171,22 +173,17 @@ internal sealed class ArrayGrepCommand
 
     private bool Passes(in RequestArguments args, ReadOnlySpan<byte> value)
     {
-        _budget.Allow((value.Length + 1L) * StepsPerByte);
+        _budget.Allow(StepsPerValue + ((long)value.Length * StepsPerByte));
         foreach (Predicate predicate in _predicates)
         {
-            long sharedSteps = _budget.StepsLeft;
-            _budget.Allow((value.Length + 1L) * (predicate.Kind == PredicateKind.Expression ? OwnExpressionStepsPerByte : OwnStepsPerByte));
             ReadOnlySpan<byte> pattern = args[predicate.PatternAt];
             bool passes = predicate.Kind switch
             {
-                PredicateKind.Exact => SubstringSearch.AreEqual(value, pattern, _ignoresCase),
-                PredicateKind.Substring => SubstringSearch.Contains(value, pattern, _ignoresCase, _budget),
-                PredicateKind.Glob => MatchesGlob(pattern, value),
-                _ => _matcher.IsMatch(predicate.PatternAt, predicate.States!, value),
+                PredicateKind.Exact => SubstringSearch.AreEqual(value, pattern, _ignoresCase, _budget),
+                PredicateKind.Substring => _budget.TrySpend(SearchStartSteps) && SubstringSearch.Contains(value, pattern, _ignoresCase, _budget),
+                PredicateKind.Glob => _budget.TrySpend(SearchStartSteps) && predicate.Glob.IsMatch(pattern, value, _ignoresCase, _budget),
+                _ => _budget.TrySpend(ExpressionStartSteps) && _matcher.IsMatch(predicate.PatternAt, predicate.States!, value),
             };
-
-            // Unused steps expire, or many cheap predicates would pay for an expensive one.
-            _budget.Allow(Math.Min(sharedSteps - _budget.StepsLeft, 0));
             if (passes != _needsAll || _budget.HasFailed)
             {
                 return passes;
@@ -196,11 +193,5 @@ internal sealed class ArrayGrepCommand
         return _needsAll;
     }
 
-    private bool MatchesGlob(ReadOnlySpan<byte> pattern, ReadOnlySpan<byte> value)
-    {
-        bool matches = GlobPattern.IsMatch(pattern, value, _ignoresCase, _budget.StepsLeft, out long steps);
-        return _budget.TrySpend(steps) && matches;
-    }
-
-    private readonly record struct Predicate(PredicateKind Kind, int PatternAt, RegexAutomatonState[]? States);
+    private readonly record struct Predicate(PredicateKind Kind, int PatternAt, GlobShape Glob, RegexAutomatonState[]? States);
 }
