@@ -189,6 +189,21 @@ public sealed class SmallRequestCostTests : IDisposable
         AssertRefused("TS.RANGE s - + AGGREGATION twa 1 EMPTY", "ERR TSDB: EMPTY would add more", Megabyte);
     }
 
+    [Theory]
+    [InlineData("0", 600_000, "ERR TSDB: EMPTY would add more than 500000 values;")]
+    [InlineData("64mb", 100_000, "OOM TSDB: EMPTY")]
+    public void Empty_buckets_count_as_tables_in_a_script(string maxMemory, int buckets, string error)
+    {
+        const string Script = "return(#redis.call('TS.RANGE',KEYS[1],0,ARGV[1],'AGGREGATION','avg',1,'EMPTY'))";
+        _node.Line($"CONFIG SET maxmemory {maxMemory}");
+        _node.Line("TS.ADD s 0 1");
+        _node.Line("TS.ADD s 9999 1");
+        _node.Line($"TS.ADD s {buckets} 2");
+
+        AssertRefused($"EVAL {Script} 1 s +", error, 4 * Megabyte);
+        Assert.Equal("(integer) 10000", _node.Line($"EVAL {Script} 1 s 9999"));
+    }
+
     [Fact]
     public void ARGREP_finds_the_same_parts_as_a_plain_search()
     {

@@ -97,6 +97,11 @@ internal static class LabelQueryCommands
 
     private static void WritePart(CommandContext context, LabelQuery query, SearchedSlots slots)
     {
+        if (query.GroupLabel is not null)
+        {
+            query.Budget.BeginGroupedPart();
+        }
+
         if (FindMatches(context, query, slots, Math.Min(PartBytesMax, context.Settings.ProtoMaxBulkLength)) is not { } matches)
         {
             return;

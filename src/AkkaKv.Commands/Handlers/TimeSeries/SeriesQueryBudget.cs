@@ -20,6 +20,17 @@ internal sealed class SeriesQueryBudget
     /// <summary>What an empty bucket's time-weighted average counts as. Each is computed and formatted, whereas other values only repeat.</summary>
     private const int InterpolatedValueWeight = 10;
 
+    /// <summary>About what a time or a value takes in Lua, where each row and each value is a table.</summary>
+    private const int ScriptItemBytes = 128;
+
+    /// <summary>What an empty bucket's value counts as in a script, which takes that much longer to build its tables.</summary>
+    private const int ScriptValueWeight = 20;
+
+    /// <summary>What it counts as in a shard's part of a GROUPBY. A part has every row, and is copied several times before the groups make it small.</summary>
+    private const int GroupedPartValueWeight = 4;
+
+    private int _itemBytes;
+    private int _valueWeight;
     private long _bytesLeft;
     private long _addedBytesMax;
     private long _addedBytes;
@@ -33,7 +44,11 @@ internal sealed class SeriesQueryBudget
         long freeBytes = context.Queries.Memory.FreeBytes;
         _addedBytesMax = Math.Max(freeBytes - context.Session.AddedReplyBytes, Math.Min(freeBytes, AddedReplies.OrdinaryBytes(context.IsInTransaction)));
         (_addedBytes, _emptyValues, _replyStart) = (0, 0, context.Reply.Output.Length);
+        (_itemBytes, _valueWeight) = context.IsInScript ? (ScriptItemBytes, ScriptValueWeight) : (ItemBytes, 1);
     }
+
+    /// <summary>Says that the command's rows are sent to another shard to be grouped.</summary>
+    public void BeginGroupedPart() => _valueWeight = GroupedPartValueWeight;
 
     /// <summary>Counts what the command has added to its finished reply against the session's next commands.</summary>
     public void End(CommandContext context) => context.AddedReplies.Add(context.Session, Math.Min(_addedBytes, context.Reply.Output.Length - _replyStart));
@@ -56,24 +71,24 @@ internal sealed class SeriesQueryBudget
         int rowWeight = 0;
         foreach (Aggregator aggregator in reader.Query.Aggregators)
         {
-            rowWeight += aggregator == Aggregator.TimeWeightedAverage ? InterpolatedValueWeight : 1;
+            rowWeight += Math.Max(aggregator == Aggregator.TimeWeightedAverage ? InterpolatedValueWeight : 1, _valueWeight);
         }
 
         _emptyValues += Math.Min(reader.EmptyRowsMin, EmptyValuesMax + 1) * rowWeight;
         if (_emptyValues > EmptyValuesMax)
         {
+            string interpolated = _valueWeight < InterpolatedValueWeight ? $", or {EmptyValuesMax / InterpolatedValueWeight} with twa" : "";
             throw new SearchException(
-                $"ERR TSDB: EMPTY would add more than {EmptyValuesMax} values, or {EmptyValuesMax / InterpolatedValueWeight} with twa; "
-                + "use longer buckets, a shorter range or COUNT");
+                $"ERR TSDB: EMPTY would add more than {EmptyValuesMax / _valueWeight} values{interpolated}; use longer buckets, a shorter range or COUNT");
         }
 
         ChargeAdded(
-            reader.EmptyRowsMin * (1 + reader.Query.Width) * ItemBytes,
+            reader.EmptyRowsMin * (1 + reader.Query.Width) * _itemBytes,
             "OOM TSDB: EMPTY would need more memory than queries may use; use longer buckets, a shorter range or COUNT");
     }
 
     public void ChargeSelectedLabel(long length) =>
-        ChargeAdded(length + ItemBytes, "OOM TSDB: SELECTED_LABELS would need more memory than queries may use; select fewer labels or series");
+        ChargeAdded(length + _itemBytes, "OOM TSDB: SELECTED_LABELS would need more memory than queries may use; select fewer labels or series");
 
     private void ChargeAdded(long bytes, string error)
     {

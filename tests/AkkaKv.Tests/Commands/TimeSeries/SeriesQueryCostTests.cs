@@ -2,6 +2,7 @@ using AkkaKv.Commands.Handlers.TimeSeries;
 using AkkaKv.Modules.TimeSeries;
 using AkkaKv.Protocol;
 using AkkaKv.Tests.Commands.Harness;
+using AkkaKv.Tests.Router.Harness;
 
 namespace AkkaKv.Tests.Commands.TimeSeries;
 
@@ -83,6 +84,17 @@ public sealed class SeriesQueryCostTests : IDisposable
         Assert.True(SeriesMatch.TryReadAll(part.WrittenSpan, width: 1, read));
         Assert.Equal([30, 20, 10, 0], read[0].Rows.Times);
         Assert.Equal([1, 1, 1, 2], read[0].Rows.Values);
+    }
+
+    [Fact]
+    public void A_shard_sends_fewer_empty_buckets_to_be_grouped()
+    {
+        using var world = new RouterSimulation(shards: 3);
+        var client = world.Connect();
+        client.Ask("TS.ADD s 0 1 LABELS a b|TS.ADD s 3000000 1");
+
+        Assert.Equal("-ERR", client.Ask("TS.MRANGE - + AGGREGATION last 1 EMPTY FILTER a=b GROUPBY a REDUCE max"));
+        Assert.Contains("2000000", client.Ask("TS.MRANGE - + AGGREGATION last 1000000 EMPTY FILTER a=b GROUPBY a REDUCE max"), StringComparison.Ordinal);
     }
 
     [Fact]
