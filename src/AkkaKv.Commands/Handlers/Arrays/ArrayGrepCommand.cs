@@ -24,6 +24,10 @@ internal sealed class ArrayGrepCommand
     private const int StepsPerByte = 12;
     private const int StepsPerValue = 108;
 
+    // A glob that backtracks takes several steps for each byte, so the first few of them raise the limit.
+    private const int BacktrackingGlobsMax = 3;
+    private const int GlobStepsPerByte = 4;
+
     // What it takes to begin a search or an expression, however short the value is.
     private const int SearchStartSteps = 2;
     private const int ExpressionStartSteps = 4;
@@ -34,6 +38,7 @@ internal sealed class ArrayGrepCommand
     private readonly JsonPathStepBudget _budget = new();
     private readonly JsonPathRegexMatcher _matcher;
     private long _limit;
+    private int _stepsPerByte;
     private bool _needsAll;
     private bool _showsValues;
     private bool _ignoresCase;
@@ -67,6 +72,7 @@ internal sealed class ArrayGrepCommand
         DeferredLengthReply open = reply.BeginArray();
         Span<byte> buffer = stackalloc byte[ArrayElement.BufferLength];
         _budget.BeginWithoutDocument(StepsBase);
+        _stepsPerByte = StepsPerByte + (GlobStepsPerByte * Math.Min(CountBacktrackingGlobs(), BacktrackingGlobsMax));
         for (ArrayEnumerator elements = array.Between(start ?? last, end ?? last); count < _limit && !_budget.HasFailed && elements.MoveNext();)
         {
             if (!Passes(context.Args, elements.Element.ToText(buffer)))
@@ -171,9 +177,20 @@ internal sealed class ArrayGrepCommand
         return true;
     }
 
+    private int CountBacktrackingGlobs()
+    {
+        int count = 0;
+        foreach (Predicate predicate in _predicates)
+        {
+            count += predicate is { Kind: PredicateKind.Glob, Glob.IsPlain: false } ? 1 : 0;
+        }
+
+        return count;
+    }
+
     private bool Passes(in RequestArguments args, ReadOnlySpan<byte> value)
     {
-        _budget.Allow(StepsPerValue + ((long)value.Length * StepsPerByte));
+        _budget.Allow(StepsPerValue + ((long)value.Length * _stepsPerByte));
         foreach (Predicate predicate in _predicates)
         {
             ReadOnlySpan<byte> pattern = args[predicate.PatternAt];

@@ -36,6 +36,14 @@ public sealed class ArrayGrepCostTests : IDisposable
     }
 
     [Fact]
+    public void Three_globs_with_sets_search_a_large_array()
+    {
+        _node.Do(["ARSET", "k", "0", .. Enumerable.Repeat(new string('a', 1_000), 6_000)]);
+
+        Assert.Equal("[]", Grep(3, "GLOB", "*[0-#]*"));
+    }
+
+    [Fact]
     public void A_part_that_nearly_matches_everywhere_is_found_in_linear_time()
     {
         string part = $"{new string('a', 2_000)}b{new string('a', 2_000)}";
