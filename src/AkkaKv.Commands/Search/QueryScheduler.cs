@@ -178,6 +178,7 @@ internal sealed class QueryScheduler(CommandEngine engine)
         (long replied, int errors) = (session.Output.Length, session.Reply.ErrorCount);
         long started = engine.Server.TimestampNanoseconds;
         bool isAnswered = true;
+        AddedReplies.ForgetSent(session);
         try
         {
             if (started >= blocked.Query.DeadlineNanoseconds)

@@ -97,13 +97,8 @@ internal sealed class RunningQuery(SearchIndexCatalogEntry? entry, QuerySteps st
     /// <summary>A query without an index is exempt: a cursor would lose the rows of a refused reply.</summary>
     private void RequireRoomBesideEarlierReplies()
     {
-        if (entry is null || _reply.Output.Length <= OrdinaryBytes)
-        {
-            return;
-        }
-
-        AddedReplies.ForgetSent(session);
-        if (session.AddedReplyBytes > AddedReplies.SmallBytes && session.AddedReplyBytes + _reply.Output.Length > replies.BytesMax)
+        (long earlier, long own) = (session.AddedReplyBytes, _reply.Output.Length);
+        if (entry is not null && own > OrdinaryBytes && earlier > AddedReplies.SmallBytes && earlier + own > replies.BytesMax)
         {
             throw new SearchException($"OOM The unsent replies of queries need more than {replies.BytesMax} bytes together: send fewer queries at once");
         }

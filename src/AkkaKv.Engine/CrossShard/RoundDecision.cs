@@ -179,6 +179,7 @@ internal sealed class RoundDecision(
     private void Add(BlockedOnShards wait)
     {
         ClientSession session = _session = wait.Session;
+        AddedReplies.ForgetSent(session);
         if (wait.IsCurrent && session.Host.HasHungUp)
         {
             closer.Abort(session, "its client has hung up");

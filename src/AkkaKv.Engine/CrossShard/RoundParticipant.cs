@@ -168,6 +168,7 @@ internal sealed class RoundParticipant(
         (PartState part, ClientSession session) = (request.Part, context.Session);
         List<ByteString> replies = [];
         (part.UnixMs, partRunner.Session.RevealedOffset) = (context.NowMs, 0);
+        partRunner.Session.AddedReplyBytes = 0;
         roundSteps.RunAtomically(() =>
         {
             replies.AddRange(request.Probes.Select(probe => partRunner.Run(probe, context.NowMs)));

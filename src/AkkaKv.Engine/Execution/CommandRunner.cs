@@ -199,8 +199,8 @@ internal sealed class CommandRunner(
             context.Row = row;
         }
 
-        // The replies of a committed round leave the output one by one, but are all held until the round ends.
-        if (session.AddedReplyBytes > replied && !running.IsCommitting)
+        // The replies of a round leave the output one by one, but are all held until the round ends.
+        if (session.AddedReplyBytes > replied && (!running.IsInRound || context.IsInScript))
         {
             AddedReplies.ForgetSent(session);
         }
