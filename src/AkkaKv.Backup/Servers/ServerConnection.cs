@@ -93,16 +93,17 @@ internal sealed class ServerConnection : IDisposable
 
     public void Consume(int count) => _socket.Consume(count);
 
-    /// <summary>Creates the exception for an error reply. Errors caused by a failover, a slot move or a server's start are transient.</summary>
-    public BackupException Refusal(string command, string error) => new(
-        error.Split(' ')[0] switch
-        {
-            "NOAUTH" or "WRONGPASS" or "NOPERM" or "DENIED" => BackupFailureKind.Denied,
-            "LOADING" or "BUSY" or "TRYAGAIN" or "MOVED" or "ASK" or "CLUSTERDOWN" or "MASTERDOWN" or "NOMASTERLINK" => BackupFailureKind.Unreachable,
-            "READONLY" or "NOREPLICAS" or "MISCONF" or "UNKNOWNOUTCOME" => BackupFailureKind.Unreachable,
-            _ => error.StartsWith("ERR max number of clients", StringComparison.Ordinal) ? BackupFailureKind.Unreachable : BackupFailureKind.Other,
-        },
-        $"{Address} has refused {command}: {error}");
+    /// <summary>Classifies an error reply. Errors caused by a failover, a slot move, a server's start or missing sentinels are transient.</summary>
+    public static BackupFailureKind KindOf(string error) => error.Split(' ')[0] switch
+    {
+        "NOAUTH" or "WRONGPASS" or "NOPERM" or "DENIED" => BackupFailureKind.Denied,
+        "LOADING" or "BUSY" or "TRYAGAIN" or "MOVED" or "ASK" or "CLUSTERDOWN" or "MASTERDOWN" or "NOMASTERLINK" => BackupFailureKind.Unreachable,
+        "READONLY" or "NOREPLICAS" or "NOQUORUM" or "MISCONF" or "UNKNOWNOUTCOME" => BackupFailureKind.Unreachable,
+        _ => error.StartsWith("ERR max number of clients", StringComparison.Ordinal) ? BackupFailureKind.Unreachable : BackupFailureKind.Other,
+    };
+
+    /// <summary>Creates the exception for an error reply.</summary>
+    public BackupException Refusal(string command, string error) => new(KindOf(error), $"{Address} has refused {command}: {error}");
 
     public void Dispose() => _socket.Close();
 
