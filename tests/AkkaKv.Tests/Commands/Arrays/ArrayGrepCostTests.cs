@@ -36,6 +36,14 @@ public sealed class ArrayGrepCostTests : IDisposable
     }
 
     [Fact]
+    public void Twenty_expressions_search_a_large_array()
+    {
+        _node.Do(["ARSET", "k", "0", .. Enumerable.Repeat(new string('a', 1_000), 6_000)]);
+
+        Assert.Equal("[]", Grep(20, "RE", "error.*u#"));
+    }
+
+    [Fact]
     public void Three_globs_with_sets_search_a_large_array()
     {
         _node.Do(["ARSET", "k", "0", .. Enumerable.Repeat(new string('a', 1_000), 6_000)]);

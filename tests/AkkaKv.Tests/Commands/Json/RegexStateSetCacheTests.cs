@@ -21,8 +21,8 @@ public sealed class RegexStateSetCacheTests
     [Theory]
     [InlineData("(a{1,100}){1,50}b", 'a')]
     [InlineData(@"(\pL{1,100}){1,50}b", 'é')]
-    public void A_character_takes_one_step_once_its_transition_is_known(string pattern, char character) =>
-        Assert.Equal(100_000, StepsOf(pattern, new string(character, 101_000)) - StepsOf(pattern, new string(character, 1_000)));
+    public void A_character_takes_half_a_step_once_its_transition_is_known(string pattern, char character) =>
+        Assert.Equal(50_000, StepsOf(pattern, new string(character, 101_000)) - StepsOf(pattern, new string(character, 1_000)));
 
     [Fact]
     public void The_steps_of_a_command_do_not_depend_on_the_one_before()

@@ -5,7 +5,7 @@ namespace AkkaKv.Modules.Json.Paths.Patterns;
 
 /// <summary>
 /// Matches a regular expression by simulating its NFA, tracking all possible states at once. A character visits each state at most once, and each visit is
-/// charged to the JSON path's work budget. A transition between two sets of states is cached, and costs one step when the command needs it again.
+/// charged to the JSON path's work budget. A transition between two sets of states is cached, and costs less when the command needs it again.
 /// </summary>
 /// <remarks>
 /// .NET's regular expression engines are not used because only a timeout can stop them, so the same command could succeed on one server and fail on another.
@@ -18,6 +18,9 @@ internal sealed class JsonPathRegexMatcher(JsonPathStepBudget budget)
 
     // While the sets of a text are not in the cache, only one in so many is looked up, since a lookup takes longer than a few steps.
     private const int LookupInterval = 16;
+
+    // A cached transition is one read of a table, whereas a step also tests and queues a state.
+    private const int CachedTransitionsPerStep = 2;
 
     private readonly RegexStateSetCache _cache = new();
     private int[] _pending = [];
@@ -138,9 +141,9 @@ internal sealed class JsonPathRegexMatcher(JsonPathStepBudget budget)
     private int FollowCachedTransitions(int set, ref ReadOnlySpan<byte> text)
     {
         // The budget is charged in portions, so that a long text is not read to its end after the budget has run out.
-        const int PortionSteps = 4096;
+        const int PortionTransitions = 4096;
         ReadOnlySpan<byte> rest = text;
-        int steps = 0;
+        int transitions = 0;
         while (set is not (RegexStateSetCache.Matched or RegexStateSetCache.Failed))
         {
             int next = _cache.Follow(set, SymbolAt(rest, out int length));
@@ -151,15 +154,15 @@ internal sealed class JsonPathRegexMatcher(JsonPathStepBudget budget)
 
             set = next;
             rest = rest[length..];
-            if (++steps == PortionSteps)
+            if (++transitions == PortionTransitions)
             {
-                set = budget.TrySpend(steps) ? set : RegexStateSetCache.Failed;
-                steps = 0;
+                set = budget.TrySpend(transitions / CachedTransitionsPerStep) ? set : RegexStateSetCache.Failed;
+                transitions = 0;
             }
         }
 
         text = rest;
-        return budget.TrySpend(steps) ? set : RegexStateSetCache.Failed;
+        return budget.TrySpend(transitions / CachedTransitionsPerStep) ? set : RegexStateSetCache.Failed;
     }
 
     /// <summary>Moves the pending states over one symbol. Returns the outcome, or <see cref="RegexStateSetCache.Unknown"/> if the search goes on.</summary>
