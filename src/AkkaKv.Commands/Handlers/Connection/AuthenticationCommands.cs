@@ -99,9 +99,10 @@ internal sealed class AuthenticationCommands(AccessControl access, SessionAccess
 
         if (context.MustAuthenticate)
         {
+            string option = context.Settings.RepliesAsRedis8 ? "HELLO <proto> AUTH" : "HELLO AUTH";
             context.Reply.Error(
-                "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO AUTH <user> <pass> option can be used to "u8
-                    + "authenticate the client and select the RESP protocol version at the same time"u8);
+                $"NOAUTH HELLO must be called with the client already authenticated, otherwise the {option} <user> <pass> option can be used to "
+                    + "authenticate the client and select the RESP protocol version at the same time");
             return;
         }
 
