@@ -86,13 +86,16 @@ internal sealed class DataNodeServerControl(DataNodeContext context, NodePersist
     public string? Reload(DebugReloadOptions options) => persistence.Reload(options);
 
     /// <inheritdoc/>
-    public void KeepSnapshotBeforeFlush()
+    public void KeepSnapshotBeforeFlush() => _beforeFlush.Keep(persistence.File.FilePath);
+
+    /// <inheritdoc/>
+    public void KeepAofBeforeFlush()
     {
-        _beforeFlush.Keep(persistence.File.FilePath);
-        if (!persistence.HasSavePoints)
+        var store = parts.Engine.Store;
+        var keys = Enumerable.Range(0, store.DatabaseCount).Sum(index => (long)store[index].Count);
+        if (keys > 0 && !persistence.HasSavePoints)
         {
-            var store = parts.Engine.Store;
-            _aofBeforeFlush.Keep(new FlushMark(_clock.UnixMs(), Enumerable.Range(0, store.DatabaseCount).Sum(index => (long)store[index].Count)));
+            _aofBeforeFlush.Keep(new FlushMark(_clock.UnixMs(), keys));
         }
     }
 

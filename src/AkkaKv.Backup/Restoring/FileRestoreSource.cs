@@ -14,6 +14,9 @@ namespace AkkaKv.Backup.Restoring;
 internal sealed class FileRestoreSource(JobEventLoop loop, IReadOnlyList<string> paths, RestoreOptions options, JobProgress progress)
     : IRestoreSource, IDisposable
 {
+    /// <summary>How far apart the shards may see one flush, by their clocks.</summary>
+    private const long FlushSpreadMaxMs = 5_000;
+
     private readonly List<IShardData> _files = [];
     private readonly List<(int File, SlotSet Slots)> _passes = [];
 
@@ -29,6 +32,7 @@ internal sealed class FileRestoreSource(JobEventLoop loop, IReadOnlyList<string>
                 : new RdbShardData(loop, path, options, progress);
             _files.Add(file);
             await file.OpenAsync(stop);
+            RequireOneFlush();
             bytes += file.Bytes;
         }
 
@@ -74,6 +78,17 @@ internal sealed class FileRestoreSource(JobEventLoop loop, IReadOnlyList<string>
     }
 
     public void Dispose() => _files.ForEach(file => file.Dispose());
+
+    /// <summary>Each node decides alone whether a flush replaces what it has kept, so one shard may still have the files of an earlier flush.</summary>
+    private void RequireOneFlush()
+    {
+        if (_files.OfType<FlushedShardData>().OrderBy(file => file.FlushedAtMs).ToList() is [var oldest, .., var newest]
+            && newest.FlushedAtMs - oldest.FlushedAtMs is > FlushSpreadMaxMs and var spreadMs)
+        {
+            throw new BackupException(BackupFailureKind.Usage, $"{oldest.Path} is from a flush {spreadMs / 1000} s before that of {newest.Path}. "
+                + "Restore each that you want by itself, with its shard's --slots");
+        }
+    }
 
     /// <summary>
     /// Plans the order in which the files are restored, so that the file with the most keys of a hash slot is written last. Returns the slots that have

@@ -19,6 +19,9 @@ internal sealed class FlushedAofChain(JobEventLoop loop, string path) : IChainRe
     private readonly List<FlushOrSwapEvent> _swaps = [];
     private SourceFile? _base;
 
+    /// <summary>The time of the flush, by the clock of the node that has kept the files.</summary>
+    public long FlushedAtMs { get; private set; }
+
     /// <summary>The number of bytes that are replayed.</summary>
     public long Bytes => (_base?.Length ?? 0) + LogBytes;
 
@@ -35,6 +38,7 @@ internal sealed class FlushedAofChain(JobEventLoop loop, string path) : IChainRe
     {
         var (mark, paths) = await SourceFile.AccessAsync(loop, path, new FlushedAofDirectory(loop.Machine.Disk, path).Read)
             ?? throw new BackupException(BackupFailureKind.Damaged, $"The list of files in {path} is damaged");
+        FlushedAtMs = mark.UnixMs;
         foreach (var filePath in paths)
         {
             var file = await SourceFile.OpenAsync(loop, filePath);

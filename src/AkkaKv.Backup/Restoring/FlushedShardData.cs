@@ -12,11 +12,16 @@ internal sealed class FlushedShardData(JobEventLoop loop, string path, StagingOp
 
     public long Bytes { get; private set; }
 
+    public string Path => path;
+
+    /// <inheritdoc cref="FlushedAofChain.FlushedAtMs"/>
+    public long FlushedAtMs { get; private set; }
+
     public async Task OpenAsync(CancellationToken stop)
     {
         using var chain = new FlushedAofChain(loop, path);
         await chain.OpenAsync(stop);
-        Bytes = chain.Bytes;
+        (Bytes, FlushedAtMs) = (chain.Bytes, chain.FlushedAtMs);
         progress.Begin("verifying", Bytes);
         using var history = new SpooledHistory(loop, _keys.Options);
         _state = await new ShardReplay(loop, chain, history, progress).RunAsync(chain.End, new ReplayKeySelection(SlotSet.All, options.Match), stop);

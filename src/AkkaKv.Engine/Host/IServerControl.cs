@@ -73,8 +73,13 @@ public interface IServerControl
     /// <summary>Keeps a copy of the node's data files before keys are deleted that may exist nowhere else. Calls back with an error or null.</summary>
     void KeepFilesAside(Action<string?> done) => done(null);
 
-    /// <summary>Keeps the last snapshot, or the append-only file, under another name before FLUSHALL or FLUSHDB removes keys.</summary>
+    /// <summary>Keeps the last snapshot under another name before FLUSHALL or FLUSHDB removes keys.</summary>
     void KeepSnapshotBeforeFlush()
+    {
+    }
+
+    /// <summary>Keeps the append-only file as it is before a FLUSHALL or FLUSHDB, if the node has keys and takes no snapshots.</summary>
+    void KeepAofBeforeFlush()
     {
     }
 

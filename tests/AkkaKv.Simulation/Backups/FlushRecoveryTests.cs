@@ -57,6 +57,28 @@ public sealed class FlushRecoveryTests(ITestOutputHelper output) : RestoreJobTes
     }
 
     [Fact]
+    public void A_shard_that_loses_no_key_keeps_its_files_too_and_those_of_an_earlier_flush_are_refused()
+    {
+        Start(WithoutSavePoints(Sharded(2)));
+        AwaitFeatureLevel();
+        Do(World, "SET {a}old 1", "SET {b}old 1", "FLUSHALL");
+        var outdated = CopyKept(MasterOf("shard1"));
+        World.Run(70_000);
+        Do(World, "SET {a}new 1", "SET {b}new 1", "COPY {a}new {a}other DB 1");
+        var expected = DataOf(World);
+
+        var link = Connect(Router);
+        Assert.Equal(("OK", "OK"), (Ask(link, "SELECT", "1"), Ask(link, "FLUSHDB")));
+        World.Run(1_000);
+
+        var (first, second) = (CopyKept(MasterOf("shard1")), CopyKept(MasterOf("shard2")));
+        var failure = Assert.Throws<BackupException>(() => RestoreFiles(new() { Replaces = true }, second, outdated));
+        Assert.StartsWith($"{outdated} is from a flush", failure.Message);
+        RestoreFiles(new() { Replaces = true }, first, second);
+        Assert.Equal(expected, DataOf(World));
+    }
+
+    [Fact]
     public void A_transaction_with_a_flush_is_left_out_whole_at_the_master_and_at_a_replica()
     {
         Start(WithoutSavePoints(Sharded(1)));

@@ -26,6 +26,12 @@ internal sealed class FlushAuditRecorder(IServerControl server, IReplicationCont
             server.KeepSnapshotBeforeFlush();
         }
 
+        // The flushed database may have all its keys at other shards, and a restore needs every shard as of this flush.
+        if (keys > 0 || context.Cluster is { OwnsAll: false })
+        {
+            server.KeepAofBeforeFlush();
+        }
+
         if (replication.WasObserved && !context.Effects.IsPropagationSuspended)
         {
             context.Effects.SendToReplicas(new StreamRecord { Flush = new() { UnixMs = context.NowMs, Client = client } });
