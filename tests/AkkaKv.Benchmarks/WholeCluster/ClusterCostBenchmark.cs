@@ -24,7 +24,7 @@ internal static class ClusterCostBenchmark
         ("a script on two keys", "EVAL redis.call('incr',KEYS[1])return(redis.call('incr',KEYS[2])) 2 counter:# counter:#"),
         ("EXEC on two keys", "MULTI;INCR counter:#;INCR counter:#;EXEC"),
         ("MSET of ten", $"MSET{string.Concat(Enumerable.Repeat(" counter:# 1", 10))}"),
-        ("MGET of ten", $"MGET{string.Concat(Enumerable.Repeat(" counter:#", 10))}"),
+        ("MGET of ten", $"MGET{string.Concat(Enumerable.Repeat(" key:#", 10))}"),
     ];
 
     public static int Execute(WholeClusterOptions options) => !LoadGenerator.CanRun() ? 0 : ReplicatedServer.WithAll(options, servers =>
