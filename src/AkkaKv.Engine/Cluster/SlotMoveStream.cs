@@ -23,6 +23,9 @@ public sealed class SlotMoveStream
     private readonly RequestParser _parser = new() { BulkLengthMax = int.MaxValue };
     private readonly RequestBatch _batch = new();
     private readonly List<(int Position, KeySpec Spec)> _keys = [];
+
+    /// <summary>The slots whose written keys are sent as values for the current batch.</summary>
+    private readonly HashSet<int> _slotsSentAsValues = [];
     private byte[] _bytes = new byte[4096];
     private int _length;
     private int _database;
@@ -42,6 +45,9 @@ public sealed class SlotMoveStream
         None,
         Whole,
         Partly,
+
+        /// <summary>An element goes from a moving list to one that stays. The target needs only the pop, and not a queue's whole backlog.</summary>
+        SourceList,
     }
 
     /// <summary>The commands that have not yet been sent to the slot move's target shard.</summary>
@@ -90,28 +96,10 @@ public sealed class SlotMoveStream
             throw new InvalidOperationException("What is propagated ends within a command.");
         }
 
-        int databaseBefore = _database;
-        bool isPartly = false;
-        for (int i = 0; i < _batch.Count && !isPartly; i++)
-        {
-            isPartly = Follow(_batch[i]) == MovingKeyOverlap.Partly;
-        }
-
-        _database = databaseBefore;
+        FindSlotsToSendAsValues();
         for (int i = 0; i < _batch.Count; i++)
         {
-            MovingKeyOverlap concern = Follow(_batch[i]);
-            if (concern != MovingKeyOverlap.None && isPartly)
-            {
-                // Send the slot move's target the current values of the keys instead of the command. Those values already reflect the whole batch of commands,
-                // so any command from the batch that was sent as well would take effect twice.
-                SendValues(_batch[i]);
-            }
-            else if (concern != MovingKeyOverlap.None)
-            {
-                _commands.Select(_database);
-                _commands.Write(_batch[i]);
-            }
+            Forward(_batch[i]);
         }
 
         _batch.Clear();
@@ -119,6 +107,74 @@ public sealed class SlotMoveStream
         if (_bytes.Length > BufferKept)
         {
             _bytes = new byte[4096];
+        }
+    }
+
+    /// <summary>
+    /// A value reflects the whole batch, so no command of the batch may be sent for its key as well. Commands that stay within one of the other slots are
+    /// independent of it. They are sent as they are, or a script that also adds to a long stream would send that stream every time.
+    /// </summary>
+    private void FindSlotsToSendAsValues()
+    {
+        int databaseBefore = _database;
+        bool isPartly = false;
+        _slotsSentAsValues.Clear();
+        for (int i = 0; i < _batch.Count; i++)
+        {
+            MovingKeyOverlap overlap = Follow(_batch[i]);
+            isPartly |= overlap == MovingKeyOverlap.Partly;
+            if (overlap is MovingKeyOverlap.Whole or MovingKeyOverlap.Partly && SpansSlots(_batch[i]))
+            {
+                foreach ((int position, _) in _keys)
+                {
+                    _slotsSentAsValues.Add(_scope.Rules.SlotOf(_batch[i][position]));
+                }
+            }
+        }
+
+        _database = databaseBefore;
+        if (!isPartly)
+        {
+            _slotsSentAsValues.Clear();
+        }
+    }
+
+    private bool SpansSlots(in RequestArguments request)
+    {
+        for (int i = 1; i < _keys.Count; i++)
+        {
+            if (_scope.Rules.SlotOf(request[_keys[i].Position]) != _scope.Rules.SlotOf(request[_keys[0].Position]))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private void Forward(in RequestArguments request)
+    {
+        MovingKeyOverlap overlap = Follow(request);
+        if (overlap == MovingKeyOverlap.None)
+        {
+            return;
+        }
+
+        if (_slotsSentAsValues.Count > 0 && _slotsSentAsValues.Contains(_scope.Rules.SlotOf(request[_keys[0].Position])))
+        {
+            SendValues(request);
+            return;
+        }
+
+        _commands.Select(_database);
+        if (overlap == MovingKeyOverlap.SourceList)
+        {
+            // RPOPLPUSH has no argument for the end.
+            _commands.Pop(request[1], fromLeft: request.Count > 3 && Ascii.EqualsIgnoreCase(request[3], "LEFT"u8));
+        }
+        else
+        {
+            _commands.Write(request);
         }
     }
 
@@ -151,7 +207,12 @@ public sealed class SlotMoveStream
             moving += _move.Has(_scope.Rules.SlotOf(request[position])) ? 1 : 0;
         }
 
-        return moving == 0 ? MovingKeyOverlap.None : moving == _keys.Count ? MovingKeyOverlap.Whole : MovingKeyOverlap.Partly;
+        if (moving == 0 || moving == _keys.Count)
+        {
+            return moving == 0 ? MovingKeyOverlap.None : MovingKeyOverlap.Whole;
+        }
+
+        return row.Name is "lmove" or "rpoplpush" && _move.Has(_scope.Rules.SlotOf(request[1])) ? MovingKeyOverlap.SourceList : MovingKeyOverlap.Partly;
     }
 
     private bool ChangesOnlyModule(CommandRow row) => Array.Exists(_modules.All, module => module.ChangesNoKeys(row));

@@ -82,6 +82,14 @@ public sealed class KeyCommandWriter(OutputBuffer output) : IRecreateValueComman
         RequestWriter.WriteArgument(output, key);
     }
 
+    /// <summary>Writes a command that removes one element from an end of a list.</summary>
+    public void Pop(ReadOnlySpan<byte> key, bool fromLeft)
+    {
+        Begin(2);
+        RequestWriter.WriteArgument(output, fromLeft ? "LPOP"u8 : "RPOP"u8);
+        RequestWriter.WriteArgument(output, key);
+    }
+
     /// <summary>Writes a key with its value and expiry. The key may already exist on the target with another value.</summary>
     public void Write(KeyValueEntry entry) => ValueTypeRegistry.Of(entry.Type).Rewrite(entry, this);
 

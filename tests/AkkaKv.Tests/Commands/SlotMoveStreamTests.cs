@@ -1,3 +1,4 @@
+using System.Text;
 using AkkaKv.Engine.Cluster;
 using AkkaKv.Persistence;
 using AkkaKv.Persistence.Files;
@@ -175,6 +176,53 @@ public sealed class SlotMoveStreamTests : IDisposable
         Assert.Equal("(integer) 1", _target.Line("DBSIZE"));
     }
 
+    /// <summary>What a job queue does for each job. The slot of "b" moves, as does that of "hello", and that of "a" stays.</summary>
+    [Theory]
+    [InlineData("RPOPLPUSH {b}waiting {a}active")]
+    [InlineData("LMOVE {b}waiting {a}active LEFT RIGHT")]
+    [InlineData("LMOVE {a}waiting {b}active RIGHT LEFT")]
+    public void Taking_a_job_sends_neither_the_backlog_nor_the_log_of_events(string take)
+    {
+        SlotMoveStream stream = Follow(new SlotRange(0, Everywhere / 2));
+        for (int i = 1; i <= 1000; i++)
+        {
+            _source.Line($"RPUSH {take.Split(' ')[1]} job{i}");
+            _source.Line($"XADD hello {i}-0 added {i}");
+        }
+
+        Send(stream.Output);
+        _source.Line("MULTI");
+        _source.Line(take);
+        _source.Line("XADD hello 1001-0 active 1");
+        _source.Line("EXEC");
+
+        Assert.InRange(stream.Output.Length, 1, 300);
+        Send(stream.Output);
+        AssertSame("LRANGE {b}waiting 0 -1", "LRANGE {b}active 0 -1", "XLEN hello");
+    }
+
+    [Fact]
+    public void Random_transactions_on_moving_and_staying_keys_leave_the_moving_keys_equal()
+    {
+        var random = new Random(7121);
+        string[] keys = [.. Enumerable.Range(0, 16).Select(i => $"{{k{i / 2}}}{i}")];
+        var moving = keys.Where(key => KeySlot.Of(Encoding.ASCII.GetBytes(key)) <= Everywhere / 2).ToList();
+        Assert.InRange(moving.Count, 4, 12);
+        SlotMoveStream stream = Follow(new SlotRange(0, Everywhere / 2));
+        for (int round = 0; round < 1500; round++)
+        {
+            _source.Line("MULTI");
+            for (int count = random.Next(1, 8); count > 0; count--)
+            {
+                _source.Line(ListCommand(random, keys));
+            }
+
+            _source.Line("EXEC");
+            Send(stream.Output);
+            AssertSame([.. moving.Select(key => $"LRANGE {key} 0 -1")]);
+        }
+    }
+
     [Theory]
     [InlineData("FLUSHALL")]
     [InlineData("FLUSHDB")]
@@ -236,6 +284,23 @@ public sealed class SlotMoveStreamTests : IDisposable
             9 => $"RENAME {key} {other}",
             10 => $"LPOP {key}",
             _ => $"INCR {key}",
+        };
+    }
+
+    private static string ListCommand(Random random, string[] keys)
+    {
+        string key = random.GetItems(keys, 1)[0];
+        string other = random.GetItems(keys, 1)[0];
+        return random.Next(12) switch
+        {
+            0 => $"RENAME {key} {other}",
+            1 => $"COPY {key} {other} REPLACE",
+            2 => $"DEL {key} {other}",
+            3 => $"RPOPLPUSH {key} {other}",
+            4 => $"LMOVE {key} {other} left right",
+            5 => $"BLMOVE {key} {other} RIGHT RIGHT 0",
+            6 => $"LPOP {key}",
+            _ => $"RPUSH {key} {random.Next(600)} {random.Next(600)}",
         };
     }
 
