@@ -1,7 +1,9 @@
+using AkkaKv.Tests.Protocol;
 using AkkaKv.Tests.Router.Harness;
 
 namespace AkkaKv.Tests.Router;
 
+[Collection(AllocationTestCollection.Name)]
 public sealed class RouterAllocationTests
 {
     [Theory]
@@ -14,8 +16,8 @@ public sealed class RouterAllocationTests
         var client = world.Connect();
         client.SendsArrays = sendsArrays;
 
-        // The test passes if one round of requests allocates nothing, because an allocation per request would show in every round. Other rounds may allocate,
-        // since the first ones fill the buffer pools and other tests take buffers from those pools at any time.
+        // The test passes if one round of requests allocates nothing, because an allocation per request would show in every round. The first rounds fill
+        // the buffer pools.
         Assert.Contains(0, Enumerable.Range(0, 200).Select(_ => AllocatedByRound()));
 
         long AllocatedByRound()
