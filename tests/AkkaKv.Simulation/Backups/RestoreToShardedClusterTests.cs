@@ -121,7 +121,14 @@ public sealed class RestoreToShardedClusterTests(ITestOutputHelper output) : Res
             return;
         }
 
-        Assert.False(World.Options.HasQuorum, string.Join('\n', Tool.Log));
+        // A quorum loses no write. But after two failovers in a row, the job cannot know whether the master in between has expired keys.
+        if (World.Options.HasQuorum)
+        {
+            var reports = Tool.Log.Where(line => line.Contains("may have lost data", StringComparison.Ordinal)).ToList();
+            Assert.NotEmpty(reports);
+            Assert.All(reports, report => Assert.Contains("another master has served in between", report, StringComparison.Ordinal));
+        }
+
         Do(() => target.ClearAsync(SlotSet.All, null, Never));
         Replay(target, history, 0);
     }
