@@ -1,8 +1,8 @@
 namespace AkkaKv.Engine.Sessions;
 
 /// <summary>
-/// Counts the unsent reply bytes that queries have made up: empty buckets, repeated values and the results of searches. They belong to the memory for queries,
-/// so they count against the session's next query and evict no keys.
+/// Counts the unsent reply bytes that queries add beyond the stored data: empty buckets, repeated values and the results of searches. They belong to
+/// the memory for queries, so they count against the session's next query and evict no keys.
 /// </summary>
 internal sealed class AddedReplies
 {
@@ -23,8 +23,7 @@ internal sealed class AddedReplies
     public static long OrdinaryBytes(bool isInTransaction) => isInTransaction ? SmallBytes : PipelinedBytes;
 
     /// <summary>Lowers a session's count to the bytes that are still unsent.</summary>
-    public static void ForgetSent(ClientSession session) =>
-        session.AddedReplyBytes = Math.Min(session.AddedReplyBytes, session.Output.Length + session.Host.Buffers.Unsent);
+    public static void ForgetSent(ClientSession session) => session.AddedReplyBytes = CountUnsent(session);
 
     public void Add(ClientSession session, long bytes)
     {
@@ -54,6 +53,7 @@ internal sealed class AddedReplies
         return Math.Min(bytes, ExemptBytesMax);
     }
 
-    private static bool IsDone(ClientSession session) =>
-        session.Census is null || Math.Min(session.AddedReplyBytes, session.Output.Length + session.Host.Buffers.Unsent) <= SmallBytes;
+    private static bool IsDone(ClientSession session) => session.Census is null || CountUnsent(session) <= SmallBytes;
+
+    private static long CountUnsent(ClientSession session) => Math.Min(session.AddedReplyBytes, session.Output.Length + session.Host.Buffers.Unsent);
 }

@@ -25,7 +25,7 @@ internal sealed class MaxMemoryAccounting(
     /// <summary>Memory that belongs to no connection: tracked keys, scripts and libraries, search cursors, the fixed part of indexes, and results.</summary>
     public long SharedOverhead => trackingTable.Bytes + ScriptBytes + FunctionBytes + modules.Bytes + stored.Bytes + RoundRecordBytes;
 
-    /// <summary>The part of <see cref="ClientBytes"/> that queries have made up.</summary>
+    /// <summary>The part of <see cref="ClientBytes"/> that queries have added beyond the stored data.</summary>
     public AddedReplies AddedReplies { get; } = new();
 
     /// <summary>The memory of the cached scripts. Their owner keeps it up to date.</summary>
