@@ -111,8 +111,9 @@ public sealed class SlotMoveStream
     }
 
     /// <summary>
-    /// A value reflects the whole batch, so no command of the batch may be sent for its key as well. Commands that stay within one of the other slots are
-    /// independent of it. They are sent as they are, or a script that also adds to a long stream would send that stream every time.
+    /// If a command of the batch has both moving and staying keys, picks the slots of every command that spans slots. Their keys are sent as values, which
+    /// already reflect the whole batch, so no command may be sent for them as well. Commands of the remaining slots are sent unchanged; otherwise a script
+    /// that also adds to a long stream would send that stream every time.
     /// </summary>
     private void FindSlotsToSendAsValues()
     {
@@ -207,9 +208,14 @@ public sealed class SlotMoveStream
             moving += _move.Has(_scope.Rules.SlotOf(request[position])) ? 1 : 0;
         }
 
-        if (moving == 0 || moving == _keys.Count)
+        if (moving == 0)
         {
-            return moving == 0 ? MovingKeyOverlap.None : MovingKeyOverlap.Whole;
+            return MovingKeyOverlap.None;
+        }
+
+        if (moving == _keys.Count)
+        {
+            return MovingKeyOverlap.Whole;
         }
 
         return row.Name is "lmove" or "rpoplpush" && _move.Has(_scope.Rules.SlotOf(request[1])) ? MovingKeyOverlap.SourceList : MovingKeyOverlap.Partly;

@@ -46,6 +46,8 @@ internal static class SubstringSearch
         byte caseBit = ignoresCase ? (byte)0x20 : (byte)0;
         (byte first, byte last) = ((byte)(part[0] | caseBit), (byte)(part[^1] | caseBit));
         int starts = text.Length - part.Length + 1;
+
+        // Once the comparisons have cost a step for each byte of the text, the rolling hash is cheaper for the rest.
         long stepsLeftMin = budget.StepsLeft - text.Length;
         for (int at = 0, count; at < starts; at += count)
         {
