@@ -52,6 +52,26 @@ public sealed class MoveWithQuorumTests(ITestOutputHelper output) : ScriptedTest
     }
 
     [Fact]
+    public void Jobs_taken_from_a_moving_queue_are_sent_without_the_backlog()
+    {
+        Start(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2, AppendFsync = null, MaxMemoryBytes = 256 << 20 });
+        var (source, target) = (Node(1), Node(4));
+        string[] jobs = [.. Enumerable.Range(0, 200).Select(number => $"{number}".PadRight(10_000))];
+        AwaitReply("200", source, ["RPUSH", "hello", .. jobs]);
+        World.Fabric.Opened += client => client.ExtraDelayUs = client.Host == source.Address && client.Peer.Host == target.Address ? 700_000 : 0;
+        Assert.Equal("OK", Ask(source, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "866", "866", "NODE", Ask(target, "CLUSTER", "MYID")));
+        Await("the end of the copy", () => Field(Call(source, "CLUSTER", "GETSLOTMIGRATIONS")[0], "state") == "replicating");
+
+        // If each job sent the backlog again, these would exceed the move's buffer of 64 MB.
+        var worker = Connect(Router);
+        Assert.All(jobs[..50], job => Assert.Equal(job, Ask(worker, "LMOVE", "hello", "{b}active", "LEFT", "RIGHT")));
+
+        Assert.Equal("replicating", Field(Call(source, "CLUSTER", "GETSLOTMIGRATIONS")[0], "state"));
+        AwaitReply("150", target, "LLEN", "hello");
+        Assert.Equal(jobs[50..], Call(target, "LRANGE", "hello", "0", "-1").Items.Select(item => item.Text));
+    }
+
+    [Fact]
     public void A_value_larger_than_maxmemory_clients_of_the_target_can_be_moved()
     {
         Start(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2, AppendFsync = null });
