@@ -14,8 +14,8 @@ namespace AkkaKv.Backup.Restoring;
 internal sealed class FileRestoreSource(JobEventLoop loop, IReadOnlyList<string> paths, RestoreOptions options, JobProgress progress)
     : IRestoreSource, IDisposable
 {
-    /// <summary>How far apart the shards may see one flush, by their clocks.</summary>
-    private const long FlushSpreadMaxMs = 5_000;
+    /// <summary>How far apart the shards may see one flush. It is short: --slots overcomes a wrong refusal, but nobody notices a mixture.</summary>
+    private const long FlushSpreadMaxMs = 1_000;
 
     private readonly List<IShardData> _files = [];
     private readonly List<(int File, SlotSet Slots)> _passes = [];
@@ -85,8 +85,8 @@ internal sealed class FileRestoreSource(JobEventLoop loop, IReadOnlyList<string>
         if (_files.OfType<FlushedShardData>().OrderBy(file => file.FlushedAtMs).ToList() is [var oldest, .., var newest]
             && newest.FlushedAtMs - oldest.FlushedAtMs is > FlushSpreadMaxMs and var spreadMs)
         {
-            throw new BackupException(BackupFailureKind.Usage, $"{oldest.Path} is from a flush {spreadMs / 1000} s before that of {newest.Path}. "
-                + "Restore each that you want by itself, with its shard's --slots");
+            throw new BackupException(BackupFailureKind.Usage, $"{oldest.Path} is from a flush {spreadMs / 1000} s before that of {newest.Path}, "
+                + "by their machines' clocks. Restore each that you want by itself, with its shard's --slots");
         }
     }
 

@@ -79,6 +79,21 @@ public sealed class FlushRecoveryTests(ITestOutputHelper output) : RestoreJobTes
     }
 
     [Fact]
+    public void Flushes_two_seconds_apart_are_not_restored_together()
+    {
+        Start(WithoutSavePoints(Sharded(2)));
+        AwaitFeatureLevel();
+        Do(World, "SET {a}old 1", "SET {a}older 1", "SET {b}old 1", "FLUSHALL");
+        World.Run(2_000);
+
+        // Only one of the shards has more keys than at the first flush, and so replaces what it has kept.
+        Do(World, "SET {a}new 1", "SET {b}new 1", "SET {b}newer 1", "FLUSHALL");
+
+        var (first, second) = (CopyKept(MasterOf("shard1")), CopyKept(MasterOf("shard2")));
+        Assert.Contains("is from a flush", Assert.Throws<BackupException>(() => RestoreFiles(new() { Replaces = true }, first, second)).Message);
+    }
+
+    [Fact]
     public void A_transaction_with_a_flush_is_left_out_whole_at_the_master_and_at_a_replica()
     {
         Start(WithoutSavePoints(Sharded(1)));
