@@ -99,9 +99,6 @@ public static class CommonErrorReplies
         return Encoding.Latin1.GetString(name[..Math.Min(end < 0 ? name.Length : end, max)]);
     }
 
-    /// <summary>The whole reply to a request that is handed back because it would delay a router's shared connection. It is not counted as an error.</summary>
-    public static ReadOnlySpan<byte> DeclinedReply => "-WOULDWAIT\r\n"u8;
-
     /// <summary>Asks a router to send a request again while its client has no other in flight.</summary>
     public static ReadOnlySpan<byte> MustRunAlone =>
         "TRYAGAIN A transaction across shards must run alone, and its script has reached another shard; nothing was executed"u8;

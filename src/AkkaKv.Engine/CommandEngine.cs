@@ -227,7 +227,7 @@ public sealed class CommandEngine : IDisposable
             migrations, blockedCommands, sharedScripts, ShardSettings, redirections, Slots, CrossShard);
         Definitions = new NonKeyStateTransfer(server, Access, functions, sharedScripts, Results, configuredPasswords, ShardSettings, Placement, roundRecords);
         Dispatcher = new RequestDispatcher(
-            replication, _modules, MigratingKeys, _running, _scope, Throttle, Waiting, forwarder, Effects, _runner, DiskRequests, runningScript, redirections,
+            replication, _modules, MigratingKeys, _running, _scope, Throttle, Waiting, forwarder, _runner, DiskRequests, runningScript, redirections,
             CatalogGate, rejections, preconditions, crossShardDispatcher);
         _lifecycle = new SessionLifecycle(
             settings, server, replication, Sessions, moveNotices, Statistics, PubSub, Tracking, WatchedKeys, Monitors, Admission, Waiting, MoveMarks, Logins,

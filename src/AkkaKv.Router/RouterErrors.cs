@@ -137,8 +137,6 @@ internal static class RouterErrors
             || reason.StartsWith(CommonErrorReplies.Loading) || reason.StartsWith("LOADING This node does not have the users "u8);
     }
 
-    public static bool IsDeclined(ReadOnlySpan<byte> reply) => reply.SequenceEqual(CommonErrorReplies.DeclinedReply);
-
     public static bool MustRunAlone(ReadOnlySpan<byte> reply) => reply is [(byte)'-', .. var error] && error.StartsWith(CommonErrorReplies.MustRunAlone);
 
     public static bool MustRunLater(ReadOnlySpan<byte> reply) => reply is [(byte)'-', .. var error] && error.StartsWith(CommonErrorReplies.MustRunLater);

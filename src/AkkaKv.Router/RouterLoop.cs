@@ -17,24 +17,21 @@ namespace AkkaKv.Router;
 /// <remarks>
 /// <para>The loops share only cached scripts and the count of memory in use. A cluster without shards counts as one shard that owns every key.</para>
 /// <list type="number">
-/// <item><c>RoutedClient</c> copies each request into the client's <c>RequestQueue</c>, from whose head the replies are sent. In an unsharded cluster, up to
-/// 16 plain requests travel as a <c>PipelinedRequestGroup</c>.</item>
+/// <item><c>RoutedClient</c> copies each request into the client's <c>RequestQueue</c>, from whose head the replies are sent. While one shard has all keys,
+/// plain requests travel as a <c>PipelinedRequestGroup</c>.</item>
 /// <item><c>ClientRequestForwarder</c> sends them in order, by the <c>RoutingRule</c> in the command's row. <c>ShardRequestFanOut</c> splits a request among
 /// shards. Requests that change the client's state, block, or concern all shards run alone.</item>
-/// <item>A <c>ClientShardRoute</c> keeps a client's requests to a shard on one connection at a time. Plain requests use a <c>SharedConnection</c>, common to
-/// all clients with the same user, protocol and database. Transactions, scripts, blocking commands and pub/sub messages use the client's
-/// <c>DedicatedConnection</c>.</item>
+/// <item>A <c>ClientShardRoute</c> keeps a client's requests to a shard on one <c>DedicatedConnection</c> at a time.</item>
 /// <item><c>ClientStateSync</c> replays each change of a client's state on its other connections. A client's subscriptions, including shard channels, exist at
 /// every shard, so a slot move loses no message.</item>
 /// <item>Each client has a <c>DedicatedConnection</c> to a home shard. <c>CLIENT LIST</c>, <c>CLIENT KILL</c> and <c>ACL DELUSER</c> find the client there,
 /// whichever router they come through. <c>IdleClientPacer</c> moves idle clients after a failover.</item>
-/// <item>Both kinds of connection are channels of one <c>ShardLink</c>, if the master trusts the router.</item>
+/// <item>All connections to a master are channels of one <c>ShardLink</c>, if the master trusts the router.</item>
 /// <item>When a request is refused or lost, the router forwards nothing more for that client until all its outstanding replies have arrived.
 /// <c>RequestRetryHandler</c> then decides what becomes of each request.</item>
 /// </list>
 /// <para>Connections to masters have a TCP keepalive of 10 s, because a machine that loses power does not close its connections. <c>ConnectionWatchdog</c>
-/// ends those whose packets are not acknowledged. <c>ClientLimits</c> bounds memory: a client with more than 16 to 256 outstanding requests, or after a reply
-/// of more than 32 KB, leaves the shared connections.</para>
+/// ends those whose packets are not acknowledged. <c>ClientLimits</c> bounds memory.</para>
 /// <para>Each connection begins with a <c>MasterHandshake</c>, after which a replica refuses the client's requests. A router that has proved the cluster's
 /// secret, on the connection or on its link, may also use <c>TrustedRouterCommands</c>: it logs a client in by name, replays state regardless of the user's
 /// permissions, and fetches the master's settings that the router must apply too. The master remembers which clients it has disconnected on purpose

@@ -48,13 +48,6 @@ internal sealed class CrossShardDispatcher(
         {
             case LockState.Free:
                 return null;
-            case LockState.Held or LockState.Stuck when session.Router is { Declines: not DeclinedRequests.None }:
-                session.Output.Write(CommonErrorReplies.DeclinedReply);
-                return ExecutionResult.Continue;
-            case LockState.Held when session is { Link: not null, Router.Role: RouterConnectionRole.Shared } && locks.HasSlow:
-                session.Router.Declines = DeclinedRequests.All;
-                session.Output.Write(CommonErrorReplies.DeclinedReply);
-                return ExecutionResult.Continue;
             case LockState.Held:
                 roundStatistics.LockWaits++;
                 return waiting.Postpone(session, keyCheck.Wait(session, request, needsAll));

@@ -5,7 +5,6 @@ using AkkaKv.Engine.Checks;
 using AkkaKv.Engine.Clients;
 using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.CrossShard;
-using AkkaKv.Engine.Effects;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Migrations;
@@ -20,7 +19,7 @@ namespace AkkaKv.Engine.Dispatch;
 /// <summary>Dispatches a request: finds its command, runs the pre-execution checks, and then rejects, holds, queues or runs it.</summary>
 internal sealed class RequestDispatcher(
     IReplicationControl replication, EngineModules modules, MigratingKeys migratingKeys, RunningRequest running, ShardScope scope, WriteThrottle throttle,
-    BlockedSessions waiting, NewMasterForwarder forwarder, CommandEffects effects, CommandRunner runner, RequestsAwaitingDisk diskRequests,
+    BlockedSessions waiting, NewMasterForwarder forwarder, CommandRunner runner, RequestsAwaitingDisk diskRequests,
     RunningScript runningScript, RequestsAwaitingRedirection redirections, CatalogGate catalogGate, RequestRejections rejections,
     CommandPreconditions preconditions, CrossShardDispatcher crossShardDispatcher)
 {
@@ -134,13 +133,6 @@ internal sealed class RequestDispatcher(
         if (crossShardDispatcher.NeedsAttention && crossShardDispatcher.Dispatch(session, row, request, nowMs) is { } taken)
         {
             return taken;
-        }
-
-        if (session.Router is { Declines: not DeclinedRequests.None and var declines }
-            && (declines == DeclinedRequests.All || effects.Unconfirmed?.WouldHold(row, request, session.DatabaseIndex) == true))
-        {
-            session.Output.Write(CommonErrorReplies.DeclinedReply);
-            return ExecutionResult.Continue;
         }
 
         bool mayWait = row.Has(CommandFlags.Admin) || row.ChangesCatalog

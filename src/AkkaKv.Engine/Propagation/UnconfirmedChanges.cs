@@ -107,10 +107,6 @@ public sealed class UnconfirmedChanges(KeyValueStore store, IReplicationControl 
 
     internal void AllKeysChanged() => _areAllPending = true;
 
-    /// <summary>Whether a read would have to wait for a majority if it ran now. This is a forecast: <see cref="EndCommand"/> decides.</summary>
-    internal bool WouldHold(CommandRow row, in RequestArguments request, int database) =>
-        !IsEmpty && row.MayRevealData && (!row.ReadsOnlyItsKeys || FindLastChange(row, request, database) > _confirmedOffset);
-
     internal void BeginCommand(CommandRow row)
     {
         _hasNamedKey = false;

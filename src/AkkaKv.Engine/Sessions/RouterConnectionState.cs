@@ -3,7 +3,7 @@ namespace AkkaKv.Engine.Sessions;
 /// <summary>The purpose of a connection from a router to a data node.</summary>
 public enum RouterConnectionRole
 {
-    /// <summary>The router's connection is shared by many clients, or used by the router itself.</summary>
+    /// <summary>The connection is used by the router itself, or shared by many clients of a router of 1.0.0.</summary>
     Shared,
 
     /// <summary>The router's connection is dedicated to one client, and another shard is responsible for showing that client in CLIENT LIST.</summary>
@@ -11,18 +11,6 @@ public enum RouterConnectionRole
 
     /// <summary>The router's connection is dedicated to one client, and this shard is responsible for showing that client in CLIENT LIST.</summary>
     Home,
-}
-
-/// <summary>Which requests a master hands back to a router, so that they do not delay the other clients of a shared connection.</summary>
-internal enum DeclinedRequests
-{
-    None,
-
-    /// <summary>Reads that would wait for the quorum or for a lock.</summary>
-    HeldReads,
-
-    /// <summary>Every request, because a write was declined, and no later one of its client may overtake it. The router replaces the connection.</summary>
-    All,
 }
 
 /// <summary>A data node's state for a connection from a router that has authenticated with the cluster's secret.</summary>
@@ -41,8 +29,6 @@ public sealed class RouterConnectionState(string address, string localAddress)
 
     /// <summary>Whether the session ends with this request, and the connection then carries a channel for each of the router's sessions.</summary>
     public bool BecomesLink { get; internal set; }
-
-    internal DeclinedRequests Declines { get; set; }
 
     /// <summary>Whether the router is replaying a command that another master has already accepted.</summary>
     internal bool IsReplaying { get; set; }

@@ -60,9 +60,6 @@ internal sealed class KeyLocks(IServerControl server, OtherShards otherShards)
 
     public IReadOnlyCollection<HeldLocks> All => _held;
 
-    /// <summary>Whether a round has met a fault, so that a wait for a lock may be long. Nothing waits for a stuck one.</summary>
-    public bool HasSlow => _held.Any(held => MonotonicMs - held.SinceMs is >= SlowAfterMs and < StuckAfterMs);
-
     public bool HasWaiters => _waiters.Count > 0;
 
     /// <summary>Whether a lock was released since <see cref="Wake"/>.</summary>

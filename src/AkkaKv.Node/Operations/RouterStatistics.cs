@@ -74,7 +74,7 @@ public sealed class RouterStatistics
     /// <summary>The requests that were split, and so were not atomic, because they were too large for a transaction across shards.</summary>
     public long OversizedSplits { get; internal set; }
 
-    /// <summary>How many of the router's own and shared connections to masters have failed.</summary>
+    /// <summary>How many of the router's links and control connections to masters have failed.</summary>
     public long LostLinks { get; internal set; }
 
     /// <summary>The upper bound of a latency bucket: from 33 µs, doubling, to 8.6 s.</summary>

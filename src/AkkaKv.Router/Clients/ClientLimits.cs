@@ -1,38 +1,16 @@
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Node.Operations;
 using AkkaKv.Protocol;
-using AkkaKv.Router.Requests;
 
 namespace AkkaKv.Router.Clients;
 
 /// <summary>Bounds the memory that the router holds for a client: first by backpressure, and past the hard limits by closing the connection.</summary>
-/// <remarks>
-/// A shared connection to a master cannot be paused for one client. So a client may have only a limited number of requests on shared connections. For a
-/// deeper pipeline, and after a large reply, it uses a dedicated connection for a while.
-/// </remarks>
 internal sealed class ClientLimits(RoutedClient client)
 {
-    /// <summary>The largest request or reply for a shared connection, in bytes; a larger one would delay the other clients.</summary>
-    public const int SharedBytesMax = 32 * 1024;
-
-    /// <summary>The lower bound of a client's limit on in-flight requests over the connections to masters that all clients share.</summary>
-    public const int WindowMin = 16;
-
-    private const int WindowMax = 256;
-
-    /// <summary>How long a client keeps its dedicated connections after a deep pipeline. Changing in the middle of the next one costs a round trip.</summary>
-    private const long DeepForMs = 1_000;
-
-    /// <summary>Input of this size is probably the start of a pipeline that a new client's window is too small for.</summary>
-    private const int BurstBytes = 8_000;
-
     /// <summary>While all clients together hold more than this, each may have only <see cref="CrowdedRequestBytesMax"/> of unanswered requests.</summary>
     private const long CrowdedBytes = 64 * 1024 * 1024;
 
     private const long CrowdedRequestBytesMax = 256 * 1024;
-
-    /// <summary>Consecutive small replies needed before a client returns to shared connections.</summary>
-    private const int SmallRepliesToShare = 100;
 
     /// <summary>When this many bytes of replies wait for a client, reading from its dedicated connections is paused.</summary>
     private const long PauseBytes = 1024 * 1024;
@@ -44,18 +22,7 @@ internal sealed class ClientLimits(RoutedClient client)
     private const long UnauthenticatedRequestBytesMax = 4 * 1024;
 
     private OutputBufferLimitEnforcer _output;
-    private int _window = WindowMin;
-    private int _smallRepliesDue;
     private long _countedBytes;
-    private long _deepUntilMs = long.MinValue;
-
-    public bool MayShare => _smallRepliesDue == 0;
-
-    /// <summary>Whether the client's pipeline would need several round trips on shared connections.</summary>
-    public bool ExceedsWindow => client.Queue.Count > _window || Loop.NowMs < _deepUntilMs;
-
-    /// <summary>Whether the client's pipeline is worth opening a connection for.</summary>
-    public bool NeedsOwnConnections => ExceedsWindow && client.Queue.Count > 4 * WindowMin;
 
     /// <summary>
     /// As in Redis, the router keeps reading from a client that does not read its replies: many libraries send a whole pipeline first. It also keeps reading
@@ -77,38 +44,6 @@ internal sealed class ClientLimits(RoutedClient client)
         {
             largest.Limits.CloseFor(
                 RouterErrorKind.MemoryLimit, "all clients together exceed akkakv.router.max-bytes or the memory that is left, and it uses the most memory");
-        }
-    }
-
-    public void OnInput(int bytes)
-    {
-        if (client.Queue.Count > WindowMax || (bytes >= BurstBytes && _window < WindowMax))
-        {
-            PreferOwnConnections();
-        }
-    }
-
-    public void PreferOwnConnections() => _deepUntilMs = Loop.NowMs + DeepForMs;
-
-    public bool HasRoomOnShared(RoutedRequest request) => client.Routes.InFlight + request.Count <= _window;
-
-    /// <summary>
-    /// Adjusts the client's use of shared connections to masters according to the length of a reply. For a group of requests, the length is that of the longest
-    /// reply.
-    /// </summary>
-    public void OnReply(int length, int count)
-    {
-        if (length > SharedBytesMax)
-        {
-            (_window, _smallRepliesDue) = (WindowMin, SmallRepliesToShare);
-        }
-        else if (_smallRepliesDue > 0)
-        {
-            _smallRepliesDue = Math.Max(0, _smallRepliesDue - count);
-        }
-        else
-        {
-            _window = Math.Min(WindowMax, _window + count);
         }
     }
 

@@ -10,8 +10,6 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
     /// <summary>After a master has refused a client's connection, the router answers that client's requests with the master's error for this long.</summary>
     private const long RefusalMs = 100;
 
-    private SharedConnection? _shared;
-    private ConnectionSharingKey? _sharedIdentity;
     private long _reconnectAtMs = long.MinValue;
     private MasterAddress? _failedMaster;
     private string? _refusal;
@@ -37,7 +35,6 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
 
     /// <summary>Whether a request that another shard has coordinated may have written here.</summary>
     private bool _hasIndirectWrites;
-    private long _readsSinceHeld;
 
     public RoutedClient Client => client;
 
@@ -48,7 +45,7 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
     public DedicatedConnection? Own { get; private set; }
 
     /// <summary>The connection that carries the client's in-flight requests to this shard.</summary>
-    public MasterConnection? Current { get; private set; }
+    public DedicatedConnection? Current { get; private set; }
 
     public int InFlight { get; private set; }
 
@@ -63,55 +60,30 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
     /// <summary>The error with which the master has just refused the client's connection.</summary>
     public string? Refusal => IsBackingOff ? _refusal : null;
 
-    /// <summary>Whether the client's pipeline should move to its dedicated connection, on which the number of requests in flight is not limited.</summary>
-    public bool PrefersOwn => client.Limits.ExceedsWindow && Own is { IsUsable: true };
-
     private RouterLoop Loop => shard.Loop;
 
     /// <summary>Whether the back-off after a failed connection attempt is still running. It does not apply to a new master.</summary>
     private bool IsBackingOff => Loop.NowMs < _reconnectAtMs && shard.Master == _failedMaster;
 
     /// <summary>
-    /// Whether the client's next request to this shard must wait for the replies to requests in flight: either the client's own requests, or those that the
-    /// router sent to restore the client's connection state on the master.
+    /// Whether the client's next request to this shard must wait for replies: to its requests on a former connection, or to a change of its state.
     /// </summary>
-    public bool MustDrain(RoutedRequest request, bool mayShare) => Own is { HasPendingStateChange: true } || (InFlight > 0 && Current switch
-    {
-        { IsUsable: false } => true,
-        SharedConnection shared => !mayShare || !Suits(shared, request) || !client.Limits.HasRoomOnShared(request),
-        _ => false,
-    });
+    public bool MustDrain => Own is { HasPendingStateChange: true } || (InFlight > 0 && !Current!.IsUsable);
 
     /// <summary>
-    /// Chooses the connection for the client's next request to this shard; null if no connection is ready yet. Call it only when <see cref="MustDrain"/> is
+    /// Returns the connection for the client's next request to this shard; null if no connection is ready yet. Call it only when <see cref="MustDrain"/> is
     /// false.
     /// </summary>
-    public MasterConnection? FindConnection(bool mayShare, bool writes)
+    public DedicatedConnection? FindConnection()
     {
         if (!shard.TakesRequests)
         {
             return null;
         }
 
-        if (Own is null && client.Limits.NeedsOwnConnections)
-        {
-            Connect();
-        }
-
         if (InFlight > 0)
         {
             return Current;
-        }
-
-        if (mayShare && FindShared(writes || client.HasWritesInInput) is { } shared)
-        {
-            if (shared.IsUsable)
-            {
-                return shared;
-            }
-
-            shard.AddWaiter(client);
-            return Own is { IsUsable: true } ? Own : null;
         }
 
         Connect();
@@ -168,17 +140,12 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
         client.Review();
     }
 
-    public void OnSent(MasterConnection connection, RoutedRequest request)
+    public void OnSent(DedicatedConnection connection, RoutedRequest request)
     {
         (Current, WaitingSinceMs, request.ShardRoute, request.State) = (connection, null, this, RequestState.Sent);
         request.HadNoEffect = false;
         InFlight += request.Count;
         client.Routes.InFlight += request.Count;
-        _readsSinceHeld = request.MayBeHeld ? 0 : _readsSinceHeld + request.Count;
-        if (connection is SharedConnection shared)
-        {
-            shared.UsedAtMs = Loop.NowMs;
-        }
 
         connection.Await(request);
     }
@@ -306,29 +273,11 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
     private void NoteMaster(MasterConnection connection) =>
         _writtenElsewhereUnder ??= _writtenOn is null || IsSameMaster(_writtenOn, connection) ? null : _writtenUnder;
 
-    /// <summary>
-    /// Reads follow the client's writes on their connection, but only until those are answered. Otherwise a client that always has a read in flight would stay
-    /// behind other clients' writes for ever.
-    /// </summary>
-    private bool Suits(SharedConnection shared, RoutedRequest request) =>
-        shared.CarriesWrites ? request.MayBeHeld || client.HasWritesInInput || InFlight > _readsSinceHeld : !request.MayBeHeld;
-
     private void LeavePacer()
     {
         shard.Pacer.Remove(this);
         _formerSocket?.Close();
         _formerSocket = null;
-    }
-
-    private SharedConnection? FindShared(bool carriesWrites)
-    {
-        var identity = client.State.Identity!;
-        if (!ReferenceEquals(identity, _sharedIdentity) || _shared is not { IsUsable: true } || _shared.CarriesWrites != carriesWrites)
-        {
-            (_shared, _sharedIdentity) = (shard.FindShared(identity, carriesWrites), identity);
-        }
-
-        return _shared;
     }
 
     private void SetResubscribing(bool isResubscribing)

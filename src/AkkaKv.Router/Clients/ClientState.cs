@@ -1,6 +1,5 @@
 using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
-using AkkaKv.Router.Masters;
 using AkkaKv.Router.Requests;
 
 namespace AkkaKv.Router.Clients;
@@ -30,7 +29,6 @@ internal sealed class ClientState
     /// <summary>The client's subscriptions: one set each for channels, patterns and shard channels.</summary>
     private readonly HashSet<string>[] _subscriptions = [new(StringComparer.Ordinal), new(StringComparer.Ordinal), new(StringComparer.Ordinal)];
 
-    private ConnectionSharingKey? _identity;
     private bool _isBroadcast;
 
     /// <summary>Whether the router knows the client's ACL user. Only a master that trusts the router reports the user.</summary>
@@ -95,14 +93,6 @@ internal sealed class ClientState
 
     public bool IsSubscribedToInvalidations => _subscriptions[0].Contains(InvalidationChannel);
 
-    /// <summary>
-    /// The connection state (user, protocol, database and CLIENT NO-TOUCH) that other clients must have too in order to share a connection to a master with
-    /// this client. Null if the client needs dedicated connections.
-    /// </summary>
-    public ConnectionSharingKey? Identity =>
-        _identity ??= User is null || Listens || IsTracking || _fieldsets is { Count: > 0 } || _settings.ContainsKey("client|import-source") ? null
-        : new ConnectionSharingKey(User, HasPassword, IsResp3, Database, _settings.GetValueOrDefault("client|no-touch")?.View.Is(2, "ON"u8) == true);
-
     /// <summary>The requests that replay the client's connection state, except the login and the subscriptions.</summary>
     public IEnumerable<OwnedRequestArguments> Settings => _settings.Values.Concat(_tracking).Concat(_fieldsets?.Values.AsEnumerable() ?? []);
 
@@ -112,10 +102,10 @@ internal sealed class ClientState
         : [];
 
     public void SetUser(string? user, bool hasPassword, long nowMs) =>
-        (IsUserKnown, User, HasPassword, LoggedInAtMs, _identity) = (true, user, hasPassword, nowMs, null);
+        (IsUserKnown, User, HasPassword, LoggedInAtMs) = (true, user, hasPassword, nowMs);
 
     /// <summary>Marks the client's ACL user as unknown, for when the master does not tell the router which user the client is logged in as.</summary>
-    public void ForgetUser() => (NeedsPassword, IsUserKnown, User, _identity) = (MustLogIn, false, null, null);
+    public void ForgetUser() => (NeedsPassword, IsUserKnown, User) = (MustLogIn, false, null);
 
     /// <summary>The number of confirmation messages that a master sends in reply to a subscribe or unsubscribe request.</summary>
     public int CountConfirmations(RoutedCommand command, in RequestArguments request) =>
@@ -127,7 +117,6 @@ internal sealed class ClientState
     /// </summary>
     public List<OwnedRequestArguments> Apply(RoutedCommand command, in RequestArguments request)
     {
-        _identity = null;
         var copy = new OwnedRequestArguments(request);
         switch (command.Name)
         {

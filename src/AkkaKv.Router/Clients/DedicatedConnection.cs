@@ -9,8 +9,7 @@ using AkkaKv.Router.Requests;
 namespace AkkaKv.Router.Clients;
 
 /// <summary>
-/// One client's dedicated connection to a master. It has the client's state, carries the requests that cannot use a shared connection, and receives the
-/// client's push messages.
+/// One client's dedicated connection to a master. It has the client's state, carries its requests, and receives its push messages.
 /// </summary>
 internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress address) : MasterConnection(lane.Shard, address)
 {

@@ -12,6 +12,9 @@ internal sealed class RoutedClient : RouterEndpoint
     /// <summary>How long a client that is being disconnected waits for outstanding replies, such as the reply to its own CLIENT KILL.</summary>
     private const long DismissalMs = 250;
 
+    /// <summary>The most output of a finished client that is left to its socket, where no limit applies any more.</summary>
+    private const int LastOutputBytesMax = 32 * 1024;
+
     private readonly RequestParser _parser = new();
     private readonly RequestBatch _batch = new();
     private IRouterSocket? _socket;
@@ -66,9 +69,7 @@ internal sealed class RoutedClient : RouterEndpoint
 
     public OutputBuffer Output { get; } = new();
 
-    /// <summary>
-    /// Whether the requests most recently read from the client include a write. If so, they are all sent to the master over the same shared connection.
-    /// </summary>
+    /// <summary>Whether the requests most recently read from the client include a write. If so, the master keeps the replies to all of them.</summary>
     public bool HasWritesInInput { get; private set; }
 
     /// <summary>Whether the client has ended its input, or the router is stopping. A blocking command is then cancelled.</summary>
@@ -113,7 +114,6 @@ internal sealed class RoutedClient : RouterEndpoint
         _parser.Unauthenticated = IsUnauthenticated;
         _parser.BulkLengthMax = Loop.Settings.BulkLengthMax;
         _parser.MultibulkMax = Loop.Settings.InputBytesMax / RequestLimits.ItemBytesMin;
-        var received = end - start;
         (ActiveAtMs, HasWritesInInput) = (Loop.NowMs, false);
         if (!Loop.Shards.HasSlots && !_parser.Unauthenticated)
         {
@@ -137,7 +137,6 @@ internal sealed class RoutedClient : RouterEndpoint
             _takesNoRequests = true;
         }
 
-        Limits.OnInput(received);
         _needsReview |= Routes.IsPostponed;
         _isPaused = _waitsForLogin || !Limits.WantsRequests;
         Schedule();
@@ -218,7 +217,7 @@ internal sealed class RoutedClient : RouterEndpoint
 
         // A finished client with much unsent output is not removed yet, so that its output limits still apply until the output is sent.
         var isAnswered = _takesNoRequests && Queue.Head is null;
-        if (IsDismissed ? Routes.InFlight == 0 || Loop.NowMs >= _dismissedUntilMs : isAnswered && UnsentBytes <= ClientLimits.SharedBytesMax)
+        if (IsDismissed ? Routes.InFlight == 0 || Loop.NowMs >= _dismissedUntilMs : isAnswered && UnsentBytes <= LastOutputBytesMax)
         {
             End();
             return;

@@ -24,8 +24,8 @@ internal static class BlockingRequests
         var (details, nowMs) = (request.EnsureDetails(), client.Loop.NowMs);
         var arguments = details.Resolved?.View ?? client.Loop.Requests.Parse(request);
 
-        // Before WAIT or WAITAOF, tell the master which client is waiting, so that it also waits for the writes that the router sent for that client over
-        // shared connections.
+        // Before WAIT or WAITAOF, tell the master which client is waiting, so that it also waits for the writes on the client's former connections,
+        // and for those that other shards have coordinated.
         if (request.Command.Rule.To == RoutingTarget.WrittenShards && connection.IsTrusted)
         {
             connection.Ask(RouterRequestBuilder.Routed(RouterRequestBuilder.Number(client.Id)).View);

@@ -236,7 +236,7 @@ internal sealed class ClientTransactionState(RoutedClient client)
     /// <summary>Notes an accepted WATCH, or one shard's part of it, as soon as it is answered.</summary>
     public void AddWatch(RoutedRequest request)
     {
-        if (request.ShardRoute?.Current is not DedicatedConnection connection || RouterErrors.IsError(request.Reply.Span))
+        if (request.ShardRoute?.Current is not { } connection || RouterErrors.IsError(request.Reply.Span))
         {
             return;
         }
@@ -313,7 +313,7 @@ internal sealed class ClientTransactionState(RoutedClient client)
                 break;
             case RouterAction.Reset when !isError:
                 Watch?.End(request.ShardRoute?.Current);
-                (request.ShardRoute?.Current as DedicatedConnection)?.OpenTransaction = null;
+                request.ShardRoute?.Current?.OpenTransaction = null;
                 (Open, Watch) = (null, null);
                 break;
         }

@@ -45,7 +45,7 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
         {
             // In the usual case the reply is written straight to the client's output, without buffering.
             client.Output.Write(piece);
-            OnExecuted(connection, request, request.IsStreaming ? int.MaxValue : piece.Length);
+            OnExecuted(connection, request);
             request.State = RequestState.Answered;
             RemoveHead();
             return;
@@ -71,10 +71,9 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
     }
 
     /// <summary>
-    /// Passes the client the replies to the group of pipelined requests at the head of its queue. The caller guarantees that no reply is an error or longer
-    /// than <paramref name="longest"/>.
+    /// Passes the client the replies to the group of pipelined requests at the head of its queue. The caller guarantees that no reply is an error.
     /// </summary>
-    public void OnGroupReplies(MasterConnection connection, RoutedRequest group, ReadOnlySpan<byte> replies, int longest)
+    public void OnGroupReplies(MasterConnection connection, RoutedRequest group, ReadOnlySpan<byte> replies)
     {
         if (client.IsRemoved)
         {
@@ -84,7 +83,7 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
         client.Schedule();
         group.ShardRoute!.OnSettled(group);
         client.Output.Write(replies);
-        OnExecuted(connection, group, longest);
+        OnExecuted(connection, group);
         RemoveHead();
     }
 
@@ -243,11 +242,6 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
     private void OnComplete(MasterConnection connection, RoutedRequest request)
     {
         var reply = request.IsStreaming ? default : request.Reply.Span;
-        if (connection is SharedConnection shared && RouterErrors.IsDeclined(reply))
-        {
-            OnDeclined(shared, request);
-            return;
-        }
 
         var own = connection as DedicatedConnection;
         own?.LastAnswered = request.Root;
@@ -302,7 +296,7 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
 
         if (!RouterErrors.IsError(reply) || !RouterErrors.SaysNotExecuted(reply))
         {
-            OnExecuted(connection, request, request.IsStreaming ? int.MaxValue : reply.Length);
+            OnExecuted(connection, request);
         }
 
         if (request is { Command.Action: RouterAction.Exec, Transaction.Scans: { } scans })
@@ -344,31 +338,8 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
         client.Forwarder.NeedsRecovery = true;
     }
 
-    private void OnDeclined(SharedConnection connection, RoutedRequest request)
+    private void OnExecuted(MasterConnection connection, RoutedRequest request)
     {
-        (request.WasDeclined, request.NeedsOwnConnection) = (true, connection.CarriesWrites);
-        if (connection.CarriesWrites)
-        {
-            connection.Shard.Replace(connection);
-        }
-
-        if (request == Queue.Head && request.Next is null)
-        {
-            Queue.ClearReply(request);
-            client.Forwarder.SendAgain(request, pauseMs: 0);
-            return;
-        }
-
-        // The client's later requests must be repeated too: they were declined, or are reads that have overtaken this one. On its own connection that
-        // cannot recur.
-        request.State = RequestState.Refused;
-        client.Forwarder.NeedsRecovery = true;
-        client.Limits.PreferOwnConnections();
-    }
-
-    private void OnExecuted(MasterConnection connection, RoutedRequest request, int replyLength)
-    {
-        client.Limits.OnReply(replyLength, request.Count);
         if (RequestRetryHandler.MayWrite(request))
         {
             request.ShardRoute!.OnWritten(connection);

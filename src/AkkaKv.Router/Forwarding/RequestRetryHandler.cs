@@ -137,9 +137,6 @@ internal sealed class RequestRetryHandler(RoutedClient client)
 
         switch (request.State)
         {
-            case RequestState.Refused when RouterErrors.IsDeclined(request.Reply.Span):
-                Repeat(request);
-                return true;
             case RequestState.Refused:
                 DecideRefused(request, isOvertaken);
                 return true;

@@ -1,7 +1,6 @@
 using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
 using AkkaKv.Router.Clients;
-using AkkaKv.Router.Masters;
 using AkkaKv.Router.Requests;
 using AkkaKv.Router.Results;
 
@@ -21,11 +20,11 @@ internal sealed class RequestSender(RoutedClient client)
     /// router's registration too, and so do WAIT and WATCH. Without it, a watch could not be restored after a refused EXEC.
     /// </summary>
     public bool MustDrain(RoutedRequest request, ClientShardRoute lane) =>
-        lane.MustDrain(request, MayShare(request, lane)) || (lane is { InFlight: > 0, Current.Link.IsResting: true } && RecordedLink.Covers(request))
+        lane.MustDrain || (lane is { InFlight: > 0, Current.Link.IsResting: true } && RecordedLink.Covers(request))
         || (!lane.Shard.Registration.IsSettled && NeedsRegistration(request) && lane.Shard.Registration.Delays(request, lane));
 
-    public MasterConnection? FindConnection(RoutedRequest request, ClientShardRoute lane) =>
-        lane.Shard.Registration.IsAwaited && NeedsRegistration(request) ? null : lane.FindConnection(MayShare(request, lane), request.MayBeHeld);
+    public DedicatedConnection? FindConnection(RoutedRequest request, ClientShardRoute lane) =>
+        lane.Shard.Registration.IsAwaited && NeedsRegistration(request) ? null : lane.FindConnection();
 
     /// <summary>If the client has sent PSYNC, forwards its request to the master without expecting a reply. Otherwise does nothing and returns false.</summary>
     public bool TryTunnel(RoutedRequest request)
@@ -40,30 +39,10 @@ internal sealed class RequestSender(RoutedClient client)
     }
 
     /// <summary>Sends a request on a connection to its master. Returns false if the client's in-flight requests must be answered first.</summary>
-    public bool TrySend(RoutedRequest request, ClientShardRoute lane, MasterConnection connection)
+    public bool TrySend(RoutedRequest request, ClientShardRoute lane, DedicatedConnection own)
     {
         request.FramesLeft = 1;
-        if (connection is DedicatedConnection own)
-        {
-            return TrySendOnDedicated(request, lane, own);
-        }
-
-        connection.Link?.Prepare(request, expectsWrites: connection is SharedConnection { CarriesWrites: true });
-        connection.Output.Write(request.Bytes.Span);
-        lane.OnSent(connection, request);
-        return true;
-    }
-
-    private static bool NeedsRegistration(RoutedRequest request) => RecordedLink.Covers(request) || request.Command.Rule.To == RoutingTarget.WrittenShards
-        || request is { Command.Action: RouterAction.Watch, Transaction: null };
-
-    private bool MayShare(RoutedRequest request, ClientShardRoute lane) =>
-        request is { Command.IsPlain: true, Transaction: null, NeedsOwnConnection: false, Bytes.Length: <= ClientLimits.SharedBytesMax }
-            && client.Limits.MayShare && client.State.Identity is not null && !lane.PrefersOwn && request.Details is not { MaySpanShards: true };
-
-    private bool TrySendOnDedicated(RoutedRequest request, ClientShardRoute lane, DedicatedConnection own)
-    {
-        if (client.State.Identity is null)
+        if (client.State.Listens || client.State.IsTracking)
         {
             client.Queue.Split(request);
         }
@@ -163,6 +142,9 @@ internal sealed class RequestSender(RoutedClient client)
 
         return true;
     }
+
+    private static bool NeedsRegistration(RoutedRequest request) => RecordedLink.Covers(request) || request.Command.Rule.To == RoutingTarget.WrittenShards
+        || request is { Command.Action: RouterAction.Watch, Transaction: null };
 
     private bool ExpectsNoReply(RoutedRequest request) =>
         request.Command.Name != "replconf"

@@ -58,7 +58,7 @@ internal sealed class ShardWatch(DedicatedConnection connection)
             return true;
         }
 
-        if (lane.FindConnection(mayShare: false, writes: false) is not DedicatedConnection own || (own.Link is not null && !registration.IsSettled))
+        if (lane.FindConnection() is not { } own || (own.Link is not null && !registration.IsSettled))
         {
             registration.Delays(exec, lane);
             lane.Shard.AddWaiter(Client);

@@ -1,7 +1,6 @@
 using System.Buffers.Text;
 using AkkaKv.Protocol;
 using AkkaKv.Router.Clients;
-using AkkaKv.Router.Masters;
 using AkkaKv.Router.Requests;
 
 namespace AkkaKv.Router.Forwarding;
@@ -115,7 +114,7 @@ internal sealed class UnlockedReads(RoutedClient client, RequestSender sender)
     private static bool IsPlainRead(RoutedRequest request) => request is { Command: { IsPlain: true, MayWrite: false }, Transaction: null, Blocks: false }
         && (request.Slot != RoutedRequest.SeveralSlots || request.Details?.Slots is not null);
 
-    private void Send(RoutedRequest request, RoutedRequest read, MasterConnection connection)
+    private void Send(RoutedRequest request, RoutedRequest read, DedicatedConnection connection)
     {
         var (arguments, lane) = (client.Loop.Requests.Parse(read), read.ShardRoute!);
         var keyCount = read.Details!.KeyIndexes!.Count;

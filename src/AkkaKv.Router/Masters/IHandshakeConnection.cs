@@ -18,7 +18,7 @@ internal interface IHandshakeConnection
 
     /// <summary>
     /// The arguments that describe the client to the master: the client's address, the router's address, and the age of the client's connection in ms. Empty
-    /// addresses mean that many clients share this connection.
+    /// addresses mean that the connection is the router's own.
     /// </summary>
     string[] Origin { get; }
 

@@ -118,7 +118,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     public void OpenSocket()
     {
         _carrier = null;
-        Loop.Host.Connect(address, this, isBusy: this is ShardLink or SharedConnection);
+        Loop.Host.Connect(address, this, isBusy: this is ShardLink);
     }
 
     /// <summary>Registers a client request that has been written to <see cref="Output"/>, so that the master's reply can be matched to it.</summary>
@@ -254,10 +254,10 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     /// <summary>Closes a connection that has failed. One client's own connection is not reported, because masters close those for ordinary reasons.</summary>
     public void Lose(string cause)
     {
-        if (IsUsable && (!CarriesClients || this is SharedConnection))
+        if (IsUsable && !CarriesClients)
         {
             Loop.Statistics.LostLinks++;
-            var purpose = this is ShardLink or SharedConnection ? "clients' requests" : "the router";
+            var purpose = this is ShardLink ? "clients' requests" : "the router";
             Loop.Host.Warn($"Lost the link to the master {address.Host}:{address.Port} for {purpose}: {cause}");
         }
 

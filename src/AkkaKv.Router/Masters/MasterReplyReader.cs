@@ -116,7 +116,7 @@ internal sealed class MasterReplyReader(MasterConnection connection, AwaitedRepl
             return false;
         }
 
-        var (end, longest) = (position, 0);
+        var end = position;
         for (var i = 0; i < group.Count; i++)
         {
             var start = end;
@@ -128,12 +128,10 @@ internal sealed class MasterReplyReader(MasterConnection connection, AwaitedRepl
             {
                 return false;
             }
-
-            longest = Math.Max(longest, end - start);
         }
 
         awaited.Dequeue();
-        client.Replies.OnGroupReplies(connection, group, bytes[position..end], longest);
+        client.Replies.OnGroupReplies(connection, group, bytes[position..end]);
         position = end;
         return true;
     }

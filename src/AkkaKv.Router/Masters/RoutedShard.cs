@@ -9,12 +9,6 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     /// <summary>The pause between attempts to connect to a shard's master, in milliseconds.</summary>
     public const long ReconnectMs = 40;
 
-    /// <summary>
-    /// The maximum number of connections to one master that the router's clients share. Only clients of the same user can share one, so without a limit many
-    /// different users would use up the master's client limit.
-    /// </summary>
-    private const int SharedMax = 512;
-
     /// <summary>The maximum time for which the router delays requests to a new master while pub/sub clients resubscribe there.</summary>
     private const long ResubscribeMaxMs = 1_000;
 
@@ -28,7 +22,6 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     private const long ProofRetryMs = 5_000;
 
     private readonly HashSet<MasterConnection> _connections = [];
-    private readonly Dictionary<(ConnectionSharingKey Identity, bool CarriesWrites), SharedConnection> _shared = [];
     private readonly HashSet<RoutedClient> _waiters = [];
     private ShardLink? _link;
     private bool _isReportedDown;
@@ -53,9 +46,6 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     public LostLinkResolver LostLinks => field ??= new LostLinkResolver(this);
 
     public IReadOnlyCollection<MasterConnection> Connections => _connections;
-
-    /// <summary>Whether a shared connection can carry a write whose result the master could record. It may outlast the control connection.</summary>
-    public bool HasSharedLink => _shared.Values.Any(connection => connection is { IsUsable: true, Link: not null });
 
     public string Name { get; set; } = "";
 
@@ -158,27 +148,6 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
 
     public void ExpectHandover() => _handoverUntilMs = loop.NowMs + loop.Limits.HandoverTimeoutMs;
 
-    /// <summary>
-    /// Returns the connection to the master that clients with the given connection state (user, protocol, database and CLIENT NO-TOUCH) share. It may still be
-    /// connecting; null if there can be none.
-    /// </summary>
-    public SharedConnection? FindShared(ConnectionSharingKey identity, bool carriesWrites)
-    {
-        if (_shared.TryGetValue((identity, carriesWrites), out var known) && !(known.State == ConnectionState.Closed && known.IsObsolete))
-        {
-            return known.State == ConnectionState.Closed ? null : known;
-        }
-
-        if (Control is not { IsUsable: true, IsTrusted: true } control || (known is null && _shared.Count >= SharedMax))
-        {
-            return null;
-        }
-
-        var connection = _shared[(identity, carriesWrites)] = new SharedConnection(this, control.Address, identity, carriesWrites);
-        connection.Open();
-        return connection;
-    }
-
     /// <summary>Returns the link to the master, which may still be connecting; null if each connection needs a socket of its own.</summary>
     public ShardLink? FindLink()
     {
@@ -196,17 +165,7 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
         return _link;
     }
 
-    /// <summary>Gives up a shared connection on which the master declines every request. It closes when all of those are answered.</summary>
-    public void Replace(SharedConnection connection)
-    {
-        if (connection.IsUsable)
-        {
-            _shared.Remove((connection.Identity, connection.CarriesWrites));
-            connection.RetiredUntilMs = long.MaxValue;
-        }
-    }
-
-    /// <summary>Registers a client to be woken when one of the shared connections to the master becomes ready.</summary>
+    /// <summary>Registers a client to be woken when the <see cref="Registration"/> is settled.</summary>
     public void AddWaiter(RoutedClient client) => _waiters.Add(client);
 
     public void WakeWaiters()
@@ -343,13 +302,7 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
             new AuthenticationRetryConnection(this, Control.Address).Open();
         }
 
-        foreach (var (key, connection) in _shared.Where(entry => entry.Value.IsObsolete).ToArray())
-        {
-            _shared.Remove(key);
-            connection.Close();
-        }
-
-        return isWatched || _shared.Count > 0;
+        return isWatched;
     }
 
     public void Close()
@@ -387,7 +340,6 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
 
     private void RetireAll(long untilMs)
     {
-        _shared.Clear();
         _link = null;
         _hasRetired = true;
         foreach (var connection in _connections.ToArray())

@@ -5,7 +5,7 @@ namespace AkkaKv.Router.Requests;
 
 /// <summary>
 /// A group of simple requests at the start of a client's pipeline, which the router of an unsharded cluster routes as one <see cref="RoutedRequest"/>.
-/// <see cref="RequestQueue.Split"/> splits the group into single requests unless its client may share connections and all its replies arrive together,
+/// <see cref="RequestQueue.Split"/> splits the group into single requests unless all its replies arrive together,
 /// without an error, while it is at the head of the client's queue.
 /// </summary>
 /// <param name="Count">The number of requests in the group.</param>
@@ -14,11 +14,8 @@ namespace AkkaKv.Router.Requests;
 /// <param name="Last">The command of the group's last request.</param>
 internal readonly record struct PipelinedRequestGroup(int Count, int Length, RoutedCommand Command, RoutedCommand Last)
 {
-    /// <summary>
-    /// The maximum number of pipelined requests that the router forwards as one group. It must not exceed the number of requests that any client is always
-    /// allowed to have in flight on a shared connection.
-    /// </summary>
-    public const int CountMax = ClientLimits.WindowMin;
+    /// <summary>The most requests in a group. One error among their replies makes the router handle all of them one by one.</summary>
+    public const int CountMax = 32;
 
     /// <summary>
     /// The maximum size in bytes of a group of pipelined requests. It is far below any configurable limit on request size, so those limits need no check for a

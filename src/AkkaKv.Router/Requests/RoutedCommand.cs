@@ -31,8 +31,7 @@ internal sealed class RoutedCommand
         IsRecoverable = MayWrite && (row.HasRecordedResult || row.Publishes);
         IsRepeatableAdministration = RepeatableNames.Contains(Name);
 
-        // MIGRATE and scripts never use a connection that clients share. MIGRATE waits for another server, and a long script would delay the BUSY errors that
-        // other clients should get.
+        // MIGRATE waits for another server.
         IsPlain = Rule.To is RoutingTarget.Keys or RoutingTarget.SplitKeys
             ? !MayBlock && !row.Has(CommandFlags.RunsScript | CommandFlags.Admin) && Name != "migrate"
             : Name is "ping" or "echo" or "time" or "publish";
@@ -75,7 +74,7 @@ internal sealed class RoutedCommand
 
     public bool MayBlock { get; }
 
-    /// <summary>Whether the command may use a shared connection: it never blocks, and depends only on the user, the protocol and the database.</summary>
+    /// <summary>Whether the command never blocks, runs no script, and depends only on the user, the protocol and the database.</summary>
     public bool IsPlain { get; private init; }
 
     /// <summary>Whether the command may be part of a <see cref="PipelinedRequestGroup"/>.</summary>

@@ -95,15 +95,6 @@ internal sealed class RoutedRequest(bool isForGroups = false)
     /// <summary>What the router knew of the request's scripts when it last sent it.</summary>
     public ScriptReach Reach { get; set; }
 
-    /// <summary>Whether a master has declined this read, because its reply would have delayed other clients' reads.</summary>
-    public bool WasDeclined { get; set; }
-
-    /// <summary>Whether a master has declined this request on the shared connection for writes, where it or an earlier one has met a lock.</summary>
-    public bool NeedsOwnConnection { get; set; }
-
-    /// <summary>Whether the request's reply is expected to wait for the master's quorum.</summary>
-    public bool MayBeHeld => Command.MayWrite || WasDeclined;
-
     /// <summary>Whether a master has confirmed that this lost write has changed no data, and never will. A publication may have reached subscribers.</summary>
     public bool HadNoEffect { get; set; }
 
@@ -137,7 +128,7 @@ internal sealed class RoutedRequest(bool isForGroups = false)
         Generation++;
         (Count, Reach) = (1, ScriptReach.OwnShard);
         (Next, ShardRoute, Transaction, Details, State) = (null, null, null, null, RequestState.Unsent);
-        IsPlanned = IsMuted = HasCaching = Blocks = IsStreaming = WasDeclined = NeedsOwnConnection = HadNoEffect = false;
+        IsPlanned = IsMuted = HasCaching = Blocks = IsStreaming = HadNoEffect = false;
     }
 }
 

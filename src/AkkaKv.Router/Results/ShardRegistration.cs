@@ -78,7 +78,7 @@ internal sealed class ShardRegistration(RoutedShard shard)
     public bool Delays(RoutedRequest request, ClientShardRoute lane)
     {
         var (loop, control) = (shard.Loop, shard.Control);
-        if (control is not { IsUsable: true, Link: not null } && lane.Own is not { IsUsable: true, Link: not null } && !shard.HasSharedLink)
+        if (control is not { IsUsable: true, Link: not null } && lane.Own is not { IsUsable: true, Link: not null })
         {
             return false;
         }

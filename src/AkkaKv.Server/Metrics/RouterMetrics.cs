@@ -35,7 +35,7 @@ internal static class RouterMetrics
         }
 
         text.Counter("akkakv_router_oversized_splits_total", "Requests that were too large to be atomic across shards", statistics.OversizedSplits);
-        text.Counter("akkakv_router_lost_links_total", "Own and shared connections to masters that have failed", statistics.LostLinks);
+        text.Counter("akkakv_router_lost_links_total", "Links and control connections to masters that have failed", statistics.LostLinks);
         text.Gauge("akkakv_router_waiting_requests", "Requests that are not sent to a master yet", statistics.WaitingRequests);
         text.Gauge("akkakv_router_requests_in_flight", "Requests that masters have not answered yet", statistics.RequestsInFlight);
         text.Gauge("akkakv_router_buffered_bytes", "Bytes of requests and replies that the router holds", statistics.BufferedBytes);

@@ -60,7 +60,7 @@ public sealed class TlsTopologyTests
         var client = Client(directory.FullName);
         await Eventually.TrueAsync("the router serves", async () => (await RespConnection.OnceAsync(basePort, client, "SET", "a", "0")).Text == "OK", Patience);
 
-        // Send enough requests to cover the router's shared connections to the masters, which a client starts to use after a few hundred ordinary requests.
+        // Several clients use the router's links to the masters at once.
         await Task.WhenAll(Enumerable.Range(0, 6).Select(async _ =>
         {
             using RespConnection connection = await RespConnection.OpenAsync(basePort, client);

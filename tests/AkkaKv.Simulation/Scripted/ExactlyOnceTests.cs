@@ -154,7 +154,7 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output) : ExactlyOnceTest
     }
 
     [Fact]
-    public void The_first_write_on_a_shared_connection_is_covered_while_the_control_connection_is_down()
+    public void The_first_write_is_covered_although_the_link_breaks_before_the_registration()
     {
         Start(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2 });
         AwaitFeatureLevel();
@@ -165,7 +165,7 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output) : ExactlyOnceTest
         Restart(Router);
         Await("the router", () => Ask(Router, "PING") == "PONG");
 
-        // A read that a write follows opens the shared connection for writes. Some of the writers have no connection of their own to their key's shard.
+        // Some of the writers have no connection yet to their key's shard.
         string[] keys = ["{a}1", "{a}2", "{b}1", "{b}2"];
         var writers = Array.ConvertAll(keys, _ => Connect(Router));
         Assert.All(writers, writer => Assert.Equal("PONG", Ask(writer, "PING")));

@@ -23,7 +23,7 @@ public sealed class CommandEffectsTests
     {
         [typeof(IReplicationStream)] = [],
         [typeof(WriteCommandPropagator)] = ["ForgetSelectedDatabase"],
-        [typeof(UnconfirmedChanges)] = ["BeginCommand", "EndCommand", "WouldHold"],
+        [typeof(UnconfirmedChanges)] = ["BeginCommand", "EndCommand"],
         [typeof(PubSubHub)] =
         [
             "Subscribe", "SubscribePattern", "SubscribeShard", "Unsubscribe", "UnsubscribePattern", "UnsubscribeShard", "EndShardChannel", "RemoveSession",

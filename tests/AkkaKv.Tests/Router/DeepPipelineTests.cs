@@ -27,7 +27,7 @@ public sealed class DeepPipelineTests() : RouterTestBase(shards: 1)
     }
 
     [Fact]
-    public void A_pipeline_that_outgrows_the_shared_connection_of_another_shard_keeps_its_order()
+    public void A_pipeline_to_another_shard_than_its_home_keeps_its_order()
     {
         World = new RouterSimulation(shards: 3);
         World[2].Before("INCRBY a 1", () => World[2].HoldsReplies = true);

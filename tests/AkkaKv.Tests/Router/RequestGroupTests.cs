@@ -13,7 +13,7 @@ public sealed class RequestGroupTests : RouterTestBase
     {
         Client.SendsArrays = true;
 
-        // A first request opens the router's shared connections to the masters.
+        // A first request lifts the limits before the login, under which no groups are formed.
         Client.Ask("GET b");
         Client.Ask("DEL b");
     }

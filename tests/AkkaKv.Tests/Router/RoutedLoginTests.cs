@@ -82,8 +82,6 @@ public sealed class RoutedLoginTests() : RouterTestBase(shards: 3)
         World[2].HoldsReplies = false;
         World.Settle();
 
-        // Send the write twice: if the router wrongly used the former user, the first request would open a shared connection for that user, and the second
-        // would run on it.
         Assert.EndsWith("|OK|-NOPERM", Client.Ask("SET a 1"), StringComparison.Ordinal);
         Assert.Equal("-NOPERM", Client.Ask("SET a 1"));
     }

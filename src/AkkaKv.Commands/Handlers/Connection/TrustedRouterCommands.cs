@@ -44,11 +44,6 @@ internal sealed class TrustedRouterCommands(
             sessions.Census.Update(context.Session);
             context.Reply.Ok();
         }
-        else if (count == 0 && context.IsWord(2, "NOWAIT"u8))
-        {
-            link.Declines = DeclinedRequests.HeldReads;
-            context.Reply.Ok();
-        }
         else if (count == 0 && context.IsWord(2, "LINK"u8) && context.Session.IsMember)
         {
             // A session cannot end inside a long script.

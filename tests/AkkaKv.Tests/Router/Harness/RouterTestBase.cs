@@ -28,7 +28,7 @@ public abstract class RouterTestBase(int shards) : IDisposable
     /// <summary>Sends a pipeline of requests that the first shard's master executes, but whose replies it holds back.</summary>
     protected void SendUnanswered(string pipeline)
     {
-        // First open the router's shared connections to the master, so that a later transaction is not delayed by waiting for the reply to its MULTI.
+        // Only a client's first transaction waits for the reply to its MULTI.
         Client.Ask("MULTI|EXEC");
         Client.Ask("GET b");
         Client.Ask("DEL b");

@@ -2,20 +2,17 @@ using AkkaKv.Tests.Router.Harness;
 
 namespace AkkaKv.Tests.Router;
 
-/// <summary>
-/// Tests that the router can multiplex the ordinary requests of many clients over shared connections to a master, without any effect that clients can see.
-/// </summary>
-public sealed class SharedConnectionTests() : RouterTestBase(shards: 1)
+/// <summary>The clients of one link do not affect each other.</summary>
+public sealed class ClientIsolationTests() : RouterTestBase(shards: 1)
 {
     [Fact]
-    public void Clients_share_only_with_those_of_the_same_user_and_database()
+    public void Each_client_has_its_own_user_and_database()
     {
         World.Configure("ACL SETUSER reader on >pw ~* +@read");
         var (reader, other) = (World.Connect(), World.Connect());
         reader.Ask("AUTH reader pw");
         other.Ask("SELECT 1");
 
-        // The first loop iteration makes the router open its shared connections to the master; later iterations reuse them.
         for (var round = 1; round <= 3; round++)
         {
             Assert.Equal(($"{round}", "-NOPERM", $"{-round}"), (Client.Ask("INCR k"), reader.Ask("INCR k"), other.Ask("DECR k")));
@@ -58,27 +55,24 @@ public sealed class SharedConnectionTests() : RouterTestBase(shards: 1)
     }
 
     [Fact]
-    public void Requests_keep_their_order_between_shared_and_own_connections()
+    public void A_script_follows_a_plain_write_without_waiting_for_its_reply()
     {
         SendUnanswered("SET k 1");
         Client.Send("EVAL \"return redis.call('INCR', 'k')\" 0|GET k");
-        Assert.Equal("1", World.Master.Ask("GET k"));
+        Assert.Equal("2", World.Master.Ask("GET k"));
 
         World.Master.HoldsReplies = false;
         Assert.Equal("OK|2|2", Client.Read());
     }
 
     [Fact]
-    public void Connections_end_with_their_clients_and_shared_ones_a_while_later()
+    public void Connections_end_with_their_clients()
     {
+        World.Connect().Ask("QUIT");
         var idle = World.OpenSockets;
-        Client.Ask("SET k 1");
-        Client.Ask("GET k|QUIT");
-        Assert.True(World.OpenSockets > idle + 1);
 
-        World.Pass(11_000);
+        Assert.Equal("OK|1|OK", Client.Ask("SET k 1|GET k|QUIT"));
 
-        // The link stays for the next client.
-        Assert.Equal((idle + 1, 0), (World.OpenSockets, World.Loop.ClientCount));
+        Assert.Equal((idle, 0), (World.OpenSockets, World.Loop.ClientCount));
     }
 }

@@ -3,11 +3,11 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Shards;
 
-/// <summary>Router clients that share a connection to a master do not affect each other.</summary>
+/// <summary>Router clients that share a link to a master do not affect each other.</summary>
 [Collection(ShardedClusterFixture.Collection)]
-public sealed class SharedConnectionsTests(ShardedClusterFixture shared)
+public sealed class SharedLinkTests(ShardedClusterFixture shared)
 {
-    /// <summary>A request count above the threshold at which the router moves a client to a shared connection.</summary>
+    /// <summary>How many requests each client sends before a test begins.</summary>
     private const int Requests = 150;
 
     [Fact]
