@@ -26,13 +26,14 @@ internal static class ServerHandlers
         var clientKill = new ClientKillCommand(engine.Sessions, engine.Access, engine.Routers, engine.DemotedMasterClients, engine.Closing);
         var maintNotifications = new MaintNotificationsCommand(engine.Slots);
         var clientPause = new ClientPauseCommands(engine.Sessions, engine.Calls, engine.Waiting, engine.Pause);
+        var restorer = new RoutedSessionRestorer(engine.Access, engine.Routers, engine.Catalog, engine.Handlers);
         var trustedRouter = new TrustedRouterCommands(
             engine.Server, engine.Replication, engine.Sessions, engine.Scripts, engine.Access, engine.Logins, engine.Routers,
-            engine.Shard, engine.Catalog, engine.Handlers, new RouterResultCommands(engine.Results, engine.CrossShard),
+            engine.Shard, restorer, new RouterResultCommands(engine.Results, engine.CrossShard),
             new RouterWatchCommands(engine.Replication, engine.WatchedKeys), engine.Placement, engine.Throttle);
         var routedClient = new RoutedClientCommand(
             engine.Server, engine.Replication, engine.Sessions, engine.Routers, engine.Admission, engine.Closing, trustedRouter, engine.Results,
-            new CrossShardCommands(engine.CrossShard, engine.Scripts.Cache));
+            new CrossShardCommands(engine.CrossShard, engine.Scripts.Cache), restorer);
         var connection = new ConnectionCommands(engine.Logins, engine.PubSub, engine.Tracking, engine.Slots, engine.WatchedKeys, engine.Monitors);
         var serverProcess = new ServerProcessCommands(engine.Server, engine.Scripts, engine.Waiting, engine.Pause, engine.Monitors);
         var flushAuditRecorder = new FlushAuditRecorder(engine.Server, engine.Replication, engine.Scripts);

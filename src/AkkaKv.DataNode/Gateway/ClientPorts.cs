@@ -27,6 +27,7 @@ internal sealed class ClientPorts(
     private readonly string? _unixAddress = settings.UnixSocket is { } unix ? unix.Path + ":0" : null;
     private IListener? _tcp;
     private IListener? _unix;
+    private int _channelCount;
 
     /// <summary>The limit on all sockets. It never falls, because lowering <c>maxclients</c> disconnects nobody, and must not take the reserve away.</summary>
     private long _socketsMax;
@@ -78,7 +79,7 @@ internal sealed class ClientPorts(
     /// <summary>Accepts a new client, or refuses it if even the reserve of <see cref="ConnectionAdmission"/> is used up. Safe from any thread.</summary>
     public void Admit(ConnectedSocket socket)
     {
-        if (!HasRoom())
+        if (!socket.IsChannel && !HasRoom())
         {
             socket.Refuse("-ERR max number of clients reached\r\n"u8);
             return;
@@ -106,7 +107,10 @@ internal sealed class ClientPorts(
     {
         lock (_gate)
         {
-            _connections.Remove(connection);
+            if (_connections.Remove(connection) && connection is ClientConnection { IsChannel: true })
+            {
+                _channelCount--;
+            }
         }
     }
 
@@ -131,7 +135,7 @@ internal sealed class ClientPorts(
         lock (_gate)
         {
             _socketsMax = Math.Max(_socketsMax, (long)inForce.MaxClients + inForce.ReservedConnections);
-            return _connections.Count < _socketsMax;
+            return _connections.Count - _channelCount < _socketsMax;
         }
     }
 
@@ -141,6 +145,7 @@ internal sealed class ClientPorts(
         lock (_gate)
         {
             _connections.Add(connection);
+            _channelCount += connection is ClientConnection { IsChannel: true } ? 1 : 0;
             return _connections.Count;
         }
     }

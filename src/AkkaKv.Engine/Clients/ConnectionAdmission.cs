@@ -32,6 +32,12 @@ public sealed class ConnectionAdmission(IServerControl server, ServerSettings se
     /// <param name="isCrowded">Whether <c>maxclients</c> sockets were open. During a long script, sessions outlive their sockets.</param>
     public void Admit(ClientSession session, bool isCrowded)
     {
+        if (session.IsUnopenedChannel)
+        {
+            session.Place = isCrowded ? ConnectionPlace.LateChannel : ConnectionPlace.None;
+            return;
+        }
+
         if (!isCrowded || _clients < settings.MaxClients)
         {
             session.Place = ConnectionPlace.Client;
@@ -47,6 +53,23 @@ public sealed class ConnectionAdmission(IServerControl server, ServerSettings se
 
         session.Place = ConnectionPlace.Candidate;
         _candidates.Add(new Candidate(session, MonotonicMs + CandidateMaxMs));
+    }
+
+    /// <summary>
+    /// Counts a router's client at its home shard, or refuses it. Its channels to other shards take no place: they need no socket, and the router's own limit
+    /// bounds their number.
+    /// </summary>
+    internal bool TryAdmitChannel(ClientSession session)
+    {
+        if (session.Place == ConnectionPlace.LateChannel && _clients >= settings.MaxClients)
+        {
+            Refuse(session);
+            return false;
+        }
+
+        session.Place = ConnectionPlace.Client;
+        _clients++;
+        return true;
     }
 
     /// <summary>Moves a replica, a sentinel, a slot move's link or a router's own connection to a reserved place, if one is free.</summary>
@@ -112,7 +135,7 @@ public sealed class ConnectionAdmission(IServerControl server, ServerSettings se
     /// <summary>A router that does not begin with CHALLENGE understands a refusal only as the reply to its first request.</summary>
     private static bool IsIntroduction(ClientSession session, in RequestArguments request) => Is(request, 0, "CLIENT"u8) && request.Count > 2
         ? (Is(request, 1, "SETNAME"u8) && request[2].StartsWith("sentinel-"u8))
-            || (Is(request, 1, "ROUTED"u8) && (session.RouterChallenge is not null || session.IsUnopenedChannel || Is(request, 2, "CHALLENGE"u8)))
+            || (Is(request, 1, "ROUTED"u8) && (session.RouterChallenge is not null || Is(request, 2, "CHALLENGE"u8)))
         : Is(request, 0, "AUTH"u8) || Is(request, 0, "REPLCONF"u8) || IsOfSlotMove(request);
 
     /// <summary>A source opens its link with IMPORTSLOTS. A target's calls to the source are so short that they need no place.</summary>

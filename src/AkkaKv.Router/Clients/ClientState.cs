@@ -101,6 +101,23 @@ internal sealed class ClientState
         ? _subscriptions.Zip(SubscribeCommands).Where(kind => kind.First.Count > 0).Select(kind => RouterRequestBuilder.Of([kind.Second, .. kind.First]))
         : [];
 
+    /// <summary>The login and the settings as the words of the request that opens a channel; <c>docs/internals/link.md</c> has the format.</summary>
+    public List<string> Describe(bool isHome, long nowMs)
+    {
+        var proof = User is null ? "NONE" : HasPassword ? "PASSWORD" : "NOPASS";
+        List<string> words = [isHome ? "HOME" : "EXTRA", User ?? "", RouterRequestBuilder.Number(User is null ? 0 : nowMs - LoggedInAtMs), proof];
+        foreach (var setting in User is null && Auth is not null ? Settings.Prepend(Auth) : Settings)
+        {
+            words.Add(RouterRequestBuilder.Number(setting.View.Count));
+            for (var i = 0; i < setting.View.Count; i++)
+            {
+                words.Add(setting.View.Text(i));
+            }
+        }
+
+        return words;
+    }
+
     public void SetUser(string? user, bool hasPassword, long nowMs) =>
         (IsUserKnown, User, HasPassword, LoggedInAtMs) = (true, user, hasPassword, nowMs);
 

@@ -26,6 +26,9 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
     private bool _keepsOrder;
     private int _requiredCount;
 
+    /// <summary>The client's count of logins when the channel was opened; null if its user was known then.</summary>
+    private int? _loginsAtOpening;
+
     /// <summary>The unanswered questions of <see cref="FollowLogin"/>.</summary>
     private int _questionsBehindLogins;
 
@@ -153,12 +156,7 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
         var logins = Client.State.LoginCount;
         var takeUser = ExpectSuccess(reply =>
         {
-            // Ignore this master's answer about the client's user if the client has logged in again in the meantime, through another master.
-            if (logins == Client.State.LoginCount)
-            {
-                Client.State.SetUser(reply.IsNull ? null : Encoding.Latin1.GetString(reply[0].Bytes), !reply.IsNull && reply[1].Integer != 0, Loop.NowMs);
-            }
-
+            TakeUser(reply, logins);
             then();
         });
         if (_questionsBehindLogins > 0)
@@ -168,6 +166,25 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
         else
         {
             Ask(UserRequest.View, takeUser);
+        }
+    }
+
+    public override List<string> DescribeSession()
+    {
+        _isHome = lane.IsHome;
+        _loginsAtOpening = Client.State.IsUserKnown ? null : Client.State.LoginCount;
+        return Client.State.Describe(_isHome, Loop.NowMs);
+    }
+
+    public override void OnSessionOpened(RespValue userOrError)
+    {
+        if (userOrError.IsError)
+        {
+            OnStateRefused(userOrError);
+        }
+        else if (_loginsAtOpening is { } logins)
+        {
+            TakeUser(userOrError, logins);
         }
     }
 
@@ -258,28 +275,11 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
     protected override void SendSetup()
     {
         var state = Client.State;
-        RepeatLogin();
-        foreach (var setting in state.Settings)
+        if (!IsChannel)
         {
-            Repeat(setting);
+            ReplaySession();
         }
 
-        if (!IsTrusted && lane.IsHome)
-        {
-            state.ForgetUser();
-            if (!Client.Routes.WasAdmitted)
-            {
-                // HELLO without arguments changes nothing and needs no permission, but is refused before the login.
-                Ask(RouterRequestBuilder.Of("HELLO").View,
-                    reply => state.NeedsPassword = reply.IsError && reply.Text.StartsWith("NOAUTH", StringComparison.Ordinal));
-            }
-        }
-        else if (IsTrusted && !state.IsUserKnown)
-        {
-            AskForUser(Client.Schedule);
-        }
-
-        SetHome(lane.IsHome);
         foreach (var subscription in state.Subscriptions)
         {
             Repeat(subscription, frames: subscription.View.Count - 1);
@@ -387,12 +387,54 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
                 return;
             }
 
-            if (!RouterErrors.IsTransient(reply.Text))
-            {
-                Client.Dismiss(RouterErrorKind.StateLost);
-            }
-
-            Close();
+            OnStateRefused(reply);
         };
+    }
+
+    private void OnStateRefused(RespValue error)
+    {
+        if (!RouterErrors.IsTransient(error.Text))
+        {
+            Client.Dismiss(RouterErrorKind.StateLost);
+        }
+
+        Close();
+    }
+
+    private void TakeUser(RespValue reply, int logins)
+    {
+        // Ignore this master's answer about the client's user if the client has logged in again in the meantime, through another master.
+        if (logins == Client.State.LoginCount)
+        {
+            Client.State.SetUser(reply.IsNull ? null : Encoding.Latin1.GetString(reply[0].Bytes), !reply.IsNull && reply[1].Integer != 0, Loop.NowMs);
+        }
+    }
+
+    /// <summary>Sends the client's state request by request, to a master without channels.</summary>
+    private void ReplaySession()
+    {
+        var state = Client.State;
+        RepeatLogin();
+        foreach (var setting in state.Settings)
+        {
+            Repeat(setting);
+        }
+
+        if (!IsTrusted && lane.IsHome)
+        {
+            state.ForgetUser();
+            if (!Client.Routes.WasAdmitted)
+            {
+                // HELLO without arguments changes nothing and needs no permission, but is refused before the login.
+                Ask(RouterRequestBuilder.Of("HELLO").View,
+                    reply => state.NeedsPassword = reply.IsError && reply.Text.StartsWith("NOAUTH", StringComparison.Ordinal));
+            }
+        }
+        else if (IsTrusted && !state.IsUserKnown)
+        {
+            AskForUser(Client.Schedule);
+        }
+
+        SetHome(lane.IsHome);
     }
 }

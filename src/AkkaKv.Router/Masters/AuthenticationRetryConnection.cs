@@ -7,6 +7,8 @@ internal sealed class AuthenticationRetryConnection(RoutedShard shard, MasterAdd
 {
     public override long Id { get; } = shard.Loop.Host.NextClientId();
 
+    protected override bool NeedsSocket => true;
+
     protected override bool OffersProof => true;
 
     protected override void SendSetup()

@@ -28,6 +28,12 @@ internal interface IHandshakeConnection
     /// <summary>Sends a request. The callback is not called if the connection ends first.</summary>
     void Ask(in RequestArguments request, Action<RespValue>? onReply = null, int frames = 1);
 
+    /// <summary>The words with which a channel's first request carries the client's state; none for a channel of the router's own.</summary>
+    List<string> DescribeSession();
+
+    /// <summary>Gets the user of the client's restored session, or the error with which the master has refused the channel.</summary>
+    void OnSessionOpened(RespValue userOrError);
+
     void OnIdAnswered(bool isAccepted);
 
     /// <summary>Says whether the connection will be either trusted or closed, so that its setup may use the commands of a trusted router.</summary>

@@ -67,9 +67,9 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
 
     public bool IsIdle => _awaited.Count == 0;
 
-    public long SilentMs => _watchdog.SilentMs;
+    public long SilentMs => (_carrier ?? this)._watchdog.SilentMs;
 
-    public virtual bool HasTimedOut => _watchdog.UnacknowledgedMs >= Loop.Limits.LinkTimeoutMs;
+    public virtual bool HasTimedOut => (_carrier ?? this)._watchdog.UnacknowledgedMs >= Loop.Limits.LinkTimeoutMs;
 
     /// <inheritdoc cref="AwaitedReplies.NextRequest"/>
     public RoutedRequest? NextAwaited => _awaited.NextRequest;
@@ -95,6 +95,9 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
 
     protected bool IsChannel => _carrier is not null;
 
+    /// <summary>Whether the connection cannot be a channel.</summary>
+    protected virtual bool NeedsSocket => false;
+
     protected virtual bool OffersProof => !shard.RejectsProof;
 
     private MasterReplyReader Replies => field ??= new MasterReplyReader(this, _awaited);
@@ -103,7 +106,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     public void Open()
     {
         shard.Add(this);
-        _carrier = CarriesClients ? shard.FindLink() : null;
+        _carrier = NeedsSocket ? null : shard.FindLink();
         if (_carrier is null)
         {
             OpenSocket();
@@ -163,6 +166,12 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     /// <summary>Closes a connection whose link is broken. Its writes must not arrive when the link is back, after later writes have run.</summary>
     public virtual void Abandon()
     {
+        if (_carrier is { State: not ConnectionState.Closed })
+        {
+            _carrier.Abandon();
+            return;
+        }
+
         Socket?.DiscardOutputOnClose();
         Lose($"it has been silent for {SilentMs} ms");
     }
@@ -257,8 +266,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         if (IsUsable && !CarriesClients)
         {
             Loop.Statistics.LostLinks++;
-            var purpose = this is ShardLink ? "clients' requests" : "the router";
-            Loop.Host.Warn($"Lost the link to the master {address.Host}:{address.Port} for {purpose}: {cause}");
+            Loop.Host.Warn($"Lost the link to the master {address.Host}:{address.Port}: {cause}");
         }
 
         Close();
@@ -281,6 +289,14 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
 
         (State, WasReady) = (ConnectionState.Ready, true);
         OnReady();
+    }
+
+    /// <inheritdoc/>
+    public virtual List<string> DescribeSession() => [];
+
+    /// <inheritdoc/>
+    public virtual void OnSessionOpened(RespValue userOrError)
+    {
     }
 
     void IHandshakeConnection.OnIdAnswered(bool isAccepted) => HasItsId = isAccepted;

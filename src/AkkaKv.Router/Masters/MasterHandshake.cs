@@ -17,8 +17,8 @@ internal sealed class MasterHandshake(IHandshakeConnection connection)
     public void BeginOnChannel()
     {
         connection.ExpectTrust(true);
-        var open = RouterRequestBuilder.Routed(["OPEN", RouterRequestBuilder.Number(connection.Id), .. connection.Origin]);
-        connection.Ask(open.View, reply => TryTakeTrust(reply, hasOfferedProof: false));
+        var open = RouterRequestBuilder.Routed(["OPEN", RouterRequestBuilder.Number(connection.Id), .. connection.Origin, .. connection.DescribeSession()]);
+        connection.Ask(open.View, OnChannelOpened);
         connection.BeginSetup();
     }
 
@@ -31,6 +31,23 @@ internal sealed class MasterHandshake(IHandshakeConnection connection)
     }
 
     public void BeginWithoutProof() => AskForId(then: connection.BeginSetup);
+
+    private void OnChannelOpened(RespValue reply)
+    {
+        if (reply.IsError)
+        {
+            connection.OnSessionOpened(reply);
+            connection.OnFailed(isProofRejected: false);
+        }
+        else if (reply.Items is not [var trust, var user])
+        {
+            TryTakeTrust(reply, hasOfferedProof: false);
+        }
+        else if (TryTakeTrust(trust, hasOfferedProof: false))
+        {
+            connection.OnSessionOpened(user);
+        }
+    }
 
     private void AskForId(Action? then) => connection.Ask(RouterRequestBuilder.Routed(RouterRequestBuilder.Number(connection.Id)).View, reply =>
     {

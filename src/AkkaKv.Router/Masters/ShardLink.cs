@@ -4,7 +4,7 @@ using AkkaKv.Router.Requests;
 namespace AkkaKv.Router.Masters;
 
 /// <summary>
-/// The one socket between a router loop and a master that carries the clients' connections, as channels. So a new client needs no TCP or TLS handshake, and
+/// The one socket between a router loop and a master that carries all other connections, as channels. So a new client needs no TCP or TLS handshake, and
 /// the requests of all clients share system calls. If the master declines to be linked, the connections get sockets of their own.
 /// </summary>
 internal sealed class ShardLink(RoutedShard shard, MasterAddress address) : MasterConnection(shard, address)
@@ -28,6 +28,8 @@ internal sealed class ShardLink(RoutedShard shard, MasterAddress address) : Mast
     public override long Id { get; } = shard.Loop.Host.NextClientId();
 
     public override bool CarriesClients => false;
+
+    protected override bool NeedsSocket => true;
 
     protected override bool IsUnused => _connections.Count == 0;
 
@@ -59,7 +61,7 @@ internal sealed class ShardLink(RoutedShard shard, MasterAddress address) : Mast
 
     public override void Abandon()
     {
-        if (!WasReady && Shard.Control is { IsAnswering: true })
+        if (!WasReady && Shard.IsUp)
         {
             Loop.Host.Warn($"The master {Address.Host}:{Address.Port} has not answered on a new link for {_handshakeMs} ms. The router connects again");
         }

@@ -6,7 +6,7 @@ namespace AkkaKv.Tests.Commands;
 /// <summary>CLIENT ROUTED OPEN, with which a router names its client on a channel of a proved link.</summary>
 public sealed class ChannelOpeningTests : IDisposable
 {
-    private const string Open = "CLIENT ROUTED OPEN 7000 10.0.0.7:40000 10.0.0.9:6379 0";
+    private const string Open = "CLIENT ROUTED OPEN 7000 10.0.0.7:40000 10.0.0.9:6379 0 HOME - 0 NONE";
 
     private readonly TestNode _node = new(new ServerSettings { ClusterSecret = new("secret of the test") });
 
@@ -40,16 +40,19 @@ public sealed class ChannelOpeningTests : IDisposable
         var channel = ConnectChannel();
         channel.Line(Open);
 
-        Assert.StartsWith("(error)", channel.Line("CLIENT ROUTED OPEN 7001 a b 0"), StringComparison.Ordinal);
+        Assert.StartsWith("(error)", channel.Line("CLIENT ROUTED OPEN 7001 a b 0 HOME - 0 NONE"), StringComparison.Ordinal);
         Assert.Equal(7000, channel.Session.Id);
     }
 
     [Theory]
-    [InlineData("0 a b 0")]
-    [InlineData("-1 a b 0")]
-    [InlineData("seven a b 0")]
-    [InlineData("7001 a b soon")]
-    [InlineData("7000 a b 0")]
+    [InlineData("0 a b 0 HOME - 0 NONE")]
+    [InlineData("-1 a b 0 HOME - 0 NONE")]
+    [InlineData("seven a b 0 HOME - 0 NONE")]
+    [InlineData("7001 a b soon HOME - 0 NONE")]
+    [InlineData("7001 a b 0")]
+    [InlineData("7001 a b 0 HOME - 0 NONE 3 SELECT 1")]
+    [InlineData("7001 a b 0 HOME - 0 NONE 0")]
+    [InlineData("7000 a b 0 HOME - 0 NONE")]
     public void A_malformed_request_or_an_id_in_use_ends_the_channel(string arguments)
     {
         ConnectChannel().Line(Open);
@@ -59,6 +62,30 @@ public sealed class ChannelOpeningTests : IDisposable
 
         Assert.Equal((true, false), (channel.Session.IsClosing, channel.Session.IsMember));
         Assert.Null(channel.Session.Router);
+    }
+
+    [Fact]
+    public void One_request_restores_the_user_and_all_settings()
+    {
+        _node.Do("ACL", "SETUSER", "reader", "on", ">pw", "~*", "+get");
+        var channel = ConnectChannel();
+
+        channel.Line("CLIENT ROUTED OPEN 7000 a b 0 EXTRA reader 5 PASSWORD 2 SELECT 3 3 CLIENT SETNAME worker 2 HELLO 3");
+
+        var session = channel.Session;
+        Assert.Equal(("reader", 3, 3, false), (session.User, session.DatabaseIndex, session.Reply.RespVersion, session.IsClosing));
+    }
+
+    [Theory]
+    [InlineData("nobody 0 PASSWORD")]
+    [InlineData("default 0 NOPASS 2 SELECT 99")]
+    [InlineData("default 0 NOPASS 3 SET k v")]
+    public void A_state_that_is_refused_in_part_ends_the_channel(string state)
+    {
+        var channel = ConnectChannel();
+
+        Assert.StartsWith("(error)", channel.Line($"CLIENT ROUTED OPEN 7000 a b 0 HOME {state}"), StringComparison.Ordinal);
+        Assert.True(channel.Session.IsClosing);
     }
 
     private TestClient ConnectChannel()

@@ -15,7 +15,7 @@ public sealed class NewClientTests() : RouterTestBase(shards: 1)
         var client = ConnectWhileRepliesAreHeld("AUTH reader pw|SET a 1|ACL WHOAMI");
 
         var subcommands = World.Master.RouterRequests.Select(request => request.Split(' ')[0]);
-        Assert.Equal(["OPEN", "WHOAMI", "HOME", "WHOAMI"], subcommands);
+        Assert.Equal(["OPEN", "WHOAMI"], subcommands);
         Assert.Equal(["AUTH reader pw"], World.Master.Requests);
         World.Master.HoldsReplies = false;
         Assert.Equal("OK|-NOPERM|reader", client.Read());
@@ -71,7 +71,7 @@ public sealed class NewClientTests() : RouterTestBase(shards: 1)
         var next = World.Replace(prepare: master => master.Before("CLIENT ROUTED LINK", master.RouterRequests.Clear));
 
         Assert.DoesNotContain("CHALLENGE", next.RouterRequests);
-        Assert.Contains("DO SELECT 3", next.RouterRequests);
+        Assert.Single(next.RouterRequests, request => request.Split(' ') is ["OPEN", .., "HOME", "reader", _, "PASSWORD", "2", "SELECT", "3"]);
         Assert.Equal("-NOPERM", Client.Ask("SET a 1"));
     }
 

@@ -17,9 +17,11 @@ namespace AkkaKv.Commands.Handlers.Connection;
 /// </summary>
 internal sealed class RoutedClientCommand(
     IServerControl server, IReplicationControl replication, SessionRegistry sessions, RouterReconnectHistory routers, ConnectionAdmission admission,
-    ClientSessionCloser closer, TrustedRouterCommands trustedRouter, RouterResults results, CrossShardCommands crossShard)
+    ClientSessionCloser closer, TrustedRouterCommands trustedRouter, RouterResults results, CrossShardCommands crossShard,
+    RoutedSessionRestorer restorer)
 {
     private const int ChallengeBytes = 16;
+    private const int SessionStateAt = 7;
 
     public void Run(CommandContext context)
     {
@@ -37,7 +39,7 @@ internal sealed class RoutedClientCommand(
         {
             Trust(context);
         }
-        else if (context.Args.Count == 7 && context.IsWord(2, "OPEN"u8) && context.Session.IsUnopenedChannel)
+        else if (context.Args.Count >= SessionStateAt && context.IsWord(2, "OPEN"u8) && context.Session.IsUnopenedChannel)
         {
             OpenChannel(context);
         }
@@ -160,34 +162,85 @@ internal sealed class RoutedClientCommand(
             SessionAccessControl.LogInMember(session);
         }
 
-        if (id == 0 || TryTakeId(context, id))
+        if (id != 0 && !TryTakeId(context, id))
         {
-            AdmitRouter(context, id, args[5], args[6], ageMs);
+            return;
         }
+
+        if (args[5].IsEmpty)
+        {
+            admission.Recognize(session);
+        }
+
+        if (session.Place == ConnectionPlace.Candidate)
+        {
+            admission.Refuse(session);
+            return;
+        }
+
+        AdmitRouter(context, args[5], args[6], ageMs, args[5].IsEmpty ? RouterConnectionRole.Shared : RouterConnectionRole.Extra);
+        ReplyWithTrust(context);
     }
 
     /// <summary>
-    /// CLIENT ROUTED OPEN id address local-address age-ms: the first request on a channel, whose link has proved the secret. It has the arguments and the reply
-    /// of TRUST, but never grants the members' identity. A refusal ends the channel, because the router has sent further requests without waiting.
+    /// CLIENT ROUTED OPEN id address local-address age-ms [state]: the first request on a channel, whose link has proved the secret. A channel without an
+    /// address has the members' identity: it is a router's own or, with the id 0, another master's. A client's channel has a <see cref="ChannelSessionState"/>.
     /// </summary>
+    /// <remarks>A refusal ends the channel, because further requests follow without waiting.</remarks>
     private void OpenChannel(CommandContext context)
     {
         (ClientSession session, RequestArguments args) = (context.Session, context.Args);
         session.IsUnopenedChannel = false;
-        BeginRoutedSession(context);
-        if (!DecimalNumber.TryParse(args[3], out long id) || id < 1 || !DecimalNumber.TryParse(args[6], out long ageMs))
+        bool isOpen = false;
+        if (!DecimalNumber.TryParse(args[3], out long id) || id < 0 || !DecimalNumber.TryParse(args[6], out long ageMs))
         {
             context.Reply.Error(CommonErrorReplies.Syntax);
         }
-        else if (TryTakeId(context, id))
+        else if (args[4].IsEmpty && args.Count == SessionStateAt)
         {
-            AdmitRouter(context, id, args[4], args[5], ageMs);
+            OpenMemberChannel(context, isOfRouter: id != 0);
+            isOpen = true;
+        }
+        else if (id != 0 && ChannelSessionState.Read(args.From(SessionStateAt)) is { } state)
+        {
+            isOpen = TryOpenClientChannel(context, id, ageMs, state);
+        }
+        else
+        {
+            context.Reply.Error(CommonErrorReplies.Syntax);
         }
 
-        if (session.Router is null)
+        session.IsClosing |= !isOpen;
+    }
+
+    private void OpenMemberChannel(CommandContext context, bool isOfRouter)
+    {
+        context.Session.IsRouted = isOfRouter;
+        SessionAccessControl.LogInMember(context.Session);
+        AdmitRouter(context, address: [], localAddress: [], ageMs: 0, RouterConnectionRole.Shared);
+        ReplyWithTrust(context);
+    }
+
+    /// <summary>Replies with an error, or with a pair: the reply of TRUST, and the session's user.</summary>
+    private bool TryOpenClientChannel(CommandContext context, long id, long ageMs, ChannelSessionState state)
+    {
+        ClientSession session = context.Session;
+        BeginRoutedSession(context);
+        if (!TryTakeId(context, id) || (state.IsHome && !admission.TryAdmitChannel(session)))
         {
-            session.IsClosing = true;
+            return false;
         }
+
+        AdmitRouter(context, context.Args[4], context.Args[5], ageMs, state.IsHome ? RouterConnectionRole.Home : RouterConnectionRole.Extra);
+        if (!session.IsDisconnected && !restorer.TryRestore(context, state))
+        {
+            return false;
+        }
+
+        context.Reply.Array(2);
+        ReplyWithTrust(context);
+        RoutedSessionRestorer.ReplyWithUser(context);
+        return !session.IsDisconnected;
     }
 
     /// <summary>Gives the session the id of the router's client, or replies with an error.</summary>
@@ -207,30 +260,21 @@ internal sealed class RoutedClientCommand(
         return false;
     }
 
-    /// <summary>Makes the session one of a trusted router, unless it is beyond <c>maxclients</c>.</summary>
-    private void AdmitRouter(CommandContext context, long id, ReadOnlySpan<byte> address, ReadOnlySpan<byte> localAddress, long ageMs)
+    /// <summary>Makes the session one of a trusted router.</summary>
+    private void AdmitRouter(CommandContext context, ReadOnlySpan<byte> address, ReadOnlySpan<byte> localAddress, long ageMs, RouterConnectionRole role)
     {
         ClientSession session = context.Session;
-        if (address.IsEmpty)
-        {
-            admission.Recognize(session);
-        }
-
-        if (session.Place == ConnectionPlace.Candidate)
-        {
-            admission.Refuse(session);
-            return;
-        }
-
         session.CreatedAtMs = context.NowMs - ageMs;
-        session.Router = new RouterConnectionState(Encoding.UTF8.GetString(address), Encoding.UTF8.GetString(localAddress))
-        {
-            Role = address.IsEmpty ? RouterConnectionRole.Shared : RouterConnectionRole.Extra,
-        };
+        session.Router = new RouterConnectionState(Encoding.UTF8.GetString(address), Encoding.UTF8.GetString(localAddress)) { Role = role };
+        session.IsDisconnected = routers.WasClosedDeliberately(session.Id);
         results.Open(session, results.MakeRandomId());
+    }
+
+    private void ReplyWithTrust(CommandContext context)
+    {
+        ClientSession session = context.Session;
         context.Reply.Array(session.Link is null ? 3 : 5);
         context.Reply.Bulk(server.Facts.RunId);
-        session.IsDisconnected = routers.WasClosedDeliberately(id);
         context.Reply.Integer(session.IsDisconnected ? 1 : 0);
         context.Reply.Integer(context.IsOnReplica ? 1 : 0);
         if (session.Link is { } link)

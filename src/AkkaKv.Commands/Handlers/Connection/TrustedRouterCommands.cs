@@ -1,11 +1,9 @@
-using AkkaKv.Commands.Catalog;
 using AkkaKv.Commands.Handlers.Streams;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Access;
-using AkkaKv.Engine.Catalog;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Placement;
 using AkkaKv.Engine.Scripts;
@@ -21,7 +19,7 @@ namespace AkkaKv.Commands.Handlers.Connection;
 /// </summary>
 internal sealed class TrustedRouterCommands(
     IServerControl server, IReplicationControl replication, SessionRegistry sessions, ScriptEngine scripts, AccessControl access, SessionAccessControl logins,
-    RouterReconnectHistory routers, QuorumAccessState quorum, CatalogRequests catalog, CommandHandlerTable handlers, RouterResultCommands results,
+    RouterReconnectHistory routers, QuorumAccessState quorum, RoutedSessionRestorer restorer, RouterResultCommands results,
     RouterWatchCommands watches, ShardPlacement placement, WriteThrottle throttle)
 {
     private const int FirstArgument = 3;
@@ -56,7 +54,7 @@ internal sealed class TrustedRouterCommands(
         }
         else if (count > 0 && context.IsWord(2, "DO"u8))
         {
-            Replay(context, link);
+            restorer.Replay(context, context.Args.From(FirstArgument));
         }
         else if (count > 0 && context.IsWord(2, "CHECK"u8))
         {
@@ -106,89 +104,21 @@ internal sealed class TrustedRouterCommands(
         return true;
     }
 
-    /// <summary>
-    /// CLIENT ROUTED USER name age-ms PASSWORD|NOPASS: logs the connection in as a user that the router's client authenticated as age-ms ago. As in Redis, a
-    /// password change since then does not invalidate the login.
-    /// </summary>
+    /// <summary>CLIENT ROUTED USER name age-ms PASSWORD|NOPASS: logs the connection in as a user that the router's client has authenticated as.</summary>
     private void LogIn(CommandContext context)
     {
-        string name = AclByteStringConverter.Of(context.Args[FirstArgument]);
-        if (IsWaitingForUsers(context) || !context.TryReadInteger(FirstArgument + 1, out long ageMs))
+        if (!restorer.IsWaitingForUsers(context) && restorer.TryLogIn(context, context.Args.From(FirstArgument)))
         {
-            return;
+            context.Reply.Ok();
         }
-
-        // A shard that lost its passwords in a restart accepts any login. So a login that was accepted without a password must not be honoured on this shard if
-        // the user still has a password here.
-        bool isUnproven = context.IsWord(FirstArgument + 2, "NOPASS"u8) && !routers.HaveUsersChangedWithin(ageMs);
-        if (access.Find(name) is null && catalog.MayLackUsers)
-        {
-            context.Reply.Error(CatalogGate.LacksUsers);
-            return;
-        }
-
-        if (access.Find(name) is not { } user || routers.WasRemovedWithin(name, ageMs) || (isUnproven && !user.NeedsNoPassword))
-        {
-            context.Reply.Error(CommonErrorReplies.WrongPass);
-            return;
-        }
-
-        (context.Session.Account, context.Session.IsAuthenticated) = (user, true);
-        context.Reply.Ok();
     }
 
-    /// <summary>CLIENT ROUTED WHOAMI: replies with the user's name and whether it has a password, or null before a login.</summary>
+    /// <summary>CLIENT ROUTED WHOAMI: replies with the connection's user.</summary>
     private void ReplyWithUser(CommandContext context)
     {
-        if (IsWaitingForUsers(context))
+        if (!restorer.IsWaitingForUsers(context))
         {
-            return;
-        }
-
-        if (context.MustAuthenticate)
-        {
-            context.Reply.NullBulk();
-        }
-        else
-        {
-            context.Reply.Array(2);
-            context.Reply.Bulk(AclByteStringConverter.Bytes(context.Session.User));
-            context.Reply.Integer(context.Session.Account is { NeedsNoPassword: false } ? 1 : 0);
-        }
-    }
-
-    private bool IsWaitingForUsers(CommandContext context)
-    {
-        bool waits = catalog.AwaitsUsers;
-        if (waits)
-        {
-            context.Reply.Error(CatalogGate.LacksUsers);
-        }
-
-        return waits;
-    }
-
-    /// <summary>
-    /// CLIENT ROUTED DO <c>command</c>: runs the given command, which changes the connection's state. It runs at once, even inside a transaction.
-    /// </summary>
-    private void Replay(CommandContext context, RouterConnectionState link)
-    {
-        RequestArguments whole = context.Args;
-        RequestArguments request = whole.From(FirstArgument);
-        if (CommandTable.Default.FindForCall(request) is not { MayRevealData: false, IsRunnable: true } row || !row.AcceptsCount(request.Count))
-        {
-            context.Reply.Error(CommonErrorReplies.Syntax);
-            return;
-        }
-
-        (context.Args, link.IsReplaying) = (request, true);
-        try
-        {
-            handlers[row](context);
-        }
-        finally
-        {
-            (context.Args, link.IsReplaying) = (whole, false);
+            RoutedSessionRestorer.ReplyWithUser(context);
         }
     }
 
