@@ -7,4 +7,5 @@ internal static class KnownCommands
 {
     public static readonly CommandRow Exec = CommandTable.Default.Find("exec"u8)!;
     public static readonly CommandRow Ping = CommandTable.Default.Find("ping"u8)!;
+    public static readonly CommandRow Routed = CommandTable.Default.Find("client"u8)!.FindSubcommand("routed"u8)!;
 }

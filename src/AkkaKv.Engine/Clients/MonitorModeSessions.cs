@@ -34,7 +34,7 @@ public sealed class MonitorModeSessions
     /// <summary>Sends one executed command to the MONITOR clients, in Redis's format: <c>1339518083.107412 [0 127.0.0.1:60866] "get" "x"</c>.</summary>
     internal void Show(ClientSession source, CommandRow row, in RequestArguments request, long unixTimeMicroseconds)
     {
-        if (row.Has(CommandFlags.Admin))
+        if (row.Has(CommandFlags.Admin) || row == KnownCommands.Routed)
         {
             return;
         }
@@ -51,11 +51,17 @@ public sealed class MonitorModeSessions
         byte[] text = Encoding.ASCII.GetBytes(line.ToString());
         foreach (ClientSession session in _sessions)
         {
+            if (session.IsRouted && source.IsClusterClient)
+            {
+                continue;
+            }
+
             session.Reply.SimpleString(text);
             session.Host.OutputReady();
         }
     }
 
     /// <summary>A client's address for MONITOR. Redis shows a Unix socket there without the port 0 that CLIENT LIST adds.</summary>
-    private static string AddressOf(ClientSession source) => source.IsUnix ? $"unix:{source.Address[..source.Address.LastIndexOf(':')]}" : source.Address;
+    private static string AddressOf(ClientSession source) =>
+        source.IsUnix ? $"unix:{source.Address[..source.Address.LastIndexOf(':')]}" : source.ShownAddress;
 }

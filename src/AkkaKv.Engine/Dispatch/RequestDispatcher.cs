@@ -47,6 +47,7 @@ internal sealed class RequestDispatcher(
         // Storing a reference calls the garbage collector's write barrier, which a comparison avoids.
         if (session.LastCommand != row)
         {
+            session.ReportedCommand = row == KnownCommands.Routed ? session.ReportedCommand ?? session.LastCommand : null;
             session.LastCommand = row;
         }
 

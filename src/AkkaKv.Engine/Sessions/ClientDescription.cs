@@ -59,10 +59,7 @@ internal static class ClientDescription
         _ => running.TotalLength,
     };
 
-    /// <summary>
-    /// Returns a connection's last command for CLIENT LIST. For a client behind a router, this is usually the command that the router reported, because most of
-    /// that client's requests arrive on other connections.
-    /// </summary>
+    /// <summary>A connection's last command for CLIENT LIST. For a client behind a router, that is never one of the router's own.</summary>
     private static CommandRow? LastCommand(ClientSession session, in RequestArguments running) =>
         session is { Router: not null, Blocked: null } && running.Count == 0 && (session.ReportedCommand is not null || session.LastCommand?.Name == "routed")
             ? session.ReportedCommand

@@ -64,7 +64,18 @@ public sealed class ClientSession
     internal bool IsOtherNode => Import is not null || Kind == SessionKind.Master;
 
     /// <summary>Whether the peer has proved the cluster's secret and acts for itself. It has no user, and the limits for clients do not apply.</summary>
-    public bool IsMember { get; internal set; }
+    public bool IsMember
+    {
+        get;
+        internal set
+        {
+            field = value;
+            Census?.Update(this);
+        }
+    }
+
+    /// <summary>Whether one of the cluster's own processes, such as a sentinel, is the client. The clients of a router do not see it.</summary>
+    internal bool IsClusterClient => IsMember && Kind == SessionKind.Normal;
 
     /// <summary>Whether the master of another shard coordinates transactions over this connection.</summary>
     public bool IsShardPeer => IsMember && Router is not null && !IsRouted;
@@ -94,7 +105,7 @@ public sealed class ClientSession
     /// <summary>The challenge that a router must answer to prove that it knows the cluster's secret.</summary>
     internal string? RouterChallenge { get; set; }
 
-    /// <summary>The client's last command as its router has reported it.</summary>
+    /// <summary>The last command of a router's client, if it has run at another shard or a request of the router has followed it; otherwise null.</summary>
     internal CommandRow? ReportedCommand { get; set; }
 
     /// <summary>The client's address as shown to operators. Access checks use <see cref="Address"/> instead.</summary>

@@ -27,10 +27,10 @@ public sealed class RouterReconnectHistory(IServerControl server)
 
     /// <summary>
     /// Whether a connection is listed as a client for the session <paramref name="asker"/>. If that session comes through a router, each routed client is
-    /// listed once, and the router's own connections are hidden.
+    /// listed once, and the cluster's own connections are hidden.
     /// </summary>
     internal static bool IsListedFor(ClientSession asker, ClientSession session) =>
-        asker.Router is null || session.Router is null or { Role: RouterConnectionRole.Home };
+        asker.Router is null || session is { IsClusterClient: false, Router: null or { Role: RouterConnectionRole.Home } };
 
     /// <summary>
     /// Records that this node is deliberately closing a connection that a router opened for a client, so that the router disconnects that client too.

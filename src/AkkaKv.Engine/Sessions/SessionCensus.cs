@@ -52,7 +52,8 @@ internal sealed class SessionCensus
     {
         SessionClasses byKind = session switch
         {
-            { Kind: SessionKind.Normal, Router: null or { Role: RouterConnectionRole.Home } } => SessionClasses.Normal | SessionClasses.ListedForRouters,
+            { Kind: SessionKind.Normal, IsMember: false, Router: null or { Role: RouterConnectionRole.Home } } =>
+                SessionClasses.Normal | SessionClasses.ListedForRouters,
             { Kind: SessionKind.Normal } => SessionClasses.Normal,
             { Kind: SessionKind.Replica } => SessionClasses.Replica,
             _ => SessionClasses.None,

@@ -29,6 +29,12 @@ internal sealed class CommandCallRecorder(
     /// </summary>
     public void RecordCompletedCall(ClientSession session, CommandRow row, in RequestArguments request, in CommandCallCost cost, bool failed, long nowMs)
     {
+        // The cluster's own requests would drown those of a quiet application.
+        if (row == KnownCommands.Routed || (session.IsMember && session.IsSentinel))
+        {
+            return;
+        }
+
         statistics.RecordCall(row, cost.Nanoseconds, failed);
         Log(session, row, request, cost, nowMs);
     }

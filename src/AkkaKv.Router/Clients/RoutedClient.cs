@@ -245,7 +245,8 @@ internal sealed class RoutedClient : RouterEndpoint
 
     public void Cron()
     {
-        if (_unreportedCommand is { } command)
+        // The home shard sees all requests of a client that uses no other.
+        if (_unreportedCommand is { } command && Routes.All.Count > 1)
         {
             Routes.Home?.Shard.Control?.NoteActivity(Id, command.Name);
         }

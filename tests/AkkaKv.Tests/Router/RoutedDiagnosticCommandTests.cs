@@ -55,4 +55,36 @@ public sealed class RoutedDiagnosticCommandTests() : RouterTestBase(shards: 3)
         Assert.Equal("1|2|3", Client.Ask("GET a|GET b|GET c"));
         Assert.Equal("nil|nil|nil", World.Connect().Ask("GET a|GET b|GET c"));
     }
+
+    [Theory]
+    [InlineData("a")]
+    [InlineData("b")]
+    public void The_logs_name_the_applications_client_at_any_shard(string key)
+    {
+        World.Configure("CONFIG SET slowlog-log-slower-than 0");
+        World.Configure("ACL SETUSER reader on >pw ~* +get +client");
+        var monitor = World.Connect();
+        monitor.Ask("MONITOR");
+
+        Assert.Equal("OK|OK|nil|-NOPERM", World.Connect().Ask($"AUTH reader pw|CLIENT SETNAME worker|GET {key}|DEL {key}"));
+
+        var shown = monitor.Read();
+        Assert.Contains($"[0 10.0.0.7:40000] \"GET\" \"{key}\"", shown, StringComparison.Ordinal);
+        Assert.DoesNotContain("ROUTED", shown, StringComparison.Ordinal);
+        Assert.Contains($"[GET {key}] 10.0.0.7:40000 worker", Client.Ask("SLOWLOG GET 100"), StringComparison.Ordinal);
+        Assert.Matches("addr=10.0.0.7:40000 .* name=worker", Client.Ask("ACL LOG"));
+        Assert.DoesNotContain("routed", Client.Ask("INFO commandstats"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("GET b", "get", 0)]
+    [InlineData("HELLO 2", "hello", 0)]
+    [InlineData("GET b|DEL a", "del", 1_000)]
+    public void The_list_of_clients_shows_their_last_command(string requests, string command, long afterMs)
+    {
+        World.Connect().Ask($"CLIENT SETNAME worker|{requests}");
+        World.Pass(afterMs);
+
+        Assert.Contains($" cmd={command} ", Client.Ask("CLIENT LIST NAME worker"), StringComparison.Ordinal);
+    }
 }

@@ -59,7 +59,7 @@ internal sealed class ClientKillCommand(
                 || (filter is { WantsBlocked: true } && session.Router is { Role: RouterConnectionRole.Extra });
 
             // An application that disconnects "all other clients" does not mean the sentinels and the slot moves.
-            bool isSpared = context.Session.IsRouted && session is { IsMember: true, Kind: SessionKind.Normal };
+            bool isSpared = context.Session.IsRouted && session.IsClusterClient;
 
             // Until its router hears of the kill, a client that is blocked at another shard could still be given an element.
             bool waitsHere = session is { Router.Role: RouterConnectionRole.Extra, Blocked: not null };
