@@ -3,6 +3,7 @@ using System.Text;
 using AkkaKv.Backup.Targets;
 using AkkaKv.Definitions;
 using AkkaKv.Engine;
+using AkkaKv.Protocol;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Replay;

@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Commands.Catalog;
 using AkkaKv.Keyspace;
+using AkkaKv.Protocol;
 using AkkaKv.Search;
 using AkkaKv.Search.Aggregation;
 using AkkaKv.Search.Schema;

@@ -3,6 +3,7 @@ using AkkaKv.Engine.Observers;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Keyspace;
 using AkkaKv.Modules.Json.Paths;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Search;
 

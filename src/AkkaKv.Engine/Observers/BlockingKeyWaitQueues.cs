@@ -1,5 +1,6 @@
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Keyspace;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Engine.Observers;
 

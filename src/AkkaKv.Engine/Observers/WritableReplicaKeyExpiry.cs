@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Hashes;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Engine.Observers;
 

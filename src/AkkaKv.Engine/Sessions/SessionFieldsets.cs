@@ -1,3 +1,5 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Engine.Sessions;
 
 /// <summary>The field names that HIMPORT PREPARE has declared.</summary>

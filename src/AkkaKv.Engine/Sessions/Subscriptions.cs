@@ -1,3 +1,5 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Engine.Sessions;
 
 /// <summary>The pub/sub subscriptions of one session.</summary>

@@ -1,6 +1,7 @@
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.Host;
+using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
 using Google.Protobuf;
 

@@ -1,4 +1,5 @@
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Engine.Tracking;
 

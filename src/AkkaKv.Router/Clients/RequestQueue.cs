@@ -38,34 +38,33 @@ internal sealed class RequestQueue(RequestPool pool)
     }
 
     /// <summary>
-    /// Splits a <see cref="PipelinedRequestGroup"/> into individual requests, each with the group's state. The group's object is reused for the first request.
-    /// Does nothing if it holds only one request.
+    /// Turns a <see cref="PipelinedRequestGroup"/> into ordinary requests, each with the group's state and its own slot. The group's object is reused for the
+    /// first one. Does nothing to an ordinary request.
     /// </summary>
     public void Split(RoutedRequest group)
     {
-        if (group.Count == 1)
+        var (behind, lacksSlots) = (group.Next, group.LacksSlot);
+        if (group.Count > 1)
         {
-            return;
+            InsertMembers(group);
         }
 
-        var (members, last, behind) = (pool.ParseAll(group), group, group.Next);
-        for (var i = 1; i < members.Count; i++)
+        for (var member = group; lacksSlots && member != behind; member = member.Next!)
         {
-            last = last.Next = pool.Take(members[i], hasSlots: false);
-            (last.State, last.ShardRoute, last.IsPlanned, last.FramesLeft, last.ArrivedAtNanoseconds) = (group.State, group.ShardRoute, group.IsPlanned,
-                group.FramesLeft,
-                group.ArrivedAtNanoseconds);
-            RequestBytes += last.Bytes.Length;
+            pool.AssignSlots(member);
         }
+    }
 
-        last.Next = behind;
-        if (Tail == group)
+    /// <summary>Gives every request its slot, before any is routed by another map or repeated. None may be in flight.</summary>
+    public void AssignMissingSlots()
+    {
+        for (var request = Head; request is not null; request = request.Next)
         {
-            Tail = last;
+            if (request.LacksSlot)
+            {
+                Split(request);
+            }
         }
-
-        (group.Command, group.Count) = (RoutedCommand.Of(members[0]), 1);
-        group.Bytes.Truncate(members[0].Raw.Length);
     }
 
     public void RemoveHead()
@@ -174,5 +173,27 @@ internal sealed class RequestQueue(RequestPool pool)
         }
 
         pool.Return(request);
+    }
+
+    private void InsertMembers(RoutedRequest group)
+    {
+        var (members, last, behind) = (pool.ParseAll(group), group, group.Next);
+        for (var i = 1; i < members.Count; i++)
+        {
+            last = last.Next = pool.Take(members[i], hasSlots: false);
+            (last.State, last.ShardRoute, last.IsPlanned, last.FramesLeft, last.ArrivedAtNanoseconds) = (group.State, group.ShardRoute, group.IsPlanned,
+                group.FramesLeft,
+                group.ArrivedAtNanoseconds);
+            RequestBytes += last.Bytes.Length;
+        }
+
+        last.Next = behind;
+        if (Tail == group)
+        {
+            Tail = last;
+        }
+
+        (group.Command, group.Count) = (RoutedCommand.Of(members[0]), 1);
+        group.Bytes.Truncate(members[0].Raw.Length);
     }
 }

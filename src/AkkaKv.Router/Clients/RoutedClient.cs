@@ -115,7 +115,7 @@ internal sealed class RoutedClient : RouterEndpoint
         _parser.BulkLengthMax = Loop.Settings.BulkLengthMax;
         _parser.MultibulkMax = Loop.Settings.InputBytesMax / RequestLimits.ItemBytesMin;
         (ActiveAtMs, HasWritesInInput) = (Loop.NowMs, false);
-        if (!Loop.Shards.HasSlots && !_parser.Unauthenticated)
+        if (!_parser.Unauthenticated && !_isInTransaction && Loop.Shards.SendsAllToOne)
         {
             start += TakeGroups(buffer.AsSpan(start..end));
         }
@@ -301,7 +301,7 @@ internal sealed class RoutedClient : RouterEndpoint
         for (; PipelinedRequestGroup.TryFind(input[taken..], out var group); taken += group.Length)
         {
             _parser.SkipPending();
-            Add(Loop.Requests.Take(group, input[taken..]));
+            Add(Loop.Requests.Take(group, input[taken..], Loop.Shards.HasSlots));
             _unreportedCommand = group.Last;
         }
 

@@ -39,6 +39,7 @@ internal sealed class ClientRequestForwarder
     public ClientRequestForwarder(RoutedClient client)
     {
         (_client, _loop, _placement) = (client, client.Loop, client.Loop.Requests.Placement);
+        _sentByVersion = _loop.Shards.Version;
         Transactions = new ClientTransactionState(client);
         Scripts = new ClientScriptLoader(client);
         Sync = new ClientStateSync(client);
@@ -126,6 +127,7 @@ internal sealed class ClientRequestForwarder
         }
 
         NeedsRecovery = false;
+        Queue.AssignMissingSlots();
         Reads.Withdraw();
         if (new RequestRetryHandler(_client).Run())
         {
@@ -301,6 +303,7 @@ internal sealed class ClientRequestForwarder
             return false;
         }
 
+        Queue.AssignMissingSlots();
         if (_placement != _loop.Requests.Placement)
         {
             PlacementRefresh.Run(_client);

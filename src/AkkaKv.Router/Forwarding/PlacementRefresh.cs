@@ -23,11 +23,7 @@ internal static class PlacementRefresh
                 continue;
             }
 
-            request.Slot = pool.SlotOfKeys(request.Command.Row, pool.Parse(request));
-            if (request is { IsPlanned: true, Slot: RoutedRequest.SeveralSlots } or { Details.Slots: not null })
-            {
-                request.EnsureDetails().Slots = pool.SlotsOf(request);
-            }
+            pool.AssignSlots(request);
         }
 
         // A watched key may now be written at a shard that does not watch it.

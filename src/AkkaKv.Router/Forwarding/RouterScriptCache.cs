@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
 using System.Text;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Router.Forwarding;
 
@@ -31,14 +32,18 @@ internal sealed class RouterScriptCache
 
     private readonly Lock _gate = new();
     private readonly Dictionary<string, CachedLuaScript> _byDigest = new(StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>Spares each EVAL its SHA-1, which takes longer than the rest of its routing.</summary>
+    private readonly Dictionary<byte[], CachedLuaScript> _byText = new(ByteKeyComparer.Instance);
     private readonly LinkedList<CachedLuaScript> _evaluated = new();
     private long _bytes;
 
     public CachedLuaScript? FindByText(ReadOnlySpan<byte> text)
     {
-        Span<char> digest = stackalloc char[DigestLength];
-        WriteDigest(text, digest);
-        return Find(digest);
+        lock (_gate)
+        {
+            return _byText.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(text, out var script) ? MarkUsed(script) : null;
+        }
     }
 
     public CachedLuaScript? FindByDigest(ReadOnlySpan<byte> digits)
@@ -49,11 +54,9 @@ internal sealed class RouterScriptCache
 
     public void Add(ReadOnlySpan<byte> text, bool isLoaded)
     {
-        Span<char> digest = stackalloc char[DigestLength];
-        WriteDigest(text, digest);
         lock (_gate)
         {
-            if (Find(digest) is not { } script)
+            if (FindByText(text) is not { } script)
             {
                 while (_evaluated.First is { } oldest && (_evaluated.Count >= EvaluatedMax || _bytes + text.Length > BytesMax))
                 {
@@ -65,7 +68,8 @@ internal sealed class RouterScriptCache
                     return;
                 }
 
-                script = new CachedLuaScript(text.ToArray(), digest.ToString());
+                script = new CachedLuaScript(text.ToArray(), DigestOf(text));
+                _byText[script.Text] = script;
                 _byDigest[script.Digest] = script;
                 script.Use = _evaluated.AddLast(script);
                 _bytes += text.Length;
@@ -84,37 +88,39 @@ internal sealed class RouterScriptCache
         lock (_gate)
         {
             _byDigest.Clear();
+            _byText.Clear();
             _evaluated.Clear();
             _bytes = 0;
         }
     }
 
     [SuppressMessage("Security", "CA5350", Justification = "Redis names scripts by SHA-1.")]
-    private static void WriteDigest(ReadOnlySpan<byte> text, Span<char> digest)
-    {
-        Span<byte> hash = stackalloc byte[SHA1.HashSizeInBytes];
-        SHA1.HashData(text, hash);
-        Convert.TryToHexStringLower(hash, digest, out _);
-    }
+    private static string DigestOf(ReadOnlySpan<byte> text) => Convert.ToHexStringLower(SHA1.HashData(text));
 
     private CachedLuaScript? Find(ReadOnlySpan<char> digest)
     {
         lock (_gate)
         {
-            if (_byDigest.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(digest, out var script) && script.Use is { } use)
-            {
-                _evaluated.Remove(use);
-                _evaluated.AddLast(use);
-            }
-
-            return script;
+            return _byDigest.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(digest, out var script) ? MarkUsed(script) : null;
         }
+    }
+
+    private CachedLuaScript MarkUsed(CachedLuaScript script)
+    {
+        if (script.Use is { } use)
+        {
+            _evaluated.Remove(use);
+            _evaluated.AddLast(use);
+        }
+
+        return script;
     }
 
     private void Remove(CachedLuaScript script)
     {
         _evaluated.Remove(script.Use!);
         _byDigest.Remove(script.Digest);
+        _byText.Remove(script.Text);
         _bytes -= script.Text.Length;
     }
 }

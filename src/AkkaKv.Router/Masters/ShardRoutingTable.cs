@@ -32,7 +32,11 @@ internal sealed class ShardRoutingTable(RouterLoop loop, bool hasSlots)
     public IReadOnlyList<RoutedShard> All => _shards;
 
     /// <summary>The shard that has all slots; null if there are several, or if slots are moving to a second one.</summary>
-    public RoutedShard? Only => _shards.FindAll(shard => shard.IsInUse) is [var only] ? only : null;
+    public RoutedShard? Only { get; private set; }
+
+    /// <summary>Whether every plain request goes whole to one master, so that the slots of its keys do not matter until <see cref="Version"/> changes.</summary>
+    public bool SendsAllToOne =>
+        !hasSlots || (Only is { HasQuorum: true } && loop.Common.HasCatalog && !loop.Limits.SplitsMultiKey && !HasJustMoved(RoutedRequest.SeveralSlots));
 
     public bool IsAnyReachable => _shards.Exists(shard => shard is { HasSlots: true, IsUp: true, Control.IsUsable: true });
 
@@ -80,7 +84,11 @@ internal sealed class ShardRoutingTable(RouterLoop loop, bool hasSlots)
         return null;
     }
 
-    public void SetMaster(MasterAddress master) => At(0).Update(master, isReportedDown: false, hasSlots: true, isInUse: true);
+    public void SetMaster(MasterAddress master)
+    {
+        Only = At(0);
+        Only.Update(master, isReportedDown: false, hasSlots: true, isInUse: true);
+    }
 
     public void SetView(ClusterView view)
     {
@@ -105,6 +113,8 @@ internal sealed class ShardRoutingTable(RouterLoop loop, bool hasSlots)
             var isInUse = isMapped && map.IsInUse(index);
             shard.Update(isInUse ? master : null, known?.Master.IsDown ?? true, isMapped && map.HasSlots(index), isInUse);
         }
+
+        Only = _shards.FindAll(shard => shard.IsInUse) is [var only] ? only : null;
     }
 
     /// <summary>Takes the newest placement rules that a master has reported.</summary>

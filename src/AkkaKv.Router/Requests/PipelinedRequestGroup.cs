@@ -4,7 +4,7 @@ using AkkaKv.Router.Clients;
 namespace AkkaKv.Router.Requests;
 
 /// <summary>
-/// A group of simple requests at the start of a client's pipeline, which the router of an unsharded cluster routes as one <see cref="RoutedRequest"/>.
+/// A group of simple requests at the start of a client's pipeline, which is routed as one <see cref="RoutedRequest"/> while one master has all keys.
 /// <see cref="RequestQueue.Split"/> splits the group into single requests unless all its replies arrive together,
 /// without an error, while it is at the head of the client's queue.
 /// </summary>
@@ -24,7 +24,7 @@ internal readonly record struct PipelinedRequestGroup(int Count, int Length, Rou
     public const int BytesMax = 4 * 1024;
 
     /// <summary>
-    /// Finds the pipelined requests at the start of a client's input that can be forwarded as one group. Returns false if there are fewer than two.
+    /// Finds the pipelined requests at the start of a client's input that can be forwarded as one group. Returns false if the first one cannot.
     /// </summary>
     public static bool TryFind(ReadOnlySpan<byte> input, out PipelinedRequestGroup group)
     {
@@ -34,12 +34,6 @@ internal readonly record struct PipelinedRequestGroup(int Count, int Length, Rou
         while (count < CountMax
             && ShortFrameScanner.FindRequestEnd(input, length, out var name, out var argumentCount) is var end and not ShortFrameScanner.Unknown)
         {
-            // A single request cannot form a group. Stop here, so that its command is not looked up both here and when it is routed alone.
-            if (count == 0 && end == input.Length)
-            {
-                break;
-            }
-
             var command = name.SequenceEqual(lastName) ? last : RoutedCommand.OfName(name);
             if (!command.MayJoinGroup || !command.Row!.AcceptsCount(argumentCount))
             {
@@ -56,6 +50,6 @@ internal readonly record struct PipelinedRequestGroup(int Count, int Length, Rou
         }
 
         group = new PipelinedRequestGroup(count, length, leading, last);
-        return count > 1;
+        return count > 0;
     }
 }

@@ -32,10 +32,10 @@ internal sealed class RequestPool
     }
 
     /// <summary>Copies a group of pipelined requests from the start of the client's input into one pooled request object.</summary>
-    public RoutedRequest Take(in PipelinedRequestGroup group, ReadOnlySpan<byte> input)
+    public RoutedRequest Take(in PipelinedRequestGroup group, ReadOnlySpan<byte> input, bool hasSlots)
     {
-        var request = _freeGroups.TryPop(out var free) ? free : new RoutedRequest(isForGroups: true);
-        (request.Command, request.Slot, request.Count) = (group.Command, RoutedRequest.NoSlot, group.Count);
+        var request = group.Count == 1 ? TakeEmpty() : _freeGroups.TryPop(out var free) ? free : new RoutedRequest(isForGroups: true);
+        (request.Command, request.Slot, request.Count, request.LacksSlot) = (group.Command, RoutedRequest.NoSlot, group.Count, hasSlots);
         request.Bytes.Write(input[..group.Length]);
         return request;
     }
@@ -64,6 +64,16 @@ internal sealed class RequestPool
         }
 
         return request;
+    }
+
+    /// <summary>Finds the slot of a single request by the present placement rules, and all its slots if it is planned to be sent whole.</summary>
+    public void AssignSlots(RoutedRequest request)
+    {
+        (request.Slot, request.LacksSlot) = (SlotOfKeys(request.Command.Row!, Parse(request)), false);
+        if (request is { IsPlanned: true, Slot: RoutedRequest.SeveralSlots } or { Details.Slots: not null })
+        {
+            request.EnsureDetails().Slots = SlotsOf(request);
+        }
     }
 
     public void Return(RoutedRequest request)

@@ -72,6 +72,9 @@ internal sealed class RoutedRequest(bool isForGroups = false)
     /// <summary>The hash slot of the request's keys, <see cref="NoSlot"/> or <see cref="SeveralSlots"/>.</summary>
     public int Slot { get; set; }
 
+    /// <summary>Whether <see cref="Slot"/> was not looked up, because one shard had all slots when the request arrived.</summary>
+    public bool LacksSlot { get; set; }
+
     /// <summary>The slot that decides where the request is sent whole; negative if there is none.</summary>
     public int FirstSlot => Details?.Slots?[0] ?? Slot;
 
@@ -128,7 +131,7 @@ internal sealed class RoutedRequest(bool isForGroups = false)
         Generation++;
         (Count, Reach) = (1, ScriptReach.OwnShard);
         (Next, ShardRoute, Transaction, Details, State) = (null, null, null, null, RequestState.Unsent);
-        IsPlanned = IsMuted = HasCaching = Blocks = IsStreaming = HadNoEffect = false;
+        LacksSlot = IsPlanned = IsMuted = HasCaching = Blocks = IsStreaming = HadNoEffect = false;
     }
 }
 

@@ -1,6 +1,7 @@
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Hashes;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Hashes;
 

@@ -1,4 +1,5 @@
 using AkkaKv.Modules.TimeSeries;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.TimeSeries;
 

@@ -1,4 +1,5 @@
 using AkkaKv.Modules.VectorSets;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.VectorSets;
 
