@@ -20,6 +20,9 @@ public interface IRouterHost
     /// <summary>Asks the host to call <see cref="RouterLoop.Cron"/> periodically, until that method returns false.</summary>
     void RequestCron();
 
+    /// <summary>Runs an action on the loop soon. Any thread may call it, also from inside another loop.</summary>
+    void Post(Action work);
+
     /// <summary>Logs a warning.</summary>
     void Warn(string message);
 }

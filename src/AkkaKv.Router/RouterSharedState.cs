@@ -32,6 +32,8 @@ public sealed class RouterSharedState(RouterLimits limits, RotatingSecret secret
 
     internal RouterScriptCache Scripts { get; } = new();
 
+    internal PendingSubscriptions Subscriptions { get; } = new();
+
     /// <summary>The total buffer memory, in bytes, of those router clients whose buffers are large; see <see cref="ClientLimits"/>.</summary>
     internal long HeldBytes => Volatile.Read(ref _heldBytes);
 

@@ -332,6 +332,11 @@ internal sealed class RoutedClient : RouterEndpoint
             return;
         }
 
+        if (command.Name is "subscribe" or "psubscribe" or "ssubscribe" && !IsUnauthenticated)
+        {
+            Loop.Common.Subscriptions.Add(request, arguments, arePatterns: command.Name == "psubscribe", Loop.NowNanoseconds);
+        }
+
         _isInTransaction = command.Action is RouterAction.Multi or RouterAction.Watch
             || (_isInTransaction && command.Action is not (RouterAction.Exec or RouterAction.Discard or RouterAction.Reset or RouterAction.Unwatch));
         _takesNoRequests = command.Action == RouterAction.Quit || (Loop.IsDraining && !_isInTransaction);

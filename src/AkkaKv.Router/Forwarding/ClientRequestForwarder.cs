@@ -73,10 +73,17 @@ internal sealed class ClientRequestForwarder
 
     private RequestQueue Queue => _client.Queue;
 
+    private Action WakeFromAnyThread => field ??= () => _loop.Host.Post(_client.Schedule);
+
     public void ForgetCaching() => _planner.ForgetCaching();
 
     public void OnRemoved(RoutedRequest request)
     {
+        if (request.Command.Action == RouterAction.Subscription)
+        {
+            _loop.Common.Subscriptions.Remove(request);
+        }
+
         if (_barrier == request)
         {
             _barrier = null;
@@ -161,7 +168,7 @@ internal sealed class ClientRequestForwarder
             return false;
         }
 
-        if (_loop.NowMs < _pausedUntilMs || (!request.Command.IsPlain && AwaitsUnlistedClients(request)))
+        if (_loop.NowMs < _pausedUntilMs || (!request.Command.IsPlain && AwaitsUnlistedClients(request)) || AwaitsSubscription(request))
         {
             _loop.ReviewAtTick(_client);
             return false;
@@ -316,6 +323,9 @@ internal sealed class ClientRequestForwarder
     private bool AwaitsUnlistedClients(RoutedRequest request) =>
         _loop.Common.HasUnlistedClients && request.Command.Name is "client|list" or "client|kill"
             && !Timeouts.HasWaitedTooLong(request.ArrivedAtNanoseconds / 1_000_000);
+
+    private bool AwaitsSubscription(RoutedRequest request) => _loop.Common.Subscriptions.HasAny && request.Command.Row is { Publishes: true }
+        && _loop.Common.Subscriptions.Delays(_loop.Requests.Parse(request)[1], request.ArrivedAtNanoseconds, _loop.NowNanoseconds, WakeFromAnyThread);
 
     private bool TryAnswerStatus(RoutedRequest request)
     {

@@ -140,6 +140,8 @@ internal sealed class RouterLoopHost : IRouterHost
 
     void IRouterHost.RequestCron() => _cron.Request();
 
+    void IRouterHost.Post(Action work) => _context.Machine.Workers.Run(() => Run(work));
+
     void IRouterHost.Warn(string message) => _context.Log.Warning("{0}", message);
 
     private void FlushAtEndOfRound()

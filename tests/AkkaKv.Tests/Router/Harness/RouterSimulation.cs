@@ -20,6 +20,7 @@ internal sealed class RouterSimulation : IRouterHost, IClock, IDisposable
     private readonly List<FakeSocket> _sockets = [];
     private readonly List<string> _setup = [];
     private readonly Queue<(MasterAddress Master, RouterEndpoint Endpoint)> _connecting = new();
+    private readonly Queue<Action> _posted = new();
     private readonly bool _hasSlots;
     private readonly bool _isTrusted;
     private long _lastId = 3_000_000;
@@ -216,6 +217,8 @@ internal sealed class RouterSimulation : IRouterHost, IClock, IDisposable
 
     void IRouterHost.RequestCron() => _wantsCron = true;
 
+    void IRouterHost.Post(Action work) => _posted.Enqueue(work);
+
     void IRouterHost.Warn(string message)
     {
         // Warnings are ignored, because the tests check what the client sees instead.
@@ -246,6 +249,11 @@ internal sealed class RouterSimulation : IRouterHost, IClock, IDisposable
         for (var count = _connecting.Count; count > 0; count--)
         {
             Open(_connecting.Dequeue());
+        }
+
+        while (_posted.TryDequeue(out var work))
+        {
+            work();
         }
 
         foreach (var socket in _sockets.ToArray())
