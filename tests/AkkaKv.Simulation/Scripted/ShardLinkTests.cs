@@ -102,8 +102,7 @@ public sealed class ShardLinkTests(ITestOutputHelper output) : ScriptedTestBase(
         Assert.Equal(("100", "100"), (Visit("PUBLISH", "news", "1"), Visit(["RPUSH", "jobs", .. Enumerable.Repeat("job", 100)])));
         Assert.Equal((100, 100), (popped, heard));
 
-        // The other one is the control connection.
-        Assert.Equal(2, World.Fabric.OpenEnds.Count(end => IsToMaster(end) && !end.IsClosed));
+        Assert.Single(World.Fabric.OpenEnds, end => IsToMaster(end) && !end.IsClosed);
     }
 
     [Theory]
