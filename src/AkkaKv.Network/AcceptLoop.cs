@@ -5,6 +5,9 @@ namespace AkkaKv.Network;
 /// <summary>Accepts connections on a listening socket, and passes each to a callback.</summary>
 internal static class AcceptLoop
 {
+    /// <summary>The pause after a failed accept: its client has disconnected, or no file descriptors are left.</summary>
+    public static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(10);
+
     /// <summary>Accepts connections until the listening socket is closed.</summary>
     public static async Task RunAsync(Socket listener, Action<Socket> accepted)
     {
@@ -25,19 +28,23 @@ internal static class AcceptLoop
             }
             catch (SocketException)
             {
-                // A client disconnected while being accepted, or no file descriptors are left. The next accept may succeed.
-                await Task.Delay(10).ConfigureAwait(false);
+                await Task.Delay(RetryDelay).ConfigureAwait(false);
                 continue;
             }
-            try
-            {
-                accepted(socket);
-            }
-            catch (Exception e) when (e is SocketException or ObjectDisposedException)
-            {
-                // This client has already disconnected; keep accepting other clients.
-                socket.Dispose();
-            }
+            Pass(socket, accepted);
+        }
+    }
+
+    public static void Pass(Socket socket, Action<Socket> accepted)
+    {
+        try
+        {
+            accepted(socket);
+        }
+        catch (Exception e) when (e is SocketException or ObjectDisposedException)
+        {
+            // This client has already disconnected; keep accepting other clients.
+            socket.Dispose();
         }
     }
 }

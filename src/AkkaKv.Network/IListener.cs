@@ -10,4 +10,7 @@ public interface IListener : IDisposable
 
     /// <summary>Starts accepting connections.</summary>
     void Start();
+
+    /// <summary>As <see cref="Start"/>, but accepts on one of the <see cref="INetwork.SocketThreads"/> where the system allows it.</summary>
+    void StartOnSocketThread() => Start();
 }

@@ -59,6 +59,9 @@ internal sealed class PlainAndTlsListeners : IListener
     }
 
     /// <inheritdoc/>
+    public void StartOnSocketThread() => _acceptors.ForEach(acceptor => acceptor.StartOnSocketThread());
+
+    /// <inheritdoc/>
     public void Dispose()
     {
         foreach (var acceptor in _acceptors)

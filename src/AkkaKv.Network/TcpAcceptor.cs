@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using AkkaKv.Network.Io;
 
 namespace AkkaKv.Network;
 
@@ -8,6 +9,7 @@ public sealed class TcpAcceptor : IDisposable
 {
     private readonly Socket _listener;
     private readonly Action<Socket> _accepted;
+    private EpollAcceptor? _onSocketThread;
 
     /// <summary>Binds and listens; accepting begins with <see cref="Start"/>.</summary>
     /// <param name="endPoint">Where to listen; port 0 lets the system choose.</param>
@@ -45,6 +47,20 @@ public sealed class TcpAcceptor : IDisposable
     /// <summary>Starts accepting connections.</summary>
     public void Start() => _ = AcceptLoop.RunAsync(_listener, _accepted);
 
+    /// <inheritdoc cref="IListener.StartOnSocketThread"/>
+    public void StartOnSocketThread()
+    {
+        _onSocketThread = SocketIo.UsesEpoll ? new EpollAcceptor(_listener, _accepted) : null;
+        if (_onSocketThread?.TryStart() != true)
+        {
+            Start();
+        }
+    }
+
     /// <inheritdoc/>
-    public void Dispose() => _listener.Dispose();
+    public void Dispose()
+    {
+        _onSocketThread?.Stop();
+        _listener.Dispose();
+    }
 }

@@ -192,6 +192,20 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         }
     }
 
+    /// <summary>As <see cref="StartReceiving"/>, but takes the input that has already arrived on the calling thread, without waiting for an event.</summary>
+    public void StartReceivingNow()
+    {
+        if (_io is EpollIo)
+        {
+            _io.StartAsReceiver();
+            ReceiveLoop();
+        }
+        else
+        {
+            StartReceiving();
+        }
+    }
+
     /// <summary>Goes on receiving after <see cref="OnInput"/> had returned false.</summary>
     protected void ContinueReceiving() => ReceiveLoop();
 

@@ -19,7 +19,7 @@ namespace AkkaKv.Network.Io;
 /// </code>
 /// The thread that sets it to busy does all receiving, until TryWait sets it to idle. An event that comes meanwhile is remembered as signaled.
 /// </remarks>
-internal sealed unsafe class EpollIo : SocketIo
+internal sealed unsafe class EpollIo : SocketIo, IEpollTarget
 {
     private const int Idle = 0;
     private const int Busy = 1;

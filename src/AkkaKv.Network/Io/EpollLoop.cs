@@ -32,7 +32,7 @@ public sealed unsafe class EpollLoop
     private readonly int _epoll;
     private readonly bool _servesKeyspace;
     private BlockingCallWatchdog? _watchdog;
-    private EpollIo?[] _owners = new EpollIo?[256];
+    private IEpollTarget?[] _owners = new IEpollTarget?[256];
 
     /// <summary>When the loop's thread last woke up; 0 while it waits for events.</summary>
     private long _awakeSince;
@@ -139,13 +139,13 @@ public sealed unsafe class EpollLoop
     }
 
     /// <summary>Begins to watch a socket for input. False if the system refuses.</summary>
-    internal bool Add(int descriptor, EpollIo? owner)
+    internal bool Add(int descriptor, IEpollTarget? owner)
     {
         lock (_gate)
         {
             if (descriptor >= _owners.Length)
             {
-                var larger = new EpollIo?[Math.Max(descriptor + 1, _owners.Length * 2)];
+                var larger = new IEpollTarget?[Math.Max(descriptor + 1, _owners.Length * 2)];
                 _owners.CopyTo(larger, 0);
                 Volatile.Write(ref _owners, larger);
             }
@@ -159,8 +159,20 @@ public sealed unsafe class EpollLoop
     /// <summary>Also watches a socket for writability. If it is writable already, its owner is notified at once.</summary>
     internal bool AddWriting(int descriptor) => Control(LinuxCalls.ControlModify, descriptor, ReadEvents | LinuxCalls.CanWrite);
 
+    /// <summary>Delivers an event for the input that is waiting, unless <paramref name="owner"/> was removed.</summary>
+    internal void Renew(int descriptor, IEpollTarget owner)
+    {
+        lock (_gate)
+        {
+            if (_owners[descriptor] == owner)
+            {
+                Control(LinuxCalls.ControlModify, descriptor, ReadEvents);
+            }
+        }
+    }
+
     /// <summary>Stops delivering events to <paramref name="owner"/>. Closing the socket removes it from epoll.</summary>
-    internal void Remove(int descriptor, EpollIo owner)
+    internal void Remove(int descriptor, IEpollTarget owner)
     {
         lock (_gate)
         {

@@ -26,12 +26,15 @@ internal abstract class SocketIo
         (AppContext.TryGetSwitch("AkkaKv.Network.PortableSockets", out var isOn) && isOn)
         || Environment.GetEnvironmentVariable("DOTNET_AKKAKV_PORTABLE_SOCKETS") == "1";
 
+    /// <summary>Whether this system's sockets are served by <see cref="EpollLoop"/>.</summary>
+    public static bool UsesEpoll => LinuxCalls.AreSupported && !IsPortable;
+
     /// <summary>Creates the fastest implementation that this system has for a socket.</summary>
     /// <param name="socket">The connected socket to send and receive on.</param>
     /// <param name="owner">Receives the socket's events and results.</param>
     /// <param name="loop">The socket thread that should serve the socket; null if .NET already polls it, when our own polling would only add cost.</param>
     public static SocketIo Over(Socket socket, ISocketIoOwner owner, LoopChoice? loop) =>
-        LinuxCalls.AreSupported && !IsPortable && loop is { } chosen ? new EpollIo(socket, owner, chosen) : new AsyncEventArgsSocketIo(socket, owner);
+        UsesEpoll && loop is { } chosen ? new EpollIo(socket, owner, chosen) : new AsyncEventArgsSocketIo(socket, owner);
 
     /// <summary>
     /// Whether all available input has been read from the socket, so that the connection must call <see cref="TryWait"/> before it receives again. Always false

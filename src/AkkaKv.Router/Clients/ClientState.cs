@@ -94,7 +94,9 @@ internal sealed class ClientState
     public bool IsSubscribedToInvalidations => _subscriptions[0].Contains(InvalidationChannel);
 
     /// <summary>The requests that replay the client's connection state, except the login and the subscriptions.</summary>
-    public IEnumerable<OwnedRequestArguments> Settings => _settings.Values.Concat(_tracking).Concat(_fieldsets?.Values.AsEnumerable() ?? []);
+    public IEnumerable<OwnedRequestArguments> Settings => _tracking.Count == 0 && _fieldsets is null
+        ? _settings.Values
+        : _settings.Values.Concat(_tracking).Concat(_fieldsets?.Values.AsEnumerable() ?? []);
 
     /// <summary>The requests that replay the subscriptions.</summary>
     public IEnumerable<OwnedRequestArguments> Subscriptions => IsSubscribed

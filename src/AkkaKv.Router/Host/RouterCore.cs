@@ -82,7 +82,7 @@ internal sealed class RouterCore
     public PortsOpened Open()
     {
         _listener = _context.Machine.Network.Listen(_settings.Host, _settings.Port, _settings.TlsPort, Backlog, _tls, Accept);
-        _listener.Start();
+        _listener.StartOnSocketThread();
         foreach (var endPoint in _listener.EndPoints)
         {
             _log.Info("Router for {0} listens on {1}", HasShards ? "all shards" : _settings.MasterName, endPoint);

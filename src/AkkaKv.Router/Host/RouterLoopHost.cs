@@ -109,7 +109,8 @@ internal sealed class RouterLoopHost : IRouterHost
             endpoint.OnConnected(socket);
         }
 
-        socket.StartReceiving();
+        // The login is usually here already, and then leaves in one send with the opening of the client's channel.
+        socket.StartReceivingNow();
     }
 
     /// <summary>Logs an exception that the router loop has thrown.</summary>

@@ -7,10 +7,19 @@ namespace AkkaKv.Router.Requests;
 /// <summary>Builds and reads the requests that the router makes itself. In text, each character stands for one byte.</summary>
 internal static class RouterRequestBuilder
 {
-    public static OwnedRequestArguments Of(params IEnumerable<string> words) => new([.. words.Select(Encoding.Latin1.GetBytes)]);
+    public static OwnedRequestArguments Of(params ReadOnlySpan<string> words)
+    {
+        var arguments = new byte[words.Length][];
+        for (var i = 0; i < words.Length; i++)
+        {
+            arguments[i] = Encoding.Latin1.GetBytes(words[i]);
+        }
+
+        return new OwnedRequestArguments(arguments);
+    }
 
     /// <summary>Builds a CLIENT ROUTED request with the given subcommand and arguments.</summary>
-    public static OwnedRequestArguments Routed(params IEnumerable<string> words) => Of(["CLIENT", "ROUTED", .. words]);
+    public static OwnedRequestArguments Routed(params ReadOnlySpan<string> words) => Of(["CLIENT", "ROUTED", .. words]);
 
     /// <summary>Builds a CLIENT ROUTED request that carries another request in its arguments.</summary>
     public static OwnedRequestArguments Routed(string verb, in RequestArguments request) => new([.. Routed(verb).View.ToList(), .. request.ToList()]);

@@ -55,4 +55,26 @@ public sealed class SystemNetworkTests
         ask(answer.SetResult);
         return answer.Task.WaitAsync(Deadline);
     }
+
+    [Fact]
+    public async Task A_socket_thread_accepts_more_waiting_connections_than_one_round_takes()
+    {
+        const int Clients = 100;
+        using var arrived = new SemaphoreSlim(0);
+        using var listener = new TcpAcceptor(new IPEndPoint(IPAddress.Loopback, 0), Clients, accepted =>
+        {
+            accepted.Dispose();
+            arrived.Release();
+        });
+        var clients = Enumerable.Range(0, Clients).Select(_ => new TcpClient("127.0.0.1", listener.LocalEndPoint.Port)).ToList();
+
+        listener.StartOnSocketThread();
+
+        foreach (var _ in clients)
+        {
+            Assert.True(await arrived.WaitAsync(TimeSpan.FromSeconds(30)));
+        }
+
+        clients.ForEach(client => client.Dispose());
+    }
 }
