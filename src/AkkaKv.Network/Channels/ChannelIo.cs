@@ -17,6 +17,7 @@ internal enum ChannelState
 }
 
 /// <summary>Sends and receives on one channel of a <see cref="ChannelMultiplexer"/>.</summary>
+/// <remarks>A channel has no certified names: the certificate of its link must never log a client in.</remarks>
 internal sealed class ChannelIo(ChannelMultiplexer multiplexer, uint number, ChannelState state) : SocketIo
 {
     /// <summary>Credit is returned in steps of this size, so that ordinary requests need no frames for it.</summary>
@@ -45,8 +46,6 @@ internal sealed class ChannelIo(ChannelMultiplexer multiplexer, uint number, Cha
     public override int? WaitingBytes => _input.Length;
 
     public override bool HasPeerEnded => _state == ChannelState.ClosedByPeer;
-
-    public override IReadOnlyList<string> CertifiedNames => multiplexer.Carrier.CertifiedNames;
 
     private Action Readable => field ??= Owner!.OnReadable;
 
