@@ -53,8 +53,10 @@ internal sealed class UnlockedReads(RoutedClient client, RequestSender sender)
         var connections = parts.ConvertAll(part => sender.FindConnection(part, part.ShardRoute!));
         if (connections.Contains(null))
         {
+            // A connection that is being opened wakes the client, and costs less than the locks.
+            var isOpening = parts.Exists(part => part.ShardRoute is { Shard.IsUp: true, HasFailed: false, Own.WasReady: false });
             RemoveParts(request);
-            return null;
+            return isOpening ? false : null;
         }
 
         (request.State, request.Details.UnlockedSinceNanoseconds, _isReading) = (RequestState.Sent, client.Loop.NowNanoseconds, true);
