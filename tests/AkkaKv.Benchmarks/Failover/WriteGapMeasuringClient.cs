@@ -14,6 +14,7 @@ internal sealed class WriteGapMeasuringClient : IDisposable
     private readonly Thread _thread;
     private readonly int _port;
     private readonly string _prefix;
+    private readonly string? _password;
     private readonly Lock _gate = new();
     private volatile bool _stopping;
     private long _acknowledgedAt = Stopwatch.GetTimestamp();
@@ -23,9 +24,10 @@ internal sealed class WriteGapMeasuringClient : IDisposable
 
     /// <param name="port">The router's port.</param>
     /// <param name="prefix">The prefix of all keys that the client writes.</param>
-    public WriteGapMeasuringClient(int port, string prefix = "key")
+    /// <param name="password">The password of the user <c>default</c>; null if it has none.</param>
+    public WriteGapMeasuringClient(int port, string prefix = "key", string? password = null)
     {
-        (_port, _prefix) = (port, prefix);
+        (_port, _prefix, _password) = (port, prefix, password);
         _thread = new Thread(Write) { IsBackground = true, Name = "writer" };
         _thread.Start();
     }
@@ -75,6 +77,12 @@ internal sealed class WriteGapMeasuringClient : IDisposable
     private void WriteOn(NetworkStream stream)
     {
         var reply = new byte[512];
+        if (_password is not null)
+        {
+            stream.Write(Encoding.ASCII.GetBytes($"AUTH {_password}\r\n"));
+            stream.ReadExactly(reply, 0, "+OK\r\n".Length);
+        }
+
         while (!_stopping)
         {
             stream.Write(Encoding.ASCII.GetBytes($"SET {_prefix}:{Written % 10_000} {Written}\r\n"));

@@ -20,6 +20,7 @@ internal sealed record ReportSection(string Name, string Mode, string Full, stri
         new("cluster", "cluster --akkakv PATH", "--rounds 6", MinutesMax: 25),
         new("arrivals", "arrivals --akkakv PATH --clusters start", "", MinutesMax: 3),
         new("percentiles", "percentiles --akkakv PATH --clusters start --peers redis", "--rounds 4", MinutesMax: 5),
+        new("kills", "kills --akkakv PATH --clients 8000", "--rounds 3", MinutesMax: 8),
         new("jobs", "jobs --akkakv PATH --clusters start,1 --peers redis", "--rounds 3", MinutesMax: 10),
         new("requests", "redis --akkakv PATH --peers redis,valkey,floor", "--rounds 21 --round-ms 20", MinutesMax: 12),
         new("garnet", "redis --akkakv PATH --peers garnet --shared --pipelines 16,64", "--rounds 13 --round-ms 30", MinutesMax: 6),

@@ -47,6 +47,8 @@ internal sealed class StartedMembers : IDisposable
 
     public long ResidentBytes => _members.Sum(member => ChildProcesses.ResidentBytes(member.Id));
 
+    public void KillMaster() => _members[0].Kill();
+
     public void Dispose()
     {
         foreach (var member in _members)
