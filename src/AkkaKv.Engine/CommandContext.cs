@@ -428,6 +428,9 @@ public sealed class CommandContext
         return false;
     }
 
+    /// <summary>The kind for a command's error. Inside a transaction it has none, because the request as a whole is executed.</summary>
+    public ErrorKind IfWholeReply(ErrorKind kind) => IsInTransaction ? ErrorKind.None : kind;
+
     /// <summary>Replies with the error, or with OK if there is none.</summary>
     public void ReplyOkUnless(string? error)
     {

@@ -37,6 +37,9 @@ public sealed class ReplyWriter(OutputBuffer output)
     /// <summary>Whether replies are dropped instead of written (CLIENT REPLY OFF, the link from a master).</summary>
     public bool Muted { get; set; }
 
+    /// <summary>Whether the reader is the other end of a channel, which takes <see cref="ErrorMarks"/> off.</summary>
+    public bool MarksErrors { get; set; }
+
     /// <summary>How many error replies were written since the count was last set to 0; muted ones are counted too.</summary>
     public int ErrorCount { get; set; }
 
@@ -53,15 +56,21 @@ public sealed class ReplyWriter(OutputBuffer output)
     public void SimpleString(ReadOnlySpan<byte> text) => Line((byte)'+', text);
 
     /// <summary>
-    /// An error reply, its code first (<c>ERR …</c>). Line ends become blanks, because they would end the reply.
+    /// An error reply, its code first (<c>ERR …</c>). Line ends become blanks, because they would end the reply. Only an error that is a request's whole
+    /// reply may have a <paramref name="kind"/>.
     /// </summary>
-    public void Error(ReadOnlySpan<byte> text)
+    public void Error(ReadOnlySpan<byte> text, ErrorKind kind = ErrorKind.None)
     {
         ErrorCount++;
         RememberCode(text);
         if (Muted)
         {
             return;
+        }
+
+        if (MarksErrors && kind != ErrorKind.None)
+        {
+            ErrorMarks.Write(Output, kind);
         }
 
         Output.Write("-"u8);
@@ -84,13 +93,16 @@ public sealed class ReplyWriter(OutputBuffer output)
     }
 
     /// <summary>An error reply from text; each character is one byte (Latin-1), so that bytes of a request can be quoted unchanged.</summary>
-    public void Error(string text)
+    public void Error(string text, ErrorKind kind = ErrorKind.None)
     {
         byte[] rented = ArrayPool<byte>.Shared.Rent(text.Length);
         int length = System.Text.Encoding.Latin1.GetBytes(text, rented);
-        Error(rented.AsSpan(0, length));
+        Error(rented.AsSpan(0, length), kind);
         ArrayPool<byte>.Shared.Return(rented);
     }
+
+    /// <summary>An error that is a request's whole reply.</summary>
+    public void Error(TypedError error) => Error(error.Text, error.Kind);
 
     /// <summary>Writes a 64-bit integer reply.</summary>
     public void Integer(long value)

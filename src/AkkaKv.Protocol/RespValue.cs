@@ -84,6 +84,9 @@ public sealed class RespValue
     /// <summary>Whether the reply is an error.</summary>
     public bool IsError => Kind == RespKind.Error;
 
+    /// <summary>The kind of an error that an <see cref="IErrorClassifier"/> has parsed.</summary>
+    public ErrorKind ErrorKind { get; private init; }
+
     /// <summary>Whether the reply is a null.</summary>
     public bool IsNull => Kind == RespKind.Null;
 
@@ -118,6 +121,8 @@ public sealed class RespValue
     };
 
     internal static RespValue OfBytes(RespKind kind, ReadOnlySpan<byte> bytes) => new(kind, bytes.ToArray());
+
+    internal static RespValue OfError(ErrorKind kind, byte[] text) => new(RespKind.Error, text) { ErrorKind = kind };
 
     internal static RespValue OfInteger(RespKind kind, long value) => new(kind, integer: value);
 

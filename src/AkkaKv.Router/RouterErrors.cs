@@ -1,5 +1,4 @@
 using System.Text;
-using AkkaKv.Definitions;
 using AkkaKv.Node.Operations;
 
 namespace AkkaKv.Router;
@@ -14,15 +13,9 @@ internal sealed class RouterError(RouterErrorKind kind, string text)
     public byte[] Reply { get; } = Encoding.UTF8.GetBytes($"-{text}\r\n");
 }
 
-/// <summary>The router's own errors, and the classification of errors from masters.</summary>
+/// <summary>The router's own errors.</summary>
 internal static class RouterErrors
 {
-    private static readonly byte[][] CodesOfNotExecuted =
-    [
-        .. "CLUSTERDOWN CROSSSLOT EXECABORT LOADING MASTERDOWN MOVED NOPERM NOREPLICAS NOSCRIPT READONLY TRYAGAIN".Split(' ')
-            .Select(code => Encoding.ASCII.GetBytes($"-{code} ")),
-    ];
-
     public static RouterError UnknownOutcome { get; } =
         new(RouterErrorKind.UnknownOutcome,
             "UNKNOWNOUTCOME The connection to the master was lost before it answered; the command may or may not have been executed");
@@ -38,9 +31,6 @@ internal static class RouterErrors
     /// </summary>
     public static RouterError WaitAfterMasterChange { get; } =
         new(RouterErrorKind.UnknownOutcome, "UNKNOWNOUTCOME The connection to the master has changed; its replicas may not have what was written before");
-
-    /// <summary>How a master's refusal begins if a transaction across shards is the reason.</summary>
-    public static ReadOnlySpan<byte> OfTransaction => "-TRYAGAIN A transaction across shards "u8;
 
     public static RouterError Overtaken { get; } =
         new(RouterErrorKind.Overtaken, "TRYAGAIN The master was unavailable and a later command may have taken effect; this command was not executed");
@@ -89,72 +79,7 @@ internal static class RouterErrors
 
     public static bool IsError(ReadOnlySpan<byte> reply) => reply is [(byte)'-' or (byte)'!', ..];
 
-    /// <summary>Whether an error says that no part of its request was executed.</summary>
-    public static bool SaysNotExecuted(ReadOnlySpan<byte> error)
-    {
-        foreach (var code in CodesOfNotExecuted)
-        {
-            if (error.StartsWith(code))
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
-
-    /// <summary>
-    /// Whether a master's error says that it did not understand or accept the command. Use this only for commands that the router does not know, because a
-    /// script could return the same error after it has written.
-    /// </summary>
-    public static bool SaysNotUnderstood(ReadOnlySpan<byte> error) =>
-        error.StartsWith("-ERR unknown "u8) || error.StartsWith("-ERR wrong number of arguments "u8) || error.StartsWith("-ERR Can't execute '"u8);
-
-    /// <summary>
-    /// Whether an error was sent in place of the command's real reply. A master that loses its quorum or its disk replaces all replies that still wait for
-    /// durability with such errors.
-    /// </summary>
-    public static bool HidesReply(ReadOnlySpan<byte> error) =>
-        IsUnconfirmed(error) || error.StartsWith("-MISCONF The command was executed"u8);
-
-    /// <summary>Whether a master has withdrawn a reply because its quorum did not confirm what the reply revealed.</summary>
-    public static bool IsUnconfirmed(ReadOnlySpan<byte> error) =>
-        error.StartsWith("-UNKNOWNOUTCOME "u8) || error.StartsWith("-TRYAGAIN This master cannot confirm "u8);
-
-    /// <summary>As <see cref="IsUnconfirmed"/>, but without the errors of the catalog, which concern only their own request.</summary>
-    public static bool IsWithheldByQuorum(ReadOnlySpan<byte> error) =>
-        error.StartsWith("-UNKNOWNOUTCOME The command was executed, and it is not known "u8) || error.StartsWith("-TRYAGAIN This master cannot confirm "u8);
-
-    /// <summary>Whether a refusal, which may be that of an EXEC, comes from a master without a lease.</summary>
-    public static bool IsFenced(ReadOnlySpan<byte> error) => error.IndexOf("READONLY This master "u8) > 0;
-
-    /// <summary>Whether a member of a quorum has refused a request, or its EXEC, because it lacks a majority or is still loading.</summary>
-    public static bool IsNotServingYet(ReadOnlySpan<byte> error)
-    {
-        var aborted = "-EXECABORT Transaction discarded because of: "u8;
-        var reason = error[(error.StartsWith(aborted) ? aborted.Length : 1)..];
-        return (reason.StartsWith("NOREPLICAS "u8) && reason.EndsWith(". Nothing was executed.\r\n"u8))
-            || reason.StartsWith(CommonErrorReplies.Loading) || reason.StartsWith("LOADING This node does not have the users "u8);
-    }
-
-    public static bool MustRunAlone(ReadOnlySpan<byte> reply) => reply is [(byte)'-', .. var error] && error.StartsWith(CommonErrorReplies.MustRunAlone);
-
-    public static bool MustRunLater(ReadOnlySpan<byte> reply) => reply is [(byte)'-', .. var error] && error.StartsWith(CommonErrorReplies.MustRunLater);
-
-    /// <summary>Whether an error is a MOVED redirection to another shard.</summary>
-    public static bool IsRedirection(ReadOnlySpan<byte> error) => error.StartsWith("-MOVED "u8);
-
-    /// <summary>
-    /// Whether an error means that the node did not execute the request because it, or another shard's node that it needs, is not a serving master. The text is
-    /// matched as well as the code, because a script that has already written may return the same code.
-    /// </summary>
-    public static bool IsFromNonMaster(ReadOnlySpan<byte> error) =>
-        error.StartsWith("-READONLY You can't write "u8) || error.StartsWith("-READONLY This master "u8) || error.StartsWith("-READONLY Can not run script "u8)
-        || error.StartsWith("-UNBLOCKED force unblock"u8) || (error.StartsWith("-EXECABORT "u8) && error.IndexOf("READONLY "u8) > 0)
-        || error.StartsWith("-TRYAGAIN This node has not heard "u8) || error.StartsWith(OfTransaction)
-        || error.StartsWith("-TRYAGAIN A placement rule "u8);
-
-    /// <summary>Whether an error is transient, so that the same request may succeed in a moment.</summary>
+    /// <summary>Whether the code of an error says that a request of the router's own may succeed in a moment.</summary>
     public static bool IsTransient(string error) =>
         error.Split(' ')[0] is "LOADING" or "TRYAGAIN" or "BUSY" or "READONLY" or "MASTERDOWN" or "UNKNOWNOUTCOME" or "MISCONF";
 }

@@ -44,7 +44,7 @@ internal readonly struct DecidedRequestRunner(CommandEngine engine, RequestDispa
         if (row != KnownCommands.Exec && session.Reply.ErrorCount > errors && session.Output.Length > start)
         {
             session.Output.Truncate(start);
-            session.Reply.Error(Partial);
+            session.Reply.Error(Partial, ErrorKind.UnknownOutcome);
         }
 
         return result;

@@ -1,5 +1,6 @@
 using System.Text;
 using AkkaKv.Client;
+using AkkaKv.Definitions;
 using AkkaKv.Definitions.Access;
 using AkkaKv.Engine.Statistics;
 using AkkaKv.Network;
@@ -78,8 +79,7 @@ internal sealed class PeerConnection(DataNodeContext context, string shard, Shar
 
     void IReplyListener.OnReply(byte[] reply)
     {
-        var position = 0;
-        new ReplyReader { BulkLengthMax = int.MaxValue }.Read(reply, ref position, out var value);
+        var value = ErrorSentences.Classifier.Parse(reply)!;
         Post(() => (_onHandshakeReply ?? Answer)(value));
     }
 

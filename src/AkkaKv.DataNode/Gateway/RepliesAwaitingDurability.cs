@@ -106,7 +106,8 @@ internal sealed class RepliesAwaitingDurability(ClientSession session, HeldReply
         MoveUpTo(batch.End, replies);
 
         // A subscriber's messages cannot be told apart from replies.
-        if (disconnects || session.IsSubscribed || !UnknownOutcomePolicy.TryReplace(replies, batch.Error ?? UnknownOutcomePolicy.LeaseEnded, _reads, position))
+        if (disconnects || session.IsSubscribed
+            || !UnknownOutcomePolicy.TryReplace(session, replies, batch.Error ?? UnknownOutcomePolicy.LeaseEnded, _reads, position))
         {
             replies.Clear();
             return false;

@@ -251,7 +251,7 @@ internal abstract class ReplyingConnection(ConnectedSocket socket, ClientConnect
     private bool TryFailWithoutLease(OutputBuffer replies)
     {
         var hasFailed = !UnknownOutcomePolicy.DisconnectsWithoutLease(Session, _held?.Effects ?? Session.Effects)
-            && UnknownOutcomePolicy.TryReplace(replies, UnknownOutcomePolicy.LeaseEnded, _reads, start: 0);
+            && UnknownOutcomePolicy.TryReplace(Session, replies, UnknownOutcomePolicy.LeaseEnded, _reads, start: 0);
         _reads.Clear(replies.Length);
         return hasFailed;
     }

@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.DataNode.Saving.Aof;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
@@ -16,7 +17,7 @@ internal static class UnknownOutcomePolicy
     public const string LeaseEnded = "UNKNOWNOUTCOME The command was executed, but this master's lease ended before it could answer";
 
     /// <summary>The error for a plain read, whose outcome is never in doubt.</summary>
-    public static ReadOnlySpan<byte> UnconfirmedRead => "-TRYAGAIN This master cannot confirm that the data which it has read are committed\r\n"u8;
+    public static ReadOnlySpan<byte> UnconfirmedRead => "TRYAGAIN This master cannot confirm that the data which it has read are committed"u8;
 
     /// <summary>Whether a client whose writes have an unknown outcome is disconnected instead of getting errors.</summary>
     /// <param name="session">The client's session.</param>
@@ -35,18 +36,27 @@ internal static class UnknownOutcomePolicy
         effects != RequestRetrySafety.Unrepeatable || session is not { Kind: SessionKind.Normal, IsSubscribed: false, IsMonitor: false };
 
     /// <summary>Replaces each reply with an error. Returns false if that is impossible because the output contains push messages.</summary>
+    /// <param name="session">The client's session.</param>
     /// <param name="replies">The replies to replace.</param>
     /// <param name="error">The error for all but plain reads.</param>
     /// <param name="reads">Where the replies to plain reads are.</param>
     /// <param name="start">The position of the first reply in <paramref name="reads"/>.</param>
-    public static bool TryReplace(OutputBuffer replies, string error, ReadReplyRanges reads, long start)
+    public static bool TryReplace(ClientSession session, OutputBuffer replies, string error, ReadReplyRanges reads, long start)
     {
         var scanner = new ReplyScanner();
-        var (bytes, failure) = (replies.ToArray(), Encoding.UTF8.GetBytes($"-{error}\r\n"));
+        var (bytes, failure) = (replies.ToArray(), Encoding.UTF8.GetBytes(error));
+        var writer = new ReplyWriter(replies) { MarksErrors = session.Reply.MarksErrors };
+        var kind = error switch
+        {
+            ReplyDurabilityGate.UnknownOutcome => ErrorKind.WithheldByQuorum,
+            LeaseEnded => ErrorKind.UnknownOutcome,
+            _ => ErrorKind.WithheldByDisk,
+        };
         replies.Clear();
         for (var position = 0; position < bytes.Length;)
         {
-            replies.Write(reads.Covers(start + position) ? UnconfirmedRead : failure);
+            var isRead = reads.Covers(start + position);
+            writer.Error(isRead ? UnconfirmedRead : failure, isRead ? ErrorKind.WithheldByQuorum : kind);
             if (bytes[position] == (byte)'>' || scanner.Scan(bytes, ref position) != ParseStatus.Ok)
             {
                 replies.Clear();

@@ -173,10 +173,10 @@ public sealed record RoutingRule(RoutingTarget To, ReplyMergeMode Merge = ReplyM
     public bool IsMadeByCatalog { get; init; }
 
     /// <summary>
-    /// For a deletion of something that may be in the catalog or belong to one shard: the error of a shard that lacks it. That is the reply only if all
+    /// For a deletion of something that may be in the catalog or belong to one shard: the error of a shard that lacks it is the reply only if all
     /// shards give it. With a catalog, shards that are down are left out, because the first master that has the thing deletes it for all.
     /// </summary>
-    public byte[]? NotFoundError { get; init; }
+    public bool IgnoresNotFound { get; init; }
 
     /// <summary>The error text for a refused command.</summary>
     public string Reason { get; init; } = "";

@@ -64,7 +64,7 @@ internal static class ScriptingCommandDefinitions
                 new("delete", 3, "7.0.0", Write | NoScript)
                 {
                     Categories = AclCategories.Scripting,
-                    Routing = RoutingRules.ChangeAll with { NotFoundError = [.. "-ERR Library not found"u8] },
+                    Routing = RoutingRules.ChangeAll with { IgnoresNotFound = true },
                     ChangesCatalog = true,
                     Summary = "Removes a library.",
                     Tips = "request_policy:all_shards response_policy:all_succeeded",

@@ -47,7 +47,10 @@ internal sealed class RequestRejections(ServerSettings settings, ShardScope scop
         Reject(session, row, $"ERR wrong number of arguments for '{row.FullName}' command");
 
     /// <summary>Rejects a request with the given <paramref name="error"/>.</summary>
-    public ExecutionResult Reject(ClientSession session, CommandRow? row, ReadOnlySpan<byte> error)
+    public ExecutionResult Reject(ClientSession session, CommandRow? row, ReadOnlySpan<byte> error) => Reject(session, row, error, RefusalKinds.Of(error));
+
+    /// <summary>Rejects a request with an error that is not one of the <see cref="RefusalKinds"/>.</summary>
+    public ExecutionResult Reject(ClientSession session, CommandRow? row, ReadOnlySpan<byte> error, ErrorKind kind)
     {
         if (row is not null)
         {
@@ -66,18 +69,20 @@ internal sealed class RequestRejections(ServerSettings settings, ShardScope scop
             watchedKeys.Unwatch(session);
             if (scope.Cluster is null ? error.StartsWith("REDIRECT "u8) : SlotOwnershipCheck.IsRedirection(error))
             {
-                session.Reply.Error(error);
+                session.Reply.Error(error, kind);
             }
             else
             {
                 // Like Redis, drop the generic ERR prefix from an error that is quoted inside an EXECABORT error.
                 ReadOnlySpan<byte> reason = error.StartsWith("ERR "u8) ? error["ERR ".Length..] : error;
-                session.Reply.Error("EXECABORT Transaction discarded because of: " + Encoding.Latin1.GetString(reason));
+                session.Reply.Error(
+                    "EXECABORT Transaction discarded because of: " + Encoding.Latin1.GetString(reason),
+                    kind == ErrorKind.NotExecuted ? ErrorKind.Aborted : kind);
             }
         }
         else
         {
-            session.Reply.Error(error);
+            session.Reply.Error(error, kind);
         }
 
         // A preceding CLIENT CACHING applies to one command only. Reset it even though this command was rejected, so that it does not carry over to the next

@@ -1,6 +1,7 @@
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Engine.Statistics;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Engine.Clients;
 
@@ -138,7 +139,7 @@ public sealed class ClientSessionCloser
                 continue;
             }
 
-            session.Reply.Error("UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)"u8);
+            session.Reply.Error("UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)"u8, ErrorKind.NotMaster);
             _statistics.RecordError(session.Reply.LastErrorCode);
             _waiting.Finish(session);
         }

@@ -95,7 +95,8 @@ internal sealed class NewMasterForwarder(IServerControl server, IReplicationCont
         }
         else if (reply.IsEmpty && wasSent && late.Effects == RequestRetrySafety.Unrepeatable)
         {
-            session.Reply.Error("UNKNOWNOUTCOME The master has changed and did not answer; the command may or may not have been executed"u8);
+            session.Reply.Error(
+                "UNKNOWNOUTCOME The master has changed and did not answer; the command may or may not have been executed"u8, ErrorKind.UnknownOutcome);
         }
 
         closer.Close(session, "the server is a master no longer");

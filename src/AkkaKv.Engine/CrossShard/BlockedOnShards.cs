@@ -20,7 +20,7 @@ internal sealed record BlockedOnShards(ClientSession Session, OwnedRequestArgume
     public bool IsAlone { get; set; }
 
     /// <summary>The error that the next dispatch replies with.</summary>
-    public string? Error { get; set; }
+    public TypedError? Error { get; set; }
 
     /// <summary>When a blocking pop times out, in Unix milliseconds; null for other requests.</summary>
     public long? PopDeadlineMs { get; set; }

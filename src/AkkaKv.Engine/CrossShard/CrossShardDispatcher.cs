@@ -125,9 +125,9 @@ internal sealed class CrossShardDispatcher(
     private ExecutionResult Submit(ClientSession session, CommandRow row, in RequestArguments request, RequestPlan plan, long nowMs)
     {
         BlockedOnShards? former = Resumed?.Session == session ? Resumed : null;
-        if ((plan.Refusal ?? former?.Error) is { } error)
+        if ((plan.Refusal is { } refusal ? new TypedError(ErrorKind.NotExecuted, refusal) : former?.Error) is { } error)
         {
-            return rejections.Reject(session, row, Encoding.UTF8.GetBytes(error));
+            return rejections.Reject(session, row, Encoding.UTF8.GetBytes(error.Text), error.Kind);
         }
 
         if (plan is { IsTransaction: false, Commands: [PopPlan pop] } && pop.FindShortcut(store, scope, locks, nowMs) is { } firstKeyOnly)

@@ -1,4 +1,3 @@
-using System.Text;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Checks;
 using AkkaKv.Engine.Cluster;
@@ -21,16 +20,6 @@ internal sealed class LockAdmission(
     WriteThrottle throttle, QuorumAccessState quorum, WriteAuthority authority, RouterResults results, CommandPreconditions preconditions,
     PartRunner partRunner, BackupFence fence)
 {
-    /// <summary>How the errors begin after which a router repeats a request.</summary>
-    public const string RetryPrefix = "TRYAGAIN A transaction across shards ";
-
-    /// <summary>A router repeats the request until its <c>park-timeout</c>.</summary>
-    public const string Unavailable = "TRYAGAIN A transaction across shards cannot use one of its shards now; nothing was executed";
-
-    /// <summary>Whether a refusal is the client's reply. All others pass by themselves.</summary>
-    public static bool IsFinal(string error) =>
-        error.Split(' ')[0] is "OOM" or "MISCONF" || error.StartsWith("NOREPLICAS Not enough good", StringComparison.Ordinal);
-
     /// <summary>Whether this node has everything that its shard has acknowledged, and may begin to read or write for a round.</summary>
     public bool Serves(LockKind kind, long nowMs) => otherShards.IsOn && (kind == LockKind.Read
         ? replication.LeadsQuorum && quorum is { Refusal: null, ReadsWait: false }
@@ -44,12 +33,12 @@ internal sealed class LockAdmission(
         && server.Loading is null && quorum is { Refusal: null, WriteRefusal: null } && scope.Cluster!.ShardName.Length > 0;
 
     /// <summary>The error for a request for locks; null if it is admitted.</summary>
-    public string? FindRefusal(LockRequest request, long nowMs)
+    public TypedError? FindRefusal(LockRequest request, long nowMs)
     {
         if (scope.Cluster is not { IsKnown: true } cluster || cluster.ShardName != request.Shard || !Serves(request.Kind, nowMs) || migratingKeys.Any
             || (request.Part.LocksAll && cluster.IsDraining) || (request.Kind != LockKind.Read && !fence.Admits()))
         {
-            return Unavailable;
+            return RoundErrors.Unavailable;
         }
 
         byte[]? first = null;
@@ -58,7 +47,7 @@ internal sealed class LockAdmission(
             first ??= key.ToByteArray();
             if (!MayLock(cluster, cluster.SlotOf(key.Span)) || cluster.IsClosed(key.Span))
             {
-                return Unavailable;
+                return RoundErrors.Unavailable;
             }
         }
 
@@ -70,7 +59,7 @@ internal sealed class LockAdmission(
 
     /// <summary>Applies the checks of a command with the same flags: for memory, disks, replicas and pauses.</summary>
     /// <remarks>Rounds need no throttle, because each waits for the quorum, and few run at once.</remarks>
-    private string? CheckAsCommand(LockKind kind, byte[] key, long nowMs)
+    private TypedError? CheckAsCommand(LockKind kind, byte[] key, long nowMs)
     {
         ReadOnlySpan<byte> name = kind switch
         {
@@ -86,6 +75,6 @@ internal sealed class LockAdmission(
             refusal = stalled;
         }
 
-        return !refusal.IsEmpty ? Encoding.UTF8.GetString(refusal) : preconditions.IsHeldBack(session, row, request, nowMs) ? Unavailable : null;
+        return !refusal.IsEmpty ? RoundErrors.OfCheck(refusal) : preconditions.IsHeldBack(session, row, request, nowMs) ? RoundErrors.Unavailable : null;
     }
 }

@@ -1,7 +1,5 @@
-using System.Text;
 using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.CrossShard.Plans;
-using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.State;
 using AkkaKv.Protocol;
@@ -17,8 +15,6 @@ namespace AkkaKv.Engine.CrossShard;
 /// </remarks>
 internal sealed class LockingRound
 {
-    public const string NoAnswer = "TRYAGAIN A transaction across shards cannot reach one of its shards; nothing was executed";
-
     private readonly IServerControl _server;
     private readonly ShardScope _scope;
     private readonly KeyLocks _locks;
@@ -29,7 +25,7 @@ internal sealed class LockingRound
     private readonly RoundDecision.Factory _createDecision;
     private readonly long _id;
     private readonly List<BlockedOnShards> _requests;
-    private readonly Action<string?> _onEnded;
+    private readonly Action<TypedError?> _onEnded;
     private readonly string _self;
     private readonly LockKind _kind;
     private readonly SortedDictionary<string, LockRequest> _wanted = new(StringComparer.Ordinal);
@@ -54,7 +50,7 @@ internal sealed class LockingRound
     /// <param name="former">The same round before its script missed a key. Its locks are kept and extended, so this one waits for none.</param>
     public LockingRound(
         IServerControl server, ShardScope scope, KeyLocks locks, CrossShardStatistics roundStatistics, RoundSteps roundSteps, LockAdmission lockAdmission,
-        SilentShards silentShards, RoundDecision.Factory createDecision, long id, List<BlockedOnShards> requests, bool isOrdered, Action<string?> onEnded,
+        SilentShards silentShards, RoundDecision.Factory createDecision, long id, List<BlockedOnShards> requests, bool isOrdered, Action<TypedError?> onEnded,
         LockingRound? former)
     {
         _isExtension = former is not null;
@@ -80,7 +76,7 @@ internal sealed class LockingRound
     }
 
     /// <summary>Creates an instance. The engine's composition supplies the other arguments of the constructor.</summary>
-    public delegate LockingRound Factory(long id, List<BlockedOnShards> requests, bool isOrdered, Action<string?> onEnded, LockingRound? former);
+    public delegate LockingRound Factory(long id, List<BlockedOnShards> requests, bool isOrdered, Action<TypedError?> onEnded, LockingRound? former);
 
     public long Id => _id;
 
@@ -93,7 +89,7 @@ internal sealed class LockingRound
     {
         if (_steps.Count > 0 && NeedsSilentShard)
         {
-            Fail(NoAnswer);
+            Fail(RoundErrors.NoAnswer);
         }
         else if (_steps.TryDequeue(out string[]? shards))
         {
@@ -111,7 +107,7 @@ internal sealed class LockingRound
         }
         else
         {
-            Fail(LockAdmission.Unavailable);
+            Fail(RoundErrors.Unavailable);
         }
     }
 
@@ -127,7 +123,7 @@ internal sealed class LockingRound
         }
     }
 
-    public void Fail(string error)
+    public void Fail(TypedError error)
     {
         if (_isOver)
         {
@@ -194,7 +190,7 @@ internal sealed class LockingRound
         }
 
         LockRequest request = _wanted[_self];
-        if ((NeedsSilentShard ? NoAnswer : _lockAdmission.FindRefusal(request, nowMs)) is { } refusal)
+        if ((NeedsSilentShard ? RoundErrors.NoAnswer : _lockAdmission.FindRefusal(request, nowMs)) is { } refusal)
         {
             Fail(refusal);
             return;
@@ -203,10 +199,10 @@ internal sealed class LockingRound
         switch (_locks.StateOf(request.Part, _isExtension))
         {
             case LockState.Stuck:
-                Fail(Encoding.ASCII.GetString(LockedKeyCheck.Stuck));
+                Fail(RoundErrors.Stuck);
                 break;
             case LockState.Held when _isExtension:
-                Fail(RoundParticipant.Locked);
+                Fail(RoundErrors.Locked);
                 break;
             case LockState.Held:
                 _roundStatistics.LockWaits++;
@@ -245,7 +241,7 @@ internal sealed class LockingRound
         {
             // A transaction with WATCH has a round of its own. Its next dispatch replies with null.
             _requests[0].Session.Watched.IsDirty |= reply is { IsNull: true } && _requests[0].IsCurrent;
-            Fail(reply is null ? NoAnswer : reply.IsNull ? LockAdmission.Unavailable : reply.Text);
+            Fail(reply is null ? RoundErrors.NoAnswer : reply.IsNull ? RoundErrors.Unavailable : new TypedError(reply.ErrorKind, reply.Text));
         }
     }
 
@@ -265,7 +261,7 @@ internal sealed class LockingRound
                 }
                 else
                 {
-                    Fail(LockAdmission.Unavailable);
+                    Fail(RoundErrors.Unavailable);
                 }
             });
         }

@@ -18,7 +18,7 @@ internal sealed class PopWaiters(
     KeyValueStore store, IReplicationControl replication, ShardScope scope, OtherShards otherShards, BlockingKeyWaitQueues awaitedKeys, BlockedSessions waiting,
     RoundSteps roundSteps)
 {
-    /// <summary>Each question needs a connection. The waiters for further keys look for themselves from time to time.</summary>
+    /// <summary>Each question needs a channel. The waiters for further keys look for themselves from time to time.</summary>
     private const int QuestionsMax = 256;
 
     private const long PollMs = 100;
@@ -62,7 +62,7 @@ internal sealed class PopWaiters(
         ReadOnlySpan<byte> key = request.Key.Span;
         if (!scope.Owns(key) || replication.IsReplica || request.Database >= store.DatabaseCount)
         {
-            context.Reply.Error(LockAdmission.Unavailable);
+            context.Reply.Error(RoundErrors.Unavailable);
             return;
         }
 

@@ -2,6 +2,7 @@ using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.CrossShard.Plans;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Scripts;
+using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
 
 namespace AkkaKv.Engine.CrossShard;
@@ -19,7 +20,7 @@ internal sealed class RoundCoordinator(
     private const int BatchRequestsMax = 512;
     private const int BatchBytesMax = 1024 * 1024;
 
-    /// <summary>How many rounds of single requests a lane runs at once. Each needs a connection to each of its shards.</summary>
+    /// <summary>How many rounds of single requests a lane runs at once. Each needs a channel to each of its shards.</summary>
     private const int SingleRoundsMax = 16;
 
     /// <summary>After this long the router gets an error, and repeats the request itself.</summary>
@@ -88,13 +89,13 @@ internal sealed class RoundCoordinator(
     /// <summary>Gives up all rounds, because this node is no longer the master. Its successor finishes those that a majority knows.</summary>
     public void Abandon()
     {
-        Array.ForEach([.. _locking.Values], round => round.Fail(LockAdmission.Unavailable));
+        Array.ForEach([.. _locking.Values], round => round.Fail(RoundErrors.Unavailable));
         Array.ForEach([.. _committing.Values], round => round.Abandon());
         _committing.Clear();
     }
 
     /// <summary>Dispatches a request again, after a pause that grows with its failures.</summary>
-    public void Retry(BlockedOnShards wait, string error)
+    public void Retry(BlockedOnShards wait, TypedError error)
     {
         if (!wait.IsCurrent)
         {
@@ -104,16 +105,14 @@ internal sealed class RoundCoordinator(
         roundStatistics.Retries++;
         wait.FailingSinceMs ??= server.MonotonicMs;
         long pauseMs = Math.Min(PauseMaxMs, 1 << Math.Min(wait.Failures++, PauseMaxMs / 8));
-        if (error.StartsWith("OOM ", StringComparison.Ordinal) && wait.Plan is { IsTransaction: false, Commands: [ScriptPlan { LacksMemory: false }] })
+        if (error.Code is "OOM" && wait.Plan is { IsTransaction: false, Commands: [ScriptPlan { LacksMemory: false }] })
         {
             (wait.Plan.Undeclared ??= new UndeclaredKeys()).LacksMemory = true;
         }
-        else if (LockAdmission.IsFinal(error) || error == RoundParticipant.WatchEnded
+        else if (RoundErrors.IsFinal(error) || error.Kind == ErrorKind.WatchEnded
             || (wait.PopDeadlineMs is null && server.MonotonicMs - wait.FailingSinceMs >= RetryMaxMs))
         {
-            (wait.Error, pauseMs) = (LockAdmission.IsFinal(error) || error.StartsWith(LockAdmission.RetryPrefix, StringComparison.Ordinal)
-                ? error
-                : LockAdmission.Unavailable, 0);
+            (wait.Error, pauseMs) = (RoundErrors.IsFinal(error) || error.Kind.IsOfTransaction() ? error : RoundErrors.Unavailable, 0);
         }
 
         // Workers take an error of a blocking pop for fatal, so it is tried until its own timeout.
@@ -144,22 +143,22 @@ internal sealed class RoundCoordinator(
     }
 
     /// <summary>Ends a round's first phase, in which it holds all its locks unless there is an <paramref name="error"/>.</summary>
-    private void OnLockingEnded(long id, Lane lane, List<BlockedOnShards> batch, string? error)
+    private void OnLockingEnded(long id, Lane lane, List<BlockedOnShards> batch, TypedError? error)
     {
         _locking.Remove(id, out LockingRound? round);
-        if (error == RoundParticipant.Locked)
+        if (error is { Code: "LOCKED" })
         {
             roundStatistics.Retries++;
             Begin(lane, batch, isOrdered: true);
         }
         else if (error is not null)
         {
-            bool isStuck = error.Contains("has locked a key", StringComparison.Ordinal);
+            bool isStuck = error.Kind == ErrorKind.StuckLock;
             batch.ForEach(wait => wait.IsAlone |= isStuck);
             batch.ForEach(wait => Retry(wait, error));
 
             // The waiting requests need the same shards. One after the other, their timeouts would add up.
-            while (error == LockingRound.NoAnswer && lane.Waiting.TryDequeue(out BlockedOnShards? wait))
+            while (ReferenceEquals(error, RoundErrors.NoAnswer) && lane.Waiting.TryDequeue(out BlockedOnShards? wait))
             {
                 Retry(wait, error);
             }

@@ -19,12 +19,6 @@ internal sealed class RoundParticipant(
     CrossShardStatistics roundStatistics, RoundSteps roundSteps, RoundRecords roundRecords, PartRunner partRunner, LockAdmission lockAdmission,
     RoundCoordinator coordinator)
 {
-    /// <summary>The reply to a request for locks that must not wait.</summary>
-    public const string Locked = "LOCKED Another transaction has one of the keys";
-
-    /// <summary>The reply if a link that watched keys here has ended. Only its router can watch them again.</summary>
-    public const string WatchEnded = LockAdmission.RetryPrefix + "has lost the WATCH at one of its shards; nothing was executed";
-
     /// <summary>The locks of a round that only reads end by themselves. Its coordinator notices that, and begins again.</summary>
     private const long ReadLockMaxMs = 1_000;
 
@@ -40,7 +34,7 @@ internal sealed class RoundParticipant(
         WatchedKey[] watched = [.. watchers.SelectMany(watcher => watcher?.Watched.Keys ?? [])];
         if (Array.Exists(watchers, watcher => watcher is null or { Watched.Count: 0 }))
         {
-            context.Reply.Error(WatchEnded);
+            context.Reply.Error(RoundErrors.WatchEnded);
             return;
         }
 
@@ -60,14 +54,14 @@ internal sealed class RoundParticipant(
         switch (locks.StateOf(part, isExtension: roundRecords.Parts.ContainsKey(part.Round)))
         {
             case LockState.Stuck:
-                context.Reply.Error(LockedKeyCheck.Stuck);
+                context.Reply.Error(RoundErrors.Stuck);
                 return;
             case LockState.Held when request.MayWait:
                 roundStatistics.LockWaits++;
                 context.Block(keyCheck.Wait(context.Session, context.Args, part.LocksAll));
                 return;
             case LockState.Held:
-                context.Reply.Error(Locked);
+                context.Reply.Error(RoundErrors.Locked);
                 return;
         }
 
@@ -193,7 +187,7 @@ internal sealed class RoundParticipant(
         bool mayWrite = scope.Cluster?.ShardName == shard && lockAdmission.MayFinish;
         if (!mayWrite)
         {
-            context.Reply.Error(LockAdmission.Unavailable);
+            context.Reply.Error(RoundErrors.Unavailable);
         }
 
         return mayWrite;

@@ -2,6 +2,7 @@ using AkkaKv.Definitions;
 using AkkaKv.Engine.Clients;
 using AkkaKv.Engine.CrossShard.Plans;
 using AkkaKv.Engine.Scripts;
+using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
 
 namespace AkkaKv.Engine.CrossShard;
@@ -38,12 +39,12 @@ internal sealed class ScriptRestarts(
         waiting.Add(wait.Session);
         if (missed.Refusal is { } refusal)
         {
-            next.Error = refusal;
+            next.Error = new(ErrorKind.NotExecuted, refusal);
         }
         else if (missed.Runs >= RunsMax)
         {
-            next.Error = $"ERR Script still reached a further undeclared key in its run {RunsMax}, and nothing was executed: "
-                + $"'{CommonErrorReplies.Shown(missed.Keys.LastOrDefault([]))}' is on another shard. {Remedy}";
+            next.Error = new(ErrorKind.NotExecuted, $"ERR Script still reached a further undeclared key in its run {RunsMax}, and nothing was executed: "
+                + $"'{CommonErrorReplies.Shown(missed.Keys.LastOrDefault([]))}' is on another shard. {Remedy}");
         }
         else if (wait.Plan.Kind != LockKind.Read && next.Plan.Shards.Keys.ToHashSet().IsSupersetOf(wait.Plan.Shards.Keys))
         {

@@ -2,6 +2,7 @@ using AkkaKv.Engine.Clients;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Engine.State;
 using AkkaKv.Engine.Statistics;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Engine.Execution;
 
@@ -150,7 +151,7 @@ public sealed class RepliesAwaitingDisk
         ClientSession session = wait.Session;
         if (wait.Operations > 0)
         {
-            WriteError(session, "MISCONF The command was executed, but the disk does not respond");
+            WriteError(session, "MISCONF The command was executed, but the disk does not respond", ErrorKind.WithheldByDisk);
             return;
         }
 
@@ -169,9 +170,9 @@ public sealed class RepliesAwaitingDisk
         session.Output.Write(wait.Reply.AsSpan(copied));
     }
 
-    private void WriteError(ClientSession session, string error)
+    private void WriteError(ClientSession session, string error, ErrorKind kind = ErrorKind.None)
     {
-        session.Reply.Error(error);
+        session.Reply.Error(error, kind);
         _statistics.RecordError(session.Reply.LastErrorCode);
     }
 }

@@ -59,6 +59,9 @@ internal sealed class RunningScript(
     /// <summary>Whether the script has run a write command.</summary>
     public bool HasWritten { get; private set; }
 
+    /// <summary>Why the server has refused a write of the script, as long as the script has made none.</summary>
+    public ErrorKind WriteRefusal { get => HasWritten ? ErrorKind.None : field; private set; }
+
     /// <summary>The client that runs the script; null while a library is being loaded.</summary>
     public ClientSession? Caller { get => running.ScriptCaller; private set => running.ScriptCaller = value; }
 
@@ -315,6 +318,7 @@ internal sealed class RunningScript(
     {
         _killReason = null;
         HasWritten = false;
+        WriteRefusal = ErrorKind.None;
         IsBusy = false;
         _startedNanoseconds = server.TimestampNanoseconds;
     }
@@ -376,6 +380,7 @@ internal sealed class RunningScript(
             ReadOnlySpan<byte> refusal = WhyNoWrites();
             if (!refusal.IsEmpty)
             {
+                WriteRefusal = RefusalKinds.Of(refusal);
                 return refusal;
             }
         }

@@ -134,7 +134,7 @@ internal sealed class ScriptEngine(
             }
             else if (result.Error is null)
             {
-                runner.ErrorIsCounted = lua.WriteValue(context.Reply, Running.RespVersion);
+                runner.ErrorIsCounted = lua.WriteValue(context.Reply, Running.RespVersion, context.IfWholeReply(Running.WriteRefusal));
             }
             else
             {
@@ -175,42 +175,49 @@ internal sealed class ScriptEngine(
         bool isStale = replication.IsReplica && !replication.IsMasterLinkUp && !settings.ReplicaServeStaleData && !fromMaster;
         if ((flags & ScriptFlags.Compatibility) != 0)
         {
-            return !isStale || context.Refuse(CommonErrorReplies.MasterDown);
+            return !isStale || Refuse(context, CommonErrorReplies.MasterDown);
         }
 
         if (isStale && (flags & ScriptFlags.AllowStale) == 0)
         {
-            return context.Refuse(
-                "MASTERDOWN Link with MASTER is down, replica-serve-stale-data is set to 'no' and 'allow-stale' flag is not set on the script."u8);
+            return Refuse(
+                context, "MASTERDOWN Link with MASTER is down, replica-serve-stale-data is set to 'no' and 'allow-stale' flag is not set on the script."u8);
         }
 
         if ((flags & ScriptFlags.NoWrites) == 0 && !fromMaster)
         {
             if (replication.IsReplica && settings.ReplicaReadOnly)
             {
-                return context.Refuse("READONLY Can not run script with write flag on readonly replica."u8);
+                return Refuse(context, "READONLY Can not run script with write flag on readonly replica."u8);
             }
 
             if (isReadOnly)
             {
-                return context.Refuse("ERR Can not execute a script with write flag using *_ro command."u8);
+                return Refuse(context, "ERR Can not execute a script with write flag using *_ro command."u8);
             }
 
             ReadOnlySpan<byte> refusal = Running.WhyNoWrites();
             if (!refusal.IsEmpty)
             {
-                return context.Refuse(refusal);
+                return Refuse(context, refusal);
             }
         }
 
         bool memoryMatters = (flags & (ScriptFlags.AllowOutOfMemory | ScriptFlags.NoWrites)) == 0 && !fromMaster;
         return !memoryMatters || settings.MaxMemory == 0 || !memory.IsOutOfMemory
-            || context.Refuse("OOM allow-oom flag is not set on the script, can not run it when used memory > 'maxmemory'"u8);
+            || Refuse(context, "OOM allow-oom flag is not set on the script, can not run it when used memory > 'maxmemory'"u8);
+    }
+
+    private static bool Refuse(CommandContext context, ReadOnlySpan<byte> refusal)
+    {
+        context.Reply.Error(refusal, context.IfWholeReply(RefusalKinds.Of(refusal)));
+        return false;
     }
 
     private void WriteError(CommandContext context, string name, in ScriptResult result)
     {
-        context.Reply.Error(result.Source is null ? result.Error! : $"{result.Error} script: {name}, on {result.Source}:{result.Line}.");
+        ErrorKind kind = result.IsCounted ? context.IfWholeReply(Running.WriteRefusal) : ErrorKind.None;
+        context.Reply.Error(result.Source is null ? result.Error! : $"{result.Error} script: {name}, on {result.Source}:{result.Line}.", kind);
         if (result.IsCounted)
         {
             runner.ErrorIsCounted = true;

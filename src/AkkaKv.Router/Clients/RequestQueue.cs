@@ -1,3 +1,4 @@
+using AkkaKv.Protocol;
 using AkkaKv.Router.Requests;
 
 namespace AkkaKv.Router.Clients;
@@ -131,6 +132,7 @@ internal sealed class RequestQueue(RequestPool pool)
     {
         ReplyBytes -= request.Reply.Length;
         request.Reply.Clear();
+        request.Error = ErrorKind.None;
     }
 
     public void AddPush(RoutedRequest request, ReadOnlySpan<byte> bytes)

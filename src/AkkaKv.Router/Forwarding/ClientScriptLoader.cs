@@ -57,7 +57,7 @@ internal sealed class ClientScriptLoader(RoutedClient client)
         // If the request has no route to a shard, the router produced its reply itself or merged it from several shards. Do not cache the script of a request
         // that the router refused, because no master has checked the user's permissions.
         var isUnchecked = request.ShardRoute is null && (request.IsQueued || RouterErrors.IsError(reply));
-        if (request.Command.Action != RouterAction.DefineScript || MayBeDenied(reply) || isUnchecked)
+        if (request.Command.Action != RouterAction.DefineScript || MayBeDenied(request.Error) || isUnchecked)
         {
             return;
         }
@@ -70,7 +70,5 @@ internal sealed class ClientScriptLoader(RoutedClient client)
     /// Whether a reply may be an ACL denial, in which case the router must not remember the request's script. Masters load the router's scripts without an ACL
     /// check, so a user who may only run EVALSHA could otherwise add scripts.
     /// </summary>
-    private static bool MayBeDenied(ReadOnlySpan<byte> reply) =>
-        reply.StartsWith("-NOPERM "u8) || reply.StartsWith("-NOAUTH "u8) || RouterErrors.HidesReply(reply) || reply.StartsWith("-ERR unknown "u8)
-        || reply.StartsWith("-ERR Error compiling "u8) || RouterErrors.SaysNotExecuted(reply);
+    private static bool MayBeDenied(ErrorKind error) => error == ErrorKind.NotUnderstood || error.HidesReply() || error.SaysNotExecuted();
 }

@@ -152,8 +152,7 @@ internal sealed class ClientTransactionState(RoutedClient client)
 
     private static Action<RespValue> WatchReplay(RoutedTransaction transaction, DedicatedConnection connection) => reply =>
     {
-        var error = reply.IsError ? Encoding.UTF8.GetBytes($"-{reply.Text}\r\n") : null;
-        if (error is not null && transaction.Connection == connection && (RouterErrors.IsFromNonMaster(error) || RouterErrors.IsNotServingYet(error)))
+        if (transaction.Connection == connection && (reply.ErrorKind.IsFromNonMaster() || reply.ErrorKind == ErrorKind.NotServing))
         {
             transaction.ReplayRefusedOn = connection;
         }

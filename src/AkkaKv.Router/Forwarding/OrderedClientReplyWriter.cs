@@ -1,5 +1,6 @@
 using AkkaKv.Definitions.Table;
 using AkkaKv.Node.Operations;
+using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
 using AkkaKv.Router.Clients;
 using AkkaKv.Router.Masters;
@@ -27,7 +28,7 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
     private RequestQueue Queue => client.Queue;
 
     /// <summary>Handles a piece of a master's reply to a request.</summary>
-    public void OnReply(MasterConnection connection, RoutedRequest request, ReadOnlySpan<byte> piece, bool isComplete)
+    public void OnReply(MasterConnection connection, RoutedRequest request, ReadOnlySpan<byte> piece, bool isComplete, ErrorKind error)
     {
         if (client.IsRemoved)
         {
@@ -60,6 +61,7 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
         Queue.AddReply(request, piece);
         if (isComplete)
         {
+            request.Error = error;
             OnComplete(connection, request);
         }
         else if (isPassedOn && (request.IsStreaming || request.Reply.Length > WholeReplyMaxOf(connection)))
@@ -130,18 +132,18 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
     }
 
     /// <summary>Answers a request with a reply that the router has generated itself.</summary>
-    public void Answer(RoutedRequest request, ReadOnlySpan<byte> reply)
+    public void Answer(RoutedRequest request, ReadOnlySpan<byte> reply, ErrorKind error = ErrorKind.None)
     {
         Queue.ClearReply(request);
         Queue.AddReply(request, reply);
-        request.ShardRoute = null;
+        (request.ShardRoute, request.Error) = (null, error);
         Finish(request, origin: null);
     }
 
     public void Fail(RoutedRequest request, RouterError error)
     {
         client.Loop.Statistics.Count(error.Kind);
-        Answer(request, error.Reply);
+        Answer(request, error.Reply, error.Kind == RouterErrorKind.UnknownOutcome ? ErrorKind.UnknownOutcome : ErrorKind.NotExecuted);
     }
 
     /// <summary>Completes a request whose reply is final.</summary>
@@ -242,24 +244,25 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
     private void OnComplete(MasterConnection connection, RoutedRequest request)
     {
         var reply = request.IsStreaming ? default : request.Reply.Span;
+        var error = request.Error;
 
         var own = connection as DedicatedConnection;
         own?.LastAnswered = request.Root;
-        if (RouterErrors.IsError(reply) && (RouterErrors.IsFromNonMaster(reply) || (client.Loop.Shards.HasSlots && RouterErrors.IsRedirection(reply))))
+        if (error.IsFromNonMaster() || (error == ErrorKind.Moved && client.Loop.Shards.HasSlots))
         {
-            own?.IsHalted |= RouterErrors.MustRunAlone(reply) || RouterErrors.MustRunLater(reply);
-            OnRefused(connection, request, lacksMajority: RouterErrors.IsFenced(reply));
+            own?.IsHalted |= error is ErrorKind.MustRunAlone or ErrorKind.MustRunLater;
+            OnRefused(connection, request, lacksMajority: error == ErrorKind.Fenced);
             return;
         }
 
-        if (connection.Link is not null && RouterErrors.IsError(reply) && RouterErrors.IsNotServingYet(reply))
+        if (connection.Link is not null && error == ErrorKind.NotServing)
         {
             OnRefused(connection, request, lacksMajority: true);
             return;
         }
 
         // A new master can begin to serve between a transaction's replay and its EXEC. The client has seen no error, and nothing has run.
-        if (request.Transaction?.ReplayRefusedOn == connection && reply.StartsWith("-EXECABORT "u8))
+        if (request.Transaction?.ReplayRefusedOn == connection && request.IsAborted)
         {
             OnRefused(connection, request, lacksMajority: false);
             return;
@@ -267,7 +270,7 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
 
         // The master replied with an error that hides whether the request changed the connection's state. The router no longer knows that state, so it closes
         // its connection to the master and starts recovery.
-        if (own is not null && RouterErrors.HidesReply(reply) && ConcernsConnection(request))
+        if (own is not null && error.HidesReply() && ConcernsConnection(request))
         {
             request.State = RequestState.Lost;
             Queue.ClearReply(request);
@@ -277,16 +280,17 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
         }
 
         // A master that loses its quorum may fail reads together with the writes before them. The next master can answer the reads, and WAIT.
-        if (RouterErrors.IsUnconfirmed(reply) && !RequestRetryHandler.MayWrite(request)
+        if (error.IsUnconfirmed() && !RequestRetryHandler.MayWrite(request)
             && (!request.Blocks || (request.Command.Rule.To == RoutingTarget.WrittenShards && connection.Shard.Registration.Id != 0)))
         {
             Queue.ClearReply(request);
             Queue.AddReply(request, RouterErrors.ReadUnanswered.Reply);
+            request.Error = ErrorKind.NotExecuted;
             OnRefused(connection, request, lacksMajority: true);
             return;
         }
 
-        if (request.Blocks && client.IsLeaving && reply.StartsWith("-UNBLOCKED "u8))
+        if (request.Blocks && client.IsLeaving && error == ErrorKind.Unblocked)
         {
             // The router itself sent the CLIENT UNBLOCK that caused this error, so the error is not passed on to the client.
             request.State = RequestState.Lost;
@@ -294,12 +298,12 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
             return;
         }
 
-        if (!RouterErrors.IsError(reply) || !RouterErrors.SaysNotExecuted(reply))
+        if (!error.SaysNotExecuted())
         {
             OnExecuted(connection, request);
         }
 
-        if (request is { Command.Action: RouterAction.Exec, Transaction.Scans: { } scans })
+        if (request is { Command.Action: RouterAction.Exec, Error: ErrorKind.None, Transaction.Scans: { } scans })
         {
             var translated = scans.Translate(reply, client.Loop.Shards.Map!);
             Queue.ClearReply(request);

@@ -73,7 +73,7 @@ internal sealed class RequestRetryHandler(RoutedClient client)
         return mustPause;
     }
 
-    private static bool IsMoved(RoutedRequest request) => request.State == RequestState.Refused && RouterErrors.IsRedirection(request.Reply.Span);
+    private static bool IsMoved(RoutedRequest request) => request.State == RequestState.Refused && request.Error == ErrorKind.Moved;
 
     private static int SlotOf(RoutedRequest request) =>
         request.Transaction is { OtherSlots: not null } ? RoutedRequest.SeveralSlots : request.Transaction?.Slot ?? request.Slot;
@@ -85,8 +85,8 @@ internal sealed class RequestRetryHandler(RoutedClient client)
     {
         RequestState.Lost => !request.HadNoEffect,
         RequestState.Refused => false,
-        _ when request.Command.Row is null && RouterErrors.SaysNotUnderstood(request.Reply.Span) => false,
-        _ => !RouterErrors.SaysNotExecuted(request.Reply.Span)
+        _ when request.Command.Row is null && request.Error == ErrorKind.NotUnderstood => false,
+        _ => !request.Error.SaysNotExecuted()
             && !(request.Transaction is not null && request.Reply.Span is [(byte)'_', ..] or [(byte)'*', (byte)'-', ..]),
     };
 
@@ -169,13 +169,13 @@ internal sealed class RequestRetryHandler(RoutedClient client)
 
     private void DecideRefused(RoutedRequest request, bool isOvertaken)
     {
-        if (RouterErrors.MustRunAlone(request.Reply.Span) && request.Reach != ScriptReach.AnyShard && client.Loop.ScriptReaches.IsNeeded)
+        if (request.Error == ErrorKind.MustRunAlone && request.Reach != ScriptReach.AnyShard && client.Loop.ScriptReaches.IsNeeded)
         {
             DecideScriptOfOtherShards(request);
             return;
         }
 
-        if (RouterErrors.MustRunLater(request.Reply.Span) && !isOvertaken)
+        if (request.Error == ErrorKind.MustRunLater && !isOvertaken)
         {
             Repeat(request);
             return;
@@ -201,7 +201,7 @@ internal sealed class RequestRetryHandler(RoutedClient client)
             request.Slot = slot % KeySlot.Count;
         }
 
-        if (isOvertaken && request.Reply.Span.StartsWith(RouterErrors.OfTransaction))
+        if (isOvertaken && request.Error.IsOfTransaction())
         {
             Replies.Finish(request, origin: null);
         }
@@ -302,7 +302,7 @@ internal sealed class RequestRetryHandler(RoutedClient client)
             return DecideLost(request, isOvertaken);
         }
 
-        var isAborted = _unfinished.Contains(transaction) && request.Reply.Span.StartsWith("-EXECABORT "u8);
+        var isAborted = _unfinished.Contains(transaction) && request.IsAborted;
         if (hasFailed || isAborted)
         {
             DecideRefused(request, isOvertaken);

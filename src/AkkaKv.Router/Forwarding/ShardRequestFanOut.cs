@@ -98,17 +98,17 @@ internal sealed class ShardRequestFanOut(RoutedClient client)
     /// <summary>Answers a request that was split over several shards, once all of them have replied.</summary>
     public void Merge(RoutedRequest request)
     {
-        var (details, merged) = (request.Details!, new ByteBuffer());
+        var (details, merged, isPartlyExecuted) = (request.Details!, new ByteBuffer(), false);
         if (details.Cursor is { } cursor)
         {
             cursor.WriteReply(details.Parts![0].Reply.Span, Shards.Map!, merged);
         }
         else
         {
-            ReplyMerge.Write(request, Pool.Parse(request), Shards.All.Count(shard => shard.HasSlots), merged);
+            ReplyMerge.Write(request, Pool.Parse(request), Shards.All.Count(shard => shard.HasSlots), merged, out isPartlyExecuted);
         }
 
-        if (merged.Span.StartsWith("-UNKNOWNOUTCOME The command may have taken effect at some"u8))
+        if (isPartlyExecuted)
         {
             client.Loop.Statistics.Count(RouterErrorKind.UnknownOutcome);
         }
@@ -156,7 +156,7 @@ internal sealed class ShardRequestFanOut(RoutedClient client)
         var wanted = Shards.All.Where(shard => request.Command.Rule.To switch
         {
             RoutingTarget.LiveShards => shard is { IsInUse: true, IsUp: true },
-            _ when request.Command.Rule.NotFoundError is not null && client.Loop.Common.HasCatalog => shard is { IsInUse: true, IsUp: true },
+            _ when request.Command.Rule.IgnoresNotFound && client.Loop.Common.HasCatalog => shard is { IsInUse: true, IsUp: true },
             RoutingTarget.WrittenShards => shard.IsInUse && client.Routes.Of(shard).HasWrites,
             RoutingTarget.Owners => shard.HasSlots,
             _ => shard.IsInUse,

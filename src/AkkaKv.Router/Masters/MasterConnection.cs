@@ -1,3 +1,4 @@
+using AkkaKv.Definitions;
 using AkkaKv.Protocol;
 using AkkaKv.Router.Requests;
 using AkkaKv.Router.Results;
@@ -87,6 +88,8 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
 
     /// <inheritdoc/>
     public virtual bool CarriesClients => true;
+
+    public IErrorClassifier Errors => IsChannel ? ErrorMarks.Classifier : ErrorSentences.Classifier;
 
     protected RouterLoop Loop => shard.Loop;
 

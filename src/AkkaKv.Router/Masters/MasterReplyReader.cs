@@ -1,3 +1,4 @@
+using AkkaKv.Definitions;
 using AkkaKv.Protocol;
 using AkkaKv.Router.Requests;
 using AkkaKv.Router.Results;
@@ -139,8 +140,8 @@ internal sealed class MasterReplyReader(MasterConnection connection, AwaitedRepl
     /// <summary>
     /// Whether an error takes the place of a reply that the next master may have. After <c>park-timeout</c> at a master without a successor, the error stands.
     /// </summary>
-    private bool HidesResult(RoutedRequest request, ReadOnlySpan<byte> lastPiece) =>
-        Link is { AwaitsWrite: true } && RouterErrors.IsWithheldByQuorum(request.Reply.Length == 0 ? lastPiece : [.. request.Reply.Span, .. lastPiece])
+    private bool HidesResult(RoutedRequest request, ErrorKind error) =>
+        Link is { AwaitsWrite: true } && error == ErrorKind.WithheldByQuorum
         && (!connection.IsUsable || request.Blocks || Loop.NowMs - (request.Root.ArrivedAtNanoseconds / 1_000_000) < Loop.Limits.RetryTimeoutMs);
 
     private void Take(ReadOnlySpan<byte> piece, bool isLast)
@@ -175,7 +176,10 @@ internal sealed class MasterReplyReader(MasterConnection connection, AwaitedRepl
     private void Answer(ReadOnlySpan<byte> piece, bool isLast)
     {
         var request = NextAwaited!;
-        if (isLast && _scanner.Type == (byte)'-' && HidesResult(request, piece))
+
+        // An error is one line, which the scanner passes on whole.
+        var error = isLast && _scanner.Type == (byte)'-' ? connection.Errors.Classify(ref piece) : ErrorKind.None;
+        if (HidesResult(request, error))
         {
             connection.Close();
             return;
@@ -187,26 +191,24 @@ internal sealed class MasterReplyReader(MasterConnection connection, AwaitedRepl
             awaited.Dequeue();
         }
 
-        request.ShardRoute!.Client.Replies.OnReply(connection, request, piece, isComplete);
+        request.ShardRoute!.Client.Replies.OnReply(connection, request, piece, isComplete, error);
     }
 
     private void AnswerOwn(ReadOnlySpan<byte> frame)
     {
-        var position = 0;
-        if (!awaited.TryPeek(out var own) || new ReplyReader().Read(frame, ref position, out var reply) != ParseStatus.Ok)
+        if (!awaited.TryPeek(out var own) || connection.Errors.Parse(frame) is not { } reply)
         {
             connection.Lose("it has sent an unexpected reply");
             return;
         }
 
-        if (connection.WasReady && !connection.CarriesClients && reply.IsError && reply.Text.StartsWith("ERR Protocol error", StringComparison.Ordinal))
+        if (connection.WasReady && !connection.CarriesClients && ErrorSentences.IsProtocolError(reply))
         {
             connection.Lose($"it answers {reply.Text}");
             return;
         }
 
-        if (!connection.WasReady && reply.IsError
-            && (reply.Text.StartsWith("ERR max number of clients", StringComparison.Ordinal) || reply.Text.StartsWith("DENIED", StringComparison.Ordinal)))
+        if (!connection.WasReady && ErrorSentences.RefusesConnection(reply))
         {
             connection.OnRefused(reply.Text);
             return;

@@ -19,21 +19,22 @@ internal static class ReplyMerge
     /// <param name="arguments">The arguments of the client's request.</param>
     /// <param name="shardCount">How many shards have slots.</param>
     /// <param name="output">Receives the merged reply.</param>
-    public static void Write(RoutedRequest request, in RequestArguments arguments, int shardCount, ByteBuffer output)
+    /// <param name="isPartlyExecuted">Whether one shard has refused a write that another may have made.</param>
+    public static void Write(RoutedRequest request, in RequestArguments arguments, int shardCount, ByteBuffer output, out bool isPartlyExecuted)
     {
         var (parts, by) = (request.Details!.Parts!, request.Command.Rule.Merge);
-        var replies = parts.ConvertAll(part => part.Reply);
-        if (by == ReplyMergeMode.OneSucceeds && !replies.TrueForAll(IsError))
+        isPartlyExecuted = false;
+        if (by == ReplyMergeMode.OneSucceeds && !parts.TrueForAll(IsError))
         {
-            replies.RemoveAll(IsError);
+            parts = parts.FindAll(part => !IsError(part));
         }
 
-        if (request.Command.Rule.NotFoundError is { } notFound && replies.Exists(reply => !reply.Span.StartsWith(notFound)))
+        if (request.Command.Rule.IgnoresNotFound && !parts.TrueForAll(IsNotFound))
         {
-            replies.RemoveAll(reply => reply.Span.StartsWith(notFound));
+            parts = parts.FindAll(part => !IsNotFound(part));
         }
 
-        if (by == ReplyMergeMode.IndexInfo && replies.Find(IsUnknownIndex) is { } unknown && !replies.TrueForAll(IsError))
+        if (by == ReplyMergeMode.IndexInfo && parts.Find(IsNotFound)?.Reply is { } unknown && !parts.TrueForAll(IsError))
         {
             // Keep the usual "Unknown index name" prefix. A client that recognises the error then sends FT.CREATE, which creates the search index on the shards
             // that lack it.
@@ -41,12 +42,14 @@ internal static class ReplyMerge
             return;
         }
 
-        if (replies.Find(IsError) is { } error)
+        if (parts.Find(IsError) is { } failed)
         {
-            output.Write(request.Command.MayWrite && !replies.TrueForAll(IsRefusal) ? PartlyExecuted(replies) : error.Span);
+            isPartlyExecuted = request.Command.MayWrite && parts.Exists(IsRefusal) && !parts.TrueForAll(IsRefusal);
+            output.Write(isPartlyExecuted ? PartlyExecuted(parts.Find(IsRefusal)!.Reply) : failed.Reply.Span);
             return;
         }
 
+        var replies = parts.ConvertAll(part => part.Reply);
         switch (by, (char)replies[0].Span[0])
         {
             case (ReplyMergeMode.Sum or ReplyMergeMode.OneSucceeds, ':'):
@@ -116,27 +119,19 @@ internal static class ReplyMerge
     /// <summary>Returns an error reply's text without the sentence in it that tells the client that nothing was executed.</summary>
     public static string ReasonOf(ReadOnlySpan<byte> error) => Encoding.UTF8.GetString(error[1..]).Split(ReasonEnds, StringSplitOptions.None)[0];
 
-    private static bool IsError(ByteBuffer reply) => RouterErrors.IsError(reply.Span);
+    private static bool IsError(RoutedRequest part) => RouterErrors.IsError(part.Reply.Span);
 
-    private static bool IsUnknownIndex(ByteBuffer reply) => reply.Span.StartsWith("-Unknown index name"u8);
+    private static bool IsNotFound(RoutedRequest part) => part.Error == ErrorKind.NotFound;
 
     /// <summary>Whether a shard's reply is an error that guarantees that the shard did not execute the command.</summary>
-    private static bool IsRefusal(ByteBuffer reply) => IsError(reply) && !RouterErrors.HidesReply(reply.Span);
+    private static bool IsRefusal(RoutedRequest part) => IsError(part) && !part.Error.HidesReply();
 
     /// <summary>
     /// Builds the error for a request that changed data at some shard, or may have. It quotes a shard's error, but omits that error's sentence that nothing was
     /// executed.
     /// </summary>
-    private static ReadOnlySpan<byte> PartlyExecuted(List<ByteBuffer> replies)
-    {
-        if (replies.Find(IsRefusal) is not { } refusal)
-        {
-            return replies.Find(IsError)!.Span;
-        }
-
-        return Encoding.UTF8.GetBytes(
-            $"-UNKNOWNOUTCOME The command may have taken effect at some shards, but one refused its part: {ReasonOf(refusal.Span)}\r\n");
-    }
+    private static ReadOnlySpan<byte> PartlyExecuted(ByteBuffer refusal) =>
+        Encoding.UTF8.GetBytes($"-UNKNOWNOUTCOME The command may have taken effect at some shards, but one refused its part: {ReasonOf(refusal.Span)}\r\n");
 
     private static long ReadInteger(ReadOnlySpan<byte> reply) => Utf8Parser.TryParse(reply[1..], out long number, out _) ? number : 0;
 

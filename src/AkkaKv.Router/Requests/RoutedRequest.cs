@@ -65,6 +65,9 @@ internal sealed class RoutedRequest(bool isForGroups = false)
     /// <summary>The request's buffered reply; empty if the reply went straight to the client.</summary>
     public ByteBuffer Reply { get; } = new();
 
+    /// <summary>The kind of the complete <see cref="Reply"/>. Decisions read this, and never the reply's words.</summary>
+    public ErrorKind Error { get; set; }
+
     public RoutedCommand Command { get; set; } = RoutedCommand.Unknown;
 
     public RequestState State { get; set; }
@@ -122,6 +125,9 @@ internal sealed class RoutedRequest(bool isForGroups = false)
     /// <summary>Whether the request is queued in a transaction until EXEC.</summary>
     public bool IsQueued => Transaction is not null && Command.Action != RouterAction.Exec;
 
+    /// <summary>Whether the request is an EXEC whose transaction a master has discarded.</summary>
+    public bool IsAborted => Command.Action == RouterAction.Exec && Error is ErrorKind.Aborted or ErrorKind.NotServing;
+
     public RarelyUsedRequestFields EnsureDetails() => Details ??= new RarelyUsedRequestFields();
 
     public void Clear()
@@ -129,7 +135,7 @@ internal sealed class RoutedRequest(bool isForGroups = false)
         Bytes.Clear();
         Reply.Clear();
         Generation++;
-        (Count, Reach) = (1, ScriptReach.OwnShard);
+        (Count, Reach, Error) = (1, ScriptReach.OwnShard, ErrorKind.None);
         (Next, ShardRoute, Transaction, Details, State) = (null, null, null, null, RequestState.Unsent);
         LacksSlot = IsPlanned = IsMuted = HasCaching = Blocks = IsStreaming = HadNoEffect = false;
     }

@@ -54,7 +54,8 @@ internal sealed class LostLink(MasterConnection connection, RecordedLink link)
             if (!request.IsStreaming && FindReply(stored) is { IsEmpty: false } reply)
             {
                 client.Queue.ClearReply(request);
-                client.Replies.OnReply(connection, request, reply, isComplete: true);
+                var error = connection.Errors.Classify(ref reply);
+                client.Replies.OnReply(connection, request, reply, isComplete: true, error);
             }
             else
             {

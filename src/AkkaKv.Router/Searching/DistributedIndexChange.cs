@@ -44,11 +44,11 @@ internal sealed class DistributedIndexChange : MultiRoundRequest
         var reply = parts[0].Reply.Span;
         if (_deletesDocuments && _index is null)
         {
-            OnChecked(reply);
+            OnChecked(reply, parts[0].Error);
             return;
         }
 
-        if (RouterErrors.HidesReply(reply))
+        if (parts[0].Error.HidesReply())
         {
             Repeat(_doubt ??= reply.ToArray());
         }
@@ -88,13 +88,11 @@ internal sealed class DistributedIndexChange : MultiRoundRequest
         }
     }
 
-    private static bool IsUnknownIndex(RoutedRequest part) => part.Reply.Span.StartsWith("-Unknown Index name"u8);
-
     private void NoteDeletions(List<RoutedRequest> parts) => _hasDeleted |= _isDeleting
         && parts.Exists(part => part.State == RequestState.Answered
-            && (RouterErrors.IsError(part.Reply.Span) ? RouterErrors.HidesReply(part.Reply.Span) : !part.Reply.Span.SequenceEqual(":0\r\n"u8)));
+            && (RouterErrors.IsError(part.Reply.Span) ? part.Error.HidesReply() : !part.Reply.Span.SequenceEqual(":0\r\n"u8)));
 
-    private void OnChecked(ReadOnlySpan<byte> reply)
+    private void OnChecked(ReadOnlySpan<byte> reply, ErrorKind error)
     {
         if (reply[0] == '$')
         {
@@ -102,7 +100,7 @@ internal sealed class DistributedIndexChange : MultiRoundRequest
             (_fingerprint, _index, _isDeleting) = (Encoding.ASCII.GetString(reply[start..space]), reply[(space + 1)..^2].ToArray(), true);
             Continue();
         }
-        else if (RouterErrors.IsError(reply) && !RouterErrors.HidesReply(reply))
+        else if (RouterErrors.IsError(reply) && !error.HidesReply())
         {
             Fail(reply.ToArray());
         }
@@ -116,15 +114,14 @@ internal sealed class DistributedIndexChange : MultiRoundRequest
     private void OnDeleted(List<RoutedRequest> parts)
     {
         NoteDeletions(parts);
-        List<byte[]> errors =
-            [.. parts.Where(part => RouterErrors.IsError(part.Reply.Span) && !IsUnknownIndex(part)).Select(part => part.Reply.Span.ToArray())];
-        if (errors.Find(error => !RouterErrors.HidesReply(error)) is { } refusal)
+        var errors = parts.FindAll(part => RouterErrors.IsError(part.Reply.Span) && part.Error != ErrorKind.NotFound);
+        if (errors.Find(part => !part.Error.HidesReply()) is { } refusal)
         {
-            Fail(refusal);
+            Fail(refusal.Reply.Span.ToArray());
         }
         else if (errors.Count > 0)
         {
-            Repeat(errors[0]);
+            Repeat(errors[0].Reply.Span.ToArray());
         }
         else
         {

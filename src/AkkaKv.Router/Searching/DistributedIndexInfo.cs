@@ -1,4 +1,5 @@
 using AkkaKv.Definitions.Table;
+using AkkaKv.Protocol;
 using AkkaKv.Router.Clients;
 using AkkaKv.Router.Merging;
 using AkkaKv.Router.Requests;
@@ -12,7 +13,7 @@ internal sealed class DistributedIndexInfo(RoutedClient client, RoutedRequest re
     public override void OnAnswered(List<RoutedRequest> parts)
     {
         // A refusal by a node that is no master has been repeated already.
-        if (parts.Exists(part => HasTransientError(part) && !RouterErrors.IsFromNonMaster(part.Reply.Span)) && TryAgain(RetryTimeoutMs))
+        if (parts.Exists(part => HasTransientError(part) && !part.Error.IsFromNonMaster()) && TryAgain(RetryTimeoutMs))
         {
             return;
         }

@@ -43,7 +43,7 @@ internal sealed class DistributedQuery(RoutedClient client, RoutedRequest reques
         {
             if (!TryFromStart(RetryTimeoutMs))
             {
-                Client.Replies.Answer(Request, RouterErrors.HidesReply(refused.Reply.Span) ? SearchErrors.Unconfirmed.Reply : refused.Reply.Span);
+                Client.Replies.Answer(Request, refused.Error.HidesReply() ? SearchErrors.Unconfirmed.Reply : refused.Reply.Span);
             }
         }
         else if (_stage == ShardQueryProtocol.Merge)

@@ -1,3 +1,4 @@
+using AkkaKv.Protocol;
 using AkkaKv.Router.Clients;
 using AkkaKv.Router.Masters;
 using AkkaKv.Router.Requests;
@@ -78,7 +79,7 @@ internal abstract class MultiRoundRequest(RoutedClient client, RoutedRequest req
     /// retried, because the router has already waited before giving up.
     /// </summary>
     protected static bool HasTransientError(RoutedRequest part) =>
-        part.ShardRoute is not null && (part.Reply.Span.StartsWith("-TRYAGAIN "u8) || RouterErrors.HidesReply(part.Reply.Span));
+        part.ShardRoute is not null && (part.Reply.Span.StartsWith("-TRYAGAIN "u8) || part.Error.HidesReply());
 
     /// <summary>Called when the slot map has changed while some per-shard sub-requests were waiting to be sent.</summary>
     protected virtual void OnInterrupted(List<RoutedRequest> parts)

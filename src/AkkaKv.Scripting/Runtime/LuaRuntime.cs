@@ -221,13 +221,13 @@ public sealed class LuaRuntime : IDisposable
 
     /// <summary>
     /// Writes the last script's result as a reply and removes it from the Lua stack. Returns true if the result is the error of a command that the script
-    /// called, which the error statistics already include.
+    /// called, which the error statistics already include. Only such an error gets <paramref name="kindOfFailedCall"/>.
     /// </summary>
-    public bool WriteValue(ReplyWriter reply, int scriptRespVersion)
+    public bool WriteValue(ReplyWriter reply, int scriptRespVersion, ErrorKind kindOfFailedCall = ErrorKind.None)
     {
         int errorsBefore = reply.ErrorCount;
         bool isCounted = Type(_state, -1) == LuaType.Table && IsCountedError();
-        new LuaToRespConverter(_state, reply, scriptRespVersion).Write();
+        new LuaToRespConverter(_state, reply, scriptRespVersion, isCounted ? kindOfFailedCall : ErrorKind.None).Write();
         Debug.Assert(GetTop(_state) == 0, "Something was left on Lua's stack.");
         return isCounted && reply.ErrorCount > errorsBefore;
     }

@@ -10,7 +10,7 @@ namespace AkkaKv.Scripting.Runtime;
 /// RESP3, which has booleans. A table becomes an array up to its first nil, unless a field named <c>err</c>, <c>ok</c>, <c>double</c>, <c>map</c>, <c>set</c>,
 /// <c>big_number</c> or <c>verbatim_string</c> selects another reply type.
 /// </summary>
-internal readonly struct LuaToRespConverter(nint state, ReplyWriter reply, int scriptRespVersion)
+internal readonly struct LuaToRespConverter(nint state, ReplyWriter reply, int scriptRespVersion, ErrorKind errorKind)
 {
     /// <summary>
     /// The maximum nesting depth of Lua tables in a script's reply. Deeper nesting gets the same error text as in Redis, which stops at a similar depth.
@@ -73,7 +73,7 @@ internal readonly struct LuaToRespConverter(nint state, ReplyWriter reply, int s
     {
         if (PushField(RegistrySlot.Err, LuaType.String))
         {
-            reply.Error(CString.Of(ToBytes(state, -1)).TrimEnd("\r\n"u8));
+            reply.Error(CString.Of(ToBytes(state, -1)).TrimEnd("\r\n"u8), depth == 0 ? errorKind : ErrorKind.None);
             Pop(state, 1);
         }
         else if (PushField(RegistrySlot.Ok, LuaType.String))

@@ -21,7 +21,7 @@ public sealed class ChannelOpeningTests : IDisposable
         Assert.StartsWith("[", channel.Line(Open), StringComparison.Ordinal);
 
         Assert.Equal((7000, "10.0.0.7:40000", false), (channel.Session.Id, channel.Session.Router?.Address, channel.Session.IsMember));
-        Assert.StartsWith("(error) NOAUTH", channel.Line("GET k"), StringComparison.Ordinal);
+        Assert.StartsWith("(error) \rN-NOAUTH", channel.Line("GET k"), StringComparison.Ordinal);
         Assert.StartsWith("(error)", channel.Line("CLIENT ROUTED LINK"), StringComparison.Ordinal);
     }
 

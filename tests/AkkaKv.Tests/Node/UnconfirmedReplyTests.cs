@@ -20,7 +20,7 @@ public sealed class UnconfirmedReplyTests : IDisposable
 {
     private const string Unknown = $"-{ReplyDurabilityGate.UnknownOutcome}\r\n";
 
-    private static readonly string Unconfirmed = Encoding.ASCII.GetString(UnknownOutcomePolicy.UnconfirmedRead);
+    private static readonly string Unconfirmed = $"-{Encoding.ASCII.GetString(UnknownOutcomePolicy.UnconfirmedRead)}\r\n";
 
     private readonly ManualClockAndWorkers _machine = new();
     private readonly TestNode _node = new();

@@ -197,7 +197,7 @@ public sealed class LostMasterTests() : RouterTestBase(shards: 1)
     public void A_read_that_a_master_fails_together_with_a_write_is_repeated()
     {
         SendUnanswered("INCR k|GET k");
-        World.Master.ReplaceReplies("-UNKNOWNOUTCOME no majority\r\n-UNKNOWNOUTCOME no majority\r\n");
+        World.Master.ReplaceReplies("-\rU-UNKNOWNOUTCOME no majority\r\n-\rU-UNKNOWNOUTCOME no majority\r\n");
         World.Master.HoldsReplies = false;
 
         Assert.Equal("-UNKNOWNOUTCOME|1", Client.ReadAfter(100));

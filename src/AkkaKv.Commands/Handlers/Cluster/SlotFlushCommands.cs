@@ -2,6 +2,7 @@ using AkkaKv.Definitions;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Engine.Cluster;
 using AkkaKv.Keyspace;
+using AkkaKv.Protocol;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Handlers.Cluster;
@@ -46,7 +47,7 @@ internal sealed class SlotFlushCommands(ForeignSlotKeys foreignKeys)
         else if (cluster is not null && cluster.Holds(slot))
         {
             // A command normally waits for the move, but not when it is called from a script that cannot be undone.
-            context.Reply.Error("TRYAGAIN This slot is changing its shard; nothing was executed"u8);
+            context.Reply.Error("TRYAGAIN This slot is changing its shard; nothing was executed"u8, context.IfWholeReply(ErrorKind.NotExecuted));
         }
         else
         {

@@ -144,7 +144,15 @@ internal sealed class AuthenticationCommands(AccessControl access, SessionAccess
         }
 
         // While this node still waits for the cluster-wide settings, do not report a wrong password: those settings may define the user.
-        context.Reply.Error(catalog.MayLackUsers ? CatalogGate.LacksUsers : CommonErrorReplies.WrongPass);
+        if (catalog.MayLackUsers)
+        {
+            context.Reply.Error(CatalogGate.LacksUsers, context.IfWholeReply(ErrorKind.NotServing));
+        }
+        else
+        {
+            context.Reply.Error(CommonErrorReplies.WrongPass);
+        }
+
         return false;
     }
 }

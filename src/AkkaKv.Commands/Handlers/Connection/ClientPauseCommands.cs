@@ -76,7 +76,7 @@ internal sealed class ClientPauseCommands(SessionRegistry sessions, CommandCallR
 
         if (withError)
         {
-            session.Reply.Error("UNBLOCKED client unblocked via CLIENT UNBLOCK"u8);
+            session.Reply.Error("UNBLOCKED client unblocked via CLIENT UNBLOCK"u8, ErrorKind.Unblocked);
             context.Statistics.RecordError(session.Reply.LastErrorCode);
             calls.RecordAbortedWait(session, failed: true);
             blockedSessions.Finish(session);

@@ -191,6 +191,7 @@ internal sealed class RoutedClientCommand(
     {
         (ClientSession session, RequestArguments args) = (context.Session, context.Args);
         session.IsUnopenedChannel = false;
+        session.Reply.MarksErrors = true;
         bool isOpen = false;
         if (!DecimalNumber.TryParse(args[3], out long id) || id < 0 || !DecimalNumber.TryParse(args[6], out long ageMs))
         {

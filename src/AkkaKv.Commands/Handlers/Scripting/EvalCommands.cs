@@ -22,7 +22,7 @@ internal sealed class EvalCommands(ScriptEngine scripts)
             script = scripts.Cache.Add(ScriptDigest.Of(context.Args[1]), context.Args[1], isEvictable: true, out string? error);
             if (script is null)
             {
-                context.Reply.Error(error!);
+                context.Reply.Error(error!, context.IfWholeReply(ErrorKind.NotExecuted));
                 return;
             }
 
@@ -37,7 +37,7 @@ internal sealed class EvalCommands(ScriptEngine scripts)
     {
         if (context.Args[1].Length != ScriptDigest.HexLength)
         {
-            context.Reply.Error("NOSCRIPT No matching script. Please use EVAL."u8);
+            context.Reply.Error("NOSCRIPT No matching script. Please use EVAL."u8, context.IfWholeReply(ErrorKind.NotExecuted));
             return;
         }
 
@@ -48,7 +48,7 @@ internal sealed class EvalCommands(ScriptEngine scripts)
 
         if (scripts.Cache.Find(context.Args[1]) is not { } script)
         {
-            context.Reply.Error("NOSCRIPT No matching script. Please use EVAL."u8);
+            context.Reply.Error("NOSCRIPT No matching script. Please use EVAL."u8, context.IfWholeReply(ErrorKind.NotExecuted));
             return;
         }
 

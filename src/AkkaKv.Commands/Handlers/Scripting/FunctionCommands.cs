@@ -33,7 +33,7 @@ internal sealed class FunctionCommands(ScriptEngine scripts, NonKeyStateTransfer
     {
         if (!scripts.Functions.Delete(Encoding.Latin1.GetString(context.Args[2])))
         {
-            context.Reply.Error("ERR Library not found"u8);
+            context.Reply.Error("ERR Library not found"u8, context.IfWholeReply(ErrorKind.NotFound));
             return;
         }
 

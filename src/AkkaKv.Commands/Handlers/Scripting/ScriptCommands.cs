@@ -2,6 +2,7 @@ using AkkaKv.Definitions;
 using AkkaKv.Engine.Scripts;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Platform;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Scripting;
 
@@ -18,7 +19,7 @@ internal sealed class ScriptCommands(ScriptEngine scripts)
             script = cache.Add(digest, context.Args[2], isEvictable: false, out string? error);
             if (script is null)
             {
-                context.Reply.Error(error!);
+                context.Reply.Error(error!, context.IfWholeReply(ErrorKind.NotExecuted));
                 return;
             }
         }

@@ -45,7 +45,7 @@ internal static class DropIndexCommands
     {
         if (!request[2].EndsWith(Encoding.ASCII.GetBytes(FingerprintOf(index))))
         {
-            throw new SearchException(IndexChangePlan.UnknownToDrop);
+            throw new SearchException(IndexChangePlan.UnknownToDrop) { Kind = ErrorKind.NotFound };
         }
     }
 

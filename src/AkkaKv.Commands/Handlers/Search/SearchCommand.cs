@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Commands.Search;
 using AkkaKv.Definitions.Access;
+using AkkaKv.Protocol;
 using AkkaKv.Search;
 
 namespace AkkaKv.Commands.Handlers.Search;
@@ -23,7 +24,7 @@ internal static class SearchCommand
         }
         catch (SearchException e)
         {
-            Refuse(context, e.Message);
+            Refuse(context, e.Message, e.Kind);
         }
     };
 
@@ -36,7 +37,7 @@ internal static class SearchCommand
     /// </summary>
     public static SearchIndexCatalogEntry FindIndex(this CommandContext context, int position, string unknown)
     {
-        SearchIndexCatalogEntry entry = context.Indexes.Find(context.Name(position)) ?? throw new SearchException(unknown);
+        SearchIndexCatalogEntry entry = context.Indexes.Find(context.Name(position)) ?? throw new SearchException(unknown) { Kind = ErrorKind.NotFound };
         SearchIndexPermissionCheck.Require(context.Session, context.Row, entry.Definition, KeyPermissions.Read);
         if (entry.Definition.IdleSecondsMax is not null && context is { IsOnReplica: true, IsFromMaster: false }
             && (context.Session.IsRouted || context.Row.Name != "ft.info"))
@@ -51,7 +52,7 @@ internal static class SearchCommand
     /// <summary>
     /// Replies with a search command's error. A master's command is recorded as a lost write instead, with the reason.
     /// </summary>
-    private static void Refuse(CommandContext context, string error)
+    private static void Refuse(CommandContext context, string error, ErrorKind kind)
     {
         if (context.IsFromMaster)
         {
@@ -60,7 +61,7 @@ internal static class SearchCommand
         }
         else
         {
-            context.Reply.Error(error);
+            context.Reply.Error(error, context.IfWholeReply(kind));
         }
     }
 }

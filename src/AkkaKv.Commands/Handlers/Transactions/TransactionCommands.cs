@@ -45,7 +45,7 @@ internal sealed class TransactionCommands(WatchedKeys watchedKeys, TransactionRu
         if (transaction.IsBroken)
         {
             End(context);
-            context.Reply.Error(CommonErrorReplies.ExecAbort);
+            context.Reply.Error(CommonErrorReplies.ExecAbort, ErrorKind.Aborted);
             return;
         }
 

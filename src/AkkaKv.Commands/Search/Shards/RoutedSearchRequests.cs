@@ -28,7 +28,7 @@ internal static class RoutedSearchRequests
         if (context.Session.IsRouted && !context.IsInTransaction && context.Indexes.Agreed is { AreStale: true } catalog
             && catalog.Lags(name ?? (context.Args.Count > 1 ? context.Name(1) : null)))
         {
-            throw new SearchException("TRYAGAIN This master has not taken a change of the index yet; nothing was executed");
+            throw new SearchException("TRYAGAIN This master has not taken a change of the index yet; nothing was executed") { Kind = ErrorKind.NotExecuted };
         }
     }
 
@@ -40,7 +40,7 @@ internal static class RoutedSearchRequests
     {
         if (context is { Session.IsRouted: true, Cluster.HasSlots: false })
         {
-            throw new SearchException("TRYAGAIN This node has not heard of any slots of its own; nothing was executed");
+            throw new SearchException("TRYAGAIN This node has not heard of any slots of its own; nothing was executed") { Kind = ErrorKind.NotMaster };
         }
 
         RequireCurrent(context);
