@@ -22,6 +22,12 @@ internal interface IReplyListener
 internal sealed class RespCallConnection(ConnectedSocket socket, TrafficCounters traffic, int? lineLengthMax, IReplyListener listener)
     : RespClientConnection(socket, traffic)
 {
+    /// <summary>Makes the connection carry channels, whose listeners must not block. Call it while the last reply is delivered.</summary>
+    public void BecomeLink() => CarryChannels(static notify => notify(), accepted: null);
+
+    /// <summary>Opens a channel, after <see cref="BecomeLink"/>.</summary>
+    public ConnectedSocket AddChannel() => OpenChannel();
+
     /// <inheritdoc/>
     protected override bool OnInput()
     {

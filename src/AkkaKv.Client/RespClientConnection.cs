@@ -1,4 +1,5 @@
 using AkkaKv.Network;
+using AkkaKv.Network.Channels;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Client;
@@ -10,7 +11,7 @@ namespace AkkaKv.Client;
 /// <param name="socket">The socket connected to the server.</param>
 /// <param name="traffic">Counts the connection's bytes.</param>
 /// <param name="unreadBytesMax">The most bytes of an unfinished reply that may wait in the buffer.</param>
-public abstract class RespClientConnection(ConnectedSocket socket, TrafficCounters traffic, int unreadBytesMax = int.MaxValue) : TcpConnection(socket, traffic)
+public abstract class RespClientConnection(ConnectedSocket socket, TrafficCounters traffic, int unreadBytesMax = int.MaxValue) : ChannelCarrier(socket, traffic)
 {
     private readonly ReplyReader _reader = new() { BulkLengthMax = int.MaxValue };
     private readonly ReplyScanner _scanner = new();

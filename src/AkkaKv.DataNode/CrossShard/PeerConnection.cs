@@ -11,8 +11,8 @@ using AkkaKv.Slots;
 namespace AkkaKv.DataNode.CrossShard;
 
 /// <summary>
-/// A connection to another shard's master, for one call at a time. It proves the cluster's secret as a router does. Its events are posted to the keyspace
-/// actor, which alone uses its state.
+/// A connection to another shard's master, for one call at a time: a socket, which proves the cluster's secret as a router does, or a channel of such a socket.
+/// Its events are posted to the keyspace actor, which alone uses its state.
 /// </summary>
 internal sealed class PeerConnection(DataNodeContext context, string shard, ShardNode master, CurrentAndPreviousSecret secret, ServerStatistics statistics)
     : IReplyListener
@@ -23,10 +23,11 @@ internal sealed class PeerConnection(DataNodeContext context, string shard, Shar
     private RespCallConnection? _socket;
     private Action<RespValue>? _onHandshakeReply;
     private Action<RespValue?>? _done;
+    private bool _asksForLink;
+    private bool _isLossReported;
 
-    public string Shard => shard;
-
-    public ShardNode Master => master;
+    /// <summary>The connection of which this one is a channel.</summary>
+    private PeerConnection? _carrier;
 
     public bool IsClosed { get; private set; }
 
@@ -36,6 +37,24 @@ internal sealed class PeerConnection(DataNodeContext context, string shard, Shar
     public long DueAtMs { get; private set; }
 
     public void Open(ConnectRequest target) => _connector.Connect(target, result => Post(() => OnConnected(result)));
+
+    /// <summary>Opens a socket whose only call asks for a link. After the reply 1 it carries channels.</summary>
+    public void OpenLink(ConnectRequest target, long dueAtMs, Action<RespValue?> done)
+    {
+        (_asksForLink, _done, DueAtMs) = (true, done, dueAtMs);
+        RequestWriter.Write(_request, ["CLIENT", "ROUTED", "LINK"]);
+        Open(target);
+    }
+
+    public void OpenChannel(PeerConnection carrier)
+    {
+        _carrier = carrier;
+        _socket = new RespCallConnection(carrier._socket!.AddChannel(), new TrafficCounters(context.Traffic), lineLengthMax: null, this);
+        Ask(["CLIENT", "ROUTED", "OPEN", "0", "", "", "0"], OnIdentityAnswered);
+        _socket.StartReceiving();
+    }
+
+    public bool IsOverdue(long nowMs) => _done is not null && nowMs >= DueAtMs;
 
     public void Call(string verb, byte[] payload, long dueAtMs, Action<RespValue?> done)
     {
@@ -57,11 +76,12 @@ internal sealed class PeerConnection(DataNodeContext context, string shard, Shar
         Answer(null);
     }
 
-    /// <summary>Closes the connection because it has failed. Only one that was established is counted and logged.</summary>
+    /// <summary>Closes the connection because it has failed. Only one that was established is counted and logged, once for each socket.</summary>
     public void Lose(string cause)
     {
-        if (!IsClosed && _socket is not null && _onHandshakeReply is null)
+        if (!IsClosed && (_carrier ?? this) is { _socket: not null, _onHandshakeReply: null, _isLossReported: false } established)
         {
+            established._isLossReported = true;
             statistics.LostMasterLinks++;
             context.Log.Warning("Lost the link to the master {0} of {1}: {2}", new HostPort(master.Host, master.Port), shard, cause);
         }
@@ -79,7 +99,19 @@ internal sealed class PeerConnection(DataNodeContext context, string shard, Shar
 
     void IReplyListener.OnReply(byte[] reply)
     {
-        var value = ErrorSentences.Classifier.Parse(reply)!;
+        var value = (_carrier is null ? ErrorSentences.Classifier : ErrorMarks.Classifier).Parse(reply);
+        if (value is null)
+        {
+            Post(() => Lose("its reply is malformed"));
+            return;
+        }
+
+        // The input changes hands on the thread that reads it. No reply of the proof is an integer.
+        if (_asksForLink && value.Integer == 1)
+        {
+            _socket!.BecomeLink();
+        }
+
         Post(() => (_onHandshakeReply ?? Answer)(value));
     }
 
@@ -115,19 +147,24 @@ internal sealed class PeerConnection(DataNodeContext context, string shard, Shar
         }
 
         Ask(["CLIENT", "ROUTED", "CHALLENGE"],
-            challenge => Ask(["CLIENT", "ROUTED", "TRUST", RouterChallengeResponse.Of(next, challenge.Text), "0", "", "", "0"], OnProofAnswered));
+            challenge => Ask(["CLIENT", "ROUTED", "TRUST", RouterChallengeResponse.Of(next, challenge.Text), "0", "", "", "0"], OnIdentityAnswered));
     }
 
-    private void OnProofAnswered(RespValue reply)
+    private void OnIdentityAnswered(RespValue reply)
     {
-        if (reply.IsError)
+        if (!reply.IsError)
+        {
+            _onHandshakeReply = null;
+            _socket!.Send(_request);
+        }
+        else if (_carrier is null)
         {
             Prove();
-            return;
         }
-
-        _onHandshakeReply = null;
-        _socket!.Send(_request);
+        else
+        {
+            Close();
+        }
     }
 
     private void Ask(string[] command, Action<RespValue> onReply)

@@ -4,24 +4,14 @@ using AkkaKv.Engine;
 using AkkaKv.Engine.Host;
 using AkkaKv.Network;
 using AkkaKv.Protocol;
+using AkkaKv.Slots;
 
 namespace AkkaKv.DataNode.CrossShard;
 
-/// <summary>
-/// Calls the masters of other shards for transactions across shards. A call has a connection to itself, because it may wait for a lock; idle connections are
-/// used again. Used only inside the keyspace actor.
-/// </summary>
+/// <summary>Calls the masters of other shards, each over a <see cref="PeerLink"/>. Used only inside the keyspace actor.</summary>
 internal sealed class ShardPeers(DataNodeContext context, CommandEngine engine, ReplicationController replication, ReplyDurabilityGate gate) : IShardPeers
 {
-    /// <summary>Longer than any wait for a lock. A call to a master that is replaced ends sooner.</summary>
-    private const long CallMaxMs = 5_000;
-
-    /// <summary>A large request gets a further millisecond for so many bytes.</summary>
-    private const int BytesPerMs = 5_000;
-
-    private const long IdleMaxMs = 30_000;
-
-    private readonly List<PeerConnection> _connections = [];
+    private readonly List<PeerLink> _links = [];
 
     /// <inheritdoc/>
     public void Call(string shard, string verb, byte[] payload, Action<RespValue?> done)
@@ -32,15 +22,8 @@ internal sealed class ShardPeers(DataNodeContext context, CommandEngine engine, 
             return;
         }
 
-        // The first idle one, so that the surplus of a burst stays idle and is closed.
-        var connection = _connections.Find(one => one.IsIdle && one.Shard == shard && one.Master.Id == master.Id);
-        if (connection is null)
-        {
-            _connections.Add(connection = new PeerConnection(context, shard, master, engine.Settings.ClusterSecret.Value, engine.Statistics));
-            connection.Open(new ConnectRequest(master.Host, master.Port, replication.OutgoingTls) { IsLongLived = true, ServesKeyspace = true });
-        }
-
-        connection.Call(verb, payload, context.MonotonicMs + CallMaxMs + (payload.Length / BytesPerMs), done);
+        var link = _links.Find(one => one.Shard == shard && one.Master.Id == master.Id && one.TakesCalls) ?? Open(shard, master);
+        link.Call(verb, payload, done);
     }
 
     /// <inheritdoc/>
@@ -59,30 +42,35 @@ internal sealed class ShardPeers(DataNodeContext context, CommandEngine engine, 
     /// <summary>Closes the connections that are overdue, unused, or lead to a former master.</summary>
     public void Review()
     {
-        if (_connections.Count == 0)
+        foreach (var link in _links.ToArray())
         {
-            return;
-        }
-
-        var nowMs = context.MonotonicMs;
-        foreach (var connection in _connections.ToArray())
-        {
-            if (engine.Cluster!.View.Find(connection.Shard)?.Master.Id != connection.Master.Id
-                || nowMs >= connection.DueAtMs + IdleMaxMs)
+            if (engine.Cluster!.View.Find(link.Shard)?.Master.Id != link.Master.Id)
             {
-                connection.Close();
+                link.Close();
             }
-            else if (!connection.IsIdle && nowMs >= connection.DueAtMs)
+            else
             {
-                connection.Lose("it has not answered a call in time");
+                link.Review();
             }
         }
 
-        _connections.RemoveAll(connection => connection.IsClosed);
+        _links.RemoveAll(link => link.IsClosed);
     }
 
     /// <summary>Closes all connections without answering their calls, because the node stops.</summary>
-    public void Dispose() => _connections.ForEach(connection => connection.Drop());
+    public void Dispose() => _links.ForEach(link => link.Drop());
+
+    private PeerLink Open(string shard, ShardNode master)
+    {
+        var link = new PeerLink(context, shard, master, Target, CreateConnection);
+        _links.Add(link);
+        link.Open();
+        return link;
+
+        ConnectRequest Target() => new(master.Host, master.Port, replication.OutgoingTls) { IsLongLived = true, ServesKeyspace = true };
+
+        PeerConnection CreateConnection() => new(context, shard, master, engine.Settings.ClusterSecret.Value, engine.Statistics);
+    }
 
     private sealed class Confirmation(Action<bool> done) : IConnectionAwaitingCommit
     {

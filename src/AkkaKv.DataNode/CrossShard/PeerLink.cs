@@ -1,0 +1,130 @@
+using AkkaKv.Network;
+using AkkaKv.Protocol;
+using AkkaKv.Slots;
+
+namespace AkkaKv.DataNode.CrossShard;
+
+/// <summary>
+/// The one socket to another shard's master. A call has a channel of it to itself, because it may wait for a lock; idle channels are used again. If the master
+/// declines to be linked, sockets take the place of the channels. Used only inside the keyspace actor.
+/// </summary>
+internal sealed class PeerLink(DataNodeContext context, string shard, ShardNode master, Func<ConnectRequest> target, Func<PeerConnection> createConnection)
+{
+    /// <summary>Longer than any wait for a lock. A call to a master that is replaced ends sooner.</summary>
+    private const long CallMaxMs = 5_000;
+
+    /// <summary>A large request gets a further millisecond for so many bytes.</summary>
+    private const int BytesPerMs = 5_000;
+
+    private const long IdleMaxMs = 30_000;
+
+    private readonly PeerConnection _carrier = createConnection();
+    private readonly List<PeerConnection> _connections = [];
+    private LinkState _state;
+
+    /// <summary>From this time on, new calls go to another link.</summary>
+    private long _retiresAtMs = long.MaxValue;
+
+    /// <summary>A link goes from <see cref="Opening"/> to one of the next two states, and from any to <see cref="Closed"/>.</summary>
+    private enum LinkState
+    {
+        Opening,
+        Linked,
+        Declined,
+        Closed,
+    }
+
+    public string Shard => shard;
+
+    public ShardNode Master => master;
+
+    public bool IsClosed => _state == LinkState.Closed;
+
+    public bool TakesCalls => context.MonotonicMs < _retiresAtMs && (_state == LinkState.Declined || !_carrier.IsClosed);
+
+    public void Open() => _carrier.OpenLink(target(), context.MonotonicMs + CallMaxMs, OnLinkAnswered);
+
+    public void Call(string verb, byte[] payload, Action<RespValue?> done)
+    {
+        // The first idle one, so that the surplus of a burst stays idle and is closed.
+        var connection = _connections.Find(one => one.IsIdle);
+        if (connection is null)
+        {
+            _connections.Add(connection = createConnection());
+            Connect(connection);
+        }
+
+        connection.Call(verb, payload, context.MonotonicMs + CallMaxMs + (payload.Length / BytesPerMs), done);
+    }
+
+    /// <summary>Closes the connections that are overdue or unused, and the link with the last of them.</summary>
+    public void Review()
+    {
+        var nowMs = context.MonotonicMs;
+        foreach (var connection in _connections.ToArray())
+        {
+            if (connection.IsIdle && (!TakesCalls || nowMs >= connection.DueAtMs + IdleMaxMs))
+            {
+                connection.Close();
+            }
+            else if (connection.IsOverdue(nowMs))
+            {
+                // The socket may be broken. The other calls keep their own deadlines, because the master may only be busy with a large one.
+                _retiresAtMs = nowMs;
+                connection.Lose("it has not answered a call in time");
+            }
+        }
+
+        _connections.RemoveAll(connection => connection.IsClosed);
+        if (_connections.Count == 0 || _carrier.IsOverdue(nowMs))
+        {
+            Close();
+        }
+    }
+
+    /// <summary>Fails all calls.</summary>
+    public void Close()
+    {
+        Drop();
+        Array.ForEach([.. _connections], connection => connection.Close());
+    }
+
+    /// <summary>Closes the link without answering its calls.</summary>
+    public void Drop()
+    {
+        _state = LinkState.Closed;
+        _carrier.Drop();
+        _connections.ForEach(connection => connection.Drop());
+    }
+
+    private void Connect(PeerConnection connection)
+    {
+        if (_state == LinkState.Linked)
+        {
+            connection.OpenChannel(_carrier);
+        }
+        else if (_state == LinkState.Declined)
+        {
+            connection.Open(target());
+        }
+    }
+
+    private void OnLinkAnswered(RespValue? reply)
+    {
+        if (reply is null)
+        {
+            Close();
+            return;
+        }
+
+        _state = reply.Integer == 1 ? LinkState.Linked : LinkState.Declined;
+        if (_state == LinkState.Declined)
+        {
+            // 1.0.0 answers with an error. A master that answers 0 is inside a long script, and is asked again.
+            _retiresAtMs = reply.IsError ? _retiresAtMs : context.MonotonicMs + CallMaxMs;
+            _carrier.Drop();
+        }
+
+        _connections.ForEach(Connect);
+    }
+}
