@@ -40,6 +40,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
     {
         await UpgradeSentinelsAsync();
         await UpgradeShardAsync(0);
+        await TransactBothWaysAsync();
         await MoveSlotsBothWaysAsync();
         await UpgradeShardAsync(1);
         await UpgradeRouterAsync();
@@ -165,6 +166,14 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
         Launch(port, ["node", _cluster.ConfigurationFile(port), .. arguments]);
         await WaitUntilReadyAsync(port + Server.Local.LocalClusterOptions.HttpOffset);
         await _clients.AssertProgressAsync($"the upgrade of {port}");
+    }
+
+    /// <summary>The master of the first key coordinates. The old one has no links, so the upgraded one must call it over sockets.</summary>
+    private async Task TransactBothWaysAsync()
+    {
+        const string script = "return redis.call('INCR', KEYS[1]) + redis.call('INCR', KEYS[2])";
+        Assert.Equal("2", (await RespConnection.OnceAsync(_routerPort, "EVAL", script, "2", "{b}n", "{a}n")).Text);
+        Assert.Equal("4", (await RespConnection.OnceAsync(_routerPort, "EVAL", script, "2", "{a}n", "{b}n")).Text);
     }
 
     /// <summary>Moves slots in both directions between a shard that runs the old release and an upgraded one.</summary>
