@@ -44,6 +44,14 @@ public sealed class PeerLinkTests(ITestOutputHelper output) : ExactlyOnceTestBas
     {
         StartWatching();
         RunTransactions(expected: "1 1");
+
+        // The questions of these pops time out in turn, so the link is never without a call.
+        for (var index = 0; index < 3; index++)
+        {
+            Connect(Router).Call(["BLPOP", "{b}jobs", $"{{a}}jobs{index}", "0"], PatienceMs, _ => { });
+            World.Run(400);
+        }
+
         if (isSilent)
         {
             Silence(_sockets[0]);
