@@ -5,6 +5,12 @@ namespace AkkaKv.Router;
 /// <summary>A router's timeouts and memory limits.</summary>
 public sealed record RouterLimits
 {
+    /// <summary>The interval between calls to <see cref="RouterLoop.Tick"/>, which rechecks the router's waiting clients and its shards' timers.</summary>
+    public static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>The interval between calls to <see cref="RouterLoop.Cron"/>.</summary>
+    public static readonly TimeSpan CronInterval = TimeSpan.FromMilliseconds(500);
+
     /// <summary>How long a request waits for a master before it gets an error.</summary>
     public long ParkTimeoutMs { get; init; } = 5_000;
 

@@ -1,10 +1,8 @@
-using AkkaKv.Network.Channels;
 using AkkaKv.Node.Operations;
 using AkkaKv.Platform;
 using AkkaKv.Router.Clients;
 using AkkaKv.Router.Forwarding;
 using AkkaKv.Router.Masters;
-using AkkaKv.Router.Requests;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Router;
@@ -17,7 +15,7 @@ namespace AkkaKv.Router;
 /// <remarks>
 /// <para>The loops share only cached scripts and the count of memory in use. A cluster without shards counts as one shard that owns every key.</para>
 /// <list type="number">
-/// <item><c>RoutedClient</c> copies each request into the client's <c>RequestQueue</c>, from whose head the replies are sent. While one shard has all keys,
+/// <item><c>ClientEndpoint</c> copies each request into the client's <c>RequestQueue</c>, from whose head the replies are sent. While one shard has all keys,
 /// plain requests travel as a <c>PipelinedRequestGroup</c>.</item>
 /// <item><c>ClientRequestForwarder</c> sends them in order, by the <c>RoutingRule</c> in the command's row. <c>ShardRequestFanOut</c> splits a request among
 /// shards. Requests that change the client's state, block, or concern all shards run alone.</item>
@@ -39,72 +37,36 @@ namespace AkkaKv.Router;
 /// </remarks>
 public sealed class RouterLoop
 {
-    /// <summary>The interval between calls to <see cref="Tick"/>, which rechecks the router's waiting clients and its shards' timers.</summary>
-    public static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(20);
-
-    /// <summary>The interval between calls to the router loop's <see cref="Cron"/>.</summary>
-    public static readonly TimeSpan CronInterval = TimeSpan.FromMilliseconds(500);
-
-    private readonly IClock _clock;
-    private readonly HashSet<RoutedClient> _clients = [];
-    private readonly HashSet<RoutedClient> _waiting = [];
-    private readonly List<RoutedClient> _dueClients = [];
-    private readonly List<MasterConnection> _dueConnections = [];
+    private readonly ClientLoopContext _context;
 
     /// <summary>Creates a router event loop, which initially knows no masters.</summary>
     /// <param name="host">Provides the network and timers for the router's event loop.</param>
     /// <param name="common">The state shared with the router's other loops.</param>
     /// <param name="clock">The clock for the router loop's timeouts.</param>
     /// <param name="hasShards">Whether the cluster is sharded by hash slots. If not, it has a single master.</param>
-    public RouterLoop(IRouterHost host, RouterSharedState common, IClock clock, bool hasShards)
-    {
-        (Host, Common, _clock) = (host, common, clock);
-        Shards = new ShardRoutingTable(this, hasShards);
-    }
+    public RouterLoop(IRouterHost host, RouterSharedState common, IClock clock, bool hasShards) =>
+        _context = new ClientLoopContext(host, common, clock, hasShards);
 
     /// <summary>Whether this router loop accepts clients and is connected to at least one master that owns slots.</summary>
     public bool IsReady => !IsDraining && Shards.IsAnyReachable;
 
     /// <summary>Whether the router is stopping.</summary>
-    public bool IsDraining { get; private set; }
+    public bool IsDraining => _context.IsDraining;
 
     /// <summary>Whether the router loop has requests to forward or replies to write, so that <see cref="Flush"/> must be called.</summary>
-    public bool NeedsFlush => _dueClients.Count > 0 || _dueConnections.Count > 0;
+    public bool NeedsFlush => _context.NeedsFlush;
 
     /// <summary>The number of this router loop's clients that are connected, or that have disconnected but still have requests to be executed.</summary>
-    public int ClientCount => _clients.Count;
+    public int ClientCount => Clients.Count;
 
-    internal IRouterHost Host { get; }
+    internal RouterSharedState Common => _context.Common;
 
-    internal RouterSharedState Common { get; }
+    internal ShardRoutingTable Shards => _context.Shards;
 
-    internal RouterLimits Limits => Common.Limits;
-
-    internal ShardRoutingTable Shards { get; }
-
-    internal RequestPool Requests { get; } = new();
-
-    internal ScriptReachTable ScriptReaches => field ??= new(this);
-
-    internal RouterStatistics Statistics { get; } = new();
-
-    internal MasterReportedSettings Settings { get; set; } = MasterReportedSettings.Default;
-
-    internal IReadOnlyCollection<RoutedClient> Clients => _clients;
-
-    internal long NowNanoseconds { get; private set; }
-
-    internal long NowMs { get; private set; }
-
-    /// <summary>The time now, whereas <see cref="NowNanoseconds"/> may be from before an input has arrived.</summary>
-    internal long ReadClock() => _clock.Nanoseconds;
+    internal IReadOnlyCollection<ClientEndpoint> Clients => _context.Clients;
 
     /// <summary>Reads the clock before the router loop handles an event.</summary>
-    public void Begin()
-    {
-        NowNanoseconds = _clock.Nanoseconds;
-        NowMs = NowNanoseconds / 1_000_000;
-    }
+    public void Begin() => _context.Begin();
 
     /// <summary>
     /// Registers a newly connected client and returns its endpoint. The caller must call the endpoint's <see cref="RouterEndpoint.OnConnected"/> next.
@@ -113,16 +75,16 @@ public sealed class RouterLoop
     /// <param name="localAddress">The router's address that the client connected to.</param>
     public RouterEndpoint Accept(string address, string localAddress)
     {
-        var client = new RoutedClient(this, Host.NextClientId(), address, localAddress);
+        var client = new RoutedClient(_context, _context.Host.NextClientId(), address, localAddress);
 
         // The masters' settings are not polled while there are no clients.
-        if (_clients.Count == 0)
+        if (Clients.Count == 0)
         {
             Shards.AskForSettings();
         }
 
-        _clients.Add(client);
-        Host.RequestCron();
+        _context.Add(client);
+        _context.Host.RequestCron();
         return client;
     }
 
@@ -130,35 +92,35 @@ public sealed class RouterLoop
     public void SetMaster(MasterAddress master)
     {
         Shards.SetMaster(master);
-        WakeAll();
+        _context.WakeAll();
     }
 
     /// <summary>Sets the slot map and the shards' masters.</summary>
     public void SetShards(ClusterView view)
     {
         Shards.SetView(view);
-        WakeAll();
+        _context.WakeAll();
     }
 
     /// <summary>Records that a master has announced that it will hand over its role to a replica.</summary>
     public void OnHandoverAnnounced(string shardName)
     {
         Shards.Find(shardName)?.ExpectHandover();
-        WakeAll();
+        _context.WakeAll();
     }
 
     /// <summary>Stops taking new requests, and closes each client's connection when its earlier requests are answered.</summary>
     public void Drain()
     {
-        IsDraining = true;
-        WakeAll();
+        _context.IsDraining = true;
+        _context.WakeAll();
     }
 
     /// <summary>Closes all of the router loop's connections without waiting for replies.</summary>
     public void Close()
     {
-        IsDraining = true;
-        foreach (var client in _clients.ToArray())
+        _context.IsDraining = true;
+        foreach (var client in Clients.ToArray())
         {
             client.Abort();
         }
@@ -167,71 +129,26 @@ public sealed class RouterLoop
     }
 
     /// <summary>Rechecks the waiting clients and the shards' timers. Returns whether more ticks are needed.</summary>
-    public bool Tick()
-    {
-        var isNeeded = Shards.Tick() || _waiting.Count > 0;
-        foreach (var client in _waiting)
-        {
-            client.Review();
-        }
-
-        _waiting.Clear();
-        return isNeeded;
-    }
+    public bool Tick() => _context.Tick();
 
     /// <summary>
     /// The router loop's periodic work: enforces client timeouts and reports client activity to the masters. Returns whether it needs to run again.
     /// </summary>
     public bool Cron()
     {
-        foreach (var client in _clients.ToArray())
+        foreach (var client in Clients.ToArray())
         {
             client.Cron();
         }
 
-        return Shards.Cron(hasClients: _clients.Count > 0) || _clients.Count > 0;
+        return Shards.Cron(hasClients: Clients.Count > 0) || Clients.Count > 0;
     }
 
     /// <summary>Forwards the requests and writes the replies that have become ready since the last call.</summary>
-    public void Flush()
-    {
-        for (var i = 0; i < _dueClients.Count; i++)
-        {
-            _dueClients[i].Advance();
-        }
-
-        // Flush the connections to masters first, so that the masters work while the clients are answered.
-        using (ChannelSendBatch.Begin(keepsOrder: false))
-        {
-            foreach (var connection in _dueConnections)
-            {
-                connection.Flush();
-            }
-        }
-
-        _dueConnections.Clear();
-
-        // Handle only the clients queued so far. Flushing may close a client, which can add other clients to the queue.
-        var count = _dueClients.Count;
-        for (var i = 0; i < count; i++)
-        {
-            _dueClients[i].Flush();
-        }
-
-        _dueClients.RemoveRange(0, count);
-        if (Common.HeldBytes > Limits.TotalBytesMax)
-        {
-            ClientLimits.CloseLargest(this);
-        }
-    }
+    public void Flush() => _context.Flush();
 
     /// <summary>After an exception in <see cref="Flush"/>: closes the clients that it was processing, so that the others can continue.</summary>
-    public void AbortDueClients()
-    {
-        var due = _dueClients.ToArray();
-        _dueClients.Clear();
-        Array.ForEach(due, client => client.Abort());
-    }
+    public void AbortDueClients() => _context.AbortDueClients();
 
     /// <summary>Summarises the health that the shards' masters last reported, and requests new reports where the last ones are stale.</summary>
     public MasterHealthSummary SurveyMasters()
@@ -250,36 +167,12 @@ public sealed class RouterLoop
     /// <summary>Adds this router event loop's statistics to <paramref name="sum"/>.</summary>
     public void AddStatisticsTo(RouterStatistics sum)
     {
-        Statistics.AddCountersTo(sum);
-        foreach (var client in _clients)
+        _context.Statistics.AddCountersTo(sum);
+        foreach (var client in Clients)
         {
             sum.WaitingRequests += client.Queue.CountUnsent();
             sum.RequestsInFlight += client.Routes.InFlight;
             sum.BufferedBytes += client.HeldBytes;
-        }
-    }
-
-    internal void Schedule(RoutedClient client) => _dueClients.Add(client);
-
-    internal void Schedule(MasterConnection connection) => _dueConnections.Add(connection);
-
-    /// <summary>Schedules a waiting client to be processed again at the router loop's next timer tick.</summary>
-    internal void ReviewAtTick(RoutedClient client)
-    {
-        if (_waiting.Add(client))
-        {
-            Host.RequestTicks();
-        }
-    }
-
-    internal void Remove(RoutedClient client) => _clients.Remove(client);
-
-    /// <summary>Rechecks all clients after a change of the masters.</summary>
-    internal void WakeAll()
-    {
-        foreach (var client in _clients)
-        {
-            client.Review();
         }
     }
 }

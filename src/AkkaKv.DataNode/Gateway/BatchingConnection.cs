@@ -68,7 +68,8 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     {
         // A router of an earlier release proves the cluster's secret on its control connection, but never logs in there. A channel's first
         // request has its client's whole state, and comes from a router that has proved the secret on the link.
-        _parser.Unauthenticated = engine.MustAuthenticate(session) && session is { IsUnopenedChannel: false, Router: not { Role: RouterConnectionRole.Shared } };
+        _parser.Unauthenticated = engine.MustAuthenticate(session)
+            && session is { IsUnopenedChannel: false, Router: not { Role: RouterConnectionRole.Shared } };
         if (_parser.Unauthenticated && UnsentBytes > RequestLimits.UnauthenticatedOutputMax)
         {
             OnUnreadBeforeLogin();

@@ -1,12 +1,11 @@
 using System.Text;
 using AkkaKv.Node.Operations;
 using AkkaKv.Router.Masters;
-using AkkaKv.Router.Requests;
 
 namespace AkkaKv.Router.Clients;
 
 /// <summary>The messages that the router itself sends a client when a master changes.</summary>
-internal sealed class ClientFailoverNotifier(RoutedClient client)
+internal sealed class ClientFailoverNotifier(ClientEndpoint client)
 {
     private const long RedirectionWaitMaxMs = 1_000;
 
@@ -24,11 +23,11 @@ internal sealed class ClientFailoverNotifier(RoutedClient client)
         var state = client.State;
         if (state.IsResp3 && (state is { IsTracking: true, RedirectsTracking: false } || state.IsSubscribedToInvalidations))
         {
-            client.Replies.PushLast(">2\r\n$10\r\ninvalidate\r\n_\r\n"u8);
+            client.PushLast(">2\r\n$10\r\ninvalidate\r\n_\r\n"u8);
         }
         else if (state.IsSubscribedToInvalidations)
         {
-            client.Replies.PushLast("*3\r\n$7\r\nmessage\r\n$20\r\n__redis__:invalidate\r\n$-1\r\n"u8);
+            client.PushLast("*3\r\n$7\r\nmessage\r\n$20\r\n__redis__:invalidate\r\n$-1\r\n"u8);
         }
     }
 
@@ -123,5 +122,5 @@ internal sealed class ClientFailoverNotifier(RoutedClient client)
         });
     }
 
-    private void SendNotice(string notice) => client.Replies.OnPush(null, Encoding.ASCII.GetBytes(notice));
+    private void SendNotice(string notice) => client.OnPush(null, Encoding.ASCII.GetBytes(notice));
 }

@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Router.Clients;
 
 /// <summary>Bounds the memory that the router holds for a client: first by backpressure, and past the hard limits by closing the connection.</summary>
-internal sealed class ClientLimits(RoutedClient client)
+internal sealed class ClientLimits(ClientEndpoint client)
 {
     /// <summary>While all clients together hold more than this, each may have only <see cref="CrowdedRequestBytesMax"/> of unanswered requests.</summary>
     private const long CrowdedBytes = 64 * 1024 * 1024;
@@ -32,13 +32,13 @@ internal sealed class ClientLimits(RoutedClient client)
         ? client.Queue.RequestBytes < UnauthenticatedRequestBytesMax
         : HasRoomForRequests || client.UnsentBytes > 0 || client.Queue.Head is { Blocks: true };
 
-    private RouterLoop Loop => client.Loop;
+    private ClientLoopContext Loop => client.Loop;
 
     private bool HasRoomForRequests => client.Queue.RequestBytes < Loop.Limits.ParkBytesMax
         && (client.Queue.RequestBytes < CrowdedRequestBytesMax || Loop.Common.HeldBytes < Math.Min(CrowdedBytes, Loop.Limits.TotalBytesMax / 2));
 
     /// <summary>Of all clients of one router event loop, disconnects the client that uses the most memory.</summary>
-    public static void CloseLargest(RouterLoop loop)
+    public static void CloseLargest(ClientLoopContext loop)
     {
         if (loop.Clients.MaxBy(client => client.Limits._countedBytes) is { Limits._countedBytes: > 0 } largest)
         {
@@ -59,7 +59,7 @@ internal sealed class ClientLimits(RoutedClient client)
             return true;
         }
 
-        return client.Queue.ReplyBytes > allowed && connection.NextAwaited is { } next && next.Root != client.Queue.Head && !client.Forwarder.NeedsRecovery;
+        return client.Queue.ReplyBytes > allowed && connection.NextAwaited is { } next && next.Root != client.Queue.Head && !client.IsRecovering;
     }
 
     /// <summary>Disconnects the client if it exceeds a hard memory limit.</summary>

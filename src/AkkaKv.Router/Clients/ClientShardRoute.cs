@@ -5,7 +5,7 @@ using AkkaKv.Router.Requests;
 namespace AkkaKv.Router.Clients;
 
 /// <summary>One client's route to one shard. Its requests to that shard are on one connection at a time, which keeps their order.</summary>
-internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
+internal sealed class ClientShardRoute(ClientEndpoint client, RoutedShard shard)
 {
     /// <summary>After a master has refused a client's connection, the router answers that client's requests with the master's error for this long.</summary>
     private const long RefusalMs = 100;
@@ -36,7 +36,7 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
     /// <summary>Whether a request that another shard has coordinated may have written here.</summary>
     private bool _hasIndirectWrites;
 
-    public RoutedClient Client => client;
+    public ClientEndpoint Client => client;
 
     public RoutedShard Shard => shard;
 
@@ -60,7 +60,9 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
     /// <summary>The error with which the master has just refused the client's connection.</summary>
     public string? Refusal => IsBackingOff ? _refusal : null;
 
-    private RouterLoop Loop => shard.Loop;
+    private ClientLoopContext Loop => client.Loop;
+
+    private IdleClientPacer Pacer => Loop.PacerOf(shard);
 
     /// <summary>Whether the back-off after a failed connection attempt is still running. It does not apply to a new master.</summary>
     private bool IsBackingOff => Loop.NowMs < _reconnectAtMs && shard.Master == _failedMaster;
@@ -104,7 +106,7 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
             return;
         }
 
-        if (client.Routes.MayWait && !shard.Pacer.TryStart(this))
+        if (client.Routes.MayWait && !Pacer.TryStart(this))
         {
             client.Routes.OnPostponed(this);
             return;
@@ -130,7 +132,7 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
         }
 
         _formerSocket = connection.Socket;
-        shard.Pacer.Add(this);
+        Pacer.Add(this);
         return true;
     }
 
@@ -142,6 +144,8 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
 
     public void OnSent(DedicatedConnection connection, RoutedRequest request)
     {
+        RouterInvariant.Check(request.State == RequestState.Unsent, "A request is in flight only once");
+        RouterInvariant.Check(InFlight == 0 || connection == Current, "A client's requests to a shard are on one connection at a time");
         (Current, WaitingSinceMs, request.ShardRoute, request.State) = (connection, null, this, RequestState.Sent);
         request.HadNoEffect = false;
         InFlight += request.Count;
@@ -153,6 +157,7 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
     /// <summary>Records that an in-flight request to this shard was answered or lost.</summary>
     public void OnSettled(RoutedRequest request)
     {
+        RouterInvariant.Check(InFlight >= request.Count, "Only a request in flight is answered or lost");
         InFlight -= request.Count;
         client.Routes.InFlight -= request.Count;
     }
@@ -275,7 +280,7 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
 
     private void LeavePacer()
     {
-        shard.Pacer.Remove(this);
+        Pacer.Remove(this);
         _formerSocket?.Close();
         _formerSocket = null;
     }

@@ -8,7 +8,7 @@ namespace AkkaKv.Router.Clients;
 /// A client's routes, one per shard that it uses. The route to its home shard has a dedicated connection, on which the client logs in, appears in CLIENT
 /// LIST, and runs commands without keys. Any shard can be the home shard; another takes over transparently when that shard is down or has no slots.
 /// </summary>
-internal sealed class ClientShardRoutes(RoutedClient client)
+internal sealed class ClientShardRoutes(ClientEndpoint client)
 {
     private readonly List<ClientShardRoute> _routes = [];
     private readonly Dictionary<int, ClientShardRoute> _byShard = [];
@@ -113,7 +113,7 @@ internal sealed class ClientShardRoutes(RoutedClient client)
         if (connection.Refusal is { } refusal && (!WasAdmitted || state.Listens))
         {
             // Pass the master's refusal of the connection on to the client, as a single server would have sent it.
-            client.Replies.OnPush(connection, Encoding.UTF8.GetBytes($"-{refusal}\r\n"));
+            client.OnPush(connection, Encoding.UTF8.GetBytes($"-{refusal}\r\n"));
             client.Dismiss(RouterErrorKind.NoMaster);
         }
 

@@ -2,7 +2,6 @@ using System.Text;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Node.Operations;
 using AkkaKv.Protocol;
-using AkkaKv.Router.Forwarding;
 using AkkaKv.Router.Masters;
 using AkkaKv.Router.Requests;
 
@@ -36,6 +35,9 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
     private Action<RespValue>? _takeUser;
 
     public ClientShardRoute ShardRoute => lane;
+
+    /// <inheritdoc cref="MasterConnection.NextInFlight"/>
+    public RoutedRequest? NextAwaited => (RoutedRequest?)NextInFlight;
 
     /// <summary>
     /// The client's transaction that is open on this connection to the master, and how many bytes of its commands were already sent to the master.
@@ -85,7 +87,7 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
 
     public override string[] Origin => [Client.Address, Client.LocalAddress, RouterRequestBuilder.Number(Loop.NowMs - Client.ConnectedAtMs)];
 
-    private RoutedClient Client => lane.Client;
+    private ClientEndpoint Client => lane.Client;
 
     /// <summary>
     /// Whether the client's connection state has already been replayed to the master on this connection. From then on, every change of that state must be
@@ -98,7 +100,7 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
         var position = end;
         if (IsTunnel)
         {
-            Client.Replies.OnPush(this, buffer.AsSpan(start, end - start));
+            Client.OnPush(this, buffer.AsSpan(start, end - start));
         }
         else
         {
@@ -339,7 +341,7 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
         };
         if (isPush)
         {
-            Client.Replies.OnPush(this, frame);
+            Client.OnPush(this, frame);
         }
 
         return isPush;

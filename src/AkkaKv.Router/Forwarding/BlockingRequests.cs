@@ -63,7 +63,7 @@ internal static class BlockingRequests
             {
                 control.Unblock(client.Id);
             }
-            else if (client.Loop.NowNanoseconds - unit.Root.ArrivedAtNanoseconds > RouterLoop.TickInterval.TotalNanoseconds)
+            else if (client.Loop.NowNanoseconds - unit.Root.ArrivedAtNanoseconds > RouterLimits.TickInterval.TotalNanoseconds)
             {
                 connection.Close();
             }

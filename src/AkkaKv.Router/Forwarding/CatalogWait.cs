@@ -1,5 +1,4 @@
 using AkkaKv.Definitions;
-using AkkaKv.Router.Clients;
 using AkkaKv.Router.Requests;
 
 namespace AkkaKv.Router.Forwarding;
@@ -34,7 +33,7 @@ internal static class CatalogWait
 
     private static bool TryWait(RoutedClient client, RoutedRequest request)
     {
-        if (client.Loop.NowMs - (request.ArrivedAtNanoseconds / 1_000_000) >= WaitMaxMs)
+        if (client.Loop.NowMs - request.ArrivedAtMs >= WaitMaxMs)
         {
             return false;
         }

@@ -16,7 +16,7 @@ internal sealed class ClientRequestForwarder
     private const long RetryPauseMs = 20;
 
     private readonly RoutedClient _client;
-    private readonly RouterLoop _loop;
+    private readonly ClientLoopContext _loop;
     private readonly RequestPlanner _planner;
     private readonly RequestSender _sender;
 
@@ -322,7 +322,7 @@ internal sealed class ClientRequestForwarder
 
     private bool AwaitsUnlistedClients(RoutedRequest request) =>
         _loop.Common.HasUnlistedClients && request.Command.Name is "client|list" or "client|kill"
-            && !Timeouts.HasWaitedTooLong(request.ArrivedAtNanoseconds / 1_000_000);
+            && !_loop.HasWaitedTooLong(request.ArrivedAtMs);
 
     private bool AwaitsSubscription(RoutedRequest request) => _loop.Common.Subscriptions.HasAny && request.Command.Row is { Publishes: true }
         && _loop.Common.Subscriptions.Delays(_loop.Requests.Parse(request)[1], request.ArrivedAtNanoseconds, _loop.NowNanoseconds, WakeFromAnyThread);
@@ -379,7 +379,7 @@ internal sealed class ClientRequestForwarder
 
         // A master ends the connection of a transaction that its quorum has not confirmed in time, and would hold a second attempt just as long.
         if (request.Details?.LostAtRunId is { } runId && runId == connection.RunId && Routes.InFlight == 0
-            && _loop.NowMs - (request.ArrivedAtNanoseconds / 1_000_000) >= _loop.Limits.RetryTimeoutMs)
+            && _loop.NowMs - request.ArrivedAtMs >= _loop.Limits.RetryTimeoutMs)
         {
             Timeouts.GiveUp(request, RouterErrors.ReadUnanswered);
             return true;

@@ -280,7 +280,7 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
         }
 
         // A master that loses its quorum may fail reads together with the writes before them. The next master can answer the reads, and WAIT.
-        if (error.IsUnconfirmed() && !RequestRetryHandler.MayWrite(request)
+        if (error.IsUnconfirmed() && !request.MayWrite
             && (!request.Blocks || (request.Command.Rule.To == RoutingTarget.WrittenShards && connection.Shard.Registration.Id != 0)))
         {
             Queue.ClearReply(request);
@@ -327,7 +327,7 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
         // Such a master may have held the reply for seconds. Unless it has a successor, that time counts as waiting for a master.
         if (lacksMajority && !request.Blocks && connection is { IsUsable: true, Shard.IsHandingOver: false })
         {
-            var arrivedAtMs = request.Root.ArrivedAtNanoseconds / 1_000_000;
+            var arrivedAtMs = request.ArrivedAtMs;
             request.EnsureDetails().FirstRefusedAtMs = arrivedAtMs;
 
             // Recovery would first wait for the client's later requests, which are held just as long.
@@ -344,7 +344,7 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
 
     private void OnExecuted(MasterConnection connection, RoutedRequest request)
     {
-        if (RequestRetryHandler.MayWrite(request))
+        if (request.MayWrite)
         {
             request.ShardRoute!.OnWritten(connection);
             if (request.Reach == ScriptReach.AnyShard || request.Details is { MaySpanShards: true } || request.Transaction?.OtherSlots is not null)
@@ -364,7 +364,7 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
         }
 
         var mayBeAny = request.Transaction?.Scripts is not null || request.Command.Row?.Has(CommandFlags.RunsScript) == true
-            || shards.AreSlotsMoving || shards.HasJustMoved(RoutedRequest.SeveralSlots);
+            || shards.AreSlotsMoving || shards.HasAnyJustMoved;
         IEnumerable<int> slots = request.Transaction?.OtherSlots ?? request.Details?.Slots ?? Enumerable.Empty<int>();
         foreach (var shard in mayBeAny ? shards.All.Where(shard => shard.HasSlots) : slots.Select(shards.OwnerOf))
         {

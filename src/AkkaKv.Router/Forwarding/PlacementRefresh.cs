@@ -1,4 +1,3 @@
-using AkkaKv.Router.Clients;
 using AkkaKv.Router.Requests;
 
 namespace AkkaKv.Router.Forwarding;

@@ -7,7 +7,7 @@ namespace AkkaKv.Router.Forwarding;
 /// <summary>Decides which of a client's requests must not be in flight together. All others may overtake each other if they are for different shards.</summary>
 internal readonly struct RequestOrderRules(RoutedClient client)
 {
-    private RouterLoop Loop => client.Loop;
+    private ClientLoopContext Loop => client.Loop;
 
     /// <summary>
     /// Whether earlier requests must be answered before this one is sent, and this one before the next: if it changes the client's state, blocks, or needs
@@ -53,5 +53,6 @@ internal readonly struct RequestOrderRules(RoutedClient client)
     /// Whether a request's hash slot has just moved to another shard, which may not know of the move yet. That shard could refuse this request and then execute
     /// the client's next one, so this request could not be retried in order.
     /// </summary>
-    public bool MayRaceSlotMove(RoutedRequest request) => !request.IsQueued && Loop.Shards.HasJustMoved(request.Transaction?.Slot ?? request.Slot);
+    public bool MayRaceSlotMove(RoutedRequest request) => !request.IsQueued && Loop.Shards.HasAnyJustMoved
+        && (request.Transaction?.Slot ?? request.Slot) is var slot && (slot == RoutedRequest.SeveralSlots || Loop.Shards.HasJustMoved(slot));
 }

@@ -35,14 +35,6 @@ internal sealed class RequestRetryHandler(RoutedClient client)
     private OrderedClientReplyWriter Replies => client.Replies;
 
     /// <summary>
-    /// Whether executing the request may change something. At a shard that hides failovers, unanswered administration that is safe to repeat counts as a read.
-    /// </summary>
-    public static bool MayWrite(RoutedRequest request) => request.Transaction is { } transaction
-        ? !request.IsQueued && (transaction.Effects & ~RequestRetrySafety.Reads) != 0
-        : request.Command.MayWrite
-            && request is not { Command.IsRepeatableAdministration: true, State: not RequestState.Answered, ShardRoute.Shard.Registration.Id: not 0 };
-
-    /// <summary>
     /// Retries or fails the client's requests that a master refused or whose replies were lost. Returns true if one of them was refused more than once, in
     /// which case the retry should be delayed.
     /// </summary>
@@ -81,7 +73,7 @@ internal sealed class RequestRetryHandler(RoutedClient client)
     /// <summary>Whether a request with several slots was sent whole. Unlike others, it is executed even if one of its slots has moved.</summary>
     private static bool MayReachAnySlot(RoutedRequest request) => request.Transaction?.OtherSlots is not null || request.Details?.Slots is not null;
 
-    private static bool MayHaveWritten(RoutedRequest request) => MayWrite(request) && request.State switch
+    private static bool MayHaveWritten(RoutedRequest request) => request.MayWrite && request.State switch
     {
         RequestState.Lost => !request.HadNoEffect,
         RequestState.Refused => false,
@@ -143,7 +135,7 @@ internal sealed class RequestRetryHandler(RoutedClient client)
             case RequestState.Lost:
                 return DecideLost(request, isOvertaken);
             default:
-                if (request.State == RequestState.Answered && !MayWrite(request) && !isOvertaken && request.Command.Row is { MayRevealData: true }
+                if (request.State == RequestState.Answered && !request.MayWrite && !isOvertaken && request.Command.Row is { MayRevealData: true }
                     && HistoryOf(request.ShardRoute!).Precedes(request))
                 {
                     Repeat(request);
@@ -248,7 +240,7 @@ internal sealed class RequestRetryHandler(RoutedClient client)
             var unknown = request.Transaction is { ChangesCatalog: true } ? RouterErrors.UnknownOutcomeWithCatalog : RouterErrors.UnknownOutcome;
             Replies.Fail(request, isInDoubt ? unknown : request.HadNoEffect ? RouterErrors.NoMaster : RouterErrors.ReadUnanswered);
         }
-        else if (request.Details is { HasBlockedMaster: true })
+        else if (request.HasBlockedMaster)
         {
             Replies.Fail(request, RouterErrors.BlockedMaster);
         }
@@ -293,7 +285,7 @@ internal sealed class RequestRetryHandler(RoutedClient client)
             // A transaction whose reply was lost normally ends in a disconnect. But client libraries rerun the transaction after a disconnect, so one that must
             // not run twice gets an error reply instead, and so does one with a later write, which they would rerun too.
             if (transaction.StateChanges is not null
-                || (_laterWrite is null && MayWrite(request) && (transaction.Effects & RequestRetrySafety.Unrepeatable) != RequestRetrySafety.Unrepeatable))
+                || (_laterWrite is null && request.MayWrite && (transaction.Effects & RequestRetrySafety.Unrepeatable) != RequestRetrySafety.Unrepeatable))
             {
                 return false;
             }
@@ -308,7 +300,7 @@ internal sealed class RequestRetryHandler(RoutedClient client)
             DecideRefused(request, isOvertaken);
         }
         else if (request.State == RequestState.Syncing && request != client.Forwarder.Sync.Pending && transaction is { Watch: null, StateChanges: null }
-            && !MayWrite(request) && !isOvertaken && HistoryOf(request.ShardRoute!).Precedes(request))
+            && !request.MayWrite && !isOvertaken && HistoryOf(request.ShardRoute!).Precedes(request))
         {
             Repeat(request);
         }

@@ -2,7 +2,6 @@ using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
 using AkkaKv.Router.Clients;
 using AkkaKv.Router.Requests;
-using AkkaKv.Router.Results;
 
 namespace AkkaKv.Router.Forwarding;
 
@@ -20,8 +19,8 @@ internal sealed class RequestSender(RoutedClient client)
     /// router's registration too, and so do WAIT and WATCH. Without it, a watch could not be restored after a refused EXEC.
     /// </summary>
     public bool MustDrain(RoutedRequest request, ClientShardRoute lane) =>
-        lane.MustDrain || (lane is { InFlight: > 0, Current.Link.IsResting: true } && RecordedLink.Covers(request))
-        || (!lane.Shard.Registration.IsSettled && NeedsRegistration(request) && lane.Shard.Registration.Delays(request, lane));
+        lane.MustDrain || (lane is { InFlight: > 0, Current.Link.IsResting: true } && request.IsRecoverable)
+        || (!lane.Shard.Registration.IsSettled && NeedsRegistration(request) && lane.Shard.Registration.Delays(request, lane.Own, client));
 
     public DedicatedConnection? FindConnection(RoutedRequest request, ClientShardRoute lane) =>
         lane.Shard.Registration.IsAwaited && NeedsRegistration(request) ? null : lane.FindConnection();
@@ -143,7 +142,7 @@ internal sealed class RequestSender(RoutedClient client)
         return true;
     }
 
-    private static bool NeedsRegistration(RoutedRequest request) => RecordedLink.Covers(request) || request.Command.Rule.To == RoutingTarget.WrittenShards
+    private static bool NeedsRegistration(RoutedRequest request) => request.IsRecoverable || request.Command.Rule.To == RoutingTarget.WrittenShards
         || request is { Command.Action: RouterAction.Watch, Transaction: null };
 
     private bool ExpectsNoReply(RoutedRequest request) =>

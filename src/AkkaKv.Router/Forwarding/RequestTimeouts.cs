@@ -8,21 +8,13 @@ namespace AkkaKv.Router.Forwarding;
 /// <summary>Decides how long a client's request waits for a master, and what the client gets afterwards.</summary>
 internal readonly struct RequestTimeouts(RoutedClient client, RequestPlanner planner)
 {
-    /// <summary>
-    /// The minimum timeout in milliseconds for a request that waits for a connection to its master. It applies even if the router is configured not to wait at
-    /// all.
-    /// </summary>
-    private const long ConnectMinMs = 100;
-
-    private RouterLoop Loop => client.Loop;
-
-    public bool HasWaitedTooLong(long sinceMs) => Loop.NowMs - sinceMs >= Math.Max(Loop.Limits.ParkTimeoutMs, ConnectMinMs);
+    private ClientLoopContext Loop => client.Loop;
 
     /// <summary>Handles a request for which no connection to a master is available. Returns true if the request has timed out and been answered.</summary>
     public bool WaitOrGiveUp(RoutedRequest request, ClientShardRoute? lane)
     {
         var sinceMs = Math.Max(
-            request.ArrivedAtNanoseconds / 1_000_000, lane is null ? long.MinValue : lane.Shard.SilentSinceMs ?? (lane.WaitingSinceMs ??= Loop.NowMs));
+            request.ArrivedAtMs, lane is null ? long.MinValue : lane.Shard.SilentSinceMs ?? (lane.WaitingSinceMs ??= Loop.NowMs));
 
         // If this shard is down while another is up, count the request's timeout from when the shard went down. Otherwise a shard that stays down would keep
         // delaying the client's requests to the other shards.
@@ -33,7 +25,7 @@ internal readonly struct RequestTimeouts(RoutedClient client, RequestPlanner pla
 
         // Do not time the request out if the master has accepted the connection but not finished the handshake: that master is busy or paused, not down.
         var isBusy = lane is { Shard.IsUp: true, Own.State: ConnectionState.Greeting or ConnectionState.Introducing, HasFailed: false };
-        if (lane?.Refusal is null && (isBusy || !HasWaitedTooLong(sinceMs)))
+        if (lane?.Refusal is null && (isBusy || !Loop.HasWaitedTooLong(sinceMs)))
         {
             Loop.ReviewAtTick(client);
             return false;

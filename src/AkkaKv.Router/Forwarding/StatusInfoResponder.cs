@@ -1,6 +1,5 @@
 using System.Text;
 using AkkaKv.Definitions;
-using AkkaKv.Router.Clients;
 using AkkaKv.Router.Requests;
 
 namespace AkkaKv.Router.Forwarding;
@@ -21,7 +20,7 @@ internal static class StatusInfoResponder
         && client.Loop.Requests.Parse(request) is { Count: 2 } arguments && Ascii.EqualsIgnoreCase(arguments[1], IClusterStatusSource.Section);
 
     public static bool HasWaitedForMaster(RoutedClient client) =>
-        client.Loop.NowMs - client.ConnectedAtMs >= AdmissionMs || client.Forwarder.Timeouts.HasWaitedTooLong(client.ConnectedAtMs);
+        client.Loop.NowMs - client.ConnectedAtMs >= AdmissionMs || client.Loop.HasWaitedTooLong(client.ConnectedAtMs);
 
     public static void Answer(RoutedClient client, RoutedRequest request, bool isChecked)
     {

@@ -101,7 +101,7 @@ internal sealed class RouterCore
         OnEachLoop(loop => loop.Drain());
         var (clock, isDone) = (_context.Machine.Clock, false);
         var deadlineMs = clock.MonotonicMs + (long)_settings.DrainTimeout.TotalMilliseconds;
-        new OnDemandTimer(_self, RouterLoop.TickInterval, IsWaiting).Request();
+        new OnDemandTimer(_self, RouterLimits.TickInterval, IsWaiting).Request();
 
         bool IsWaiting()
         {

@@ -44,8 +44,8 @@ internal sealed class RouterLoopHost : IRouterHost
     {
         (_context, _thread, _flush) = (context, thread, FlushAtEndOfRound);
         Loop = new RouterLoop(this, common, context.Machine.Clock, hasShards);
-        _ticks = new OnDemandTimer(context.Router, RouterLoop.TickInterval, () => Ask(Loop.Tick));
-        _cron = new OnDemandTimer(context.Router, RouterLoop.CronInterval, () => Ask(Loop.Cron));
+        _ticks = new OnDemandTimer(context.Router, RouterLimits.TickInterval, () => Ask(Loop.Tick));
+        _cron = new OnDemandTimer(context.Router, RouterLimits.CronInterval, () => Ask(Loop.Cron));
     }
 
     /// <summary>The router loop. Use it only inside <see cref="Enter"/>, <see cref="Run"/> or <see cref="Ask"/>.</summary>

@@ -1,12 +1,11 @@
 using AkkaKv.Protocol;
-using AkkaKv.Router.Requests;
 
 namespace AkkaKv.Router.Masters;
 
 /// <summary>
 /// A request sent to a master that has not replied yet. It is either a client's request, or the router's own request with a callback for the reply.
 /// </summary>
-internal readonly record struct AwaitedReply(RoutedRequest? Request, Action<RespValue>? OnReply, int Frames);
+internal readonly record struct AwaitedReply(AwaitedRequest? Request, Action<RespValue>? OnReply, int Frames);
 
 /// <summary>The requests on a connection that the master has not answered, in order.</summary>
 internal sealed class AwaitedReplies
@@ -28,7 +27,7 @@ internal sealed class AwaitedReplies
     public long AnsweredCount { get; private set; }
 
     /// <summary>The client request that the master's next reply answers; null if that reply is for the router itself, or no reply is due.</summary>
-    public RoutedRequest? NextRequest => TryPeek(out var next) ? next.Request : null;
+    public AwaitedRequest? NextRequest => TryPeek(out var next) ? next.Request : null;
 
     private Queue<AwaitedReply> Front => _members.Count > 0 ? _members : _sent;
 
@@ -48,19 +47,18 @@ internal sealed class AwaitedReplies
     }
 
     /// <summary>
-    /// If the oldest unanswered request is a <see cref="PipelinedRequestGroup"/>, splits it into its individual requests, so that their replies are handled one
+    /// If the oldest unanswered request is a group, splits it into its individual requests, so that their replies are handled one
     /// by one.
     /// </summary>
     public void SplitFirst()
     {
-        if (!TryPeek(out var first) || first.Request is not { Count: > 1 and var count } member)
+        if (!TryPeek(out var first) || first.Request is not { Count: > 1 } group)
         {
             return;
         }
 
         _sent.Dequeue();
-        member.ShardRoute!.Client.Queue.Split(member);
-        for (; count > 0; count--, member = member.Next!)
+        foreach (var member in group.Receiver.Split(group))
         {
             _members.Enqueue(new AwaitedReply(member, null, 0));
         }

@@ -9,7 +9,7 @@ internal struct ConnectionWatchdog
     /// <summary>TCP retransmits a lost packet within this time. Later the socket is not asked, so that idle and blocked clients cost no system calls.</summary>
     private const long RetransmitsWithinMs = 3_000;
 
-    private static readonly long StepMs = (long)RouterLoop.CronInterval.TotalMilliseconds;
+    private static readonly long StepMs = (long)RouterLimits.CronInterval.TotalMilliseconds;
 
     private long _sinceSendMs;
 

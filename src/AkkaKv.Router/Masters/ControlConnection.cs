@@ -1,5 +1,4 @@
 using AkkaKv.Protocol;
-using AkkaKv.Router.Requests;
 
 namespace AkkaKv.Router.Masters;
 

@@ -1,11 +1,10 @@
 using AkkaKv.Definitions;
 using AkkaKv.Protocol;
-using AkkaKv.Router.Requests;
 using AkkaKv.Router.Results;
 
 namespace AkkaKv.Router.Masters;
 
-/// <summary>The state of a connection to a master.</summary>
+/// <summary>A link, a channel or a socket to a master passes these states in their order, and may be closed in any.</summary>
 internal enum ConnectionState
 {
     Connecting,
@@ -73,7 +72,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     public virtual bool HasTimedOut => (_carrier ?? this)._watchdog.UnacknowledgedMs >= Loop.Limits.LinkTimeoutMs;
 
     /// <inheritdoc cref="AwaitedReplies.NextRequest"/>
-    public RoutedRequest? NextAwaited => _awaited.NextRequest;
+    public AwaitedRequest? NextInFlight => _awaited.NextRequest;
 
     /// <summary>The bytes to send with the next flush.</summary>
     public OutputBuffer Output { get; } = new();
@@ -91,7 +90,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
 
     public IErrorClassifier Errors => IsChannel ? ErrorMarks.Classifier : ErrorSentences.Classifier;
 
-    protected RouterLoop Loop => shard.Loop;
+    protected LoopContext Loop => shard.Loop;
 
     /// <summary>Whether the connection could be closed without losing a reply.</summary>
     protected virtual bool IsUnused => IsIdle;
@@ -128,7 +127,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     }
 
     /// <summary>Registers a client request that has been written to <see cref="Output"/>, so that the master's reply can be matched to it.</summary>
-    public void Await(RoutedRequest request)
+    public void Await(AwaitedRequest request)
     {
         _awaited.Enqueue(new AwaitedReply(request, null, 0));
         Link?.OnSent(request);
@@ -186,7 +185,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
             return;
         }
 
-        State = ConnectionState.Closed;
+        Enter(ConnectionState.Closed);
         CloseSocket();
         Output.Clear();
         shard.Remove(this);
@@ -221,7 +220,8 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
             return;
         }
 
-        (Socket, State) = (socket, ConnectionState.Greeting);
+        Socket = socket;
+        Enter(ConnectionState.Greeting);
         var handshake = new MasterHandshake(this);
         if (IsChannel)
         {
@@ -285,12 +285,13 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     /// <summary>Called after each reply to a request of the router's own. The setup ends where a client's first request begins.</summary>
     public void BecomeReadyIfAnswered()
     {
-        if (State != ConnectionState.Introducing || (HasOwnRequests && NextAwaited is null))
+        if (State != ConnectionState.Introducing || (HasOwnRequests && NextInFlight is null))
         {
             return;
         }
 
-        (State, WasReady) = (ConnectionState.Ready, true);
+        Enter(ConnectionState.Ready);
+        WasReady = true;
         OnReady();
     }
 
@@ -326,7 +327,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
 
     void IHandshakeConnection.BeginSetup()
     {
-        State = ConnectionState.Introducing;
+        Enter(ConnectionState.Introducing);
         SendSetup();
     }
 
@@ -345,4 +346,10 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     protected abstract void OnReady();
 
     protected abstract void OnEnded();
+
+    private void Enter(ConnectionState next)
+    {
+        RouterInvariant.Check(next == State + 1 || next == ConnectionState.Closed, "A connection to a master passes its states in order");
+        State = next;
+    }
 }

@@ -1,7 +1,6 @@
 using AkkaKv.Definitions.Access;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
-using AkkaKv.Router.Requests;
 
 namespace AkkaKv.Router.Masters;
 

@@ -1,6 +1,5 @@
 using AkkaKv.Definitions;
 using AkkaKv.Protocol;
-using AkkaKv.Router.Requests;
 using AkkaKv.Router.Results;
 
 namespace AkkaKv.Router.Masters;
@@ -17,11 +16,11 @@ internal sealed class MasterReplyReader(MasterConnection connection, AwaitedRepl
     /// <summary>Whether the router waits for replies to requests of its own.</summary>
     public bool HasOwnRequests => _ownCount > 0;
 
-    private RoutedRequest? NextAwaited => awaited.NextRequest;
+    private AwaitedRequest? NextAwaited => awaited.NextRequest;
 
     private RecordedLink? Link => connection.Link;
 
-    private RouterLoop Loop => connection.Shard.Loop;
+    private LoopContext Loop => connection.Shard.Loop;
 
     /// <summary>Notes that the router has sent a request of its own.</summary>
     public void AwaitOwn(Action<RespValue>? onReply, int frames)
@@ -86,12 +85,12 @@ internal sealed class MasterReplyReader(MasterConnection connection, AwaitedRepl
 
             if (awaited.AnsweredCount == Link?.StuckRequest)
             {
-                lost.EnsureDetails().HasBlockedMaster = true;
+                lost.HasBlockedMaster = true;
             }
 
             if (lostLink is null)
             {
-                lost.ShardRoute!.Client.Replies.OnLost(lost);
+                lost.Receiver.OnLost(lost);
             }
             else
             {
@@ -109,10 +108,10 @@ internal sealed class MasterReplyReader(MasterConnection connection, AwaitedRepl
     /// Passes the master's replies for a group of pipelined requests to the client in one piece. Returns false and consumes no bytes unless the group is first
     /// in the client's queue and all its replies have arrived without an error or a push message.
     /// </summary>
-    private bool TryAnswerGroup(RoutedRequest group, ReadOnlySpan<byte> bytes, ref int position)
+    private bool TryAnswerGroup(AwaitedRequest group, ReadOnlySpan<byte> bytes, ref int position)
     {
-        var client = group.ShardRoute!.Client;
-        if (client.Queue.Head != group)
+        var client = group.Receiver;
+        if (!client.IsNext(group))
         {
             return false;
         }
@@ -132,7 +131,7 @@ internal sealed class MasterReplyReader(MasterConnection connection, AwaitedRepl
         }
 
         awaited.Dequeue();
-        client.Replies.OnGroupReplies(connection, group, bytes[position..end]);
+        client.OnGroupReplies(connection, group, bytes[position..end]);
         position = end;
         return true;
     }
@@ -140,9 +139,9 @@ internal sealed class MasterReplyReader(MasterConnection connection, AwaitedRepl
     /// <summary>
     /// Whether an error takes the place of a reply that the next master may have. After <c>park-timeout</c> at a master without a successor, the error stands.
     /// </summary>
-    private bool HidesResult(RoutedRequest request, ErrorKind error) =>
+    private bool HidesResult(AwaitedRequest request, ErrorKind error) =>
         Link is { AwaitsWrite: true } && error == ErrorKind.WithheldByQuorum
-        && (!connection.IsUsable || request.Blocks || Loop.NowMs - (request.Root.ArrivedAtNanoseconds / 1_000_000) < Loop.Limits.RetryTimeoutMs);
+        && (!connection.IsUsable || request.Blocks || Loop.NowMs - request.ArrivedAtMs < Loop.Limits.RetryTimeoutMs);
 
     private void Take(ReadOnlySpan<byte> piece, bool isLast)
     {
@@ -191,7 +190,7 @@ internal sealed class MasterReplyReader(MasterConnection connection, AwaitedRepl
             awaited.Dequeue();
         }
 
-        request.ShardRoute!.Client.Replies.OnReply(connection, request, piece, isComplete, error);
+        request.Receiver.OnReply(connection, request, piece, isComplete, error);
     }
 
     private void AnswerOwn(ReadOnlySpan<byte> frame)

@@ -1,10 +1,9 @@
-using AkkaKv.Router.Clients;
 using AkkaKv.Router.Results;
 
 namespace AkkaKv.Router.Masters;
 
 /// <summary>A shard as one of the router's event loops sees it: its master, whether the master can be reached, and the connections to it.</summary>
-internal sealed class RoutedShard(RouterLoop loop, int index)
+internal sealed class RoutedShard(LoopContext loop, int index)
 {
     /// <summary>The pause between attempts to connect to a shard's master, in milliseconds.</summary>
     public const long ReconnectMs = 40;
@@ -22,7 +21,7 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     private const long ProofRetryMs = 5_000;
 
     private readonly HashSet<MasterConnection> _connections = [];
-    private readonly HashSet<RoutedClient> _waiters = [];
+    private readonly HashSet<IWaitingClient> _waiters = [];
     private ShardLink? _link;
     private bool _isReportedDown;
     private bool _isDown;
@@ -34,12 +33,10 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     private long _resubscribeUntilMs = long.MinValue;
     private long? _unusedSinceMs;
 
-    public RouterLoop Loop => loop;
+    public LoopContext Loop => loop;
 
     /// <summary>The shard's index in the slot map.</summary>
     public int Index => index;
-
-    public IdleClientPacer Pacer => field ??= new IdleClientPacer(this);
 
     public ShardRegistration Registration => field ??= new ShardRegistration(this);
 
@@ -166,7 +163,7 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     }
 
     /// <summary>Registers a client to be woken when the <see cref="Registration"/> is settled.</summary>
-    public void AddWaiter(RoutedClient client) => _waiters.Add(client);
+    public void AddWaiter(IWaitingClient client) => _waiters.Add(client);
 
     public void WakeWaiters()
     {

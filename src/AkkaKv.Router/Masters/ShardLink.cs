@@ -1,5 +1,4 @@
 using AkkaKv.Protocol;
-using AkkaKv.Router.Requests;
 
 namespace AkkaKv.Router.Masters;
 
@@ -55,7 +54,7 @@ internal sealed class ShardLink(RoutedShard shard, MasterAddress address) : Mast
         base.Watch();
         if (State is ConnectionState.Greeting or ConnectionState.Introducing)
         {
-            _handshakeMs += (long)RouterLoop.CronInterval.TotalMilliseconds;
+            _handshakeMs += (long)RouterLimits.CronInterval.TotalMilliseconds;
         }
     }
 

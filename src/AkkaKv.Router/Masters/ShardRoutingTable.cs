@@ -1,10 +1,9 @@
-using AkkaKv.Router.Requests;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Router.Masters;
 
 /// <summary>The shards and their slots. A cluster without shards is one shard that has every key.</summary>
-internal sealed class ShardRoutingTable(RouterLoop loop, bool hasSlots)
+internal sealed class ShardRoutingTable(LoopContext loop, bool hasSlots)
 {
     /// <summary>The longest time, in milliseconds, that a moved slot's new owner is assumed to lag behind the router in learning of the move.</summary>
     private const long MoveGraceMs = 500;
@@ -26,7 +25,12 @@ internal sealed class ShardRoutingTable(RouterLoop loop, bool hasSlots)
     /// <summary>A counter that changes whenever a slot gets another owner, a slot move begins or ends, or the placement rules change.</summary>
     public long Version { get; private set; }
 
+    /// <summary>The cluster's placement rules, as far as the masters have reported them. A master redirects a request that older rules send to it.</summary>
+    public KeyPlacement Placement { get; private set; } = KeyPlacement.None;
+
     public bool AreSlotsMoving => Map is { Moves.Count: > 0 };
+
+    public bool HasAnyJustMoved => loop.NowMs < _anyMoveGraceUntilMs;
 
     /// <summary>The shards, by their index in the slot map. Empty until a master or a map is known.</summary>
     public IReadOnlyList<RoutedShard> All => _shards;
@@ -34,9 +38,9 @@ internal sealed class ShardRoutingTable(RouterLoop loop, bool hasSlots)
     /// <summary>The shard that has all slots; null if there are several, or if slots are moving to a second one.</summary>
     public RoutedShard? Only { get; private set; }
 
-    /// <summary>Whether every plain request goes whole to one master, so that the slots of its keys do not matter until <see cref="Version"/> changes.</summary>
+    /// <summary>Whether every plain request goes whole to one master, so that its slots do not matter until <see cref="Version"/> changes.</summary>
     public bool SendsAllToOne =>
-        !hasSlots || (Only is { HasQuorum: true } && loop.Common.HasCatalog && !loop.Limits.SplitsMultiKey && !HasJustMoved(RoutedRequest.SeveralSlots));
+        !hasSlots || (Only is { HasQuorum: true } && loop.Common.HasCatalog && !loop.Limits.SplitsMultiKey && !HasAnyJustMoved);
 
     public bool IsAnyReachable => _shards.Exists(shard => shard is { HasSlots: true, IsUp: true, Control.IsUsable: true });
 
@@ -49,16 +53,13 @@ internal sealed class ShardRoutingTable(RouterLoop loop, bool hasSlots)
 
     /// <summary>Whether other shards than the owner of <paramref name="first"/> own some of the slots, or may own them by now.</summary>
     public bool MaySpanShards(int first, IEnumerable<int> slots) =>
-        AreSlotsMoving || HasJustMoved(RoutedRequest.SeveralSlots) || slots.Any(slot => OwnerOf(slot) != OwnerOf(first));
+        AreSlotsMoving || HasAnyJustMoved || slots.Any(slot => OwnerOf(slot) != OwnerOf(first));
 
     /// <summary>The owner of a slot. An unassigned slot goes to the first shard, which replies with the error.</summary>
     public RoutedShard OwnerOf(int slot) => _shards[Map is { } map ? Math.Max(0, map.IndexOfOwner(slot)) : 0];
 
-    /// <summary>
-    /// Whether a slot has moved so recently that its new owner may not know of the move yet. For a request with several slots, whether any slot has.
-    /// </summary>
-    public bool HasJustMoved(int slot) =>
-        loop.NowMs < _anyMoveGraceUntilMs && (slot == RoutedRequest.SeveralSlots || (slot >= 0 && loop.NowMs < _moveGraceUntilMs![slot]));
+    /// <summary>Whether a slot has moved so recently that its new owner may not know of the move yet.</summary>
+    public bool HasJustMoved(int slot) => HasAnyJustMoved && slot >= 0 && loop.NowMs < _moveGraceUntilMs![slot];
 
     public RoutedShard? Find(string name) => hasSlots ? _shards.Find(shard => shard.Name == name) : _shards.FirstOrDefault();
 
@@ -121,9 +122,9 @@ internal sealed class ShardRoutingTable(RouterLoop loop, bool hasSlots)
     public void ReviewPlacement()
     {
         var rules = _shards.Where(shard => shard.IsInUse).MaxBy(shard => shard.Placement.Generation)?.Placement.Rules ?? "";
-        if (rules != loop.Requests.Placement.ToString())
+        if (rules != Placement.ToString())
         {
-            loop.Requests.Placement = KeyPlacement.Parse(rules);
+            Placement = KeyPlacement.Parse(rules);
             Version++;
         }
     }
@@ -136,7 +137,6 @@ internal sealed class ShardRoutingTable(RouterLoop loop, bool hasSlots)
         foreach (var shard in _shards)
         {
             isNeeded |= shard.Tick();
-            isNeeded |= shard.Pacer.Tick();
         }
 
         return isNeeded;

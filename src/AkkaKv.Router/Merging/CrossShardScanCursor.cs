@@ -2,7 +2,6 @@ using System.Buffers.Text;
 using System.Globalization;
 using System.Text;
 using AkkaKv.Protocol;
-using AkkaKv.Router.Requests;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Router.Merging;

@@ -2,7 +2,6 @@ using System.Buffers.Text;
 using System.Text;
 using AkkaKv.Definitions;
 using AkkaKv.Protocol;
-using AkkaKv.Router.Requests;
 
 namespace AkkaKv.Router.Merging;
 

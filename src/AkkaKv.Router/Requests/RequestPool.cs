@@ -1,5 +1,6 @@
 using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
+using AkkaKv.Router.Masters;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Router.Requests;
@@ -7,7 +8,7 @@ namespace AkkaKv.Router.Requests;
 /// <summary>
 /// A router loop's pool of request objects, which avoids allocations. It also parses a stored request's arguments again when they are needed.
 /// </summary>
-internal sealed class RequestPool
+internal sealed class RequestPool(ShardRoutingTable shards)
 {
     private const int KeptMax = 16 * 1024;
     private const int GroupsKeptMax = 2 * 1024;
@@ -21,8 +22,7 @@ internal sealed class RequestPool
     private readonly RequestBatch _batch = new();
     private readonly List<(int Position, KeySpec Spec)> _keys = [];
 
-    /// <summary>The cluster's placement rules, as far as the masters have reported them. A master redirects a request that older rules send to it.</summary>
-    public KeyPlacement Placement { get; set; } = KeyPlacement.None;
+    public KeyPlacement Placement => shards.Placement;
 
     public RoutedRequest TakeEmpty()
     {

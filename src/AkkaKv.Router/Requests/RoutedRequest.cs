@@ -4,7 +4,6 @@ using AkkaKv.Router.Clients;
 using AkkaKv.Router.Forwarding;
 using AkkaKv.Router.Masters;
 using AkkaKv.Router.Merging;
-using AkkaKv.Router.Searching;
 
 namespace AkkaKv.Router.Requests;
 
@@ -35,7 +34,7 @@ internal enum RequestState
 /// A client's request while the router handles it, from its arrival until its reply is sent, or one shard's part of such a request. Instances are reused.
 /// </summary>
 /// <param name="isForGroups">Whether the request object keeps a buffer large enough for a <see cref="PipelinedRequestGroup"/>.</param>
-internal sealed class RoutedRequest(bool isForGroups = false)
+internal sealed class RoutedRequest(bool isForGroups = false) : AwaitedRequest
 {
     public const int NoSlot = -1;
     public const int SeveralSlots = -2;
@@ -50,9 +49,6 @@ internal sealed class RoutedRequest(bool isForGroups = false)
 
     /// <summary>The request's bytes, encoded in RESP.</summary>
     public ByteBuffer Bytes { get; } = new(isForGroups ? PipelinedRequestGroup.BytesMax : ByteBuffer.UsualKeptMax);
-
-    /// <summary>The number of client requests that this object represents: one, or the size of a <see cref="PipelinedRequestGroup"/>.</summary>
-    public int Count { get; set; } = 1;
 
     public bool IsForGroups => isForGroups;
 
@@ -95,20 +91,8 @@ internal sealed class RoutedRequest(bool isForGroups = false)
     /// <summary>Whether CLIENT CACHING was given for this request.</summary>
     public bool HasCaching { get; set; }
 
-    /// <summary>Whether the request is a blocking command, which may wait at the master until the command's timeout.</summary>
-    public bool Blocks { get; set; }
-
     /// <summary>What the router knew of the request's scripts when it last sent it.</summary>
     public ScriptReach Reach { get; set; }
-
-    /// <summary>Whether a master has confirmed that this lost write has changed no data, and never will. A publication may have reached subscribers.</summary>
-    public bool HadNoEffect { get; set; }
-
-    /// <summary>Whether part of the request's reply has already been sent to the client.</summary>
-    public bool IsStreaming { get; set; }
-
-    /// <summary>How many RESP values of the request's reply are still to come.</summary>
-    public int FramesLeft { get; set; }
 
     /// <summary>The transaction that the request belongs to, from MULTI to EXEC.</summary>
     public RoutedTransaction? Transaction { get; set; }
@@ -128,6 +112,24 @@ internal sealed class RoutedRequest(bool isForGroups = false)
     /// <summary>Whether the request is an EXEC whose transaction a master has discarded.</summary>
     public bool IsAborted => Command.Action == RouterAction.Exec && Error is ErrorKind.Aborted or ErrorKind.NotServing;
 
+    /// <summary>
+    /// Whether executing the request may change something. At a shard that hides failovers, unanswered administration that is safe to repeat counts as a read.
+    /// </summary>
+    public bool MayWrite => Transaction is { } transaction
+        ? !IsQueued && (transaction.Effects & ~RequestRetrySafety.Reads) != 0
+        : Command.MayWrite
+            && this is not { Command.IsRepeatableAdministration: true, State: not RequestState.Answered, ShardRoute.Shard.Registration.Id: not 0 };
+
+    public override bool IsRecoverable => Transaction is { } transaction
+        ? !transaction.HasUnrecordedEffects && !IsQueued && (MayWrite || transaction.StateChanges is not null)
+        : Command.IsRecoverable;
+
+    public override bool HasUnknownCommand => Command == RoutedCommand.Unknown || Transaction is { HasUnknownCommand: true };
+
+    public override long ArrivedAtMs => Root.ArrivedAtNanoseconds / 1_000_000;
+
+    public override IReplyReceiver Receiver => ShardRoute!.Client.Receiver;
+
     public RarelyUsedRequestFields EnsureDetails() => Details ??= new RarelyUsedRequestFields();
 
     public void Clear()
@@ -137,7 +139,7 @@ internal sealed class RoutedRequest(bool isForGroups = false)
         Generation++;
         (Count, Reach, Error) = (1, ScriptReach.OwnShard, ErrorKind.None);
         (Next, ShardRoute, Transaction, Details, State) = (null, null, null, null, RequestState.Unsent);
-        LacksSlot = IsPlanned = IsMuted = HasCaching = Blocks = IsStreaming = HadNoEffect = false;
+        LacksSlot = IsPlanned = IsMuted = HasCaching = Blocks = IsStreaming = HadNoEffect = HasBlockedMaster = false;
     }
 }
 
@@ -176,7 +178,7 @@ internal sealed class RarelyUsedRequestFields
     public CrossShardScanCursor? Cursor { get; set; }
 
     /// <summary>The progress of a request that needs several round trips to the shards.</summary>
-    public MultiRoundRequest? Rounds { get; set; }
+    public IRequestRounds? Rounds { get; set; }
 
     /// <summary>For a sub-request sent to one shard: its size in bytes, as counted in the client's memory usage.</summary>
     public int CountedBytes { get; set; }
@@ -190,9 +192,6 @@ internal sealed class RarelyUsedRequestFields
     public long? SentAtMs { get; set; }
 
     public int TimesLost { get; set; }
-
-    /// <summary>Whether the request had blocked its master for seconds when its reply was lost.</summary>
-    public bool HasBlockedMaster { get; set; }
 
     /// <summary>For an EXEC whose reply was lost: the run id of the master that it was sent to.</summary>
     public string? LostAtRunId { get; set; }

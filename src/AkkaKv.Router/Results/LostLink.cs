@@ -1,7 +1,6 @@
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
 using AkkaKv.Router.Masters;
-using AkkaKv.Router.Requests;
 
 namespace AkkaKv.Router.Results;
 
@@ -11,7 +10,7 @@ namespace AkkaKv.Router.Results;
 /// </summary>
 internal sealed class LostLink(MasterConnection connection, RecordedLink link)
 {
-    private readonly List<(long Number, RoutedRequest Request)> _requests = [];
+    private readonly List<(long Number, AwaitedRequest Request)> _requests = [];
 
     public long Id => link.Id;
 
@@ -24,16 +23,16 @@ internal sealed class LostLink(MasterConnection connection, RecordedLink link)
 
     public bool IsEmpty => _requests.Count == 0;
 
-    public void Add(long number, RoutedRequest request)
+    public void Add(long number, AwaitedRequest request)
     {
-        if (!request.ShardRoute!.Client.IsRemoved)
+        if (!request.Receiver.IsRemoved)
         {
             _requests.Add((number, request));
         }
     }
 
     /// <summary>Leaves all outcomes unknown.</summary>
-    public void GiveUp() => _requests.ForEach(lost => lost.Request.ShardRoute!.Client.Replies.OnLost(lost.Request));
+    public void GiveUp() => _requests.ForEach(lost => lost.Request.Receiver.OnLost(lost.Request));
 
     /// <summary>Passes on the stored replies, and marks the writes after them as having had no effect.</summary>
     /// <param name="first">The number of the first stored reply.</param>
@@ -50,17 +49,17 @@ internal sealed class LostLink(MasterConnection connection, RecordedLink link)
                 stored = next++ == number ? taken : default;
             }
 
-            var client = request.ShardRoute!.Client;
+            var client = request.Receiver;
             if (!request.IsStreaming && FindReply(stored) is { IsEmpty: false } reply)
             {
-                client.Queue.ClearReply(request);
+                client.ClearReply(request);
                 var error = connection.Errors.Classify(ref reply);
-                client.Replies.OnReply(connection, request, reply, isComplete: true, error);
+                client.OnReply(connection, request, reply, isComplete: true, error);
             }
             else
             {
                 request.HadNoEffect = number > last && link.RulesOut(number, request);
-                client.Replies.OnLost(request);
+                client.OnLost(request);
             }
         }
     }

@@ -1,7 +1,6 @@
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
 using AkkaKv.Router.Masters;
-using AkkaKv.Router.Requests;
 
 namespace AkkaKv.Router.Results;
 
@@ -12,7 +11,7 @@ internal sealed class LostLinkResolver(RoutedShard shard)
     private QuestionConnection? _connection;
     private long _reconnectAtMs;
 
-    private RouterLoop Loop => shard.Loop;
+    private LoopContext Loop => shard.Loop;
 
     public bool Has(long link) => _lost.ContainsKey(link);
 

@@ -1,7 +1,5 @@
 using AkkaKv.Protocol;
-using AkkaKv.Router.Forwarding;
 using AkkaKv.Router.Masters;
-using AkkaKv.Router.Requests;
 
 namespace AkkaKv.Router.Results;
 
@@ -37,23 +35,17 @@ internal sealed class RecordedLink(long id, bool coversUnknown, MasterConnection
     /// <summary>Whether the link rests although the shard would keep replies.</summary>
     public bool IsResting => Registration == 0 && connection.Shard.Registration.Id != 0;
 
-    /// <summary>Whether the router asks a master what became of a request if its reply is lost.</summary>
-    public static bool Covers(RoutedRequest request) => request.Transaction is { } transaction
-        ? !transaction.HasUnrecordedEffects && !request.IsQueued && (RequestRetryHandler.MayWrite(request) || transaction.StateChanges is not null)
-        : request.Command.IsRecoverable;
-
     /// <summary>Whether a request has changed no data unless it has a result.</summary>
-    public bool RulesOut(long number, RoutedRequest request) =>
-        number > KeptAfter && Covers(request) && (coversUnknown || request.Command != RoutedCommand.Unknown)
-        && (coversUnknown || request.Transaction is not { HasUnknownCommand: true });
+    public bool RulesOut(long number, AwaitedRequest request) =>
+        number > KeptAfter && request.IsRecoverable && (coversUnknown || !request.HasUnknownCommand);
 
     /// <summary>Called before a client's request is written to the connection.</summary>
     /// <param name="request">The client's request.</param>
     /// <param name="expectsWrites">Whether a write may follow before the request is answered.</param>
-    public void Prepare(RoutedRequest request, bool expectsWrites)
+    public void Prepare(AwaitedRequest request, bool expectsWrites)
     {
         var registration = connection.Shard.Registration.Id;
-        if (registration != Registration && (expectsWrites || Covers(request)))
+        if (registration != Registration && (expectsWrites || request.IsRecoverable))
         {
             (Registration, KeptAfter) = (registration, requests.SentCount);
             Acknowledge();
@@ -65,9 +57,9 @@ internal sealed class RecordedLink(long id, bool coversUnknown, MasterConnection
     }
 
     /// <summary>Called when a client's request has been written and counted.</summary>
-    public void OnSent(RoutedRequest request)
+    public void OnSent(AwaitedRequest request)
     {
-        if (Registration != 0 && Covers(request))
+        if (Registration != 0 && request.IsRecoverable)
         {
             (_lastWrite, _hasWrittenSinceCron) = (requests.SentCount, true);
         }
@@ -78,7 +70,7 @@ internal sealed class RecordedLink(long id, bool coversUnknown, MasterConnection
     public void Cron()
     {
         // A master does not read from a blocked connection.
-        if (!_hasWrittenSinceCron && !AwaitsWrite && connection.NextAwaited is not { Blocks: true })
+        if (!_hasWrittenSinceCron && !AwaitsWrite && connection.NextInFlight is not { Blocks: true })
         {
             Rest();
         }

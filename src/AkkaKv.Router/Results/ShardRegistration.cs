@@ -1,6 +1,4 @@
-using AkkaKv.Router.Clients;
 using AkkaKv.Router.Masters;
-using AkkaKv.Router.Requests;
 
 namespace AkkaKv.Router.Results;
 
@@ -75,29 +73,29 @@ internal sealed class ShardRegistration(RoutedShard shard)
     /// Whether a request must wait for the registration, without which its outcome could not be found out. Its client is woken later. After
     /// <c>park-timeout</c> a request waits for only one more attempt, so that its client hears from the master why that takes no writes.
     /// </summary>
-    public bool Delays(RoutedRequest request, ClientShardRoute lane)
+    public bool Delays(AwaitedRequest request, MasterConnection? own, IWaitingClient client)
     {
         var (loop, control) = (shard.Loop, shard.Control);
-        if (control is not { IsUsable: true, Link: not null } && lane.Own is not { IsUsable: true, Link: not null })
+        if (control is not { IsUsable: true, Link: not null } && own is not { IsUsable: true, Link: not null })
         {
             return false;
         }
 
         // Without any registration the outcome could never be found out, so then each request waits the whole time itself.
-        var arrivedAtMs = request.Root.ArrivedAtNanoseconds / 1_000_000;
+        var arrivedAtMs = request.ArrivedAtMs;
         if (loop.NowMs - Math.Max(_delaysSinceMs ??= loop.NowMs, Id == 0 ? arrivedAtMs : long.MinValue) >= loop.Limits.RetryTimeoutMs
             && (control is not { IsAnswering: true } || _refused.AtMs >= arrivedAtMs))
         {
             return false;
         }
 
-        shard.AddWaiter(lane.Client);
+        shard.AddWaiter(client);
         if (control is { IsIdle: true })
         {
             control.Report();
         }
 
-        loop.ReviewAtTick(lane.Client);
+        loop.ReviewAtTick(client);
         return !IsAwaited;
     }
 

@@ -1,7 +1,7 @@
 using System.Text;
 using AkkaKv.Definitions;
 using AkkaKv.Protocol;
-using AkkaKv.Router.Clients;
+using AkkaKv.Router.Forwarding;
 using AkkaKv.Router.Merging;
 using AkkaKv.Router.Requests;
 

@@ -1,6 +1,6 @@
 using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
-using AkkaKv.Router.Clients;
+using AkkaKv.Router.Forwarding;
 using AkkaKv.Router.Merging;
 using AkkaKv.Router.Requests;
 

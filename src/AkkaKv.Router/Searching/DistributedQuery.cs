@@ -1,6 +1,6 @@
 using AkkaKv.Definitions;
 using AkkaKv.Protocol;
-using AkkaKv.Router.Clients;
+using AkkaKv.Router.Forwarding;
 using AkkaKv.Router.Masters;
 using AkkaKv.Router.Requests;
 

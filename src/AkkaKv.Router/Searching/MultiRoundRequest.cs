@@ -1,5 +1,5 @@
 using AkkaKv.Protocol;
-using AkkaKv.Router.Clients;
+using AkkaKv.Router.Forwarding;
 using AkkaKv.Router.Masters;
 using AkkaKv.Router.Requests;
 
@@ -9,7 +9,7 @@ namespace AkkaKv.Router.Searching;
 /// A client request that the router executes in several round trips to the shards, each depending on the replies to the previous one. The client has no other
 /// request in flight between these round trips.
 /// </summary>
-internal abstract class MultiRoundRequest(RoutedClient client, RoutedRequest request)
+internal abstract class MultiRoundRequest(RoutedClient client, RoutedRequest request) : IRequestRounds
 {
     /// <summary>
     /// How long to retry while shards disagree on an index definition: another client's FT.CREATE or FT.ALTER may still be on its way to some shards.

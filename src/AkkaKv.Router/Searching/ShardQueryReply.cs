@@ -1,7 +1,6 @@
 using System.Text;
 using AkkaKv.Definitions;
 using AkkaKv.Router.Merging;
-using AkkaKv.Router.Requests;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Router.Searching;

@@ -190,7 +190,7 @@ internal sealed class RouterSimulation : IRouterHost, IClock, IDisposable
     /// <summary>Advances the simulated time, firing only the timers that the router has requested.</summary>
     public void Pass(long milliseconds)
     {
-        var (tickMs, cronMs) = ((long)RouterLoop.TickInterval.TotalMilliseconds, (long)RouterLoop.CronInterval.TotalMilliseconds);
+        var (tickMs, cronMs) = ((long)RouterLimits.TickInterval.TotalMilliseconds, (long)RouterLimits.CronInterval.TotalMilliseconds);
         for (var end = MonotonicMs + milliseconds; MonotonicMs < end; Settle())
         {
             MonotonicMs += tickMs;

@@ -1,10 +1,9 @@
 using System.Globalization;
 using AkkaKv.Protocol;
 using AkkaKv.Router.Merging;
-using AkkaKv.Router.Requests;
 using AkkaKv.Slots;
 
-namespace AkkaKv.Router.Forwarding;
+namespace AkkaKv.Router.Requests;
 
 /// <summary>
 /// Translates the cursors of the SCAN commands in a transaction on a cluster's only shard. A client can then continue its scan outside a transaction, also

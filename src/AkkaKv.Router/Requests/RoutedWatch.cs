@@ -1,8 +1,7 @@
 using AkkaKv.Router.Clients;
 using AkkaKv.Router.Masters;
-using AkkaKv.Router.Requests;
 
-namespace AkkaKv.Router.Forwarding;
+namespace AkkaKv.Router.Requests;
 
 /// <summary>A client's watched keys. The transaction runs at the first shard that has accepted one, whose master asks the other shards.</summary>
 internal sealed class RoutedWatch(int slot)

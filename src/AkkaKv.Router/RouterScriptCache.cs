@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using AkkaKv.Protocol;
 
-namespace AkkaKv.Router.Forwarding;
+namespace AkkaKv.Router;
 
 /// <summary>A Lua script that the router caches after a master has accepted it.</summary>
 internal sealed class CachedLuaScript(byte[] text, string digest)

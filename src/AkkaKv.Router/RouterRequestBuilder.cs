@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using AkkaKv.Protocol;
 
-namespace AkkaKv.Router.Requests;
+namespace AkkaKv.Router;
 
 /// <summary>Builds and reads the requests that the router makes itself. In text, each character stands for one byte.</summary>
 internal static class RouterRequestBuilder

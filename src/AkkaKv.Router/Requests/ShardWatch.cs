@@ -1,7 +1,6 @@
 using AkkaKv.Router.Clients;
-using AkkaKv.Router.Requests;
 
-namespace AkkaKv.Router.Forwarding;
+namespace AkkaKv.Router.Requests;
 
 /// <summary>
 /// The keys that a client watches at one shard. Only the connection that was sent WATCH knows whether they have changed. If it ends, the shard's master
@@ -33,7 +32,7 @@ internal sealed class ShardWatch(DedicatedConnection connection)
 
     public long Bytes { get; private set; }
 
-    private RoutedClient Client => Connection.ShardRoute.Client;
+    private ClientEndpoint Client => Connection.ShardRoute.Client;
 
     public void Add(DedicatedConnection watching, IEnumerable<string> keys)
     {
@@ -60,10 +59,10 @@ internal sealed class ShardWatch(DedicatedConnection connection)
 
         if (lane.FindConnection() is not { } own || (own.Link is not null && !registration.IsSettled))
         {
-            registration.Delays(exec, lane);
+            registration.Delays(exec, lane.Own, Client);
             lane.Shard.AddWaiter(Client);
             Client.Loop.ReviewAtTick(Client);
-            return !Client.Forwarder.Timeouts.HasWaitedTooLong(_waitingSinceMs ??= Client.Loop.NowMs);
+            return !Client.Loop.HasWaitedTooLong(_waitingSinceMs ??= Client.Loop.NowMs);
         }
 
         if (own.Link is null || !registration.IsConfirmed(_registration, own))

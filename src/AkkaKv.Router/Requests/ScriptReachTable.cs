@@ -1,8 +1,7 @@
 using AkkaKv.Definitions.Table;
 using AkkaKv.Router.Clients;
-using AkkaKv.Router.Requests;
 
-namespace AkkaKv.Router.Forwarding;
+namespace AkkaKv.Router.Requests;
 
 /// <summary>Whether a request's scripts use undeclared keys of other shards, as far as the router knows. Later values need more care.</summary>
 internal enum ScriptReach
@@ -26,7 +25,7 @@ internal enum ScriptReach
 /// and the requests behind it. The router then repeats them in order.
 /// </summary>
 /// <remarks>A script is known by a hash of its text, digest or function name. A wrong entry costs time or a refusal, never the order.</remarks>
-internal sealed class ScriptReachTable(RouterLoop loop)
+internal sealed class ScriptReachTable(ClientLoopContext loop)
 {
     private const int ScriptsMax = 16 * 1024;
 

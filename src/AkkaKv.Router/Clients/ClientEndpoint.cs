@@ -1,13 +1,13 @@
 using AkkaKv.Definitions.Table;
 using AkkaKv.Node.Operations;
 using AkkaKv.Protocol;
-using AkkaKv.Router.Forwarding;
+using AkkaKv.Router.Masters;
 using AkkaKv.Router.Requests;
 
 namespace AkkaKv.Router.Clients;
 
 /// <summary>A client's connection to the router: reads its requests into the queue, sends its output, and decides when the connection ends.</summary>
-internal sealed class RoutedClient : RouterEndpoint
+internal abstract class ClientEndpoint : RouterEndpoint, IWaitingClient
 {
     /// <summary>How long a client that is being disconnected waits for outstanding replies, such as the reply to its own CLIENT KILL.</summary>
     private const long DismissalMs = 250;
@@ -19,17 +19,17 @@ internal sealed class RoutedClient : RouterEndpoint
     private readonly RequestBatch _batch = new();
     private IRouterSocket? _socket;
     private RoutedCommand? _unreportedCommand;
-    private long? _dismissedUntilMs;
+    private long _dismissedUntilMs;
     private long _socketBytes;
     private int _unparsedBytes;
     private bool _isScheduled;
     private bool _needsReview;
     private bool _isPaused;
     private bool _waitsForLogin;
-    private bool _takesNoRequests;
+    private ClientPhase _phase;
     private bool _isInTransaction;
 
-    public RoutedClient(RouterLoop loop, long id, string address, string localAddress)
+    protected ClientEndpoint(ClientLoopContext loop, long id, string address, string localAddress)
     {
         (Loop, Id, Address, LocalAddress) = (loop, id, address, localAddress);
         ConnectedAtMs = ActiveAtMs = loop.NowMs;
@@ -37,11 +37,9 @@ internal sealed class RoutedClient : RouterEndpoint
         Routes = new ClientShardRoutes(this);
         Limits = new ClientLimits(this);
         Notices = new ClientFailoverNotifier(this);
-        Replies = new OrderedClientReplyWriter(this);
-        Forwarder = new ClientRequestForwarder(this);
     }
 
-    public RouterLoop Loop { get; }
+    public ClientLoopContext Loop { get; }
 
     public long Id { get; }
 
@@ -63,9 +61,10 @@ internal sealed class RoutedClient : RouterEndpoint
 
     public ClientFailoverNotifier Notices { get; }
 
-    public OrderedClientReplyWriter Replies { get; }
+    public abstract IReplyReceiver Receiver { get; }
 
-    public ClientRequestForwarder Forwarder { get; }
+    /// <summary>Whether the client waits for all its replies, because one of its requests was refused or lost.</summary>
+    public abstract bool IsRecovering { get; }
 
     public OutputBuffer Output { get; } = new();
 
@@ -75,14 +74,13 @@ internal sealed class RoutedClient : RouterEndpoint
     /// <summary>Whether the client has ended its input, or the router is stopping. A blocking command is then cancelled.</summary>
     public bool IsLeaving { get; private set; }
 
-    public bool IsDismissed => _dismissedUntilMs is not null;
+    public bool IsDismissed => _phase >= ClientPhase.Dismissed;
 
-    /// <summary>Whether the router loop has removed the client. Replies that still arrive for the client are dropped.</summary>
-    public bool IsRemoved { get; private set; }
+    public bool IsRemoved => _phase == ClientPhase.Removed;
 
     public long UnsentBytes => _socketBytes + Output.Length;
 
-    public long HeldBytes => _unparsedBytes + Queue.RequestBytes + Queue.ReplyBytes + UnsentBytes + State.Bytes + Forwarder.Transactions.Bytes;
+    public long HeldBytes => _unparsedBytes + Queue.RequestBytes + Queue.ReplyBytes + UnsentBytes + State.Bytes + TransactionBytes;
 
     public override bool WantsInput => !_isPaused;
 
@@ -92,11 +90,13 @@ internal sealed class RoutedClient : RouterEndpoint
     /// </summary>
     public bool IsUnauthenticated => State.MustLogIn || (!Routes.WasAdmitted && (IsLoginPending || !Loop.Shards.AllowsUnauthenticated));
 
+    protected abstract long TransactionBytes { get; }
+
     /// <summary>Whether a request that exceeds the limits before the login must wait, because the client may yet be logged in.</summary>
     private bool MayYetLogIn => IsUnauthenticated && (Routes.WasAdmitted ? Queue.Head is not null : IsLoginPending);
 
     /// <summary>Whether the router is still waiting to learn from a master if a new client must log in.</summary>
-    private bool IsLoginPending => !Routes.WasAdmitted && !Forwarder.Timeouts.HasWaitedTooLong(ConnectedAtMs);
+    private bool IsLoginPending => !Routes.WasAdmitted && !Loop.HasWaitedTooLong(ConnectedAtMs);
 
     public override void OnConnected(IRouterSocket socket)
     {
@@ -106,7 +106,7 @@ internal sealed class RoutedClient : RouterEndpoint
 
     public override int OnInput(byte[] buffer, int start, int end)
     {
-        if (_takesNoRequests || IsRemoved)
+        if (_phase > ClientPhase.Open)
         {
             return end;
         }
@@ -121,20 +121,20 @@ internal sealed class RoutedClient : RouterEndpoint
         }
 
         var status = _parser.Parse(buffer, start, end, _batch, out var consumed);
-        for (var i = 0; i < _batch.Count && !_takesNoRequests; i++)
+        for (var i = 0; i < _batch.Count && _phase == ClientPhase.Open; i++)
         {
             Take(_batch[i]);
         }
 
         _batch.Clear();
         _unparsedBytes = end - consumed;
-        if (status == ParseStatus.Error && !_takesNoRequests)
+        if (status == ParseStatus.Error && _phase == ClientPhase.Open)
         {
             OnProtocolError();
         }
         else if (_unparsedBytes > Loop.Settings.InputBytesMax)
         {
-            _takesNoRequests = true;
+            Reach(ClientPhase.Finishing);
         }
 
         _needsReview |= Routes.IsPostponed;
@@ -146,7 +146,7 @@ internal sealed class RoutedClient : RouterEndpoint
     /// <summary>As in Redis, requests received before the end of input are still executed and answered.</summary>
     public override void OnEndOfInput()
     {
-        _takesNoRequests = IsLeaving = true;
+        Leave();
         Review();
     }
 
@@ -158,7 +158,7 @@ internal sealed class RoutedClient : RouterEndpoint
 
     public override void OnDrained() => Schedule();
 
-    /// <summary>Schedules a call of <see cref="Advance"/> for this client at the next flush of the router's event loop.</summary>
+    /// <inheritdoc/>
     public void Schedule()
     {
         if (_isScheduled)
@@ -170,7 +170,7 @@ internal sealed class RoutedClient : RouterEndpoint
         Loop.Schedule(this);
     }
 
-    /// <summary>Like <see cref="Schedule"/>, and also rechecks the client's connections. Call it when a master or connection changes, or on a timer.</summary>
+    /// <inheritdoc/>
     public void Review()
     {
         _needsReview = true;
@@ -195,8 +195,7 @@ internal sealed class RoutedClient : RouterEndpoint
                 ReviewNow();
             }
 
-            Forwarder.Advance();
-            Replies.Emit();
+            Forward();
         }
         while (_needsReview && !IsRemoved);
     }
@@ -216,7 +215,7 @@ internal sealed class RoutedClient : RouterEndpoint
         }
 
         // A finished client with much unsent output is not removed yet, so that its output limits still apply until the output is sent.
-        var isAnswered = _takesNoRequests && Queue.Head is null;
+        var isAnswered = _phase > ClientPhase.Open && Queue.Head is null;
         if (IsDismissed ? Routes.InFlight == 0 || Loop.NowMs >= _dismissedUntilMs : isAnswered && UnsentBytes <= LastOutputBytesMax)
         {
             End();
@@ -262,7 +261,7 @@ internal sealed class RoutedClient : RouterEndpoint
     public void EndAt(RoutedRequest? request)
     {
         Queue.RemoveFrom(request);
-        _takesNoRequests = true;
+        Reach(ClientPhase.Finishing);
         Schedule();
     }
 
@@ -280,7 +279,8 @@ internal sealed class RoutedClient : RouterEndpoint
             Loop.Statistics.Count(kind);
         }
 
-        (_dismissedUntilMs, _takesNoRequests) = (Loop.NowMs + DismissalMs, true);
+        Reach(ClientPhase.Dismissed);
+        _dismissedUntilMs = Loop.NowMs + DismissalMs;
         Review();
     }
 
@@ -289,6 +289,25 @@ internal sealed class RoutedClient : RouterEndpoint
     {
         _socket?.Close();
         Forget();
+    }
+
+    /// <summary>Queues a push message behind the replies that have come on its connection.</summary>
+    public abstract void OnPush(DedicatedConnection? connection, ReadOnlySpan<byte> message);
+
+    /// <summary>Queues a push message behind all replies received so far.</summary>
+    public abstract void PushLast(ReadOnlySpan<byte> message);
+
+    /// <summary>Sends the requests that need not wait, and writes the replies that are ready.</summary>
+    protected abstract void Forward();
+
+    protected abstract void ReviewTransactions();
+
+    private void Reach(ClientPhase phase) => _phase = phase > _phase ? phase : _phase;
+
+    private void Leave()
+    {
+        Reach(ClientPhase.Finishing);
+        IsLeaving = true;
     }
 
     /// <summary>
@@ -320,7 +339,7 @@ internal sealed class RoutedClient : RouterEndpoint
         // Detect HTTP requests, so that a web page that posts to the router's port cannot execute commands.
         if (HttpRequestDetector.IsHttpLine(arguments[0]))
         {
-            _takesNoRequests = true;
+            Reach(ClientPhase.Finishing);
             return;
         }
 
@@ -339,7 +358,10 @@ internal sealed class RoutedClient : RouterEndpoint
 
         _isInTransaction = command.Action is RouterAction.Multi or RouterAction.Watch
             || (_isInTransaction && command.Action is not (RouterAction.Exec or RouterAction.Discard or RouterAction.Reset or RouterAction.Unwatch));
-        _takesNoRequests = command.Action == RouterAction.Quit || (Loop.IsDraining && !_isInTransaction);
+        if (command.Action == RouterAction.Quit || (Loop.IsDraining && !_isInTransaction))
+        {
+            Reach(ClientPhase.Finishing);
+        }
     }
 
     private void OnProtocolError()
@@ -358,7 +380,7 @@ internal sealed class RoutedClient : RouterEndpoint
             : new RouterError(RouterErrorKind.Protocol, _parser.ErrorMessage);
         Queue.AddReply(error, cause.Reply);
         Loop.Statistics.Count(cause.Kind);
-        _takesNoRequests = true;
+        Reach(ClientPhase.Finishing);
     }
 
     private void ReviewNow()
@@ -366,7 +388,7 @@ internal sealed class RoutedClient : RouterEndpoint
         _needsReview = false;
         if (Loop.IsDraining && !_isInTransaction)
         {
-            _takesNoRequests = IsLeaving = true;
+            Leave();
         }
 
         if (IsDismissed)
@@ -376,7 +398,7 @@ internal sealed class RoutedClient : RouterEndpoint
 
         Routes.Maintain();
         Notices.Review();
-        Forwarder.Transactions.Review();
+        ReviewTransactions();
     }
 
     private void Resume()
@@ -422,7 +444,7 @@ internal sealed class RoutedClient : RouterEndpoint
             return;
         }
 
-        IsRemoved = true;
+        Reach(ClientPhase.Removed);
         Output.Clear();
         Routes.Disconnect();
         Limits.Release();

@@ -1,9 +1,8 @@
 using AkkaKv.Protocol;
 using AkkaKv.Router.Clients;
 using AkkaKv.Router.Masters;
-using AkkaKv.Router.Requests;
 
-namespace AkkaKv.Router.Forwarding;
+namespace AkkaKv.Router.Requests;
 
 /// <summary>
 /// The router's state of one client transaction, starting at MULTI. No command runs before EXEC, so the router can queue the transaction again on another

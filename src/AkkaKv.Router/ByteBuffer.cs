@@ -1,6 +1,6 @@
 using System.Buffers;
 
-namespace AkkaKv.Router.Requests;
+namespace AkkaKv.Router;
 
 /// <summary>
 /// A growable byte buffer. When cleared, it keeps its array for reuse if that has at most <paramref name="keptMax"/> bytes, and releases a larger one.
