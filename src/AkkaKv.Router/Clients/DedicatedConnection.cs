@@ -81,6 +81,13 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
     public bool TakesFirstLogin => State == ConnectionState.Introducing && IsChannel && !Client.Routes.WasAdmitted && !lane.HasFailed
         && Shard is { IsUp: true, TakesRequests: true };
 
+    /// <summary>
+    /// Whether a plain read may follow the client's state before that is answered. A master that refuses the state runs nothing, and the read is repeated.
+    /// A write waits for the name under which its result is stored.
+    /// </summary>
+    public bool TakesFirstRead => State == ConnectionState.Introducing && IsChannel && _requiredCount == 0 && !lane.HasFailed
+        && Shard is { IsUp: true, TakesRequests: true } && Client.State is { Listens: false, IsTracking: false };
+
     public override bool WantsInput => !IsPaused;
 
     public override long Id => Client.Id;

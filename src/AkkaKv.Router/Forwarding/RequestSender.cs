@@ -22,8 +22,16 @@ internal sealed class RequestSender(RoutedClient client)
         lane.MustDrain || (lane is { InFlight: > 0, Current.Link.IsResting: true } && request.IsRecoverable)
         || (!lane.Shard.Registration.IsSettled && NeedsRegistration(request) && lane.Shard.Registration.Delays(request, lane.Own, client));
 
-    public DedicatedConnection? FindConnection(RoutedRequest request, ClientShardRoute lane) =>
-        lane.Shard.Registration.IsAwaited && NeedsRegistration(request) ? null : lane.FindConnection();
+    public DedicatedConnection? FindConnection(RoutedRequest request, ClientShardRoute lane)
+    {
+        if (lane.Shard.Registration.IsAwaited && NeedsRegistration(request))
+        {
+            return null;
+        }
+
+        return lane.FindConnection()
+            ?? (request is { Command: { IsPlain: true, MayWrite: false }, Transaction: null } && lane.Own is { TakesFirstRead: true } ? lane.Own : null);
+    }
 
     /// <summary>If the client has sent PSYNC, forwards its request to the master without expecting a reply. Otherwise does nothing and returns false.</summary>
     public bool TryTunnel(RoutedRequest request)

@@ -85,6 +85,34 @@ public sealed class NewClientTests() : RouterTestBase(shards: 1)
         Assert.Equal($"OK|{user}", Client.Ask($"AUTH {user} pw|ACL WHOAMI"));
     }
 
+    [Fact]
+    public void A_first_read_at_another_shard_travels_with_the_state_and_a_write_waits()
+    {
+        World = new RouterSimulation(shards: 3);
+        World[2].Ask("SET a 1");
+        Client.Ask("SELECT 2");
+        World[2].HoldsReplies = true;
+
+        Client.Send("GET a|SET a 2");
+
+        Assert.Equal(["GET a"], World[2].Requests);
+        World[2].HoldsReplies = false;
+        Assert.Equal("nil|OK", Client.Read());
+    }
+
+    [Fact]
+    public void A_first_read_does_not_run_at_a_shard_that_refuses_the_user()
+    {
+        World = new RouterSimulation(shards: 3);
+        World[0].Ask(AddReader);
+        World[2].Ask("SET a secret");
+
+        Assert.Equal("OK", Client.Ask("AUTH reader pw|GET a"));
+
+        Assert.Empty(World[2].Requests);
+        Assert.True(Client.IsClosed);
+    }
+
     private RouterClient ConnectWhileRepliesAreHeld(string pipeline)
     {
         // An earlier client has made the link.
