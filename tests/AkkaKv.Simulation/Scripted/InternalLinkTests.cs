@@ -86,6 +86,19 @@ public sealed class InternalLinkTests(ITestOutputHelper output) : ScriptedTestBa
         Assert.NotEqual("0", Info(caller, "replication", "lost_links_master"));
     }
 
+    [Fact]
+    public void A_routers_client_sees_neither_the_sentinels_nor_their_commands()
+    {
+        Start(new() { HasPassword = true });
+        var client = Connect(Router);
+        Assert.Equal("OK", Ask(client, "CONFIG", "RESETSTAT"));
+        World.Run(3_000);
+
+        Assert.Contains("name=sentinel-", Ask(Master, "CLIENT", "LIST"), StringComparison.Ordinal);
+        Assert.DoesNotContain("name=sentinel-", Ask(client, "CLIENT", "LIST"), StringComparison.Ordinal);
+        Assert.DoesNotMatch("cmdstat_ping|routed", Ask(client, "INFO", "commandstats"));
+    }
+
     private List<(SimulatedHost Host, string Text)> WatchLostLinks()
     {
         List<(SimulatedHost, string)> lost = [];

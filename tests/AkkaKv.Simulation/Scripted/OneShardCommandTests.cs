@@ -69,4 +69,32 @@ public sealed class OneShardCommandTests(ITestOutputHelper output) : ExactlyOnce
         Await("a key at the second shard", () => later.Any(node => Ask(node, "DBSIZE") is "1" or "2"), timeoutMs: 5 * PatienceMs);
         Assert.Equal("20 0 1 10 2", Send(Connect(Router), "TS.ADD a 20 4 | TS.RANGE {a}b - +"));
     }
+
+    [Fact]
+    public void Pipelines_that_were_read_for_one_shard_run_once_and_in_order_when_a_second_one_takes_their_keys()
+    {
+        Launch(new() { Layout = DataNodeLayout.FoundShards, Shards = 2 });
+        SimulatedHost[] later = [.. World.DataHosts.Skip(3)];
+        Kill(later);
+        AwaitReply("1", Router, "MSETNX", "a", "0", "b", "0");
+        var (client, master) = (Connect(Router), MasterOf("shard1"));
+        var waiting = Connect(Router);
+        Ask(waiting, "PING");
+
+        // The requests behind the pop stay in the router's queue until the slots have moved.
+        waiting.Call(["BLPOP", "go", "0"], 10 * PatienceMs, _ => { });
+        World.Run(50);
+        List<string?> replies = [];
+        foreach (var request in Parse("INCR a | INCR b | EXISTS a b | DEL a b | INCR a | INCR b"))
+        {
+            waiting.Call(request, 10 * PatienceMs, reply => replies.Add(reply?.Text));
+        }
+
+        Restart(later);
+        Await("a key at the second shard", () => Ask(master, "DBSIZE") == "1", timeoutMs: 5 * PatienceMs);
+        Ask(client, "LPUSH", "go", "now");
+
+        Await("the replies", () => replies.Count == 6);
+        Assert.Equal(["1", "1", "2", "2", "1", "1"], replies);
+    }
 }

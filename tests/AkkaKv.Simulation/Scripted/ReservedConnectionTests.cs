@@ -69,4 +69,18 @@ public sealed class ReservedConnectionTests(ITestOutputHelper output) : Scripted
         routed.Close();
         AwaitReply("1", master, "GET", "k");
     }
+
+    [Fact]
+    public void A_routers_client_takes_a_place_only_at_the_shard_that_lists_it()
+    {
+        Start(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2 });
+        AwaitReply("OK", Router, "MSET", "a", "1", "b", "2");
+        var clients = Enumerable.Range(0, 8).Select(_ => Connect(Router)).ToList();
+        Assert.All(clients, client => Assert.Equal("PONG", Ask(client, "PING")));
+
+        Assert.All([Node(1), Node(4)], master => Assert.Equal("OK", Ask(master, "CONFIG", "SET", "maxclients", "1")));
+
+        Assert.All(clients, client => Assert.Equal(("1", "2"), (Ask(client, "GET", "a"), Ask(client, "GET", "b"))));
+        Assert.Equal(Full, Ask(Router, "GET", "a"));
+    }
 }

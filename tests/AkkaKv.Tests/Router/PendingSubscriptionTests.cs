@@ -11,6 +11,8 @@ public sealed class PendingSubscriptionTests() : RouterTestBase(shards: 3)
     [InlineData("SSUBSCRIBE b", "SPUBLISH b hello")]
     public void A_message_waits_for_an_unconfirmed_subscription_to_its_channel(string subscription, string publication)
     {
+        // In a master's first second, all requests wait for new subscribers.
+        World.Pass(1_000);
         var listener = World.Connect();
         World[2].HoldsReplies = true;
         listener.Send($"SUBSCRIBE first|{subscription}");
