@@ -78,6 +78,14 @@ internal sealed class ProcessNetwork(NetworkFabric fabric, string host, ProcessL
         return life.IsInSocketEvent;
     }
 
+    /// <summary>A channel's event is a socket event, so that the batches of a router's clients form groups.</summary>
+    public bool TryAddEvent(Action action) => TryAtEndOfRound(() =>
+    {
+        life.IsInSocketEvent = true;
+        action();
+        life.IsInSocketEvent = false;
+    });
+
     public void RunBlocking(Action work, Action done) => ((SimulatedBackgroundWorkRunner)workers).RunOnDisk(work + done);
 
     public bool CanResolve(string other) => IPAddress.TryParse(other, out _);
