@@ -21,6 +21,9 @@ public static class FeatureLevels
     /// <summary>The results of routers' writes travel in the replication stream.</summary>
     public const int RequestResults = 2;
 
+    /// <summary>The writes of several routers' clients share one transaction, and one compact record of their results.</summary>
+    public const int PackedResults = 3;
+
     /// <summary>A stuck master tells the routers which request it is running.</summary>
     public const int StuckRequestNotices = 3;
 

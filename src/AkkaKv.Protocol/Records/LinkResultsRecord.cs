@@ -4,8 +4,8 @@ using Google.Protobuf;
 namespace AkkaKv.Protocol.Records;
 
 /// <summary>
-/// A <see cref="LinkResults"/> record that is written and read without an allocation, because one follows every batch of writes. The bytes are valid for the
-/// generated parser too: all fields are written, in the order of their numbers.
+/// The results of one link, without an allocation: an entry of <see cref="PackedResultsReader"/>, or a <see cref="LinkResults"/> record. That follows every
+/// batch of writes below <see cref="FeatureLevels.PackedResults"/>. All its fields are written, in the order of their numbers.
 /// </summary>
 public readonly ref struct LinkResultsRecord(long registration, long link, long released, long first, ReadOnlySpan<byte> replies)
 {
@@ -40,8 +40,7 @@ public readonly ref struct LinkResultsRecord(long registration, long link, long 
     public static bool TryRead(scoped in RequestArguments replconf, out LinkResultsRecord record)
     {
         record = default;
-        if (replconf.Count != 3 || !replconf[1].SequenceEqual("capa"u8) || !replconf[2].StartsWith(StreamRecords.Prefix)
-            || !TryOpen(replconf[2][StreamRecords.Prefix.Length..], RecordTag, out var fields) || fields.Length < NumbersBytes
+        if (!TryOpen(StreamRecords.PayloadOf(replconf), RecordTag, out var fields) || fields.Length < NumbersBytes
             || !TryOpen(fields[NumbersBytes..], RepliesTag, out var replies))
         {
             return false;
@@ -66,8 +65,7 @@ public readonly ref struct LinkResultsRecord(long registration, long link, long 
     public void Write(OutputBuffer output)
     {
         Span<byte> head = stackalloc byte[HeadBytesMax];
-        StreamRecords.Prefix.CopyTo(head);
-        var at = StreamRecords.Prefix.Length;
+        var at = 0;
         head[at++] = RecordTag;
         at += RecordedReplies.WriteLength(head[at..], NumbersBytes + 1 + RecordedReplies.SizeOfLength(Replies.Length) + Replies.Length);
         ReadOnlySpan<long> numbers = [Registration, Link, Released, First];
@@ -79,8 +77,7 @@ public readonly ref struct LinkResultsRecord(long registration, long link, long 
 
         head[at++] = RepliesTag;
         at += RecordedReplies.WriteLength(head[at..], Replies.Length);
-        output.Write("*3\r\n$8\r\nREPLCONF\r\n$4\r\ncapa\r\n"u8);
-        RequestWriter.WriteLength(output, at + Replies.Length);
+        StreamRecords.WriteStart(output, at + Replies.Length);
         output.Write(head[..at]);
         output.Write(Replies);
         output.Write("\r\n"u8);

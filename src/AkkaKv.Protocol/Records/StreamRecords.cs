@@ -13,7 +13,7 @@ public static class StreamRecords
     /// <summary>Describes a record that cannot be read, in errors and log lines.</summary>
     public const string Unreadable = "a record that is damaged, or of a kind that only a later release knows";
 
-    internal static ReadOnlySpan<byte> Prefix => "record:"u8;
+    private static ReadOnlySpan<byte> Prefix => "record:"u8;
 
     /// <summary>The command that carries a record.</summary>
     public static OwnedRequestArguments Encode(StreamRecord record) => new("REPLCONF"u8.ToArray(), "capa"u8.ToArray(), [.. Prefix, .. record.ToByteArray()]);
@@ -48,4 +48,16 @@ public static class StreamRecords
             return null;
         }
     }
+
+    /// <summary>Writes a record's command up to its payload, which the caller adds with a line end.</summary>
+    internal static void WriteStart(OutputBuffer output, int payloadLength)
+    {
+        output.Write("*3\r\n$8\r\nREPLCONF\r\n$4\r\ncapa\r\n"u8);
+        RequestWriter.WriteLength(output, Prefix.Length + payloadLength);
+        output.Write(Prefix);
+    }
+
+    /// <summary>The payload of a REPLCONF that begins as <see cref="WriteStart"/> writes it; empty for any other.</summary>
+    internal static ReadOnlySpan<byte> PayloadOf(scoped in RequestArguments replconf) =>
+        replconf.Count == 3 && replconf[1].SequenceEqual("capa"u8) && replconf[2].StartsWith(Prefix) ? replconf[2][Prefix.Length..] : default;
 }
