@@ -82,9 +82,11 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
         return isKnown;
     }
 
-    bool IKeyspaceWorkRunner.Receive(object message) => RunTurn(message);
+    void IKeyspaceWorkRunner.RunTurn(ClientConnection first, RequestBatchGroup group) => RunTurn(first, group);
 
-    private bool RunTurn(object message)
+    private bool RunTurn(object message) => RunTurn(message, group: null);
+
+    private bool RunTurn(object message, RequestBatchGroup? group)
     {
         if (_isAborted)
         {
@@ -111,6 +113,13 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
             _replication.BeginTurn();
             _parts.Streams.NowMs = _turn.NowMs;
             isKnown = Perform(message);
+            while (!_parts.Stop.HasDiscardedWrites && group?.TakeForSameTurn((ClientConnection)message, _turn) is { } next)
+            {
+                message = next;
+                Perform(message);
+            }
+
+            _engine.Recorder.EndTurn();
             _engine.Housekeeping.EndTurn(_turn.NowMs);
         }
         catch (Exception e)
@@ -126,7 +135,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
         try
         {
             // After an exception, a router's transaction may still be open.
-            _engine.Recorder.EndBatch();
+            _engine.Recorder.EndTurn();
             if (message is AofProgress or GroupCommit)
             {
                 // This node's own file may complete a majority.

@@ -1,10 +1,12 @@
+using AkkaKv.DataNode.Gateway;
+
 namespace AkkaKv.DataNode;
 
-/// <summary>Lets one mailbox message run several work items on the keyspace, each as if it were a separate message.</summary>
+/// <summary>Lets one mailbox message run several turns of the keyspace, each as if it were a separate message.</summary>
 internal interface IKeyspaceWorkRunner
 {
-    /// <summary>Handles one message with exclusive access to the keyspace. Returns false if the message's type is unknown.</summary>
-    bool Receive(object message);
+    /// <summary>Runs a connection's batch, and in the same turn those that <see cref="RequestBatchGroup.TakeForSameTurn"/> returns.</summary>
+    void RunTurn(ClientConnection first, RequestBatchGroup group);
 
     /// <summary>Logs an unexpected exception.</summary>
     void ReportDefect(Exception defect, object message);

@@ -50,6 +50,9 @@ internal sealed class KeyspaceWorkContext(CommandEngine engine, ReplyDurabilityG
     /// <summary>Whether the keyspace is handling a message. Safe from any thread.</summary>
     public bool IsUnderWay { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
+    /// <summary>Whether output waits for <see cref="SendOutputs"/>.</summary>
+    public bool HasOutputs => _withOutput.Count > 0;
+
     /// <summary>Measures the keyspace's waits for the disk; null if they are not measured.</summary>
     public KeyspaceDisk? Disk { get; } = machine.Disk as KeyspaceDisk;
 

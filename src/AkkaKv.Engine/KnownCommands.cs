@@ -6,6 +6,7 @@ namespace AkkaKv.Engine;
 internal static class KnownCommands
 {
     public static readonly CommandRow Exec = CommandTable.Default.Find("exec"u8)!;
+    public static readonly CommandRow Multi = CommandTable.Default.Find("multi"u8)!;
     public static readonly CommandRow Ping = CommandTable.Default.Find("ping"u8)!;
     public static readonly CommandRow Routed = CommandTable.Default.Find("client"u8)!.FindSubcommand("routed"u8)!;
 }

@@ -1,4 +1,5 @@
 using AkkaKv.Engine;
+using AkkaKv.Engine.Propagation;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Keyspace;
 using AkkaKv.Network;
@@ -154,8 +155,9 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     /// </summary>
     public bool TryPeekOnlyRequest(out RequestArguments request)
     {
-        var hasOne = Volatile.Read(ref _hasBatch) != 0 && !IsClosed && NextRequest == 0 && Batch.Count == 1;
-        request = hasOne ? Batch[0] : default;
+        var hasOne = Volatile.Read(ref _hasBatch) != 0 && !IsClosed && NextRequest == 0
+            && (Batch.Count == 1 || (Batch.Count == 2 && ResultRecorder.IsAcknowledgement(Batch[0])));
+        request = hasOne ? Batch[Batch.Count - 1] : default;
         return hasOne;
     }
 

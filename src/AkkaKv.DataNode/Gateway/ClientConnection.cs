@@ -195,14 +195,14 @@ internal sealed class ClientConnection(ConnectedSocket socket, ClientConnectionS
                 return;
             }
 
-            if (NextRequest == lookAheadAt)
-            {
-                lookAheadAt = turn.Engine.LookAhead(session, Batch, NextRequest);
-            }
-
             if (TrySkipAcknowledgement(session))
             {
                 continue;
+            }
+
+            if (NextRequest >= lookAheadAt)
+            {
+                lookAheadAt = turn.Engine.LookAhead(session, Batch, NextRequest);
             }
 
             if (follows)

@@ -12,8 +12,8 @@ namespace AkkaKv.DataNode.Gateway;
 /// all answered, so that their keys can be prefetched together and no system call evicts the engine's code from the CPU caches between two commands.
 /// </summary>
 /// <remarks>
-/// Each request batch in a group is still executed as if it were a separate message to the keyspace actor, and its replies pass the same checks. A group never
-/// waits for more input: it includes only sockets that were already reported as readable.
+/// Each request batch has a turn of its own, as if it were a separate message to the keyspace actor, except as <see cref="TakeForSameTurn"/> says. A group
+/// never waits for more input: it includes only sockets that were already reported as readable.
 /// </remarks>
 internal sealed class RequestBatchGroup
 {
@@ -40,6 +40,7 @@ internal sealed class RequestBatchGroup
 
     // The connections whose batches the keyspace has taken for execution. Only the keyspace uses this queue.
     private readonly Queue<ClientConnection> _taken = new();
+    private long? _begunAtMs;
 
     public RequestBatchGroup(INetwork network, IMailbox keyspace) => (Network, _keyspace, _post) = (network, keyspace, Post);
 
@@ -94,13 +95,11 @@ internal sealed class RequestBatchGroup
             turns.ReportDefect(e, this);
         }
 
-        long? begunAtMs = null;
-        while (_taken.TryDequeue(out var connection))
+        _begunAtMs = null;
+        while (_taken.Count > 0)
         {
-            // Hold back replies only while more request batches of the group remain to be executed.
-            Replies.IsEnabled = _taken.Count > 0;
-            turns.Receive(connection);
-            if (turn.NowMs - (begunAtMs ??= turn.NowMs) >= DurationMaxMs)
+            turns.RunTurn(TakeNext(), this);
+            if (IsOverdue(turn))
             {
                 break;
             }
@@ -112,6 +111,32 @@ internal sealed class RequestBatchGroup
             _keyspace.Post(this);
         }
     }
+
+    /// <summary>
+    /// Returns the next connection if its batch may run in the turn of the previous one, as if both were one pipeline. Routers' clients at a quorum do, so
+    /// that their writes share one transaction of the stream, one record of results and one position in the file.
+    /// </summary>
+    public ClientConnection? TakeForSameTurn(ClientConnection previous, KeyspaceWorkContext turn)
+    {
+        // Messages that wait for the end of the turn must leave before later replies.
+        if (previous.Session.Link is null || !_taken.TryPeek(out var next) || next.Session.Link is null || turn.HasOutputs)
+        {
+            return null;
+        }
+
+        _begunAtMs ??= turn.NowMs;
+        turn.RefreshTime();
+        return IsOverdue(turn) ? null : TakeNext();
+    }
+
+    private ClientConnection TakeNext()
+    {
+        // Hold back replies only while more request batches of the group remain to be executed.
+        Replies.IsEnabled = _taken.Count > 1;
+        return _taken.Dequeue();
+    }
+
+    private bool IsOverdue(KeyspaceWorkContext turn) => turn.NowMs - (_begunAtMs ??= turn.NowMs) >= DurationMaxMs;
 
     /// <summary>
     /// Whether request batches are waiting and the keyspace actor has already been notified of all of them. If false, either none is waiting or a socket thread

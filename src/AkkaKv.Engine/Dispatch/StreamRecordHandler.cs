@@ -12,13 +12,21 @@ namespace AkkaKv.Engine.Dispatch;
 /// <summary>Executes the <see cref="StreamRecords"/> that come from a master, an append-only file or the source of a slot move.</summary>
 internal static class StreamRecordHandler
 {
+    private const string UnknownRecord = $"UNKNOWNRECORD The stream has {StreamRecords.Unreadable}";
+
     /// <summary>Executes a REPLCONF if it is such a record. Returns false if it is left to the replication controller.</summary>
     public static bool TryExecute(
         CommandContext context, ReplicatedScripts scripts, RouterResults results, RoundRecords rounds, ShardPlacement placement, SlotMoveWriteTagger moveMarks)
     {
         ClientSession session = context.Session;
-        if (session.Kind == SessionKind.Master && LinkResultsRecord.TryRead(context.Args, out LinkResultsRecord batch) && results.TryApply(batch))
+        if (session.Kind == SessionKind.Master && results.ApplyUnparsed(context.Args) is { } isApplied)
         {
+            if (!isApplied)
+            {
+                context.Reply.Error(UnknownRecord);
+                return true;
+            }
+
             context.Effects.PropagateVerbatim();
             context.Reply.Ok();
             return true;
@@ -75,7 +83,7 @@ internal static class StreamRecordHandler
                 placement.Apply(state);
                 return null;
             default:
-                return results.TryApply(record) || rounds.TryApply(record) ? null : $"UNKNOWNRECORD The stream has {StreamRecords.Unreadable}";
+                return results.TryApply(record) || rounds.TryApply(record) ? null : UnknownRecord;
         }
     }
 

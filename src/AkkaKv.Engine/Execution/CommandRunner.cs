@@ -123,6 +123,9 @@ internal sealed class CommandRunner(
         _scriptBeganGroup = effects.BeginGroup();
     }
 
+    /// <inheritdoc cref="ResultRecorder.Isolate"/>
+    public void IsolateScript() => recorder.Isolate();
+
     /// <summary>Ends a script. Only its commands are propagated, not the script itself.</summary>
     public void EndScript()
     {
@@ -215,6 +218,11 @@ internal sealed class CommandRunner(
         {
             // MONITOR shows a script before the commands that it calls. Other commands are shown when they finish, so EXEC follows its transaction.
             monitors.Show(session, row, request, server.UnixTimeMicroseconds);
+        }
+
+        if (recorder.IsActive)
+        {
+            recorder.BeginCall(row);
         }
 
         effects.BeginCommand();

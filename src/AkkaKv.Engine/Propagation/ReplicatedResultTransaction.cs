@@ -26,7 +26,7 @@ public sealed class ReplicatedResultTransaction
     public bool TryBegin(in RequestArguments record, in RequestArguments exec)
     {
         // A blocked client would be served between two of the commands.
-        if (_waiting.Count > 0 || !exec[0].SequenceEqual("EXEC"u8) || !LinkResultsRecord.TryRead(record, out _))
+        if (_waiting.Count > 0 || !exec[0].SequenceEqual("EXEC"u8) || !(PackedResultsReader.TryFind(record, out _) || LinkResultsRecord.TryRead(record, out _)))
         {
             return false;
         }

@@ -13,8 +13,11 @@ namespace AkkaKv.Engine.Propagation;
 /// reply, which it could not work out from the effects.
 /// </summary>
 /// <remarks>
-/// A link's first write opens the transaction, and the following requests of its batch join it. It ends with one record of their replies before anything else
-/// can see or extend the stream: a command without keys, a script, another client's command, an eviction, or the end of the batch.
+/// The first write opens the transaction, and the following requests of the turn join it, also those of other links. It ends with one record of their replies
+/// before anything else can see or extend the stream: a command without keys, a long script, a write without a result, an eviction, or the end of the turn.
+/// <para>
+/// So a reply may wait for an offset inside the transaction. That is as good as its end, because members only ever confirm whole transactions.
+/// </para>
 /// </remarks>
 public sealed class ResultRecorder
 {
@@ -30,16 +33,19 @@ public sealed class ResultRecorder
     private readonly StoredResults _stored;
     private readonly WriteAuthority _authority;
     private readonly WriteCommandPropagator _propagation;
+    private readonly PackedResultsWriter _packed = new();
+    private readonly OutputBuffer _record = new();
 
-    /// <summary>The link whose transaction is open in the stream.</summary>
-    private RouterLink? _open;
+    /// <summary>The link that has written in the open transaction, and whose replies are not in its record yet.</summary>
+    private RouterLink? _writer;
 
     /// <summary>The link of the running command, if its writes need a result.</summary>
     private RouterLink? _running;
 
-    /// <summary>The link whose batch is running, so that its transaction may stay open for the next request.</summary>
-    private RouterLink? _batch;
+    /// <summary>Whether links' batches are running, so that the transaction may stay open for the next request.</summary>
+    private bool _mayStayOpen;
 
+    private bool _isOpen;
     private long _changesBefore;
     private bool _hasWritten;
     private bool _mustEnd;
@@ -58,7 +64,11 @@ public sealed class ResultRecorder
     public long RecordedOffset { get; internal set; }
 
     /// <summary>Whether a transaction is open, or may be opened by the running command.</summary>
-    internal bool IsActive => _open is not null || _running is not null;
+    internal bool IsActive => _isOpen || _running is not null;
+
+    /// <summary>Whether a request is a <c>CLIENT ROUTED ACK</c>; see <see cref="TryTakeAcknowledgement"/>.</summary>
+    public static bool IsAcknowledgement(in RequestArguments request) =>
+        request.Count == 6 && request[2].SequenceEqual("ACK"u8) && request[1].SequenceEqual("ROUTED"u8) && request[0].SequenceEqual("CLIENT"u8);
 
     /// <summary>
     /// Counts a request that has arrived on a link. Returns true if it is <c>CLIENT ROUTED ACK registration answered sent</c>, which must not be executed.
@@ -66,7 +76,7 @@ public sealed class ResultRecorder
     /// </summary>
     public static bool TryTakeAcknowledgement(RouterLink link, in RequestArguments request)
     {
-        if (request.Count != 6 || !request[2].SequenceEqual("ACK"u8) || !request[1].SequenceEqual("ROUTED"u8) || !request[0].SequenceEqual("CLIENT"u8))
+        if (!IsAcknowledgement(request))
         {
             link.Number++;
             link.RequestsSinceProof++;
@@ -90,13 +100,23 @@ public sealed class ResultRecorder
         return true;
     }
 
-    /// <summary>Lets the session's next requests share one transaction and one record, until <see cref="EndBatch"/>.</summary>
-    public void BeginBatch(ClientSession session) => _batch = session.Link;
+    /// <summary>Lets the next requests share one transaction and one record, until <see cref="EndTurn"/>.</summary>
+    public void BeginBatch(ClientSession session) => _mayStayOpen = session.Link is not null;
 
-    /// <summary>Ends the open transaction. Call it before replies are sent, and at the end of each turn.</summary>
+    /// <summary>Puts the batch's replies into the record. Call it before they are sent.</summary>
     public void EndBatch()
     {
-        _batch = null;
+        if (IsActive)
+        {
+            EndFailedCommand();
+            RecordReplies();
+        }
+    }
+
+    /// <summary>Ends the open transaction. Call it after a turn's last batch, before any other work.</summary>
+    public void EndTurn()
+    {
+        _mayStayOpen = false;
         if (IsActive)
         {
             EndFailedCommand();
@@ -109,10 +129,14 @@ public sealed class ResultRecorder
     {
         EndFailedCommand();
         RouterLink? link = session.Link;
-        _mustEnd = row.Has(CommandFlags.RunsScript) || row.ChangesCatalog || !(row.HasRecordedResult || row.ReadsOnlyItsKeys);
-        if (_mustEnd || _open != link)
+        _mustEnd = !MayShareTransaction(row);
+        if (_mustEnd)
         {
             EndTransaction();
+        }
+        else if (_writer != link)
+        {
+            RecordReplies();
         }
 
         if (row.Publishes && link is { RegistrationId: not 0 })
@@ -126,6 +150,25 @@ public sealed class ResultRecorder
         }
     }
 
+    /// <summary>Called before each command, also inside a script or EXEC. There a publication is collected with the writes.</summary>
+    internal void BeginCall(CommandRow row)
+    {
+        if (!MayShareTransaction(row) && !row.Publishes)
+        {
+            Isolate();
+        }
+    }
+
+    /// <summary>Gives the running request a transaction of its own. A script or EXEC can still get one, because its writes are collected first.</summary>
+    internal void Isolate()
+    {
+        _mustEnd = true;
+        if (!_hasWritten)
+        {
+            EndTransaction();
+        }
+    }
+
     /// <summary>Called before writes are appended to the stream. Returns true if they are inside a link's transaction, and need no other.</summary>
     internal bool BeginWrite()
     {
@@ -136,12 +179,7 @@ public sealed class ResultRecorder
             return false;
         }
 
-        if (_open is null)
-        {
-            _open = _running;
-            _propagation.BeginResultTransaction();
-        }
-
+        Join(_running);
         return _hasWritten = true;
     }
 
@@ -153,7 +191,7 @@ public sealed class ResultRecorder
             EndTransaction();
         }
 
-        return _open is not null;
+        return _isOpen;
     }
 
     /// <summary>Called after a request has run, was refused or has blocked. Its reply, if any, begins at <paramref name="start"/> of the output.</summary>
@@ -174,7 +212,7 @@ public sealed class ResultRecorder
         }
 
         (_running, _hasWritten) = (null, false);
-        if (_mustEnd || _open != _batch || _open?.Unrecorded.Bytes.Length >= RecordBytesMax)
+        if (_mustEnd || !_mayStayOpen || _packed.Length + _writer?.Unrecorded.Bytes.Length >= RecordBytesMax)
         {
             EndTransaction();
         }
@@ -183,6 +221,10 @@ public sealed class ResultRecorder
     internal bool IsRegistered(RouterLink link) =>
         link.Registration is { IsRemoved: false } || (link.Registration = _stored.Find(link.RegistrationId)) is not null;
 
+    /// <summary>Other commands may look at the stream or the files. A restore to just before a flush also drops the flush's whole transaction.</summary>
+    private static bool MayShareTransaction(CommandRow row) =>
+        (row.HasRecordedResult && row.Keys.Count > 0) || row.ReadsOnlyItsKeys || row == KnownCommands.Multi || row == KnownCommands.Exec;
+
     /// <summary>
     /// Records the replies before a publication, which needs no result itself. A request that was repeated later could see what a subscriber has done since.
     /// </summary>
@@ -190,8 +232,8 @@ public sealed class ResultRecorder
     {
         if (link.Unrecorded.Count > 0 && link.Unrecorded.Last > link.LastPublication && IsRegistered(link) && _authority.MaySendToReplicas)
         {
-            (_open, link.LastWrite) = (link, link.Unrecorded.Last);
-            _propagation.BeginResultTransaction();
+            link.LastWrite = link.Unrecorded.Last;
+            Join(link);
             EndTransaction();
         }
 
@@ -219,19 +261,56 @@ public sealed class ResultRecorder
         }
     }
 
-    private void EndTransaction()
+    private void Join(RouterLink link)
     {
-        if (_open is not { } link)
+        _writer = link;
+        if (!_isOpen)
+        {
+            _isOpen = true;
+            _propagation.BeginResultTransaction();
+        }
+    }
+
+    /// <summary>Moves the replies of <see cref="_writer"/> into the record.</summary>
+    private void RecordReplies()
+    {
+        if (_writer is not { } link)
         {
             return;
         }
 
-        _open = null;
+        _writer = null;
         ReadOnlySpan<byte> replies = link.Unrecorded.Through(link.LastWrite);
         var record = new LinkResultsRecord(link.Registration?.Id ?? 0, link.Id, link.Acknowledged, link.Unrecorded.First, replies);
-        _propagation.EndResultTransaction(record);
+        if (_replication.FeatureLevel >= FeatureLevels.PackedResults)
+        {
+            _packed.Add(record);
+        }
+        else
+        {
+            // The older record has room for one link.
+            record.Write(_record);
+            AppendRecord();
+        }
+
         _stored.TryApply(record);
         link.Unrecorded.DropThrough(link.LastWrite);
+    }
+
+    private void EndTransaction()
+    {
+        RecordReplies();
+        if (_isOpen)
+        {
+            _packed.MoveTo(_record);
+            AppendRecord();
+        }
+    }
+
+    private void AppendRecord()
+    {
+        _isOpen = false;
+        _propagation.EndResultTransaction(_record);
         RecordedOffset = _replication.Offset;
     }
 }

@@ -36,7 +36,6 @@ public sealed class WriteCommandPropagator
     // Buffers the encoded commands that the running request will send to the replication stream, if it sends more than one.
     private readonly OutputBuffer _pending = new();
     private readonly OutputBuffer _scratch = new();
-    private readonly OutputBuffer _results = new();
     private int _pendingCount;
 
     // The numeric arguments to rewrite in decimal before the running command is replicated, by argument position. Used only while the propagation mode is
@@ -278,12 +277,11 @@ public sealed class WriteCommandPropagator
     /// <summary>Opens a transaction for the writes of a router's requests.</summary>
     internal void BeginResultTransaction() => _stream.Append("*1\r\n$5\r\nMULTI\r\n"u8);
 
-    /// <summary>Ends that transaction with the requests' results. What the running command has pending stays so.</summary>
-    internal void EndResultTransaction(in LinkResultsRecord record)
+    /// <summary>Ends that transaction with a record of the results, whose buffer it empties. What the running command has pending stays so.</summary>
+    internal void EndResultTransaction(OutputBuffer record)
     {
-        record.Write(_results);
-        _results.Write("*1\r\n$4\r\nEXEC\r\n"u8);
-        AppendAndClear(_results);
+        record.Write("*1\r\n$4\r\nEXEC\r\n"u8);
+        AppendAndClear(record);
         _stream.EndOfCommand();
     }
 

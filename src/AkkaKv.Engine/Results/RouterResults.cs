@@ -21,8 +21,8 @@ namespace AkkaKv.Engine.Results;
 /// <item>Each router loop registers once at a shard with a quorum (<c>ShardRegistration</c>, <c>RouterRegistration</c>). Writes wait until a majority has the
 /// registration, and until each new master has confirmed it. An accepted loss voids it, which also tells the router whether <c>WAIT</c> may count earlier
 /// writes. Both ends of a connection, a link, count its requests (<c>RecordedLink</c>, <c>RouterLink</c>).</item>
-/// <item><c>ResultRecorder</c> puts the replies into the stream, and master and replicas keep them in <c>StoredResults</c>. A pop that is served later gets
-/// its own record. A <c>PUBLISH</c> needs none, but the replies before it are recorded first, so that none of those requests is repeated after a subscriber
+/// <item><c>ResultRecorder</c> puts the replies into the stream, and master and replicas keep them in <c>StoredResults</c>. A pop that is served later is
+/// recorded then. A <c>PUBLISH</c> needs none, but the replies before it are recorded first, so that none of those requests is repeated after a subscriber
 /// has acted.</item>
 /// <item>The router acknowledges replies ahead of its next requests, and the next record releases them. <c>RouterResults</c> releases the others.</item>
 /// <item>When a link ends with a write in flight, <c>LostLinkResolver</c> asks the current master. That closes the link on all nodes by a record, and answers
@@ -43,6 +43,7 @@ internal sealed class RouterResults(
 
     private readonly Dictionary<long, RouterLink> _links = [];
     private readonly List<StreamRecord> _due = [];
+    private readonly PackedResultsWriter _releases = new();
     private bool? _coversRenamedCommands;
 
     public long Bytes => stored.Bytes;
@@ -123,6 +124,7 @@ internal sealed class RouterResults(
     /// </summary>
     public RoundRequest Postpone(RouterLink link)
     {
+        recorder.Isolate();
         long registration = link.RegistrationId != 0 && recorder.IsRegistered(link) ? link.RegistrationId : 0;
         if (registration != 0 && link.Unrecorded.Count > 0)
         {
@@ -175,6 +177,11 @@ internal sealed class RouterResults(
             }
         }
 
+        if (_releases.Length > 0)
+        {
+            _due.Add(_releases.TakeRecord());
+        }
+
         if (_due.Count > 0)
         {
             _due.ForEach(Propagate);
@@ -190,6 +197,8 @@ internal sealed class RouterResults(
         {
             case { LinkResults: { } results }:
                 return TryApply(LinkResultsRecord.Of(results));
+            case { HasPackedResults: true }:
+                return TryApplyPacked(record.PackedResults.Span);
             case { RouterRegistered: { } router }:
                 stored.Register(router.Registration, router.Generation);
                 return true;
@@ -204,17 +213,11 @@ internal sealed class RouterResults(
         }
     }
 
-    /// <inheritdoc cref="StoredResults.TryApply"/>
-    public bool TryApply(in LinkResultsRecord record)
-    {
-        if (!record.Replies.IsEmpty)
-        {
-            // The offset of a result from a master or a file is not known here.
-            recorder.RecordedOffset = long.MaxValue;
-        }
-
-        return stored.TryApply(record);
-    }
+    /// <summary>Applies the record that ends a transaction of writes, without an allocation. False if it is damaged; null for any other REPLCONF.</summary>
+    public bool? ApplyUnparsed(in RequestArguments replconf) =>
+        PackedResultsReader.TryFind(replconf, out ReadOnlySpan<byte> entries) ? TryApplyPacked(entries)
+        : LinkResultsRecord.TryRead(replconf, out LinkResultsRecord record) ? TryApply(record)
+        : null;
 
     /// <inheritdoc cref="StoredResults.GetRecords"/>
     public List<StreamRecord> GetRecords() => stored.GetRecords();
@@ -233,11 +236,45 @@ internal sealed class RouterResults(
     private static StreamRecord ReleaseRecord(RouterRegistration registration, long link, long number) =>
         new() { LinkResults = new() { Registration = registration.Id, Link = link, Released = number } };
 
+    private bool TryApplyPacked(ReadOnlySpan<byte> entries)
+    {
+        var reader = new PackedResultsReader(entries);
+        while (reader.TryRead(out LinkResultsRecord entry))
+        {
+            if (!TryApply(entry))
+            {
+                return false;
+            }
+        }
+
+        return reader.IsAtEnd;
+    }
+
+    private bool TryApply(in LinkResultsRecord record)
+    {
+        if (!record.Replies.IsEmpty)
+        {
+            // The offset of a result from a master or a file is not known here.
+            recorder.RecordedOffset = long.MaxValue;
+        }
+
+        return stored.TryApply(record);
+    }
+
     private void AddReleases(RouterRegistration registration)
     {
         foreach ((long id, ReplyLog log) in registration.Links)
         {
-            if (_links.TryGetValue(id, out RouterLink? link) && link.Acknowledged >= log.Last)
+            if (!_links.TryGetValue(id, out RouterLink? link) || link.Acknowledged < log.Last)
+            {
+                continue;
+            }
+
+            if (replication.FeatureLevel >= FeatureLevels.PackedResults)
+            {
+                _releases.Add(new LinkResultsRecord(registration.Id, id, link.Acknowledged, first: link.Acknowledged, replies: []));
+            }
+            else
             {
                 _due.Add(ReleaseRecord(registration, id, link.Acknowledged));
             }

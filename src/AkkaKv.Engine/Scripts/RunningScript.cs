@@ -251,6 +251,12 @@ internal sealed class RunningScript(
             return elapsedMs >= LoadLimitMs ? "ERR FUNCTION LOAD timeout" : null;
         }
 
+        // Each of the steps below may stop the node, whose file must then end with whole transactions.
+        if (elapsedMs > 0)
+        {
+            runner.IsolateScript();
+        }
+
         if (elapsedMs >= InterruptAfterMs && _killReason is null && server.InterruptsScripts)
         {
             Interrupt();

@@ -4,6 +4,7 @@ using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
 using AkkaKv.Tests.Commands.Harness;
+using Google.Protobuf;
 
 namespace AkkaKv.Tests.Commands;
 
@@ -16,10 +17,11 @@ public sealed class RecordedResultTests : IDisposable
     private readonly TestClient _stream;
     private readonly TestClient _link;
     private readonly long _registration;
+    private readonly List<StreamRecord> _records = [];
 
     public RecordedResultTests()
     {
-        (_master.Replication.FeatureLevel, _master.Replication.QuorumGeneration) = (FeatureLevels.RequestResults, 0);
+        (_master.Replication.FeatureLevel, _master.Replication.QuorumGeneration) = (FeatureLevels.PackedResults, 0);
         _stream = _replica.Connect();
         _stream.Session.Kind = SessionKind.Master;
         _link = OpenLink(LinkId);
@@ -35,14 +37,74 @@ public sealed class RecordedResultTests : IDisposable
         _replica.Dispose();
     }
 
-    [Fact]
-    public void A_batch_is_one_transaction_that_ends_with_the_replies_up_to_its_last_write()
+    [Theory]
+    [InlineData(FeatureLevels.RequestResults)]
+    [InlineData(FeatureLevels.PackedResults)]
+    public void A_batch_is_one_transaction_that_ends_with_the_replies_up_to_its_last_write(int level)
     {
+        _master.Replication.FeatureLevel = level;
         Send(_link, "GET first", "INCR a", "SETNX a 5", "INCR a", "GET a");
 
         Assert.Equal("MULTI INCR INCR REPLCONF EXEC", Pass());
         Assert.Equal("2: $1 1|:1|:0|:2", Outcome());
         Assert.Equal(_master.Engine.Definitions.GetRecords(), _replica.Engine.Definitions.GetRecords());
+    }
+
+    [Theory]
+    [InlineData("INCR a", "MULTI INCR INCR SET REPLCONF EXEC")]
+    [InlineData("GET a", "MULTI INCR SET REPLCONF EXEC")]
+    [InlineData("EVAL redis.call('INCR','a') 0", "MULTI INCR INCR SET REPLCONF EXEC")]
+    [InlineData("MULTI|INCR a|PUBLISH c m|EXEC", "MULTI INCR INCR PUBLISH SET REPLCONF EXEC")]
+    [InlineData("DBSIZE", "MULTI INCR REPLCONF EXEC MULTI SET REPLCONF EXEC")]
+    [InlineData("SWAPDB 0 1", "MULTI INCR REPLCONF EXEC MULTI SWAPDB REPLCONF EXEC MULTI SET REPLCONF EXEC")]
+    [InlineData("MULTI|DEL a|FLUSHDB|EXEC", "MULTI INCR REPLCONF EXEC MULTI DEL FLUSHDB REPLCONF EXEC MULTI SET REPLCONF EXEC")]
+    public void The_links_of_a_turn_share_a_transaction_unless_a_command_without_keys_comes_between(string between, string stream)
+    {
+        RunBatch(_link, "INCR a");
+        RunBatch(OpenRecordedLink(LinkId + 1), between.Split('|'));
+        Send(OpenRecordedLink(LinkId + 2), "SET b 1");
+
+        Assert.Equal(stream, Pass());
+        Assert.Equal(("2: :1", "1: +OK"), (Outcome(), Outcome(LinkId + 2)));
+        Assert.Equal(_master.Engine.Definitions.GetRecords(), _replica.Engine.Definitions.GetRecords());
+    }
+
+    [Fact]
+    public void Below_the_feature_level_each_link_has_its_own_transaction_and_the_older_record()
+    {
+        _master.Replication.FeatureLevel = FeatureLevels.PackedResults - 1;
+        RunBatch(_link, "INCR a");
+        Send(OpenRecordedLink(LinkId + 1), "INCR a");
+        Send(_link, "CLIENT ROUTED ACK 0 2 2");
+        _master.Engine.Results.Cron(_master.NowMs);
+
+        Assert.Equal("MULTI INCR REPLCONF EXEC MULTI INCR REPLCONF EXEC REPLCONF", Pass());
+        Assert.Equal(3, _records.Count(record => record.LinkResults is not null));
+    }
+
+    [Fact]
+    public void One_record_releases_the_results_of_all_idle_links()
+    {
+        var other = OpenRecordedLink(LinkId + 1);
+        Send(other, "INCR a");
+        Send(other, "CLIENT ROUTED ACK 0 1 1");
+        Pass();
+        _master.Engine.Results.Cron(_master.NowMs);
+
+        Assert.Equal("REPLCONF", Pass());
+        Assert.All([_master, _replica], node => Assert.NotNull(Assert.Single(node.Engine.Results.GetRecords()).RouterRegistered));
+    }
+
+    [Fact]
+    public void A_long_script_ends_the_transaction_of_earlier_requests_before_the_node_can_be_stopped()
+    {
+        string? whileBusy = null;
+        (_master.Server.NanosecondsPerLook, _master.Server.WhileBusy) = (6_000_000_000, () => whileBusy ??= Pass());
+        RunBatch(_link, "INCR a");
+        Send(OpenRecordedLink(LinkId + 1), "EVAL local\tn=redis.call('INCR','a');for\ti=1,1e6\tdo\tend;return(n) 0");
+
+        Assert.Equal(("MULTI INCR REPLCONF EXEC", "MULTI INCR REPLCONF EXEC"), (whileBusy, Pass()));
+        Assert.Equal(("2: :1", "1: :2"), (Outcome(), Outcome(LinkId + 1)));
     }
 
     [Fact]
@@ -58,18 +120,19 @@ public sealed class RecordedResultTests : IDisposable
     {
         Send(_link, "INCR a", "MULTI", "INCR a", "INCR a", "EXEC", "INCR a");
 
-        Assert.Equal("MULTI INCR REPLCONF EXEC MULTI INCR INCR REPLCONF EXEC MULTI INCR REPLCONF EXEC", Pass());
+        Assert.Equal("MULTI INCR INCR INCR INCR REPLCONF EXEC", Pass());
         Assert.Equal("2: :1|+OK|+QUEUED|+QUEUED|*2 :2 :3|:4", Outcome());
     }
 
     [Fact]
-    public void A_pop_that_is_served_later_has_a_transaction_of_its_own()
+    public void A_pop_that_is_served_later_has_its_result_in_the_transaction_of_the_push()
     {
         var worker = OpenLink(LinkId + 1);
         Send(worker, $"CLIENT ROUTED ACK {_registration} 0 0", "BLPOP jobs 0");
         Send(_link, "RPUSH jobs x", "INCR a");
 
-        Assert.Equal("MULTI RPUSH REPLCONF EXEC MULTI LPOP REPLCONF EXEC MULTI INCR REPLCONF EXEC", Pass());
+        Assert.Equal("MULTI RPUSH LPOP INCR REPLCONF EXEC", Pass());
+        Assert.Equal("2: :1|:1", Outcome());
         Assert.Equal("1: *2 $4 jobs $1 x", Outcome(LinkId + 1));
     }
 
@@ -118,9 +181,14 @@ public sealed class RecordedResultTests : IDisposable
     public void Damaged_replies_count_as_an_error_on_a_replica()
     {
         var record = new LinkResultsRecord(_registration, LinkId, 0, 2, [5, 1]).ToRecord();
-        _replica.Engine.Execute(_stream.Session, StreamRecords.Encode(record).View, _replica.NowMs);
+        var writer = new PackedResultsWriter();
+        writer.Add(LinkResultsRecord.Of(record.LinkResults));
+        foreach (var damaged in (StreamRecord[])[record, writer.TakeRecord(), new() { PackedResults = ByteString.CopyFrom(0, 1) }])
+        {
+            _replica.Engine.Execute(_stream.Session, StreamRecords.Encode(damaged).View, _replica.NowMs);
+        }
 
-        Assert.Equal(1, _stream.Session.Reply.ErrorCount);
+        Assert.Equal(3, _stream.Session.Reply.ErrorCount);
     }
 
     private TestClient OpenLink(long id)
@@ -131,8 +199,22 @@ public sealed class RecordedResultTests : IDisposable
         return client;
     }
 
-    /// <summary>Runs requests as one batch, as a data node's connection does.</summary>
+    private TestClient OpenRecordedLink(long id)
+    {
+        var client = OpenLink(id);
+        RunBatch(client, $"CLIENT ROUTED ACK {_registration} 0 0");
+        return client;
+    }
+
+    /// <summary>Runs the last batch of a turn.</summary>
     private void Send(TestClient client, params string[] lines)
+    {
+        RunBatch(client, lines);
+        _master.Engine.Recorder.EndTurn();
+    }
+
+    /// <summary>Runs requests as one batch, as a data node's connection does.</summary>
+    private void RunBatch(TestClient client, params string[] lines)
     {
         _master.Engine.Recorder.BeginBatch(client.Session);
         foreach (var request in lines.Select(line => new OwnedRequestArguments([.. line.Split(' ').Select(Encoding.Latin1.GetBytes)])))
@@ -154,6 +236,11 @@ public sealed class RecordedResultTests : IDisposable
         for (var i = 0; i < batch.Count; i++)
         {
             _replica.Engine.Execute(_stream.Session, batch[i], _replica.NowMs);
+            if (StreamRecords.TryDecode(batch[i], out var record))
+            {
+                _records.Add(record!);
+            }
+
             names.Add(Encoding.Latin1.GetString(batch[i][0]));
         }
 

@@ -196,13 +196,14 @@ public sealed class ConnectionRequestProcessingTests : IKeyspaceWorkRunner, IDis
         Assert.Equal(1, _node.Do("LLEN", "jobs").Integer);
     }
 
-    bool IKeyspaceWorkRunner.Receive(object message)
+    void IKeyspaceWorkRunner.RunTurn(ClientConnection first, RequestBatchGroup group) => RunTurn(first);
+
+    private void RunTurn(object message)
     {
         _turn.Begin();
         _inTurn(++_turns);
         ((IKeyspaceWorkItem)message).Execute(_turn);
         _turn.End();
-        return true;
     }
 
     void IKeyspaceWorkRunner.ReportDefect(Exception defect, object message) => Assert.Fail(defect.ToString());
@@ -235,7 +236,7 @@ public sealed class ConnectionRequestProcessingTests : IKeyspaceWorkRunner, IDis
             }
             else
             {
-                ((IKeyspaceWorkRunner)this).Receive(message);
+                RunTurn(message);
             }
         }
 

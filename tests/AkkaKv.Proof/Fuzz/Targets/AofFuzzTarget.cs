@@ -5,6 +5,7 @@ using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Persistence.Aof;
 using AkkaKv.Platform;
+using AkkaKv.Protocol.Records;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
@@ -71,7 +72,7 @@ internal sealed class AofFuzzTarget : IFuzzTarget
     private static string[] Command(Random random)
     {
         string key = $"k{random.Next(4)}", value = new('v', random.Next(20));
-        return random.Next(12) switch
+        return random.Next(14) switch
         {
             0 => ["MULTI"],
             1 => ["EXEC"],
@@ -83,8 +84,24 @@ internal sealed class AofFuzzTarget : IFuzzTarget
             7 => ["DEL", key],
             8 => ["PEXPIREAT", key, "1900000000000"],
             9 => ["SADD", key, $"{random.Next(9)}", value],
+            10 => Command(new StreamRecord { RouterRegistered = new() { Registration = 1 } }),
+            11 => Command(Results(random)),
             _ => ["SET", key, value],
         };
+    }
+
+    private static string[] Command(StreamRecord record) => ["REPLCONF", "capa", Encoding.Latin1.GetString(StreamRecords.Encode(record).View[2])];
+
+    private static StreamRecord Results(Random random)
+    {
+        var writer = new PackedResultsWriter();
+        for (int entries = random.Next(1, 5); entries > 0; entries--)
+        {
+            ReadOnlySpan<byte> replies = random.Next(2) == 0 ? "\u0005+OK\r\n"u8 : "\u0004:1\r\n\0"u8;
+            writer.Add(new LinkResultsRecord(random.Next(1, 3), random.Next(3), random.Next(200), random.Next(200), replies));
+        }
+
+        return writer.TakeRecord();
     }
 
     private static void Append(StringBuilder text, string[] command)
