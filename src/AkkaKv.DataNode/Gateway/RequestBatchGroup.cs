@@ -131,8 +131,8 @@ internal sealed class RequestBatchGroup
 
     private ClientConnection TakeNext()
     {
-        // Hold back replies only while more request batches of the group remain to be executed.
-        Replies.IsEnabled = _taken.Count > 1;
+        // The last batch's replies need not wait, unless they can leave in one send with the others of their link.
+        Replies.IsEnabled = _taken.Count > 1 || _taken.Peek().IsChannel;
         return _taken.Dequeue();
     }
 
