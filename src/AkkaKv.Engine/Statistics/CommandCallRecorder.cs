@@ -30,7 +30,7 @@ internal sealed class CommandCallRecorder(
     public void RecordCompletedCall(ClientSession session, CommandRow row, in RequestArguments request, in CommandCallCost cost, bool failed, long nowMs)
     {
         // The cluster's own requests would drown those of a quiet application.
-        if (row == KnownCommands.Routed || (session.IsMember && session.IsSentinel))
+        if ((row == KnownCommands.Routed && session.Router is not null) || (session.IsMember && (session.IsSentinel || session.Kind == SessionKind.Replica)))
         {
             return;
         }

@@ -96,7 +96,7 @@ public sealed class InternalLinkTests(ITestOutputHelper output) : ScriptedTestBa
 
         Assert.Contains("name=sentinel-", Ask(Master, "CLIENT", "LIST"), StringComparison.Ordinal);
         Assert.DoesNotContain("name=sentinel-", Ask(client, "CLIENT", "LIST"), StringComparison.Ordinal);
-        Assert.DoesNotMatch("cmdstat_ping|routed", Ask(client, "INFO", "commandstats"));
+        Assert.DoesNotMatch("cmdstat_ping|cmdstat_replconf|routed", Ask(client, "INFO", "commandstats"));
     }
 
     private List<(SimulatedHost Host, string Text)> WatchLostLinks()

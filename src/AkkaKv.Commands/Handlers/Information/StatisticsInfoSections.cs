@@ -102,7 +102,7 @@ internal sealed class StatisticsInfoSections(
     public static void WriteCommands(CommandContext context, InfoText text)
     {
         text.Section("Commandstats");
-        foreach (CommandRow row in CommandTable.Default.RowsAndSubcommands)
+        foreach (CommandRow row in ShownRows(context))
         {
             CommandStatistics figures = context.Statistics.Of(row);
             if (figures.Calls == 0 && figures.Rejected == 0)
@@ -124,7 +124,7 @@ internal sealed class StatisticsInfoSections(
     public static void WriteLatencies(CommandContext context, InfoText text)
     {
         text.Section("Latencystats");
-        foreach (CommandRow row in CommandTable.Default.RowsAndSubcommands)
+        foreach (CommandRow row in ShownRows(context))
         {
             if (context.Statistics.HistogramOf(row) is not { } histogram)
             {
@@ -146,4 +146,8 @@ internal sealed class StatisticsInfoSections(
             text.Field("errorstat_" + code.Replace('#', '_').Replace(':', '_'), string.Create(CultureInfo.InvariantCulture, $"count={count}"));
         }
     }
+
+    /// <summary>A router's client does not see the command with which the cluster's processes talk to each other.</summary>
+    private static IEnumerable<CommandRow> ShownRows(CommandContext context) =>
+        CommandTable.Default.RowsAndSubcommands.Where(row => row != KnownCommands.Routed || !context.Session.IsRouted);
 }
