@@ -17,6 +17,9 @@ internal static class InfoReplyMerger
     /// <summary>The field name of the INFO lines that list modules. Masters append a number to this name, which the router removes for its clients.</summary>
     private const string Module = "module";
 
+    private const string CommandPrefix = "cmdstat_";
+    private const string ErrorPrefix = "errorstat_";
+
     private static readonly FrozenSet<string> Summed = (
         "used_memory used_memory_rss used_memory_dataset used_memory_overhead total_commands_processed instantaneous_ops_per_sec total_net_input_bytes "
             + "total_net_output_bytes "
@@ -40,7 +43,7 @@ internal static class InfoReplyMerger
         foreach (var line in texts[0].TrimEnd().Split("\r\n"))
         {
             var name = line[..Math.Max(0, line.IndexOf(':'))];
-            if (IsDatabase(name))
+            if (IsDatabase(name) || name.StartsWith(CommandPrefix, StringComparison.Ordinal) || name.StartsWith(ErrorPrefix, StringComparison.Ordinal))
             {
                 continue;
             }
@@ -57,6 +60,10 @@ internal static class InfoReplyMerger
             if (line == "# Keyspace")
             {
                 WriteDatabases(fields, text);
+            }
+            else if (line is "# Commandstats" or "# Errorstats")
+            {
+                WriteCounters(line == "# Commandstats" ? CommandPrefix : ErrorPrefix, fields, text);
             }
         }
 
@@ -108,6 +115,22 @@ internal static class InfoReplyMerger
 
             text.Append(database).Append(':').AppendJoin(',', sums.Select(sum => string.Create(CultureInfo.InvariantCulture, $"{sum.Key}={sum.Value}")))
                 .Append("\r\n");
+        }
+    }
+
+    /// <summary>Merges lines like <c>cmdstat_get:calls=2,usec=5,usec_per_call=2.50</c>, which a master has only for what it has counted.</summary>
+    private static void WriteCounters(string prefix, IReadOnlyList<Dictionary<string, string>> fields, StringBuilder text)
+    {
+        foreach (var lines in fields.SelectMany(one => one).Where(line => line.Key.StartsWith(prefix, StringComparison.Ordinal)).GroupBy(line => line.Key))
+        {
+            var sums = lines.SelectMany(line => ParseCounters(line.Value))
+                .AggregateBy(counter => counter.Key, 0L, (sum, counter) => sum + counter.Value)
+                .ToDictionary();
+            var perCall = (double)sums.GetValueOrDefault("usec") / Math.Max(1, sums.GetValueOrDefault("calls"));
+            var counters = sums.Select(sum => sum.Key == "usec_per_call"
+                ? string.Create(CultureInfo.InvariantCulture, $"{sum.Key}={perCall:0.00}")
+                : string.Create(CultureInfo.InvariantCulture, $"{sum.Key}={sum.Value}"));
+            text.Append(lines.Key).Append(':').AppendJoin(',', counters).Append("\r\n");
         }
     }
 

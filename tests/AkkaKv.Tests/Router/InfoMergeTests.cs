@@ -19,4 +19,17 @@ public sealed class InfoMergeTests
             "blocked_clients:3\r\nused_memory:3145728\r\nused_memory_human:3.00M\r\ntotal_system_memory:2048\r\ntotal_system_memory_human:2.00K\r\n",
             InfoReplyMerger.Of([One, One, One]));
     }
+
+    [Fact]
+    public void Commands_and_errors_are_summed_over_the_masters_that_have_them()
+    {
+        const string First = "# Commandstats\r\ncmdstat_get:calls=1,usec=4,usec_per_call=4.00\r\n\r\n# Errorstats\r\n";
+        const string Second = "# Commandstats\r\ncmdstat_del:calls=1,usec=1,usec_per_call=1.00\r\ncmdstat_get:calls=3,usec=6,usec_per_call=2.00\r\n\r\n"
+            + "# Errorstats\r\nerrorstat_ERR:count=2\r\n";
+
+        Assert.Equal(
+            "# Commandstats\r\ncmdstat_get:calls=4,usec=10,usec_per_call=2.50\r\ncmdstat_del:calls=1,usec=1,usec_per_call=1.00\r\n\r\n"
+                + "# Errorstats\r\nerrorstat_ERR:count=2\r\n",
+            InfoReplyMerger.Of([First, Second]));
+    }
 }
