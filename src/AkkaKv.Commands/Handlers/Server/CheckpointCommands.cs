@@ -25,7 +25,7 @@ internal sealed class CheckpointCommands(IServerControl server, CatalogGate cata
         }
         else if (context.Session.Router is not null)
         {
-            // Refuse CHECKPOINT MARK through a router: the checkpoint belongs to one connection, but a router's clients share their connections to the master.
+            // Refuse CHECKPOINT MARK through a router: the checkpoint belongs to one connection, but a router may replace a client's connection at any time.
             context.Reply.Error("ERR Send CHECKPOINT MARK to a master, not to a router; CHECKPOINT NODES lists the nodes"u8);
         }
         else
