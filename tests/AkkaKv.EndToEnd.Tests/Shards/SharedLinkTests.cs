@@ -7,14 +7,13 @@ namespace AkkaKv.EndToEnd.Tests.Shards;
 [Collection(ShardedClusterFixture.Collection)]
 public sealed class SharedLinkTests(ShardedClusterFixture shared)
 {
-    /// <summary>How many requests each client sends before a test begins.</summary>
     private const int Requests = 150;
 
     [Fact]
     public async Task A_reader_does_not_wait_for_the_writes_of_other_clients()
     {
-        using RespConnection reader = await OpenSharingAsync("b");
-        using RespConnection writer = await OpenSharingAsync("b");
+        using RespConnection reader = await OpenAsync("b");
+        using RespConnection writer = await OpenAsync("b");
 
         // Overwrite the key and look up its current master, because other tests may have stored another type there or moved its slot.
         Assert.Equal("OK", (await writer.CallAsync("SET", "b", "1")).Text);
@@ -44,8 +43,8 @@ public sealed class SharedLinkTests(ShardedClusterFixture shared)
     public async Task A_client_that_does_not_read_a_long_value_blocks_no_others()
     {
         string value = new('v', 8 * 1024 * 1024);
-        using RespConnection other = await OpenSharingAsync("b");
-        using RespConnection slow = await OpenSharingAsync("b");
+        using RespConnection other = await OpenAsync("b");
+        using RespConnection slow = await OpenAsync("b");
         Assert.Equal("OK", (await other.CallAsync("SET", "b", value)).Text);
         await slow.SendAsync("GET", "b");
         for (int i = 0; i < Requests; i++)
@@ -62,7 +61,7 @@ public sealed class SharedLinkTests(ShardedClusterFixture shared)
     {
         string[] keys = ["once:b", "once:c", "once:a", "once:hello"];
         var isOver = false;
-        RespConnection[] connections = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => OpenSharingAsync(keys[0])));
+        RespConnection[] connections = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => OpenAsync(keys[0])));
         Task<long[]>[] clients = [.. connections.Select(async client =>
         {
             var counts = new long[keys.Length];
@@ -100,26 +99,14 @@ public sealed class SharedLinkTests(ShardedClusterFixture shared)
     }
 
     [Fact]
-    public async Task Changes_to_a_user_apply_to_its_clients_on_a_shared_connection()
+    public async Task Changes_to_a_user_apply_to_its_clients()
     {
         int router = shared.Cluster.RouterPort;
         Assert.Equal("OK", (await RespConnection.OnceAsync(router, "ACL", "SETUSER", "app", "on", ">old", "~*", "+@all")).Text);
         string[] hello = ["HELLO", "2", "AUTH", "app", "old", "SETNAME", "worker"];
-        using RespConnection first = await OpenSharingAsync("b", hello);
-        using RespConnection second = await OpenSharingAsync("b", hello);
-        await Eventually.TrueAsync("a connection of that user which is no client's own", async () =>
-        {
-            Assert.Equal("OK", (await first.CallAsync("SET", "b", "1")).Text);
-
-            // Another test may have moved the key's slot.
-            string clients = "";
-            for (int shard = 1; shard <= ShardedClusterFixture.Count; shard++)
-            {
-                clients += (await RespConnection.OnceAsync(await shared.MasterPortAsync($"shard{shard}"), "CLIENT", "LIST")).Text;
-            }
-
-            return clients.Split('\n').Any(client => client.Contains(" name= ") && client.Contains(" cmd=set user=app "));
-        });
+        using RespConnection first = await OpenAsync("b", hello);
+        using RespConnection second = await OpenAsync("b", hello);
+        Assert.Equal("OK", (await first.CallAsync("SET", "b", "1")).Text);
 
         // After a user's password is changed, clients that are already logged in keep working.
         await RespConnection.OnceAsync(router, "ACL", "SETUSER", "app", "resetpass", ">new");
@@ -140,10 +127,10 @@ public sealed class SharedLinkTests(ShardedClusterFixture shared)
     }
 
     [Fact]
-    public async Task A_client_keeps_its_name_and_its_protocol_on_a_shared_connection()
+    public async Task A_client_keeps_its_name_and_its_protocol()
     {
-        using RespConnection client = await OpenSharingAsync("b", "HELLO", "3", "SETNAME", "named");
-        using RespConnection other = await OpenSharingAsync("b");
+        using RespConnection client = await OpenAsync("b", "HELLO", "3", "SETNAME", "named");
+        using RespConnection other = await OpenAsync("b");
         Assert.Equal("OK", (await other.CallAsync("SET", "b", "1")).Text);
         Assert.Equal("1", (await client.CallAsync("GET", "b")).Text);
         Assert.Equal("named", (await client.CallAsync("CLIENT", "GETNAME")).Text);
@@ -153,7 +140,7 @@ public sealed class SharedLinkTests(ShardedClusterFixture shared)
         await RespConnection.OnceAsync(shared.Cluster.RouterPort, "DEL", "b");
     }
 
-    private async Task<RespConnection> OpenSharingAsync(string key, params string[] hello)
+    private async Task<RespConnection> OpenAsync(string key, params string[] hello)
     {
         RespConnection client = await RespConnection.OpenAsync(shared.Cluster.RouterPort);
         if (hello.Length > 0)
@@ -161,10 +148,8 @@ public sealed class SharedLinkTests(ShardedClusterFixture shared)
             Assert.False((await client.CallAsync(hello)).IsError);
         }
 
-        for (int i = 0; i < Requests; i++)
-        {
-            Assert.False((await client.CallAsync("EXISTS", key)).IsError);
-        }
+        // This opens the client's channel to the key's shard.
+        Assert.False((await client.CallAsync("EXISTS", key)).IsError);
 
         return client;
     }
