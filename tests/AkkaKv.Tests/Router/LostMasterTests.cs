@@ -173,7 +173,7 @@ public sealed class LostMasterTests() : RouterTestBase(shards: 1)
     }
 
     [Fact]
-    public void WAIT_counts_the_writes_that_went_over_a_shared_connection()
+    public void WAIT_counts_the_write_before_it_in_a_pipeline()
     {
         Client.Ask("SET k 1");
         World.Master.Node.Replication.Acknowledged.Add(World.Master.Node.Replication.Offset);

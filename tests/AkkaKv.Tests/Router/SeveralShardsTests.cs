@@ -21,7 +21,7 @@ public sealed class SeveralShardsTests() : RouterTestBase(shards: 3)
     public void A_pipeline_gets_the_same_replies_as_from_a_single_server(string pipeline, string replies) => Assert.Equal(replies, Client.Ask(pipeline));
 
     [Fact]
-    public void A_request_after_a_transaction_that_changes_client_state_does_not_reuse_the_earlier_shared_connection()
+    public void A_request_after_a_transaction_that_changes_client_state_has_the_new_state_at_another_shard()
     {
         Client.Ask("SET c first|GET c");
         Client.Ask("GET c");
