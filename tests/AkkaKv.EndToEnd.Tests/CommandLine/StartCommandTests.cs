@@ -124,7 +124,9 @@ public sealed class StartCommandTests : IDisposable
             "the saved option", async () => (await CallAsync(6, password, "CONFIG", "GET", "appendfsync")).Items is [_, { Text: "always" }], Patience);
     }
 
+    /// <summary>It runs with the members, because <c>akkakv ping</c> has fixed deadlines that an overloaded machine misses.</summary>
     [LinuxFact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Members)]
     public async Task With_TLS_applications_and_browsers_see_a_certificate_of_their_own_which_is_reloaded()
     {
         await Start(13, "--tls", "--tls-name", "kv.example", "--set", "akkakv.http.tls-port=8443").LineAsync("with TLS", Patience);
