@@ -27,7 +27,9 @@ public sealed class PlacementRuleTests
         await SaysAsync(1, "The rule 'bull:' was not removed", "remove", cluster, "bull:");
         await RespConnection.OnceAsync(cluster.RouterPort, "FLUSHALL");
         await SaysAsync(0, "The rule 'bull:' is removed.", "remove", cluster, "bull:");
-        Assert.Contains("on another shard", (await RespConnection.OnceAsync(cluster.RouterPort, "EVAL", UsesUndeclaredKeys, "1", "bull:1")).Text);
+        Assert.Equal("20", (await RespConnection.OnceAsync(cluster.RouterPort, "EVAL", UsesUndeclaredKeys, "1", "bull:1")).Text);
+        await Eventually.TrueAsync(
+            "only some of the keys at the first shard", async () => (await RespConnection.OnceAsync(cluster.BasePort + 2, "DBSIZE")).Integer is > 0 and < 20);
     }
 
     /// <summary>Waits until the cluster takes changes of its catalog.</summary>
