@@ -242,6 +242,9 @@ internal abstract class ClientEndpoint : RouterEndpoint, IWaitingClient
         Resume();
     }
 
+    /// <summary>Whether a change of the masters needs no <see cref="Review"/> of this client.</summary>
+    public bool MaySleep(bool isAnyShardUp) => Routes.AreSettled(isAnyShardUp) && !State.WantsMaintenanceNotifications && TransactionBytes == 0;
+
     public void Cron()
     {
         // The home shard sees all requests of a client that uses no other.

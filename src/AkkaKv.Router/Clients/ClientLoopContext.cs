@@ -43,11 +43,21 @@ internal sealed class ClientLoopContext(IRouterHost host, RouterSharedState comm
         }
     }
 
+    /// <summary>One failover calls this several times, so it leaves out the idle clients, of which there may be thousands.</summary>
     public override void WakeAll()
     {
+        var isAnyShardUp = Shards.PickLive(0) is not null;
         foreach (var client in _clients)
         {
-            client.Review();
+            if (IsDraining || !client.MaySleep(isAnyShardUp))
+            {
+                client.Review();
+            }
+        }
+
+        foreach (var pacer in _pacers.Values)
+        {
+            pacer.OnMastersChanged();
         }
     }
 

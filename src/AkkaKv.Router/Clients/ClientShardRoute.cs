@@ -62,7 +62,7 @@ internal sealed class ClientShardRoute(ClientEndpoint client, RoutedShard shard)
 
     private ClientLoopContext Loop => client.Loop;
 
-    private IdleClientPacer Pacer => Loop.PacerOf(shard);
+    private IdleClientPacer Pacer => field ??= Loop.PacerOf(shard);
 
     /// <summary>Whether the back-off after a failed connection attempt is still running. It does not apply to a new master.</summary>
     private bool IsBackingOff => Loop.NowMs < _reconnectAtMs && shard.Master == _failedMaster;
@@ -95,7 +95,18 @@ internal sealed class ClientShardRoute(ClientEndpoint client, RoutedShard shard)
     /// <summary>Opens the client's dedicated connection to the shard's master, unless one exists or the reconnect back-off is running.</summary>
     public void Connect()
     {
-        if (Own is { RetiredUntilMs: null } || !shard.MayConnect)
+        if (Own is { RetiredUntilMs: null })
+        {
+            return;
+        }
+
+        if (client.Routes.MayWait && !Pacer.TryStart(this))
+        {
+            client.Routes.OnPostponed(this);
+            return;
+        }
+
+        if (!shard.MayConnect)
         {
             return;
         }
@@ -103,12 +114,6 @@ internal sealed class ClientShardRoute(ClientEndpoint client, RoutedShard shard)
         if (IsBackingOff)
         {
             Loop.ReviewAtTick(client);
-            return;
-        }
-
-        if (client.Routes.MayWait && !Pacer.TryStart(this))
-        {
-            client.Routes.OnPostponed(this);
             return;
         }
 

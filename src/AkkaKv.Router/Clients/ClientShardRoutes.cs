@@ -12,6 +12,7 @@ internal sealed class ClientShardRoutes(ClientEndpoint client)
 {
     private readonly List<ClientShardRoute> _routes = [];
     private readonly Dictionary<int, ClientShardRoute> _byShard = [];
+    private bool _isHomePostponed;
 
     /// <summary>The route to the client's home shard, which runs its commands without keys; null until a shard is known.</summary>
     public ClientShardRoute? Home { get; private set; }
@@ -84,7 +85,7 @@ internal sealed class ClientShardRoutes(ClientEndpoint client)
             return;
         }
 
-        IsPostponed = false;
+        IsPostponed = _isHomePostponed = false;
         Home.Connect();
         UnlistedSinceMs = WasAdmitted && Home.Own is not { IsUsable: true } ? UnlistedSinceMs ?? client.Loop.NowMs : null;
         IsAdmitted = (IsAdmitted || Home.Own is { IsUsable: true }) && !client.IsDismissed;
@@ -103,7 +104,25 @@ internal sealed class ClientShardRoutes(ClientEndpoint client)
         }
     }
 
-    public void OnPostponed(ClientShardRoute lane) => (IsPostponed, IsAdmitted) = (true, IsAdmitted && !lane.IsHome);
+    /// <summary>Whether <see cref="Maintain"/> has nothing to do for an idle client, or will be called at the client's turn anyway.</summary>
+    public bool AreSettled(bool isAnyShardUp)
+    {
+        if (!MayWait || Home is not { Shard.HasSlots: true } home || (!home.Shard.IsUp && isAnyShardUp))
+        {
+            return false;
+        }
+
+        return _isHomePostponed || (home.Own is { IsUsable: true, IsTunnel: false } && !client.State.NeedsAllShards);
+    }
+
+    public void OnPostponed(ClientShardRoute lane)
+    {
+        IsPostponed = true;
+        if (lane.IsHome)
+        {
+            (_isHomePostponed, IsAdmitted) = (true, false);
+        }
+    }
 
     /// <summary>Handles the unexpected close of one of the client's dedicated connections to a master.</summary>
     public void OnEnded(DedicatedConnection connection)

@@ -16,8 +16,11 @@ internal sealed class IdleClientPacer(RoutedShard shard)
     private const int TurnsMax = 32;
 
     private readonly HashSet<ClientShardRoute> _waiting = [];
-    private readonly List<ClientShardRoute> _started = [];
+    private readonly HashSet<ClientShardRoute> _started = [];
     private bool _isBehind;
+
+    /// <summary>A new master first registers the router, for which all writes wait. The idle clients give it up to a second for that.</summary>
+    private bool IsMasterStarting => shard is { HasQuorum: true, AwaitsSubscribers: true, Registration.IsSettled: false };
 
     /// <summary>Whether an idle client may connect now. If not, it gets <see cref="ClientShardRoute.OnTurn"/> later.</summary>
     public bool TryStart(ClientShardRoute lane)
@@ -28,7 +31,7 @@ internal sealed class IdleClientPacer(RoutedShard shard)
         }
 
         Add(lane);
-        if (_started.Count >= TurnsMax || shard.Control is not { IsUsable: true })
+        if (_started.Count >= TurnsMax || shard.Control is not { IsUsable: true } || IsMasterStarting)
         {
             SetBehind(shard.IsUp);
             return false;
@@ -47,11 +50,14 @@ internal sealed class IdleClientPacer(RoutedShard shard)
 
     public void Remove(ClientShardRoute lane) => _waiting.Remove(lane);
 
+    /// <summary>Called in place of the waiting clients, which sleep through a change of the masters.</summary>
+    public void OnMastersChanged() => SetBehind(shard.IsUp && (_isBehind || _waiting.Count > 0));
+
     /// <summary>Gives the next clients their turn. Returns whether more ticks are needed.</summary>
     public bool Tick()
     {
-        _started.RemoveAll(lane => lane.Own is null or { WasReady: true });
-        if (_waiting.Count > 0)
+        _started.RemoveWhere(lane => lane.Own is null or { WasReady: true });
+        if (_waiting.Count > 0 && !IsMasterStarting)
         {
             foreach (var lane in _waiting.Take(TurnsMax - _started.Count).ToArray())
             {
@@ -61,8 +67,9 @@ internal sealed class IdleClientPacer(RoutedShard shard)
             }
         }
 
-        SetBehind(_isBehind && _started.Count > 0 && shard.IsUp);
-        return _started.Count > 0;
+        var hasClients = _started.Count + _waiting.Count > 0;
+        SetBehind(_isBehind && hasClients && shard.IsUp);
+        return hasClients;
     }
 
     private void SetBehind(bool isBehind)
