@@ -1,4 +1,3 @@
-using System.Collections.Frozen;
 using System.Globalization;
 using System.Text;
 using AkkaKv.Protocol;
@@ -20,7 +19,7 @@ internal static class InfoReplyMerger
     private const string CommandPrefix = "cmdstat_";
     private const string ErrorPrefix = "errorstat_";
 
-    private static readonly FrozenSet<string> Summed = (
+    private static readonly HashSet<string> Summed = (
         "used_memory used_memory_rss used_memory_dataset used_memory_overhead total_commands_processed instantaneous_ops_per_sec total_net_input_bytes "
             + "total_net_output_bytes "
         + "instantaneous_input_kbps instantaneous_output_kbps expired_keys evicted_keys keyspace_hits keyspace_misses total_error_replies "
@@ -29,67 +28,96 @@ internal static class InfoReplyMerger
         + "expired_subkeys expired_fields "
         + "search_used_memory_indexes search_used_memory_vector_index search_global_total_user search_errors_indexing_failures "
         + "acl_access_denied_auth acl_access_denied_cmd acl_access_denied_key acl_access_denied_channel acl_access_denied_db acl_access_denied_tls_cert")
-            .Split(' ').ToFrozenSet(StringComparer.Ordinal);
+            .Split(' ').ToHashSet(StringComparer.Ordinal);
 
+    private static readonly HashSet<string>.AlternateLookup<ReadOnlySpan<char>> SummedBySpan = Summed.GetAlternateLookup<ReadOnlySpan<char>>();
+
+    /// <summary>Many libraries send INFO on each new connection, so only the lines that change are taken apart.</summary>
     public static string Of(IReadOnlyList<string> texts)
     {
-        if (texts[0].Length == 0)
+        var fields = texts.Select(ReadAdditiveFields).ToArray();
+        var text = new StringBuilder(texts[0].Length);
+        for (var rest = texts[0].AsSpan().TrimEnd(); !rest.IsEmpty;)
         {
-            return "";
-        }
-
-        var fields = texts.Select(Fields).ToArray();
-        var text = new StringBuilder();
-        foreach (var line in texts[0].TrimEnd().Split("\r\n"))
-        {
-            var name = line[..Math.Max(0, line.IndexOf(':'))];
-            if (IsDatabase(name) || name.StartsWith(CommandPrefix, StringComparison.Ordinal) || name.StartsWith(ErrorPrefix, StringComparison.Ordinal))
+            var line = TakeLine(ref rest, out var name);
+            if (HasCounters(name))
             {
                 continue;
             }
 
             if (IsNumbered(name, Module))
             {
-                text.Append(Module).Append(line.AsSpan(name.Length)).Append("\r\n");
+                text.Append(Module).Append(line[name.Length..]);
+            }
+            else if (SumOf(name, fields) is { } sum)
+            {
+                text.Append(name).Append(':').Append(sum);
             }
             else
             {
-                text.Append(SumOf(name, fields) is { } sum ? $"{name}:{sum}" : line).Append("\r\n");
+                text.Append(line);
             }
 
-            if (line == "# Keyspace")
+            text.Append("\r\n");
+            if (line is "# Keyspace")
             {
                 WriteDatabases(fields, text);
             }
             else if (line is "# Commandstats" or "# Errorstats")
             {
-                WriteCounters(line == "# Commandstats" ? CommandPrefix : ErrorPrefix, fields, text);
+                WriteCounters(line is "# Commandstats" ? CommandPrefix : ErrorPrefix, fields, text);
             }
         }
 
         return text.ToString();
     }
 
-    private static Dictionary<string, string> Fields(string text) =>
-        text.Split("\r\n").Where(line => line.Contains(':')).DistinctBy(line => line[..line.IndexOf(':')])
-        .ToDictionary(line => line[..line.IndexOf(':')], line => line[(line.IndexOf(':') + 1)..], StringComparer.Ordinal);
+    private static ReadOnlySpan<char> TakeLine(scoped ref ReadOnlySpan<char> rest, out ReadOnlySpan<char> name)
+    {
+        var end = rest.IndexOf("\r\n");
+        var line = end < 0 ? rest : rest[..end];
+        rest = end < 0 ? default : rest[(end + 2)..];
+        name = line[..Math.Max(0, line.IndexOf(':'))];
+        return line;
+    }
+
+    private static Dictionary<string, string> ReadAdditiveFields(string text)
+    {
+        var fields = new Dictionary<string, string>(Summed.Count, StringComparer.Ordinal);
+        for (var rest = text.AsSpan(); !rest.IsEmpty;)
+        {
+            var line = TakeLine(ref rest, out var name);
+            if (SummedBySpan.TryGetValue(name, out var known) || HasCounters(name))
+            {
+                fields.TryAdd(known ?? name.ToString(), line[(name.Length + 1)..].ToString());
+            }
+        }
+
+        return fields;
+    }
+
+    private static bool HasCounters(ReadOnlySpan<char> name) => IsNumbered(name, "db") || name.StartsWith(CommandPrefix) || name.StartsWith(ErrorPrefix);
 
     private static bool IsDatabase(string name) => IsNumbered(name, "db");
 
-    private static bool IsNumbered(string name, string prefix) =>
-        name.StartsWith(prefix, StringComparison.Ordinal) && name.Length > prefix.Length && !name.AsSpan(prefix.Length).ContainsAnyExceptInRange('0', '9');
+    private static bool IsNumbered(ReadOnlySpan<char> name, string prefix) =>
+        name.StartsWith(prefix) && name.Length > prefix.Length && !name[prefix.Length..].ContainsAnyExceptInRange('0', '9');
 
     /// <summary>The sum of an INFO field over all masters; null if the field is not additive.</summary>
-    private static string? SumOf(string name, Dictionary<string, string>[] fields)
+    private static string? SumOf(ReadOnlySpan<char> name, Dictionary<string, string>[] fields)
     {
-        var isHuman = name.EndsWith(Human, StringComparison.Ordinal);
-        var number = isHuman ? name[..^Human.Length] : name;
-        if (!Summed.Contains(number))
+        var isHuman = name.EndsWith(Human);
+        if (!SummedBySpan.TryGetValue(isHuman ? name[..^Human.Length] : name, out var number))
         {
             return null;
         }
 
-        var sum = fields.Sum(one => decimal.TryParse(one.GetValueOrDefault(number), CultureInfo.InvariantCulture, out var value) ? value : 0);
+        decimal sum = 0;
+        foreach (var one in fields)
+        {
+            sum += decimal.TryParse(one.GetValueOrDefault(number), CultureInfo.InvariantCulture, out var value) ? value : 0;
+        }
+
         return isHuman ? ByteSizeFormatter.Format(long.CreateSaturating(sum)) : sum.ToString(CultureInfo.InvariantCulture);
     }
 
