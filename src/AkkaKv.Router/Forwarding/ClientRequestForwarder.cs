@@ -20,8 +20,7 @@ internal sealed class ClientRequestForwarder
     private readonly RequestPlanner _planner;
     private readonly RequestSender _sender;
 
-    /// <summary>The client's in-flight request whose reply must arrive before the router forwards any more of that client's requests.</summary>
-    private RoutedRequest? _barrier;
+    private ForwardingGate _gate;
 
     /// <summary>The route of the scripts in flight that are <see cref="ScriptReach.OwnShardSoFar"/>; null if there are none.</summary>
     private ClientShardRoute? _scriptRoute;
@@ -59,11 +58,7 @@ internal sealed class ClientRequestForwarder
 
     public UnlockedReads Reads { get; }
 
-    /// <summary>
-    /// Whether one of the client's requests was refused by a master or lost. If so, the router forwards no more of that client's requests until
-    /// <see cref="RequestRetryHandler"/> has run.
-    /// </summary>
-    public bool NeedsRecovery { get; set; }
+    public bool NeedsRecovery => _gate.State == ForwardingState.Recovering;
 
     public RequestTimeouts Timeouts => new(_client, _planner);
 
@@ -75,6 +70,9 @@ internal sealed class ClientRequestForwarder
 
     private Action WakeFromAnyThread => field ??= () => _loop.Host.Post(_client.Schedule);
 
+    /// <summary>Called when a request has been refused or lost.</summary>
+    public void BeginRecovery() => _gate.BeginRecovery();
+
     public void ForgetCaching() => _planner.ForgetCaching();
 
     public void OnRemoved(RoutedRequest request)
@@ -84,16 +82,17 @@ internal sealed class ClientRequestForwarder
             _loop.Common.Subscriptions.Remove(request);
         }
 
-        if (_barrier == request)
+        if (_gate.Barrier == request)
         {
-            _barrier = null;
+            _gate.LiftBarrier();
         }
     }
 
     /// <summary>Sends the client's latest request again, or its next sub-requests if it needs several round trips.</summary>
     public void SendAgain(RoutedRequest request, long pauseMs)
     {
-        (request.State, Queue.NextToSend, _barrier) = (RequestState.Unsent, request, null);
+        (request.State, Queue.NextToSend) = (RequestState.Unsent, request);
+        _gate.LiftBarrier();
         _pausedUntilMs = _loop.NowMs + pauseMs;
     }
 
@@ -105,9 +104,8 @@ internal sealed class ClientRequestForwarder
         }
 
         Sync.Advance();
-        while (_barrier is null or { State: RequestState.Answered } && Queue.NextToSend is { } request && !_client.IsDismissed && !_client.IsRemoved)
+        while (Queue.NextToSend is { } request && _gate.TryPass() && !_client.IsDismissed && !_client.IsRemoved)
         {
-            _barrier = null;
             if (request.State == RequestState.Unsent && !TrySend(request))
             {
                 break;
@@ -120,9 +118,15 @@ internal sealed class ClientRequestForwarder
             }
         }
 
-        if (_client.IsLeaving && _barrier is { Blocks: true, State: RequestState.Sent } blocked)
+        if (_client.IsLeaving && _gate.Barrier is { Blocks: true, State: RequestState.Sent } blocked)
         {
             EndWait(blocked);
+        }
+
+        // A recovery that has begun just now may have no reply to wake it.
+        if (NeedsRecovery && Routes.InFlight == 0)
+        {
+            _loop.ReviewAtTick(_client);
         }
     }
 
@@ -133,7 +137,7 @@ internal sealed class ClientRequestForwarder
             return false;
         }
 
-        NeedsRecovery = false;
+        _gate.EndRecovery(Routes.InFlight);
         Queue.AssignMissingSlots();
         Reads.Withdraw();
         if (new RequestRetryHandler(_client).Run())
@@ -141,7 +145,11 @@ internal sealed class ClientRequestForwarder
             _pausedUntilMs = _loop.NowMs + RetryPauseMs;
         }
 
-        _barrier = Sync.Pending;
+        if (Sync.Pending is { } pending)
+        {
+            _gate.WaitFor(pending);
+        }
+
         return true;
     }
 
@@ -252,7 +260,7 @@ internal sealed class ClientRequestForwarder
         var isSent = request.Transaction is null && FanOut.Applies(request) ? TrySendParts(request) : TrySendWhole(request);
         if (isSent && request.State == RequestState.Sent && (runsAlone || Order.IsBarrier(request) || Order.MayRaceSlotMove(request)))
         {
-            _barrier = request;
+            _gate.WaitFor(request);
         }
 
         if (isSent)
@@ -286,7 +294,7 @@ internal sealed class ClientRequestForwarder
             return true;
         }
 
-        _barrier = request;
+        _gate.WaitFor(request);
         return _sender.TrySend(request, own.ShardRoute, own);
     }
 

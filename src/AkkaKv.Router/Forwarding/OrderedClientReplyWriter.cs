@@ -101,7 +101,7 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
         request.ShardRoute.Own?.Probe();
         request.State = RequestState.Lost;
         Queue.ClearReply(request);
-        client.Forwarder.NeedsRecovery = true;
+        client.Forwarder.BeginRecovery();
         client.Schedule();
         if (request.IsStreaming)
         {
@@ -274,7 +274,7 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
         {
             request.State = RequestState.Lost;
             Queue.ClearReply(request);
-            client.Forwarder.NeedsRecovery = true;
+            client.Forwarder.BeginRecovery();
             own.Close();
             return;
         }
@@ -294,7 +294,7 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
         {
             // The router itself sent the CLIENT UNBLOCK that caused this error, so the error is not passed on to the client.
             request.State = RequestState.Lost;
-            client.Forwarder.NeedsRecovery = true;
+            client.Forwarder.BeginRecovery();
             return;
         }
 
@@ -339,7 +339,7 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
         }
 
         request.State = RequestState.Refused;
-        client.Forwarder.NeedsRecovery = true;
+        client.Forwarder.BeginRecovery();
     }
 
     private void OnExecuted(MasterConnection connection, RoutedRequest request)

@@ -78,7 +78,7 @@ internal sealed class UnlockedReads(RoutedClient client, RequestSender sender)
             if (RouterErrors.IsError(parts[i].Reply.Span) || parts[count + i].Reply.Span is not [(byte)':', .. var digits]
                 || !Utf8Parser.TryParse(digits, out long unchanged, out _) || unchanged <= waited * ClockMargin)
             {
-                client.Forwarder.NeedsRecovery = true;
+                client.Forwarder.BeginRecovery();
                 return;
             }
         }
