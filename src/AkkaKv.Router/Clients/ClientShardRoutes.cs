@@ -150,9 +150,8 @@ internal sealed class ClientShardRoutes(ClientEndpoint client)
 
         client.Notices.BeginFailover(connection.Shard);
 
-        // Disconnect the client if the router cannot restore its connection state, because client libraries restore that state when they reconnect. Cached
-        // scripts are not lost in a planned failover, because the old master sends them to the new one.
-        var losesScripts = state.UsesScripts && !connection.IsTrusted && !(connection.HasItsId && connection.RetiredUntilMs is not null);
+        // Disconnect the client if the router cannot restore its connection state, because client libraries restore that state when they reconnect.
+        var losesScripts = state.UsesScripts && connection.Session.LosesScripts(connection);
         var losesTracking = state.IsTracking && (state.RedirectsTracking || !state.IsResp3) && connection.Link is null;
         if (connection.IsTunnel)
         {

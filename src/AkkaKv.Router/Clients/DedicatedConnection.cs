@@ -36,6 +36,8 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
 
     public ClientShardRoute ShardRoute => lane;
 
+    public ISessionControl Session => IsTrusted ? TrustedSessionControl.Instance : OrdinarySessionControl.Instance;
+
     /// <inheritdoc cref="MasterConnection.NextInFlight"/>
     public RoutedRequest? NextAwaited => (RoutedRequest?)NextInFlight;
 
@@ -231,26 +233,14 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
 
     public void RepeatLogin()
     {
-        if (IsTrusted && Client.State.User is { } user)
+        if (Session.LoginOf(Client.State, Loop.NowMs) is { } login)
         {
-            Require(RouterRequestBuilder.LogIn(user, Client.State.HasPassword, Loop.NowMs - Client.State.LoggedInAtMs));
-        }
-        else if (Client.State.Auth is { } auth)
-        {
-            Require(auth);
+            Require(login);
         }
     }
 
-    /// <summary>
-    /// Replays to the master a client's earlier request that sets connection state. If the master trusts the router, the ACL check is skipped, except for
-    /// subscriptions and MONITOR, for which the user may since have lost permission.
-    /// </summary>
-    public void Repeat(OwnedRequestArguments request, int frames = 1)
-    {
-        var command = RoutedCommand.Of(request.View);
-        var needsRights = command.Action == RouterAction.Subscription || command.Name == "monitor";
-        Require(IsTrusted && !needsRights ? RouterRequestBuilder.Routed("DO", request.View) : request, frames);
-    }
+    /// <summary>Replays a client's earlier request that has changed its session.</summary>
+    public void Repeat(OwnedRequestArguments request, int frames = 1) => Require(Session.RepetitionOf(request), frames);
 
     /// <summary>
     /// Loads a Lua script on the master, unless this connection has already done so, ahead of a request that refers to the script by its SHA1.
@@ -422,28 +412,13 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
     /// <summary>Sends the client's state request by request, to a master without channels.</summary>
     private void ReplaySession()
     {
-        var state = Client.State;
         RepeatLogin();
-        foreach (var setting in state.Settings)
+        foreach (var setting in Client.State.Settings)
         {
             Repeat(setting);
         }
 
-        if (!IsTrusted && lane.IsHome)
-        {
-            state.ForgetUser();
-            if (!Client.Routes.WasAdmitted)
-            {
-                // HELLO without arguments changes nothing and needs no permission, but is refused before the login.
-                Ask(RouterRequestBuilder.Of("HELLO").View,
-                    reply => state.NeedsPassword = reply.IsError && reply.Text.StartsWith("NOAUTH", StringComparison.Ordinal));
-            }
-        }
-        else if (IsTrusted && !state.IsUserKnown)
-        {
-            AskForUser(Client.Schedule);
-        }
-
+        Session.FindUser(this, Client);
         SetHome(lane.IsHome);
     }
 }

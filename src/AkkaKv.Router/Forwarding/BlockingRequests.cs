@@ -54,16 +54,12 @@ internal static class BlockingRequests
     {
         foreach (var unit in request.Details?.Parts ?? [request])
         {
-            if (unit is not { State: RequestState.Sent, ShardRoute: { Current: { } connection } lane })
+            if (unit is not { State: RequestState.Sent, ShardRoute.Current: { } connection } || connection.Session.TryUnblock(connection))
             {
                 continue;
             }
 
-            if (connection.IsTrusted && lane.Shard.Control is { IsUsable: true } control)
-            {
-                control.Unblock(client.Id);
-            }
-            else if (client.Loop.NowNanoseconds - unit.Root.ArrivedAtNanoseconds > RouterLimits.TickInterval.TotalNanoseconds)
+            if (client.Loop.NowNanoseconds - unit.Root.ArrivedAtNanoseconds > RouterLimits.TickInterval.TotalNanoseconds)
             {
                 connection.Close();
             }

@@ -44,7 +44,7 @@ internal sealed class ClientStateSync(RoutedClient client)
 
             // A HELLO with AUTH may change the user even if it then returns an error.
             mayLogIn |= command.Name == "reset" || (command.Action == RouterAction.Login && (isAccepted || arguments.View.Count > 4));
-            if (!isAccepted && !origin.IsTrusted && command.Name == "hello" && arguments.View.Count > 5 && request.Reply.Span.StartsWith("-ERR "u8))
+            if (!isAccepted && origin.Session.LosesUser(command, arguments.View.Count, request.Reply.Span))
             {
                 client.Dismiss(RouterErrorKind.StateLost);
             }
@@ -59,20 +59,14 @@ internal sealed class ClientStateSync(RoutedClient client)
         client.State.LoginCount += mayLogIn ? 1 : 0;
         _affectsMessages |= client.State.Listens;
 
-        // The client may have logged in as another user, but this master does not trust the router and so will not say which. Forget the user name that another
-        // master reported earlier.
-        if (mayLogIn && !origin.IsTrusted)
+        if (mayLogIn)
         {
-            client.State.ForgetUser();
-        }
-
-        if (mayLogIn && origin.IsTrusted)
-        {
-            (_userQueryConnection = origin).AskForUser(() => Repeat(origin, changes, withLogin: true));
+            _userQueryConnection = origin;
+            origin.Session.FollowUser(origin, client.State, () => Repeat(origin, changes, withLogin: true));
         }
         else
         {
-            Repeat(origin, changes, mayLogIn);
+            Repeat(origin, changes, withLogin: false);
         }
     }
 
