@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using AkkaKv.Network.Tls;
 
 namespace AkkaKv.Network;
@@ -8,6 +7,7 @@ namespace AkkaKv.Network;
 internal sealed class PlainAndTlsListeners : IListener
 {
     private readonly List<TcpAcceptor> _acceptors = [];
+    private readonly List<InProcessPorts.OpenPort> _ports = [];
 
     private PlainAndTlsListeners()
     {
@@ -22,9 +22,9 @@ internal sealed class PlainAndTlsListeners : IListener
     /// <param name="tlsPort">The port with TLS; 0: none.</param>
     /// <param name="backlog">How many connections may wait to be accepted.</param>
     /// <param name="tls">The certificates of the TLS port.</param>
-    /// <param name="accepted">Gets each accepted socket, with the certificates if it is the TLS port's. Runs on the accepting thread.</param>
+    /// <param name="accepted">Gets each accepted socket. Runs on the accepting thread.</param>
     /// <exception cref="PortOpenFailedException">A port cannot be opened; all ports then stay closed.</exception>
-    public static PlainAndTlsListeners Open(string hosts, int port, int tlsPort, int backlog, TlsContext tls, Action<Socket, TlsContext?> accepted)
+    public static PlainAndTlsListeners Open(string hosts, int port, int tlsPort, int backlog, TlsContext tls, Action<ConnectedSocket> accepted)
     {
         var listeners = new PlainAndTlsListeners();
         var addresses = ListenAddress.ParseAll(hosts);
@@ -32,12 +32,12 @@ internal sealed class PlainAndTlsListeners : IListener
         {
             if (port != 0 || tlsPort == 0)
             {
-                listeners.Open("port", addresses, port, backlog, socket => accepted(socket, null));
+                listeners.Open("port", addresses, port, backlog, tls: null, accepted);
             }
 
             if (tlsPort != 0)
             {
-                listeners.Open("tls-port", addresses, tlsPort, backlog, socket => accepted(socket, tls));
+                listeners.Open("tls-port", addresses, tlsPort, backlog, tls, accepted);
             }
 
             return listeners;
@@ -52,6 +52,7 @@ internal sealed class PlainAndTlsListeners : IListener
     /// <summary>Starts accepting connections on all ports.</summary>
     public void Start()
     {
+        _ports.ForEach(InProcessPorts.Add);
         foreach (var acceptor in _acceptors)
         {
             acceptor.Start();
@@ -64,17 +65,22 @@ internal sealed class PlainAndTlsListeners : IListener
     /// <inheritdoc/>
     public void Dispose()
     {
+        _ports.ForEach(InProcessPorts.Remove);
         foreach (var acceptor in _acceptors)
         {
             acceptor.Dispose();
         }
     }
 
-    private void Open(string setting, IReadOnlyList<ListenAddress> addresses, int port, int backlog, Action<Socket> accepted)
+    private void Open(string setting, IReadOnlyList<ListenAddress> addresses, int port, int backlog, TlsContext? tls, Action<ConnectedSocket> accepted)
     {
         try
         {
-            _acceptors.AddRange(TcpAcceptors.Open(addresses, port, backlog, accepted));
+            foreach (var acceptor in TcpAcceptors.Open(addresses, port, backlog, socket => accepted(SystemSocket.Accepted(socket, tls))))
+            {
+                _acceptors.Add(acceptor);
+                _ports.Add(new(acceptor.LocalEndPoint, IsTls: tls is not null, accepted));
+            }
         }
         catch (ListenException e)
         {

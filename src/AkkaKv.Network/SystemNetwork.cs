@@ -24,7 +24,7 @@ public sealed class SystemNetwork : INetwork
 
     /// <inheritdoc/>
     public IListener Listen(string hosts, int port, int tlsPort, int backlog, TlsContext tls, Action<ConnectedSocket> accepted) =>
-        PlainAndTlsListeners.Open(hosts, port, tlsPort, backlog, tls, (socket, portTls) => accepted(SystemSocket.Accepted(socket, portTls)));
+        PlainAndTlsListeners.Open(hosts, port, tlsPort, backlog, tls, accepted);
 
     /// <inheritdoc/>
     public IListener ListenUnix(string path, UnixFileMode permissions, string group, int backlog, Action<ConnectedSocket> accepted) =>
@@ -80,6 +80,11 @@ public sealed class SystemNetwork : INetwork
     {
         try
         {
+            if (request.MayStayInProcess && await InProcessPorts.TryConnectAsync(request).ConfigureAwait(false) is { } paired)
+            {
+                return new ConnectResult(paired);
+            }
+
             return new ConnectResult(request switch
             {
                 { Timeout: { } timeout } =>

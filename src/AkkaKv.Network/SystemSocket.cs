@@ -27,13 +27,13 @@ public sealed class SystemSocket : ConnectedSocket
         (_socket, _clientTls, _serverTls, _isWatched) = (socket, clientTls, serverTls, isWatched);
 
     /// <inheritdoc/>
-    public override IPEndPoint RemoteEndPoint => AddressOf(static socket => socket.RemoteEndPoint);
+    public override IPEndPoint RemoteEndPoint => PairAddresses?.Remote ?? AddressOf(static socket => socket.RemoteEndPoint);
 
     /// <inheritdoc/>
-    public override IPEndPoint LocalEndPoint => AddressOf(static socket => socket.LocalEndPoint);
+    public override IPEndPoint LocalEndPoint => PairAddresses?.Local ?? AddressOf(static socket => socket.LocalEndPoint);
 
     /// <inheritdoc/>
-    public override bool IsUnix => _socket.AddressFamily == AddressFamily.Unix;
+    public override bool IsUnix => !IsTcp && PairAddresses is null;
 
     /// <inheritdoc/>
     public override bool IsEncrypted => _clientTls is not null || _serverTls is not null;
@@ -67,6 +67,11 @@ public sealed class SystemSocket : ConnectedSocket
     /// <inheritdoc/>
     internal override IBackgroundWorkRunner Workers => SystemBackgroundWorkRunner.Instance;
 
+    private bool IsTcp => _socket.AddressFamily != AddressFamily.Unix;
+
+    /// <summary>The addresses of the TCP connection that a pair of sockets stands for.</summary>
+    private (IPEndPoint Local, IPEndPoint Remote)? PairAddresses { get; init; }
+
     /// <summary>Takes ownership of an accepted socket. If <paramref name="tls"/> is given, the TLS handshake runs later, when the client starts it.</summary>
     public static SystemSocket Accepted(Socket socket, TlsContext? tls) => new(socket, null, tls, isWatched: false);
 
@@ -78,6 +83,10 @@ public sealed class SystemSocket : ConnectedSocket
     /// </summary>
     internal static SystemSocket Unwatched(Socket socket, TlsSession? tls, LoopChoice loop) =>
         new(socket, tls, null, isWatched: false) { ServesKeyspace = loop.ServesKeyspace, PreferredThread = loop.Number };
+
+    /// <summary>Takes ownership of one end of a connection to <see cref="InProcessPorts"/>.</summary>
+    internal static SystemSocket OfPair(int descriptor, IPEndPoint local, IPEndPoint remote) =>
+        new(new Socket(new SafeSocketHandle(descriptor, ownsHandle: true)), null, null, isWatched: false) { PairAddresses = (local, remote) };
 
     /// <inheritdoc/>
     public override void SetKeepalive(int seconds) => SocketOptions.SetKeepalive(_socket, seconds);
@@ -106,7 +115,7 @@ public sealed class SystemSocket : ConnectedSocket
     /// <inheritdoc/>
     internal override void HoldOutputUntilClosed()
     {
-        if (!OperatingSystem.IsLinux() || IsUnix)
+        if (!OperatingSystem.IsLinux() || !IsTcp)
         {
             return;
         }
@@ -158,7 +167,7 @@ public sealed class SystemSocket : ConnectedSocket
 
     private LinuxTcpInfo ReadTcpInfo()
     {
-        if (!OperatingSystem.IsLinux() || IsUnix)
+        if (!OperatingSystem.IsLinux() || !IsTcp)
         {
             return default;
         }

@@ -13,6 +13,8 @@ internal static unsafe partial class LinuxCalls
 
     public const int ControlAdd = 1;
     public const int ControlModify = 3;
+    public const int UnixFamily = 1;
+    public const int StreamSocket = 1;
     public const int CloseOnExec = 0x80000;
 
     public const uint CanRead = 0x1;
@@ -46,6 +48,9 @@ internal static unsafe partial class LinuxCalls
 
     [LibraryImport("libc", EntryPoint = "eventfd_write")]
     public static partial int WriteEvent(int descriptor, ulong increment);
+
+    [LibraryImport("libc", EntryPoint = "socketpair")]
+    public static partial int CreateSocketPair(int family, int type, int protocol, int* descriptors);
 
     [LibraryImport("libc", EntryPoint = "recv")]
     public static partial nint Receive(int socket, byte* buffer, nuint length, int flags);

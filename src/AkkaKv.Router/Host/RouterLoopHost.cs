@@ -119,7 +119,12 @@ internal sealed class RouterLoopHost : IRouterHost
 
     void IRouterHost.Connect(MasterAddress master, RouterEndpoint endpoint, bool isBusy)
     {
-        var request = new ConnectRequest(master.Host, master.Port, _context.LinkTls) { IsLongLived = isBusy, PreferredThread = _thread };
+        var request = new ConnectRequest(master.Host, master.Port, _context.LinkTls)
+        {
+            IsLongLived = isBusy,
+            MayStayInProcess = isBusy,
+            PreferredThread = _thread,
+        };
         _context.Machine.Network.Connect(request, result =>
         {
             if (!result.IsConnected)
