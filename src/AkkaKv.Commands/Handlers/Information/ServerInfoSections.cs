@@ -23,6 +23,11 @@ internal sealed class ServerInfoSections(
 {
     private const int RecentMovesMax = 8;
 
+    /// <summary>The largest buffers of all clients stay valid for this long per client. Otherwise a crowd that each sends INFO costs quadratic time.</summary>
+    private const long BuffersValidNanoseconds = 100_000;
+
+    private (long Input, long Output, long UntilNanoseconds) _largestBuffers = (0, 0, long.MinValue);
+
     public void WriteServer(CommandContext context, InfoText text)
     {
         ServerProcessInfo facts = server.Facts;
@@ -90,11 +95,22 @@ internal sealed class ServerInfoSections(
     /// <summary>The other clients are visited only if some of them hold input or output.</summary>
     private (long Input, long Output) FindLargestBuffers(ClientSession asker)
     {
+        bool visitsAll = server.ConnectionMemory > 0;
+        if (visitsAll && server.TimestampNanoseconds < _largestBuffers.UntilNanoseconds)
+        {
+            return (_largestBuffers.Input, _largestBuffers.Output);
+        }
+
         (long input, long output) = (0, 0);
-        foreach (ClientSession session in server.ConnectionMemory > 0 ? sessions.InAnyOrder : sessions.Census.Replicas.Append(asker))
+        foreach (ClientSession session in visitsAll ? sessions.InAnyOrder : sessions.Census.Replicas.Append(asker))
         {
             ConnectionBufferSizes buffers = session.Host.Buffers;
             (input, output) = (Math.Max(input, buffers.Received), Math.Max(output, buffers.Unsent + session.Output.Length));
+        }
+
+        if (visitsAll)
+        {
+            _largestBuffers = (input, output, server.TimestampNanoseconds + (sessions.Count * BuffersValidNanoseconds));
         }
 
         return (input, output);
