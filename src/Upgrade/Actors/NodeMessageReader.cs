@@ -1,7 +1,8 @@
 using Akka.Actor;
+using AkkaKv.Actors.Messages;
 using AkkaKv.Cluster;
 
-namespace AkkaKv.Actors.Messages.Level1;
+namespace AkkaKv.Actors.Upgrade;
 
 /// <summary>Reads a <see cref="NodeMessage"/> of feature level 1.</summary>
 public sealed class NodeMessageReader(ExtendedActorSystem system) : Level1MessageReader(system)

@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 using AkkaKv.Sentinel.Fencing;
 using AkkaKv.Sentinel.Messages;
 
-namespace AkkaKv.Actors.Messages.Level1;
+namespace AkkaKv.Actors.Upgrade;
 
 /// <summary>Reads a <see cref="PeerMessage"/> of feature level 1.</summary>
 public sealed class SentinelMessageReader(ExtendedActorSystem system) : Level1MessageReader(system)

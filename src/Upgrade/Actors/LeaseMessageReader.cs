@@ -2,7 +2,7 @@ using Akka.Actor;
 using AkkaKv.Cluster;
 using AkkaKv.Protocol;
 
-namespace AkkaKv.Actors.Messages.Level1;
+namespace AkkaKv.Actors.Upgrade;
 
 /// <summary>Reads a <see cref="LeaseMessage"/> of feature level 1.</summary>
 public sealed class LeaseMessageReader(ExtendedActorSystem system) : Level1MessageReader(system)

@@ -2,7 +2,7 @@ using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Serialization;
 
-namespace AkkaKv.Actors.Messages.Level1;
+namespace AkkaKv.Actors.Upgrade;
 
 /// <summary>Reads what e796840 sends while it knows no feature level. That release always reads the schema, so these layouts are never written.</summary>
 /// <remarks>
