@@ -33,6 +33,7 @@ internal static class ClusterCostBenchmark
             $"{Clients} clients, {Keys:N0} keys. Medians of {options.Rounds} turns; in brackets {MedianWithConfidenceInterval.Bounds(options.Rounds)}.");
         var generators = servers.ToDictionary(server => server, server => server.Connect(Clients, Keys));
         MeasureFirstSeconds(options, generators);
+        MeasureStreamBytes(generators);
         MarkdownTable.Header("", "server", "µs of processor time", $"over {servers[0].Name}", "requests/s");
         foreach (var pipeline in (int[])[1, 16])
         {
@@ -75,6 +76,23 @@ internal static class ClusterCostBenchmark
                 var requests = generator.Run(batch, period).Requests;
                 return (server.ProcessorTime - before).TotalMicroseconds / requests;
             }
+        }
+    }
+
+    /// <summary>With several shards, INFO has the stream of only one.</summary>
+    private static void MeasureStreamBytes(Dictionary<ReplicatedServer, LoadGenerator> generators)
+    {
+        var batch = new RequestBatch("SET key v", pipeline: 1, keys: 0);
+        MarkdownTable.Header("server", "bytes in the replication stream for a SET of 29");
+        foreach (var (server, generator) in generators.Where(pair => pair.Key.Shards == 1))
+        {
+            using var connection = new RespConnection(server.Port);
+            connection.Call(server.Login);
+            var before = ReadOffset();
+            var requests = generator.Run(batch, Turn).Requests;
+            MarkdownTable.Row(server.Name, MarkdownTable.Number((double)(ReadOffset() - before) / requests));
+
+            long ReadOffset() => connection.InfoNumber("replication", "master_repl_offset")!.Value;
         }
     }
 

@@ -14,6 +14,8 @@ internal sealed class ReplicatedServer(string name, int port, Func<TimeSpan> pro
 
     public int Port => port;
 
+    public int Shards { get; private init; } = 1;
+
     /// <summary>The addresses over which clients are spread. The first is on 127.0.0.1.</summary>
     public IPEndPoint[] Addresses { get; private init; } = [new(IPAddress.Loopback, port)];
 
@@ -115,7 +117,10 @@ internal sealed class ReplicatedServer(string name, int port, Func<TimeSpan> pro
         return new ReplicatedServer(
             shards == 1 ? "`akkakv local`" : $"`akkakv local --shards {shards}`", port,
             () => cluster.TotalProcessorTime("router", "master", "replica", "sentinel"),
-            () => cluster.Members.Sum(member => ChildProcesses.ResidentBytes(member.Id)), cluster.Dispose);
+            () => cluster.Members.Sum(member => ChildProcesses.ResidentBytes(member.Id)), cluster.Dispose)
+        {
+            Shards = shards,
+        };
     }
 
     private static ReplicatedServer StartPeer(string program)
