@@ -33,6 +33,18 @@ public sealed class IdleClientTests : RouterTestBase
     }
 
     [Theory]
+    [InlineData(0)]
+    [InlineData(20)]
+    public void Clients_that_sleep_through_two_failovers_reach_the_last_master(int betweenMs)
+    {
+        World.Replace(passMs: betweenMs);
+        var last = World.Replace(passMs: 500).Node.Engine.Sessions;
+
+        Assert.InRange(last.Count, Count + 2, Count + 5);
+        Assert.All(_idle, client => Assert.Equal("app", client.Ask("ACL WHOAMI")));
+    }
+
+    [Theory]
     [InlineData("CLIENT KILL USER app")]
     [InlineData("ACL DELUSER app")]
     public void A_command_at_the_master_ends_clients_that_have_not_arrived_yet(string command)
