@@ -8,7 +8,7 @@ namespace AkkaKv.Benchmarks.WholeCluster;
 /// <summary>The processor time that all processes of a cluster spend on a request, beside that of a peer with two replicas.</summary>
 internal static class ClusterCostBenchmark
 {
-    private const int Clients = 50;
+    private const int Clients = 48;
     private const int Keys = 100_000;
     private const int PoolSize = 30;
     private const int ShortConnectionsPerSecond = 1_000;
@@ -25,6 +25,7 @@ internal static class ClusterCostBenchmark
         ("EXEC on two keys", "MULTI;INCR counter:#;INCR counter:#;EXEC"),
         ("MSET of ten", $"MSET{string.Concat(Enumerable.Repeat(" counter:# 1", 10))}"),
         ("MGET of ten", $"MGET{string.Concat(Enumerable.Repeat(" key:#", 10))}"),
+        ("20 pipelined DELs of three", string.Join(';', Enumerable.Repeat("DEL counter:# counter:# counter:#", 20))),
     ];
 
     public static int Execute(WholeClusterOptions options) => !LoadGenerator.CanRun() ? 0 : ReplicatedServer.WithAll(options, servers =>
