@@ -7,8 +7,6 @@ namespace AkkaKv.Router.Clients;
 /// <summary>The messages that the router itself sends a client when a master changes.</summary>
 internal sealed class ClientFailoverNotifier(ClientEndpoint client)
 {
-    private const long RedirectionWaitMaxMs = 1_000;
-
     /// <summary>The sequence number of the last failover notice. Client libraries treat two notices with the same number as duplicates.</summary>
     private long _lastNumber;
 
@@ -33,13 +31,13 @@ internal sealed class ClientFailoverNotifier(ClientEndpoint client)
 
     /// <summary>
     /// Does the same for invalidations that are redirected from or to the client, through the master on its new connection. Only that knows both ends. The
-    /// receiver may be at another router, and may reach the master later.
+    /// receiver may be at another router, and gets as long to reach the master as a request does.
     /// </summary>
     public void FlushRedirectedCache(DedicatedConnection connection)
     {
         if (client.State.RedirectsTracking || (client.State is { KnowsId: true, IsResp3: true } && connection.Link is not null))
         {
-            AskForInvalidation(connection, untilMs: client.Loop.NowMs + RedirectionWaitMaxMs);
+            AskForInvalidation(connection, untilMs: client.Loop.NowMs + client.Loop.Limits.ParkTimeoutMs);
         }
     }
 

@@ -219,6 +219,29 @@ public sealed class LostRequestKindTests(ITestOutputHelper output) : ExactlyOnce
     }
 
     [Fact]
+    public void A_tracking_client_stays_while_the_receiver_of_its_invalidations_is_seconds_late()
+    {
+        StartWithPatientRouter(new() { Routers = 2 });
+        var second = World.Hosts.Last(host => host.HasRouter);
+        var (receiver, client, told) = (Connect(second), Connect(Router), new List<RespValue>());
+        var id = Ask(receiver, "CLIENT", "ID");
+        Ask(receiver, "SUBSCRIBE", "__redis__:invalidate");
+        receiver.Pushed += told.Add;
+        Assert.Equal("OK", Ask(client, "CLIENT", "TRACKING", "ON", "REDIRECT", id, "BCAST"));
+
+        Pause(second);
+        Kill(Master);
+        Assert.Equal("1", Ask(Router, "INCR", "n"));
+        World.Run(2_000);
+        Resume(second);
+        World.Run(2_000);
+
+        Assert.True(client.IsOpen);
+        Assert.Equal("2", Ask(Router, "INCR", "n"));
+        Await("the invalidation", () => told is [.., { Items: [.., { Items: [{ Text: "n" }] }] }]);
+    }
+
+    [Fact]
     public void A_tracking_client_is_told_to_drop_its_cache_and_is_tracked_again()
     {
         StartWithPatientRouter(new());
