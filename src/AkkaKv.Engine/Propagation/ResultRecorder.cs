@@ -24,6 +24,11 @@ public sealed class ResultRecorder
     /// <summary>A transaction ends once its record has this many bytes of replies.</summary>
     private const int RecordBytesMax = 1024 * 1024;
 
+    /// <summary>
+    /// A link's next write records the unacknowledged replies to its reads too, up to this many bytes. All other writes wait until the replicas have those.
+    /// </summary>
+    private const int ReadBytesMax = 2 * RecordedReplies.ReplyBytesMax;
+
     // The limit for all results is an eighth of maxmemory, within these bounds.
     private const long TotalBytesMin = 8 * 1024 * 1024;
     private const long TotalBytesMax = 256 * 1024 * 1024;
@@ -244,7 +249,8 @@ public sealed class ResultRecorder
     {
         long maxMemory = _settings.MaxMemory;
         long totalMax = maxMemory == 0 ? TotalBytesMax : Math.Clamp(maxMemory / 8, TotalBytesMin, TotalBytesMax);
-        bool fits = length is > 0 and <= RecordedReplies.ReplyBytesMax && _stored.Bytes + length <= totalMax;
+        bool fits = length is > 0 and <= RecordedReplies.ReplyBytesMax && _stored.Bytes + length <= totalMax
+            && (_running is not null || link.Unrecorded.Bytes.Length + length <= ReadBytesMax);
         link.Session.Output.CopyLast(link.Unrecorded.Add(link.Number, fits ? (int)length : 0));
         link.LastWrite = _hasWritten ? link.Number : link.LastWrite;
     }

@@ -116,6 +116,19 @@ public sealed class RecordedResultTests : IDisposable
     }
 
     [Fact]
+    public void A_write_behind_large_reads_adds_only_some_of_their_replies_to_the_stream()
+    {
+        _master.Do("SET", "large", new string('x', 1_000_000));
+        Pass();
+
+        Send(_link, [.. Enumerable.Repeat("GET large", 30), "GET first", "INCR a"]);
+        Pass();
+
+        Assert.InRange(_records[^1].CalculateSize(), 4_000_000, 4_200_000);
+        Assert.EndsWith("x" + new string('|', 27) + "$1 1|:1", Outcome(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_transaction_of_a_client_is_not_nested()
     {
         Send(_link, "INCR a", "MULTI", "INCR a", "INCR a", "EXEC", "INCR a");
