@@ -495,6 +495,9 @@ public sealed class CommandEngine : IDisposable
     public ExecutionResult ExecuteWhileBusy(ClientSession session, in RequestArguments request, long nowMs) =>
         _executor.ExecuteWhileBusy(session, request, nowMs);
 
+    /// <inheritdoc cref="CommandRunner.RunningSession"/>
+    public ClientSession FindRunningSession() => _runner.RunningSession;
+
     /// <inheritdoc cref="RequestExecutor.FindRunningRequest"/>
     public (long Link, long Number)? FindRunningRequest() => _executor.FindRunningRequest();
 

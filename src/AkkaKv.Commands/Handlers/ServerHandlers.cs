@@ -299,7 +299,7 @@ internal static class ServerHandlers
         var counterReader = new NonResettableCounterReader(engine.Server, engine.Replication, engine.Defragmentation);
         var serverInfoSections = new ServerInfoSections(
             engine.Server, engine.Sessions, engine.ForeignKeys, engine.Tracking, engine.Waiting, engine.WatchedKeys, engine.Pause, () => engine.Status,
-            counterReader);
+            counterReader, engine.FindRunningSession);
         var statisticsInfoSections = new StatisticsInfoSections(
             engine.Server, engine.Access, engine.PubSub, engine.Tracking, engine.MemoryLimit, engine.Expiry, engine.Defragmentation, counterReader);
         var meter = new MemoryMeter(engine.Server, engine.Replication, engine.Sessions, engine.MemoryLimit, engine.StartupMemory);

@@ -76,6 +76,14 @@ public sealed class RoutedDiagnosticCommandTests() : RouterTestBase(shards: 3)
         Assert.DoesNotContain("routed", Client.Ask("INFO commandstats"), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_script_counts_only_the_clients_of_the_application()
+    {
+        World = new RouterSimulation(shards: 1);
+
+        Assert.Contains("connected_clients:1\r\n", Client.Ask("EVAL \"return redis.call('INFO', 'clients')\" 0"), StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("GET b", "get", 0)]
     [InlineData("HELLO 2", "hello", 0)]

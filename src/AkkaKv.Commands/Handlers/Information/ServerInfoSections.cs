@@ -19,7 +19,8 @@ namespace AkkaKv.Commands.Handlers.Information;
 /// <summary>INFO's sections on the process: server, clients, persistence, cpu, modules, cluster, keyspace.</summary>
 internal sealed class ServerInfoSections(
     IServerControl server, SessionRegistry sessions, ForeignSlotKeys foreignKeys, TrackingTable trackingTable, BlockedSessions blockedSessions,
-    WatchedKeys watchedKeys, CommandPauseState pause, Func<IClusterStatusSource?> getStatus, NonResettableCounterReader counterReader)
+    WatchedKeys watchedKeys, CommandPauseState pause, Func<IClusterStatusSource?> getStatus, NonResettableCounterReader counterReader,
+    Func<ClientSession> getRunningSession)
 {
     private const int RecentMovesMax = 8;
 
@@ -76,7 +77,7 @@ internal sealed class ServerInfoSections(
         SessionCensus census = sessions.Census;
         (long maxInput, long maxOutput) = FindLargestBuffers(context.Session);
         text.Section("Clients");
-        text.Field("connected_clients", context.Session.Router is null ? census.Normal : census.ListedForRouters);
+        text.Field("connected_clients", getRunningSession().Router is null ? census.Normal : census.ListedForRouters);
         text.Field("cluster_connections", 0);
         text.Field("maxclients", context.Settings.MaxClients);
         text.Field("client_recent_max_input_buffer", maxInput);
