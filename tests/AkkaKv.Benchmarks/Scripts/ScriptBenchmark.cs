@@ -8,8 +8,8 @@ namespace AkkaKv.Benchmarks.Scripts;
 /// </summary>
 internal static class ScriptBenchmark
 {
-    /// <summary>A node optimizes a method after twice 10,000 calls. Until then its compiler is idle, which would pass for the end of the warm-up.</summary>
-    private const int WarmUpOperationsMin = 25_000;
+    /// <summary>A node optimizes a method after twice 1,000 calls. Until then its compiler is idle, which would pass for the end of the warm-up.</summary>
+    private const int WarmUpOperationsMin = 2_500;
 
     public static int Execute(ScriptBenchmarkOptions options)
     {
