@@ -37,7 +37,6 @@ internal static class FailoverWarmUp
         if (settings.Roles.HasFlag(RoleSet.Data))
         {
             TakeOver();
-            PromotionCodePreloader.Load();
         }
     }
 
