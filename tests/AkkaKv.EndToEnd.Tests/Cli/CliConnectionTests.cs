@@ -47,7 +47,9 @@ public sealed class CliConnectionTests(TlsNode server) : IClassFixture<TlsNode>
         Assert.Equal((0, " ff fe 0a"), await TestProcess.RunAsync(
             "sh", "-c", "\"$0\" cli -p $1 -r -1 echo \"$(printf '\\377\\376')\" | head -n 1 | od -An -tx1", TestProcess.Program, Port));
 
+    /// <summary>It runs with the members, because <c>akkakv ping</c> has fixed deadlines that an overloaded machine misses.</summary>
     [LinuxFact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Members)]
     public async Task Without_a_ca_file_rediss_needs_a_certificate_from_the_systems_authorities_that_names_the_host()
     {
         var (port, authority) = (FreePorts.One(), server.Authority);
