@@ -4,7 +4,6 @@ using Akka.Configuration;
 using Akka.Event;
 using AkkaKv.Actors.Cluster;
 using AkkaKv.Actors.Dispatch;
-using AkkaKv.Actors.Fencing;
 using AkkaKv.Actors.Remoting;
 using AkkaKv.Actors.ReplicaLinks;
 using AkkaKv.Cluster;
@@ -61,8 +60,6 @@ public sealed class AkkaActorSystemFactory(Config akka, ILoggerFactory loggers) 
         {
             local.ActorOf(FullSyncWarmUp.Props(settings.StateDirectory), "rehearsal");
         }
-
-        SystemBackgroundWorkRunner.Instance.Run(() => FailoverWarmUp.Run(settings));
     }
 
     /// <inheritdoc/>

@@ -195,18 +195,5 @@ internal sealed class SentinelSlotMapCoordinator(
         Learn(View.With(map), new ShardLayoutUpdate(map, []));
         _fence = _fence with { Published = View.Map };
         log.Info("The slot map has {0}", map);
-        WarmUp(map);
-    }
-
-    /// <summary>
-    /// Does a dry run of the slot map change that completes a slot move, so that the code is JIT-compiled in advance. The real change must be fast, because
-    /// client requests are paused during it.
-    /// </summary>
-    private static void WarmUp(SlotMap map)
-    {
-        if (map.Moves is [var move, ..])
-        {
-            _ = map.Complete(move.Id)?.ToString();
-        }
     }
 }
