@@ -42,7 +42,7 @@ public enum ErrorKind : byte
     /// <summary>A script has reached another shard and was undone. It may run when its client has no other request in flight.</summary>
     MustRunAlone = (byte)'O',
 
-    /// <summary>The request would have overtaken such a script.</summary>
+    /// <summary>The request would have overtaken such a script, or a large read whose reply the router may not have yet.</summary>
     MustRunLater = (byte)'L',
 
     /// <summary>CLIENT UNBLOCK has ended the wait.</summary>

@@ -61,7 +61,7 @@ internal sealed class RequestDispatcher(
             return rejections.WrongArgumentCount(session, row);
         }
 
-        if (session.Link is { IsHalted: true } && MayOvertakeScript(session, row))
+        if (session.Link is { } link && (link.IsHalted || link.LastUnkeptRead > link.Acknowledged) && MustRunLater(link, row))
         {
             return rejections.Reject(session, row, CommonErrorReplies.MustRunLater);
         }
@@ -144,10 +144,14 @@ internal sealed class RequestDispatcher(
             : runner.Execute(session, row, request, nowMs);
     }
 
-    /// <summary>A router's own commands and the queueing of a transaction go on while its link is halted.</summary>
-    private static bool MayOvertakeScript(ClientSession session, CommandRow row) => session.Transaction is null
-        ? row.Publishes || (row.Keys.Count > 0 && !row.Has(CommandFlags.SubscribedContext))
-        : row == KnownCommands.Exec;
+    /// <summary>Halts a link at a write behind a large read. A router's own commands and the queueing of a transaction go on while its link is halted.</summary>
+    private static bool MustRunLater(RouterLink link, CommandRow row)
+    {
+        bool isInTransaction = link.Session.Transaction is not null;
+        bool hasEffect = isInTransaction ? row == KnownCommands.Exec : row.Publishes || row.HasRecordedResult;
+        link.IsHalted |= hasEffect && link.RegistrationId != 0;
+        return link.IsHalted && (hasEffect || (!isInTransaction && row.Keys.Count > 0 && !row.Has(CommandFlags.SubscribedContext)));
+    }
 
     private ExecutionResult ExecuteWhenPrepared(ClientSession session, CommandRow row, in RequestArguments request, long nowMs)
     {

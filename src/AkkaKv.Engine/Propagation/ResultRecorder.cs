@@ -25,7 +25,8 @@ public sealed class ResultRecorder
     private const int RecordBytesMax = 1024 * 1024;
 
     /// <summary>
-    /// A link's next write records the unacknowledged replies to its reads too, up to this many bytes. All other writes wait until the replicas have those.
+    /// A link's next write records the unacknowledged replies to its reads too, and all other writes wait until the replicas have those. Beyond this many
+    /// bytes, the write waits for the router to acknowledge them instead (<see cref="RouterLink.LastUnkeptRead"/>).
     /// </summary>
     private const int ReadBytesMax = 2 * RecordedReplies.ReplyBytesMax;
 
@@ -249,8 +250,11 @@ public sealed class ResultRecorder
     {
         long maxMemory = _settings.MaxMemory;
         long totalMax = maxMemory == 0 ? TotalBytesMax : Math.Clamp(maxMemory / 8, TotalBytesMin, TotalBytesMax);
-        bool fits = length is > 0 and <= RecordedReplies.ReplyBytesMax && _stored.Bytes + length <= totalMax
-            && (_running is not null || link.Unrecorded.Bytes.Length + length <= ReadBytesMax);
+        bool isLargeRead = _running is null && (length > RecordedReplies.ReplyBytesMax || link.Unrecorded.Bytes.Length + length > ReadBytesMax);
+        bool fits = length is > 0 and <= RecordedReplies.ReplyBytesMax && _stored.Bytes + length <= totalMax && !isLargeRead;
+
+        // Only a router on a channel can repeat the writes that this holds back.
+        link.LastUnkeptRead = isLargeRead && link.Session.Reply.MarksErrors ? link.Number : link.LastUnkeptRead;
         link.Session.Output.CopyLast(link.Unrecorded.Add(link.Number, fits ? (int)length : 0));
         link.LastWrite = _hasWritten ? link.Number : link.LastWrite;
     }

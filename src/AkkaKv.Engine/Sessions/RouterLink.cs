@@ -37,8 +37,11 @@ public sealed class RouterLink
     /// <summary>Whether the router wants the requests behind a script that must run alone to be refused too, so that it can repeat them in order.</summary>
     internal bool KeepsOrder { get; set; }
 
-    /// <summary>Whether such a script was refused, and the router has not yet begun to repeat.</summary>
+    /// <summary>Whether such a script, or a write behind <see cref="LastUnkeptRead"/>, was refused, and the router has not yet begun to repeat.</summary>
     internal bool IsHalted { get; set; }
+
+    /// <summary>The number of the last read whose reply was too large to keep. No write may overtake it, so that the router can repeat it.</summary>
+    internal long LastUnkeptRead { get; set; }
 
     /// <summary>The router has the replies up to this request.</summary>
     internal long Acknowledged { get; set; }

@@ -222,7 +222,7 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
     /// <summary>Called before a request is written. Lets a halted master go on, and asks it to halt behind a script that must run alone.</summary>
     public void KeepOrder(bool isNeeded)
     {
-        if (Link is not null && (_keepsOrder ? IsHalted : isNeeded))
+        if (Link is not null && (IsHalted || (isNeeded && !_keepsOrder)))
         {
             (_keepsOrder, IsHalted) = (true, false);
 

@@ -31,6 +31,25 @@ public sealed class LostRequestKindTests(ITestOutputHelper output) : ExactlyOnce
         Assert.Equal("open 0 0", Show(AwaitLostReplies()));
     }
 
+    [Theory]
+    [InlineData(3_000_000, 1, "DEL large | INCR n | GET n", "1 1 1")]
+    [InlineData(900_000, 6, "DEL large | INCR n | GET n", "1 1 1")]
+    [InlineData(3_000_000, 1, "MULTI | DEL large | EXEC | EXISTS large", "OK QUEUED 1 0")]
+    [InlineData(3_000_000, 1, "FLUSHALL | INCR n | DBSIZE", "OK 1 1")]
+    [InlineData(3_000_000, 1, "EVAL return(redis.call('DEL','large')) 0 | EXISTS large", "1 0")]
+    public void A_write_waits_until_the_router_has_the_replies_to_large_reads(int bytes, int reads, string writes, string expected)
+    {
+        StartWithPatientRouter(new());
+        string[][] pipeline = [.. Enumerable.Repeat((string[])["GET", "large"], reads), .. Parse(writes)];
+        Assert.Equal("OK", Ask(Router, "SET", "large", new string('x', bytes)));
+        LoseReplies(Connect(Router), pipeline);
+        Kill(Master);
+
+        var replies = AwaitLostReplies();
+        Assert.All(replies[..reads], reply => Assert.Equal(bytes, reply.Bytes.Length));
+        Assert.Equal(expected, Show(replies[reads..]));
+    }
+
     [Fact]
     public void Publications_alone_record_no_results()
     {
