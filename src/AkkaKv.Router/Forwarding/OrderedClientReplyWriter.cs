@@ -23,6 +23,9 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
     /// <summary>The maximum size of a buffered reply in bytes, which must fit into one array.</summary>
     private const int BufferedMax = 2_000_000_000;
 
+    /// <summary>What the client has of the reply to its oldest request, if that <see cref="AwaitedRequest.IsStreaming"/>.</summary>
+    private StreamedReply? _streamed;
+
     public ReadOnlySpan<byte> NullArray => client.State.IsResp3 ? "_\r\n"u8 : "*-1\r\n"u8;
 
     private RequestQueue Queue => client.Queue;
@@ -41,7 +44,8 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
             request.ShardRoute!.OnSettled(request);
         }
 
-        var isPassedOn = request == Queue.Head && request is { Command.Action: RouterAction.None, Transaction: null, IsMuted: false };
+        var isPassedOn = request == Queue.Head && request is { Command.Action: RouterAction.None, Transaction: null, IsMuted: false }
+            && !IsInterrupted(request);
         if (isPassedOn && isComplete && request.Reply.Length == 0 && (request.IsStreaming || piece[0] != '-'))
         {
             // In the usual case the reply is written straight to the client's output, without buffering.
@@ -66,9 +70,17 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
         }
         else if (isPassedOn && (request.IsStreaming || request.Reply.Length > WholeReplyMaxOf(connection)))
         {
-            request.IsStreaming = true;
-            client.Output.Write(request.Reply.Span);
-            Queue.ClearReply(request);
+            Stream(request);
+        }
+    }
+
+    /// <summary>Forgets the pieces of a reply that have arrived and were not sent on.</summary>
+    public void ClearReply(RoutedRequest request)
+    {
+        Queue.ClearReply(request);
+        if (request.IsStreaming)
+        {
+            _streamed!.IsInterrupted = true;
         }
     }
 
@@ -100,13 +112,9 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
         request.ShardRoute!.OnSettled(request);
         request.ShardRoute.Own?.Probe();
         request.State = RequestState.Lost;
-        Queue.ClearReply(request);
+        ClearReply(request);
         client.Forwarder.BeginRecovery();
         client.Schedule();
-        if (request.IsStreaming)
-        {
-            client.Dismiss(RouterErrorKind.StateLost);
-        }
     }
 
     /// <summary>
@@ -188,21 +196,44 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
     {
         while (Queue.Head is { State: RequestState.Answered } head && !client.IsRemoved)
         {
+            var reply = IsInterrupted(head) ? _streamed!.FindRest(head.Reply.Span) : head.Reply.Span;
+            if (IsInterrupted(head) && reply.IsEmpty)
+            {
+                client.Loop.Statistics.Count(RouterErrorKind.StateLost);
+                client.Abort();
+                return;
+            }
+
             // Send subscription confirmations even if CLIENT REPLY has turned replies off, because they count as pub/sub messages.
             if (!head.IsMuted || (head is { Command.Action: RouterAction.Subscription, Transaction: null } && !RouterErrors.IsError(head.Reply.Span)))
             {
-                client.Output.Write(head.Reply.Span);
+                client.Output.Write(reply);
             }
 
             RemoveHead();
         }
     }
 
-    /// <summary>A stored reply can replace a lost one only if the client has got no part of that.</summary>
+    /// <summary>A write's reply may be lost for good, and an error can replace it only if the client has got no part of it.</summary>
     private static int WholeReplyMaxOf(MasterConnection connection) => connection.Link is { AwaitsWrite: true } ? RecordedReplies.ReplyBytesMax : WholeReplyMax;
 
     private static bool ConcernsConnection(RoutedRequest request) =>
         request.Transaction is { } transaction ? request.IsQueued || transaction.StateChanges is not null : request.Command.Rule.To == RoutingTarget.Router;
+
+    private bool IsInterrupted(RoutedRequest request) => request.IsStreaming && _streamed!.IsInterrupted;
+
+    private void Stream(RoutedRequest request)
+    {
+        if (!request.IsStreaming)
+        {
+            request.IsStreaming = true;
+            (_streamed ??= new StreamedReply()).Begin();
+        }
+
+        _streamed!.Add(request.Reply.Span);
+        client.Output.Write(request.Reply.Span);
+        Queue.ClearReply(request);
+    }
 
     private void Push(ReadOnlySpan<byte> message, RoutedRequest? behind)
     {

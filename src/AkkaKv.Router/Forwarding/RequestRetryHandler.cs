@@ -228,7 +228,7 @@ internal sealed class RequestRetryHandler(RoutedClient client)
 
         // Close the connection rather than send an error if a blocking command cannot be retried. Job queue workers treat an error as fatal or as an empty
         // queue, but recover from a disconnect.
-        if (request.IsStreaming || (request.Blocks && (client.IsLeaving || mayHaveWritten || !BlockingRequests.CanRepeat(client, request))))
+        if (request.Blocks && (client.IsLeaving || mayHaveWritten || !BlockingRequests.CanRepeat(client, request)))
         {
             return false;
         }

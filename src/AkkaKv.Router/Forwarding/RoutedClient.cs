@@ -40,7 +40,7 @@ internal sealed class RoutedClient : ClientEndpoint, IReplyReceiver
         return members;
     }
 
-    public void ClearReply(AwaitedRequest request) => Queue.ClearReply((RoutedRequest)request);
+    public void ClearReply(AwaitedRequest request) => Replies.ClearReply((RoutedRequest)request);
 
     public void OnReply(MasterConnection connection, AwaitedRequest request, ReadOnlySpan<byte> piece, bool isComplete, ErrorKind error) =>
         Replies.OnReply(connection, (RoutedRequest)request, piece, isComplete, error);

@@ -50,7 +50,7 @@ internal sealed class LostLink(MasterConnection connection, RecordedLink link)
             }
 
             var client = request.Receiver;
-            if (!request.IsStreaming && FindReply(stored) is { IsEmpty: false } reply)
+            if (FindReply(stored) is { IsEmpty: false } reply)
             {
                 client.ClearReply(request);
                 var error = connection.Errors.Classify(ref reply);

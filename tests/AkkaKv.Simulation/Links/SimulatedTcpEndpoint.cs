@@ -39,6 +39,8 @@ internal sealed class SimulatedTcpEndpoint
 
     public int UnreadBytes { get; private set; }
 
+    public long ReadBytes { get; private set; }
+
     public bool IsRetransmitting =>
         _sent.Count > 0 && (_stalledUntilUs > _fabric.Queue.NowUs || !_fabric.IsOpenBothWays(Host, Peer.Host, _servicePort));
 
@@ -92,7 +94,8 @@ internal sealed class SimulatedTcpEndpoint
             _arrived.Dequeue();
             _readOffset = 0;
         }
-        UnreadBytes -= count;
+
+        (UnreadBytes, ReadBytes) = (UnreadBytes - count, ReadBytes + count);
         if (count > 0 && Peer.WaitsForRoom)
         {
             Peer.NotifySoon();

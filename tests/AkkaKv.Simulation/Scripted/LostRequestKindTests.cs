@@ -50,6 +50,33 @@ public sealed class LostRequestKindTests(ITestOutputHelper output) : ExactlyOnce
         Assert.Equal(expected, Show(replies[reads..]));
     }
 
+    [Theory]
+    [InlineData(1_500_000)]
+    [InlineData(8_000_000)]
+    public void Long_replies_reach_their_client_whole_while_masters_die(int bytes)
+    {
+        StartWithPatientRouter(new() { AppendFsync = null });
+        var (client, master, value) = (Connect(Router), Master, new string('x', bytes));
+        Assert.Equal("OK", Ask(client, "SET", "large", value));
+        RespValue?[]? replies = null;
+        var before = CountSentBytes();
+        client.Send(Parse("GET large | INCR n | GET large"), PatienceMs, (answers, _) => replies = answers);
+        Array.ForEach(LinksOf(master), end => end.ExtraDelayUs = 20_000);
+        for (var waitedMs = 0; CountSentBytes() - before < bytes / 3 && waitedMs < PatienceMs; waitedMs++)
+        {
+            World.Run(1);
+        }
+
+        Assert.InRange(CountSentBytes() - before, bytes / 3, bytes - 1);
+
+        Kill(master);
+
+        Await("the replies", () => replies is not null);
+        Assert.Equal([bytes, 1, bytes], replies!.Select(reply => reply?.Text.Length));
+
+        long CountSentBytes() => LinksOf(master).Sum(end => end.Peer.ReadBytes);
+    }
+
     [Fact]
     public void Publications_alone_record_no_results()
     {

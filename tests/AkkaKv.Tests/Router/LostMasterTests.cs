@@ -149,16 +149,19 @@ public sealed class LostMasterTests() : RouterTestBase(shards: 1)
         Assert.Empty(Client.Socket.FromRouter);
     }
 
-    [Fact]
-    public void A_long_reply_that_breaks_off_ends_the_connection()
+    [Theory]
+    [InlineData("PING", true)]
+    [InlineData("SETRANGE k 200000 x|SETRANGE k 5 y", true)]
+    [InlineData("SETRANGE k 200000 y", false)]
+    public void A_long_reply_that_breaks_off_goes_on_only_if_the_next_one_begins_the_same(string atSuccessor, bool isClosed)
     {
         World.Master.Ask("SETRANGE k 200000 x");
         SendUnanswered("GET k|PING");
         World.Master.Kill(afterBytes: 100_000);
-        World.Replace();
+        World.Replace(prepare: successor => successor.Ask(atSuccessor));
 
-        Assert.True(Client.IsClosed);
-        Assert.Equal(100_000, Client.Socket.FromRouter.Count);
+        Assert.Equal(isClosed, Client.IsClosed);
+        Assert.Equal(isClosed ? 100_000 : "$200001\r\n".Length + 200_001 + "\r\n+PONG\r\n".Length, Client.Socket.FromRouter.Count);
     }
 
     [Fact]
