@@ -52,10 +52,6 @@ internal sealed class ShardRequestFanOut(RoutedClient client)
             {
                 Split(request, keyIndexes: null);
             }
-            else if (rule.To == RoutingTarget.Cursor)
-            {
-                AddScan(request);
-            }
         }
         else if (rule.To == RoutingTarget.SplitKeys && details.PartsVersion != Shards.Version)
         {
@@ -98,16 +94,8 @@ internal sealed class ShardRequestFanOut(RoutedClient client)
     /// <summary>Answers a request that was split over several shards, once all of them have replied.</summary>
     public void Merge(RoutedRequest request)
     {
-        var (details, merged, isPartlyExecuted) = (request.Details!, new ByteBuffer(), false);
-        if (details.Cursor is { } cursor)
-        {
-            cursor.WriteReply(details.Parts![0].Reply.Span, Shards.Map!, merged);
-        }
-        else
-        {
-            ReplyMerge.Write(request, Pool.Parse(request), Shards.All.Count(shard => shard.HasSlots), merged, out isPartlyExecuted);
-        }
-
+        var merged = new ByteBuffer();
+        ReplyMerge.Write(request, Pool.Parse(request), Shards.All.Count(shard => shard.HasSlots), merged, out var isPartlyExecuted);
         if (isPartlyExecuted)
         {
             client.Loop.Statistics.Count(RouterErrorKind.UnknownOutcome);
@@ -145,6 +133,7 @@ internal sealed class ShardRequestFanOut(RoutedClient client)
         { To: RoutingTarget.Query } => new DistributedQuery(client, request),
         { To: RoutingTarget.IndexDefinitions } => new DistributedIndexChange(client, request),
         { To: RoutingTarget.Owners } => new DistributedIndexInfo(client, request),
+        { To: RoutingTarget.Cursor } => new DistributedScan(client, request),
         _ => null,
     };
 
@@ -235,28 +224,6 @@ internal sealed class ShardRequestFanOut(RoutedClient client)
                 RequestWriter.WriteArgument(part.Bytes, arguments[i]);
             }
         }
-    }
-
-    private void AddScan(RoutedRequest request)
-    {
-        var (arguments, map) = (Pool.Parse(request), Shards.Map!);
-        if (!CrossShardScanCursor.TryParse(arguments[1], map, out var cursor))
-        {
-            AddPart(request, client.Routes.Home!).Bytes.Write(request.Bytes.Span);
-            return;
-        }
-
-        // If the SCAN cursor points at a shard without slots, skip that shard: it has no keys and may no longer exist. If no later shard has slots, scan the
-        // last shard with slots again.
-        if (!map.HasSlots(cursor.Shard))
-        {
-            cursor = cursor.NextShard(map) ?? cursor with { Shard = Shards.All.LastOrDefault(shard => shard.HasSlots)?.Index ?? 0, Position = 0 };
-        }
-
-        var words = arguments.ToList();
-        words[1] = Encoding.ASCII.GetBytes(cursor.Position.ToString(System.Globalization.CultureInfo.InvariantCulture));
-        request.Details!.Cursor = cursor;
-        RequestWriter.Write(AddPart(request, client.Routes.Of(Shards.All[cursor.Shard])).Bytes, new OwnedRequestArguments([.. words]).View);
     }
 
     public RoutedRequest AddPart(RoutedRequest request, ClientShardRoute lane)

@@ -53,6 +53,10 @@ internal readonly record struct CrossShardScanCursor(int Shard, int Era, ulong P
 
     private ulong ToNumber() => (Position << (ShardBits + EraBits)) | ((ulong)Era << ShardBits) | (uint)Shard;
 
+    /// <summary>Writes a cursor for the client; null ends the scan.</summary>
+    public static void Write(CrossShardScanCursor? cursor, ByteBuffer output) =>
+        RequestWriter.WriteArgument(output, Encoding.ASCII.GetBytes((cursor?.ToNumber() ?? 0).ToString(CultureInfo.InvariantCulture)));
+
     /// <summary>Writes a shard's SCAN reply with its cursor replaced by the cursor over all shards.</summary>
     public void WriteReply(ReadOnlySpan<byte> reply, SlotMap map, ByteBuffer output)
     {
@@ -68,9 +72,8 @@ internal readonly record struct CrossShardScanCursor(int Shard, int Era, ulong P
 
         var digits = start + reply[start..].IndexOf((byte)'\n') + 1;
         Utf8Parser.TryParse(reply[digits..], out ulong position, out _);
-        var next = (position != 0 ? this with { Position = position } : NextShard(map))?.ToNumber() ?? 0;
         output.Write(reply[..start]);
-        RequestWriter.WriteArgument(output, Encoding.ASCII.GetBytes(next.ToString(CultureInfo.InvariantCulture)));
+        Write(position != 0 ? this with { Position = position } : NextShard(map), output);
         output.Write(reply[end..]);
     }
 }

@@ -3,7 +3,6 @@ using AkkaKv.Protocol;
 using AkkaKv.Router.Clients;
 using AkkaKv.Router.Forwarding;
 using AkkaKv.Router.Masters;
-using AkkaKv.Router.Merging;
 
 namespace AkkaKv.Router.Requests;
 
@@ -174,8 +173,6 @@ internal sealed class RarelyUsedRequestFields
     /// The <see cref="ShardRoutingTable.Version"/> of the routing table that was used to split the request into per-shard sub-requests.
     /// </summary>
     public long PartsVersion { get; set; }
-
-    public CrossShardScanCursor? Cursor { get; set; }
 
     /// <summary>The progress of a request that needs several round trips to the shards.</summary>
     public IRequestRounds? Rounds { get; set; }
