@@ -139,6 +139,9 @@ public sealed class CommandContext
     /// <summary>The copies on which a request across shards is working; null for other commands.</summary>
     internal KeyCopies? Copies => _running.Copies;
 
+    /// <inheritdoc cref="RunningRequest.IsPop"/>
+    internal bool IsPop => _running.IsPop;
+
     internal bool IsOnReplica => _replication.IsReplica;
 
     internal bool MustAuthenticate => Session.MustAuthenticate(_access);

@@ -187,25 +187,26 @@ public sealed class CommandEngine : IDisposable
         var fence = new BackupFence(server, _otherShards, locks, Waiting);
         var lockAdmission = new LockAdmission(
             server, replication, MigratingKeys, _scope, _otherShards, Pause, Throttle, Shard, Authority, Results, preconditions, partRunner, fence);
-        var silentShards = new SilentShards(roundSteps);
+        var silentShards = new SilentShards(server, roundSteps);
         var pops = new PopWaiters(store, replication, _scope, _otherShards, _awaitedKeys, Waiting, roundSteps);
-        TentativeRun.Factory createTentativeRun = (copies, databases, lacksMemory) => new TentativeRun(
-            store, _scope, locks, PubSub, copies, databases, lacksMemory);
-        CrossShardPlanner.Factory createPlanner = (session, undeclared) => new CrossShardPlanner(
-            store, settings, _scope, Effects, Logins, attempt, Scripts, _random, createTentativeRun, session, undeclared);
+        TentativeRun.Factory createTentativeRun = (decision, calls, resources) => new TentativeRun(
+            store, server, _scope, locks, PubSub, decision, calls, resources);
+        CrossShardPlanner.Factory createPlanner = (session, undeclared, calls) => new CrossShardPlanner(
+            store, settings, _scope, _otherShards, Effects, Logins, attempt, Scripts, _random, createTentativeRun, session, undeclared, calls);
         var restarts = new ScriptRestarts(Waiting, roundStatistics, roundSteps, createPlanner);
         RoundReplies.Factory createReplies = decided => new RoundReplies(Recorder, Waiting, Effects, Results, decided);
-        RoundDecision.Factory createDecision = (round, kind) => new RoundDecision(
+        RoundDecision.Factory createDecision = (round, kind, clock) => new RoundDecision(
             store, server, _running, _scope, WatchedKeys, Closing, Effects, _clocks, Results, roundStatistics, roundSteps, roundRecords, partRunner, pops,
-            restarts, createReplies, round, kind);
+            restarts, createReplies, round, kind, clock);
         LockingRound.Factory createLockingRound = (id, requests, isOrdered, onEnded, former) => new LockingRound(
-            server, _scope, locks, roundStatistics, roundSteps, lockAdmission, silentShards, createDecision, id, requests, isOrdered, onEnded, former);
+            server, _scope, _otherShards, locks, roundStatistics, roundSteps, lockAdmission, silentShards, createDecision, id, requests, isOrdered, onEnded,
+            former);
         CommittingRound.Factory createCommittingRound = (decided, clients, onAnswered, onFinished) => new CommittingRound(
             server, _scope, _otherShards, Closing, roundSteps, roundRecords, lockAdmission, createReplies, decided, clients, onAnswered, onFinished);
         var coordinator = new RoundCoordinator(
             server, _otherShards, roundStatistics, roundSteps, roundRecords, lockAdmission, pops, createLockingRound, createCommittingRound);
         var participant = new RoundParticipant(
-            store, server, _scope, locks, keyCheck, Results, roundStatistics, roundSteps, roundRecords, partRunner, lockAdmission, coordinator);
+            store, server, _scope, locks, Effects, keyCheck, Results, roundStatistics, roundSteps, roundRecords, partRunner, lockAdmission, coordinator);
         var collector = new PartCollector(server, _scope, roundSteps, roundRecords, lockAdmission);
         var crossShardDispatcher = new CrossShardDispatcher(
             store, replication, _running, _scope, _otherShards, locks, WatchedKeys, Waiting, keyCheck, _runner, attempt, rejections, roundStatistics,

@@ -15,6 +15,9 @@ internal sealed class OtherShards(IReplicationControl replication)
 
     public bool IsOn => Peers is not null && replication.FeatureLevel >= FeatureLevels.CrossShardTransactions;
 
+    /// <inheritdoc cref="FeatureLevels.RemoteCalls"/>
+    public bool TakeCalls => replication.FeatureLevel >= FeatureLevels.RemoteCalls;
+
     /// <summary>Whether a session's requests may have keys of other shards. One that waited on a shared connection would delay other clients.</summary>
     public bool Coordinates(ClientSession session) =>
         IsOn && session is { Link: not null, Router.Role: not RouterConnectionRole.Shared } && !replication.IsReplica;

@@ -31,7 +31,8 @@ internal sealed class CrossShardDispatcher(
     /// <summary>Takes over a request that needs other shards or a locked key. Returns null if it can run here now.</summary>
     public ExecutionResult? Dispatch(ClientSession session, CommandRow row, in RequestArguments request, long nowMs)
     {
-        UndeclaredKeys? undeclared = Resumed?.Session == session ? Resumed.Plan.Undeclared : null;
+        RequestPlan? former = Resumed?.Session == session ? Resumed.Plan : null;
+        UndeclaredKeys? undeclared = former?.Undeclared;
         bool maySpan = (running.MaySpanShards || undeclared is not null) && otherShards.Coordinates(session);
         running.MaySpanShards = false;
         if (session is not { Kind: SessionKind.Normal, Import: null } || replication.IsReplica || IsDoomed(session, row, nowMs))
@@ -39,7 +40,7 @@ internal sealed class CrossShardDispatcher(
             return null;
         }
 
-        if (maySpan && createPlanner(session, undeclared).Plan(row, request) is { Shards.Count: > 1 } plan)
+        if (maySpan && createPlanner(session, undeclared, former?.Calls).Plan(row, request) is { Shards.Count: > 1 } plan)
         {
             return Submit(session, row, request, plan, nowMs);
         }
@@ -49,8 +50,7 @@ internal sealed class CrossShardDispatcher(
             case LockState.Free:
                 return null;
             case LockState.Held:
-                roundStatistics.LockWaits++;
-                return waiting.Postpone(session, keyCheck.Wait(session, request, needsAll));
+                return AwaitLocks(session, request, needsAll);
             default:
                 return rejections.Reject(session, row, LockedKeyCheck.Stuck);
         }
@@ -102,11 +102,18 @@ internal sealed class CrossShardDispatcher(
         {
             ScriptObstacle.MovingSlot => waiting.Postpone(session, new BlockedBySlotMove(new OwnedRequestArguments(request)) { DeadlineMs = long.MaxValue }),
             ScriptObstacle.ClosedPrefix => rejections.Reject(session, row, SlotOwnershipCheck.Closed),
+            ScriptObstacle.HeldKey or ScriptObstacle.HeldLocks => AwaitLocks(session, request, needsAll: obstacle == ScriptObstacle.HeldLocks),
             ScriptObstacle.StuckLock => rejections.Reject(session, row, LockedKeyCheck.Stuck),
             ScriptObstacle.UnknownSlots => rejections.Reject(session, row, SlotOwnershipCheck.NotKnown),
             ScriptObstacle.RefusedCall => rejections.Reject(session, row, Encoding.UTF8.GetBytes(missed!.Refusal!)),
             _ => RepeatInRound(session, row, request, missed ?? new UndeclaredKeys(), nowMs),
         };
+    }
+
+    private ExecutionResult AwaitLocks(ClientSession session, in RequestArguments request, bool needsAll)
+    {
+        roundStatistics.LockWaits++;
+        return waiting.Postpone(session, keyCheck.Wait(session, request, needsAll));
     }
 
     private ExecutionResult RepeatInRound(ClientSession session, CommandRow row, in RequestArguments request, UndeclaredKeys missed, long nowMs)
@@ -118,7 +125,7 @@ internal sealed class CrossShardDispatcher(
         }
 
         roundStatistics.Retries++;
-        return Submit(session, row, request, createPlanner(session, missed).Plan(row, request), nowMs);
+        return Submit(session, row, request, createPlanner(session, missed, calls: null).Plan(row, request), nowMs);
     }
 
     /// <summary>Blocks a client until a round has answered its request.</summary>

@@ -30,8 +30,8 @@ namespace AkkaKv.Engine.CrossShard;
 /// <para>A plain read of several keys first tries without a round (<c>UnlockedReads</c>). A round that only reads writes no records: each shard reads under a
 /// lock in its memory, and confirms afterwards that it has kept it. A blocking pop or stream read that finds nothing waits in <c>PopWaiters</c>. A slot move
 /// first waits for the locks in its slots, and a backup for all locks (<c>BackupFence</c>).</para>
-/// <para>A script that reaches another shard is undone and handed to a round (<c>ScriptAttempt</c>), where it runs on copies (<c>TentativeRun</c>). The
-/// router must have sent such a request alone (<c>ScriptReachTable</c>).</para>
+/// <para>A script that reaches another shard is undone and handed to a round (<c>ScriptAttempt</c>), where it runs until it has had all
+/// replies of other shards (<c>TentativeRun</c>, <c>RemoteCalls</c>). The router must have sent such a request alone (<c>ScriptReachTable</c>).</para>
 /// </remarks>
 public sealed class CrossShardTransactions
 {

@@ -36,7 +36,7 @@ internal sealed class LockAdmission(
     public TypedError? FindRefusal(LockRequest request, long nowMs)
     {
         if (scope.Cluster is not { IsKnown: true } cluster || cluster.ShardName != request.Shard || !Serves(request.Kind, nowMs) || migratingKeys.Any
-            || (request.Part.LocksAll && cluster.IsDraining) || (request.Kind != LockKind.Read && !fence.Admits()))
+            || (request.Part.LocksAll && !MayList(cluster, request.Part)) || (request.Kind != LockKind.Read && !fence.Admits()))
         {
             return RoundErrors.Unavailable;
         }
@@ -53,6 +53,10 @@ internal sealed class LockAdmission(
 
         return first is null ? null : CheckAsCommand(request.Kind, first, nowMs);
     }
+
+    /// <summary>The shards' lists make up all keys only if no slot changes its owner between them.</summary>
+    private static bool MayList(ClusterState cluster, PartState part) =>
+        cluster is { IsDraining: false, HoldsAny: false } && cluster.NewestMap?.Version == part.MapVersion;
 
     private static bool MayLock(ClusterState cluster, int slot) =>
         cluster.Owns(slot) && !cluster.Holds(slot) && !(cluster.IsDraining && cluster.OwnMove!.Has(slot));

@@ -1,3 +1,4 @@
+using System.Globalization;
 using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.CrossShard.Plans;
 using AkkaKv.Engine.Host;
@@ -39,6 +40,12 @@ internal sealed class LockingRound
     /// <summary>When each shard was asked that has neither answered nor been reported as slow.</summary>
     private readonly Dictionary<string, long> _askedAtMs = [];
     private readonly bool _isExtension;
+
+    /// <summary>Null while some shards cannot tell their time.</summary>
+    private readonly RoundClock? _clock;
+
+    /// <summary>The time with which each shard has run its probes.</summary>
+    private readonly Dictionary<string, long> _probedAtMs = [];
     private HeldLocks? _local;
     private int _awaited;
     private bool _isOver;
@@ -49,12 +56,14 @@ internal sealed class LockingRound
     /// <param name="onEnded">Gets the error, after the locks were released; or null, and must then call <see cref="Decide"/>.</param>
     /// <param name="former">The same round before its script missed a key. Its locks are kept and extended, so this one waits for none.</param>
     public LockingRound(
-        IServerControl server, ShardScope scope, KeyLocks locks, CrossShardStatistics roundStatistics, RoundSteps roundSteps, LockAdmission lockAdmission,
-        SilentShards silentShards, RoundDecision.Factory createDecision, long id, List<BlockedOnShards> requests, bool isOrdered, Action<TypedError?> onEnded,
-        LockingRound? former)
+        IServerControl server, ShardScope scope, OtherShards otherShards, KeyLocks locks, CrossShardStatistics roundStatistics, RoundSteps roundSteps,
+        LockAdmission lockAdmission, SilentShards silentShards, RoundDecision.Factory createDecision, long id, List<BlockedOnShards> requests, bool isOrdered,
+        Action<TypedError?> onEnded, LockingRound? former)
     {
         _isExtension = former is not null;
         _granted.AddRange(former?._granted ?? []);
+        _clock = former is not null ? former._clock : otherShards.TakeCalls ? new RoundClock() : null;
+        requests[0].Plan.Calls?.PrepareProbes(keepsLocks: _isExtension);
         _server = server;
         _scope = scope;
         _locks = locks;
@@ -71,8 +80,8 @@ internal sealed class LockingRound
             _wanted[shard].MayWait = isOrdered || (!_isExtension && shard == requests[0].Plan.Shards.Keys.Last());
         }
 
-        string[] others = [.. _wanted.Keys.Where(shard => shard != _self)];
-        _steps = new(isOrdered || others.Length == 0 ? _wanted.Keys.Select(shard => new[] { shard }) : [[_self], others]);
+        string[] others = [.. _wanted.Keys.Where(shard => shard != _self && former?.Covers(_wanted[shard]) != true)];
+        _steps = new(isOrdered ? _wanted.Keys.Select(shard => new[] { shard }) : others.Length == 0 ? [[_self]] : [[_self], others]);
     }
 
     /// <summary>Creates an instance. The engine's composition supplies the other arguments of the constructor.</summary>
@@ -95,6 +104,12 @@ internal sealed class LockingRound
         {
             _awaited = shards.Length;
             Array.ForEach(shards, shard => Ask(shard, isLast: shards.Length == 1 && _steps.Count == 0));
+        }
+        else if (FindEarlyProbes() is [_, ..] early)
+        {
+            _awaited = early.Length;
+            Array.ForEach(early, shard => _wanted[shard].MayWait = false);
+            Array.ForEach(early, shard => Ask(shard, _wanted[shard].IsLast));
         }
         else if (_kind == LockKind.Read && _granted.Count > 0)
         {
@@ -140,12 +155,23 @@ internal sealed class LockingRound
     public (RoundDecided Decided, List<BlockedOnShards> Clients)? Decide()
     {
         _locks.Release(_local);
-        var decision = _createDecision(_id, _kind);
+        var decision = _createDecision(_id, _kind, _clock);
         decision.Record.Slots.AddRange(KeyLocks.KeysOf(_wanted[_self].Part).Select(key => _scope.Cluster!.SlotOf(key.Key.Span)).Distinct());
         bool isFinished = decision.Make(_requests);
         Repeated = decision.Repeated;
         _granted.FindAll(shard => Repeated is null && decision.Record.Parts.All(part => part.Shard != shard)).ForEach(Unlock);
         return isFinished ? null : (decision.Record, decision.Clients);
+    }
+
+    /// <summary>Whether the next run of this round's script needs nothing more of a shard.</summary>
+    private bool Covers(LockRequest next) => next.Probes.Count == 0 && _wanted.GetValueOrDefault(next.Shard)?.Part is { } held
+        && held.LocksAll == next.Part.LocksAll && held.Written.Equals(next.Part.Written) && held.Read.Equals(next.Part.Read);
+
+    /// <summary>Fixes the round's time. Returns the shards that have run their probes with another, and so must run them again.</summary>
+    private string[] FindEarlyProbes()
+    {
+        _clock?.Stop();
+        return [.. _probedAtMs.Keys.Where(shard => _wanted[shard].Probes.Count > 0 && _probedAtMs[shard] != _clock!.TimeAt(shard))];
     }
 
     private LockRequest RequestFor(string shard)
@@ -163,10 +189,14 @@ internal sealed class LockingRound
             Kind = Array.Exists(keys, one => one.ReceivesValue) ? LockKind.Grow : _kind,
             WatchLinks = { keys.SelectMany(one => one.WatchLinks) },
             Probes = { shard == _self ? [] : ProbesAt(shard).Select(probe => probe.ToMessage()) },
+            WantsTime = _clock is not null,
+            UndoesProbes = _requests[0].Plan.Calls?.ProbesAt(shard).Count > 0,
         };
     }
 
-    private IEnumerable<ShardCommand> ProbesAt(string shard) => _requests.SelectMany(wait => wait.Plan.Shards[shard].Probes);
+    /// <summary>The calls come last, because they may write.</summary>
+    private IEnumerable<ShardCommand> ProbesAt(string shard) =>
+        _requests.SelectMany(wait => wait.Plan.Shards[shard].Probes).Concat(_requests[0].Plan.Calls?.ProbesAt(shard) ?? []);
 
     private void Ask(string shard, bool isLast)
     {
@@ -178,8 +208,10 @@ internal sealed class LockingRound
 
         // The last shard of a round that only reads keeps no lock: all others are held at the moment at which it reads.
         _wanted[shard].IsLast = isLast;
+        _wanted[shard].Part.UnixMs = _clock?.TimeAt(shard) ?? 0;
         _askedAtMs[shard] = _server.MonotonicMs;
-        _roundSteps.Call(shard, "LOCK", _wanted[shard], reply => OnAnswer(shard, reply));
+        long sentAtUnixMs = _server.UnixMs;
+        _roundSteps.Call(shard, "LOCK", _wanted[shard], reply => OnAnswer(shard, reply, sentAtUnixMs));
     }
 
     private void LockHere(long nowMs)
@@ -210,12 +242,13 @@ internal sealed class LockingRound
                 break;
             default:
                 _local = _locks.Take(request.Part);
+                _clock?.Observe(_self, nowMs, nowMs, nowMs);
                 Advance();
                 break;
         }
     }
 
-    private void OnAnswer(string shard, RespValue? reply)
+    private void OnAnswer(string shard, RespValue? reply, long sentAtUnixMs)
     {
         _askedAtMs.Remove(shard);
         bool isGranted = reply is { IsError: false, IsNull: false };
@@ -230,7 +263,13 @@ internal sealed class LockingRound
         }
         else if (isGranted)
         {
-            foreach ((ShardCommand probe, RespValue answer) in ProbesAt(shard).Zip(reply!.Items))
+            if (_clock is not null)
+            {
+                _probedAtMs[shard] = long.Parse(reply![0].Bytes, CultureInfo.InvariantCulture);
+                _clock.Observe(shard, _probedAtMs[shard], sentAtUnixMs, _server.UnixMs);
+            }
+
+            foreach ((ShardCommand probe, RespValue answer) in ProbesAt(shard).Zip(reply!.Items.Skip(_clock is null ? 0 : 1)))
             {
                 probe.Reply = answer.Bytes;
             }

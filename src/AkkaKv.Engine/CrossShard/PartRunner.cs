@@ -43,7 +43,15 @@ internal sealed class PartRunner(
         (session.DatabaseIndex, session.IsNoTouch) = (command.Database, command.IsNoTouch);
         (session.Reply.RespVersion, session.Reply.ShortestDoubles) = (command.IsResp3 ? 3 : 2, settings.RepliesAsRedis8);
         var request = new OwnedRequestArguments([.. command.Words.Select(word => word.ToByteArray())]);
-        return UnsafeByteOperations.UnsafeWrap(Run(session, request.View, nowMs));
+        running.IsPop = command.IsPop;
+        try
+        {
+            return UnsafeByteOperations.UnsafeWrap(Run(session, request.View, nowMs));
+        }
+        finally
+        {
+            running.IsPop = false;
+        }
     }
 
     /// <summary>Runs a command in a session, as inside a transaction, and removes its reply from the session's output.</summary>
@@ -54,9 +62,14 @@ internal sealed class PartRunner(
             return "-ERR This shard does not have the command or its database\r\n"u8.ToArray();
         }
 
-        long before = session.Output.Length;
-        running.IsInRound = true;
-        pubSub.BeginReply(session);
+        // A script of the round has its calls run here too.
+        (long before, bool isNested) = (session.Output.Length, running.IsInRound);
+        if (!isNested)
+        {
+            running.IsInRound = true;
+            pubSub.BeginReply(session);
+        }
+
         try
         {
             runner.CallAsInTransaction(session, row, request, nowMs);
@@ -66,9 +79,12 @@ internal sealed class PartRunner(
         }
         finally
         {
-            running.IsInRound = false;
             session.Output.Truncate(before);
-            pubSub.EndReply();
+            if (!isNested)
+            {
+                running.IsInRound = false;
+                pubSub.EndReply();
+            }
         }
     }
 

@@ -23,7 +23,8 @@ namespace AkkaKv.Engine.CrossShard;
 internal sealed class RoundDecision(
     KeyValueStore store, IServerControl server, RunningRequest running, ShardScope scope, WatchedKeys watchedKeys, ClientSessionCloser closer,
     CommandEffects effects, AccessClocks clocks, RouterResults results, CrossShardStatistics roundStatistics, RoundSteps roundSteps, RoundRecords roundRecords,
-    PartRunner partRunner, PopWaiters pops, ScriptRestarts restarts, RoundReplies.Factory createReplies, long round, LockKind kind)
+    PartRunner partRunner, PopWaiters pops, ScriptRestarts restarts, RoundReplies.Factory createReplies, long round, LockKind kind,
+    RoundClock? clock) : IPlanSteps
 {
     /// <summary>The index of the part that has the replies which are known already.</summary>
     private const int Known = 0;
@@ -32,7 +33,7 @@ internal sealed class RoundDecision(
     private long _sentBytes;
 
     /// <summary>Creates an instance. The engine's composition supplies the other arguments of the constructor.</summary>
-    public delegate RoundDecision Factory(long round, LockKind kind);
+    public delegate RoundDecision Factory(long round, LockKind kind, RoundClock? clock);
 
     public RoundDecided Record { get; } = new() { Round = round, Parts = { new RoundPart() } };
 
@@ -42,12 +43,13 @@ internal sealed class RoundDecision(
     /// <summary>The round's only request if its script has missed keys, which the round must lock too before it decides again.</summary>
     public BlockedOnShards? Repeated { get; private set; }
 
-    /// <summary>The coordinator's shard.</summary>
     public string Shard => scope.Cluster!.ShardName;
+
+    public byte[] AbsentKey => KeyCopies.NameOf(Record, index: 0);
 
     private bool OnlyReads => kind == LockKind.Read;
 
-    public long NowMs { get; } = server.UnixMs;
+    public long NowMs { get; } = clock?.NowMs ?? server.UnixMs;
 
     /// <summary>Decides the requests in order. Returns true if no other shard has anything to execute, so that they are answered already.</summary>
     public bool Make(List<BlockedOnShards> requests)
@@ -70,28 +72,19 @@ internal sealed class RoundDecision(
         return Record.Parts.Count == 1;
     }
 
-    /// <summary>The reply to a probe. One for this shard runs now, and so sees the transaction's earlier writes.</summary>
-    public byte[] Read(ShardCommand probe) => probe.Reply ?? RunHere(probe);
+    /// <inheritdoc cref="RoundClock.LeadOf"/>
+    public long LeadOf(string shard) => clock?.LeadOf(shard) ?? 0;
 
-    /// <inheritdoc cref="Read"/>
-    public RespValue ReadValue(ShardCommand probe)
-    {
-        int position = 0;
-        new ReplyReader { BulkLengthMax = int.MaxValue }.Read(Read(probe), ref position, out RespValue value);
-        return value;
-    }
+    public byte[] Read(ShardCommand probe) => probe.Reply ?? RunHere(probe);
 
     public static long BytesOf(ShardCommand command) => command.Words.Sum(word => (long)word.Length);
 
-    /// <summary>
-    /// Whether so many more bytes of stored values may go to other shards. They travel in <see cref="Record"/>, together with the request's own words.
-    /// </summary>
+    /// <summary>The values travel in <see cref="Record"/>, together with the request's own words.</summary>
     public bool HasRoomFor(long bytes) => bytes == 0 || _sentBytes + bytes <= CopyPlan.BytesMax;
 
     /// <summary>The memory of one of this shard's keys; 0 if it does not exist.</summary>
     public long MemoryOf(int database, byte[] key) => store[database].Find(key) is { Exists: true } entry ? entry.MemoryUsage : 0;
 
-    /// <summary>Has a command run at its shard. Returns the part that has its reply, which <see cref="AddReply"/> must name.</summary>
     public int Run(ShardCommand command)
     {
         if (command.Reply is not null || command.Shard == Shard)
@@ -102,7 +95,7 @@ internal sealed class RoundDecision(
         RoundPart? part = Record.Parts.FirstOrDefault(one => one.Shard == command.Shard);
         if (part is null)
         {
-            Record.Parts.Add(part = new RoundPart { Shard = command.Shard });
+            Record.Parts.Add(part = new RoundPart { Shard = command.Shard, UnixMs = clock?.TimeAt(command.Shard) ?? 0 });
         }
 
         _sentBytes += BytesOf(command);
@@ -110,14 +103,12 @@ internal sealed class RoundDecision(
         return Enumerable.Range(0, Record.Parts.Count).First(index => ReferenceEquals(Record.Parts[index], part));
     }
 
-    /// <summary>As <see cref="Run"/>, for a reply that is known.</summary>
     public int Keep(ReadOnlySpan<byte> reply)
     {
         Record.Parts[Known].Replies.Add(ByteString.CopyFrom(reply));
         return Known;
     }
 
-    /// <summary>Appends to the request's reply what the next replies of the given parts merge into.</summary>
     public ReplyPiece AddReply(PieceKind merge, params IEnumerable<int> sources)
     {
         var piece = new ReplyPiece { Kind = merge, Parts = { sources } };
@@ -125,23 +116,8 @@ internal sealed class RoundDecision(
         return piece;
     }
 
-    /// <summary>Appends bytes to the request's reply.</summary>
-    public void AddKnownReply(ReadOnlySpan<byte> reply) => AddReply(PieceKind.First, Keep(reply));
-
     /// <summary>Runs a command here in the client's session, with whatever state that has by now.</summary>
-    public byte[] RunInSession(OwnedRequestArguments request)
-    {
-        // A request that only reads leaves no trace of its copies in the replication stream.
-        effects.IsPropagationSuspended = OnlyReads && running.Copies is not null;
-        try
-        {
-            return partRunner.Run(_session!, request.View, NowMs);
-        }
-        finally
-        {
-            effects.IsPropagationSuspended = false;
-        }
-    }
+    public byte[] RunInSession(OwnedRequestArguments request) => RunIn(_session!, request);
 
     /// <summary>Names the copies on which the next commands run, and lets those commands be undone.</summary>
     public void BeginTentative(KeyCopies copies)
@@ -164,15 +140,30 @@ internal sealed class RoundDecision(
 
     private byte[] RunHere(ShardCommand command)
     {
-        int database = _session!.DatabaseIndex;
-        _session.DatabaseIndex = command.Database;
+        (ClientSession session, int database) = (command.Session, command.Session.DatabaseIndex);
+        session.DatabaseIndex = command.Database;
         try
         {
-            return RunInSession(new OwnedRequestArguments([.. command.Words]));
+            return RunIn(session, new OwnedRequestArguments([.. command.Words]));
         }
         finally
         {
-            _session.DatabaseIndex = database;
+            session.DatabaseIndex = database;
+        }
+    }
+
+    private byte[] RunIn(ClientSession session, OwnedRequestArguments request)
+    {
+        // A request that only reads leaves no trace of its copies in the replication stream.
+        bool wasSuspended = effects.IsPropagationSuspended;
+        effects.IsPropagationSuspended = OnlyReads && running.Copies is not null;
+        try
+        {
+            return partRunner.Run(session, request.View, NowMs);
+        }
+        finally
+        {
+            effects.IsPropagationSuspended = wasSuspended;
         }
     }
 
@@ -222,7 +213,7 @@ internal sealed class RoundDecision(
         Record.Requests.Add(OnlyReads ? new RoundRequest() : results.Postpone(session.Link!));
         if (wait.Plan.IsTransaction)
         {
-            AddKnownReply(Encoding.ASCII.GetBytes($"*{session.Transaction!.Commands.Count}\r\n"));
+            this.AddKnownReply(Encoding.ASCII.GetBytes($"*{session.Transaction!.Commands.Count}\r\n"));
             session.Transaction = null;
             watchedKeys.Unwatch(session);
         }

@@ -1,4 +1,6 @@
+using System.Globalization;
 using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Effects;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Observers;
@@ -15,7 +17,7 @@ namespace AkkaKv.Engine.CrossShard;
 /// <summary>Answers the coordinators of other shards: locks keys for a round, executes its commands, or forgets it.</summary>
 /// <remarks>Each reply waits for the quorum, so a coordinator learns only what a successor of this master knows too.</remarks>
 internal sealed class RoundParticipant(
-    KeyValueStore store, IServerControl server, ShardScope scope, KeyLocks locks, LockedKeyCheck keyCheck, RouterResults results,
+    KeyValueStore store, IServerControl server, ShardScope scope, KeyLocks locks, CommandEffects effects, LockedKeyCheck keyCheck, RouterResults results,
     CrossShardStatistics roundStatistics, RoundSteps roundSteps, RoundRecords roundRecords, PartRunner partRunner, LockAdmission lockAdmission,
     RoundCoordinator coordinator)
 {
@@ -51,7 +53,15 @@ internal sealed class RoundParticipant(
             return;
         }
 
-        switch (locks.StateOf(part, isExtension: roundRecords.Parts.ContainsKey(part.Round)))
+        // A round with a time of its own relies on what it has read here before. Only the last shard of a read keeps no lock.
+        bool isExtension = roundRecords.Parts.ContainsKey(part.Round) || _readLocks.ContainsKey(part.Round);
+        if (part.UnixMs != 0 && !isExtension && !(request is { Kind: LockKind.Read, IsLast: true }))
+        {
+            context.Reply.Error(RoundErrors.Unavailable);
+            return;
+        }
+
+        switch (locks.StateOf(part, isExtension))
         {
             case LockState.Stuck:
                 context.Reply.Error(RoundErrors.Stuck);
@@ -88,8 +98,9 @@ internal sealed class RoundParticipant(
             locks.Release(held);
             roundSteps.RunAtomically(() =>
             {
-                // At the time of the lock, so that no key has expired since it was judged.
-                executed.Replies.AddRange(partRunner.RunCommitted(request.Part.Commands, locked.UnixMs));
+                // At the time of the probes, so that no key has expired since it was judged.
+                long nowMs = request.Part.UnixMs != 0 ? request.Part.UnixMs : locked.UnixMs;
+                executed.Replies.AddRange(partRunner.RunCommitted(request.Part.Commands, nowMs));
                 roundRecords.Propagate(new() { Part = executed });
             });
         }
@@ -160,25 +171,50 @@ internal sealed class RoundParticipant(
     private void Grant(CommandContext context, LockRequest request, bool revealsAll)
     {
         (PartState part, ClientSession session) = (request.Part, context.Session);
-        List<ByteString> replies = [];
-        (part.UnixMs, partRunner.Session.RevealedOffset) = (context.NowMs, 0);
+        (part.UnixMs, partRunner.Session.RevealedOffset) = (part.UnixMs != 0 ? part.UnixMs : context.NowMs, 0);
         partRunner.Session.AddedReplyBytes = 0;
+        List<ByteString> replies = request.WantsTime ? [ByteString.CopyFromUtf8(part.UnixMs.ToString(CultureInfo.InvariantCulture))] : [];
+        bool isRecorded = request.Kind != LockKind.Read && !(request.WantsTime && HasLocksOf(part));
         roundSteps.RunAtomically(() =>
         {
-            replies.AddRange(request.Probes.Select(probe => partRunner.Run(probe, context.NowMs)));
-            if (request.Kind != LockKind.Read)
+            replies.AddRange(RunProbes(request));
+            if (isRecorded)
             {
                 roundRecords.Propagate(new() { Part = part });
             }
-            else if (!request.IsLast && !_readLocks.ContainsKey(part.Round))
+            else if (request is { Kind: LockKind.Read, IsLast: false } && !_readLocks.ContainsKey(part.Round))
             {
                 _readLocks[part.Round] = locks.Take(part);
             }
         });
 
-        long revealed = request.Kind != LockKind.Read || revealsAll ? long.MaxValue : Math.Max(session.RevealedOffset, partRunner.Session.RevealedOffset);
+        long revealed = isRecorded || revealsAll ? long.MaxValue : Math.Max(session.RevealedOffset, partRunner.Session.RevealedOffset);
         ReplyWith(ReplyAfterQuorum(context), replies);
         session.RevealedOffset = revealed;
+    }
+
+    /// <summary>Whether the round has all these locks from an earlier request, which a majority has confirmed since.</summary>
+    private bool HasLocksOf(PartState wanted) => roundRecords.Parts.GetValueOrDefault(wanted.Round)?.State is { } held
+        && held.LocksAll == wanted.LocksAll && held.Written.Equals(wanted.Written) && held.Read.Equals(wanted.Read);
+
+    private List<ByteString> RunProbes(LockRequest request)
+    {
+        if (request.UndoesProbes)
+        {
+            effects.BeginTentative();
+        }
+
+        try
+        {
+            return [.. request.Probes.Select(probe => partRunner.Run(probe, request.Part.UnixMs))];
+        }
+        finally
+        {
+            if (request.UndoesProbes)
+            {
+                effects.RollBack();
+            }
+        }
     }
 
     /// <summary>The name is checked because a node can come back at the same address in another shard.</summary>

@@ -7,12 +7,20 @@ using AkkaKv.Protocol.Records;
 
 namespace AkkaKv.Engine.CrossShard;
 
-/// <summary>Plans a request again after its script has reached further undeclared keys in a round.</summary>
+/// <summary>Plans a request again after its run in a round has missed keys, or the replies of other shards.</summary>
 internal sealed class ScriptRestarts(
     BlockedSessions waiting, CrossShardStatistics roundStatistics, RoundSteps roundSteps, CrossShardPlanner.Factory createPlanner)
 {
-    /// <summary>A script needs one run for each key whose name it finds in a key of another shard. One that makes names up would run for ever.</summary>
-    private const int RunsMax = 32;
+    /// <summary>A script needs one run for each call that depends on the reply to its previous call at another shard.</summary>
+    private const int RunsMax = 1_000;
+
+    /// <summary>A script that makes its keys' names up would run for ever.</summary>
+    private const int StallsMax = 32;
+
+    /// <summary>
+    /// After so many runs or stalls, a script gets copies of its keys. It then needs further runs only for further keys, however often it uses each.
+    /// </summary>
+    private const int RunsWithCallsMax = 256, StallsWithCallsMax = 4;
 
     private const string Remedy = "Declare the key in KEYS, give the keys a common hash tag, or add a placement rule for their prefix";
 
@@ -27,13 +35,15 @@ internal sealed class ScriptRestarts(
             return null;
         }
 
+        RemoteCalls calls = wait.Plan.Calls!;
         if (wait.Plan.Undeclared is { } earlier)
         {
-            missed.Add(earlier);
+            missed.Add(earlier, calls.HasKeptLocks);
         }
 
         roundStatistics.Retries++;
-        BlockedOnShards next = wait with { Plan = createPlanner(wait.Session, missed).Plan(wait.Plan.Row, wait.Request.View) };
+        calls.CopiesAll |= missed.Runs >= RunsWithCallsMax || missed.Stalls >= StallsWithCallsMax || calls.IsFull;
+        BlockedOnShards next = wait with { Plan = createPlanner(wait.Session, missed, calls).Plan(wait.Plan.Row, wait.Request.View) };
         waiting.Remove(wait.Session);
         wait.Session.Blocked = next;
         waiting.Add(wait.Session);
@@ -41,10 +51,10 @@ internal sealed class ScriptRestarts(
         {
             next.Error = new(ErrorKind.NotExecuted, refusal);
         }
-        else if (missed.Runs >= RunsMax)
+        else if (missed.Runs >= RunsMax || missed.Stalls >= StallsMax)
         {
-            next.Error = new(ErrorKind.NotExecuted, $"ERR Script still reached a further undeclared key in its run {RunsMax}, and nothing was executed: "
-                + $"'{CommonErrorReplies.Shown(missed.Keys.LastOrDefault([]))}' is on another shard. {Remedy}");
+            next.Error = new(ErrorKind.NotExecuted, $"ERR Script still reached a further undeclared key in its run {missed.Runs}, and nothing was "
+                + $"executed: '{CommonErrorReplies.Shown(missed.Keys.LastOrDefault([]))}' is on another shard. {Remedy}");
         }
         else if (wait.Plan.Kind != LockKind.Read && next.Plan.Shards.Keys.ToHashSet().IsSupersetOf(wait.Plan.Shards.Keys))
         {

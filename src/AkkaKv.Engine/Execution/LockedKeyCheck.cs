@@ -82,13 +82,13 @@ internal sealed class LockedKeyCheck(KeyValueStore store, IReplicationControl re
 
     private LockState StateOfCommand(CommandRow row, in RequestArguments request, ref bool needsAll)
     {
-        bool isScript = row.Has(CommandFlags.RunsScript);
-        if (!isScript && row.FullName is not ("flushall" or "flushdb" or "swapdb"))
+        // A script that meets an undeclared key with a lock is undone, and waits then.
+        if (row.FullName is not ("flushall" or "flushdb" or "swapdb"))
         {
             return StateOfKeys(row, request);
         }
 
         needsAll = true;
-        return KeyLocks.Worse(StateOfKeys(row, request), locks.StateOfAll(KeyLocks.Writes(row), ignoresStuck: isScript));
+        return locks.StateOfAll(writes: true);
     }
 }

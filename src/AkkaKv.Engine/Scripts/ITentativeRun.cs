@@ -1,10 +1,11 @@
 using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Engine.State;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Engine.Scripts;
 
-/// <summary>A run of a script on copies of keys, as the script's calls see it.</summary>
+/// <summary>A run of a script in a round, as the script's calls see it.</summary>
 internal interface ITentativeRun
 {
     KeyCopies Copies { get; }
@@ -17,8 +18,11 @@ internal interface ITentativeRun
     /// <summary>Whether the script must end at once.</summary>
     bool MustStop { get; }
 
-    /// <summary>Prepares the copies for a call. Returns its reply if the call must not run.</summary>
-    byte[]? Intercept(CommandRow row, in RequestArguments request, int database);
+    /// <summary>The seed of <c>math.random</c> for the request's next script, which is the same in each run.</summary>
+    uint NextSeed();
+
+    /// <summary>Returns a call's reply, or null if the call must run here, on this shard's keys and on <see cref="Copies"/>.</summary>
+    byte[]? Intercept(ClientSession session, CommandRow row, in RequestArguments request, int database);
 
     /// <inheritdoc cref="ScriptAttempt.Refuse"/>
     void Refuse(string error);

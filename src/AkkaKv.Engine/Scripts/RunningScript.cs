@@ -151,9 +151,22 @@ internal sealed class RunningScript(
             return CallHere(row!, request);
         }
 
-        return run.Intercept(row!, request, DatabaseIndex)
-            ?? run.Copies.TranslateBack(run.Copies.Translate(row!, request) is { } translated ? CallHere(row!, translated.View) : CallHere(row!, request));
+        if (run.LacksMemory && !HasWritten && NeedsMemory(row!))
+        {
+            return Refuse(row, CommonErrorReplies.OutOfMemory);
+        }
+
+        if (run.Intercept(Session, row!, request, DatabaseIndex) is { } reply)
+        {
+            HasWritten |= row!.Has(CommandFlags.Write);
+            return reply;
+        }
+
+        return run.Copies.TranslateBack(run.Copies.Translate(row!, request) is { } translated ? CallHere(row!, translated.View) : CallHere(row!, request));
     }
+
+    private bool NeedsMemory(CommandRow row) =>
+        (row.FlagsAt(settings.RedisVersion) & CommandFlags.DenyOom) != 0 && (_flags & ScriptFlags.AllowOutOfMemory) == 0;
 
     private ReadOnlySpan<byte> CallHere(CommandRow row, scoped in RequestArguments request)
     {
@@ -368,12 +381,6 @@ internal sealed class RunningScript(
             return foreign;
         }
 
-        bool memoryMatters = (row.FlagsAt(settings.RedisVersion) & CommandFlags.DenyOom) != 0 && (_flags & ScriptFlags.AllowOutOfMemory) == 0;
-        if (memoryMatters && !HasWritten && attempt.Tentative is { LacksMemory: true })
-        {
-            return CommonErrorReplies.OutOfMemory;
-        }
-
         // Once a script has written, skip the checks of the server's state and memory: as in Redis, it must continue. A round has made these checks
         // when it took its locks.
         if (HasWritten || fromMaster || running.IsInRound)
@@ -391,7 +398,7 @@ internal sealed class RunningScript(
             }
         }
 
-        return memoryMatters && settings.MaxMemory > 0 && memory.IsOutOfMemory ? CommonErrorReplies.OutOfMemory : default;
+        return settings.MaxMemory > 0 && NeedsMemory(row) && memory.IsOutOfMemory ? CommonErrorReplies.OutOfMemory : default;
     }
 
     /// <summary>The error if the server's state forbids writes; otherwise empty.</summary>

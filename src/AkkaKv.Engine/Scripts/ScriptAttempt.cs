@@ -14,6 +14,12 @@ internal enum ScriptObstacle
     None,
     OtherShard,
 
+    /// <summary>A round has locked a key that the script uses.</summary>
+    HeldKey,
+
+    /// <summary>Rounds hold locks, and the script calls a command that cannot be undone.</summary>
+    HeldLocks,
+
     /// <summary>The script calls a command that works only where one shard has all its keys.</summary>
     RefusedCall,
     UnknownSlots,
@@ -59,7 +65,8 @@ internal sealed class ScriptAttempt(KeyValueStore store, ShardScope scope, KeyLo
     {
         { HoldsAny: true } => ScriptObstacle.MovingSlot,
         { ClosedPrefix: not null } => ScriptObstacle.ClosedPrefix,
-        _ => locks.Any && locks.StateOfAll(writes: true, ignoresStuck: false) == LockState.Stuck ? ScriptObstacle.StuckLock : ScriptObstacle.None,
+        _ when !locks.Any => ScriptObstacle.None,
+        _ => locks.StateOfAll(writes: true) == LockState.Stuck ? ScriptObstacle.StuckLock : ScriptObstacle.HeldLocks,
     };
 
     private bool MayUndo => _client is not null && effects.IsTentative;
@@ -67,6 +74,9 @@ internal sealed class ScriptAttempt(KeyValueStore store, ShardScope scope, KeyLo
     /// <summary>Whether a command without keys changes more than its own session. Of administration, a router sends only reports to just any shard.</summary>
     public static bool ChangesServer(CommandRow row) => row.Has(CommandFlags.Write) || row.ChangesCatalog
         || (row.Has(CommandFlags.Admin) && (row.Routing is not { To: RoutingTarget.AnyShard or RoutingTarget.Router } || row.Parent?.Name == "cluster"));
+
+    /// <summary>Whether a command reads the names or the number of all keys.</summary>
+    public static bool ListsKeys(CommandRow row) => row.FullName is "keys" or "scan" or "dbsize";
 
     /// <summary>Makes the client's next request one that can be undone.</summary>
     public void BeginInPlace(ClientSession client, bool mayReachOtherShards, bool awaitsLevel, long nowMs) =>
@@ -109,7 +119,7 @@ internal sealed class ScriptAttempt(KeyValueStore store, ShardScope scope, KeyLo
 
         // The run must be committed before this command, so nothing may be left that could stop a script afterwards. A round puts the command off instead.
         Obstacle = !isBeforeScript ? ScriptObstacle.None
-            : LocalObstacle != ScriptObstacle.None ? LocalObstacle
+            : LocalObstacle is not ScriptObstacle.None and var local && !(local == ScriptObstacle.HeldLocks && _mayReachOtherShards) ? local
             : _awaitsLevel ? ScriptObstacle.UnknownSlots
             : _mayReachOtherShards ? ScriptObstacle.OtherShard
             : ScriptObstacle.None;
@@ -124,6 +134,12 @@ internal sealed class ScriptAttempt(KeyValueStore store, ShardScope scope, KeyLo
     /// <summary>After a refused call: discards the run in place if a later one can get the call's keys.</summary>
     public bool TryDiscard(CommandRow row, in RequestArguments request, int database)
     {
+        if (MayUndo && _mayReachOtherShards && ListsKeys(row))
+        {
+            (Obstacle, Missed) = (ScriptObstacle.OtherShard, new UndeclaredKeys { ListsKeys = true });
+            return true;
+        }
+
         if (!MayUndo || row.Keys.Count == 0)
         {
             return false;
@@ -165,9 +181,11 @@ internal sealed class ScriptAttempt(KeyValueStore store, ShardScope scope, KeyLo
     private ScriptObstacle FindObstacle(ClusterState cluster, ReadOnlySpan<byte> key, bool writes)
     {
         int slot = cluster.SlotOf(key);
+        LockState state = locks.Any ? locks.StateOf(key, writes) : LockState.Free;
         return cluster.Holds(slot) ? ScriptObstacle.MovingSlot
             : cluster.IsClosed(key) ? ScriptObstacle.ClosedPrefix
-            : locks.Any && locks.StateOf(key, writes) != LockState.Free ? ScriptObstacle.StuckLock
+            : state == LockState.Stuck ? ScriptObstacle.StuckLock
+            : state == LockState.Held ? ScriptObstacle.HeldKey
             : _awaitsLevel ? ScriptObstacle.UnknownSlots
             : !_mayReachOtherShards ? ScriptObstacle.None
             : !cluster.IsKnown ? ScriptObstacle.UnknownSlots

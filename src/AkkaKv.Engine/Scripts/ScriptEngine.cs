@@ -102,6 +102,11 @@ internal sealed class ScriptEngine(
             return;
         }
 
+        if (attempt.Tentative is { } run)
+        {
+            lua.SeedRandom(run.NextSeed());
+        }
+
         Running.Begin(context.Session, name, isEval, flags, isReadOnly);
         try
         {

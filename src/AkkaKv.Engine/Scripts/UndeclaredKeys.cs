@@ -1,13 +1,21 @@
 namespace AkkaKv.Engine.Scripts;
 
 /// <summary>What the discarded runs of a request's scripts have needed beyond the request's own keys.</summary>
-/// <remarks>One further run finds up to 4,096 keys, unless their names are in other undeclared keys.</remarks>
 internal sealed class UndeclaredKeys
 {
-    /// <summary>The keys of other shards, in the order in which they were missed.</summary>
+    /// <summary>The keys to lock, in the order in which they were reached.</summary>
     public List<byte[]> Keys { get; } = [];
 
     public HashSet<int> Databases { get; } = [];
+
+    /// <summary>Whether all keys of all shards must be locked against writes.</summary>
+    public bool ListsKeys { get; set; }
+
+    /// <summary>How many calls the last run had made before it missed something.</summary>
+    public int Progress { get; set; }
+
+    /// <summary>How many runs in a row have got no further than the one before, as when a script names its keys by a Lua variable that outlives it.</summary>
+    public int Stalls { get; private set; }
 
     /// <summary>Whether a shard was above <c>maxmemory</c>. As in Redis, a script then runs, unless its first write may take memory.</summary>
     public bool LacksMemory { get; set; }
@@ -25,11 +33,15 @@ internal sealed class UndeclaredKeys
     public int Runs { get; private set; } = 1;
 
     /// <summary>Adds what the runs before these have missed.</summary>
-    public void Add(UndeclaredKeys earlier)
+    /// <param name="earlier">Their findings.</param>
+    /// <param name="hadSameData">Whether the last two runs had the same data, so that the later one should have got further.</param>
+    public void Add(UndeclaredKeys earlier, bool hadSameData)
     {
         Keys.InsertRange(0, earlier.Keys);
         Databases.UnionWith(earlier.Databases);
         Runs += earlier.Runs;
+        Stalls = hadSameData && Progress <= earlier.Progress ? earlier.Stalls + 1 : 0;
         LacksMemory |= earlier.LacksMemory;
+        ListsKeys |= earlier.ListsKeys;
     }
 }

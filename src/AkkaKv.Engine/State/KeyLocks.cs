@@ -26,7 +26,7 @@ internal sealed class HeldLocks(PartState part, long sinceMs)
 
     public long SinceMs => sinceMs;
 
-    public bool Writes => part.Written.Count > 0 || part.LocksAll;
+    public bool Writes => part.Written.Count > 0;
 }
 
 /// <summary>The keys that rounds have locked, and whatever waits for them. A lock covers its key's name in every database.</summary>
@@ -40,8 +40,8 @@ internal sealed class KeyLocks(IServerControl server, OtherShards otherShards)
 
     private readonly Dictionary<byte[], Holder> _byKey = new(ByteKeyComparer.Instance);
     private readonly HashSet<HeldLocks> _held = [];
+    private readonly List<HeldLocks> _locksOfAll = [];
     private List<Action<long>> _waiters = [];
-    private int _locksOfAll;
     private int _waitersForAll;
     private bool _hasKeptKeys;
 
@@ -71,9 +71,12 @@ internal sealed class KeyLocks(IServerControl server, OtherShards otherShards)
     /// <summary>Whether a key may be read, or written. The locks of <paramref name="ownRound"/> do not count.</summary>
     public LockState StateOf(ReadOnlySpan<byte> key, bool writes, long? ownRound = null)
     {
-        // A script must meet no other round. Plain commands simply precede it; writes wait briefly, because they could change which keys it needs.
-        long reservedMs = ownRound is not null ? StuckAfterMs : writes ? SlowAfterMs : 0;
-        LockState state = _locksOfAll > 0 && IsReserved(reservedMs) ? LockState.Held : LockState.Free;
+        LockState state = LockState.Free;
+        foreach (HeldLocks all in _locksOfAll)
+        {
+            state = writes && all.Part.Round != ownRound ? Worse(state, StateOf(all)) : state;
+        }
+
         _byKey.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(key, out Holder? holder);
         for (; holder is not null; holder = holder.Next)
         {
@@ -83,16 +86,13 @@ internal sealed class KeyLocks(IServerControl server, OtherShards otherShards)
         return state;
     }
 
-    /// <summary>Whether keys that are not known in advance may be used.</summary>
-    /// <param name="writes">Whether they may be written.</param>
-    /// <param name="ignoresStuck">Whether stuck locks are passed over, because each key is checked again when it is used.</param>
-    public LockState StateOfAll(bool writes, bool ignoresStuck)
+    /// <summary>Whether all keys may be read, or written. The locks of <paramref name="ownRound"/> do not count.</summary>
+    public LockState StateOfAll(bool writes, long? ownRound = null)
     {
         LockState state = LockState.Free;
         foreach (HeldLocks held in _held)
         {
-            LockState one = writes || held.Writes ? StateOf(held) : LockState.Free;
-            state = one == LockState.Stuck && ignoresStuck ? state : Worse(state, one);
+            state = (writes || held.Writes) && held.Part.Round != ownRound ? Worse(state, StateOf(held)) : state;
         }
 
         return state;
@@ -105,7 +105,7 @@ internal sealed class KeyLocks(IServerControl server, OtherShards otherShards)
     public LockState StateOf(PartState wanted, bool isExtension)
     {
         LockState state = _waitersForAll > 0 && !isExtension ? LockState.Held
-            : wanted.LocksAll ? StateOfAll(writes: true, ignoresStuck: true) : LockState.Free;
+            : wanted.LocksAll ? StateOfAll(writes: false, wanted.Round) : LockState.Free;
         foreach ((ByteString key, bool writes) in Any ? KeysOf(wanted) : [])
         {
             state = Worse(state, StateOf(key.Span, writes, wanted.Round));
@@ -128,7 +128,11 @@ internal sealed class KeyLocks(IServerControl server, OtherShards otherShards)
     {
         var held = new HeldLocks(part, MonotonicMs);
         _held.Add(held);
-        _locksOfAll += part.LocksAll ? 1 : 0;
+        if (part.LocksAll)
+        {
+            _locksOfAll.Add(held);
+        }
+
         var byKey = _byKey.GetAlternateLookup<ReadOnlySpan<byte>>();
         foreach ((ByteString key, bool writes) in KeysOf(part))
         {
@@ -145,7 +149,7 @@ internal sealed class KeyLocks(IServerControl server, OtherShards otherShards)
             return;
         }
 
-        _locksOfAll -= held.Part.LocksAll ? 1 : 0;
+        _locksOfAll.Remove(held);
         var byKey = _byKey.GetAlternateLookup<ReadOnlySpan<byte>>();
         foreach ((ByteString key, _) in KeysOf(held.Part))
         {
@@ -190,8 +194,6 @@ internal sealed class KeyLocks(IServerControl server, OtherShards otherShards)
 
     public static IEnumerable<(ByteString Key, bool Writes)> KeysOf(PartState part) =>
         part.Written.Select(key => (key, true)).Concat(part.Read.Select(key => (key, false)));
-
-    private bool IsReserved(long forMs) => _held.Any(held => held.Part.LocksAll && MonotonicMs - held.SinceMs < forMs);
 
     private sealed record Holder(HeldLocks Locks, bool Writes, Holder? Next)
     {

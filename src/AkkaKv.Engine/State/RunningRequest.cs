@@ -26,6 +26,9 @@ internal sealed class RunningRequest
     /// <summary>Whether a command of a transaction across shards is running.</summary>
     public bool IsInRound { get; set; }
 
+    /// <summary>Whether that command is an SREM which stands for an SPOP, with the members that a probe has chosen.</summary>
+    public bool IsPop { get; set; }
+
     /// <summary>Whether a committed part of such a transaction is running. Its writes must remove expired keys even during a pause.</summary>
     public bool IsCommitting { get; set; }
 }

@@ -232,6 +232,9 @@ public sealed class LuaRuntime : IDisposable
         return isCounted && reply.ErrorCount > errorsBefore;
     }
 
+    /// <summary>Does what <c>math.randomseed</c> does.</summary>
+    public void SeedRandom(uint seed) => Random.Seed(seed);
+
     /// <summary>Discards the result that the last script left on the Lua stack.</summary>
     public void DropValue() => SetTop(_state, 0);
 

@@ -71,19 +71,7 @@ public sealed class FeatureLevelTests(ITestOutputHelper output) : ScriptedTestBa
     [Fact]
     public void A_cluster_that_is_held_at_level_2_keeps_its_features_and_rises_while_idle()
     {
-        var all = StartAndKillAll();
-        foreach (var host in all)
-        {
-            var (encoded, path) = (ReadCatalog(host, out var record), PathOf(host, "cluster.json"));
-            encoded.FeatureLevel = FeatureLevels.Catalog;
-            CatalogFileOf(host).Write(CatalogEncoding.Decode(encoded), record);
-            WriteFile(host, path, ReadFile(host, path).Replace(Risen, "\"format\": 2", StringComparison.Ordinal));
-        }
-
-        Kill(Router);
-        Sentinel.Tuning = Held.SentinelTuning;
-        Restart([.. all, Router]);
-        AwaitOrder();
+        var all = StartAtLevel2(new());
 
         Assert.Equal("OK", Ask(Router, "ACL", "SETUSER", "other"));
         Assert.Equal("OK", Ask(Router, "TS.CREATE", "series"));
@@ -91,6 +79,19 @@ public sealed class FeatureLevelTests(ITestOutputHelper output) : ScriptedTestBa
 
         Release([Sentinel]);
         Await("the level on all disks", () => all.All(HasRisen), timeoutMs: 15_000);
+    }
+
+    [Fact]
+    public void At_level_2_scripts_across_shards_run_on_copies()
+    {
+        StartAtLevel2(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2 });
+        const string Script = "redis.call('INCR', KEYS[1]) return redis.call('INCR', '{a}n' .. redis.call('INCR', '{a}next'))";
+
+        AwaitReply("1", Router, "EVAL", Script, "1", "{b}n");
+
+        Assert.All(["{b}n", "{a}next", "{a}n1"], key => Assert.Equal("1", Ask(Router, "GET", key)));
+        Assert.Contains("cmdstat_restore", Ask(Router, "INFO", "commandstats"));
+        Assert.EndsWith(". Nothing was executed", Ask(Router, "EVAL", "return redis.call('KEYS', '*')", "0"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -151,10 +152,29 @@ public sealed class FeatureLevelTests(ITestOutputHelper output) : ScriptedTestBa
         return CatalogEncoding.Encode(catalog!);
     }
 
-    /// <summary>Leaves the second version of the catalog on the disks of the data nodes and sentinels, and returns those.</summary>
-    private SimulatedHost[] StartAndKillAll()
+    /// <summary>Returns the data nodes and sentinels.</summary>
+    private SimulatedHost[] StartAtLevel2(ClusterOptions options)
     {
-        Start(new() { AppendFsync = "always" });
+        var all = StartAndKillAll(options);
+        foreach (var host in all)
+        {
+            var (encoded, path) = (ReadCatalog(host, out var record), PathOf(host, "cluster.json"));
+            encoded.FeatureLevel = FeatureLevels.Catalog;
+            CatalogFileOf(host).Write(CatalogEncoding.Decode(encoded), record);
+            WriteFile(host, path, ReadFile(host, path).Replace(Risen, "\"format\": 2", StringComparison.Ordinal));
+        }
+
+        Kill(Router);
+        Sentinel.Tuning = Held.SentinelTuning;
+        Restart([.. all, Router]);
+        AwaitOrder();
+        return all;
+    }
+
+    /// <summary>Leaves the second version of the catalog on the disks of the data nodes and sentinels, and returns those.</summary>
+    private SimulatedHost[] StartAndKillAll(ClusterOptions? options = null)
+    {
+        Start((options ?? new()) with { AppendFsync = "always" });
         Assert.Equal("OK", Ask(Router, "ACL", "SETUSER", "app"));
         World.Run(1_000);
         SimulatedHost[] all = [.. World.DataHosts, .. World.SentinelHosts];

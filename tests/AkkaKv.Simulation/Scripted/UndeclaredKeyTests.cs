@@ -81,7 +81,7 @@ public sealed class UndeclaredKeyTests(ITestOutputHelper output) : ExactlyOnceTe
         Assert.Equal("OK OK OK", Send(client, "TS.CREATE {b}series | TS.CREATE {a}series | FT.CREATE index SCHEMA name TAG"));
         string[] calls =
         [
-            "'KEYS', '*'", "'SCAN', 0", "'FLUSHALL'", "'SORT', '{b}list', 'BY', 'weight:*'", "'FT.SEARCH', 'index', '*'", "'TS.QUERYINDEX', 'a=b'",
+            "'RANDOMKEY'", "'FLUSHALL'", "'SORT', '{b}list', 'BY', 'weight:*'", "'FT.SEARCH', 'index', '*'", "'TS.QUERYINDEX', 'a=b'",
             "'FT.DROPINDEX', 'index'", "'TS.CREATERULE', '{b}series', '{a}series', 'AGGREGATION', 'sum', 10",
         ];
         foreach (var call in calls)
@@ -106,6 +106,7 @@ public sealed class UndeclaredKeyTests(ITestOutputHelper output) : ExactlyOnceTe
             Ask(client, ["SADD", set, .. ids]);
             Assert.All(Enumerable.Range(0, 20), _ => Assert.Equal("1", Ask(client, "EVAL", Take, "1", "{b}n", set)));
             Assert.Equal(("380", "4620"), (Ask(client, ["EXISTS", .. ids]), Ask(client, "SCARD", set)));
+            Assert.Equal("0", Ask(client, ["EXISTS", .. Call(Router, "SMEMBERS", set).Items.Select(id => id.Text)]));
         }
     }
 
@@ -156,11 +157,12 @@ public sealed class UndeclaredKeyTests(ITestOutputHelper output) : ExactlyOnceTe
     {
         StartWithPatientRouter(TwoShards);
         var client = Connect(Router);
-        Assert.Equal("OK", Ask(client, ["MSET", .. Enumerable.Range(0, 40).SelectMany(link => new[] { $"{{a}}{link}", $"{{a}}{link + 1}" })]));
-        const string Follow = "local key = ARGV[1]; for i = 1, ARGV[2] do key = redis.call('GET', key) end; ";
-        Assert.Equal("{a}20", Ask(client, "EVAL_RO", Follow + "return key", "1", "{b}n", "{a}0", "20"));
-        var error = Ask(client, "EVAL", "redis.call('INCR', KEYS[1]); " + Follow, "2", "{b}n", "{a}n", "{a}0", "40");
-        Assert.Contains("nothing was executed: '{a}31' is on another shard. Declare the key", error);
+        Assert.Equal("lib", Ask(client, "FUNCTION", "LOAD", """
+            #!lua name=lib
+            local runs = 0
+            redis.register_function('invent', function(keys) runs = runs + 1 redis.call('INCR', keys[1]) return redis.call('INCR', '{a}' .. runs) end)
+            """));
+        Assert.Contains("is on another shard. Declare the key", Ask(client, "FCALL", "invent", "1", "{b}n"));
         Assert.Equal("0", Send(client, "EXISTS {b}n"));
         World.Run(1_000);
         Assert.All(World.DataHosts, node => Assert.Equal("0", Info(node, "replication", "cross_shard_open_rounds")));

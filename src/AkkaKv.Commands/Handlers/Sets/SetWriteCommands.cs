@@ -67,7 +67,7 @@ internal static class SetWriteCommands
         {
             context.SignalModified(key);
             context.SignalChanged(removed - 1);
-            context.NotifyKeyspaceEvent(KeyspaceEvents.Set, "srem"u8, key);
+            context.NotifyKeyspaceEvent(KeyspaceEvents.Set, context.IsPop ? "spop"u8 : "srem"u8, key);
             if (isEmptied)
             {
                 context.RemoveEmptied(key);

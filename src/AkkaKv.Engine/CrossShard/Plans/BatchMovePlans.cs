@@ -7,7 +7,7 @@ namespace AkkaKv.Engine.CrossShard.Plans;
 
 /// <summary>A move of several elements, as a removal and an insertion. Only those elements travel, however large the collections are.</summary>
 /// <remarks>The first probe reads the source. A malformed command has no probes, and gets the error that it gets on one shard.</remarks>
-internal abstract class BatchMovePlan(ClientCommand command) : CommandPlan
+internal abstract class BatchMovePlan(ClientCommand command) : CallPlan
 {
     protected ClientCommand Command => command;
 
@@ -18,7 +18,7 @@ internal abstract class BatchMovePlan(ClientCommand command) : CommandPlan
     /// <summary>The length for which a blocking command waits.</summary>
     protected virtual long LengthMin => 1;
 
-    public static BatchMovePlan? For(ClientCommand command) => command.Row.Name switch
+    public static BatchMovePlan? Of(ClientCommand command) => command.Row.Name switch
     {
         "lmovem" or "blmovem" => new ListBatchMovePlan(command),
         "zmove" or "bzmove" => new SortedSetRangeMovePlan(command),
@@ -26,7 +26,7 @@ internal abstract class BatchMovePlan(ClientCommand command) : CommandPlan
         _ => null,
     };
 
-    public override IEnumerable<AwaitRequest>? FindAwaited(RoundDecision decision) => FindError(decision) is null && !CanMove(decision)
+    public override IEnumerable<AwaitRequest>? FindAwaited(IPlanSteps decision) => FindError(decision) is null && !CanMove(decision)
         ?
         [
             new AwaitRequest
@@ -39,7 +39,7 @@ internal abstract class BatchMovePlan(ClientCommand command) : CommandPlan
         ]
         : null;
 
-    public override void Decide(RoundDecision decision)
+    public override void Issue(IPlanSteps decision)
     {
         if (FindError(decision) is { } error)
         {
@@ -61,14 +61,14 @@ internal abstract class BatchMovePlan(ClientCommand command) : CommandPlan
         decision.AddKnownReply(reply.Output.ToArray());
     }
 
-    protected abstract bool CanMove(RoundDecision decision);
+    protected abstract bool CanMove(IPlanSteps decision);
 
-    protected abstract bool HasWrongDestination(RoundDecision decision);
+    protected abstract bool HasWrongDestination(IPlanSteps decision);
 
     /// <summary>Writes the reply, and returns the commands that move the elements.</summary>
-    protected abstract ShardCommand[] Move(RoundDecision decision, ReplyWriter reply);
+    protected abstract ShardCommand[] Move(IPlanSteps decision, ReplyWriter reply);
 
-    private byte[]? FindError(RoundDecision decision)
+    private byte[]? FindError(IPlanSteps decision)
     {
         if (FindSyntaxError(decision, command, [.. command.Words], keyPosition: 1) is { } error)
         {
@@ -102,11 +102,11 @@ internal sealed class ListBatchMovePlan : BatchMovePlan
 
     protected override long LengthMin => _move.LengthMin;
 
-    protected override bool CanMove(RoundDecision decision) => decision.ReadValue(Probes[0]).Items.Count >= LengthMin;
+    protected override bool CanMove(IPlanSteps decision) => decision.ReadValue(Probes[0]).Items.Count >= LengthMin;
 
-    protected override bool HasWrongDestination(RoundDecision decision) => decision.ReadValue(Probes[1]).Text is not ("list" or "none") && CanMove(decision);
+    protected override bool HasWrongDestination(IPlanSteps decision) => decision.ReadValue(Probes[1]).Text is not ("list" or "none") && CanMove(decision);
 
-    protected override ShardCommand[] Move(RoundDecision decision, ReplyWriter reply)
+    protected override ShardCommand[] Move(IPlanSteps decision, ReplyWriter reply)
     {
         byte[][] elements = [.. decision.ReadValue(Probes[0]).Items.Select(element => element.Bytes)];
         byte[][] reversed = [.. Enumerable.Reverse(elements)];
@@ -124,13 +124,13 @@ internal sealed class ListBatchMovePlan : BatchMovePlan
 internal abstract class SortedSetMovePlan(ClientCommand command) : BatchMovePlan(command)
 {
     /// <summary>The members to move, in the reply's order, each with its score as a probe has returned it.</summary>
-    protected abstract List<(byte[] Member, RespValue Score)> Select(RoundDecision decision);
+    protected abstract List<(byte[] Member, RespValue Score)> Select(IPlanSteps decision);
 
-    protected override bool CanMove(RoundDecision decision) => Select(decision).Count > 0;
+    protected override bool CanMove(IPlanSteps decision) => Select(decision).Count > 0;
 
-    protected override bool HasWrongDestination(RoundDecision decision) => decision.Read(Probes[1]) is [(byte)'-', ..];
+    protected override bool HasWrongDestination(IPlanSteps decision) => decision.Read(Probes[1]) is [(byte)'-', ..];
 
-    protected override ShardCommand[] Move(RoundDecision decision, ReplyWriter reply)
+    protected override ShardCommand[] Move(IPlanSteps decision, ReplyWriter reply)
     {
         List<(byte[] Member, RespValue Score)> moved = Select(decision);
         List<byte[]> pairs = [];
@@ -172,7 +172,7 @@ internal sealed class SortedSetRangeMovePlan : SortedSetMovePlan
     }
 
     /// <summary>RESP3 has an array for each member, and RESP2 one for all.</summary>
-    protected override List<(byte[] Member, RespValue Score)> Select(RoundDecision decision) =>
+    protected override List<(byte[] Member, RespValue Score)> Select(IPlanSteps decision) =>
         [.. decision.ReadValue(Probes[0]).Items.SelectMany(item => item.Kind == RespKind.Array ? item.Items : [item]).Chunk(2)
             .Select(pair => (pair[0].Bytes, pair[1]))];
 }
@@ -193,7 +193,7 @@ internal sealed class SortedSetMemberMovePlan : SortedSetMovePlan
         }
     }
 
-    protected override List<(byte[] Member, RespValue Score)> Select(RoundDecision decision)
+    protected override List<(byte[] Member, RespValue Score)> Select(IPlanSteps decision)
     {
         RespValue present = decision.ReadValue(Probes[1]);
         return [.. _members.Zip(decision.ReadValue(Probes[0]).Items).Where((pair, index) => !pair.Second.IsNull && _move.Allows(!present[index].IsNull))];

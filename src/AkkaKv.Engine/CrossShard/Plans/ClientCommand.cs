@@ -1,7 +1,9 @@
 using System.Globalization;
 using System.Text;
 using AkkaKv.Definitions.Table;
+using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.State;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Engine.CrossShard.Plans;
@@ -24,6 +26,22 @@ internal sealed record ClientCommand(ClientSession Session, CommandRow Row, List
     public bool SpansShards => Keys.Exists(key => key.Shard != Keys[0].Shard);
 
     public OwnedRequestArguments Arguments => new([.. Words]);
+
+    /// <summary>Finds the keys of a command, and their owners. The other shards get the command's real name.</summary>
+    public static ClientCommand Of(ClientSession session, CommandRow row, in RequestArguments request, int database, ShardScope scope)
+    {
+        List<byte[]> words = request.ToList();
+        words[0] = (row.Parent ?? row).NameBytes.ToArray();
+        List<(int Position, KeySpec Spec)> positions = [];
+        if (row.Has(CommandFlags.SubscribedContext) || !CommandKeyExtractor.TryFind(row, request, positions, withChannels: true))
+        {
+            positions.Clear();
+        }
+
+        List<CommandKey> keys = positions.ConvertAll(key => new CommandKey(
+            key.Position, words[key.Position], scope.OwnerOf(words[key.Position]), IsWritten: KeyCopies.MayChange(row, key.Spec)));
+        return new ClientCommand(session, row, words, keys, database);
+    }
 
     public static byte[] Word(string text) => Encoding.ASCII.GetBytes(text);
 

@@ -1,5 +1,4 @@
 using System.Globalization;
-using AkkaKv.Engine.State;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
 
@@ -19,7 +18,7 @@ internal abstract class CommandPlan
     public double? TimeoutSeconds { get; protected init; }
 
     /// <summary>For a blocking command: the keys to wait for; null if it can be answered now.</summary>
-    public virtual IEnumerable<AwaitRequest>? FindAwaited(RoundDecision decision) => null;
+    public virtual IEnumerable<AwaitRequest>? FindAwaited(IPlanSteps decision) => null;
 
     /// <summary>After <see cref="FindAwaited"/>: the request as it must be dispatched when the wait ends.</summary>
     public virtual OwnedRequestArguments Pin(OwnedRequestArguments request) => request;
@@ -32,9 +31,9 @@ internal abstract class CommandPlan
         double.TryParse(word, NumberStyles.Float, CultureInfo.InvariantCulture, out double seconds) ? seconds : 1;
 
     /// <summary>The error that a command gives for its arguments, found by running it here with a key that does not exist; null if they are valid.</summary>
-    protected static byte[]? FindSyntaxError(RoundDecision decision, ClientCommand command, List<byte[]> words, int keyPosition)
+    protected static byte[]? FindSyntaxError(IPlanSteps decision, ClientCommand command, List<byte[]> words, int keyPosition)
     {
-        words[keyPosition] = KeyCopies.NameOf(decision.Record, index: 0);
+        words[keyPosition] = decision.AbsentKey;
         byte[] reply = decision.Read(new ShardCommand(decision.Shard, words, command));
         return reply is [(byte)'-', ..] ? reply : null;
     }

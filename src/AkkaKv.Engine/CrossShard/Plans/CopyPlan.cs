@@ -6,8 +6,8 @@ using AkkaKv.Protocol.Records;
 namespace AkkaKv.Engine.CrossShard.Plans;
 
 /// <summary>
-/// The general way, for commands that combine whole values and for transactions whose commands depend on each other: the other shards' keys are copied to the
-/// coordinator, the commands run there, and the changed values are written back. Its cost grows with the size of those values.
+/// The way for commands that combine whole values: the other shards' keys are copied to the coordinator, the commands run there, and the changed values are
+/// written back. Its cost grows with the size of those values.
 /// </summary>
 /// <remarks>A value is written back by RESTORE or DEL, and may get a more compact encoding by that.</remarks>
 internal class CopyPlan : CommandPlan
@@ -39,15 +39,9 @@ internal class CopyPlan : CommandPlan
 
     public override void Decide(RoundDecision decision)
     {
-        if (IsTooLarge(decision))
+        if (FindRefusal(decision) is { } refusal)
         {
-            Commands.ForEach(_ => decision.AddKnownReply("-CROSSSLOT The keys on other shards exceed 256 MB; give the keys a common hash tag\r\n"u8));
-            return;
-        }
-
-        if (!decision.HasRoomFor(Commands.Sum(command => BytesSentWhole(decision, command))))
-        {
-            RefuseAsTooLarge(decision);
+            Commands.ForEach(_ => decision.AddKnownReply(refusal));
             return;
         }
 
@@ -61,7 +55,7 @@ internal class CopyPlan : CommandPlan
             }
 
             // A command that only concerns the session, such as SELECT, is not undone.
-            bool isCommitted = TryCommit(decision, names);
+            bool isCommitted = TryCommit(decision, names, calls: []);
             foreach ((ClientCommand command, byte[] reply) in Commands.Zip(replies))
             {
                 decision.AddKnownReply(isCommitted || command is { Keys.Count: 0, Row.Publishes: false } ? reply : TooLargeToSend);
@@ -69,7 +63,10 @@ internal class CopyPlan : CommandPlan
         });
     }
 
-    protected bool IsTooLarge(RoundDecision decision) => _copies.Sum(copy => (long)decision.Read(copy.Value).Length) > BytesMax;
+    /// <summary>The error if too many bytes would travel; otherwise null.</summary>
+    protected byte[]? FindRefusal(RoundDecision decision) => _copies.Sum(copy => (long)decision.Read(copy.Value).Length) > BytesMax
+        ? "-CROSSSLOT The keys on other shards exceed 256 MB; give the keys a common hash tag\r\n"u8.ToArray()
+        : decision.HasRoomFor(Commands.Sum(command => BytesSentWhole(decision, command))) ? null : TooLargeToSend.ToArray();
 
     /// <summary>Makes the copies, and removes them after <paramref name="run"/>. Everything is undone unless that has committed.</summary>
     protected void WithCopies(RoundDecision decision, Action<KeyCopies> run)
@@ -95,10 +92,12 @@ internal class CopyPlan : CommandPlan
     private void AddCopies(CommandKey key) => _copies.AddRange(Databases.Select(database =>
         new Copy(key, Make(key.Shard, database, "DUMP", key.Name), Make(key.Shard, database, "PEXPIRETIME", key.Name))));
 
-    /// <summary>Commits the run, and makes the other shards' keys like their copies. Returns false instead if those have grown too large.</summary>
-    protected bool TryCommit(RoundDecision decision, KeyCopies names)
+    /// <summary>
+    /// Commits the run, with its <paramref name="calls"/> to other shards, and makes their keys like the copies. Returns false instead if that is too much.
+    /// </summary>
+    protected bool TryCommit(RoundDecision decision, KeyCopies names, IEnumerable<ShardCommand> calls)
     {
-        List<ShardCommand> writes = [.. _copies.Where(copy => copy.Key.IsWritten).SelectMany(copy => FindWrites(decision, copy, names))];
+        List<ShardCommand> writes = [.. calls, .. _copies.Where(copy => copy.Key.IsWritten).SelectMany(copy => FindWrites(decision, copy, names))];
         if (!decision.HasRoomFor(writes.Sum(RoundDecision.BytesOf)))
         {
             return false;
@@ -127,8 +126,13 @@ internal class CopyPlan : CommandPlan
             : 0;
     }
 
-    private static byte[][] RestoreArguments(byte[] key, RespValue value, RespValue expiry) =>
-        [key, ClientCommand.Word(Math.Max(0, expiry.Integer)), value.Bytes, ClientCommand.Word("REPLACE"), ClientCommand.Word("ABSTTL")];
+    private static byte[][] RestoreArguments(byte[] key, RespValue value, long expiry) =>
+        [key, ClientCommand.Word(Math.Max(0, expiry)), value.Bytes, ClientCommand.Word("REPLACE"), ClientCommand.Word("ABSTTL")];
+
+    /// <summary>Moves a reply of PEXPIRETIME to another clock, so that the key has as long to live there.</summary>
+    private static long Shift(long expiry, long byMs) => expiry < 0 ? expiry : (long)Int128.Clamp((Int128)expiry + byMs, 1, long.MaxValue);
+
+    private static long ExpiryHere(RoundDecision decision, Copy copy) => Shift(decision.ReadValue(copy.Expiry).Integer, -decision.LeadOf(copy.Key.Shard));
 
     private ShardCommand Make(string shard, int database, string name, params byte[][] arguments) =>
         new(shard, [ClientCommand.Word(name), .. arguments], Commands[0]) { Database = database };
@@ -141,7 +145,7 @@ internal class CopyPlan : CommandPlan
         byte[] name = names.Add(copy.Key.Name);
         if (decision.ReadValue(copy.Value) is { IsNull: false } value)
         {
-            RunHere(decision, copy, "RESTORE", RestoreArguments(name, value, decision.ReadValue(copy.Expiry)));
+            RunHere(decision, copy, "RESTORE", RestoreArguments(name, value, ExpiryHere(decision, copy)));
             names.Touched.Remove(KeyCopies.IdOf(copy.Value.Database, name));
         }
     }
@@ -156,18 +160,18 @@ internal class CopyPlan : CommandPlan
             return [];
         }
 
-        RespValue expiry = RunHere(decision, copy, "PEXPIRETIME", name);
-        bool exists = expiry.Integer >= -1;
+        long expiry = RunHere(decision, copy, "PEXPIRETIME", name).Integer;
+        bool exists = expiry >= -1;
 
         // Some writes touch no key, such as those to consumer groups.
-        (RespValue value, RespValue formerExpiry) = (RunHere(decision, copy, "DUMP", name), decision.ReadValue(copy.Expiry));
-        if (!isTouched && expiry.Integer == formerExpiry.Integer && value.Bytes.AsSpan().SequenceEqual(decision.ReadValue(copy.Value).Bytes))
+        (RespValue value, long formerExpiry) = (RunHere(decision, copy, "DUMP", name), ExpiryHere(decision, copy));
+        if (!isTouched && expiry == formerExpiry && value.Bytes.AsSpan().SequenceEqual(decision.ReadValue(copy.Value).Bytes))
         {
             return [];
         }
 
-        return exists ? [Make(shard, database, "RESTORE", RestoreArguments(key, value, expiry))]
-            : formerExpiry.Integer >= -1 ? [Make(shard, database, "DEL", key)]
+        return exists ? [Make(shard, database, "RESTORE", RestoreArguments(key, value, Shift(expiry, decision.LeadOf(shard))))]
+            : formerExpiry >= -1 ? [Make(shard, database, "DEL", key)]
             : [Make(shard, database, "SET", key, []), Make(shard, database, "DEL", key)];
     }
 

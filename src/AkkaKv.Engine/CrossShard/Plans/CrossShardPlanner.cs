@@ -18,9 +18,11 @@ namespace AkkaKv.Engine.CrossShard.Plans;
 /// <summary>Makes the <see cref="RequestPlan"/> of one request.</summary>
 /// <param name="session">The request's client.</param>
 /// <param name="undeclared">What the discarded runs of the request's scripts have missed.</param>
+/// <param name="calls">What those runs have asked of other shards.</param>
 internal sealed class CrossShardPlanner(
-    KeyValueStore store, ServerSettings settings, ShardScope scope, CommandEffects effects, SessionAccessControl logins, ScriptAttempt attempt,
-    ScriptEngine scripts, RandomSequence random, TentativeRun.Factory createTentativeRun, ClientSession session, UndeclaredKeys? undeclared)
+    KeyValueStore store, ServerSettings settings, ShardScope scope, OtherShards otherShards, CommandEffects effects, SessionAccessControl logins,
+    ScriptAttempt attempt, ScriptEngine scripts, RandomSequence random, TentativeRun.Factory createTentativeRun, ClientSession session,
+    UndeclaredKeys? undeclared, RemoteCalls? calls)
 {
     /// <summary>The largest request that runs on several shards, in bytes.</summary>
     public const long BytesMax = 128 * 1024 * 1024;
@@ -28,14 +30,13 @@ internal sealed class CrossShardPlanner(
     private const string Remedy = "give the keys a common hash tag";
 
     /// <summary>A round that only reads cannot keep its locks from one run to the next. After so many runs it locks like one that writes.</summary>
-    private const int UnlockedRunsMax = 3;
+    private const int UnlockedRunsMax = 4;
 
-    private readonly List<(int Position, KeySpec Spec)> _positions = [];
     private readonly string _self = scope.Cluster!.ShardName;
     private int _database = session.DatabaseIndex;
 
     /// <summary>Creates an instance. The engine's composition supplies the other arguments of the constructor.</summary>
-    public delegate CrossShardPlanner Factory(ClientSession session, UndeclaredKeys? undeclared);
+    public delegate CrossShardPlanner Factory(ClientSession session, UndeclaredKeys? undeclared, RemoteCalls? calls);
 
     public RequestPlan Plan(CommandRow row, in RequestArguments request)
     {
@@ -61,7 +62,7 @@ internal sealed class CrossShardPlanner(
         List<ShardCommand> probes = [.. plan.Commands.SelectMany(command => command.Probes)];
         probes.ForEach(probe => plan.At(probe.Shard).Probes.Add(probe));
         bool isWatching = transaction is not null && (session.Watched.Count > 0 || transaction.OtherWatches is not null);
-        plan.MayShareRound = !isWatching && !commands.Exists(command => command.IsScript)
+        plan.MayShareRound = !isWatching && plan.Calls is null
             && (plan.Kind == LockKind.Read ? !plan.Commands.Exists(command => command is CopyPlan) : probes.Count == 0);
         return plan;
     }
@@ -110,18 +111,8 @@ internal sealed class CrossShardPlanner(
 
     private ClientCommand Read(CommandRow row, in RequestArguments request)
     {
-        List<byte[]> words = request.ToList();
-        words[0] = (row.Parent ?? row).NameBytes.ToArray();
-        _positions.Clear();
-        if (row.Has(CommandFlags.SubscribedContext) || !CommandKeyExtractor.TryFind(row, request, _positions, withChannels: true))
-        {
-            _positions.Clear();
-        }
-
-        List<CommandKey> keys = _positions.ConvertAll(key => new CommandKey(
-            key.Position, words[key.Position], scope.OwnerOf(words[key.Position]), IsWritten: KeyCopies.MayChange(row, key.Spec)));
-        var command = new ClientCommand(session, row, words, keys, _database);
-        if (row.FullName == "select" && DecimalNumber.TryParse(words[1], out long selected) && selected >= 0 && selected < store.DatabaseCount)
+        var command = ClientCommand.Of(session, row, request, _database, scope);
+        if (row.FullName == "select" && DecimalNumber.TryParse(command.Words[1], out long selected) && selected >= 0 && selected < store.DatabaseCount)
         {
             _database = (int)selected;
         }
@@ -154,7 +145,7 @@ internal sealed class CrossShardPlanner(
         // A script at another shard would run after the commit, when it could no longer begin again with further keys.
         if (commands.Exists(command => command.IsScript))
         {
-            return RunWholeOnCopies(plan, commands);
+            return RunTentatively(plan, commands);
         }
 
         HashSet<byte[]> written = new(ByteKeyComparer.Instance), reshaped = new(ByteKeyComparer.Instance);
@@ -166,7 +157,7 @@ internal sealed class CrossShardPlanner(
             HashSet<byte[]> outdated = next is StreamReadPlan ? reshaped : written;
             if (next.Probes.Count > 0 && command.Keys.Exists(key => key.Shard != _self && outdated.Contains(key.Name)))
             {
-                return RunWholeOnCopies(plan, commands);
+                return RunTentatively(plan, commands);
             }
 
             plan.Commands.Add(next);
@@ -178,17 +169,13 @@ internal sealed class CrossShardPlanner(
         return commands.SelectMany(command => command.Keys);
     }
 
-    private List<CommandKey> RunWholeOnCopies(RequestPlan plan, List<ClientCommand> commands)
+    private List<CommandKey> RunTentatively(RequestPlan plan, List<ClientCommand> commands)
     {
-        List<CommandKey> keys = [.. commands.SelectMany(command => command.Keys)];
-        plan.Commands.Clear();
-        if (!commands.Exists(command => command.IsScript))
-        {
-            plan.Commands.Add(new CopyPlan(commands, keys, DatabasesOf(commands), _self));
-            return keys;
-        }
+        IEnumerable<CommandKey> reached = undeclared?.Keys.Select(key => new CommandKey(Position: 0, key, scope.OwnerOf(key), IsWritten: false)) ?? [];
 
-        keys.AddRange(undeclared?.Keys.Select(key => new CommandKey(Position: 0, key, scope.OwnerOf(key), IsWritten: false)) ?? []);
+        // A script may write any of the keys, also one that only another command names.
+        List<CommandKey> keys =
+            [.. commands.SelectMany(command => command.Keys).Concat(reached).Select(key => key with { IsWritten = plan.Kind != LockKind.Read })];
         if (!keys.Exists(key => key.Shard == _self))
         {
             // The copies need a slot here, which must not move before the round has ended.
@@ -196,15 +183,21 @@ internal sealed class CrossShardPlanner(
             keys.Add(new CommandKey(Position: 0, anchor, _self, IsWritten: false));
         }
 
-        // A script may write any of the keys, also one that only another command names.
-        keys = keys.ConvertAll(key => key with { IsWritten = plan.Kind != LockKind.Read });
+        plan.Calls = calls ?? new RemoteCalls(otherShards.TakeCalls);
+        bool listsKeys = undeclared is { ListsKeys: true } && plan.Calls.IsOn;
+        foreach (string shard in listsKeys ? KeyListing.ShardsOf(scope) : [])
+        {
+            plan.At(shard).LocksAll = true;
+        }
+
         HashSet<int> databases = [.. DatabasesOf(commands), .. undeclared?.Databases ?? []];
-        plan.Commands.Add(new ScriptPlan(effects, attempt, random, createTentativeRun, commands, keys, databases, _self)
+        plan.Commands.Clear();
+        plan.Commands.Add(new ScriptPlan(effects, attempt, random, createTentativeRun, plan.Calls, commands, keys, databases, _self)
         {
             LacksMemory = undeclared is { LacksMemory: true },
+            ListsKeys = listsKeys,
             Seed = undeclared?.Seed,
         });
-        plan.At(_self).LocksAll = true;
         return keys;
     }
 
@@ -214,15 +207,8 @@ internal sealed class CrossShardPlanner(
     private CommandPlan PlanCommand(ClientCommand command, RequestPlan plan) => command switch
     {
         { Keys.Count: 0 } => new KeylessPlan(command),
-
-        // Only the client's own session has its fieldsets.
-        { Row.FullName: "himport|set" } => new CopyPlan([command], command.Keys, DatabasesOf([command]), _self),
-        _ when !command.SpansShards || SplitPlan.Applies(command) => new SplitPlan(command, plan.Kind == LockKind.Read),
-        _ when StreamReadPlan.Applies(command) => new StreamReadPlan(command, plan, settings.RepliesAsRedis8),
-        _ when PopPlan.Applies(command) => new PopPlan(command),
-        _ when ListMovePlan.Applies(command) => new ListMovePlan(command),
-        _ when BatchMovePlan.For(command) is { } move => move,
-        { Row.Name: "smove" } => new SetMovePlan(command),
+        { SpansShards: true } when StreamReadPlan.Applies(command) => new StreamReadPlan(command, plan, settings.RepliesAsRedis8),
+        _ when CallPlan.For(command, onlyReads: plan.Kind == LockKind.Read) is { } byCalls => byCalls,
         _ => new CopyPlan([command], command.Keys, DatabasesOf([command]), _self),
     };
 }

@@ -5,7 +5,7 @@ using Google.Protobuf;
 namespace AkkaKv.Engine.CrossShard.Plans;
 
 /// <summary>LMOVE, RPOPLPUSH and their blocking forms, as a pop and a push. Only the element travels, however long the lists are.</summary>
-internal sealed class ListMovePlan : CommandPlan
+internal sealed class ListMovePlan : CallPlan
 {
     private readonly ClientCommand _command;
     private readonly ShardCommand _element;
@@ -28,11 +28,11 @@ internal sealed class ListMovePlan : CommandPlan
 
     public static bool Applies(ClientCommand command) => command.Row.Name is "lmove" or "blmove" or "rpoplpush" or "brpoplpush";
 
-    public override IEnumerable<AwaitRequest>? FindAwaited(RoundDecision decision) => decision.ReadValue(_element).IsNull && FindSyntaxError(decision) is null
+    public override IEnumerable<AwaitRequest>? FindAwaited(IPlanSteps decision) => decision.ReadValue(_element).IsNull && FindSyntaxError(decision) is null
         ? [new AwaitRequest { Key = ByteString.CopyFrom(_command.Keys[0].Name), Database = _command.Database }]
         : null;
 
-    public override void Decide(RoundDecision decision)
+    public override void Issue(IPlanSteps decision)
     {
         RespValue element = decision.ReadValue(_element);
         if (FindSyntaxError(decision) is { } error)
@@ -58,11 +58,11 @@ internal sealed class ListMovePlan : CommandPlan
         }
     }
 
-    private byte[]? FindSyntaxError(RoundDecision decision) => FindSyntaxError(decision, _command, [.. _command.Words], keyPosition: 1);
+    private byte[]? FindSyntaxError(IPlanSteps decision) => FindSyntaxError(decision, _command, [.. _command.Words], keyPosition: 1);
 }
 
 /// <summary>SMOVE, as SREM and SADD.</summary>
-internal sealed class SetMovePlan : CommandPlan
+internal sealed class SetMovePlan : CallPlan
 {
     private readonly ClientCommand _command;
 
@@ -72,7 +72,7 @@ internal sealed class SetMovePlan : CommandPlan
         Probes.AddRange(command.On(command.Keys[0], "TYPE"), command.On(command.Keys[1], "TYPE"), command.On(command.Keys[0], "SISMEMBER", command.Words[3]));
     }
 
-    public override void Decide(RoundDecision decision)
+    public override void Issue(IPlanSteps decision)
     {
         (string source, string destination) = (decision.ReadValue(Probes[0]).Text, decision.ReadValue(Probes[1]).Text);
         if (source != "none" && (source != "set" || destination is not ("set" or "none")))

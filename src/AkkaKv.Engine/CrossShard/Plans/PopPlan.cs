@@ -8,7 +8,7 @@ using Google.Protobuf;
 namespace AkkaKv.Engine.CrossShard.Plans;
 
 /// <summary>A pop from the first of several lists or sorted sets that exists: BLPOP, BZPOPMIN, LMPOP and their like.</summary>
-internal sealed class PopPlan : CommandPlan
+internal sealed class PopPlan : CallPlan
 {
     private readonly ClientCommand _command;
 
@@ -34,7 +34,7 @@ internal sealed class PopPlan : CommandPlan
             : null;
     }
 
-    public override IEnumerable<AwaitRequest>? FindAwaited(RoundDecision decision) =>
+    public override IEnumerable<AwaitRequest>? FindAwaited(IPlanSteps decision) =>
         FindFirst(decision) is null && FindSyntaxError(decision, _command, WithOnly(_command.Keys[0]), _command.Keys[0].Position) is null
             ? _command.Keys.Select(key => new AwaitRequest
             {
@@ -44,13 +44,13 @@ internal sealed class PopPlan : CommandPlan
             })
             : null;
 
-    public override void Decide(RoundDecision decision)
+    public override void Issue(IPlanSteps decision)
     {
         CommandKey key = FindFirst(decision) ?? _command.Keys[0];
         decision.AddReply(PieceKind.First, decision.Run(new ShardCommand(key.Shard, WithOnly(key), _command)));
     }
 
-    private CommandKey? FindFirst(RoundDecision decision) => _command.Keys.Where((_, index) => decision.ReadValue(Probes[index]).Integer > 0).FirstOrDefault();
+    private CommandKey? FindFirst(IPlanSteps decision) => _command.Keys.Where((_, index) => decision.ReadValue(Probes[index]).Integer > 0).FirstOrDefault();
 
     private List<byte[]> WithOnly(CommandKey key)
     {

@@ -12,7 +12,7 @@ internal sealed class ShardKeys
 
     public List<ByteString> Read { get; } = [];
 
-    /// <summary>Whether a script runs there, which may use any key.</summary>
+    /// <summary>Whether a script lists the keys there, so that no other request may write any.</summary>
     public bool LocksAll { get; set; }
 
     /// <summary>Whether a value moves there from another shard. That needs memory, although the same command needs none on one server.</summary>
@@ -42,6 +42,9 @@ internal sealed class RequestPlan
 
     /// <summary>What the earlier runs of its scripts have missed; null if none was discarded.</summary>
     public UndeclaredKeys? Undeclared { get; set; }
+
+    /// <summary>The calls of its <see cref="ScriptPlan"/> to other shards; null if it has none.</summary>
+    public RemoteCalls? Calls { get; set; }
 
     /// <summary>The size of the commands.</summary>
     public long Bytes { get; init; }

@@ -8,14 +8,19 @@ using AkkaKv.Protocol.Records;
 namespace AkkaKv.Engine.CrossShard.Plans;
 
 /// <summary>
-/// The general way for a whole request that has a script. The script may turn out to need keys that the round has not locked, so the request runs as a
-/// <see cref="TentativeRun"/>, and takes effect only if that has missed none.
+/// The way for a whole request that has a script, or whose commands depend on each other across shards. It runs as a <see cref="TentativeRun"/>, and takes
+/// effect only if that has missed no key and no reply of another shard.
 /// </summary>
 internal sealed class ScriptPlan(
-    CommandEffects effects, ScriptAttempt attempt, RandomSequence random, TentativeRun.Factory createTentativeRun, List<ClientCommand> commands,
-    IEnumerable<CommandKey> keys, HashSet<int> databases, string self)
-    : CopyPlan(commands, keys, databases, self)
+    CommandEffects effects, ScriptAttempt attempt, RandomSequence random, TentativeRun.Factory createTentativeRun, RemoteCalls calls,
+    List<ClientCommand> commands, List<CommandKey> keys, HashSet<int> databases, string self)
+    : CopyPlan(commands, keys.Where(key => calls.IsCopied(key.Name)), databases, self)
 {
+    private readonly HashSet<byte[]> _locked = new(keys.Select(key => key.Name), ByteKeyComparer.Instance);
+
+    /// <inheritdoc cref="UndeclaredKeys.ListsKeys"/>
+    public bool ListsKeys { get; init; }
+
     /// <inheritdoc cref="UndeclaredKeys.LacksMemory"/>
     public bool LacksMemory { get; init; }
 
@@ -25,10 +30,10 @@ internal sealed class ScriptPlan(
     /// <summary>Runs the request. If it has had all its keys, calls <paramref name="accept"/> and commits it; otherwise returns what it has missed.</summary>
     public UndeclaredKeys? TryDecide(RoundDecision decision, Action accept)
     {
-        if (IsTooLarge(decision))
+        if (FindRefusal(decision) is { } refusal)
         {
             accept();
-            Decide(decision);
+            Commands.ForEach(_ => decision.AddKnownReply(refusal));
             return null;
         }
 
@@ -39,7 +44,8 @@ internal sealed class ScriptPlan(
         (ulong seed, ulong afterwards) = (Seed ?? random.Next(), random.Next());
         WithCopies(decision, names =>
         {
-            attempt.Tentative = run = createTentativeRun(names, Databases, LacksMemory);
+            calls.BeginRun();
+            attempt.Tentative = run = createTentativeRun(decision, calls, new RunResources(_locked, ListsKeys, names, Databases, LacksMemory, seed));
             random.Restart(seed);
             try
             {
@@ -56,7 +62,7 @@ internal sealed class ScriptPlan(
                 accept();
 
                 // A node that stops inside the script records no decision, so no other shard may get a part.
-                isCommitted = !effects.IsDiscarding && TryCommit(decision, names);
+                isCommitted = !effects.IsDiscarding && TryCommit(decision, names, calls.Writes);
                 if (!isCommitted && !effects.IsDiscarding)
                 {
                     RefuseAsTooLarge(decision);
@@ -73,8 +79,7 @@ internal sealed class ScriptPlan(
             login.Restore(Commands[0].Session);
         }
 
-        run!.Missed?.Seed = seed;
-        return run.Missed;
+        return run!.End();
     }
 
     /// <summary>Returns null for a command whose effect could not be discarded, such as PUBLISH or SELECT. Its reply depends on no key.</summary>
@@ -100,7 +105,7 @@ internal sealed class ScriptPlan(
         }
 
         OwnedRequestArguments arguments = command.Arguments;
-        return run.Intercept(command.Row, arguments.View, command.Database) ?? run.Copies.TranslateBack(decision.Read(
+        return run.Intercept(command.Session, command.Row, arguments.View, command.Database) ?? run.Copies.TranslateBack(decision.Read(
             new ShardCommand(decision.Shard, (run.Copies.Translate(command.Row, arguments.View) ?? arguments).View.ToList(), command))).ToArray();
     }
 

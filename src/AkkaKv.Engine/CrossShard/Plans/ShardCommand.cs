@@ -1,3 +1,4 @@
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol.Records;
 using Google.Protobuf;
 
@@ -13,6 +14,19 @@ internal sealed class ShardCommand(string shard, IReadOnlyList<byte[]> words, Cl
 
     public IReadOnlyList<byte[]> Words => words;
 
+    public ClientCommand Source => source;
+
+    public ClientSession Session => source.Session;
+
+    /// <summary>The protocol of the reply, if it is not the one that the session has when the command is sent.</summary>
+    public int? RespVersion { get; init; }
+
+    /// <summary>Whether the keys' access clocks stay as they are; null if the session decides.</summary>
+    public bool? IsNoTouch { get; init; }
+
+    /// <summary>Whether this SREM stands for an SPOP whose members a probe has chosen.</summary>
+    public bool IsPop { get; init; }
+
     public int Database { get; init; } = source.Database;
 
     /// <summary>The reply, if the command has run as a probe at another shard.</summary>
@@ -22,7 +36,8 @@ internal sealed class ShardCommand(string shard, IReadOnlyList<byte[]> words, Cl
     {
         Words = { words.Select(word => UnsafeByteOperations.UnsafeWrap(word)) },
         Database = Database,
-        IsResp3 = source.Session.Reply.RespVersion == 3,
-        IsNoTouch = source.Session.IsNoTouch,
+        IsResp3 = (RespVersion ?? Session.Reply.RespVersion) == 3,
+        IsNoTouch = IsNoTouch ?? Session.IsNoTouch,
+        IsPop = IsPop,
     };
 }

@@ -5,7 +5,7 @@ using AkkaKv.Protocol.Records;
 namespace AkkaKv.Engine.CrossShard.Plans;
 
 /// <summary>A command that each shard executes for its own keys, such as MSET or MGET; also any command whose keys are all on one shard.</summary>
-internal sealed class SplitPlan : CommandPlan
+internal sealed class SplitPlan : CallPlan
 {
     private readonly List<ShardCommand> _commands = [];
     private readonly List<int> _keySources = [];
@@ -46,7 +46,7 @@ internal sealed class SplitPlan : CommandPlan
         _ => command.Row.Routing is { To: RoutingTarget.SplitKeys, HasJsonTriplets: false },
     };
 
-    public override void Decide(RoundDecision decision)
+    public override void Issue(IPlanSteps decision)
     {
         if (_requiredCount is { } required && Probes.Sum(probe => decision.ReadValue(probe).Integer) != required)
         {

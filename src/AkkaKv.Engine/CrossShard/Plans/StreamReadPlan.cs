@@ -11,7 +11,7 @@ namespace AkkaKv.Engine.CrossShard.Plans;
 /// XREADGROUP must deliver nothing if one of its streams gives an error. So each stream is first probed with <c>CLIENT ROUTED PEEK</c>, which replies with
 /// the command's error, with null if the command has something to return, or with the <see cref="StreamWait"/> for which it would block.
 /// </remarks>
-internal sealed class StreamReadPlan : CommandPlan
+internal sealed class StreamReadPlan : CallPlan
 {
     /// <summary>A consumer has no pending entries after this id, so reading them only shows that it is alive.</summary>
     private const string AfterAllPending = "18446744073709551615-18446744073709551614";
@@ -63,7 +63,7 @@ internal sealed class StreamReadPlan : CommandPlan
         is "xadd" or "xack" or "xackdel" or "xnack" or "xdel" or "xdelex" or "xtrim" or "xsetid" or "xclaim" or "xautoclaim" or "xreadgroup"
         or "xgroup|setid" or "xgroup|createconsumer" or "xgroup|delconsumer";
 
-    public override IEnumerable<AwaitRequest>? FindAwaited(RoundDecision decision)
+    public override IEnumerable<AwaitRequest>? FindAwaited(IPlanSteps decision)
     {
         List<RespValue> peeks = _peeks.ConvertAll(decision.ReadValue);
         if (peeks.Exists(peek => peek.IsNull || peek.IsError))
@@ -96,7 +96,7 @@ internal sealed class StreamReadPlan : CommandPlan
         return new OwnedRequestArguments([.. words]);
     }
 
-    public override void Decide(RoundDecision decision)
+    public override void Issue(IPlanSteps decision)
     {
         List<ShardCommand> peeks = _reads.Count > 0 ? _peeks : [Peek(decision.Shard, _command.Words)];
         if (peeks.Select(decision.Read).FirstOrDefault(reply => reply is [(byte)'-', ..]) is { } error)

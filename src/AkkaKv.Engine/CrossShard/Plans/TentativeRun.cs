@@ -2,36 +2,66 @@ using System.Text;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Channels;
 using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Scripts;
+using AkkaKv.Engine.Sessions;
 using AkkaKv.Engine.State;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Engine.CrossShard.Plans;
 
+/// <summary>What a round has prepared for a <see cref="TentativeRun"/>.</summary>
+/// <param name="Locked">The keys that it has locked, at all shards.</param>
+/// <param name="ListsKeys">Whether it has locked all keys against other writes.</param>
+/// <param name="Copies">The copies of other shards' keys.</param>
+/// <param name="Databases">The databases in which those exist.</param>
+/// <param name="LacksMemory">Whether one of the shards is out of memory.</param>
+/// <param name="Seed">The seed of the run's random choices.</param>
+internal sealed record RunResources(HashSet<byte[]> Locked, bool ListsKeys, KeyCopies Copies, HashSet<int> Databases, bool LacksMemory, ulong Seed);
+
 /// <summary>
-/// A run of a round's scripts and commands, which is undone if it misses a key. It works on the coordinator's own keys and on copies of the others. Its
-/// messages are published afterwards, each at the shard of its channel.
+/// A run of a round's scripts and commands, which is undone if it misses a key or a reply. It works on the coordinator's own keys, and gets the replies for
+/// the others from <see cref="RemoteCalls"/>. Only a command that needs whole values has its keys copied. Messages are published afterwards, each at the
+/// shard of its channel.
 /// </summary>
 /// <remarks>
-/// A run that misses a key is lost, but goes on for a while as if the key did not exist. So one further run is enough for many keys.
-/// <para>MONITOR, the statistics and redis.log show a discarded run. A script on copies counts as out of memory if any of its shards is.</para>
+/// A run that misses something is lost, but goes on for a while with guessed replies. So one further run is enough for many calls.
+/// <para>MONITOR, the statistics and redis.log show a discarded run. A script counts as out of memory if any of its shards is.</para>
 /// </remarks>
-/// <param name="copies">The copies of the other shards' keys that the round has locked.</param>
-/// <param name="databases">The databases in which those exist.</param>
 internal sealed class TentativeRun(
-    KeyValueStore store, ShardScope scope, KeyLocks locks, PubSubHub pubSub, KeyCopies copies, HashSet<int> databases, bool lacksMemory) : ITentativeRun
+    KeyValueStore store, IServerControl server, ShardScope scope, KeyLocks locks, PubSubHub pubSub, RoundDecision decision, RemoteCalls calls,
+    RunResources resources) : ITentativeRun
 {
     private const int MissedKeysMax = 4096;
 
-    private readonly List<(int Position, KeySpec Spec)> _keys = [];
+    /// <summary>A run may guess so many replies, and a multiple of those that the run before it has asked for and that have proved useful.</summary>
+    private const int GuessesMin = 32, GuessesPerUsefulCall = 4;
+
+    /// <summary>A guess repeats the command's last reply, so that a loop goes on. A large one would make the loop fetch too much in vain.</summary>
+    private const int GuessBytesMax = 4096;
+
+    private static readonly byte[] Nil = "$-1\r\n"u8.ToArray();
+
+    private readonly Dictionary<CommandRow, byte[]> _lastReplies = [];
+
+    /// <summary>The keys that the run has used and the round has not locked.</summary>
+    private readonly List<byte[]> _unlocked = [];
+    private readonly HashSet<byte[]> _seen = new(ByteKeyComparer.Instance);
+    private readonly RandomSequence _seeds = new(resources.Seed);
+    private UndeclaredKeys? _missed;
+    private int _progress;
+    private int _usefulCalls;
+    private int _guesses;
+    private int _missedCopies;
+    private bool _isAstray;
 
     /// <summary>Creates an instance. The engine's composition supplies the other arguments of the constructor.</summary>
-    public delegate TentativeRun Factory(KeyCopies copies, HashSet<int> databases, bool lacksMemory);
+    public delegate TentativeRun Factory(RoundDecision decision, RemoteCalls calls, RunResources resources);
 
-    public KeyCopies Copies => copies;
+    public KeyCopies Copies => resources.Copies;
 
-    public bool LacksMemory => lacksMemory;
+    public bool LacksMemory => resources.LacksMemory;
 
     /// <summary>The client's command that is running.</summary>
     public ClientCommand? Command { get; set; }
@@ -39,62 +69,202 @@ internal sealed class TentativeRun(
     /// <summary>The scripts' calls of PUBLISH and SPUBLISH.</summary>
     public Queue<(ClientCommand Source, ShardCommand Command)> Publications { get; } = new();
 
-    /// <summary>What the run has needed and not had; null if nothing.</summary>
-    public UndeclaredKeys? Missed { get; private set; }
-
-    public bool IsDiscarded => Missed is not null;
+    public bool IsDiscarded => _missed is not null;
 
     /// <summary>Whether a discarded run can find out nothing more.</summary>
-    public bool MustStop => Missed is { Databases.Count: > 0 } or { Keys.Count: >= MissedKeysMax } or { RefusedCall: not null };
+    public bool MustStop => _isAstray || _missed is { Databases.Count: > 0 } or { RefusedCall: not null } || _missedCopies >= MissedKeysMax
+        || _guesses >= GuessesMin + (GuessesPerUsefulCall * _usefulCalls);
 
-    /// <summary>Makes the copies that a command needs. Returns null if it can run on them, and otherwise its reply.</summary>
-    public byte[]? Intercept(CommandRow row, in RequestArguments request, int database)
+    private KeyListing Listing => field ??= new KeyListing(scope, Call);
+
+    public uint NextSeed() => (uint)_seeds.Next();
+
+    /// <summary>Returns what the run has missed; null if nothing. This shard's keys count too, because the next run must find the same in them.</summary>
+    public UndeclaredKeys? End()
     {
+        _missed?.Keys.AddRange(_unlocked);
+        _missed?.Seed = resources.Seed;
+        return _missed;
+    }
+
+    public byte[]? Intercept(ClientSession session, CommandRow row, in RequestArguments request, int database)
+    {
+        _progress++;
         if (row.Has(CommandFlags.Write) && (row.Keys.Count == 0 || row.Name == "migrate"))
         {
             Refuse($"ERR A script with keys on several shards cannot call '{row.FullName}'; send it outside of the script");
             return ScriptAttempt.DiscardedReply.ToArray();
         }
 
-        _keys.Clear();
-        CommandKeyExtractor.TryFind(row, request, _keys, withChannels: true);
-        foreach ((int position, _) in _keys)
+        if (row.FullName == "time")
         {
-            ReadOnlySpan<byte> key = request[position];
-            bool isNew = !copies.Has(key);
-            if (isNew && IsServed(key) && locks.StateOf(key, KeyLocks.Writes(row)) == LockState.Free)
+            return ReadTime();
+        }
+
+        var command = ClientCommand.Of(session, row, request, database, scope);
+        if (ScriptAttempt.ListsKeys(row))
+        {
+            return ListKeys(command);
+        }
+
+        if (!HasKeys(command))
+        {
+            return Guess(row);
+        }
+
+        if (row.Publishes)
+        {
+            return PublishLater(command);
+        }
+
+        List<CommandKey> foreign = command.Keys.FindAll(key => key.Shard != decision.Shard);
+        if (foreign.Count == 0)
+        {
+            return null;
+        }
+
+        if (foreign.Exists(key => calls.IsCopied(key.Name)) || UsesUnnamedKeys(row) || CallPlan.For(command, onlyReads: false) is not { } plan)
+        {
+            return PrepareCopies(command, foreign);
+        }
+
+        return Remember(row, new ImmediateSteps(decision, Call).TryRun(plan)) ?? Guess(row);
+    }
+
+    /// <summary>A run that has missed something works on wrong data, and the next one may not make this call.</summary>
+    public void Refuse(string error) => _missed ??= new UndeclaredKeys { RefusedCall = error };
+
+    /// <summary>These commands notice on a copy if they need further keys, and refuse. Their owner would use those keys without a lock.</summary>
+    private static bool UsesUnnamedKeys(CommandRow row) =>
+        row.Module == BuiltInModule.TimeSeries || row.Module == BuiltInModule.Search || row.Name is "sort" or "sort_ro";
+
+    private UndeclaredKeys Miss() => _missed ??= new UndeclaredKeys { Progress = _progress };
+
+    /// <summary>Notes a command's keys. Returns false if one of this shard's cannot be used now.</summary>
+    private bool HasKeys(ClientCommand command)
+    {
+        bool hasAll = true;
+        foreach (CommandKey key in command.Keys)
+        {
+            bool isOwn = key.Shard == decision.Shard;
+            bool isUnlocked = !resources.Locked.Contains(key.Name);
+            if (isUnlocked && _seen.Add(key.Name))
             {
-                continue;
+                _unlocked.Add(key.Name);
             }
 
-            if (isNew)
+            // A run that misses nothing commits in this turn, and so needs no lock for a free key here.
+            hasAll &= !isOwn || (IsServed(key.Name) && locks.StateOf(key.Name, KeyLocks.Writes(command.Row)) == LockState.Free);
+            if (!hasAll || (isUnlocked && !isOwn))
             {
-                (Missed ??= new UndeclaredKeys()).Keys.Add(key.ToArray());
-                copies.Add(key.ToArray());
-            }
-
-            // What the command wrote in another database would never be written back.
-            if (CommandDatabases.Of(row, request, database, store.DatabaseCount).Except(databases).ToList() is [_, ..] others)
-            {
-                (Missed ??= new UndeclaredKeys()).Databases.UnionWith(others);
-                return ScriptAttempt.DiscardedReply.ToArray();
+                Miss();
             }
         }
 
-        return row.Publishes ? PublishLater(row, request) : null;
+        return hasAll;
     }
-
-    /// <summary>A run that has missed a key works on wrong data, and the next one may not make this call.</summary>
-    public void Refuse(string error) => Missed ??= new UndeclaredKeys { RefusedCall = error };
 
     /// <summary>A key that may be leaving this shard counts as missed, like a locked one, so that the next round waits for it.</summary>
     private bool IsServed(ReadOnlySpan<byte> key) => scope.Owns(key) && !scope.Cluster!.IsClosed(key) && !scope.Cluster.Holds(scope.Cluster.SlotOf(key));
 
-    private byte[] PublishLater(CommandRow row, in RequestArguments request)
+    /// <summary>Returns a shard's reply to a command; null if it is not known yet.</summary>
+    private byte[]? Call(ShardCommand command)
     {
-        bool isSharded = row.Name == "spublish";
-        string shard = isSharded ? scope.OwnerOf(request[1]) : scope.Cluster!.ShardName;
-        Publications.Enqueue((Command!, new ShardCommand(shard, [row.NameBytes.ToArray(), request[1].ToArray(), request[2].ToArray()], Command!)));
-        return Encoding.ASCII.GetBytes($":{(isSharded ? pubSub.CountShardListeners(request[1]) : pubSub.CountReceivers(request[1]))}\r\n");
+        if (command.Shard == decision.Shard)
+        {
+            return decision.Read(command);
+        }
+
+        RemoteCall call = calls.Make(command);
+        if (call.Reply is null)
+        {
+            Miss();
+            return null;
+        }
+
+        _progress++;
+        _usefulCalls += call.IsUsed ? 0 : 1;
+        call.IsUsed = true;
+        return call.Reply;
+    }
+
+    private byte[]? Remember(CommandRow row, byte[]? reply)
+    {
+        if (reply is not null)
+        {
+            _lastReplies[row] = reply.Length <= GuessBytesMax ? reply : Nil;
+        }
+
+        return reply;
+    }
+
+    private byte[] Guess(CommandRow row)
+    {
+        _guesses++;
+        return _lastReplies.GetValueOrDefault(row, Nil);
+    }
+
+    /// <summary>Returns null if the command can run on copies. A missed key counts as absent meanwhile.</summary>
+    private byte[]? PrepareCopies(ClientCommand command, List<CommandKey> foreign)
+    {
+        foreach (CommandKey key in foreign.Where(key => !Copies.Has(key.Name)))
+        {
+            // After a wrong guess, the script may not really need the copy.
+            _isAstray |= _guesses > 0 && !calls.CopiesAll;
+            if (_isAstray)
+            {
+                return ScriptAttempt.DiscardedReply.ToArray();
+            }
+
+            Miss();
+            _missedCopies++;
+            calls.Copy(key.Name);
+            Copies.Add(key.Name);
+        }
+
+        // What the command wrote in another database would never be written back.
+        if (CommandDatabases.Of(command.Row, command.Arguments.View, command.Database, store.DatabaseCount).Except(resources.Databases).ToList()
+            is [_, ..] others)
+        {
+            Miss().Databases.UnionWith(others);
+            return ScriptAttempt.DiscardedReply.ToArray();
+        }
+
+        return null;
+    }
+
+    /// <summary>Returns null if the shards' lists would be wrong because of copies. The command then gets its error for several shards.</summary>
+    private byte[]? ListKeys(ClientCommand command)
+    {
+        if (!calls.IsOn || Copies.All.Exists(copy => command.Row.Name == "dbsize" || Copies.WasGivenToWrite(copy)))
+        {
+            return null;
+        }
+
+        if (!resources.ListsKeys)
+        {
+            Miss().ListsKeys = true;
+        }
+
+        byte[]? reply = Listing.TryRun(command);
+        _isAstray |= reply is null;
+        return reply ?? ScriptAttempt.DiscardedReply.ToArray();
+    }
+
+    private byte[] ReadTime()
+    {
+        (long seconds, long microseconds) = Math.DivRem(calls.ReadTime(server.UnixTimeMicroseconds), 1_000_000);
+        var reply = new ReplyWriter(new OutputBuffer());
+        reply.Array(2);
+        reply.BulkInteger(seconds);
+        reply.BulkInteger(microseconds);
+        return reply.Output.ToArray();
+    }
+
+    private byte[] PublishLater(ClientCommand command)
+    {
+        (bool isSharded, byte[] channel) = (command.Row.Name == "spublish", command.Words[1]);
+        Publications.Enqueue((Command!, new ShardCommand(isSharded ? scope.OwnerOf(channel) : decision.Shard, command.Words, Command!)));
+        return Encoding.ASCII.GetBytes($":{(isSharded ? pubSub.CountShardListeners(channel) : pubSub.CountReceivers(channel))}\r\n");
     }
 }

@@ -1,0 +1,170 @@
+using System.Buffers;
+using System.Runtime.InteropServices;
+using System.Text;
+using AkkaKv.Definitions.Table;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Engine.CrossShard.Plans;
+
+/// <summary>
+/// Remembers the replies to a request's calls at other shards from run to run. Those shards execute the calls as probes and undo them. When a run has had
+/// all its replies, the round commits its writes.
+/// </summary>
+/// <remarks>
+/// The round's locks and its one time keep a reply true. It then depends only on the call and on the run's earlier writes to the same keys, so these name
+/// it. A run that has gone astray on a guessed reply can therefore add useless calls, but no wrong ones.
+/// </remarks>
+/// <param name="isOn">Whether all shards take calls. Otherwise the request gets copies of its keys.</param>
+internal sealed class RemoteCalls(bool isOn)
+{
+    private const long BytesMax = 64 * 1024 * 1024;
+
+    /// <summary>About the memory of a call, beside its words.</summary>
+    private const int CallBytes = 256;
+
+    /// <summary>A script that reads the time more often is waiting for it.</summary>
+    private const int TimesMax = 4096;
+
+    private readonly Dictionary<byte[], Repetitions> _byName = new(ByteKeyComparer.Instance);
+    private readonly HashSet<byte[]> _copied = new(ByteKeyComparer.Instance);
+    private readonly Dictionary<string, List<ShardCommand>> _probes = [];
+    private readonly List<long> _times = [];
+    private readonly ArrayBufferWriter<byte> _name = new();
+    private readonly List<(int Position, KeySpec Spec)> _keys = [];
+
+    // The current or last run.
+    private readonly List<RemoteCall> _made = [];
+    private readonly Dictionary<byte[], int> _lastWriteByKey = new(ByteKeyComparer.Instance);
+    private int _run;
+    private int _timesRead;
+    private int _count;
+    private long _bytes;
+
+    public bool IsOn => isOn;
+
+    /// <summary>Whether all keys of other shards are copied.</summary>
+    public bool CopiesAll { get; set; } = !isOn;
+
+    /// <summary>Whether the last run has had the same data as the one before it.</summary>
+    public bool HasKeptLocks { get; private set; }
+
+    /// <summary>Whether the calls take too much memory to go on this way.</summary>
+    public bool IsFull => _bytes > BytesMax;
+
+    /// <summary>The writes of a run that has had all its replies, in their order.</summary>
+    public IEnumerable<ShardCommand> Writes => _made.Where(call => call.Writes).Select(call => call.ToCommit());
+
+    /// <summary>Whether the calls for a key run on a copy of it.</summary>
+    public bool IsCopied(byte[] key) => CopiesAll || _copied.Contains(key);
+
+    /// <summary>Gives the next runs a copy of a key.</summary>
+    public void Copy(byte[] key) => _copied.Add(key);
+
+    /// <summary>Chooses the probes for the calls of the last run.</summary>
+    /// <param name="keepsLocks">Whether the round has held its locks since that run. Otherwise all replies are outdated.</param>
+    public void PrepareProbes(bool keepsLocks)
+    {
+        HasKeptLocks = keepsLocks;
+        if (!keepsLocks)
+        {
+            _times.Clear();
+            foreach (RemoteCall call in _byName.Values.SelectMany(same => same.Calls))
+            {
+                call.ForgetReply();
+            }
+        }
+
+        _probes.Clear();
+        foreach (var ofShard in _made.GroupBy(call => call.Shard))
+        {
+            List<RemoteCall> calls = [.. ofShard];
+            IEnumerable<RemoteCall> needed = calls[..(calls.FindLastIndex(call => call.Reply is null) + 1)].Where(call => call.Writes || call.Reply is null);
+            _probes[ofShard.Key] = [.. needed.Select(call => call.ToProbe())];
+        }
+    }
+
+    public List<ShardCommand> ProbesAt(string shard) => _probes.GetValueOrDefault(shard) ?? [];
+
+    public void BeginRun()
+    {
+        (_run, _timesRead) = (_run + 1, 0);
+        _made.Clear();
+        _lastWriteByKey.Clear();
+    }
+
+    /// <summary>The time for the run's next TIME. Each run gets the same, because a script may put it into its calls.</summary>
+    public long ReadTime(long nowMicroseconds)
+    {
+        if (_timesRead == _times.Count && _times.Count < TimesMax)
+        {
+            _times.Add(nowMicroseconds);
+        }
+
+        return _timesRead < _times.Count ? _times[_timesRead++] : nowMicroseconds;
+    }
+
+    /// <summary>Adds a call to the run. It has a reply if an earlier run has made the same call after the same writes.</summary>
+    public RemoteCall Make(ShardCommand command)
+    {
+        RequestArguments request = new OwnedRequestArguments([.. command.Words]).View;
+        CommandRow row = CommandTable.Default.FindForCall(request)!;
+        _keys.Clear();
+        CommandKeyExtractor.TryFind(row, request, _keys);
+        WriteName(command);
+        if (!_byName.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(_name.WrittenSpan, out Repetitions? same))
+        {
+            _byName[_name.WrittenSpan.ToArray()] = same = new Repetitions();
+        }
+
+        (same.Used, same.Run) = (same.Run == _run ? same.Used : 0, _run);
+        if (same.Used == same.Calls.Count)
+        {
+            same.Calls.Add(new RemoteCall(++_count, command, row.Has(CommandFlags.Write)));
+            _bytes += CallBytes + _name.WrittenCount;
+        }
+
+        RemoteCall call = same.Calls[same.Used++];
+        _made.Add(call);
+        foreach ((int position, _) in call.Writes ? _keys : [])
+        {
+            _lastWriteByKey[command.Words[position]] = call.Id;
+        }
+
+        return call;
+    }
+
+    private void WriteName(ShardCommand command)
+    {
+        _name.ResetWrittenCount();
+        AddToName(command.Database);
+        AddToName(command.Session.Reply.RespVersion);
+        AddToName(command.Words.Count);
+        foreach (byte[] word in command.Words.Append(Encoding.UTF8.GetBytes(command.Shard)))
+        {
+            AddToName(word.Length);
+            _name.Write(word);
+        }
+
+        // A command without keys lists them, and so depends on every write.
+        IEnumerable<int> writes = _keys.Count > 0
+            ? _keys.Select(key => _lastWriteByKey.GetValueOrDefault(command.Words[key.Position]))
+            : _made.Where(call => call.Writes && call.Shard == command.Shard).Select(call => call.Id);
+        foreach (int write in writes)
+        {
+            AddToName(write);
+        }
+    }
+
+    private void AddToName(int number) => _name.Write(MemoryMarshal.AsBytes(new ReadOnlySpan<int>(in number)));
+
+    /// <summary>The calls of one name. Each has its own reply, because a read such as SRANDMEMBER may give another.</summary>
+    private sealed class Repetitions
+    {
+        public List<RemoteCall> Calls { get; } = [];
+
+        public int Run { get; set; }
+
+        /// <summary>How many of them <see cref="Run"/> has made.</summary>
+        public int Used { get; set; }
+    }
+}
