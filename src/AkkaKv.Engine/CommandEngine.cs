@@ -183,7 +183,7 @@ public sealed class CommandEngine : IDisposable
         var roundSteps = new RoundSteps(replication, _otherShards, Recorder, Waiting, Effects);
         var roundRecords = new RoundRecords(server, locks, Effects, _memory);
         var changeTimes = new KeyChangeTimes(store, server, _scope, Observers);
-        var partRunner = new PartRunner(store, settings, _running, PubSub, _runner);
+        var partRunner = new PartRunner(store, settings, _running, PubSub, Effects, _runner);
         var fence = new BackupFence(server, _otherShards, locks, Waiting);
         var lockAdmission = new LockAdmission(
             server, replication, MigratingKeys, _scope, _otherShards, Pause, Throttle, Shard, Authority, Results, preconditions, partRunner, fence);

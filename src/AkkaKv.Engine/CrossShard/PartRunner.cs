@@ -1,6 +1,7 @@
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Channels;
+using AkkaKv.Engine.Effects;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Sessions;
@@ -14,7 +15,7 @@ namespace AkkaKv.Engine.CrossShard;
 
 /// <summary>Runs the commands of a round at this shard, and takes their replies. All checks were made before the keys were locked.</summary>
 internal sealed class PartRunner(
-    KeyValueStore store, ServerSettings settings, RunningRequest running, PubSubHub pubSub, CommandRunner runner) : ISessionHost
+    KeyValueStore store, ServerSettings settings, RunningRequest running, PubSubHub pubSub, CommandEffects effects, CommandRunner runner) : ISessionHost
 {
     /// <summary>The session in which the commands of another shard's clients run.</summary>
     public ClientSession Session => field ??= new ClientSession(0, this, "cross-shard", "", 0) { IsAuthenticated = true, IsRouted = true };
@@ -43,14 +44,15 @@ internal sealed class PartRunner(
         (session.DatabaseIndex, session.IsNoTouch) = (command.Database, command.IsNoTouch);
         (session.Reply.RespVersion, session.Reply.ShortestDoubles) = (command.IsResp3 ? 3 : 2, settings.RepliesAsRedis8);
         var request = new OwnedRequestArguments([.. command.Words.Select(word => word.ToByteArray())]);
-        running.IsPop = command.IsPop;
+        (running.IsPop, running.WritesCopyBack) = (command.IsPop, command.Events is not null);
         try
         {
             return UnsafeByteOperations.UnsafeWrap(Run(session, request.View, nowMs));
         }
         finally
         {
-            running.IsPop = false;
+            (running.IsPop, running.WritesCopyBack) = (false, false);
+            PublishEventsOf(command);
         }
     }
 
@@ -84,6 +86,17 @@ internal sealed class PartRunner(
             {
                 running.IsInRound = false;
                 pubSub.EndReply();
+            }
+        }
+    }
+
+    private void PublishEventsOf(PartCommand command)
+    {
+        if (command is { Events: { } events, Words: [_, var key, ..] } && command.Database < store.DatabaseCount)
+        {
+            foreach (ByteString name in events.Names)
+            {
+                effects.PublishEvent(name.Span, key.Span, store[command.Database]);
             }
         }
     }

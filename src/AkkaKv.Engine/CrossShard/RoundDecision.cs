@@ -45,7 +45,8 @@ internal sealed class RoundDecision(
 
     public string Shard => scope.Cluster!.ShardName;
 
-    public byte[] AbsentKey => KeyCopies.NameOf(Record, index: 0);
+    /// <summary>The copies are numbered from 0.</summary>
+    public byte[] AbsentKey => KeyCopies.NameOf(Record, index: -1);
 
     private bool OnlyReads => kind == LockKind.Read;
 

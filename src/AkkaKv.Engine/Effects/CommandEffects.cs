@@ -280,6 +280,20 @@ internal sealed class CommandEffects(
         }
     }
 
+    /// <summary>Publishes a keyspace event whose class is known to be enabled.</summary>
+    public void PublishEvent(ReadOnlySpan<byte> name, ReadOnlySpan<byte> key, Database database)
+    {
+        if (IsTentative)
+        {
+            running.Copies?.NoteEvent(database.Index, key, name);
+            _held.Add(HeldEffectKind.Event, key, name, database);
+        }
+        else if (!running.WritesCopyBack || name.SequenceEqual("expired"u8))
+        {
+            pubSub.PublishKeyspaceEvent(settings.NotifyKeyspaceEvents, name, key, database.Index);
+        }
+    }
+
     /// <summary>Publishes an event that names fields of a hash. Call it only if <see cref="WantsFieldEvents"/>.</summary>
     public void NotifyFields(ReadOnlySpan<byte> name, ReadOnlySpan<byte> key, List<byte[]> fields, Database database)
     {
@@ -336,18 +350,6 @@ internal sealed class CommandEffects(
     }
 
     private void AnnounceNewKey(Database database, ReadOnlySpan<byte> key) => PublishEvent("new"u8, key, database);
-
-    private void PublishEvent(ReadOnlySpan<byte> name, ReadOnlySpan<byte> key, Database database)
-    {
-        if (IsTentative)
-        {
-            _held.Add(HeldEffectKind.Event, key, name, database);
-        }
-        else
-        {
-            pubSub.PublishKeyspaceEvent(settings.NotifyKeyspaceEvents, name, key, database.Index);
-        }
-    }
 
     private void AnnounceChange(ClientSession? by, Database database, ReadOnlySpan<byte> key)
     {

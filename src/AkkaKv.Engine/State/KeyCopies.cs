@@ -4,6 +4,7 @@ using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
 using AkkaKv.Slots;
+using Google.Protobuf;
 
 namespace AkkaKv.Engine.State;
 
@@ -22,6 +23,9 @@ internal sealed class KeyCopies(RoundDecided round)
 
     /// <summary>The keys, by <see cref="IdOf"/>, whose change a WATCH would have noticed.</summary>
     public HashSet<(int, string)> Touched { get; } = [];
+
+    /// <summary>The keyspace events of the copies, by <see cref="IdOf"/>. The keys' own shards publish them.</summary>
+    public Dictionary<(int, string), EventNames> Events { get; } = [];
 
     private static ReadOnlySpan<byte> Prefix => "akkakv:copy:"u8;
 
@@ -44,6 +48,16 @@ internal sealed class KeyCopies(RoundDecided round)
 
     public bool IsCopyOf(ReadOnlySpan<byte> name, ReadOnlySpan<byte> key) =>
         _names.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(key, out byte[]? copy) && name.SequenceEqual(copy);
+
+    /// <summary>Keeps a keyspace event if its key is a copy.</summary>
+    public void NoteEvent(int database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> name)
+    {
+        if (IsCopy(key))
+        {
+            Events.TryAdd(IdOf(database, key), new EventNames());
+            Events[IdOf(database, key)].Names.Add(ByteString.CopyFrom(name));
+        }
+    }
 
     /// <summary>The name of a key's copy.</summary>
     public byte[] Add(byte[] key)

@@ -29,6 +29,9 @@ internal sealed class RunningRequest
     /// <summary>Whether that command is an SREM which stands for an SPOP, with the members that a probe has chosen.</summary>
     public bool IsPop { get; set; }
 
+    /// <summary>Whether that command writes a copy back, so that its keyspace events are not those of the client's command.</summary>
+    public bool WritesCopyBack { get; set; }
+
     /// <summary>Whether a committed part of such a transaction is running. Its writes must remove expired keys even during a pause.</summary>
     public bool IsCommitting { get; set; }
 }

@@ -47,6 +47,36 @@ public sealed class RemoteCallTests(ITestOutputHelper output) : ExactlyOnceTestB
         Assert.Equal("1 2", Send(client, "HGET {a}hash x | LINDEX {a}list 0"));
     }
 
+    [Theory]
+    [InlineData("RENAME {b}set {a}set", "rename_to")]
+    [InlineData("RENAME {b}set {a}new | RENAME {a}new {b}set", "rename_to rename_from")]
+    [InlineData("SUNIONSTORE {b}set {a}set {b}set | SDIFFSTORE {a}set {b}set {b}set", "del")]
+    [InlineData("EVAL redis.call('SADD',KEYS[2],'z');redis.call('RENAME',KEYS[2],KEYS[1]) 2 {b}set {a}set", "sadd rename_from")]
+    public void A_copied_key_has_the_events_of_its_commands(string pipeline, string expected)
+    {
+        var client = StartAndConnect();
+        Assert.Equal("1 1 OK", Send(client, "SADD {a}set x | SADD {b}set y | CONFIG SET notify-keyspace-events KA"));
+        var (listener, events) = (Connect(Router), new List<string>());
+        Ask(listener, "PSUBSCRIBE", "__keyspace@0__:{a}*");
+        listener.Pushed += message => events.Add(message[3].Text);
+
+        Send(client, pipeline);
+
+        World.Run(500);
+        Assert.Equal(expected, string.Join(' ', events));
+    }
+
+    [Fact]
+    public void A_move_beside_a_copied_key_leaves_the_copy_alone()
+    {
+        var client = StartAndConnect();
+        Assert.Equal("2 1", Send(client, "RPUSH {a}list x y | RPUSH {b}from z"));
+
+        Send(client, "EVAL redis.call('RPOPLPUSH','{b}from','{a}to');redis.call('RENAME','{a}list','{b}list') 1 {b}n");
+
+        Assert.Equal("x y z", Send(client, "LRANGE {b}list 0 -1 | LRANGE {a}to 0 -1"));
+    }
+
     [Fact]
     public void A_script_sums_ten_thousand_undeclared_keys_in_a_few_runs()
     {

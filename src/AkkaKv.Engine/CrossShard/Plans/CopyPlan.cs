@@ -147,6 +147,7 @@ internal class CopyPlan : CommandPlan
         {
             RunHere(decision, copy, "RESTORE", RestoreArguments(name, value, ExpiryHere(decision, copy)));
             names.Touched.Remove(KeyCopies.IdOf(copy.Value.Database, name));
+            names.Events.Remove(KeyCopies.IdOf(copy.Value.Database, name));
         }
     }
 
@@ -170,9 +171,12 @@ internal class CopyPlan : CommandPlan
             return [];
         }
 
-        return exists ? [Make(shard, database, "RESTORE", RestoreArguments(key, value, Shift(expiry, decision.LeadOf(shard))))]
+        ShardCommand[] writes = exists ? [Make(shard, database, "RESTORE", RestoreArguments(key, value, Shift(expiry, decision.LeadOf(shard))))]
             : formerExpiry >= -1 ? [Make(shard, database, "DEL", key)]
             : [Make(shard, database, "SET", key, []), Make(shard, database, "DEL", key)];
+        Array.ForEach(writes, write => write.Events = new EventNames());
+        writes[^1].Events!.Names.AddRange(names.Events.GetValueOrDefault(KeyCopies.IdOf(database, name))?.Names ?? []);
+        return writes;
     }
 
     /// <summary>A key in one database, with the reads that fetch it.</summary>

@@ -27,6 +27,9 @@ internal sealed class ShardCommand(string shard, IReadOnlyList<byte[]> words, Cl
     /// <summary>Whether this SREM stands for an SPOP whose members a probe has chosen.</summary>
     public bool IsPop { get; init; }
 
+    /// <summary>The keyspace events of the key, in place of the command's own; null for those.</summary>
+    public EventNames? Events { get; set; }
+
     public int Database { get; init; } = source.Database;
 
     /// <summary>The reply, if the command has run as a probe at another shard.</summary>
@@ -39,5 +42,6 @@ internal sealed class ShardCommand(string shard, IReadOnlyList<byte[]> words, Cl
         IsResp3 = (RespVersion ?? Session.Reply.RespVersion) == 3,
         IsNoTouch = IsNoTouch ?? Session.IsNoTouch,
         IsPop = IsPop,
+        Events = Events,
     };
 }
