@@ -18,7 +18,7 @@ internal sealed class ScriptRestarts(
     private const int StallsMax = 32;
 
     /// <summary>
-    /// After so many runs or stalls, a script gets copies of its keys. It then needs further runs only for further keys, however often it uses each.
+    /// After so many runs for keys that it had locked, or so many stalls, a script gets copies of its keys. It then needs runs only for further keys.
     /// </summary>
     private const int RunsWithCallsMax = 256, StallsWithCallsMax = 4;
 
@@ -42,7 +42,7 @@ internal sealed class ScriptRestarts(
         }
 
         roundStatistics.Retries++;
-        calls.CopiesAll |= missed.Runs >= RunsWithCallsMax || missed.Stalls >= StallsWithCallsMax || calls.IsFull;
+        calls.CopiesAll |= missed.RunsForReplies >= RunsWithCallsMax || missed.Stalls >= StallsWithCallsMax || calls.IsFull;
         BlockedOnShards next = wait with { Plan = createPlanner(wait.Session, missed, calls).Plan(wait.Plan.Row, wait.Request.View) };
         waiting.Remove(wait.Session);
         wait.Session.Blocked = next;

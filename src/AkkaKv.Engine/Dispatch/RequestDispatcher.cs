@@ -144,7 +144,7 @@ internal sealed class RequestDispatcher(
             : runner.Execute(session, row, request, nowMs);
     }
 
-    /// <summary>Halts a link at a write behind a large read. A router's own commands and the queueing of a transaction go on while its link is halted.</summary>
+    /// <summary>Halts a link at a write behind a large read. A router's own commands and the queueing of a transaction go on during a halt.</summary>
     private static bool MustRunLater(RouterLink link, CommandRow row)
     {
         bool isInTransaction = link.Session.Transaction is not null;

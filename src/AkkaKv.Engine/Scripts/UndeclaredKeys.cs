@@ -32,6 +32,9 @@ internal sealed class UndeclaredKeys
     /// <summary>How many runs were discarded.</summary>
     public int Runs { get; private set; } = 1;
 
+    /// <summary>How many of them had the key of their first missed call, and lacked only its reply. A copy of the key would have spared those.</summary>
+    public int RunsForReplies { get; set; }
+
     /// <summary>Adds what the runs before these have missed.</summary>
     /// <param name="earlier">Their findings.</param>
     /// <param name="hadSameData">Whether the last two runs had the same data, so that the later one should have got further.</param>
@@ -40,6 +43,7 @@ internal sealed class UndeclaredKeys
         Keys.InsertRange(0, earlier.Keys);
         Databases.UnionWith(earlier.Databases);
         Runs += earlier.Runs;
+        RunsForReplies += earlier.RunsForReplies;
         Stalls = hadSameData && Progress <= earlier.Progress ? earlier.Stalls + 1 : 0;
         LacksMemory |= earlier.LacksMemory;
         ListsKeys |= earlier.ListsKeys;

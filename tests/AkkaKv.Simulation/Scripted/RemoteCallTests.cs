@@ -92,7 +92,7 @@ public sealed class RemoteCallTests(ITestOutputHelper output) : ExactlyOnceTestB
     }
 
     [Fact]
-    public void A_script_follows_a_chain_of_keys_and_counts_up_for_longer_than_calls_are_sent()
+    public void A_script_gets_copies_only_after_many_dependent_calls_for_the_same_keys()
     {
         var client = StartAndConnect();
         Assert.Equal("OK", Ask(client, ["MSET", .. Enumerable.Range(0, 300).SelectMany(link => new[] { $"{{a}}{link}", $"{{a}}{link + 1}" })]));
@@ -100,7 +100,9 @@ public sealed class RemoteCallTests(ITestOutputHelper output) : ExactlyOnceTestB
         const string Count = "for i = 1, 2000 do redis.call('SET', KEYS[2], (redis.call('GET', KEYS[2]) or 0) + 1) end return redis.call('GET', KEYS[2])";
 
         Assert.Equal("{a}300", Ask(client, "EVAL_RO", Follow, "1", "{b}n"));
+        Assert.DoesNotContain("cmdstat_dump", Ask(client, "INFO", "commandstats"));
         Assert.Equal("2000", Ask(client, "EVAL", Count, "2", "{b}n", "{a}n"));
+        Assert.Contains("cmdstat_dump", Ask(client, "INFO", "commandstats"));
     }
 
     [Theory]

@@ -178,7 +178,7 @@ internal sealed class TentativeRun(
         RemoteCall call = calls.Make(command);
         if (call.Reply is null)
         {
-            Miss();
+            _missed ??= new UndeclaredKeys { Progress = _progress, RunsForReplies = 1 };
             return null;
         }
 
