@@ -159,18 +159,21 @@ public sealed class RemoteCallTests(ITestOutputHelper output) : ExactlyOnceTestB
     public void No_write_gets_between_the_lists_of_a_script()
     {
         var client = StartAndConnect();
+        Assert.Equal("OK", Send(client, "MSET {b}n 1 {a}n 1"));
+        var masters = (MasterOf("shard2").Address, MasterOf("shard1").Address);
+        Assert.All(World.Fabric.OpenEnds.Where(end => (end.Host, end.Peer.Host) == masters), end => end.ExtraDelayUs = 30_000);
         var (writer, next, isStopped) = (Connect(Router), 0, false);
         Write();
 
         // Each pair is written in its order, so no moment has more keys of the second kind than of the first, or two fewer.
-        for (var round = 0; round < 40; round++)
+        for (var round = 0; round < 20; round++)
         {
             Assert.Matches("^[01]$", Ask(client, "EVAL", "return #redis.call('KEYS', '{b}:*') - #redis.call('KEYS', '{a}:*')", "1", "{b}n"));
-            World.Run(3);
+            World.Run(50);
         }
 
         isStopped = true;
-        Assert.True(next > 40, $"{next} writes");
+        Assert.True(next > 20, $"{next} writes");
 
         void Write() => writer.Call(["SET", $"{(next++ % 2 == 0 ? "{b}" : "{a}")}:{next}", "1"], PatienceMs, _ => (isStopped ? null : (Action)Write)?.Invoke());
     }

@@ -158,7 +158,7 @@ public sealed class LostMasterTests() : RouterTestBase(shards: 1)
         World.Master.Ask("SETRANGE k 200000 x");
         SendUnanswered("GET k|PING");
         World.Master.Kill(afterBytes: 100_000);
-        World.Replace(prepare: successor => successor.Ask(atSuccessor));
+        World.Replace(prepare: successor => Array.ForEach(atSuccessor.Split('|'), command => successor.Ask(command)));
 
         Assert.Equal(isClosed, Client.IsClosed);
         Assert.Equal(isClosed ? 100_000 : "$200001\r\n".Length + 200_001 + "\r\n+PONG\r\n".Length, Client.Socket.FromRouter.Count);
