@@ -61,6 +61,10 @@ internal static class ReplyMerge
             case (ReplyMergeMode.Minimum, '*'):
                 WriteMinima(replies, output);
                 break;
+            case (ReplyMergeMode.Elements, '*') when parts.Count > 1 && request.Command.Name == "keys":
+                // A slot's keys are in two replies if it has changed its owner between them.
+                WriteArray([.. replies.SelectMany(Slices).DistinctBy(key => key.ToArray(), ByteKeyComparer.Instance)], output);
+                break;
             case (ReplyMergeMode.Elements, '*'):
                 WriteArray([.. replies.SelectMany(Slices)], output);
                 break;
