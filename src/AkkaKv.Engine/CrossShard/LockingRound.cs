@@ -164,8 +164,8 @@ internal sealed class LockingRound
     }
 
     /// <summary>Whether the next run of this round's script needs nothing more of a shard.</summary>
-    private bool Covers(LockRequest next) => next.Probes.Count == 0 && _wanted.GetValueOrDefault(next.Shard)?.Part is { } held
-        && held.LocksAll == next.Part.LocksAll && held.Written.Equals(next.Part.Written) && held.Read.Equals(next.Part.Read);
+    private bool Covers(LockRequest next) =>
+        next.Probes.Count == 0 && _wanted.GetValueOrDefault(next.Shard)?.Part is { } held && KeyLocks.AreSame(held, next.Part);
 
     /// <summary>Fixes the round's time. Returns the shards that have run their probes with another, and so must run them again.</summary>
     private string[] FindEarlyProbes()

@@ -194,8 +194,7 @@ internal sealed class RoundParticipant(
     }
 
     /// <summary>Whether the round has all these locks from an earlier request, which a majority has confirmed since.</summary>
-    private bool HasLocksOf(PartState wanted) => roundRecords.Parts.GetValueOrDefault(wanted.Round)?.State is { } held
-        && held.LocksAll == wanted.LocksAll && held.Written.Equals(wanted.Written) && held.Read.Equals(wanted.Read);
+    private bool HasLocksOf(PartState wanted) => roundRecords.Parts.GetValueOrDefault(wanted.Round)?.State is { } held && KeyLocks.AreSame(held, wanted);
 
     private List<ByteString> RunProbes(LockRequest request)
     {

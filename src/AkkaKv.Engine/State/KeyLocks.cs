@@ -190,6 +190,10 @@ internal sealed class KeyLocks(IServerControl server, OtherShards otherShards)
     /// <summary>Whether a command may change its keys.</summary>
     public static bool Writes(CommandRow row) => row.Has(CommandFlags.Write) || (row.Has(CommandFlags.RunsScript) && !row.Has(CommandFlags.ReadOnly));
 
+    /// <summary>Whether two requests of a round ask for the same locks.</summary>
+    public static bool AreSame(PartState one, PartState other) =>
+        one.LocksAll == other.LocksAll && one.Written.Equals(other.Written) && one.Read.Equals(other.Read);
+
     public static LockState Worse(LockState one, LockState other) => one > other ? one : other;
 
     public static IEnumerable<(ByteString Key, bool Writes)> KeysOf(PartState part) =>
