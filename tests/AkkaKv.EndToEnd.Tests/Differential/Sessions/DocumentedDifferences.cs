@@ -159,8 +159,8 @@ internal sealed class DocumentedDifferences(SessionComparisonOptions options)
         { FullName: "acl|setuser" } => _hasSubscribed,
         { Name: "pfmerge" } => request.Arguments.Length == 2,
 
-        // With shards, one SCAN call visits only one shard, so single calls are not compared with Redis. A complete scan is compared at the end of the session
-        // instead.
+        // With shards, one SCAN call has other keys and cursors, so single calls are not compared with Redis. A complete scan is compared at the end of the
+        // session instead.
         { FullName: "scan" } => options.HasShards,
         _ => options.Disturbance != ClusterDisturbance.None && AboutStorage.Contains(request.Name),
     };
