@@ -6,7 +6,8 @@ namespace AkkaKv.Proof.Tests;
 
 /// <summary>
 /// A history is written as transactions between bars. Each has its start and end, with <c>?</c> for an unknown outcome or <c>!</c> for a refusal, and then its
-/// steps: <c>x+a</c> appends a to x, <c>x+a2</c> does so with the reply 2, and <c>x=ab</c> reads a and b.
+/// steps: <c>x+a</c> appends a to x, <c>x+a2</c> does so with the reply 2, and <c>x=ab</c> reads a and b. Those that begin with <c>&gt;</c> are
+/// one pipeline, in which <c>~</c> marks a request without a reply.
 /// </summary>
 public sealed class SerializabilityTests
 {
@@ -21,6 +22,10 @@ public sealed class SerializabilityTests
     [InlineData("1-2? y= x+a | 1-2 y+b | 3-4 x= y=b")]
     [InlineData("1-5 x= x+a | 1-5 x+b | 1-5 x=")]
     [InlineData("1-2 x+a x=a x+b")]
+    [InlineData(">1-9 x+a | >1-9 y+b | 2-3 x=a y= | 10-11 x=a y=b")]
+    [InlineData(">1-2~ x+a | >1-2~ y+b | 3-4 x=a y=")]
+    [InlineData(">1-2! x+a | >1-2 y+b | 3-4 x= y=b")]
+    [InlineData(">1-2? x+a | >1-2 y+b | 3-4 x= y=b | 5-6 x=a")]
     public void A_history_with_a_serial_order_passes(string history) => Assert.Empty(SerializabilityChecker.Violations(Parse(history)));
 
     [Theory]
@@ -48,6 +53,10 @@ public sealed class SerializabilityTests
     [InlineData("cycle", "1-2 x+a | 3-4 x= | 5-6 x=a")]
     [InlineData("cycle", "1-2 x+a | 3-4 x+b | 5-6 x=ba")]
     [InlineData("cycle", "1-2 x=a | 3-4? x+a")]
+    [InlineData("cycle", ">1-9 x+a | >1-9 y+b | 2-3 x= y=b | 10-11 x=a y=b")]
+    [InlineData("cycle", "2-3 x+a | 4-5 y+b | >1-9 y=b | >1-9 x= | 10-11 x=a")]
+    [InlineData("cycle", ">1-2~ x+a | >1-2~ y+b | 3-4 x= y=b")]
+    [InlineData("lost", ">1-2~ x+a | >1-2~ y+b | 3-4 y=b | 5-6 x=")]
     [InlineData("cycle", "1-9 x+a y+b | 2-3 x=a | 4-5 y= | 10-11 y=b")]
     [InlineData("cycle", "2-3 x+a | 4-5 y+b | 1-9 x= y=b | 10-11 x=a")]
     public void A_planted_anomaly_is_found(string anomaly, string history) =>
@@ -101,9 +110,13 @@ public sealed class SerializabilityTests
     private static RecordedTransaction[] Parse(string history) => [.. history.Split(" | ").Select((text, number) =>
     {
         var words = text.Split(' ');
-        long[] times = [.. words[0].TrimEnd('?', '!').Split('-').Select(time => long.Parse(time, CultureInfo.InvariantCulture))];
-        var outcome = words[0][^1] switch { '?' => OperationOutcome.Unknown, '!' => OperationOutcome.Refused, _ => OperationOutcome.Acknowledged };
-        return new RecordedTransaction($"T{number}", [.. words.Skip(1).Select(ParseStep)], times[0], times[1], outcome);
+        long[] times = [.. words[0].Trim('>', '?', '~', '!').Split('-').Select(time => long.Parse(time, CultureInfo.InvariantCulture))];
+        var outcome = words[0][^1] switch { '?' or '~' => OperationOutcome.Unknown, '!' => OperationOutcome.Refused, _ => OperationOutcome.Acknowledged };
+        return new RecordedTransaction($"T{number}", [.. words.Skip(1).Select(ParseStep)], times[0], times[1], outcome)
+        {
+            Pipeline = words[0][0] == '>' ? 1 : null,
+            IsUnanswered = words[0][^1] == '~',
+        };
     })];
 
     private static TransactionStep ParseStep(string word) => word[1] == '+'

@@ -7,9 +7,10 @@ internal enum DependencyKind
     WriteRead,
     ReadWrite,
     RealTime,
+    Connection,
 }
 
-/// <summary>An edge of a <see cref="DependencyGraph"/>. The key is empty for the real-time order.</summary>
+/// <summary>An edge of a <see cref="DependencyGraph"/>. The key is empty for the order of time or of a connection.</summary>
 internal readonly record struct Dependency(int From, int To, DependencyKind Kind, string Key);
 
 /// <summary>

@@ -28,5 +28,11 @@ internal sealed record ReadStep(string Key, IReadOnlyList<string> Values) : Tran
 /// <param name="Outcome">What its client knows.</param>
 internal sealed record RecordedTransaction(string Name, IReadOnlyList<TransactionStep> Steps, long Invoked, long Completed, OperationOutcome Outcome)
 {
+    /// <summary>Names the pipeline that the request was sent in; null if it was sent alone. A history lists a pipeline's requests in their order.</summary>
+    public long? Pipeline { get; init; }
+
+    /// <summary>Whether the connection ended before any reply. Unlike an error, that allows no later request to take effect without this one.</summary>
+    public bool IsUnanswered { get; init; }
+
     public override string ToString() => $"{Name} ({Outcome}): {string.Join("; ", Steps)}";
 }

@@ -8,6 +8,7 @@ namespace AkkaKv.Proof.Transactions;
 /// Every read of a key must be a prefix of its longest read, which thus gives the order of the key's writes. That order gives the dependencies between the
 /// transactions, and a serial order exists if they have no cycle. The method is that of Kingsbury and Alvaro's Elle. A transaction with an unknown outcome
 /// counts as committed if any read has one of its values. Apart from two sorts, the time is linear in the size of the history.
+/// <para>The serial order must also have the requests of each pipeline in their order, and a pipeline that is cut off must leave a prefix.</para>
 /// </remarks>
 internal sealed class SerializabilityChecker
 {
@@ -29,7 +30,7 @@ internal sealed class SerializabilityChecker
     {
         // Each stage relies on what the earlier ones have checked.
         var checker = new SerializabilityChecker(history);
-        foreach (var stage in (Action[])[checker.CollectSteps, checker.OrderValues, checker.AddKeyDependencies, checker.FindCycle])
+        foreach (var stage in (Action[])[checker.CollectSteps, checker.OrderValues, checker.AddPipelines, checker.AddKeyDependencies, checker.FindCycle])
         {
             if (checker._violations.Count == 0)
             {
@@ -47,6 +48,7 @@ internal sealed class SerializabilityChecker
         DependencyKind.WriteWrite => $"appended to {edge.Key} before",
         DependencyKind.WriteRead => $"appended to {edge.Key} what was read by",
         DependencyKind.ReadWrite => $"read {edge.Key} without the append of",
+        DependencyKind.Connection => "was sent on the same connection before",
         _ => "ended before the start of",
     };
 
@@ -105,6 +107,23 @@ internal sealed class SerializabilityChecker
                     {
                         _knownAt[writer] = Math.Min(_knownAt[writer], _history[reader].Completed);
                     }
+                }
+            }
+        }
+    }
+
+    private void AddPipelines()
+    {
+        var ordered = _history.Index().Where(it => it.Item.Pipeline is not null && (IsAcknowledged(it.Item) || it.Item.IsUnanswered));
+        foreach (var pipeline in ordered.GroupBy(it => it.Item.Pipeline, it => it.Index))
+        {
+            foreach (var (earlier, later) in pipeline.Zip(pipeline.Skip(1)).Reverse())
+            {
+                // Once a request is known to have committed, so are those before it.
+                _knownAt[earlier] = Math.Min(_knownAt[earlier], _knownAt[later]);
+                if (_knownAt[later] != Never)
+                {
+                    _graph.Add(earlier, later, DependencyKind.Connection);
                 }
             }
         }

@@ -55,6 +55,14 @@ internal sealed class TransactionPlanner(string prefix, Func<int, int> below)
         return [.. places.Concat(places.Where(_ => below(4) == 0)).Select(place => below(10) == 0 ? DrawMultiGet() : DrawCommand(place))];
     }
 
+    /// <summary>The commands of a pipeline. A third of the pipelines only read single keys.</summary>
+    public string[][] DrawPipeline()
+    {
+        var onlyReads = below(3) == 0;
+        return [.. Enumerable.Range(0, 2 + below(11)).Select(_ =>
+            onlyReads ? ReadOf(KeyAt(DrawPlace())) : below(8) == 0 ? DrawMultiGet() : DrawSingleKeyCommand())];
+    }
+
     /// <summary>One or two keys to watch and read before a transaction, which need not use them.</summary>
     public string[] DrawWatchedKeys() => [.. DrawPlaces(1 + below(2)).Select(KeyAt)];
 
