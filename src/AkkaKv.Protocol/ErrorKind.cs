@@ -42,7 +42,7 @@ public enum ErrorKind : byte
     /// <summary>A script has reached another shard and was undone. It may run when its client has no other request in flight.</summary>
     MustRunAlone = (byte)'O',
 
-    /// <summary>The request would have overtaken such a script, or a large read whose reply the router may not have yet.</summary>
+    /// <summary>The request would have overtaken one that the router will repeat, or a large read whose reply the router may not have yet.</summary>
     MustRunLater = (byte)'L',
 
     /// <summary>CLIENT UNBLOCK has ended the wait.</summary>
@@ -71,6 +71,9 @@ public static class ErrorKindGroups
     /// <summary>Whether a transaction across shards is the reason for a refusal.</summary>
     public static bool IsOfTransaction(this ErrorKind kind) =>
         kind is ErrorKind.ShardUnavailable or ErrorKind.StuckLock or ErrorKind.WatchEnded or ErrorKind.MustRunAlone or ErrorKind.MustRunLater;
+
+    /// <summary>Whether a master refuses the link's later requests too, until its router has begun to repeat them all in order.</summary>
+    public static bool HaltsLink(this ErrorKind kind) => kind == ErrorKind.Moved || kind.IsOfTransaction();
 
     /// <summary>Whether the request was refused because this node, or another shard's node that it needs, is not a serving master.</summary>
     public static bool IsFromNonMaster(this ErrorKind kind) => kind is ErrorKind.NotMaster or ErrorKind.Fenced || kind.IsOfTransaction();

@@ -33,6 +33,9 @@ public static class FeatureLevels
     /// <summary>A transaction across shards has one time, and its commands run at the owners of their keys, not on copies.</summary>
     public const int RemoteCalls = 3;
 
+    /// <summary>A pipeline keeps its order across shards, and masters run pieces of it as rounds.</summary>
+    public const int OrderedPipelines = 3;
+
     /// <summary>The machines of <c>akkakv start</c> exchange the messages of <c>roster.proto</c>.</summary>
     public const int Roster = 2;
 

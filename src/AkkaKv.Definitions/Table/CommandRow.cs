@@ -64,7 +64,7 @@ public sealed class CommandRow
     public bool Publishes { get; private set; }
 
     /// <summary>Whether the command is a plain read whose reply depends only on the keys among its arguments.</summary>
-    internal bool ReadsOnlyItsKeys { get; private set; }
+    public bool ReadsOnlyItsKeys { get; private set; }
 
     /// <summary>Tells which options make this write command safe to execute twice, as a retry might do.</summary>
     internal WriteRetrySafetyRule RetrySafetyRule { get; }

@@ -57,6 +57,11 @@ internal sealed class RequestRejections(ServerSettings settings, ShardScope scop
             statistics.RecordRejected(row);
         }
 
+        if (session.Link is { KeepsOrder: true } link)
+        {
+            link.IsHalted |= kind.HaltsLink();
+        }
+
         if (session.Transaction is { } transaction)
         {
             transaction.IsBroken = true;

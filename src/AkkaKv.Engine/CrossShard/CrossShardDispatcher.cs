@@ -20,7 +20,8 @@ namespace AkkaKv.Engine.CrossShard;
 internal sealed class CrossShardDispatcher(
     KeyValueStore store, IReplicationControl replication, RunningRequest running, ShardScope scope, OtherShards otherShards, KeyLocks locks,
     WatchedKeys watchedKeys, BlockedSessions waiting, LockedKeyCheck keyCheck, CommandRunner runner, ScriptAttempt attempt, RequestRejections rejections,
-    CrossShardStatistics roundStatistics, CrossShardPlanner.Factory createPlanner, RoundCoordinator coordinator)
+    CrossShardStatistics roundStatistics, CrossShardPlanner.Factory createPlanner, BundleAdmission bundles,
+    RoundCoordinator coordinator)
 {
     /// <summary>Whether the dispatcher must call <see cref="Dispatch"/>.</summary>
     public bool NeedsAttention => running.MaySpanShards || Resumed is not null || (otherShards.Peers is not null && locks.Any);
@@ -54,6 +55,20 @@ internal sealed class CrossShardDispatcher(
             default:
                 return rejections.Reject(session, row, LockedKeyCheck.Stuck);
         }
+    }
+
+    /// <summary>Hands a piece of a pipeline to a round, or refuses it; see <see cref="BundleAdmission"/>. It gets only one attempt.</summary>
+    public ExecutionResult DispatchBundle(ClientSession session, in RequestArguments request, long nowMs)
+    {
+        BlockedOnShards? former = Resumed?.Session == session ? Resumed : null;
+        if (former?.Error is null && bundles.TryRead(session, request) is { } commands
+            && createPlanner(session, former?.Plan.Undeclared, former?.Plan.Calls).PlanBundle(commands) is { Refusal: null, Shards.Count: > 1 } plan)
+        {
+            return Submit(session, plan.Row, request, plan, nowMs);
+        }
+
+        session.Reply.NullArray();
+        return ExecutionResult.Continue;
     }
 
     /// <summary>Runs a script or an EXEC in place, and lets it begin again if it is undone: in a round, after a wait, or by its client.</summary>
@@ -120,7 +135,6 @@ internal sealed class CrossShardDispatcher(
     {
         if (session.Link!.AloneRequest != session.Link.Number)
         {
-            session.Link.IsHalted = session.Link.KeepsOrder;
             return rejections.Reject(session, row, CommonErrorReplies.MustRunAlone);
         }
 

@@ -105,7 +105,11 @@ internal sealed class RoundCoordinator(
         roundStatistics.Retries++;
         wait.FailingSinceMs ??= server.MonotonicMs;
         long pauseMs = Math.Min(PauseMaxMs, 1 << Math.Min(wait.Failures++, PauseMaxMs / 8));
-        if (error.Code is "OOM" && wait.Plan is { IsTransaction: false, Commands: [ScriptPlan { LacksMemory: false }] })
+        if (wait.Plan.Bundle is not null)
+        {
+            (wait.Error, pauseMs) = (error, 0);
+        }
+        else if (error.Code is "OOM" && wait.Plan is { IsTransaction: false, Commands: [ScriptPlan { LacksMemory: false }] })
         {
             (wait.Plan.Undeclared ??= new UndeclaredKeys()).LacksMemory = true;
         }

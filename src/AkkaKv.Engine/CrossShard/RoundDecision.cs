@@ -212,7 +212,12 @@ internal sealed class RoundDecision(
         ClientSession session = wait.Session;
         Clients.Add(wait);
         Record.Requests.Add(OnlyReads ? new RoundRequest() : results.Postpone(session.Link!));
-        if (wait.Plan.IsTransaction)
+        if (wait.Plan.Bundle is { } bundle)
+        {
+            Record.Requests[^1].IsBundle = true;
+            this.AddKnownReply(Encoding.ASCII.GetBytes($"*{bundle.Count}\r\n"));
+        }
+        else if (wait.Plan.IsTransaction)
         {
             this.AddKnownReply(Encoding.ASCII.GetBytes($"*{session.Transaction!.Commands.Count}\r\n"));
             session.Transaction = null;

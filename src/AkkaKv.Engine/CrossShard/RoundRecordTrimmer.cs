@@ -1,3 +1,5 @@
+using System.Buffers;
+using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
 using Google.Protobuf;
 using Google.Protobuf.Collections;
@@ -11,6 +13,8 @@ namespace AkkaKv.Engine.CrossShard;
 internal static class RoundRecordTrimmer
 {
     public const long ReplyBytesMax = 64 * 1024 * 1024;
+
+    private const int BundleResultBytesMax = 8 * 1024 * 1024;
 
     private static readonly ByteString LeftOut = ByteString.CopyFromUtf8("-UNKNOWNOUTCOME The reply was too large to keep\r\n");
 
@@ -36,6 +40,30 @@ internal static class RoundRecordTrimmer
         }
 
         return trimmed;
+    }
+
+    /// <summary>What is stored of a reply for its router. The limit for a result applies to each request of a bundle, so a large one fails no other.</summary>
+    public static ReadOnlySpan<byte> TrimResult(RoundRequest request, ReadOnlySpan<byte> reply)
+    {
+        if (reply.Length <= RecordedReplies.ReplyBytesMax)
+        {
+            return reply;
+        }
+
+        if (!request.IsBundle)
+        {
+            return [];
+        }
+
+        (var kept, var scanner, int end) = (new ArrayBufferWriter<byte>(), new ReplyScanner(), reply.IndexOf((byte)'\n') + 1);
+        kept.Write(reply[..end]);
+        for (int start = end; start < reply.Length && scanner.Scan(reply, ref end) == ParseStatus.Ok; start = end)
+        {
+            int room = Math.Clamp(BundleResultBytesMax - kept.WrittenCount, LeftOut.Length, RecordedReplies.ReplyBytesMax);
+            kept.Write(end - start <= room ? reply[start..end] : LeftOut.Span);
+        }
+
+        return kept.WrittenSpan;
     }
 
     /// <summary>A decision has replies only in its first part, the coordinator's.</summary>

@@ -38,7 +38,7 @@ internal sealed class RoundReplies(ResultRecorder recorder, BlockedSessions wait
 
             if (isRecorded)
             {
-                results.Store(decided.Requests[i], reply.WrittenSpan);
+                results.Store(decided.Requests[i], RoundRecordTrimmer.TrimResult(decided.Requests[i], reply.WrittenSpan));
             }
 
             if (i < clients.Count && clients[i].IsCurrent)
@@ -59,7 +59,7 @@ internal sealed class RoundReplies(ResultRecorder recorder, BlockedSessions wait
         }
 
         // No other shard knows what this client has read, and an invalidation from one could have overtaken the reply.
-        if (session.Tracking is { } tracking)
+        if (session.Tracking is { } tracking && wait.Plan.Bundle is null)
         {
             tracking.IsCachingGiven = false;
             var read = wait.Plan.Shards.Values.SelectMany(keys => wait.Plan.Commands is [ScriptPlan] ? keys.Read.Concat(keys.Written) : keys.Read);

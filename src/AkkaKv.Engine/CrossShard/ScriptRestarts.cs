@@ -43,13 +43,21 @@ internal sealed class ScriptRestarts(
 
         roundStatistics.Retries++;
         calls.CopiesAll |= missed.RunsForReplies >= RunsWithCallsMax || missed.Stalls >= StallsWithCallsMax || calls.IsFull;
-        BlockedOnShards next = wait with { Plan = createPlanner(wait.Session, missed, calls).Plan(wait.Plan.Row, wait.Request.View) };
+        CrossShardPlanner planner = createPlanner(wait.Session, missed, calls);
+        BlockedOnShards next = wait with
+        {
+            Plan = wait.Plan.Bundle is { } bundle ? planner.PlanBundle(bundle) : planner.Plan(wait.Plan.Row, wait.Request.View),
+        };
         waiting.Remove(wait.Session);
         wait.Session.Blocked = next;
         waiting.Add(wait.Session);
         if (missed.Refusal is { } refusal)
         {
             next.Error = new(ErrorKind.NotExecuted, refusal);
+        }
+        else if (wait.Plan.Bundle is not null && missed.Runs >= BundleAdmission.RunsMax)
+        {
+            next.Error = RoundErrors.Unavailable;
         }
         else if (missed.Runs >= RunsMax || missed.Stalls >= StallsMax)
         {

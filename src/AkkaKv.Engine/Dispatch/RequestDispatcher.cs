@@ -131,6 +131,11 @@ internal sealed class RequestDispatcher(
             return ExecutionResult.Continue;
         }
 
+        if (row == KnownCommands.Routed && BundleAdmission.IsBundle(session, request))
+        {
+            return crossShardDispatcher.DispatchBundle(session, request, nowMs);
+        }
+
         if (crossShardDispatcher.NeedsAttention && crossShardDispatcher.Dispatch(session, row, request, nowMs) is { } taken)
         {
             return taken;

@@ -135,12 +135,11 @@ internal sealed class RouterResults(
         return new RoundRequest { Registration = registration, Link = link.Id, Released = link.Acknowledged, Number = link.Number };
     }
 
-    /// <summary>Stores the reply to a request that <see cref="Postpone"/> has named.</summary>
-    public void Store(RoundRequest request, ReadOnlySpan<byte> reply)
+    /// <summary>Stores the reply to a request that <see cref="Postpone"/> has named; an empty one if it is too large to keep.</summary>
+    public void Store(RoundRequest request, ReadOnlySpan<byte> kept)
     {
         if (request.Registration != 0)
         {
-            ReadOnlySpan<byte> kept = reply.Length <= RecordedReplies.ReplyBytesMax ? reply : [];
             byte[] encoded = new byte[RecordedReplies.SizeOfLength(kept.Length) + kept.Length];
             kept.CopyTo(encoded.AsSpan(RecordedReplies.WriteLength(encoded, kept.Length)));
             Propagate(new LinkResultsRecord(request.Registration, request.Link, request.Released, request.Number, encoded).ToRecord());

@@ -34,10 +34,10 @@ public sealed class RouterLink
     /// <summary>The number of the last request beside which the client has had none in flight at any shard.</summary>
     internal long AloneRequest { get; set; }
 
-    /// <summary>Whether the router wants the requests behind a script that must run alone to be refused too, so that it can repeat them in order.</summary>
-    internal bool KeepsOrder { get; set; }
+    /// <summary>Whether the router wants the requests behind one that it will repeat to be refused too. On a channel it always does.</summary>
+    internal bool KeepsOrder { get => field || Session.Reply.MarksErrors; set; }
 
-    /// <summary>Whether such a script, or a write behind <see cref="LastUnkeptRead"/>, was refused, and the router has not yet begun to repeat.</summary>
+    /// <summary>Whether such a request, or a write behind <see cref="LastUnkeptRead"/>, was refused, and the router has not yet begun to repeat.</summary>
     internal bool IsHalted { get; set; }
 
     /// <summary>The number of the last read whose reply was too large to keep. No write may overtake it, so that the router can repeat it.</summary>

@@ -63,8 +63,8 @@ internal abstract class ClientEndpoint : RouterEndpoint, IWaitingClient
 
     public abstract IReplyReceiver Receiver { get; }
 
-    /// <summary>Whether the client waits for all its replies, because one of its requests was refused or lost.</summary>
-    public abstract bool IsRecovering { get; }
+    /// <summary>Whether the client needs all its replies to go on, because they belong to a bundle, or a request was refused or lost.</summary>
+    public abstract bool AwaitsAllReplies { get; }
 
     public OutputBuffer Output { get; } = new();
 

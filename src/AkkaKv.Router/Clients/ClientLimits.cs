@@ -59,7 +59,7 @@ internal sealed class ClientLimits(ClientEndpoint client)
             return true;
         }
 
-        return client.Queue.ReplyBytes > allowed && connection.NextAwaited is { } next && next.Root != client.Queue.Head && !client.IsRecovering;
+        return client.Queue.ReplyBytes > allowed && connection.NextAwaited is { } next && next.Root != client.Queue.Head && !client.AwaitsAllReplies;
     }
 
     /// <summary>Disconnects the client if it exceeds a hard memory limit.</summary>

@@ -65,7 +65,7 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
         set => _lastAnswered = value is null ? null : (value, value.Generation);
     }
 
-    /// <summary>Whether the master has refused a script that must run alone, and may be refusing the requests behind it.</summary>
+    /// <summary>Whether the master has refused a request that the router will repeat, and may be refusing the requests behind it.</summary>
     public bool IsHalted { get; set; }
 
     public bool IsPaused { get; private set; }
@@ -219,10 +219,10 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
         }
     }
 
-    /// <summary>Called before a request is written. Lets a halted master go on, and asks it to halt behind a script that must run alone.</summary>
+    /// <summary>Called before a request is written. Lets a halted master go on, and asks it to halt on a socket as it does on a channel.</summary>
     public void KeepOrder(bool isNeeded)
     {
-        if (Link is not null && (IsHalted || (isNeeded && !_keepsOrder)))
+        if (Link is not null && (IsHalted || (!IsChannel && !_keepsOrder && (isNeeded || Loop.Shards.KeepsOrder))))
         {
             (_keepsOrder, IsHalted) = (true, false);
 

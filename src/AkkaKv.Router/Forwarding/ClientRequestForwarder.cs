@@ -58,6 +58,9 @@ internal sealed class ClientRequestForwarder
 
     public UnlockedReads Reads { get; }
 
+    /// <summary>Null until the client has sent a pipeline to a cluster with several shards.</summary>
+    public RequestBundler? Bundler { get; private set; }
+
     public bool NeedsRecovery => _gate.State == ForwardingState.Recovering;
 
     public RequestTimeouts Timeouts => new(_client, _planner);
@@ -91,9 +94,16 @@ internal sealed class ClientRequestForwarder
     /// <summary>Sends the client's latest request again, or its next sub-requests if it needs several round trips.</summary>
     public void SendAgain(RoutedRequest request, long pauseMs)
     {
-        (request.State, Queue.NextToSend) = (RequestState.Unsent, request);
-        _gate.LiftBarrier();
+        request.State = RequestState.Unsent;
+        SendFrom(request);
         _pausedUntilMs = _loop.NowMs + pauseMs;
+    }
+
+    /// <summary>Goes back to a request, and sends those that are unsent from there on. Nothing may be in flight.</summary>
+    public void SendFrom(RoutedRequest request)
+    {
+        Queue.NextToSend = request;
+        _gate.LiftBarrier();
     }
 
     public void Advance()
@@ -215,7 +225,7 @@ internal sealed class ClientRequestForwarder
             return true;
         }
 
-        if (_sender.TryTunnel(request))
+        if (_sender.TryTunnel(request) || TrySendBundle(request))
         {
             return true;
         }
@@ -274,6 +284,18 @@ internal sealed class ClientRequestForwarder
 
         _hasSentKeys |= isSent && request is { Slot: not RoutedRequest.NoSlot, Command: { MayWrite: true, Action: not RouterAction.Publish } };
         return isSent;
+    }
+
+    private bool TrySendBundle(RoutedRequest first)
+    {
+        if (!Order.MayBeginBundle(first) || (Bundler ??= new RequestBundler(_client, _planner, _sender)).TrySend(first) is not { } last)
+        {
+            return false;
+        }
+
+        Queue.NextToSend = last.Next;
+        _gate.WaitFor(last);
+        return true;
     }
 
     /// <summary>Sends a new client's login right behind the setup of its connection. Returns false for any other request, which must wait.</summary>
@@ -375,7 +397,7 @@ internal sealed class ClientRequestForwarder
         }
 
         var lane = ChooseRoute(request);
-        if (MustFollowOtherShards(request, lane) || _sender.MustDrain(request, lane))
+        if (Order.MustFollowOtherShards(lane) || MustFollowForMessages(request, lane) || _sender.MustDrain(request, lane))
         {
             return false;
         }
@@ -464,7 +486,7 @@ internal sealed class ClientRequestForwarder
             : Routes.Home!;
     }
 
-    private bool MustFollowOtherShards(RoutedRequest request, ClientShardRoute lane) => request.Command.Action switch
+    private bool MustFollowForMessages(RoutedRequest request, ClientShardRoute lane) => request.Command.Action switch
     {
         // While slots are moving, PUBLISH waits for the client's earlier writes even on the same shard, because the shard may refuse such a write, which is
         // then resent to another shard.

@@ -44,6 +44,18 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
             request.ShardRoute!.OnSettled(request);
         }
 
+        if ((long)request.Reply.Length + piece.Length > BufferedMax)
+        {
+            client.Abort();
+            return;
+        }
+
+        if (client.Forwarder.Bundler is { IsInFlight: true } bundler)
+        {
+            bundler.OnReply((DedicatedConnection)connection, request, piece, error);
+            return;
+        }
+
         var isPassedOn = request == Queue.Head && request is { Command.Action: RouterAction.None, Transaction: null, IsMuted: false }
             && !IsInterrupted(request);
         if (isPassedOn && isComplete && request.Reply.Length == 0 && (request.IsStreaming || piece[0] != '-'))
@@ -53,12 +65,6 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
             OnExecuted(connection, request);
             request.State = RequestState.Answered;
             RemoveHead();
-            return;
-        }
-
-        if ((long)request.Reply.Length + piece.Length > BufferedMax)
-        {
-            client.Abort();
             return;
         }
 
@@ -111,10 +117,16 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
 
         request.ShardRoute!.OnSettled(request);
         request.ShardRoute.Own?.Probe();
+        client.Schedule();
+        if (client.Forwarder.Bundler is { IsInFlight: true } bundler)
+        {
+            bundler.OnLost();
+            return;
+        }
+
         request.State = RequestState.Lost;
         ClearReply(request);
         client.Forwarder.BeginRecovery();
-        client.Schedule();
     }
 
     /// <summary>
@@ -281,7 +293,7 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
         own?.LastAnswered = request.Root;
         if (error.IsFromNonMaster() || (error == ErrorKind.Moved && client.Loop.Shards.HasSlots))
         {
-            own?.IsHalted |= error is ErrorKind.MustRunAlone or ErrorKind.MustRunLater;
+            own?.IsHalted |= error.HaltsLink();
             OnRefused(connection, request, lacksMajority: error == ErrorKind.Fenced);
             return;
         }
@@ -386,7 +398,7 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
     }
 
     /// <summary>Tells the routes to the other shards of a write. Which those are is not known for a script, nor while slots move.</summary>
-    private void NoteOtherShards(RoutedRequest request)
+    public void NoteOtherShards(RoutedRequest request)
     {
         var shards = client.Loop.Shards;
         if (request.Reach != ScriptReach.AnyShard && request.Transaction?.MaySpanShards(shards) == false)

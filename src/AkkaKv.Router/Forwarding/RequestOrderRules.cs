@@ -4,10 +4,23 @@ using AkkaKv.Router.Requests;
 
 namespace AkkaKv.Router.Forwarding;
 
-/// <summary>Decides which of a client's requests must not be in flight together. All others may overtake each other if they are for different shards.</summary>
+/// <summary>Decides which of a client's requests must not be in flight together.</summary>
+/// <remarks>
+/// With a quorum, requests take effect in their order because they are in flight at only one shard at a time, whose master halts at one that the router will
+/// repeat. Otherwise, and with <c>split-multi-key</c>, those for different shards may overtake each other.
+/// </remarks>
 internal readonly struct RequestOrderRules(RoutedClient client)
 {
     private ClientLoopContext Loop => client.Loop;
+
+    /// <summary>Whether a request for one shard must wait for the replies of the others.</summary>
+    public bool MustFollowOtherShards(ClientShardRoute lane) => client.Routes.InFlight > lane.InFlight && Loop.Shards.KeepsOrder;
+
+    /// <summary>Whether a request may be sent together with those behind it; see <see cref="RequestBundler"/>.</summary>
+    public bool MayBeginBundle(RoutedRequest request) =>
+        request is { Next: not null, Transaction: null, Command.MayJoinBundle: true } && client.Routes.InFlight == 0
+        && Loop.Shards is { Only: null, KeepsOrder: true } && Loop.Common.HasBundles
+        && client.State is { MustLogIn: false, IsMonitor: false } and ({ IsSubscribed: false } or { IsResp3: true });
 
     /// <summary>
     /// Whether earlier requests must be answered before this one is sent, and this one before the next: if it changes the client's state, blocks, or needs
@@ -38,7 +51,7 @@ internal readonly struct RequestOrderRules(RoutedClient client)
         }
 
         return action is RouterAction.Replication or RouterAction.FlushScripts || (Loop.Shards.HasSlots && request.Command.Row is { ChangesCatalog: true })
-            || (to != RoutingTarget.SplitKeys && client.Forwarder.FanOut.Applies(request));
+            || (client.Forwarder.FanOut.Applies(request) && (to != RoutingTarget.SplitKeys || Loop.Shards.KeepsOrder));
     }
 
     /// <summary>

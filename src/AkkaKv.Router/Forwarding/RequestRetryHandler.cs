@@ -32,6 +32,9 @@ internal sealed class RequestRetryHandler(RoutedClient client)
     /// <summary>The last request that may have written, at any shard, while the requests before it are decided.</summary>
     private RoutedRequest? _laterWrite;
 
+    /// <summary>When the request was first refused behind which a master has halted.</summary>
+    private long? _haltedSinceMs;
+
     private OrderedClientReplyWriter Replies => client.Replies;
 
     /// <summary>
@@ -169,6 +172,8 @@ internal sealed class RequestRetryHandler(RoutedClient client)
 
         if (request.Error == ErrorKind.MustRunLater && !isOvertaken)
         {
+            // The requests behind a halt may meet the same obstacle, and their timeouts must not add up.
+            request.EnsureDetails().FirstRefusedAtMs ??= _haltedSinceMs;
             Repeat(request);
             return;
         }
@@ -179,7 +184,7 @@ internal sealed class RequestRetryHandler(RoutedClient client)
             details.FirstRefusedAtMs = null;
         }
 
-        details.FirstRefusedAtMs ??= client.Loop.NowMs;
+        _haltedSinceMs = details.FirstRefusedAtMs ??= client.Loop.NowMs;
 
         // The reason may be a placement rule that the router has not heard of.
         if (isMoved)

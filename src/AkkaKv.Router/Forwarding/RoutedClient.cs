@@ -21,7 +21,7 @@ internal sealed class RoutedClient : ClientEndpoint, IReplyReceiver
 
     public override IReplyReceiver Receiver => this;
 
-    public override bool IsRecovering => Forwarder.NeedsRecovery;
+    public override bool AwaitsAllReplies => Forwarder.NeedsRecovery || Forwarder.Bundler is { IsInFlight: true };
 
     protected override long TransactionBytes => Forwarder.Transactions.Bytes;
 

@@ -19,7 +19,7 @@ internal sealed class UnlockedReads(RoutedClient client, RequestSender sender)
     /// <summary>Whether such a read may be in flight, or wait behind a request that is.</summary>
     private bool _isReading;
 
-    /// <summary>Whether something else than a plain read may be in flight.</summary>
+    /// <summary>Whether a request may be in flight that such a read must not overtake.</summary>
     private bool _hasSentOther;
 
     /// <summary>Whether a request must wait for the client's requests in flight.</summary>
@@ -33,7 +33,20 @@ internal sealed class UnlockedReads(RoutedClient client, RequestSender sender)
         return IsPlainRead(request) ? _hasSentOther && request.Details is { MaySpanShards: true, MayReadUnlocked: true } : _isReading;
     }
 
-    public void OnSent(RoutedRequest request) => _hasSentOther |= !IsPlainRead(request);
+    /// <summary>Notes any other request. A read that has yet to run could see newer data than a later one of this class, which breaks their order.</summary>
+    public void OnSent(RoutedRequest request) => _hasSentOther = _hasSentOther || !IsPlainRead(request) || client.Loop.Shards.KeepsOrder;
+
+    /// <summary>Writes the request that asks a shard for how long some keys have been unchanged, up to those keys.</summary>
+    public static void BeginQuestion(RoutedRequest question, int keyCount)
+    {
+        RequestWriter.WriteHeader(question.Bytes, 3 + keyCount);
+        question.Bytes.Write("$6\r\nCLIENT\r\n$6\r\nROUTED\r\n$9\r\nUNCHANGED\r\n"u8);
+    }
+
+    /// <summary>Whether the reply to such a question covers all the time for which the router has waited.</summary>
+    public static bool ShowsNoChange(RoutedRequest question, long waitedNanoseconds) =>
+        question.Reply.Span is [(byte)':', .. var digits] && Utf8Parser.TryParse(digits, out long unchanged, out _)
+        && unchanged > waitedNanoseconds * ClockMargin;
 
     /// <summary>Returns false if the request must wait, and null if it is to be sent whole.</summary>
     public bool? TrySend(RoutedRequest request)
@@ -75,8 +88,7 @@ internal sealed class UnlockedReads(RoutedClient client, RequestSender sender)
         var (count, waited) = (parts.Count / 2, client.Loop.ReadClock() - request.Details.UnlockedSinceNanoseconds);
         for (var i = 0; i < count; i++)
         {
-            if (RouterErrors.IsError(parts[i].Reply.Span) || parts[count + i].Reply.Span is not [(byte)':', .. var digits]
-                || !Utf8Parser.TryParse(digits, out long unchanged, out _) || unchanged <= waited * ClockMargin)
+            if (RouterErrors.IsError(parts[i].Reply.Span) || !ShowsNoChange(parts[count + i], waited))
             {
                 client.Forwarder.BeginRecovery();
                 return;
@@ -122,8 +134,7 @@ internal sealed class UnlockedReads(RoutedClient client, RequestSender sender)
         var keyCount = read.Details!.KeyIndexes!.Count;
         var question = client.Forwarder.FanOut.AddPart(request, lane);
         question.HasCaching = false;
-        RequestWriter.WriteHeader(question.Bytes, 3 + keyCount);
-        question.Bytes.Write("$6\r\nCLIENT\r\n$6\r\nROUTED\r\n$9\r\nUNCHANGED\r\n"u8);
+        BeginQuestion(question, keyCount);
         for (var i = 1; i <= keyCount; i++)
         {
             RequestWriter.WriteArgument(question.Bytes, arguments[i]);

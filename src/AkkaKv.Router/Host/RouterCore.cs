@@ -136,6 +136,7 @@ internal sealed class RouterCore
     public void OnFeatureLevel(FeatureLevelReached reached)
     {
         // In this order, no thread finds that the cluster neither has the catalog nor awaits it.
+        _common.HasBundles = reached.Level >= FeatureLevels.OrderedPipelines;
         _common.HasCatalog = reached.Level >= FeatureLevels.Catalog;
         _common.AwaitsCatalog = reached.IsDue && !_common.HasCatalog;
     }

@@ -51,9 +51,15 @@ internal sealed class ShardRoutingTable(LoopContext loop, bool hasSlots)
     public bool HasTransactions => loop.Common is { AwaitsCatalog: true } or { HasCatalog: true }
         && _shards.Exists(shard => shard.HasQuorum == true) && !_shards.Exists(shard => shard is { HasSlots: true, HasQuorum: false });
 
+    /// <summary>Whether a client's requests take effect in their order across shards. With masters of 1.0.0 that would be too slow.</summary>
+    public bool KeepsOrder => hasSlots && !loop.Limits.SplitsMultiKey && (!loop.Common.HasCatalog || loop.Common.HasBundles) && HasTransactions;
+
+    /// <summary>Whether other shards than the owner of <paramref name="first"/> own some of the slots.</summary>
+    public bool SpansShards(int first, IEnumerable<int> slots) => slots.Any(slot => OwnerOf(slot) != OwnerOf(first));
+
     /// <summary>Whether other shards than the owner of <paramref name="first"/> own some of the slots, or may own them by now.</summary>
     public bool MaySpanShards(int first, IEnumerable<int> slots) =>
-        AreSlotsMoving || HasAnyJustMoved || slots.Any(slot => OwnerOf(slot) != OwnerOf(first));
+        AreSlotsMoving || HasAnyJustMoved || SpansShards(first, slots);
 
     /// <summary>The owner of a slot. An unassigned slot goes to the first shard, which replies with the error.</summary>
     public RoutedShard OwnerOf(int slot) => _shards[Map is { } map ? Math.Max(0, map.IndexOfOwner(slot)) : 0];

@@ -36,6 +36,11 @@ internal sealed class RoutedCommand
             ? !MayBlock && !row.Has(CommandFlags.RunsScript | CommandFlags.Admin) && Name != "migrate"
             : Name is "ping" or "echo" or "time" or "publish";
         MayJoinGroup = IsPlain && Action == RouterAction.None && Rule.To is RoutingTarget.Keys or RoutingTarget.SplitKeys;
+        MayJoinBundle = (MayJoinGroup || Action is RouterAction.DefineScript or RouterAction.NameScript) && (IsRecoverable || !MayWrite);
+
+        // A change of a stream's consumer groups does not count as a change of its key.
+        IsUnlockedRead = IsPlain && !MayWrite && row is { ReadsOnlyItsKeys: true, SingleKeyPosition: > 0 } && (row.AllCategories & AclCategories.Stream) == 0;
+        ReturnsValues = row.Keys.Any(key => key.Flags.Contains("access", StringComparison.Ordinal)) && Name != "set";
         IsAllowedWhenSubscribed = row.Has(CommandFlags.SubscribedContext);
         Repeat = RetrySafeWrites.Rules.GetValueOrDefault(Name);
     }
@@ -79,6 +84,15 @@ internal sealed class RoutedCommand
 
     /// <summary>Whether the command may be part of a <see cref="PipelinedRequestGroup"/>.</summary>
     public bool MayJoinGroup { get; }
+
+    /// <summary>Whether the command may run together with others for several shards.</summary>
+    public bool MayJoinBundle { get; }
+
+    /// <summary>Whether the command reads one key, and its reply stays true for as long as that key is unchanged.</summary>
+    public bool IsUnlockedRead { get; }
+
+    /// <summary>Whether its reply usually has stored data, and so may be much larger than the request.</summary>
+    public bool ReturnsValues { get; }
 
     public bool IsAllowedWhenSubscribed { get; }
 

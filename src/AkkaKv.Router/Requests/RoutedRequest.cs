@@ -160,6 +160,12 @@ internal sealed class RarelyUsedRequestFields
     /// <summary>When it was sent as one, or earlier.</summary>
     public long UnlockedSinceNanoseconds { get; set; }
 
+    /// <summary>Whether a bundle that began with this request has failed without locks.</summary>
+    public bool NeedsLocks { get; set; }
+
+    /// <summary>Whether the request was in a bundle that was refused, and joins no other.</summary>
+    public bool GoesSingly { get; set; }
+
     /// <summary>For a fan-out request: its part for each shard.</summary>
     public List<RoutedRequest>? Parts { get; set; }
 

@@ -248,13 +248,15 @@ public sealed class CrossShardTests(ITestOutputHelper output) : ExactlyOnceTestB
         Assert.Equal("OK", Ask(Router, "SET", "{a}other", "1"));
         Assert.StartsWith("TRYAGAIN", Ask(MasterOf("shard2"), "GET", "{a}n"));
         Assert.StartsWith("TRYAGAIN", Ask(MasterOf("shard2"), "FLUSHALL"));
-        RespValue?[]? overtaken = null;
-        Connect(Router).Send(Parse("INCR {a}n | INCR {a}other"), PatienceMs, (replies, _) => overtaken = replies);
-        Await("the pipeline's replies", () => overtaken is not null);
-        Assert.Contains("has locked a key", overtaken![0]!.Text);
+        string? waited = null;
+        Connect(Router).Send(Parse("GET {a}n | INCR {a}other"), PatienceMs, (replies, _) => waited = Show(replies));
+        World.Run(500);
+        Assert.Equal("1", Ask(Router, "GET", "{a}other"));
         Assert.Equal("1", Info(MasterOf("shard2"), "replication", "cross_shard_stuck_keys"));
         Assert.Equal("{a}n", Info(MasterOf("shard2"), "replication", "cross_shard_stuck_names"));
         AssertCommitsOnce();
+        Await("the pipeline behind the lock", () => waited is not null);
+        Assert.Equal("1 2", waited);
     }
 
     [Theory]

@@ -33,9 +33,9 @@ public sealed class SerializableTransactionTests(ITestOutputHelper output) : Tra
     }
 
     [Fact]
-    public void A_router_that_has_just_started_splits_nothing()
+    public void A_router_that_has_just_started_splits_nothing_and_its_death_leaves_prefixes()
     {
-        StartWithTransactions(TwoShards with { Routers = 1 }, clients: 8, meanPauseMs: 5);
+        StartWithTransactions(TwoShards with { Routers = 1 }, clients: 8, meanPauseMs: 5, checksPrefixes: true);
 
         for (var round = 0; round < 10; round++)
         {

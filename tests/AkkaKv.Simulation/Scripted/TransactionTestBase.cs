@@ -10,11 +10,12 @@ public abstract class TransactionTestBase(ITestOutputHelper output) : ScriptedTe
     private TransactionWorkload? _transactions;
 
     /// <summary>Starts a cluster and the clients, and waits for their first transactions.</summary>
-    private protected void StartWithTransactions(ClusterOptions options, int clients = 4, long meanPauseMs = 10)
+    private protected void StartWithTransactions(ClusterOptions options, int clients = 4, long meanPauseMs = 10, bool checksPrefixes = false)
     {
         Start(options);
         AwaitFeatureLevel();
         _transactions = World.Workload.StartTransactions(clients, meanPauseMs);
+        _transactions.ChecksPrefixes = checksPrefixes;
         AwaitTransactions();
     }
 

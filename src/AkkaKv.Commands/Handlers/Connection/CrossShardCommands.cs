@@ -49,7 +49,7 @@ internal sealed class CrossShardCommands(CrossShardTransactions transactions, Sc
             return true;
         }
 
-        // CLIENT ROUTED ORDERED: serves the next requests, until one of them must run alone.
+        // CLIENT ROUTED ORDERED: serves the next requests, until one is refused that the router will repeat.
         if (context.Args.Count == FirstArgument && context.IsWord(2, "ORDERED"u8) && context.Session.Link is { } ordered)
         {
             (ordered.KeepsOrder, ordered.IsHalted) = (true, false);

@@ -51,6 +51,18 @@ internal sealed class CrossShardPlanner(
             Undeclared = undeclared,
             Bytes = transaction?.QueuedBytes ?? request.TotalLength,
         };
+        return Complete(plan, commands, transaction);
+    }
+
+    /// <summary>Plans pipelined commands like a transaction, except that the client's WATCH does not concern them.</summary>
+    public RequestPlan PlanBundle(List<ClientCommand> commands)
+    {
+        long bytes = commands.Sum(command => command.Words.Sum(word => (long)word.Length));
+        return Complete(new RequestPlan { Row = KnownCommands.Routed, Bundle = commands, Undeclared = undeclared, Bytes = bytes }, commands, transaction: null);
+    }
+
+    private RequestPlan Complete(RequestPlan plan, List<ClientCommand> commands, Transaction? transaction)
+    {
         plan.Kind = commands.Select(KindOf).Append(NeedsLastingLocks(undeclared) ? LockKind.Write : LockKind.Read).Max();
         plan.Refusal = FindRefusal(plan, commands);
         AddKeys(plan, AddCommands(plan, commands), transaction);

@@ -40,6 +40,9 @@ internal sealed class RequestPlan
 
     public bool IsTransaction { get; init; }
 
+    /// <summary>The pipelined commands of a router's bundle; null for any other request.</summary>
+    public List<ClientCommand>? Bundle { get; init; }
+
     /// <summary>What the earlier runs of its scripts have missed; null if none was discarded.</summary>
     public UndeclaredKeys? Undeclared { get; set; }
 

@@ -7,8 +7,8 @@ using AkkaKv.Simulation.Engine;
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
 /// <summary>
-/// Clients that append to shared keys and read them: in transactions with and without WATCH, in scripts, by MGET, and by single commands. Their history
-/// must be strictly serializable.
+/// Clients that append to shared keys and read them: in transactions with and without WATCH, in scripts, by MGET, by single commands, and in pipelines
+/// of all these. Their history must be strictly serializable, with each pipeline in its order.
 /// </summary>
 internal sealed class TransactionWorkload(WorkloadContext context, SimulationRandom random) : IVerifiableWorkloadKeys
 {
@@ -29,6 +29,9 @@ internal sealed class TransactionWorkload(WorkloadContext context, SimulationRan
 
     /// <summary>The number of acknowledged requests with several keys in the checked history.</summary>
     public long Committed { get; private set; }
+
+    /// <summary>Whether no fault can refuse a request. Otherwise a missing reply may have been an error, after which its pipeline has gone on.</summary>
+    public bool ChecksPrefixes { get; set; }
 
     /// <summary>Null unless the options ask for placement rules.</summary>
     public PlacementRuleChanger? Rules { get; private set; }
@@ -117,7 +120,13 @@ internal sealed class TransactionWorkload(WorkloadContext context, SimulationRan
 
     private void Turn(SimulatedRedisClient client, Period period, Action next)
     {
-        var (planner, roll) = (period.Planner, random.Between(0, 9));
+        var (planner, roll) = (period.Planner, random.Between(0, 13));
+        if (roll > 9)
+        {
+            SendPipeline(client, period, next);
+            return;
+        }
+
         if (roll < 2)
         {
             Watch(client, period, next);
@@ -136,6 +145,24 @@ internal sealed class TransactionWorkload(WorkloadContext context, SimulationRan
         client.Send(request, answer =>
         {
             Record(period, answer, invoked, []);
+            next();
+        });
+    }
+
+    private void SendPipeline(SimulatedRedisClient client, Period period, Action next)
+    {
+        List<WorkloadRequest> requests = [.. period.Planner.DrawPipeline().Select(RequestOf)];
+        if (random.Chance(0.3))
+        {
+            var commands = period.Planner.DrawTransaction();
+            var isScript = context.Options.HasSharedTransactions && random.Chance(0.5);
+            requests.Insert((int)random.Between(0, requests.Count), isScript ? ScriptOf(commands) : RequestOf(commands));
+        }
+
+        var invoked = ++_now;
+        client.Send(requests, answers =>
+        {
+            Array.ForEach(answers, answer => Record(period, answer, invoked, [], pipeline: invoked));
             next();
         });
     }
@@ -169,7 +196,7 @@ internal sealed class TransactionWorkload(WorkloadContext context, SimulationRan
         }
     }
 
-    private void Record(Period period, RequestResult answer, long invoked, IEnumerable<TransactionStep> watchedReads)
+    private void Record(Period period, RequestResult answer, long invoked, IEnumerable<TransactionStep> watchedReads, long? pipeline = null)
     {
         // An accepted loss can take a shard's part of a committed transaction, and the reply says so.
         var isExecuted = answer.Outcome == RequestOutcome.Executed && !(context.MayHaveLostSince(period.StartMs)
@@ -186,7 +213,11 @@ internal sealed class TransactionWorkload(WorkloadContext context, SimulationRan
             : isExecuted && isReliable ? OperationOutcome.Acknowledged : OperationOutcome.Unknown;
         TransactionStep[] steps = [.. isReliable ? watchedReads : [], .. StepsOf(answer, isExecuted).Where(step => isReliable || step is AppendStep)];
         var name = $"{(answer.Request.FollowsWatch ? "watched " : "")}{answer.Request.Name} at {answer.Server}, {answer.SentMs} to {answer.EndedMs} ms";
-        period.History.Add(new RecordedTransaction(name, steps, invoked, ++_now, outcome));
+        period.History.Add(new RecordedTransaction(name, steps, invoked, ++_now, outcome)
+        {
+            Pipeline = pipeline,
+            IsUnanswered = ChecksPrefixes && outcome == OperationOutcome.Unknown && answer.Reply is null,
+        });
         Committed += outcome == OperationOutcome.Acknowledged && steps.Length > 1 ? 1 : 0;
     }
 
