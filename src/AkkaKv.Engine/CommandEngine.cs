@@ -210,7 +210,7 @@ public sealed class CommandEngine : IDisposable
         var collector = new PartCollector(server, _scope, roundSteps, roundRecords, lockAdmission);
         var crossShardDispatcher = new CrossShardDispatcher(
             store, replication, _running, _scope, _otherShards, locks, WatchedKeys, Waiting, keyCheck, _runner, attempt, rejections, roundStatistics,
-            createPlanner, new BundleAdmission(Access, _scope, _otherShards, CatalogGate), coordinator);
+            createPlanner, new BundleAdmission(Access, _scope, _otherShards, CatalogGate, createPlanner), coordinator);
         CrossShard = new CrossShardTransactions(
             replication, _running, _scope, _otherShards, Turns, locks, Tracking, Waiting, blockedCommands, roundStatistics, roundSteps, roundRecords,
             changeTimes, fence, lockAdmission, pops, coordinator, participant, collector);

@@ -19,7 +19,7 @@ internal sealed class BlockedSessions(
 {
     private readonly LinkedList<ClientSession> _waiting = [];
     private readonly SortedSet<(long DeadlineMs, long SessionId)> _deadlines = [];
-    private readonly Queue<ClientSession> _ready = new();
+    private readonly Queue<(ClientSession Session, bool IsConfirmed)> _ready = new();
     private readonly Queue<ClientSession> _throttled = new();
     private readonly Queue<QueuedForResume> _prepared = new();
     private int _heldBack;
@@ -126,7 +126,16 @@ internal sealed class BlockedSessions(
     {
         if (Remove(session))
         {
-            _ready.Enqueue(session);
+            _ready.Enqueue((session, IsConfirmed: false));
+        }
+    }
+
+    /// <summary>As <see cref="Finish"/>, for a reply that reveals only what a majority has. It leaves with its batch, and waits for no later write.</summary>
+    public void FinishConfirmed(ClientSession session)
+    {
+        if (Remove(session))
+        {
+            _ready.Enqueue((session, IsConfirmed: true));
         }
     }
 
@@ -341,13 +350,19 @@ internal sealed class BlockedSessions(
                 Run(ReferenceEquals(wait.Session.Blocked, wait) ? [wait.Session] : [], nowMs);
             }
 
-            while (_ready.TryDequeue(out ClientSession? session))
+            while (_ready.TryDequeue(out var ready))
             {
-                if (!session.IsClosing)
+                if (ready.Session.IsClosing)
                 {
-                    session.Host.OutputReady();
-                    session.RaiseUnblocked();
+                    continue;
                 }
+
+                if (!ready.IsConfirmed)
+                {
+                    ready.Session.Host.OutputReady();
+                }
+
+                ready.Session.RaiseUnblocked();
             }
         }
         finally
@@ -404,7 +419,7 @@ internal sealed class BlockedSessions(
                     session.RaiseUnblocked();
                     break;
                 case ExecutionResult.Continue:
-                    _ready.Enqueue(session);
+                    _ready.Enqueue((session, IsConfirmed: false));
                     break;
                 case ExecutionResult.Close:
                     session.Host.OutputReady();

@@ -13,16 +13,20 @@ namespace AkkaKv.Engine.CrossShard;
 /// the reply is null and nothing is logged or counted. The router then sends them singly, and each gets its own outcome.
 /// </summary>
 /// <remarks>These are the checks that depend on the client. Each shard makes the others when it locks the keys (<see cref="LockAdmission"/>).</remarks>
-internal sealed class BundleAdmission(AccessControl access, ShardScope scope, OtherShards otherShards, CatalogGate catalogGate)
+internal sealed class BundleAdmission(
+    AccessControl access, ShardScope scope, OtherShards otherShards, CatalogGate catalogGate, CrossShardPlanner.Factory createPlanner)
 {
     /// <summary>A bundle is refused after so many runs of its scripts, each of which needs only one at its own shard.</summary>
     public const int RunsMax = 12;
 
+    private readonly RequestBatch _requests = new();
+
     public static bool IsBundle(ClientSession session, in RequestArguments request) =>
         session.Link is not null && request.Count == 4 && request[2].SequenceEqual("BUNDLE"u8);
 
-    /// <summary>The bundle's commands; null if it is refused.</summary>
-    public List<ClientCommand>? TryRead(ClientSession session, in RequestArguments bundle)
+    /// <summary>Returns null if the bundle is refused.</summary>
+    /// <param name="former">Its last plan, if a script has made it begin again.</param>
+    public RequestPlan? TryPlan(ClientSession session, in RequestArguments bundle, RequestPlan? former)
     {
         if (!otherShards.Coordinates(session) || !otherShards.TakeCalls || catalogGate.NeedsAttention || session.MustAuthenticate(access)
             || session.Transaction is not null || scope.Cluster is not { IsKnown: true, AwaitsUsers: false, HasUncoveredSlots: false, Bootstrap: null })
@@ -30,24 +34,28 @@ internal sealed class BundleAdmission(AccessControl access, ShardScope scope, Ot
             return null;
         }
 
-        (byte[] bytes, var requests) = (bundle[3].ToArray(), new RequestBatch());
-        new RequestParser().Parse(bytes, 0, bytes.Length, requests, out int parsed);
-        var commands = new List<ClientCommand>(requests.Count);
-        for (int i = 0; i < requests.Count; i++)
+        byte[] bytes = bundle[3].ToArray();
+        _requests.Clear();
+        new RequestParser().Parse(bytes, 0, bytes.Length, _requests, out int parsed);
+        if (parsed != bytes.Length || _requests.Count < 2 || !Enumerable.Range(0, _requests.Count).All(index => MayRun(session, _requests[index])))
         {
-            if (session.Commands.FindForCall(requests[i]) is not { } row || !MayRun(session, row, requests[i]))
-            {
-                return null;
-            }
-
-            commands.Add(ClientCommand.Of(session, row, requests[i], session.DatabaseIndex, scope));
+            return null;
         }
 
+        RequestPlan plan = PipelinePlan.TryMake(session, scope, bytes, _requests)
+            ?? createPlanner(session, former?.Undeclared, former?.Calls).PlanBundle(ReadCommands(session));
+
         // A coordinator needs a slot of its own in the round, which keeps its shard from being dissolved.
-        return parsed == bytes.Length && commands is [var first, _, ..] && first.Keys.Exists(key => key.Shard == scope.Cluster.ShardName) ? commands : null;
+        ShardKeys own = plan.At(scope.Cluster.ShardName);
+        return plan is { Refusal: null, Shards.Count: > 1 } && own.Written.Count + own.Read.Count > 0 ? plan : null;
     }
 
-    private bool MayRun(ClientSession session, CommandRow row, in RequestArguments request) =>
-        row.AcceptsCount(request.Count) && row.Keys.Count > 0 && !row.Has(CommandFlags.NoMulti | CommandFlags.NeverQueued | CommandFlags.Blocking)
+    private List<ClientCommand> ReadCommands(ClientSession session) =>
+        [.. Enumerable.Range(0, _requests.Count)
+            .Select(index => ClientCommand.Of(session, session.Commands.FindForCall(_requests[index])!, _requests[index], session.DatabaseIndex, scope))];
+
+    private bool MayRun(ClientSession session, in RequestArguments request) =>
+        session.Commands.FindForCall(request) is { Keys.Count: > 0 } row && row.AcceptsCount(request.Count)
+        && !row.Has(CommandFlags.NoMulti | CommandFlags.NeverQueued | CommandFlags.Blocking)
         && (session.Account is not { HasAllPermissions: false } user || access.Check(user, row, request, session.DatabaseIndex).IsAllowed);
 }

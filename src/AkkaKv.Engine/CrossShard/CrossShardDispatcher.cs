@@ -61,8 +61,7 @@ internal sealed class CrossShardDispatcher(
     public ExecutionResult DispatchBundle(ClientSession session, in RequestArguments request, long nowMs)
     {
         BlockedOnShards? former = Resumed?.Session == session ? Resumed : null;
-        if (former?.Error is null && bundles.TryRead(session, request) is { } commands
-            && createPlanner(session, former?.Plan.Undeclared, former?.Plan.Calls).PlanBundle(commands) is { Refusal: null, Shards.Count: > 1 } plan)
+        if (former?.Error is null && bundles.TryPlan(session, request, former?.Plan) is { } plan)
         {
             return Submit(session, plan.Row, request, plan, nowMs);
         }

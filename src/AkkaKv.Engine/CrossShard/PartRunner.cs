@@ -1,6 +1,7 @@
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Channels;
+using AkkaKv.Engine.CrossShard.Plans;
 using AkkaKv.Engine.Effects;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
@@ -17,6 +18,8 @@ namespace AkkaKv.Engine.CrossShard;
 internal sealed class PartRunner(
     KeyValueStore store, ServerSettings settings, RunningRequest running, PubSubHub pubSub, CommandEffects effects, CommandRunner runner) : ISessionHost
 {
+    private readonly RequestBatch _pipeline = new();
+
     /// <summary>The session in which the commands of another shard's clients run.</summary>
     public ClientSession Session => field ??= new ClientSession(0, this, "cross-shard", "", 0) { IsAuthenticated = true, IsRouted = true };
 
@@ -59,11 +62,6 @@ internal sealed class PartRunner(
     /// <summary>Runs a command in a session, as inside a transaction, and removes its reply from the session's output.</summary>
     public byte[] Run(ClientSession session, in RequestArguments request, long nowMs)
     {
-        if (CommandTable.Default.FindForCall(request) is not { } row || !row.AcceptsCount(request.Count) || session.DatabaseIndex >= store.DatabaseCount)
-        {
-            return "-ERR This shard does not have the command or its database\r\n"u8.ToArray();
-        }
-
         // A script of the round has its calls run here too.
         (long before, bool isNested) = (session.Output.Length, running.IsInRound);
         if (!isNested)
@@ -74,7 +72,15 @@ internal sealed class PartRunner(
 
         try
         {
-            runner.CallAsInTransaction(session, row, request, nowMs);
+            if (request.Count == 2 && request[0].SequenceEqual(PipelinePlan.Name))
+            {
+                CallAll(session, request[1].ToArray(), nowMs);
+            }
+            else
+            {
+                Call(session, request, nowMs);
+            }
+
             byte[] reply = new byte[session.Output.Length - before];
             session.Output.CopyLast(reply);
             return reply;
@@ -87,6 +93,29 @@ internal sealed class PartRunner(
                 running.IsInRound = false;
                 pubSub.EndReply();
             }
+        }
+    }
+
+    private void CallAll(ClientSession session, byte[] pipeline, long nowMs)
+    {
+        _pipeline.Clear();
+        new RequestParser().Parse(pipeline, 0, pipeline.Length, _pipeline, out _);
+        session.Reply.Array(_pipeline.Count);
+        for (int i = 0; i < _pipeline.Count; i++)
+        {
+            Call(session, _pipeline[i], nowMs);
+        }
+    }
+
+    private void Call(ClientSession session, in RequestArguments request, long nowMs)
+    {
+        if (CommandTable.Default.FindForCall(request) is { } row && row.AcceptsCount(request.Count) && session.DatabaseIndex < store.DatabaseCount)
+        {
+            runner.CallAsInTransaction(session, row, request, nowMs);
+        }
+        else
+        {
+            session.Output.Write("-ERR This shard does not have the command or its database\r\n"u8);
         }
     }
 

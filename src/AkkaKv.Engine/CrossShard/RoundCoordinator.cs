@@ -105,7 +105,7 @@ internal sealed class RoundCoordinator(
         roundStatistics.Retries++;
         wait.FailingSinceMs ??= server.MonotonicMs;
         long pauseMs = Math.Min(PauseMaxMs, 1 << Math.Min(wait.Failures++, PauseMaxMs / 8));
-        if (wait.Plan.Bundle is not null)
+        if (wait.Plan.IsBundle)
         {
             (wait.Error, pauseMs) = (error, 0);
         }

@@ -212,9 +212,9 @@ internal sealed class RoundDecision(
         ClientSession session = wait.Session;
         Clients.Add(wait);
         Record.Requests.Add(OnlyReads ? new RoundRequest() : results.Postpone(session.Link!));
+        Record.Requests[^1].IsBundle = wait.Plan.IsBundle;
         if (wait.Plan.Bundle is { } bundle)
         {
-            Record.Requests[^1].IsBundle = true;
             this.AddKnownReply(Encoding.ASCII.GetBytes($"*{bundle.Count}\r\n"));
         }
         else if (wait.Plan.IsTransaction)

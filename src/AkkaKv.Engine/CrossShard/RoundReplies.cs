@@ -59,11 +59,18 @@ internal sealed class RoundReplies(ResultRecorder recorder, BlockedSessions wait
         }
 
         // No other shard knows what this client has read, and an invalidation from one could have overtaken the reply.
-        if (session.Tracking is { } tracking && wait.Plan.Bundle is null)
+        if (session.Tracking is { } tracking && !wait.Plan.IsBundle)
         {
             tracking.IsCachingGiven = false;
             var read = wait.Plan.Shards.Values.SelectMany(keys => wait.Plan.Commands is [ScriptPlan] ? keys.Read.Concat(keys.Written) : keys.Read);
             effects.InvalidateFor(session, read.Select(key => key.ToByteArray()).Where(key => !KeyCopies.IsCopy(key)));
+        }
+
+        // The decision and all other parts are confirmed by now. From those a successor would build the same reply.
+        if (decided.Parts.Count > 1)
+        {
+            waiting.FinishConfirmed(session);
+            return;
         }
 
         (session.HasTouchedData, session.HasRunDataCommand, session.RevealedOffset) = (true, true, long.MaxValue);

@@ -55,7 +55,7 @@ internal sealed class ScriptRestarts(
         {
             next.Error = new(ErrorKind.NotExecuted, refusal);
         }
-        else if (wait.Plan.Bundle is not null && missed.Runs >= BundleAdmission.RunsMax)
+        else if (wait.Plan.IsBundle && missed.Runs >= BundleAdmission.RunsMax)
         {
             next.Error = RoundErrors.Unavailable;
         }

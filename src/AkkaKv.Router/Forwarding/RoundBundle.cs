@@ -61,6 +61,9 @@ internal sealed class RoundBundle(RoutedClient client, List<RoutedRequest> membe
         return outcome;
     }
 
+    /// <summary>A master puts this error in the place of a reply that it has not kept. Neither a bundle nor a plain read can return it by itself.</summary>
+    private static bool IsUnkept(ReadOnlySpan<byte> reply) => reply.StartsWith("-UNKNOWNOUTCOME "u8);
+
     private BundleOutcome Settle(RoutedRequest carrier)
     {
         var isLost = carrier.State == RequestState.Lost;
@@ -70,7 +73,7 @@ internal sealed class RoundBundle(RoutedClient client, List<RoutedRequest> membe
             return BundleOutcome.Answered;
         }
 
-        if (carrier.MayWrite && (isLost ? !carrier.HadNoEffect : carrier.Error.HidesReply()))
+        if (carrier.MayWrite && (isLost ? !carrier.HadNoEffect : carrier.Error.HidesReply() || IsUnkept(carrier.Reply.Span)))
         {
             FailAll(carrier);
             return BundleOutcome.Answered;
@@ -94,9 +97,7 @@ internal sealed class RoundBundle(RoutedClient client, List<RoutedRequest> membe
             var start = end;
             RouterInvariant.Check(scanner.Scan(replies, ref end) == ParseStatus.Ok, "Each request of a bundle has a reply");
             var reply = replies[start..end];
-
-            // A master puts this error in the place of a reply that it has not kept. No plain read can return it by itself.
-            var isUnkeptRead = member.Command is { IsPlain: true, MayWrite: false } && reply.StartsWith("-UNKNOWNOUTCOME "u8);
+            var isUnkeptRead = member.Command is { IsPlain: true, MayWrite: false } && IsUnkept(reply);
             Client.Queue.AddReply(member, isUnkeptRead ? RouterErrors.ReadUnanswered.Reply : reply);
             NoteWrite(member);
             Client.Replies.Finish(member, origin: null);

@@ -40,7 +40,10 @@ internal sealed class RequestPlan
 
     public bool IsTransaction { get; init; }
 
-    /// <summary>The pipelined commands of a router's bundle; null for any other request.</summary>
+    /// <summary>Whether the request is a piece of a pipeline; see <see cref="BundleAdmission"/>.</summary>
+    public bool IsBundle => Row == KnownCommands.Routed;
+
+    /// <summary>The commands of a bundle, unless it has a <see cref="PipelinePlan"/>.</summary>
     public List<ClientCommand>? Bundle { get; init; }
 
     /// <summary>What the earlier runs of its scripts have missed; null if none was discarded.</summary>
