@@ -16,6 +16,8 @@ internal sealed class CrossShardCostBenchmark(ShardingBenchmarkOptions options)
     private const string Transaction = "MULTI;INCR {b}n#;INCR {a}n#;EXEC", LocalTransaction = "MULTI;INCR {b}n#;INCR {f}n#;EXEC";
     private const string Write = "MSET {b}# xxx {a}# xxx", LocalWrite = "MSET {b}# xxx {f}# xxx";
     private const string Read = "MGET {b}# {a}#";
+    private const string RandomWrite = "SET key# xxx", RandomRead = "GET key#";
+    private const string Script = "EVAL redis.call('INCR',KEYS[1])return(redis.call('INCR',KEYS[2])) 2 n# n#";
     private const string Filling = "SET {b}# xxx;SET {a}# xxx";
     private const string SingleKeys = "SET {b}# xxx;GET {a}#";
 
@@ -102,10 +104,13 @@ internal sealed class CrossShardCostBenchmark(ShardingBenchmarkOptions options)
         Polling.UntilAccepted(atomic.RouterPort, "MSETNX {b}ready 1 {a}ready 1");
         Compare("`MULTI`, two `INCR`, `EXEC`", "on one shard", new(atomic, Transaction), new(atomic, LocalTransaction));
         Compare("`MSET` of two keys", "on one shard", new(atomic, Write), new(atomic, LocalWrite));
+        Compare("a script on two random keys", "`INCR`", new(atomic, Script), new(atomic, "INCR n#"));
         using var split = Start(options.AkkaKvProgram, options.Shards, OtherPort, "--set", "akkakv.router.split-multi-key=on");
         Compare("`MSET` of two keys", "split", new(atomic, Write), new(split, Write));
         Compare("`MGET` of two keys", "split", new(atomic, Read), new(split, Read));
         Compare("the same, -P 16", "split", new(atomic, Read, Pipeline: 16), new(split, Read, Pipeline: 16));
+        Compare("`SET` in order, -P 16", "split", new(atomic, RandomWrite, Pipeline: 16), new(split, RandomWrite, Pipeline: 16));
+        Compare("`GET` in order, -P 16", "split", new(atomic, RandomRead, Pipeline: 16), new(split, RandomRead, Pipeline: 16));
     }
 
     private void Compare(string name, string controlName, RoutedLoad measured, RoutedLoad control) => Report(name, controlName, TakeTurns(measured, control));

@@ -125,6 +125,25 @@ public sealed class PipelineOrderTests(ITestOutputHelper output) : ExactlyOnceTe
     }
 
     [Fact]
+    public void Writes_whose_outcome_no_master_tells_are_not_repeated()
+    {
+        Start(TwoShards);
+        AwaitRegistration();
+        var (client, coordinator) = (Connect(Router), MasterOf("shard1"));
+        Assert.Equal("OK OK", Send(client, "SET {a}probe 1 | SET {b}probe 1"));
+        Array.ForEach(LinksOf(coordinator), end => end.Stall(durationUs: 3_000_000));
+
+        var replies = Send(client, Increments + " | GET {a}n", () =>
+        {
+            BreakLinks(coordinator);
+            Kill(World.DataHosts.Chunk(World.Options.NodesPerShard).First());
+        });
+
+        Assert.Equal("UNKNOWNOUTCOME UNKNOWNOUTCOME UNKNOWNOUTCOME UNKNOWNOUTCOME TRYAGAIN", replies);
+        Assert.Equal("2", Send(client, "GET {a}n"));
+    }
+
+    [Fact]
     public void Reads_of_large_values_arrive_whole()
     {
         var (client, value) = (StartWithClient(), new string('v', 3_000_000));

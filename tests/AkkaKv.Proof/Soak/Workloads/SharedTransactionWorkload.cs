@@ -6,8 +6,8 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Proof.Soak.Workloads;
 
 /// <summary>
-/// Transactions with and without WATCH, MGETs and single commands on shared keys, whose history must be strictly serializable. All its clients share one
-/// instance.
+/// Transactions with and without WATCH, MGETs, single commands and pipelines on shared keys, whose history must be strictly serializable. All its clients
+/// share one instance.
 /// </summary>
 internal sealed class SharedTransactionWorkload(RunClock clock, int seed) : IWorkload
 {
@@ -21,17 +21,19 @@ internal sealed class SharedTransactionWorkload(RunClock clock, int seed) : IWor
     private readonly Lock _gate = new();
     private readonly TransactionPlanner _planner = new(KeyPrefix, new Random(seed).Next);
     private readonly List<RecordedTransaction> _history = [];
+    private long _pipelines;
 
     /// <summary>The number of acknowledged requests with several keys.</summary>
     public int Committed => _history.Count(transaction => transaction is { Outcome: OperationOutcome.Acknowledged, Steps.Count: > 1 });
 
     /// <inheritdoc/>
-    public Task StepAsync(WorkloadClient client, Random random) => random.Next(10) switch
+    public Task StepAsync(WorkloadClient client, Random random) => random.Next(13) switch
     {
         < 2 => WatchAsync(client),
         < 6 => TransactAsync(client, watchedReads: []),
         < 8 => CallAsync(client, Draw(_planner.DrawMultiGet)),
-        _ => CallAsync(client, Draw(_planner.DrawSingleKeyCommand)),
+        < 10 => CallAsync(client, Draw(_planner.DrawSingleKeyCommand)),
+        _ => PipelineAsync(client, Draw(_planner.DrawPipeline)),
     };
 
     /// <summary>Reads all keys after the clients have stopped, and checks the history.</summary>
@@ -65,10 +67,23 @@ internal sealed class SharedTransactionWorkload(RunClock clock, int seed) : IWor
     private async Task<TransactionStep[]?> CallAsync(WorkloadClient client, string[] command)
     {
         long invokedUs = clock.NowUs;
-        RespValue? reply = await client.AskAsync(command);
+        return RecordReply(command, await client.AskAsync(command), invokedUs, pipeline: null);
+    }
+
+    private async Task PipelineAsync(WorkloadClient client, string[][] commands)
+    {
+        (long invokedUs, long pipeline) = (clock.NowUs, Interlocked.Increment(ref _pipelines));
+        foreach ((string[] command, RespValue? reply) in commands.Zip(await client.PipelineAsync(commands)))
+        {
+            RecordReply(command, reply, invokedUs, pipeline);
+        }
+    }
+
+    private TransactionStep[]? RecordReply(string[] command, RespValue? reply, long invokedUs, long? pipeline)
+    {
         OperationOutcome outcome = OutcomeOf(reply);
         TransactionStep[] steps = [.. TransactionPlanner.StepsOf(command, outcome == OperationOutcome.Acknowledged ? reply : null)];
-        Record(command[0], steps, invokedUs, outcome);
+        Record(command[0], steps, invokedUs, outcome, pipeline);
         return outcome == OperationOutcome.Acknowledged ? steps : null;
     }
 
@@ -122,12 +137,12 @@ internal sealed class SharedTransactionWorkload(RunClock clock, int seed) : IWor
         Record("EXEC", [.. watchedReads, .. commands.SelectMany((command, index) => TransactionPlanner.StepsOf(command, results?[index]))], invokedUs, outcome);
     }
 
-    private void Record(string command, TransactionStep[] steps, long invokedUs, OperationOutcome outcome)
+    private void Record(string command, TransactionStep[] steps, long invokedUs, OperationOutcome outcome, long? pipeline = null)
     {
         long completedUs = clock.NowUs;
         lock (_gate)
         {
-            _history.Add(new RecordedTransaction($"{command} at {RunClock.Show(invokedUs)}", steps, invokedUs, completedUs, outcome));
+            _history.Add(new RecordedTransaction($"{command} at {RunClock.Show(invokedUs)}", steps, invokedUs, completedUs, outcome) { Pipeline = pipeline });
         }
     }
 }

@@ -100,36 +100,37 @@ internal sealed class WorkloadClient(IServerLocator route, IWorkload workload, C
     public void Dispose() => _client?.Dispose();
 
     /// <summary>Sends one request without recording it in the history. Returns the reply, or null if there was none.</summary>
-    public async Task<RespValue?> AskAsync(params string[] request)
-    {
-        if (_client is null)
-        {
-            return null;
-        }
+    public async Task<RespValue?> AskAsync(params string[] request) => (await PipelineAsync([request]))[0];
 
+    /// <summary>As <see cref="AskAsync"/>, for requests that are sent at once.</summary>
+    public async Task<RespValue?[]> PipelineAsync(string[][] requests)
+    {
+        var replies = new RespValue?[requests.Length];
         using var deadline = new CancellationTokenSource(AnswerPatience);
         try
         {
-            RespValue reply = await _client.CallAsync(deadline.Token, request);
-            string error = ReplyOutcomeClassifier.ErrorKind(reply);
-            if (error.Length > 0)
+            _client?.SendCommands(requests);
+            for (int i = 0; i < requests.Length && _client is not null; i++)
             {
-                history.Count($"{route.Name}: {error} to {request[0]}");
-            }
+                string error = ReplyOutcomeClassifier.ErrorKind(replies[i] = await _client.ReceiveAsync(deadline.Token));
+                if (error.Length > 0)
+                {
+                    history.Count($"{route.Name}: {error} to {requests[i][0]}");
+                }
 
-            if (error is "READONLY" or "LOADING" or "MASTERDOWN")
-            {
-                Drop();
+                if (error is "READONLY" or "LOADING" or "MASTERDOWN")
+                {
+                    Drop();
+                }
             }
-
-            return reply;
         }
         catch (Exception e) when (e is IOException or SocketException or OperationCanceledException)
         {
             history.Count($"{route.Name}: {(e is OperationCanceledException ? $"no answer within {AnswerPatience.TotalSeconds:0} s" : "connection lost")}");
             Drop();
-            return null;
         }
+
+        return replies;
     }
 
     /// <summary>Connects if necessary, and sends one unrecorded request.</summary>
