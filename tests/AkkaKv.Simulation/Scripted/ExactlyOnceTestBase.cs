@@ -40,10 +40,10 @@ public abstract class ExactlyOnceTestBase(ITestOutputHelper output) : ScriptedTe
         client.Close();
     }
 
-    private protected void StartWithPatientRouter(ClusterOptions options)
+    private protected void StartWithPatientRouter(ClusterOptions options, params string[] settings)
     {
         Launch(options);
-        Router.Tuning = ["router.park-timeout=2m"];
+        Router.Tuning = ["router.park-timeout=2m", .. settings];
         AwaitOrder();
         AwaitRegistration();
     }

@@ -177,10 +177,7 @@ public sealed class PipelineOrderTests(ITestOutputHelper output) : ExactlyOnceTe
     [Fact]
     public void A_router_for_a_cache_gives_the_order_up()
     {
-        Launch(TwoShards);
-        Router.Tuning = ["router.split-multi-key=on"];
-        AwaitOrder();
-        AwaitRegistration();
+        StartWithPatientRouter(TwoShards, "router.split-multi-key=on");
 
         Assert.Equal("1 1 2 2", Send(Connect(Router), Increments));
         Assert.Equal(0, Rounds);

@@ -227,9 +227,9 @@ public sealed class UndeclaredKeyTests(ITestOutputHelper output) : ExactlyOnceTe
     [Theory]
     [InlineData("KEYS[1]", "2")]
     [InlineData("KEYS[1]..''", "1")]
-    public void Only_a_script_that_could_use_undeclared_keys_holds_back_a_write_to_another_shard(string key, string meanwhile)
+    public void Only_a_script_that_could_use_undeclared_keys_holds_back_a_caches_write_to_another_shard(string key, string meanwhile)
     {
-        StartWithPatientRouter(TwoShards);
+        StartWithPatientRouter(TwoShards, "router.split-multi-key=on");
         var (client, first, second) = (Connect(Router), MasterOf("shard1"), MasterOf("shard2"));
         var pipeline = $"EVAL return(redis.call('INCR',{key})) 1 {{b}}n | INCR {{a}}n";
         Assert.Equal("1 1", Send(client, pipeline));

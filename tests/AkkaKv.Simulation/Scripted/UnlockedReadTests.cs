@@ -41,8 +41,8 @@ public sealed class UnlockedReadTests(ITestOutputHelper output) : ExactlyOnceTes
     public void The_requests_behind_a_repeated_read_keep_their_order()
     {
         var client = StartWithReader();
-        var replies = SendWithLateSecondPart(client, $"{Read} | GET {{b}}k | {Read} | INCR {{b}}n | INCR {{b}}k | {Read}", "SET {b}k 1", "SET {a}k 1");
-        Assert.Equal("1 1 1 1 1 1 2 2 1", replies);
+        var replies = SendWithLateSecondPart(client, $"{Read} | {Read} | GET {{b}}k | INCR {{b}}n | INCR {{b}}k | PING | {Read}", "SET {b}k 1", "SET {a}k 1");
+        Assert.Equal("1 1 1 1 1 1 2 PONG 2 1", replies);
     }
 
     [Fact]
