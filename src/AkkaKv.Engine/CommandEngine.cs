@@ -10,6 +10,7 @@ using AkkaKv.Engine.Clients;
 using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.CrossShard;
 using AkkaKv.Engine.CrossShard.Plans;
+using AkkaKv.Engine.CrossShard.Scouts;
 using AkkaKv.Engine.Dispatch;
 using AkkaKv.Engine.Effects;
 using AkkaKv.Engine.Eviction;
@@ -198,15 +199,20 @@ public sealed class CommandEngine : IDisposable
         RoundDecision.Factory createDecision = (round, kind, clock) => new RoundDecision(
             store, server, _running, _scope, WatchedKeys, Closing, Effects, _clocks, Results, roundStatistics, roundSteps, roundRecords, partRunner, pops,
             restarts, createReplies, round, kind, clock);
+        var scoutProbes = new ScoutProbes(server, locks, Effects, _random, roundSteps, partRunner, lockAdmission);
+        ScoutRun.Factory createScoutRun = (plan, calls) => new ScoutRun(store, server, Access, _scope, Scripts.Scouts, plan, calls);
+        ScriptScout.Factory createScout = (wait, round, clock, onEnded) => new ScriptScout(
+            server, _scope, _otherShards, roundSteps, scoutProbes, createScoutRun, wait, round, clock, onEnded);
         LockingRound.Factory createLockingRound = (id, requests, isOrdered, onEnded, former) => new LockingRound(
-            server, _scope, _otherShards, locks, roundStatistics, roundSteps, lockAdmission, silentShards, createDecision, id, requests, isOrdered, onEnded,
-            former);
+            server, _scope, _otherShards, locks, roundStatistics, roundSteps, lockAdmission, silentShards, createDecision, createScout, id, requests,
+            isOrdered, onEnded, former);
         CommittingRound.Factory createCommittingRound = (decided, clients, onAnswered, onFinished) => new CommittingRound(
             server, _scope, _otherShards, Closing, roundSteps, roundRecords, lockAdmission, createReplies, decided, clients, onAnswered, onFinished);
         var coordinator = new RoundCoordinator(
             server, _otherShards, roundStatistics, roundSteps, roundRecords, lockAdmission, pops, createLockingRound, createCommittingRound);
         var participant = new RoundParticipant(
-            store, server, _scope, locks, Effects, keyCheck, Results, roundStatistics, roundSteps, roundRecords, partRunner, lockAdmission, coordinator);
+            store, server, _scope, locks, Effects, keyCheck, Results, roundStatistics, roundSteps, roundRecords, partRunner, lockAdmission, coordinator,
+            scoutProbes);
         var collector = new PartCollector(server, _scope, roundSteps, roundRecords, lockAdmission);
         var crossShardDispatcher = new CrossShardDispatcher(
             store, replication, _running, _scope, _otherShards, locks, WatchedKeys, Waiting, keyCheck, _runner, attempt, rejections, roundStatistics,

@@ -1,6 +1,7 @@
 using System.Globalization;
 using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.CrossShard.Plans;
+using AkkaKv.Engine.CrossShard.Scouts;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.State;
 using AkkaKv.Protocol;
@@ -24,6 +25,7 @@ internal sealed class LockingRound
     private readonly LockAdmission _lockAdmission;
     private readonly SilentShards _silentShards;
     private readonly RoundDecision.Factory _createDecision;
+    private readonly ScriptScout.Factory _createScout;
     private readonly long _id;
     private readonly List<BlockedOnShards> _requests;
     private readonly Action<TypedError?> _onEnded;
@@ -47,6 +49,7 @@ internal sealed class LockingRound
     /// <summary>The time with which each shard has run its probes.</summary>
     private readonly Dictionary<string, long> _probedAtMs = [];
     private HeldLocks? _local;
+    private ScriptScout? _scout;
     private int _awaited;
     private bool _isOver;
 
@@ -57,8 +60,8 @@ internal sealed class LockingRound
     /// <param name="former">The same round before its script missed a key. Its locks are kept and extended, so this one waits for none.</param>
     public LockingRound(
         IServerControl server, ShardScope scope, OtherShards otherShards, KeyLocks locks, CrossShardStatistics roundStatistics, RoundSteps roundSteps,
-        LockAdmission lockAdmission, SilentShards silentShards, RoundDecision.Factory createDecision, long id, List<BlockedOnShards> requests, bool isOrdered,
-        Action<TypedError?> onEnded, LockingRound? former)
+        LockAdmission lockAdmission, SilentShards silentShards, RoundDecision.Factory createDecision, ScriptScout.Factory createScout, long id,
+        List<BlockedOnShards> requests, bool isOrdered, Action<TypedError?> onEnded, LockingRound? former)
     {
         _isExtension = former is not null;
         _granted.AddRange(former?._granted ?? []);
@@ -72,6 +75,7 @@ internal sealed class LockingRound
         _lockAdmission = lockAdmission;
         _silentShards = silentShards;
         _createDecision = createDecision;
+        _createScout = createScout;
         (_id, _requests, _onEnded) = (id, requests, onEnded);
         (_self, _kind) = (_scope.Cluster!.ShardName, requests[0].Plan.Kind);
         foreach (string shard in requests[0].Plan.Shards.Keys)
@@ -115,6 +119,11 @@ internal sealed class LockingRound
         {
             ValidateReads();
         }
+        else if (_scout is null && _clock is not null && _requests[0].Plan is { Calls.IsOn: true, Undeclared.Scouting.CallsDue: > 0 })
+        {
+            _scout = _createScout(_requests[0], _id, _clock, onEnded: Advance);
+            _scout.Start();
+        }
         else if (_lockAdmission.Serves(_kind, _server.UnixMs))
         {
             _isOver = true;
@@ -146,6 +155,7 @@ internal sealed class LockingRound
         }
 
         _isOver = true;
+        _scout?.Cancel();
         _locks.Release(_local);
         _granted.ForEach(Unlock);
         _onEnded(error);

@@ -1,5 +1,6 @@
 using System.Globalization;
 using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.CrossShard.Scouts;
 using AkkaKv.Engine.Effects;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
@@ -19,7 +20,7 @@ namespace AkkaKv.Engine.CrossShard;
 internal sealed class RoundParticipant(
     KeyValueStore store, IServerControl server, ShardScope scope, KeyLocks locks, CommandEffects effects, LockedKeyCheck keyCheck, RouterResults results,
     CrossShardStatistics roundStatistics, RoundSteps roundSteps, RoundRecords roundRecords, PartRunner partRunner, LockAdmission lockAdmission,
-    RoundCoordinator coordinator)
+    RoundCoordinator coordinator, ScoutProbes scoutProbes)
 {
     /// <summary>The locks of a round that only reads end by themselves. Its coordinator notices that, and begins again.</summary>
     private const long ReadLockMaxMs = 1_000;
@@ -31,6 +32,12 @@ internal sealed class RoundParticipant(
     /// <summary>Locks keys, and replies with the replies to the probes; with null if a watched key has changed.</summary>
     public void Lock(CommandContext context, LockRequest request)
     {
+        if (request.Scout is not null)
+        {
+            scoutProbes.Answer(context, request);
+            return;
+        }
+
         PartState part = request.Part;
         ClientSession?[] watchers = [.. request.WatchLinks.Select(results.FindSession)];
         WatchedKey[] watched = [.. watchers.SelectMany(watcher => watcher?.Watched.Keys ?? [])];

@@ -11,8 +11,8 @@ namespace AkkaKv.Engine.CrossShard;
 internal sealed class ScriptRestarts(
     BlockedSessions waiting, CrossShardStatistics roundStatistics, RoundSteps roundSteps, CrossShardPlanner.Factory createPlanner)
 {
-    /// <summary>A script needs one run for each call that depends on the reply to its previous call at another shard.</summary>
-    private const int RunsMax = 1_000;
+    /// <summary>About the memory that a locked key takes, beside its name.</summary>
+    private const int KeyBytes = 128;
 
     /// <summary>A script that makes its keys' names up would run for ever.</summary>
     private const int StallsMax = 32;
@@ -42,7 +42,11 @@ internal sealed class ScriptRestarts(
         }
 
         roundStatistics.Retries++;
-        calls.CopiesAll |= missed.RunsForReplies >= RunsWithCallsMax || missed.Stalls >= StallsWithCallsMax || calls.IsFull;
+        if (calls.IsFull || (!calls.CopiesAll && (missed.RunsForReplies >= RunsWithCallsMax || missed.Stalls >= StallsWithCallsMax)))
+        {
+            calls.CopyAll();
+        }
+
         BlockedOnShards next = wait with { Plan = createPlanner(wait.Session, missed, calls).Plan(wait.Plan.Row, wait.Request.View) };
         waiting.Remove(wait.Session);
         wait.Session.Blocked = next;
@@ -51,7 +55,11 @@ internal sealed class ScriptRestarts(
         {
             next.Error = new(ErrorKind.NotExecuted, refusal);
         }
-        else if (missed.Runs >= RunsMax || missed.Stalls >= StallsMax)
+        else if (missed.Keys.Sum(key => KeyBytes + key.LongLength) > CrossShardPlanner.BytesMax)
+        {
+            next.Error = new(ErrorKind.NotExecuted, "CROSSSLOT The locks of a script with keys on several shards exceed 128 MB; use fewer keys at a time");
+        }
+        else if (missed.Stalls >= StallsMax)
         {
             next.Error = new(ErrorKind.NotExecuted, $"ERR Script still reached a further undeclared key in its run {missed.Runs}, and nothing was "
                 + $"executed: '{CommonErrorReplies.Shown(missed.Keys.LastOrDefault([]))}' is on another shard. {Remedy}");

@@ -44,6 +44,9 @@ internal sealed class ScriptEngine(
     /// <summary>The function libraries loaded with FUNCTION LOAD.</summary>
     public FunctionLibraries Functions => functions;
 
+    /// <summary>The Lua states of scouts.</summary>
+    public ScoutStates Scouts { get; } = new(settings, scriptCache, functions);
+
     /// <summary>Frees the memory that scripts no longer need. Called several times a second, while none runs.</summary>
     public void Cron(long nowMs)
     {
@@ -63,6 +66,7 @@ internal sealed class ScriptEngine(
     /// <inheritdoc/>
     public void Dispose()
     {
+        Scouts.Dispose();
         Cache.Clear()?.Dispose();
         Functions.Clear()?.Dispose();
     }

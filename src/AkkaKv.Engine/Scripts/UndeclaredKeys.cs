@@ -35,16 +35,32 @@ internal sealed class UndeclaredKeys
     /// <summary>How many of them had the key of their first missed call, and lacked only its reply. A copy of the key would have spared those.</summary>
     public int RunsForReplies { get; set; }
 
+    /// <summary>Whether the last findings are those of a scout, which say nothing about the runs' progress.</summary>
+    public bool IsOfScout { get; init; }
+
+    public ScoutSchedule Scouting { get => field ??= new(); private set; }
+
     /// <summary>Adds what the runs before these have missed.</summary>
     /// <param name="earlier">Their findings.</param>
     /// <param name="hadSameData">Whether the last two runs had the same data, so that the later one should have got further.</param>
     public void Add(UndeclaredKeys earlier, bool hadSameData)
     {
+        Scouting = earlier.Scouting;
+        if (IsOfScout)
+        {
+            Scouting.AfterScout();
+            Progress = earlier.Progress;
+        }
+        else
+        {
+            Scouting.AfterRun(Progress, earlier.Progress, hasMissedKey: RunsForReplies == 0);
+            Stalls = hadSameData && Progress <= earlier.Progress ? earlier.Stalls + 1 : 0;
+        }
+
         Keys.InsertRange(0, earlier.Keys);
         Databases.UnionWith(earlier.Databases);
         Runs += earlier.Runs;
         RunsForReplies += earlier.RunsForReplies;
-        Stalls = hadSameData && Progress <= earlier.Progress ? earlier.Stalls + 1 : 0;
         LacksMemory |= earlier.LacksMemory;
         ListsKeys |= earlier.ListsKeys;
     }

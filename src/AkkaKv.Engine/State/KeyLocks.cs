@@ -24,7 +24,8 @@ internal sealed class HeldLocks(PartState part, long sinceMs)
 {
     public PartState Part => part;
 
-    public long SinceMs => sinceMs;
+    /// <summary>When they were taken or last renewed.</summary>
+    public long SinceMs { get; set; } = sinceMs;
 
     public bool Writes => part.Written.Count > 0;
 }
@@ -140,6 +141,15 @@ internal sealed class KeyLocks(IServerControl server, OtherShards otherShards)
         }
 
         return held;
+    }
+
+    /// <summary>Notes that a round makes progress, so that its locks do not count as stuck.</summary>
+    public void Renew(long round)
+    {
+        foreach (HeldLocks held in _held.Where(held => held.Part.Round == round))
+        {
+            held.SinceMs = MonotonicMs;
+        }
     }
 
     public void Release(HeldLocks? held)

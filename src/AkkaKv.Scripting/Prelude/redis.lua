@@ -5,6 +5,8 @@ local error, pairs, setmetatable, type, select = error, pairs, setmetatable, typ
 local concat = table.concat
 
 local redis = { call = host.call, pcall = host.pcall, acl_check_cmd = host.acl_check_cmd, sha1hex = host.sha1hex }
+-- Only a scout has this.
+redis.as_statement = box.as_statement
 
 local function fail(message)
     error({ err = "ERR " .. message }, 0)
@@ -129,6 +131,7 @@ local at_load = setmetatable({
             fail(message)
         end
     end,
+    as_statement = box.as_statement,
     log = redis.log,
     LOG_DEBUG = redis.LOG_DEBUG,
     LOG_VERBOSE = redis.LOG_VERBOSE,

@@ -15,7 +15,7 @@ public sealed class LuaRuntime : IDisposable
 {
     private const long WorkingBytesKeptMax = 4 * 1024 * 1024;
 
-    private static readonly string[] PreludeFiles = ["errors.lua", "operators.lua", "base.lua", "matches.lua", "text.lua", "tables.lua", "redis.lua"];
+    private static readonly string[] PreludeFiles = ["errors.lua", "operators.lua", "base.lua", "matches.lua", "text.lua", "tables.lua"];
 
     private static readonly (string Part, RegistrySlot Slot)[] PartsOfHostFunctions =
     [
@@ -244,6 +244,24 @@ public sealed class LuaRuntime : IDisposable
     /// <summary>Returns the runtime that owns the Lua state <paramref name="state"/>, which may be a coroutine's state.</summary>
     internal static LuaRuntime Of(nint state) => GCHandle<LuaRuntime>.FromIntPtr(ExtraSpace(state)).Target;
 
+    /// <summary>In a scout's state: returns the reference of a function that runs a script or a function up to its next call.</summary>
+    internal int MakeSuspendable(int reference)
+    {
+        RawGetIndex(_state, RegistryIndex, _parts["suspendable"]);
+        RawGetIndex(_state, RegistryIndex, reference);
+        return ProtectedCall(_state, 1, 1, 0) == 0
+            ? Reference(_state, RegistryIndex)
+            : throw new InvalidOperationException(Encoding.Latin1.GetString(ToBytes(_state, -1)));
+    }
+
+    /// <summary>Removes the last script's result from the Lua stack, and returns whether it counts as true.</summary>
+    internal bool TakeBoolean()
+    {
+        bool isTrue = ToBoolean(_state, -1) != 0;
+        DropValue();
+        return isTrue;
+    }
+
     /// <summary>Compiles a chunk and pushes the function, or returns why it cannot.</summary>
     internal unsafe string? PushCompiled(nint state, ReadOnlyMemory<byte> source, ReadOnlySpan<byte> chunkName)
     {
@@ -437,6 +455,14 @@ public sealed class LuaRuntime : IDisposable
             RunPreludeFile(file);
         }
 
+        if (_host is LuaScout)
+        {
+            RunPreludeFile("scout.lua");
+            Field("suspendable");
+            _parts["suspendable"] = Reference(_state, RegistryIndex);
+        }
+
+        RunPreludeFile("redis.lua");
         foreach (string part in (string[])[.. LuaHelpers.Parts, "handler", "begin_load", "end_load"])
         {
             Field(part);

@@ -105,6 +105,18 @@ public sealed class RemoteCallTests(ITestOutputHelper output) : ExactlyOnceTestB
         Assert.Contains("cmdstat_dump", Ask(client, "INFO", "commandstats"));
     }
 
+    [Fact]
+    public void A_script_gets_copies_when_its_replies_take_too_much_memory()
+    {
+        var client = StartAndConnect();
+        Assert.Equal("1000000", Send(client, "SETRANGE {a}large 999999 x"));
+        const string Measure = "local sum = 0 for i = 1, 400 do sum = sum + #(redis.call('GET', KEYS[2]) or '') end return sum";
+
+        Assert.Equal("400000000", Ask(client, "EVAL", Measure, "2", "{b}n", "{a}large"));
+
+        Assert.Contains("cmdstat_dump", Ask(client, "INFO", "commandstats"));
+    }
+
     [Theory]
     [InlineData("redis.call('TIME')[2]")]
     [InlineData("math.random(1000000)")]

@@ -33,7 +33,7 @@ internal class CopyPlan : CommandPlan
         Probes.AddRange(_copies.SelectMany(copy => new[] { copy.Value, copy.Expiry }));
     }
 
-    protected List<ClientCommand> Commands { get; }
+    public List<ClientCommand> Commands { get; }
 
     protected HashSet<int> Databases { get; }
 

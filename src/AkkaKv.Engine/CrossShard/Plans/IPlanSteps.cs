@@ -3,8 +3,8 @@ using AkkaKv.Protocol.Records;
 
 namespace AkkaKv.Engine.CrossShard.Plans;
 
-/// <summary>What a <see cref="CallPlan"/> does with the commands that it makes: for a whole round, or for one call of a script.</summary>
-internal interface IPlanSteps
+/// <summary>What a <see cref="CallPlan"/> needs of the coordinator's own shard.</summary>
+internal interface ICoordinatorSteps
 {
     /// <summary>The coordinator's shard.</summary>
     string Shard { get; }
@@ -17,7 +17,11 @@ internal interface IPlanSteps
 
     /// <summary>Whether so many more bytes of stored values may go to other shards.</summary>
     bool HasRoomFor(long bytes);
+}
 
+/// <summary>What a <see cref="CallPlan"/> does with the commands that it makes: for a whole round, or for one call of a script.</summary>
+internal interface IPlanSteps : ICoordinatorSteps
+{
     /// <summary>Has a command run at its shard. Returns the part that has its reply, which <see cref="AddReply"/> must name.</summary>
     int Run(ShardCommand command);
 
@@ -31,7 +35,7 @@ internal interface IPlanSteps
 /// <summary>Shorthands for <see cref="IPlanSteps"/>.</summary>
 internal static class PlanStepShorthands
 {
-    /// <inheritdoc cref="IPlanSteps.Read"/>
+    /// <inheritdoc cref="ICoordinatorSteps.Read"/>
     public static RespValue ReadValue(this IPlanSteps steps, ShardCommand probe) => Parse(steps.Read(probe));
 
     /// <summary>Appends bytes to the request's reply.</summary>

@@ -6,7 +6,7 @@ namespace AkkaKv.Engine.CrossShard.Plans;
 /// <summary>Runs a <see cref="CallPlan"/> for one call of a <see cref="TentativeRun"/>, which needs the reply before it can go on.</summary>
 /// <param name="decision">Runs the commands for this shard.</param>
 /// <param name="call">Returns the reply of another shard; null if it is not known yet.</param>
-internal sealed class ImmediateSteps(RoundDecision decision, Func<ShardCommand, byte[]?> call) : IPlanSteps
+internal sealed class ImmediateSteps(ICoordinatorSteps decision, Func<ShardCommand, byte[]?> call) : IPlanSteps
 {
     private readonly List<byte[]?> _replies = [];
     private readonly List<ReplyPiece> _pieces = [];

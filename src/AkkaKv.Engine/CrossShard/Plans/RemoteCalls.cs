@@ -39,17 +39,18 @@ internal sealed class RemoteCalls(bool isOn)
     private int _timesRead;
     private int _count;
     private long _bytes;
+    private long _replyBytes;
 
     public bool IsOn => isOn;
 
     /// <summary>Whether all keys of other shards are copied.</summary>
-    public bool CopiesAll { get; set; } = !isOn;
+    public bool CopiesAll { get; private set; } = !isOn;
 
     /// <summary>Whether the last run has had the same data as the one before it.</summary>
     public bool HasKeptLocks { get; private set; }
 
-    /// <summary>Whether the calls take too much memory to go on this way.</summary>
-    public bool IsFull => _bytes > BytesMax;
+    /// <summary>Whether the calls or their replies take too much memory to go on this way.</summary>
+    public bool IsFull => _bytes > BytesMax || _replyBytes > CopyPlan.BytesMax;
 
     /// <summary>The writes of a run that has had all its replies, in their order.</summary>
     public IEnumerable<ShardCommand> Writes => _made.Where(call => call.Writes).Select(call => call.ToCommit());
@@ -59,6 +60,17 @@ internal sealed class RemoteCalls(bool isOn)
 
     /// <summary>Gives the next runs a copy of a key.</summary>
     public void Copy(byte[] key) => _copied.Add(key);
+
+    /// <summary>Gives the next runs copies of all keys, and forgets the calls and their replies.</summary>
+    public void CopyAll()
+    {
+        (CopiesAll, _bytes, _replyBytes) = (true, 0, 0);
+        _byName.Clear();
+        _made.Clear();
+    }
+
+    /// <summary>Keeps the calls of the last run from being probed.</summary>
+    public void ForgetLastRun() => _made.Clear();
 
     /// <summary>Chooses the probes for the calls of the last run.</summary>
     /// <param name="keepsLocks">Whether the round has held its locks since that run. Otherwise all replies are outdated.</param>
@@ -88,19 +100,25 @@ internal sealed class RemoteCalls(bool isOn)
     public void BeginRun()
     {
         (_run, _timesRead) = (_run + 1, 0);
+        _replyBytes = _byName.Values.SelectMany(same => same.Calls).Sum(call => call.Reply?.LongLength ?? 0);
         _made.Clear();
         _lastWriteByKey.Clear();
     }
 
-    /// <summary>The time for the run's next TIME. Each run gets the same, because a script may put it into its calls.</summary>
-    public long ReadTime(long nowMicroseconds)
+    /// <summary>The reply to the run's next TIME. Each run gets the same, because a script may put it into its calls.</summary>
+    public byte[] ReplyToTime(long nowMicroseconds)
     {
         if (_timesRead == _times.Count && _times.Count < TimesMax)
         {
             _times.Add(nowMicroseconds);
         }
 
-        return _timesRead < _times.Count ? _times[_timesRead++] : nowMicroseconds;
+        (long seconds, long microseconds) = Math.DivRem(_timesRead < _times.Count ? _times[_timesRead++] : nowMicroseconds, 1_000_000);
+        var reply = new ReplyWriter(new OutputBuffer());
+        reply.Array(2);
+        reply.BulkInteger(seconds);
+        reply.BulkInteger(microseconds);
+        return reply.Output.ToArray();
     }
 
     /// <summary>Adds a call to the run. It has a reply if an earlier run has made the same call after the same writes.</summary>

@@ -27,6 +27,9 @@ internal sealed class ScriptPlan(
     /// <inheritdoc cref="UndeclaredKeys.Seed"/>
     public ulong? Seed { get; init; }
 
+    /// <summary>The keys that a scout has reached in place of this plan's run; null if there was no scout.</summary>
+    public List<byte[]>? ScoutedKeys { get; set; }
+
     /// <summary>Runs the request. If it has had all its keys, calls <paramref name="accept"/> and commits it; otherwise returns what it has missed.</summary>
     public UndeclaredKeys? TryDecide(RoundDecision decision, Action accept)
     {
@@ -35,6 +38,13 @@ internal sealed class ScriptPlan(
             accept();
             Commands.ForEach(_ => decision.AddKnownReply(refusal));
             return null;
+        }
+
+        if (ScoutedKeys is not null)
+        {
+            var found = new UndeclaredKeys { Seed = Seed, IsOfScout = true };
+            found.Keys.AddRange(ScoutedKeys.Where(key => !_locked.Contains(key)));
+            return found;
         }
 
         TentativeRun? run = null;

@@ -41,6 +41,9 @@ internal sealed class TentativeRun(
     /// <summary>A guess repeats the command's last reply, so that a loop goes on. A large one would make the loop fetch too much in vain.</summary>
     private const int GuessBytesMax = 4096;
 
+    /// <summary>A larger reply earns no further guesses, because all their replies would arrive at once.</summary>
+    private const int UsefulBytesMax = 64 * 1024;
+
     private static readonly byte[] Nil = "$-1\r\n"u8.ToArray();
 
     private readonly Dictionary<CommandRow, byte[]> _lastReplies = [];
@@ -98,7 +101,7 @@ internal sealed class TentativeRun(
 
         if (row.FullName == "time")
         {
-            return ReadTime();
+            return calls.ReplyToTime(server.UnixTimeMicroseconds);
         }
 
         var command = ClientCommand.Of(session, row, request, database, scope);
@@ -135,7 +138,7 @@ internal sealed class TentativeRun(
     public void Refuse(string error) => _missed ??= new UndeclaredKeys { RefusedCall = error };
 
     /// <summary>These commands notice on a copy if they need further keys, and refuse. Their owner would use those keys without a lock.</summary>
-    private static bool UsesUnnamedKeys(CommandRow row) =>
+    public static bool UsesUnnamedKeys(CommandRow row) =>
         row.Module == BuiltInModule.TimeSeries || row.Module == BuiltInModule.Search || row.Name is "sort" or "sort_ro";
 
     private UndeclaredKeys Miss() => _missed ??= new UndeclaredKeys { Progress = _progress };
@@ -183,7 +186,7 @@ internal sealed class TentativeRun(
         }
 
         _progress++;
-        _usefulCalls += call.IsUsed ? 0 : 1;
+        _usefulCalls += call.IsUsed || call.Reply.Length > UsefulBytesMax ? 0 : 1;
         call.IsUsed = true;
         return call.Reply;
     }
@@ -249,16 +252,6 @@ internal sealed class TentativeRun(
         byte[]? reply = Listing.TryRun(command);
         _isAstray |= reply is null;
         return reply ?? ScriptAttempt.DiscardedReply.ToArray();
-    }
-
-    private byte[] ReadTime()
-    {
-        (long seconds, long microseconds) = Math.DivRem(calls.ReadTime(server.UnixTimeMicroseconds), 1_000_000);
-        var reply = new ReplyWriter(new OutputBuffer());
-        reply.Array(2);
-        reply.BulkInteger(seconds);
-        reply.BulkInteger(microseconds);
-        return reply.Output.ToArray();
     }
 
     private byte[] PublishLater(ClientCommand command)
