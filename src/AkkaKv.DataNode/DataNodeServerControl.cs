@@ -89,10 +89,8 @@ internal sealed class DataNodeServerControl(DataNodeContext context, NodePersist
     public void KeepSnapshotBeforeFlush() => _beforeFlush.Keep(persistence.File.FilePath);
 
     /// <inheritdoc/>
-    public void KeepAofBeforeFlush()
+    public void KeepAofBeforeFlush(long keys)
     {
-        var store = parts.Engine.Store;
-        var keys = Enumerable.Range(0, store.DatabaseCount).Sum(index => (long)store[index].Count);
         if (keys > 0 && !persistence.HasSavePoints)
         {
             _aofBeforeFlush.Keep(new FlushMark(_clock.UnixMs(), keys));

@@ -142,6 +142,9 @@ public sealed class CommandContext
     /// <inheritdoc cref="RunningRequest.IsPop"/>
     internal bool IsPop => _running.IsPop;
 
+    /// <inheritdoc cref="RunningRequest.IsInRound"/>
+    internal bool IsInRound => _running.IsInRound;
+
     internal bool IsOnReplica => _replication.IsReplica;
 
     internal bool MustAuthenticate => Session.MustAuthenticate(_access);

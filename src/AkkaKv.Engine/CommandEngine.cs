@@ -141,7 +141,7 @@ public sealed class CommandEngine : IDisposable
         DiskReplies = new RepliesAwaitingDisk(_running, Turns, Statistics, Waiting, Closing, _runner);
 
         // Transactions and scripts.
-        var attempt = new ScriptAttempt(store, _scope, locks, Effects);
+        var attempt = Attempt = new ScriptAttempt(store, _scope, locks, Effects);
         Transactions = new TransactionRunner(Statistics, Effects, context, Logins, _runner, attempt);
         var runningScript = new RunningScript(
             settings, server, replication, Access, _running, _scope, Statistics, WatchedKeys, Effects, _memory, Logins, slotCheck, _runner, attempt);
@@ -158,7 +158,7 @@ public sealed class CommandEngine : IDisposable
         ShardSettings = new ShardSettings(settings, server, Access, Routers, Effects, catalogStatus, configuredPasswords, earlyAccess);
         BeforeCatalog = ShardSettings.BeforeCatalog;
         var strayKeys = new StrayKeyDisposal(server, _scope, ForeignKeys, DiskReplies);
-        var imports = new SlotImportCoordinator(settings, server, replication, Sessions, _scope, ForeignKeys, Closing, ShardSettings, strayKeys);
+        var imports = new SlotImportCoordinator(settings, server, replication, Sessions, _scope, ForeignKeys, Closing, ShardSettings, strayKeys, locks);
         var redirections = new RequestsAwaitingRedirection(replication, _scope, Waiting);
         var slotMemory = new SlotMemoryMeter(store, _scope, Waiting);
         Slots = new SlotOwnership(
@@ -334,6 +334,8 @@ public sealed class CommandEngine : IDisposable
 
     /// <summary>Manages the keys stored here in hash slots that this shard does not own.</summary>
     internal ForeignSlotKeys ForeignKeys { get; }
+
+    internal ScriptAttempt Attempt { get; }
 
     /// <summary>Tracks which writes in the replication stream belong to a slot move.</summary>
     internal SlotMoveWriteTagger MoveMarks { get; }

@@ -23,7 +23,7 @@ public sealed class CatalogIndexes(CommandEngine engine)
 
     private readonly SortedDictionary<string, Entry> _entries = new(StringComparer.Ordinal);
 
-    /// <summary>The names that may differ from the catalog's. This set and the next two are empty unless <see cref="_isMaster"/> is set.</summary>
+    /// <summary>The names that may differ from the catalog's. This set and the next three are empty unless <see cref="_isMaster"/> is set.</summary>
     private readonly SortedSet<string> _stale = new(StringComparer.Ordinal);
 
     /// <summary>The names without an entry: from before the cluster had a catalog, or from a file or master of another server.</summary>
@@ -31,6 +31,9 @@ public sealed class CatalogIndexes(CommandEngine engine)
 
     /// <summary>The names that a script has changed, or that have expired. Neither waits for the sentinels.</summary>
     private readonly SortedSet<string> _scripted = new(StringComparer.Ordinal);
+
+    /// <summary>Those of them that a transaction has flushed at all shards. Each master proposes their deletion, until the catalog changes them.</summary>
+    private readonly SortedSet<string> _flushed = new(StringComparer.Ordinal);
 
     private readonly SortedSet<string> _refused = new(StringComparer.Ordinal);
 
@@ -57,22 +60,23 @@ public sealed class CatalogIndexes(CommandEngine engine)
     /// <summary>What this master has and the catalog lacks. A shard without slots has nothing to add, because it may have missed deletions.</summary>
     public List<CatalogWrite> FindUnagreed()
     {
-        if (_unnamed.Count + _scripted.Count == 0 || engine.Cluster is not { HasSlots: true } cluster)
+        if (_unnamed.Count + _scripted.Count == 0 || engine.Cluster is not { HasSlots: true })
         {
             return [];
         }
 
         _unnamed.RemoveWhere(name => _entries.ContainsKey(name) || engine.Indexes.Read(name) is null);
-        _scripted.RemoveWhere(name => cluster.OwnsAll
+        _scripted.RemoveWhere(name => IsForAll(name)
             ? _entries.GetValueOrDefault(name) is { IsReleased: false } entry && IndexOrAlias.AreSame(entry.Value, engine.Indexes.Read(name))
             : _entries.GetValueOrDefault(name) is not { IsReleased: false, Value: not null });
+        _flushed.IntersectWith(_scripted);
 
         // A master that is cut off from its replicas may still reach the sentinels. Its successor would then drop an index without its documents.
         bool isConfirmed = engine.Replication.AnswerableOffset >= Math.Min(_scriptedAfterOffset + 1, engine.Replication.Offset);
         return
         [
             .. _unnamed.Except(_scripted).Select(name => WriteOf(name, engine.Indexes.Read(name)) with { IsImported = true }),
-            .. _scripted.Where(_ => isConfirmed).Select(name => cluster.OwnsAll ? WriteOf(name, engine.Indexes.Read(name)) : ReleaseOf(_entries[name].Value!)),
+            .. _scripted.Where(_ => isConfirmed).Select(name => IsForAll(name) ? WriteOf(name, engine.Indexes.Read(name)) : ReleaseOf(_entries[name].Value!)),
         ];
     }
 
@@ -87,6 +91,11 @@ public sealed class CatalogIndexes(CommandEngine engine)
         string name = write.Key.Name;
         _entries.Remove(name);
         _refused.Remove(name);
+        if (_flushed.Remove(name))
+        {
+            _scripted.Remove(name);
+        }
+
         try
         {
             if (!write.IsRemoval)
@@ -110,7 +119,7 @@ public sealed class CatalogIndexes(CommandEngine engine)
         if (isPromoted || isMaster != _isMaster)
         {
             _isMaster = isMaster;
-            Array.ForEach([_stale, _unnamed, _scripted], names => names.Clear());
+            Array.ForEach([_stale, _unnamed, _scripted, _flushed], names => names.Clear());
             _stale.UnionWith(isMaster ? Names.Concat(engine.Indexes.Names) : []);
             engine.Catalog.Refresh();
         }
@@ -138,6 +147,16 @@ public sealed class CatalogIndexes(CommandEngine engine)
         if (_isMaster)
         {
             AddScripted(name);
+        }
+    }
+
+    /// <summary>Called before a transaction across shards drops all indexes and aliases.</summary>
+    internal void BeforeFlushOfAllShards()
+    {
+        foreach (string name in _isMaster ? engine.Indexes.Names : [])
+        {
+            AddScripted(name);
+            _flushed.Add(name);
         }
     }
 
@@ -184,6 +203,8 @@ public sealed class CatalogIndexes(CommandEngine engine)
     private static IndexOrAlias Parse(string value) => IndexDefinitionsPayload.Read(Encoding.Latin1.GetBytes(value.TrimStart(ReleasedMark))) is [var request]
         ? IndexOrAlias.Parse(request)
         : throw new SearchException("It is not a definition");
+
+    private bool IsForAll(string name) => engine.Cluster!.OwnsAll || _flushed.Contains(name);
 
     private bool Differs(string name) => Decides(name) && !IndexOrAlias.AreSame(_entries[name].Value, engine.Indexes.Read(name));
 

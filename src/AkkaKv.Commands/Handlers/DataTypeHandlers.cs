@@ -20,6 +20,7 @@ internal static class DataTypeHandlers
     /// <summary>Creates the handlers for an engine, each with the parts that it uses.</summary>
     public static (string Name, CommandHandler Handler)[] For(CommandEngine engine)
     {
+        var sorting = new SortCommands(engine.Attempt);
         var keyListing = new KeyListingCommands(engine.ForeignKeys);
         var migrate = new MigrateCommand(engine.Server, engine.MigratingKeys);
         var replication = new ReplicationCommands(
@@ -52,8 +53,8 @@ internal static class DataTypeHandlers
             ("renamenx", RenameAndCopyCommands.RenameIfFree),
             ("restore", DumpAndRestoreCommands.Restore),
             ("scan", keyListing.Scan),
-            ("sort", SortCommands.Sort),
-            ("sort_ro", SortCommands.SortReadOnly),
+            ("sort", sorting.Sort),
+            ("sort_ro", sorting.SortReadOnly),
             ("touch", KeyDeleteAndExistsCommands.Touch),
             ("ttl", TimeToLiveCommands.Seconds),
             ("type", KeyDeleteAndExistsCommands.Type),

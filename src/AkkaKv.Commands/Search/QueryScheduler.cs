@@ -59,6 +59,7 @@ internal sealed class QueryScheduler(CommandEngine engine)
     /// <param name="steps">The query's steps. They must not use <paramref name="context"/>, which may belong to another command by the time they run.</param>
     public void Run(CommandContext context, SearchIndexCatalogEntry? entry, long? timeoutMs, QuerySteps steps)
     {
+        context.Effects.ShowTentativeChanges();
         engine.Indexes.Updates.CatchUp(context.NowMs);
         UpdateLimits(context);
         long now = engine.Server.TimestampNanoseconds;

@@ -40,7 +40,7 @@ internal sealed class CrossShardDispatcher(
             return null;
         }
 
-        if (maySpan && createPlanner(session, undeclared, former?.Calls).Plan(row, request) is { Shards.Count: > 1 } plan)
+        if (maySpan && createPlanner(session, undeclared, former?.Calls).Plan(row, request) is { NeedsRound: true } plan)
         {
             return Submit(session, row, request, plan, nowMs);
         }
@@ -105,7 +105,6 @@ internal sealed class CrossShardDispatcher(
             ScriptObstacle.HeldKey or ScriptObstacle.HeldLocks => AwaitLocks(session, request, needsAll: obstacle == ScriptObstacle.HeldLocks),
             ScriptObstacle.StuckLock => rejections.Reject(session, row, LockedKeyCheck.Stuck),
             ScriptObstacle.UnknownSlots => rejections.Reject(session, row, SlotOwnershipCheck.NotKnown),
-            ScriptObstacle.RefusedCall => rejections.Reject(session, row, Encoding.UTF8.GetBytes(missed!.Refusal!)),
             _ => RepeatInRound(session, row, request, missed ?? new UndeclaredKeys(), nowMs),
         };
     }

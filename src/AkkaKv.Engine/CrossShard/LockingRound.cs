@@ -180,6 +180,7 @@ internal sealed class LockingRound
         HashSet<ByteString> written = [];
         var part = new PartState { Round = _id, Coordinator = _self, MapVersion = _scope.Cluster!.View.Map!.Version };
         part.LocksAll = Array.Exists(keys, one => one.LocksAll);
+        part.WritesAll = Array.Exists(keys, one => one.WritesAll);
         part.Written.AddRange(keys.SelectMany(one => one.Written).Where(written.Add));
         part.Read.AddRange(keys.SelectMany(one => one.Read).Where(written.Add));
         return new LockRequest

@@ -32,6 +32,10 @@ internal sealed class CommandEffects(
 {
     private readonly HeldEffects _held = new();
     private readonly List<StreamRecord> _heldRecords = [];
+    private readonly List<Action> _heldSteps = [];
+
+    /// <summary>How many of the held effects there were at the last <see cref="ShowTentativeChanges"/>.</summary>
+    private int _shownCount;
     private PropagationMark _mark;
     private KeyspaceEvents _watchedEvents;
 
@@ -76,6 +80,7 @@ internal sealed class CommandEffects(
     public void BeginTentative()
     {
         store.Undo.Begin();
+        _shownCount = 0;
         (IsTentative, _mark) = (true, propagation.Mark);
     }
 
@@ -87,6 +92,7 @@ internal sealed class CommandEffects(
         try
         {
             store.Undo.Commit();
+            _heldSteps.ForEach(static step => step());
             foreach (ref readonly HeldEffect effect in CollectionsMarshal.AsSpan(_held.All))
             {
                 Release(effect);
@@ -99,6 +105,7 @@ internal sealed class CommandEffects(
             trackingTable.Current = outer;
             _held.Clear();
             _heldRecords.Clear();
+            _heldSteps.Clear();
         }
     }
 
@@ -108,12 +115,40 @@ internal sealed class CommandEffects(
         // If the store fails, nothing is left to propagate. The events for the keys that it puts back are dropped with the others.
         propagation.RollBackTo(_mark);
         store.Undo.RollBack();
+        if (_shownCount > 0)
+        {
+            ReportHeldKeys(first: 0, withCopies: true);
+            observers.CatchUp(server.UnixMs);
+        }
+
+        _heldSteps.Clear();
         _held.Clear();
         IsTentative = false;
 
         // These describe what stays, such as a script that has entered the cache.
         _heldRecords.ForEach(propagation.AddRecord);
         _heldRecords.Clear();
+    }
+
+    /// <summary>Takes a step that cannot be undone: at once, or at the commit of tentative changes, before their other effects.</summary>
+    public void WhenCommitted(Action step)
+    {
+        if (IsTentative)
+        {
+            _heldSteps.Add(step);
+        }
+        else
+        {
+            step();
+        }
+    }
+
+    /// <summary>Queues the tentatively changed keys for the indexes, because a search of the same run must find them. A rollback indexes them again.</summary>
+    public void ShowTentativeChanges()
+    {
+        // The last entry also stands for later changes of its key.
+        ReportHeldKeys(Math.Max(_shownCount - 1, 0), withCopies: false);
+        _shownCount = _held.All.Count;
     }
 
     public void BeginCommand() => propagation.BeginCommand();
@@ -345,6 +380,17 @@ internal sealed class CommandEffects(
             if (AnnouncesOverwrites)
             {
                 store[i].KeyReplaced += AnnounceOverwrite;
+            }
+        }
+    }
+
+    private void ReportHeldKeys(int first, bool withCopies)
+    {
+        for (int i = first; i < _held.All.Count; i++)
+        {
+            if (_held.All[i] is { Kind: HeldEffectKind.KeyChanged, Database.Index: 0 } change && (withCopies || !KeyCopies.IsCopy(change.Subject.Span)))
+            {
+                observers.KeyMayHaveChanged(change.Subject.Span);
             }
         }
     }

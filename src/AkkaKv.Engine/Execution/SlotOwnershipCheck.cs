@@ -54,6 +54,30 @@ internal sealed class SlotOwnershipCheck(
     /// </summary>
     public ReadOnlySpan<byte> Check(ClusterState cluster, ClientSession session, CommandRow row, in RequestArguments request, CommandFlags flags)
     {
+        ReadOnlySpan<byte> refusal = CheckNamedKeys(cluster, session, row, request, flags);
+        return row.SingleKeyPosition == 0 && refusal.IsEmpty && session.IsRouted && !cluster.OwnsAll && otherShards.Peers is not null
+            ? CheckUnnamedKeys(cluster, session, row, request)
+            : refusal;
+    }
+
+    /// <summary>Hands a router's request to a round if it sorts by a pattern, or is a transaction with a command for all keys.</summary>
+    private ReadOnlySpan<byte> CheckUnnamedKeys(ClusterState cluster, ClientSession session, CommandRow row, in RequestArguments request)
+    {
+        bool isExec = row == KnownCommands.Exec;
+        bool coversAll = isExec && session.Transaction is { CoversAllKeys: true };
+        bool sorts = session.Transaction is { } open ? isExec && open.SortsByPattern : KeyspaceCommands.SortsByPattern(row, request);
+        if ((coversAll || sorts) && cluster is { IsKnown: true, HasSlots: true } && otherShards.TakeCalls && otherShards.Coordinates(session))
+        {
+            running.MaySpanShards = true;
+            return default;
+        }
+
+        // The router knows another slot map or feature level. This shard's keys must not be taken for all.
+        return coversAll ? NotKnown : default;
+    }
+
+    private ReadOnlySpan<byte> CheckNamedKeys(ClusterState cluster, ClientSession session, CommandRow row, in RequestArguments request, CommandFlags flags)
+    {
         if ((row.Keys.Count == 0 && row != KnownCommands.Exec) || IsCheckedAtExec(session, row))
         {
             return default;

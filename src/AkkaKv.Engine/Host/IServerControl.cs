@@ -79,7 +79,7 @@ public interface IServerControl
     }
 
     /// <summary>Keeps the append-only file as it is before a FLUSHALL or FLUSHDB, if the node has keys and takes no snapshots.</summary>
-    void KeepAofBeforeFlush()
+    void KeepAofBeforeFlush(long keys)
     {
     }
 

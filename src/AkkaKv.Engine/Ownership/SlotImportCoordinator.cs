@@ -5,6 +5,7 @@ using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Observers;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.State;
 using AkkaKv.Keyspace;
 
 namespace AkkaKv.Engine.Ownership;
@@ -12,12 +13,15 @@ namespace AkkaKv.Engine.Ownership;
 /// <summary>Handles slot moves on the shard that receives the slots: starts, completes and ends the imports of their keys, one import at a time.</summary>
 internal sealed class SlotImportCoordinator(
     ServerSettings settings, IServerControl server, IReplicationControl replication, SessionRegistry sessions, ShardScope scope, ForeignSlotKeys foreignKeys,
-    ClientSessionCloser closer, ShardSettings shardSettings, StrayKeyDisposal strayKeys) : IKeyObserver
+    ClientSessionCloser closer, ShardSettings shardSettings, StrayKeyDisposal strayKeys, KeyLocks locks) : IKeyObserver
 {
     /// <summary>The most recent slot import that failed for exceeding maxmemory, and the value of maxmemory at that time.</summary>
     private (SlotImport Import, long MaxMemory)? _tooLarge;
 
     private long _lastIdOfFormerRole;
+
+    /// <summary>Whether a transaction has yet to flush this shard. It may have flushed the source already, whose newer keys would then be lost here.</summary>
+    private bool AwaitsFlush => locks.All.Any(held => held.Part.WritesAll);
 
     /// <summary>
     /// Records that this node has switched between master and replica. Connections opened before the switch may no longer start a slot import.
@@ -47,6 +51,11 @@ internal sealed class SlotImportCoordinator(
         if (_tooLarge is { } failed && failed.Import.Move == move && failed.MaxMemory == settings.MaxMemory)
         {
             return failed.Import.Failure;
+        }
+
+        if (AwaitsFlush)
+        {
+            return "TRYAGAIN A transaction across shards is about to flush this node";
         }
 
         if (cluster.Import is { } former)
@@ -91,7 +100,7 @@ internal sealed class SlotImportCoordinator(
     /// <summary>Marks the slot import as complete. Returns null on success, or an error if some of the slots' keys may be missing.</summary>
     public string? Complete(ClientSession session, string moveId)
     {
-        if (session.Import is not { IsBroken: false } import || import.Move.Id != moveId || scope.Cluster!.Import != import)
+        if (session.Import is not { IsBroken: false } import || import.Move.Id != moveId || scope.Cluster!.Import != import || AwaitsFlush)
         {
             return "ERR The keys of these slots are not all here";
         }

@@ -19,9 +19,6 @@ internal enum ScriptObstacle
 
     /// <summary>Rounds hold locks, and the script calls a command that cannot be undone.</summary>
     HeldLocks,
-
-    /// <summary>The script calls a command that works only where one shard has all its keys.</summary>
-    RefusedCall,
     UnknownSlots,
     StuckLock,
     ClosedPrefix,
@@ -74,9 +71,6 @@ internal sealed class ScriptAttempt(KeyValueStore store, ShardScope scope, KeyLo
     /// <summary>Whether a command without keys changes more than its own session. Of administration, a router sends only reports to just any shard.</summary>
     public static bool ChangesServer(CommandRow row) => row.Has(CommandFlags.Write) || row.ChangesCatalog
         || (row.Has(CommandFlags.Admin) && (row.Routing is not { To: RoutingTarget.AnyShard or RoutingTarget.Router } || row.Parent?.Name == "cluster"));
-
-    /// <summary>Whether a command reads the names or the number of all keys.</summary>
-    public static bool ListsKeys(CommandRow row) => row.FullName is "keys" or "scan" or "dbsize";
 
     /// <summary>Makes the client's next request one that can be undone.</summary>
     public void BeginInPlace(ClientSession client, bool mayReachOtherShards, bool awaitsLevel, long nowMs) =>
@@ -134,9 +128,9 @@ internal sealed class ScriptAttempt(KeyValueStore store, ShardScope scope, KeyLo
     /// <summary>After a refused call: discards the run in place if a later one can get the call's keys.</summary>
     public bool TryDiscard(CommandRow row, in RequestArguments request, int database)
     {
-        if (MayUndo && _mayReachOtherShards && ListsKeys(row))
+        if (MayUndo && _mayReachOtherShards && KeyspaceCommands.CoversAllKeys(row))
         {
-            (Obstacle, Missed) = (ScriptObstacle.OtherShard, new UndeclaredKeys { ListsKeys = true });
+            (Obstacle, Missed) = (ScriptObstacle.OtherShard, new UndeclaredKeys { ListsKeys = true, Flushes = KeyspaceCommands.Flushes(row) });
             return true;
         }
 
@@ -161,7 +155,7 @@ internal sealed class ScriptAttempt(KeyValueStore store, ShardScope scope, KeyLo
         return Obstacle != ScriptObstacle.None;
     }
 
-    /// <summary>After a call that one server would have run: discards the run, so that the whole request waits, or fails with the call's error.</summary>
+    /// <summary>After a call that one server would have run: discards the run. The request waits or goes to a round; in a round it fails.</summary>
     public void Refuse(string error)
     {
         if (Tentative is { } run)
@@ -170,7 +164,7 @@ internal sealed class ScriptAttempt(KeyValueStore store, ShardScope scope, KeyLo
         }
         else if (MayUndo && _mayReachOtherShards)
         {
-            (Obstacle, Missed) = (ScriptObstacle.RefusedCall, new UndeclaredKeys { RefusedCall = error });
+            Obstacle = ScriptObstacle.OtherShard;
         }
         else if (MayUndo)
         {
@@ -206,7 +200,7 @@ internal sealed class ScriptAttempt(KeyValueStore store, ShardScope scope, KeyLo
             return true;
         }
 
-        // Indexes follow only at the commit. With several shards, the commands that would notice are refused in scripts and transactions.
+        // Indexes follow only at the commit. With several shards, the commands that would notice end a run in place.
         return row.Module == BuiltInModule.Search ? _mayReachOtherShards : !ChangesServer(row);
     }
 }

@@ -11,6 +11,9 @@ internal sealed class UndeclaredKeys
     /// <summary>Whether all keys of all shards must be locked against writes.</summary>
     public bool ListsKeys { get; set; }
 
+    /// <summary>Whether they must be locked against reads too.</summary>
+    public bool Flushes { get; set; }
+
     /// <summary>How many calls the last run had made before it missed something.</summary>
     public int Progress { get; set; }
 
@@ -47,5 +50,6 @@ internal sealed class UndeclaredKeys
         Stalls = hadSameData && Progress <= earlier.Progress ? earlier.Stalls + 1 : 0;
         LacksMemory |= earlier.LacksMemory;
         ListsKeys |= earlier.ListsKeys;
+        Flushes |= earlier.Flushes;
     }
 }

@@ -29,6 +29,12 @@ public sealed class Transaction
     /// <summary>Whether a queued command has <see cref="CommandRow.ChangesCatalog"/>.</summary>
     internal bool ChangesCatalog { get; private set; }
 
+    /// <summary>Whether a queued command lists, searches or flushes all keys.</summary>
+    internal bool CoversAllKeys { get; private set; }
+
+    /// <summary>Whether a queued SORT makes the names of keys from its elements.</summary>
+    internal bool SortsByPattern { get; private set; }
+
     /// <summary>The links on which a router's client watches keys of other shards; null if there are none.</summary>
     internal List<(string Shard, long Link)>? OtherWatches { get; set; }
 
@@ -48,6 +54,8 @@ public sealed class Transaction
         LastSelect = row.FullName == "select" ? _commands[^1] : LastSelect;
         QueuedBytes += copy.Size;
         ChangesCatalog |= row.ChangesCatalog;
+        CoversAllKeys |= row.SingleKeyPosition == 0 && KeyspaceCommands.CoversAllKeys(row);
+        SortsByPattern |= KeyspaceCommands.SortsByPattern(row, request);
         OnlyReads &= row.IsPlainRead;
         AnyFlags |= flags;
         CommonFlags &= flags;

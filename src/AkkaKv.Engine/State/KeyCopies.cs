@@ -21,6 +21,9 @@ internal sealed class KeyCopies(RoundDecided round)
     /// <summary>The names of all copies.</summary>
     public List<byte[]> All { get; } = [];
 
+    /// <summary>The name of each key's copy.</summary>
+    public IReadOnlyDictionary<byte[], byte[]> ByKey => _names;
+
     /// <summary>The keys, by <see cref="IdOf"/>, whose change a WATCH would have noticed.</summary>
     public HashSet<(int, string)> Touched { get; } = [];
 

@@ -26,7 +26,7 @@ internal sealed class HeldLocks(PartState part, long sinceMs)
 
     public long SinceMs => sinceMs;
 
-    public bool Writes => part.Written.Count > 0;
+    public bool Writes => part.Written.Count > 0 || part.WritesAll;
 }
 
 /// <summary>The keys that rounds have locked, and whatever waits for them. A lock covers its key's name in every database.</summary>
@@ -74,7 +74,7 @@ internal sealed class KeyLocks(IServerControl server, OtherShards otherShards)
         LockState state = LockState.Free;
         foreach (HeldLocks all in _locksOfAll)
         {
-            state = writes && all.Part.Round != ownRound ? Worse(state, StateOf(all)) : state;
+            state = (writes || all.Part.WritesAll) && all.Part.Round != ownRound ? Worse(state, StateOf(all)) : state;
         }
 
         _byKey.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(key, out Holder? holder);
@@ -105,7 +105,7 @@ internal sealed class KeyLocks(IServerControl server, OtherShards otherShards)
     public LockState StateOf(PartState wanted, bool isExtension)
     {
         LockState state = _waitersForAll > 0 && !isExtension ? LockState.Held
-            : wanted.LocksAll ? StateOfAll(writes: false, wanted.Round) : LockState.Free;
+            : wanted.LocksAll ? StateOfAll(wanted.WritesAll, wanted.Round) : LockState.Free;
         foreach ((ByteString key, bool writes) in Any ? KeysOf(wanted) : [])
         {
             state = Worse(state, StateOf(key.Span, writes, wanted.Round));
@@ -192,7 +192,7 @@ internal sealed class KeyLocks(IServerControl server, OtherShards otherShards)
 
     /// <summary>Whether two requests of a round ask for the same locks.</summary>
     public static bool AreSame(PartState one, PartState other) =>
-        one.LocksAll == other.LocksAll && one.Written.Equals(other.Written) && one.Read.Equals(other.Read);
+        one.LocksAll == other.LocksAll && one.WritesAll == other.WritesAll && one.Written.Equals(other.Written) && one.Read.Equals(other.Read);
 
     public static LockState Worse(LockState one, LockState other) => one > other ? one : other;
 

@@ -68,16 +68,23 @@ internal sealed class ClientTransactionState(RoutedClient client)
         open.Effects |= request.Command.MayWrite ? request.Command.Repeat.EffectsOf(arguments) : RequestRetrySafety.Reads;
         open.HasUnrecordedEffects |= request.Command.HasUnrecordedEffects;
         open.ChangesCatalog |= request.Command.Row is { ChangesCatalog: true };
-        open.NeedsAllSlots |= IsForAllShards(request);
+        open.NeedsAllSlots |= NeedsOnlyShard(request);
+        open.UsesUnnamedKeys |= request.Command.Row is { } row && (KeyspaceCommands.CoversAllKeys(row) || KeyspaceCommands.SortsByPattern(row, arguments));
         open.HasUnknownCommand |= request.Command == RoutedCommand.Unknown;
         if (request.Command.ChangesState)
         {
             (open.StateChanges ??= []).Add((open.CommandCount, new OwnedRequestArguments(arguments)));
         }
 
-        if (request.Command.Rule.To == RoutingTarget.Cursor && client.Loop.Shards is { HasSlots: true, Map: { } map, Only: { } only })
+        if (request.Command.Rule.To == RoutingTarget.Cursor && client.Loop.Shards is { HasSlots: true, Map: { } map })
         {
-            (open.Scans ??= new QueuedScans()).Add(open.CommandCount, request, arguments[1], map, only.Index);
+            (open.Scans ??= new QueuedScans()).Add(open.CommandCount, request, arguments[1], map);
+        }
+
+        // The client's home shard may have no slots.
+        if (open.ExpectedSlot < 0 && IsForAllShards(request))
+        {
+            open.ExpectedSlot = 0;
         }
 
         open.CommandCount++;
@@ -255,6 +262,14 @@ internal sealed class ClientTransactionState(RoutedClient client)
         && request.Command.Rule.To is RoutingTarget.AllShards or RoutingTarget.LiveShards or RoutingTarget.Cursor or RoutingTarget.Owners
         or RoutingTarget.Query or RoutingTarget.IndexDefinitions;
 
+    /// <summary>Whether a command is for all shards, and the transaction's master can neither answer for the others nor run it with them.</summary>
+    private bool NeedsOnlyShard(RoutedRequest request) => IsForAllShards(request) && !IsAnsweredAlike(request.Command)
+        && !(KeyspaceCommands.CoversAllKeys(request.Command.Row!) && client.Loop.Common.HasRemoteCalls && client.Loop.Shards.HasTransactions);
+
+    /// <summary>The router gives its scripts to each master that needs one, and the shards have the same settings and indexes.</summary>
+    private static bool IsAnsweredAlike(RoutedCommand command) =>
+        command.Name is "script|load" or "script|exists" or "config|get" || command.Rule is { To: RoutingTarget.Owners, Merge: not ReplyMergeMode.IndexInfo };
+
     private static void Add(RoutedRequest request, RoutedTransaction transaction)
     {
         request.Transaction = transaction;
@@ -272,7 +287,7 @@ internal sealed class ClientTransactionState(RoutedClient client)
             return RouterErrors.NotInTransaction;
         }
 
-        if (IsForAllShards(request) && client.Loop.Shards.Only is null)
+        if (NeedsOnlyShard(request) && client.Loop.Shards.Only is null)
         {
             return RouterErrors.SeveralShardsInTransaction;
         }

@@ -394,7 +394,7 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
             return;
         }
 
-        var mayBeAny = request.Transaction?.Scripts is not null || request.Command.Row?.Has(CommandFlags.RunsScript) == true
+        var mayBeAny = request.Transaction is { Scripts: not null } or { UsesUnnamedKeys: true } || request.Command.Row?.Has(CommandFlags.RunsScript) == true
             || shards.AreSlotsMoving || shards.HasAnyJustMoved;
         IEnumerable<int> slots = request.Transaction?.OtherSlots ?? request.Details?.Slots ?? Enumerable.Empty<int>();
         foreach (var shard in mayBeAny ? shards.All.Where(shard => shard.HasSlots) : slots.Select(shards.OwnerOf))

@@ -135,6 +135,8 @@ internal sealed class RouterCore
     /// <summary>Handles a rise of the cluster's feature level.</summary>
     public void OnFeatureLevel(FeatureLevelReached reached)
     {
+        _common.HasRemoteCalls = reached.Level >= FeatureLevels.RemoteCalls;
+
         // In this order, no thread finds that the cluster neither has the catalog nor awaits it.
         _common.HasCatalog = reached.Level >= FeatureLevels.Catalog;
         _common.AwaitsCatalog = reached.IsDue && !_common.HasCatalog;

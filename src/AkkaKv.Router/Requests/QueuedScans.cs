@@ -6,8 +6,8 @@ using AkkaKv.Slots;
 namespace AkkaKv.Router.Requests;
 
 /// <summary>
-/// Translates the cursors of the SCAN commands in a transaction on a cluster's only shard. A client can then continue its scan outside a transaction, also
-/// when the cluster has grown.
+/// Translates the cursors of the SCAN commands in a transaction. A client can then continue its scan outside a transaction, also when the cluster has
+/// grown.
 /// </summary>
 internal sealed class QueuedScans
 {
@@ -18,14 +18,21 @@ internal sealed class QueuedScans
     /// <param name="request">The command.</param>
     /// <param name="digits">Its cursor, within the request's bytes.</param>
     /// <param name="map">The current slot map.</param>
-    /// <param name="shard">The index of the shard that has all slots.</param>
-    public void Add(int index, RoutedRequest request, ReadOnlySpan<byte> digits, SlotMap map, int shard)
+    public void Add(int index, RoutedRequest request, ReadOnlySpan<byte> digits, SlotMap map)
     {
         if (!CrossShardScanCursor.TryParse(digits, map, out var cursor) || !request.Bytes.Span.Overlaps(digits, out var offset))
         {
             return;
         }
 
+        // With several shards the master returns all keys, which ends the scan like the last page of the last shard.
+        int[] owners = [.. Enumerable.Range(0, map.Shards.Count).Where(map.HasSlots)];
+        if (owners.Length > 1 && CrossShardScanCursor.TryParse("0"u8, map, out var start))
+        {
+            cursor = start;
+        }
+
+        var shard = owners.LastOrDefault();
         cursor = cursor.Shard == shard ? cursor : cursor with { Shard = shard, Position = 0 };
         _cursorByIndex[index] = cursor;
 

@@ -31,9 +31,9 @@ internal sealed class RoutedCommand
         IsRecoverable = MayWrite && (row.HasRecordedResult || row.Publishes);
         IsRepeatableAdministration = RepeatableNames.Contains(Name);
 
-        // MIGRATE waits for another server.
+        // MIGRATE waits for another server, and SORT may read keys of any shard.
         IsPlain = Rule.To is RoutingTarget.Keys or RoutingTarget.SplitKeys
-            ? !MayBlock && !row.Has(CommandFlags.RunsScript | CommandFlags.Admin) && Name != "migrate"
+            ? !MayBlock && !row.Has(CommandFlags.RunsScript | CommandFlags.Admin) && Name != "migrate" && !KeyspaceCommands.Sorts(row)
             : Name is "ping" or "echo" or "time" or "publish";
         MayJoinGroup = IsPlain && Action == RouterAction.None && Rule.To is RoutingTarget.Keys or RoutingTarget.SplitKeys;
         IsAllowedWhenSubscribed = row.Has(CommandFlags.SubscribedContext);

@@ -61,6 +61,9 @@ internal sealed class RoutedTransaction(RoutedWatch? watch)
     /// <summary>Whether one of the commands is meant for all shards, so that the transaction may run only while there is one.</summary>
     public bool NeedsAllSlots { get; set; }
 
+    /// <summary>Whether one of the commands covers all keys or sorts by a pattern, so that the master may need any shard.</summary>
+    public bool UsesUnnamedKeys { get; set; }
+
     /// <summary>Whether the client has read an error for one of the transaction's commands, so that EXEC must not run the transaction.</summary>
     public bool IsBroken { get; set; }
 

@@ -49,6 +49,11 @@ internal sealed class ScriptReachTable(ClientLoopContext loop)
 
     public ScriptReach Of(RoutedRequest request)
     {
+        if (UsesUnnamedKeys(request) && IsNeeded)
+        {
+            return ScriptReach.AnyShard;
+        }
+
         if (request.Transaction is not { } transaction)
         {
             return NameOf(request) is { } name && IsNeeded ? Of(name) : ScriptReach.OwnShard;
@@ -74,6 +79,10 @@ internal sealed class ScriptReachTable(ClientLoopContext loop)
             Learn(name, ScriptReach.AnyShard);
         }
     }
+
+    private bool UsesUnnamedKeys(RoutedRequest request) => request.Transaction is { } transaction
+        ? transaction.UsesUnnamedKeys && !request.IsQueued
+        : request.Command.Row is { } row && KeyspaceCommands.Sorts(row) && KeyspaceCommands.SortsByPattern(row, loop.Requests.Parse(request));
 
     private void Ask(int name, RoutedRequest request, DedicatedConnection connection)
     {

@@ -34,11 +34,13 @@ public sealed class CrossShardDifferentialTests
 
     private static void CompareStreamsAndScripts(ReferenceRedisServer redis, LocalCluster cluster)
     {
+        using KeyspaceEventLog expectedEvents = new(redis.Port), events = new(cluster.RouterPort);
         for (int round = 0; round < DifferentialTestHelpers.RoundsOr(2); round++)
         {
             ShardsDifferentialRun run = new(redis.Port, cluster.RouterPort, respVersion: 2 + (round % 2)) { MayCross = false };
-            string? difference = run.Difference(new CrossShardStepGenerator(round, redis.Peer == ReferenceServer.Redis88).Steps(CommandsPerRound / 4));
+            string? difference = run.Difference(new CrossShardStepGenerator(round, redis.Peer == ReferenceServer.Redis88).Steps(CommandsPerRound / 3));
             Assert.True(difference is null, $"Round {round} of streams and scripts: {difference}");
+            Assert.Equal(expectedEvents.Take(), events.Take());
         }
     }
 }

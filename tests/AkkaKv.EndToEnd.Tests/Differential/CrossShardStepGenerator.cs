@@ -1,6 +1,6 @@
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Generates reads of several streams that mostly succeed, and scripts with undeclared keys. The other generators rarely make either.</summary>
+/// <summary>Generates reads of several streams that mostly succeed, scripts with undeclared keys, and commands that find their own keys.</summary>
 /// <param name="seed">The seed of the random generator.</param>
 /// <param name="isRedis8">Whether the options of Redis 8 may be used.</param>
 internal sealed class CrossShardStepGenerator(int seed, bool isRedis8)
@@ -40,7 +40,7 @@ internal sealed class CrossShardStepGenerator(int seed, bool isRedis8)
         return ["EVAL", Script, $"{declared.Length}", .. declared, .. calls];
     }
 
-    private string Command(bool mayBlock) => _random.Next(40) switch
+    private string Command(bool mayBlock) => _random.Next(60) switch
     {
         < 10 => $"XADD {Stream()} {++_lastId} f {_lastId}",
         < 14 => $"XGROUP CREATE {Stream()} g 0 MKSTREAM",
@@ -50,6 +50,12 @@ internal sealed class CrossShardStepGenerator(int seed, bool isRedis8)
         < 29 => $"XACK {Stream()} g {_random.Next(_lastId + 1)} {_lastId}",
         < 31 => Pick($"XPENDING {Stream()} g", $"XINFO GROUPS {Stream()}", $"XTRIM {Stream()} MAXLEN 3"),
         < 32 => Pick($"DEL {Stream()}", $"XGROUP DESTROY {Stream()} g", $"RENAME {Key()} {Stream()}", $"MOVE {Key()} 1", $"COPY {Key()} {Key()} DB 2"),
+        < 38 => Pick($"RPUSH {Ids()} {_random.Next(8)} {_random.Next(8)}", $"SET {Key()} {_random.Next(99)}", $"HSET {Key()} rank {_random.Next(99)}"),
+        < 44 => Chance(30) ? $"SORT {Ids()} {SortOptions()} STORE {Key()}" : $"{Pick("SORT", "SORT_RO")} {Ids()} {SortOptions()}",
+
+        // Each pattern matches one key, because a longer list has no order.
+        < 49 => Pick("DBSIZE", $"KEYS {Key()}*", $"SCAN 0 MATCH {Key()}* COUNT 1000"),
+        < 50 => Chance(50) ? "DBSIZE" : Pick("FLUSHDB", "FLUSHALL ASYNC"),
         _ => Pick($"INCR {Key()}", $"SETNX {Key()} 7", $"DEL {Key()}", $"MGET {Key()} {Key()}", $"RPUSH {Key()} x", $"RPOPLPUSH {Key()} {Key()}",
             $"RENAME {Key()} {Key()}", $"PEXPIREAT {Key()} 9000000000000", "PUBLISH news 1"),
     };
@@ -61,6 +67,11 @@ internal sealed class CrossShardStepGenerator(int seed, bool isRedis8)
         string[] streams = Several(Stream);
         return $"STREAMS {string.Join(' ', streams)} {string.Join(' ', streams.Select(_ => id()))}";
     }
+
+    private string SortOptions() =>
+        $"{Pick("", "BY key*", "BY key*->rank", "BY nosort")} {Pick("", "GET key*", "GET # GET key*->rank")} {Pick("", "DESC")} {Pick("", "LIMIT 1 3")}";
+
+    private string Ids() => $"list{_random.Next(4)}";
 
     private string Stream() => $"stream{_random.Next(5)}";
 

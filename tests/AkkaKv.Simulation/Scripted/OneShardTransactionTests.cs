@@ -60,11 +60,10 @@ public sealed class OneShardTransactionTests(ITestOutputHelper output) : Exactly
     }
 
     [Theory]
-    [InlineData("DBSIZE")]
-    [InlineData("SCAN 0")]
-    [InlineData("FLUSHALL")]
-    [InlineData("FT.SEARCH idx *")]
-    public void With_two_shards_they_are_refused(string command)
+    [InlineData("SWAPDB 0 1")]
+    [InlineData("CONFIG SET lfu-log-factor 7")]
+    [InlineData("FT.CREATE idx SCHEMA f TAG")]
+    public void With_two_shards_changes_of_the_servers_are_refused(string command)
     {
         StartWithPatientRouter(OneShard with { Shards = 2 });
         Assert.Equal("OK ERR EXECABORT", Send(Connect(Router), $"MULTI | {command} | EXEC"));
@@ -77,14 +76,16 @@ public sealed class OneShardTransactionTests(ITestOutputHelper output) : Exactly
         SimulatedHost[] later = [.. World.DataHosts.Skip(3)];
         Kill(later);
         AwaitReply("OK", Router, "MSET", "{a}", "1", "{b}", "1");
-        var client = Connect(Router);
-        Assert.Equal("OK QUEUED", Send(client, "MULTI | FLUSHALL"));
+        var (client, swapper) = (Connect(Router), Connect(Router));
+        World.Run(5_000);
+        Assert.Equal(("OK QUEUED", "OK QUEUED"), (Send(client, "MULTI | FLUSHALL"), Send(swapper, "MULTI | SWAPDB 0 1")));
 
         Restart(later);
         Await("a key at the second shard", () => later.Any(node => Ask(node, "DBSIZE") == "1"));
         World.Run(5_000);
 
-        Assert.Equal("EXECABORT 2", Send(client, "EXEC | DBSIZE"));
+        Assert.Equal("EXECABORT 2", Send(swapper, "EXEC | DBSIZE"));
+        Assert.Equal("OK 0", Send(client, "EXEC | DBSIZE"));
     }
 
     [Fact]

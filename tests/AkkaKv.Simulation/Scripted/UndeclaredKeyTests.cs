@@ -79,11 +79,7 @@ public sealed class UndeclaredKeyTests(ITestOutputHelper output) : ExactlyOnceTe
         StartWithPatientRouter(TwoShards);
         var client = Connect(Router);
         Assert.Equal("OK OK OK", Send(client, "TS.CREATE {b}series | TS.CREATE {a}series | FT.CREATE index SCHEMA name TAG"));
-        string[] calls =
-        [
-            "'RANDOMKEY'", "'FLUSHALL'", "'SORT', '{b}list', 'BY', 'weight:*'", "'FT.SEARCH', 'index', '*'", "'TS.QUERYINDEX', 'a=b'",
-            "'FT.DROPINDEX', 'index'", "'TS.CREATERULE', '{b}series', '{a}series', 'AGGREGATION', 'sum', 10",
-        ];
+        string[] calls = ["'SWAPDB', 0, 1", "'FT.DROPINDEX', 'index'", "'TS.CREATERULE', '{b}series', '{a}series', 'AGGREGATION', 'sum', 10"];
         foreach (var call in calls)
         {
             string[] request = ["EVAL", $"redis.call('INCR', KEYS[1]) {atOtherShard} redis.pcall({call})", "1", "{b}n"];

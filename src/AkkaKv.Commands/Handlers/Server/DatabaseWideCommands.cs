@@ -35,6 +35,12 @@ internal sealed class DatabaseWideCommands(IServerControl server, ForeignSlotKey
             DropIndexes(context);
         }
 
+        if (context.Effects.IsTentative)
+        {
+            FlushTentatively(context, [database]);
+            return;
+        }
+
         context.Effects.AllKeysChanged(database, replacement: null, context.NowMs);
         context.SignalChanged(database.Count);
         context.LazyFree.Flush(database, inBackground);
@@ -52,6 +58,13 @@ internal sealed class DatabaseWideCommands(IServerControl server, ForeignSlotKey
 
         flushAuditRecorder.Record(context, "FLUSHALL", Enumerable.Range(0, context.Store.DatabaseCount).Sum(index => (long)context.Store[index].Count));
         DropIndexes(context);
+        if (context.Effects.IsTentative)
+        {
+            FlushTentatively(context, [.. Enumerable.Range(0, context.Store.DatabaseCount).Select(index => context.Store[index])]);
+            context.Effects.WhenCommitted(server.DataSetFlushed);
+            return;
+        }
+
         for (int i = 0; i < context.Store.DatabaseCount; i++)
         {
             context.Effects.AllKeysChanged(context.Store[i], replacement: null, context.NowMs);
@@ -104,7 +117,36 @@ internal sealed class DatabaseWideCommands(IServerControl server, ForeignSlotKey
     private static void DropIndexes(CommandContext context)
     {
         context.SignalChanged(context.Indexes.All.Count + context.Indexes.DictionaryCount);
-        context.Indexes.DropAll();
+        if (context.IsInRound)
+        {
+            context.Effects.WhenCommitted(context.Indexes.Agreed.BeforeFlushOfAllShards);
+        }
+
+        context.Effects.WhenCommitted(context.Indexes.DropAll);
+    }
+
+    /// <summary>Removes the keys one by one, because only that can be undone.</summary>
+    private static void FlushTentatively(CommandContext context, List<Database> databases)
+    {
+        long nowMs = context.NowMs;
+        List<byte[]> keys = [];
+        foreach (Database database in databases)
+        {
+            context.Effects.WhenCommitted(() => context.Effects.AllKeysChanged(database, replacement: null, nowMs));
+            context.SignalChanged(database.Count);
+            for (ulong cursor = 0; database.Count > 0; keys.Clear())
+            {
+                cursor = database.Scan(cursor, ref keys, static (ref List<byte[]> found, KeyValueEntry entry) => found.Add(entry.Key.ToArray()));
+                foreach (byte[] key in keys)
+                {
+                    database.Remove(key);
+                    context.Effects.KeyChanged(context.Session, database, key);
+                }
+            }
+        }
+
+        context.Effects.WhenCommitted(context.Effects.InvalidateAll);
+        Finish(context);
     }
 
     private static bool TryReadMode(CommandContext context, out bool inBackground)

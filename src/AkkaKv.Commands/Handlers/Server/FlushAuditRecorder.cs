@@ -17,7 +17,13 @@ internal sealed class FlushAuditRecorder(IServerControl server, IReplicationCont
     {
         ClientSession by = (context.IsInScript ? scripts.Running.Caller : null) ?? context.Session;
         string client = context.IsFromMaster ? "the master" : Describe(by) + (context.IsInScript ? " in a script" : "");
-        DateTimeOffset time = DateTimeOffset.FromUnixTimeMilliseconds(context.NowMs);
+        (long nowMs, long storedKeys) = (context.NowMs, Enumerable.Range(0, context.Store.DatabaseCount).Sum(index => (long)context.Store[index].Count));
+        context.Effects.WhenCommitted(() => Write(context, command, client, keys, storedKeys, nowMs));
+    }
+
+    private void Write(CommandContext context, string command, string client, long keys, long storedKeys, long nowMs)
+    {
+        DateTimeOffset time = DateTimeOffset.FromUnixTimeMilliseconds(nowMs);
         server.Log(
             2, string.Create(
                 CultureInfo.InvariantCulture, $"{command} at {time:yyyy-MM-dd'T'HH:mm:ss.fff'Z'} removes {Plural.Of(keys, "key")}; sent by {client}"));
@@ -29,12 +35,12 @@ internal sealed class FlushAuditRecorder(IServerControl server, IReplicationCont
         // The flushed database may have all its keys at other shards, and a restore needs every shard as of this flush.
         if (keys > 0 || context.Cluster is { OwnsAll: false })
         {
-            server.KeepAofBeforeFlush();
+            server.KeepAofBeforeFlush(storedKeys);
         }
 
         if (replication.WasObserved && !context.Effects.IsPropagationSuspended)
         {
-            context.Effects.SendToReplicas(new StreamRecord { Flush = new() { UnixMs = context.NowMs, Client = client } });
+            context.Effects.SendToReplicas(new StreamRecord { Flush = new() { UnixMs = nowMs, Client = client } });
         }
     }
 

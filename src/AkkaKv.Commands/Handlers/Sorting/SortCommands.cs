@@ -1,6 +1,7 @@
 using AkkaKv.Commands.Handlers.Lists;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Scripts;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Lists;
@@ -13,17 +14,17 @@ namespace AkkaKv.Commands.Handlers.Sorting;
 /// A compact sorted set stays compact, whereas Redis converts it even for SORT_RO. A number beyond a double's range does not make later calls fail, as it does
 /// in Redis 7.0.15.
 /// </remarks>
-internal static class SortCommands
+internal sealed class SortCommands(ScriptAttempt attempt)
 {
     /// <summary>SORT; see <see cref="SortRequest"/>.</summary>
-    public static void Sort(CommandContext context) => Run(context, mayStore: true);
+    public void Sort(CommandContext context) => Run(context, mayStore: true);
 
     /// <summary>SORT_RO: the read-only form of SORT, which does not accept STORE.</summary>
-    public static void SortReadOnly(CommandContext context) => Run(context, mayStore: false);
+    public void SortReadOnly(CommandContext context) => Run(context, mayStore: false);
 
-    private static void Run(CommandContext context, bool mayStore)
+    private void Run(CommandContext context, bool mayStore)
     {
-        if (SortRequest.TryRead(context, mayStore) is not { } request)
+        if (SortRequest.TryRead(context, mayStore, attempt.Tentative) is not { } request)
         {
             return;
         }
@@ -90,7 +91,7 @@ internal static class SortCommands
             scoped ReadOnlySpan<byte> weight = items[i].Text.Bytes;
             if (request.WeightPattern > 0)
             {
-                if (!SortPattern.TryFind(context, context.Args[request.WeightPattern], weight, out CollectionElement found))
+                if (!SortPattern.TryFind(context, request.Run, context.Args[request.WeightPattern], weight, out CollectionElement found))
                 {
                     continue;
                 }
@@ -124,7 +125,7 @@ internal static class SortCommands
 
             foreach (int pattern in request.Gets)
             {
-                if (SortPattern.TryFind(context, context.Args[pattern], item.Text.Bytes, out CollectionElement value))
+                if (SortPattern.TryFind(context, request.Run, context.Args[pattern], item.Text.Bytes, out CollectionElement value))
                 {
                     context.Reply.Bulk(value);
                 }
@@ -154,7 +155,7 @@ internal static class SortCommands
 
             foreach (int pattern in request.Gets)
             {
-                bool found = SortPattern.TryFind(context, context.Args[pattern], item.Text.Bytes, out CollectionElement value);
+                bool found = SortPattern.TryFind(context, request.Run, context.Args[pattern], item.Text.Bytes, out CollectionElement value);
                 results.Add(buffer.Add(found ? value.AsBytes(scratch) : default));
             }
         }

@@ -1,4 +1,5 @@
 using AkkaKv.Definitions;
+using AkkaKv.Engine.Scripts;
 using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.Sorting;
@@ -27,14 +28,17 @@ internal sealed class SortRequest
     /// <summary>The argument indexes of the GET patterns.</summary>
     public List<int> Gets { get; } = [];
 
+    /// <summary>The run of a request across shards, through which the patterns reach their keys; otherwise null.</summary>
+    public ITentativeRun? Run { get; private init; }
+
     private long Offset { get; set; }
 
     private long Count { get; set; } = -1;
 
     /// <summary>Parses SORT's arguments. On failure, writes the error and returns null.</summary>
-    public static SortRequest? TryRead(CommandContext context, bool mayStore)
+    public static SortRequest? TryRead(CommandContext context, bool mayStore, ITentativeRun? run)
     {
-        var request = new SortRequest();
+        var request = new SortRequest { Run = run };
         for (int i = 2; i < context.Args.Count; i++)
         {
             int left = context.Args.Count - 1 - i;
@@ -68,7 +72,7 @@ internal sealed class SortRequest
             {
                 request.WeightPattern = ++i;
                 request.IsUnsorted |= !SortPattern.HasAsterisk(context.Args[i]);
-                if (SortPattern.HasAsterisk(context.Args[i]) && !context.HasAllKeys)
+                if (SortPattern.HasAsterisk(context.Args[i]) && !context.HasAllKeys && run is null)
                 {
                     context.RefuseAcrossShards("ERR BY option of SORT denied in Cluster mode.");
                     return null;
@@ -82,7 +86,7 @@ internal sealed class SortRequest
             }
             else if (left >= 1 && context.IsWord(i, "GET"u8))
             {
-                if (SortPattern.HasAsterisk(context.Args[i + 1]) && !context.HasAllKeys)
+                if (SortPattern.HasAsterisk(context.Args[i + 1]) && !context.HasAllKeys && run is null)
                 {
                     context.RefuseAcrossShards("ERR GET option of SORT denied in Cluster mode.");
                     return null;

@@ -5,6 +5,7 @@ using AkkaKv.Commands.Search.Shards;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Access;
 using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.State;
 using AkkaKv.Keyspace;
 using AkkaKv.Modules.TimeSeries;
 using AkkaKv.Protocol;
@@ -24,6 +25,9 @@ internal static class LabelQueryCommands
 
     private static ReadOnlySpan<byte> Malformed =>
         "ERR The router's request for a part of a query is malformed; check that all nodes have the same release"u8;
+
+    private static ReadOnlySpan<byte> NotPermitted =>
+        "ERR TSDB: current user doesn't have read permission to one or more keys that match the specified filter"u8;
 
     public static CommandHandler Of(LabelQueryKind kind) => context =>
     {
@@ -46,7 +50,7 @@ internal static class LabelQueryCommands
     {
         RequestArguments args = context.Args;
         ClusterState? cluster = context.Cluster;
-        if (cluster is not null && RoutedSearchRequests.IsFromRouter(context) && args.Count > 2 && Ascii.Equals(args[2], ShardQueryProtocol.Marker))
+        if (cluster is not null && RoutedSearchRequests.MayBeStage(context) && args.Count > 2 && Ascii.Equals(args[2], ShardQueryProtocol.Marker))
         {
             RunStage(context, cluster, query);
         }
@@ -92,7 +96,11 @@ internal static class LabelQueryCommands
             }
         }
 
-        LabelQueryReplies.Write(context.Reply, query, matches);
+        // In a transaction, the other shards do not know the user.
+        if (context.Require(query.Kind == LabelQueryKind.Keys || matches.TrueForAll(match => MayRead(context, match.Key)), NotPermitted))
+        {
+            LabelQueryReplies.Write(context.Reply, query, matches);
+        }
     }
 
     private static void WritePart(CommandContext context, LabelQuery query, SearchedSlots slots)
@@ -123,7 +131,7 @@ internal static class LabelQueryCommands
     {
         List<SeriesMatch> matches = [];
         var filters = new LabelFilterSet(query.Filters);
-        foreach (byte[] key in CandidatesOf(context.Database, query))
+        foreach (byte[] key in CandidatesOf(context.Database, query).Where(key => context.Copies is null || !KeyCopies.IsCopy(key)))
         {
             bool isSearched = slots?.Filter is not { } filter || filter(slots.Placement.SlotOf(key));
             if (!isSearched || context.LookupQuiet(key) is not { Exists: true } entry || !filters.Passes(new SeriesView(entry).Labels))
@@ -176,7 +184,7 @@ internal static class LabelQueryCommands
         var series = new SeriesView(entry);
         if (!MayRead(context, series.Key.ToArray()))
         {
-            return context.Refuse("ERR TSDB: current user doesn't have read permission to one or more keys that match the specified filter"u8);
+            return context.Refuse(NotPermitted);
         }
 
         context.CountUse(entry);

@@ -21,6 +21,9 @@ internal static class RoutedSearchRequests
     public static bool IsFromRouter(CommandContext context) =>
         IsFromRouter(context.Session, context.Row, context.Args, context.IsInTransaction || context.IsInScript);
 
+    /// <summary>Whether a query may be one stage of a query of all shards, from a router or from the coordinator of a transaction.</summary>
+    public static bool MayBeStage(CommandContext context) => context.IsInRound || IsFromRouter(context);
+
     /// <summary>Makes a router repeat a request while this master may not write, as during a handover, and so lacks an acknowledged change.</summary>
     /// <remarks>A part of a transaction cannot be repeated, and between its commands the indexes differ from the catalog's on purpose.</remarks>
     public static void RequireCurrent(CommandContext context, string? name = null)

@@ -30,7 +30,7 @@ internal sealed record ShardQueryStageRequest(string Name, string Fingerprint, R
     public static ShardQueryStageRequest? Read(CommandContext context)
     {
         RequestArguments args = context.Args;
-        if (!RoutedSearchRequests.IsFromRouter(context) || !System.Text.Ascii.Equals(args[2], ShardQueryProtocol.Marker))
+        if (!RoutedSearchRequests.MayBeStage(context) || !System.Text.Ascii.Equals(args[2], ShardQueryProtocol.Marker))
         {
             return null;
         }

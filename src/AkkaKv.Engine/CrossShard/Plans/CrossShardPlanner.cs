@@ -50,6 +50,7 @@ internal sealed class CrossShardPlanner(
             IsTransaction = transaction is not null,
             Undeclared = undeclared,
             Bytes = transaction?.QueuedBytes ?? request.TotalLength,
+            SortsByPattern = otherShards.TakeCalls && (transaction?.SortsByPattern ?? KeyspaceCommands.SortsByPattern(row, request)),
         };
         plan.Kind = commands.Select(KindOf).Append(NeedsLastingLocks(undeclared) ? LockKind.Write : LockKind.Read).Max();
         plan.Refusal = FindRefusal(plan, commands);
@@ -62,26 +63,47 @@ internal sealed class CrossShardPlanner(
         List<ShardCommand> probes = [.. plan.Commands.SelectMany(command => command.Probes)];
         probes.ForEach(probe => plan.At(probe.Shard).Probes.Add(probe));
         bool isWatching = transaction is not null && (session.Watched.Count > 0 || transaction.OtherWatches is not null);
-        plan.MayShareRound = !isWatching && plan.Calls is null
+        plan.MayShareRound = !isWatching && plan.Calls is null && !plan.At(_self).WritesAll
             && (plan.Kind == LockKind.Read ? !plan.Commands.Exists(command => command is CopyPlan) : probes.Count == 0);
         return plan;
     }
 
     private static bool NeedsLastingLocks(UndeclaredKeys? missed) => missed?.Runs >= UnlockedRunsMax;
 
-    private static string? FindRefusal(RequestPlan plan, List<ClientCommand> commands)
+    private string? FindRefusal(RequestPlan plan, List<ClientCommand> commands)
     {
         if (plan.Bytes > BytesMax)
         {
             return $"CROSSSLOT A request with keys on several shards may have at most 128 MB; {Remedy}";
         }
 
-        ClientCommand? refused = commands.Find(command => command.Denial is null && NeedsOneShard(command));
+        ClientCommand? refused = commands.Find(command => command.Denial is null && NeedsOneShard(command) && !CoversAllKeys(plan, command));
         return refused is null ? null : $"CROSSSLOT '{refused.Row.FullName}' cannot be part of a request with keys on several shards; {Remedy}";
     }
 
     private static bool NeedsOneShard(ClientCommand command) =>
         (command.Keys.Count == 0 && ScriptAttempt.ChangesServer(command.Row)) || command.Row.ChangesCatalog || command.Row.Name == "migrate";
+
+    /// <summary>Outside a transaction, the router sends such a command to each shard itself.</summary>
+    private bool CoversAllKeys(RequestPlan plan, ClientCommand command) =>
+        plan.IsTransaction && otherShards.TakeCalls && command.Denial is null && KeyspaceCommands.CoversAllKeys(command.Row);
+
+    private bool Flushes(RequestPlan plan, ClientCommand command) => CoversAllKeys(plan, command) && KeyspaceCommands.Flushes(command.Row);
+
+    private void LockAllKeys(RequestPlan plan, bool flushes)
+    {
+        foreach (string shard in KeyListing.ShardsOf(scope))
+        {
+            ShardKeys keys = plan.At(shard);
+            keys.LocksAll = true;
+            if (flushes && !keys.WritesAll)
+            {
+                // Only for a round with a key does a shard check that it may write, and a coordinator keep a slot until the end.
+                keys.Read.Add(UnsafeByteOperations.UnsafeWrap(KeyCopies.PrefixIn(scope.Cluster!.NewestMap!.SpansOf(shard)[0].Range.First)));
+                keys.WritesAll = true;
+            }
+        }
+    }
 
     private LockKind KindOf(ClientCommand command)
     {
@@ -148,6 +170,11 @@ internal sealed class CrossShardPlanner(
             return RunTentatively(plan, commands);
         }
 
+        if (plan.SortsByPattern || commands.Exists(command => CoversAllKeys(plan, command) && !Flushes(plan, command)))
+        {
+            return RunTentatively(plan, commands);
+        }
+
         HashSet<byte[]> written = new(ByteKeyComparer.Instance), reshaped = new(ByteKeyComparer.Instance);
         foreach (ClientCommand command in commands)
         {
@@ -156,6 +183,15 @@ internal sealed class CrossShardPlanner(
             // A probe at another shard runs before the transaction's first command.
             HashSet<byte[]> outdated = next is StreamReadPlan ? reshaped : written;
             if (next.Probes.Count > 0 && command.Keys.Exists(key => key.Shard != _self && outdated.Contains(key.Name)))
+            {
+                return RunTentatively(plan, commands);
+            }
+
+            if (next is FlushPlan)
+            {
+                LockAllKeys(plan, flushes: true);
+            }
+            else if (next.Probes.Count > 0 && plan.At(_self).WritesAll)
             {
                 return RunTentatively(plan, commands);
             }
@@ -184,10 +220,11 @@ internal sealed class CrossShardPlanner(
         }
 
         plan.Calls = calls ?? new RemoteCalls(otherShards.TakeCalls);
-        bool listsKeys = undeclared is { ListsKeys: true } && plan.Calls.IsOn;
-        foreach (string shard in listsKeys ? KeyListing.ShardsOf(scope) : [])
+        bool listsKeys = plan.Calls.IsOn && (undeclared is { ListsKeys: true } || commands.Exists(command => CoversAllKeys(plan, command)));
+        bool flushes = undeclared is { Flushes: true } || commands.Exists(command => Flushes(plan, command));
+        if (listsKeys)
         {
-            plan.At(shard).LocksAll = true;
+            LockAllKeys(plan, flushes);
         }
 
         HashSet<int> databases = [.. DatabasesOf(commands), .. undeclared?.Databases ?? []];
@@ -196,6 +233,7 @@ internal sealed class CrossShardPlanner(
         {
             LacksMemory = undeclared is { LacksMemory: true },
             ListsKeys = listsKeys,
+            Flushes = flushes,
             Seed = undeclared?.Seed,
         });
         return keys;
@@ -206,6 +244,7 @@ internal sealed class CrossShardPlanner(
 
     private CommandPlan PlanCommand(ClientCommand command, RequestPlan plan) => command switch
     {
+        _ when Flushes(plan, command) => new FlushPlan(command, KeyListing.ShardsOf(scope)),
         { Keys.Count: 0 } => new KeylessPlan(command),
         { SpansShards: true } when StreamReadPlan.Applies(command) => new StreamReadPlan(command, plan, settings.RepliesAsRedis8),
         _ when CallPlan.For(command, onlyReads: plan.Kind == LockKind.Read) is { } byCalls => byCalls,

@@ -1,18 +1,21 @@
 using System.Buffers.Text;
 using System.Text;
 using AkkaKv.Engine.Cluster;
+using AkkaKv.Engine.State;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Engine.CrossShard.Plans;
 
-/// <summary>Answers a script's KEYS, SCAN and DBSIZE with the keys of all shards.</summary>
+/// <summary>Answers KEYS, SCAN, DBSIZE and RANDOMKEY in a script or transaction with the keys of all shards.</summary>
 /// <remarks>
 /// A SCAN gets all matching keys at once, because each page from another shard would cost a run. It returns them in the order of a hash of their names,
-/// so its cursor also serves a later script, wherever the keys are by then.
+/// so its cursor also serves a later script, wherever the keys are by then. A transaction's SCAN has one page, because its client may go on outside.
 /// </remarks>
 /// <param name="scope">Names the shards.</param>
+/// <param name="copies">The copies in this shard's store, which are no keys.</param>
+/// <param name="random">Gives the same numbers in each run.</param>
 /// <param name="call">Returns a shard's reply; null if it is not known yet.</param>
-internal sealed class KeyListing(ShardScope scope, Func<ShardCommand, byte[]?> call)
+internal sealed class KeyListing(ShardScope scope, KeyCopies copies, RandomSequence random, Func<ShardCommand, byte[]?> call)
 {
     /// <summary>Marks the cursors of this class. Any other begins the scan again, which may repeat keys but misses none.</summary>
     private const ulong CursorMark = 1UL << 40;
@@ -26,22 +29,22 @@ internal sealed class KeyListing(ShardScope scope, Func<ShardCommand, byte[]?> c
     public static IEnumerable<string> ShardsOf(ShardScope scope) => scope.Cluster!.NewestMap!.Shards.Where((_, i) => scope.Cluster.NewestMap.HasSlots(i));
 
     /// <summary>Returns null if the reply of a shard is not known yet.</summary>
-    public byte[]? TryRun(ClientCommand command)
+    public byte[]? TryRun(ClientCommand command, bool isInScript) => command.Row.Name switch
     {
-        if (command.Row.Name == "scan")
-        {
-            return TryScan(command);
-        }
+        "scan" => TryScan(command, isInScript),
+        "dbsize" => TryCount(command),
+        "randomkey" => TryChoose(command),
+        _ => TryList(command),
+    };
 
-        if (CallAll(command, command.Words) is not { } replies)
-        {
-            return null;
-        }
+    public void ForgetScans() => _scans.Clear();
 
-        return FindError(replies) ?? (command.Row.Name == "dbsize"
-            ? Encoding.ASCII.GetBytes($":{replies.Sum(reply => PlanStepShorthands.Parse(reply).Integer)}\r\n")
-            : Write(cursor: null, [.. replies.SelectMany(reply => PlanStepShorthands.Parse(reply).Items).Select(key => key.Bytes)]));
-    }
+    private static bool IsKey(byte[] name) => !KeyCopies.IsCopy(name);
+
+    private static long NumberIn(byte[] reply) => PlanStepShorthands.Parse(reply).Integer;
+
+    private static List<byte[]> KeysIn(List<byte[]> replies) =>
+        [.. replies.SelectMany(reply => PlanStepShorthands.Parse(reply).Items).Select(key => key.Bytes).Where(IsKey)];
 
     private static byte[]? FindError(List<byte[]> replies) => replies.Find(reply => reply is [(byte)'-', ..]);
 
@@ -79,7 +82,63 @@ internal sealed class KeyListing(ShardScope scope, Func<ShardCommand, byte[]?> c
         return replies.Contains(null) ? null : [.. replies.OfType<byte[]>()];
     }
 
-    private byte[]? TryScan(ClientCommand command)
+    private byte[]? TryList(ClientCommand command) =>
+        CallAll(command, command.Words) is { } replies ? FindError(replies) ?? Write(cursor: null, KeysIn(replies)) : null;
+
+    private byte[]? TryCount(ClientCommand command)
+    {
+        if (CallAll(command, command.Words) is not { } replies)
+        {
+            return null;
+        }
+
+        long copied = copies.All.Count == 0
+            ? 0
+            : NumberIn(call(new ShardCommand(scope.Cluster!.ShardName, [ClientCommand.Word("EXISTS"), .. copies.All], command))!);
+        return FindError(replies) ?? Encoding.ASCII.GetBytes($":{replies.Sum(NumberIn) - copied}\r\n");
+    }
+
+    /// <summary>Takes one shard's random key, with a chance in proportion to the shard's size.</summary>
+    private byte[]? TryChoose(ClientCommand command)
+    {
+        if ((CallAll(command, command.Words), CallAll(command, [ClientCommand.Word("DBSIZE")])) is not ({ } keys, { } sizes))
+        {
+            return null;
+        }
+
+        (byte[] chosen, ulong total) = (keys[0], 0);
+        foreach ((byte[] key, byte[] size) in keys.Zip(sizes).Where(shard => !PlanStepShorthands.Parse(shard.First).IsNull))
+        {
+            ulong count = (ulong)Math.Max(NumberIn(size), 1);
+            total += count;
+            chosen = random.Next() % total < count ? key : chosen;
+        }
+
+        return FindError(keys) ?? (IsKey(PlanStepShorthands.Parse(chosen).Bytes) ? chosen : TryChooseFromAll(command));
+    }
+
+    private byte[]? TryChooseFromAll(ClientCommand command)
+    {
+        if (CallAll(command, [ClientCommand.Word("KEYS"), ClientCommand.Word("*")]) is not { } replies)
+        {
+            return null;
+        }
+
+        List<byte[]> keys = KeysIn(replies);
+        var reply = new ReplyWriter(new OutputBuffer()) { RespVersion = command.Session.Reply.RespVersion };
+        if (keys.Count == 0)
+        {
+            reply.NullBulk();
+        }
+        else
+        {
+            reply.Bulk(keys[(int)(random.Next() % (ulong)keys.Count)]);
+        }
+
+        return reply.Output.ToArray();
+    }
+
+    private byte[]? TryScan(ClientCommand command, bool isInScript)
     {
         if (!Utf8Parser.TryParse(command.Words[1], out ulong cursor, out int used) || used != command.Words[1].Length)
         {
@@ -98,12 +157,12 @@ internal sealed class KeyListing(ShardScope scope, Func<ShardCommand, byte[]?> c
                 return replies is null ? null : FindError(replies);
             }
 
-            IEnumerable<byte[]> names = replies.SelectMany(reply => PlanStepShorthands.Parse(reply)[1].Items).Select(key => key.Bytes);
+            IEnumerable<byte[]> names = replies.SelectMany(reply => PlanStepShorthands.Parse(reply)[1].Items).Select(key => key.Bytes).Where(IsKey);
             keys = _scans[name] = [.. names.Select(key => (Hash: HashOf(key), Name: key)).OrderBy(key => key.Hash)];
         }
 
         int first = continues ? keys.Count(key => key.Hash < (uint)cursor) : 0;
-        int end = (int)Math.Min(keys.Count, first + Math.Min(CountOf(command), keys.Count));
+        int end = (int)Math.Min(keys.Count, first + Math.Min(isInScript ? CountOf(command) : keys.Count, keys.Count));
         while (end < keys.Count && keys[end].Hash == keys[end - 1].Hash)
         {
             end++;

@@ -37,5 +37,12 @@ internal sealed class RemoteCall(int id, ShardCommand command, bool writes)
     private static byte[][] MembersOf(RespValue popped) => popped.Kind == RespKind.Bulk ? [popped.Bytes] : [.. popped.Items.Select(item => item.Bytes)];
 
     private ShardCommand Make(IReadOnlyList<byte[]> words, bool isNoTouch, bool isPop = false) =>
-        new(command.Shard, words, command.Source) { Database = command.Database, RespVersion = _respVersion, IsNoTouch = isNoTouch, IsPop = isPop };
+        new(command.Shard, words, command.Source)
+        {
+            Database = command.Database,
+            RespVersion = _respVersion,
+            IsNoTouch = isNoTouch,
+            IsPop = isPop,
+            Events = command.Events,
+        };
 }

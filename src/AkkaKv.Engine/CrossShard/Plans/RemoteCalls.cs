@@ -35,6 +35,7 @@ internal sealed class RemoteCalls(bool isOn)
     // The current or last run.
     private readonly List<RemoteCall> _made = [];
     private readonly Dictionary<byte[], int> _lastWriteByKey = new(ByteKeyComparer.Instance);
+    private int _lastFlush;
     private int _run;
     private int _timesRead;
     private int _count;
@@ -90,6 +91,7 @@ internal sealed class RemoteCalls(bool isOn)
         (_run, _timesRead) = (_run + 1, 0);
         _made.Clear();
         _lastWriteByKey.Clear();
+        _lastFlush = 0;
     }
 
     /// <summary>The time for the run's next TIME. Each run gets the same, because a script may put it into its calls.</summary>
@@ -125,6 +127,7 @@ internal sealed class RemoteCalls(bool isOn)
 
         RemoteCall call = same.Calls[same.Used++];
         _made.Add(call);
+        _lastFlush = KeyspaceCommands.Flushes(row) ? call.Id : _lastFlush;
         foreach ((int position, _) in call.Writes ? _keys : [])
         {
             _lastWriteByKey[command.Words[position]] = call.Id;
@@ -136,6 +139,7 @@ internal sealed class RemoteCalls(bool isOn)
     private void WriteName(ShardCommand command)
     {
         _name.ResetWrittenCount();
+        AddToName(_lastFlush);
         AddToName(command.Database);
         AddToName(command.Session.Reply.RespVersion);
         AddToName(command.Words.Count);

@@ -12,8 +12,11 @@ internal sealed class ShardKeys
 
     public List<ByteString> Read { get; } = [];
 
-    /// <summary>Whether a script lists the keys there, so that no other request may write any.</summary>
+    /// <summary>Whether the request lists the keys there, so that no other request may write any.</summary>
     public bool LocksAll { get; set; }
+
+    /// <summary>Whether the request also flushes them, so that no other may read any.</summary>
+    public bool WritesAll { get; set; }
 
     /// <summary>Whether a value moves there from another shard. That needs memory, although the same command needs none on one server.</summary>
     public bool ReceivesValue { get; set; }
@@ -51,6 +54,11 @@ internal sealed class RequestPlan
 
     /// <summary>Whether other requests can precede it in a round. Their writes would outdate its probes and its WATCH.</summary>
     public bool MayShareRound { get; set; }
+
+    /// <summary>Whether it has a SORT that finds keys of any shard while it runs.</summary>
+    public bool SortsByPattern { get; init; }
+
+    public bool NeedsRound => Shards.Count > 1 || SortsByPattern;
 
     /// <summary>The error if the request cannot run on several shards.</summary>
     public string? Refusal { get; set; }

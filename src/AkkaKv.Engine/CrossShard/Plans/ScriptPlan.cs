@@ -21,6 +21,9 @@ internal sealed class ScriptPlan(
     /// <inheritdoc cref="UndeclaredKeys.ListsKeys"/>
     public bool ListsKeys { get; init; }
 
+    /// <inheritdoc cref="UndeclaredKeys.Flushes"/>
+    public bool Flushes { get; init; }
+
     /// <inheritdoc cref="UndeclaredKeys.LacksMemory"/>
     public bool LacksMemory { get; init; }
 
@@ -45,7 +48,8 @@ internal sealed class ScriptPlan(
         WithCopies(decision, names =>
         {
             calls.BeginRun();
-            attempt.Tentative = run = createTentativeRun(decision, calls, new RunResources(_locked, ListsKeys, names, Databases, LacksMemory, seed));
+            var resources = new RunResources(_locked, ListsKeys, names, Databases, LacksMemory, seed) { Flushes = Flushes };
+            attempt.Tentative = run = createTentativeRun(decision, calls, resources);
             random.Restart(seed);
             try
             {
@@ -93,7 +97,7 @@ internal sealed class ScriptPlan(
             return decision.RunInSession(command.Arguments);
         }
 
-        if (command.Denial is not null || (!command.IsScript && (command.Keys.Count == 0 || command.Row.Publishes)))
+        if (command.Denial is not null || command.RunsAfterCommit)
         {
             return command.Denial;
         }

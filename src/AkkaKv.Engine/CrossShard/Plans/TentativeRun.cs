@@ -18,7 +18,11 @@ namespace AkkaKv.Engine.CrossShard.Plans;
 /// <param name="Databases">The databases in which those exist.</param>
 /// <param name="LacksMemory">Whether one of the shards is out of memory.</param>
 /// <param name="Seed">The seed of the run's random choices.</param>
-internal sealed record RunResources(HashSet<byte[]> Locked, bool ListsKeys, KeyCopies Copies, HashSet<int> Databases, bool LacksMemory, ulong Seed);
+internal sealed record RunResources(HashSet<byte[]> Locked, bool ListsKeys, KeyCopies Copies, HashSet<int> Databases, bool LacksMemory, ulong Seed)
+{
+    /// <summary>Whether it has locked all keys against reads too.</summary>
+    public bool Flushes { get; init; }
+}
 
 /// <summary>
 /// A run of a round's scripts and commands, which is undone if it misses a key or a reply. It works on the coordinator's own keys, and gets the replies for
@@ -75,7 +79,7 @@ internal sealed class TentativeRun(
     public bool MustStop => _isAstray || _missed is { Databases.Count: > 0 } or { RefusedCall: not null } || _missedCopies >= MissedKeysMax
         || _guesses >= GuessesMin + (GuessesPerUsefulCall * _usefulCalls);
 
-    private KeyListing Listing => field ??= new KeyListing(scope, Call);
+    private KeyspaceCalls Keyspace => field ??= new KeyspaceCalls(scope, decision, Copies, _seeds, Call);
 
     public uint NextSeed() => (uint)_seeds.Next();
 
@@ -90,6 +94,11 @@ internal sealed class TentativeRun(
     public byte[]? Intercept(ClientSession session, CommandRow row, in RequestArguments request, int database)
     {
         _progress++;
+        if (KeyspaceCommands.CoversAllKeys(row) && calls.IsOn)
+        {
+            return RunAtAllShards(ClientCommand.Of(session, row, request, database, scope));
+        }
+
         if (row.Has(CommandFlags.Write) && (row.Keys.Count == 0 || row.Name == "migrate"))
         {
             Refuse($"ERR A script with keys on several shards cannot call '{row.FullName}'; send it outside of the script");
@@ -102,11 +111,6 @@ internal sealed class TentativeRun(
         }
 
         var command = ClientCommand.Of(session, row, request, database, scope);
-        if (ScriptAttempt.ListsKeys(row))
-        {
-            return ListKeys(command);
-        }
-
         if (!HasKeys(command))
         {
             return Guess(row);
@@ -134,9 +138,9 @@ internal sealed class TentativeRun(
     /// <summary>A run that has missed something works on wrong data, and the next one may not make this call.</summary>
     public void Refuse(string error) => _missed ??= new UndeclaredKeys { RefusedCall = error };
 
-    /// <summary>These commands notice on a copy if they need further keys, and refuse. Their owner would use those keys without a lock.</summary>
+    /// <summary>These commands notice on a copy if they need further keys. Their owner would use those keys without a lock.</summary>
     private static bool UsesUnnamedKeys(CommandRow row) =>
-        row.Module == BuiltInModule.TimeSeries || row.Module == BuiltInModule.Search || row.Name is "sort" or "sort_ro";
+        row.Module == BuiltInModule.TimeSeries || row.Module == BuiltInModule.Search || KeyspaceCommands.Sorts(row);
 
     private UndeclaredKeys Miss() => _missed ??= new UndeclaredKeys { Progress = _progress };
 
@@ -233,21 +237,26 @@ internal sealed class TentativeRun(
         return null;
     }
 
-    /// <summary>Returns null if the shards' lists would be wrong because of copies. The command then gets its error for several shards.</summary>
-    private byte[]? ListKeys(ClientCommand command)
+    private byte[] RunAtAllShards(ClientCommand command)
     {
-        if (!calls.IsOn || Copies.All.Exists(copy => command.Row.Name == "dbsize" || Copies.WasGivenToWrite(copy)))
-        {
-            return null;
-        }
-
         if (!resources.ListsKeys)
         {
             Miss().ListsKeys = true;
         }
 
-        byte[]? reply = Listing.TryRun(command);
-        _isAstray |= reply is null;
+        if (KeyspaceCommands.Flushes(command.Row) && !resources.Flushes)
+        {
+            Miss().Flushes = true;
+        }
+
+        byte[]? reply = Keyspace.TryRun(command, Command!.IsScript);
+        if (reply.AsSpan().StartsWith("-TRYAGAIN "u8))
+        {
+            Refuse(Encoding.UTF8.GetString(reply.AsSpan(1..^2)));
+        }
+
+        // The commands of a transaction do not depend on each other's replies, so one run can make the calls of all.
+        _isAstray |= reply is null && Command.IsScript;
         return reply ?? ScriptAttempt.DiscardedReply.ToArray();
     }
 
