@@ -18,6 +18,9 @@ public static class KeyspaceCommands
     /// <summary>Whether a command lists, searches or flushes.</summary>
     public static bool CoversAllKeys(CommandRow row) => Lists(row) || Searches(row) || Flushes(row);
 
+    /// <summary>Whether a queued command needs all shards. A script's INFO does not, because scripts use it to learn the version.</summary>
+    public static bool SpansShardsWhenQueued(CommandRow row) => CoversAllKeys(row) || row.FullName == "info";
+
     /// <summary>Whether a command is SORT or SORT_RO.</summary>
     public static bool Sorts(CommandRow row) => row.FullName is "sort" or "sort_ro";
 

@@ -55,7 +55,7 @@ internal sealed class SlotOwnershipCheck(
     public ReadOnlySpan<byte> Check(ClusterState cluster, ClientSession session, CommandRow row, in RequestArguments request, CommandFlags flags)
     {
         ReadOnlySpan<byte> refusal = CheckNamedKeys(cluster, session, row, request, flags);
-        return row.SingleKeyPosition == 0 && refusal.IsEmpty && session.IsRouted && !cluster.OwnsAll && otherShards.Peers is not null
+        return row.SingleKeyPosition == 0 && refusal.IsEmpty && session.Router is not null && !cluster.OwnsAll && otherShards.Peers is not null
             ? CheckUnnamedKeys(cluster, session, row, request)
             : refusal;
     }

@@ -29,7 +29,7 @@ public sealed class Transaction
     /// <summary>Whether a queued command has <see cref="CommandRow.ChangesCatalog"/>.</summary>
     internal bool ChangesCatalog { get; private set; }
 
-    /// <summary>Whether a queued command lists, searches or flushes all keys.</summary>
+    /// <summary>Whether a queued command counts, lists, searches or flushes all keys.</summary>
     internal bool CoversAllKeys { get; private set; }
 
     /// <summary>Whether a queued SORT makes the names of keys from its elements.</summary>
@@ -54,7 +54,7 @@ public sealed class Transaction
         LastSelect = row.FullName == "select" ? _commands[^1] : LastSelect;
         QueuedBytes += copy.Size;
         ChangesCatalog |= row.ChangesCatalog;
-        CoversAllKeys |= row.SingleKeyPosition == 0 && KeyspaceCommands.CoversAllKeys(row);
+        CoversAllKeys |= row.SingleKeyPosition == 0 && KeyspaceCommands.SpansShardsWhenQueued(row);
         SortsByPattern |= KeyspaceCommands.SortsByPattern(row, request);
         OnlyReads &= row.IsPlainRead;
         AnyFlags |= flags;

@@ -69,7 +69,8 @@ internal sealed class ClientTransactionState(RoutedClient client)
         open.HasUnrecordedEffects |= request.Command.HasUnrecordedEffects;
         open.ChangesCatalog |= request.Command.Row is { ChangesCatalog: true };
         open.NeedsAllSlots |= NeedsOnlyShard(request);
-        open.UsesUnnamedKeys |= request.Command.Row is { } row && (KeyspaceCommands.CoversAllKeys(row) || KeyspaceCommands.SortsByPattern(row, arguments));
+        open.UsesUnnamedKeys |= request.Command.Row is { } row
+            && (KeyspaceCommands.SpansShardsWhenQueued(row) || KeyspaceCommands.SortsByPattern(row, arguments));
         open.HasUnknownCommand |= request.Command == RoutedCommand.Unknown;
         if (request.Command.ChangesState)
         {
@@ -264,7 +265,7 @@ internal sealed class ClientTransactionState(RoutedClient client)
 
     /// <summary>Whether a command is for all shards, and the transaction's master can neither answer for the others nor run it with them.</summary>
     private bool NeedsOnlyShard(RoutedRequest request) => IsForAllShards(request) && !IsAnsweredAlike(request.Command)
-        && !(KeyspaceCommands.CoversAllKeys(request.Command.Row!) && client.Loop.Common.HasRemoteCalls && client.Loop.Shards.HasTransactions);
+        && !(KeyspaceCommands.SpansShardsWhenQueued(request.Command.Row!) && client.Loop.Common.HasRemoteCalls && client.Loop.Shards.HasTransactions);
 
     /// <summary>The router gives its scripts to each master that needs one, and the shards have the same settings and indexes.</summary>
     private static bool IsAnsweredAlike(RoutedCommand command) =>

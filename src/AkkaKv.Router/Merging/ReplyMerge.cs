@@ -1,5 +1,6 @@
 using System.Buffers.Text;
 using System.Text;
+using AkkaKv.Definitions;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
 using AkkaKv.Router.Requests;

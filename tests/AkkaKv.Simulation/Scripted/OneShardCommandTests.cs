@@ -27,10 +27,10 @@ public sealed class OneShardCommandTests(ITestOutputHelper output) : ExactlyOnce
     }
 
     [Fact]
-    public void With_two_shards_sort_refuses_only_the_patterns_that_name_keys()
+    public void With_two_shards_sort_follows_its_patterns_too()
     {
         StartWithPatientRouter(OneShard with { Shards = 2 });
-        Assert.Equal("2 2 2 ERR ERR 1 2", Send(Connect(Router), $"{People} | SORT ids BY person:*->age | SORT ids GET person:*->name | SORT ids GET #"));
+        Assert.Equal("2 2 2 2 1 ann bob 1 2", Send(Connect(Router), $"{People} | SORT ids BY person:*->age | SORT ids GET person:*->name | SORT ids GET #"));
     }
 
     [Fact]

@@ -79,7 +79,7 @@ public sealed class UndoneEffectTests(ITestOutputHelper output) : ExactlyOnceTes
         StartWithPatientRouter(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2 });
         var client = Connect(Router);
         Assert.Equal("OK 1", Send(client, "FT.CREATE idx SCHEMA state TAG | HSET {b}doc state old"));
-        Assert.Equal("ERR", Send(client, "EVAL redis.call('HSET',KEYS[1],'state','new');redis.call('RANDOMKEY') 1 {b}doc"));
+        Assert.Equal("ERR", Send(client, "EVAL redis.call('HSET',KEYS[1],'state','new');redis.call('SWAPDB',0,1) 1 {b}doc"));
         Assert.Equal("1 {b}doc 0", Send(client, "FT.SEARCH idx @state:{old} NOCONTENT | FT.SEARCH idx @state:{new} NOCONTENT"));
     }
 

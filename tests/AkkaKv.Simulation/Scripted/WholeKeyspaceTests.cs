@@ -89,6 +89,17 @@ public sealed class WholeKeyspaceTests(ITestOutputHelper output) : ExactlyOnceTe
         Assert.Equal(("0", 1500), (page[0], page.Length - 1));
     }
 
+    [Theory]
+    [InlineData("2")]
+    [InlineData("3")]
+    public void Info_in_a_transaction_has_the_totals(string protocol)
+    {
+        var client = StartAndConnect();
+        Ask(client, "HELLO", protocol);
+        Assert.Contains("OK # Keyspace\r\ndb0:keys=2,", Send(client, "MULTI | MSET {a} 1 {b} 1 | INFO keyspace | EXEC"));
+        Assert.Contains("redis_mode:standalone", Send(client, "MULTI | INFO | EXEC"));
+    }
+
     [Fact]
     public void A_transaction_loads_a_script_and_calls_it()
     {

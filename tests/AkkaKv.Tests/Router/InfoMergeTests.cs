@@ -1,4 +1,4 @@
-using AkkaKv.Router.Merging;
+using AkkaKv.Definitions;
 
 namespace AkkaKv.Tests.Router;
 

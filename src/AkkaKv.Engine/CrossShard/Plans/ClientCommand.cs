@@ -25,7 +25,7 @@ internal sealed record ClientCommand(ClientSession Session, CommandRow Row, List
 
     /// <summary>Whether a tentative run puts the command off, because it uses no key and no script depends on it.</summary>
     public bool RunsAfterCommit => Row.Publishes
-        || (Keys.Count == 0 && !IsScript && !KeyspaceCommands.CoversAllKeys(Row) && Row.FullName != "script|load");
+        || (Keys.Count == 0 && !IsScript && !KeyspaceCommands.SpansShardsWhenQueued(Row) && Row.FullName != "script|load");
 
     public bool SpansShards => Keys.Exists(key => key.Shard != Keys[0].Shard);
 

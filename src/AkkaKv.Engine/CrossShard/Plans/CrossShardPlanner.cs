@@ -86,7 +86,7 @@ internal sealed class CrossShardPlanner(
 
     /// <summary>Outside a transaction, the router sends such a command to each shard itself.</summary>
     private bool CoversAllKeys(RequestPlan plan, ClientCommand command) =>
-        plan.IsTransaction && otherShards.TakeCalls && command.Denial is null && KeyspaceCommands.CoversAllKeys(command.Row);
+        plan.IsTransaction && otherShards.TakeCalls && command.Denial is null && KeyspaceCommands.SpansShardsWhenQueued(command.Row);
 
     private bool Flushes(RequestPlan plan, ClientCommand command) => CoversAllKeys(plan, command) && KeyspaceCommands.Flushes(command.Row);
 

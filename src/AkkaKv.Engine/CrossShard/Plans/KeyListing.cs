@@ -1,12 +1,13 @@
 using System.Buffers.Text;
 using System.Text;
+using AkkaKv.Definitions;
 using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.State;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Engine.CrossShard.Plans;
 
-/// <summary>Answers KEYS, SCAN, DBSIZE and RANDOMKEY in a script or transaction with the keys of all shards.</summary>
+/// <summary>Answers KEYS, SCAN, DBSIZE and RANDOMKEY in a script or transaction with the keys of all shards, and INFO with their totals.</summary>
 /// <remarks>
 /// A SCAN gets all matching keys at once, because each page from another shard would cost a run. It returns them in the order of a hash of their names,
 /// so its cursor also serves a later script, wherever the keys are by then. A transaction's SCAN has one page, because its client may go on outside.
@@ -34,6 +35,7 @@ internal sealed class KeyListing(ShardScope scope, KeyCopies copies, RandomSeque
         "scan" => TryScan(command, isInScript),
         "dbsize" => TryCount(command),
         "randomkey" => TryChoose(command),
+        "info" => TryDescribe(command),
         _ => TryList(command),
     };
 
@@ -96,6 +98,19 @@ internal sealed class KeyListing(ShardScope scope, KeyCopies copies, RandomSeque
             ? 0
             : NumberIn(call(new ShardCommand(scope.Cluster!.ShardName, [ClientCommand.Word("EXISTS"), .. copies.All], command))!);
         return FindError(replies) ?? Encoding.ASCII.GetBytes($":{replies.Sum(NumberIn) - copied}\r\n");
+    }
+
+    private byte[]? TryDescribe(ClientCommand command)
+    {
+        if (CallAll(command, command.Words) is not { } replies)
+        {
+            return null;
+        }
+
+        string text = InfoReplyMerger.Of(replies.ConvertAll(info => Encoding.Latin1.GetString(PlanStepShorthands.Parse(info).Bytes)));
+        var reply = new ReplyWriter(new OutputBuffer()) { RespVersion = command.Session.Reply.RespVersion };
+        reply.Verbatim(Encoding.Latin1.GetBytes(text), "txt"u8);
+        return FindError(replies) ?? reply.Output.ToArray();
     }
 
     /// <summary>Takes one shard's random key, with a chance in proportion to the shard's size.</summary>

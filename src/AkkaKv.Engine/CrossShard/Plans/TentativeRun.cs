@@ -94,7 +94,7 @@ internal sealed class TentativeRun(
     public byte[]? Intercept(ClientSession session, CommandRow row, in RequestArguments request, int database)
     {
         _progress++;
-        if (KeyspaceCommands.CoversAllKeys(row) && calls.IsOn)
+        if (calls.IsOn && (Command!.IsScript ? KeyspaceCommands.CoversAllKeys(row) : KeyspaceCommands.SpansShardsWhenQueued(row)))
         {
             return RunAtAllShards(ClientCommand.Of(session, row, request, database, scope));
         }

@@ -167,6 +167,12 @@ internal sealed class DocumentedDifferences(SessionComparisonOptions options)
 
     private RequestComparisonMode JudgeQueued(DifferentialTestCommand request, CommandRow row, bool hasKeys)
     {
+        if (options is { HasShards: true, HasTransactions: true } && KeyspaceCommands.CoversAllKeys(row))
+        {
+            // CrossShardDifferentialTests compares these, with a single client.
+            return RequestComparisonMode.LeftOut;
+        }
+
         bool isSubscription = request.Name.EndsWith("SUBSCRIBE", StringComparison.Ordinal);
         if ((options.HasRouter && isSubscription && request.Arguments.Length != 2) || (options.HasShards && ForAllShards.Contains(request.Name)))
         {

@@ -2,13 +2,13 @@ using System.Globalization;
 using System.Text;
 using AkkaKv.Protocol;
 
-namespace AkkaKv.Router.Merging;
+namespace AkkaKv.Definitions;
 
 /// <summary>
 /// Merges the INFO replies of several masters: the first reply, with additive fields summed over all. Clients of the router read it as a single server's INFO,
 /// mostly for totals.
 /// </summary>
-internal static class InfoReplyMerger
+public static class InfoReplyMerger
 {
     /// <summary>The suffix of a field that shows another field's size in human-readable form.</summary>
     private const string Human = "_human";
