@@ -35,6 +35,7 @@ internal sealed class RemoteCalls(bool isOn)
     // The current or last run.
     private readonly List<RemoteCall> _made = [];
     private readonly Dictionary<byte[], int> _lastWriteByKey = new(ByteKeyComparer.Instance);
+    private int _lastFlush;
     private int _run;
     private int _timesRead;
     private int _count;
@@ -103,6 +104,7 @@ internal sealed class RemoteCalls(bool isOn)
         _replyBytes = _byName.Values.SelectMany(same => same.Calls).Sum(call => call.Reply?.LongLength ?? 0);
         _made.Clear();
         _lastWriteByKey.Clear();
+        _lastFlush = 0;
     }
 
     /// <summary>The reply to the run's next TIME. Each run gets the same, because a script may put it into its calls.</summary>
@@ -143,6 +145,7 @@ internal sealed class RemoteCalls(bool isOn)
 
         RemoteCall call = same.Calls[same.Used++];
         _made.Add(call);
+        _lastFlush = KeyspaceCommands.Flushes(row) ? call.Id : _lastFlush;
         foreach ((int position, _) in call.Writes ? _keys : [])
         {
             _lastWriteByKey[command.Words[position]] = call.Id;
@@ -154,6 +157,7 @@ internal sealed class RemoteCalls(bool isOn)
     private void WriteName(ShardCommand command)
     {
         _name.ResetWrittenCount();
+        AddToName(_lastFlush);
         AddToName(command.Database);
         AddToName(command.Session.Reply.RespVersion);
         AddToName(command.Words.Count);
