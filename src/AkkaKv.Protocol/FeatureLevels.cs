@@ -30,11 +30,8 @@ public static class FeatureLevels
     /// <summary>Masters coordinate routers' requests whose keys are on several shards.</summary>
     public const int CrossShardTransactions = 2;
 
-    /// <summary>A transaction across shards has one time, and its commands run at the owners of their keys, not on copies.</summary>
+    /// <summary>A transaction across shards has one time, its commands run at the owners of their keys, and it may be a piece of a pipeline.</summary>
     public const int RemoteCalls = 3;
-
-    /// <summary>A pipeline keeps its order across shards, and masters run pieces of it as rounds.</summary>
-    public const int OrderedPipelines = 3;
 
     /// <summary>The machines of <c>akkakv start</c> exchange the messages of <c>roster.proto</c>.</summary>
     public const int Roster = 2;

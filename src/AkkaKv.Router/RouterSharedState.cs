@@ -29,9 +29,6 @@ public sealed class RouterSharedState(RouterLimits limits, RotatingSecret secret
     /// <summary>Whether the cluster is about to get its catalog; see <see cref="Forwarding.CatalogWait"/>.</summary>
     internal bool AwaitsCatalog { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
-    /// <summary>Whether all masters can run a <see cref="Forwarding.RoundBundle"/>.</summary>
-    internal bool HasBundles { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
-
     internal RouterLimits Limits => limits;
 
     internal CurrentAndPreviousSecret Secret => secret.Value;

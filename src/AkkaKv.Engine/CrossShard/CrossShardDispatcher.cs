@@ -51,7 +51,7 @@ internal sealed class CrossShardDispatcher(
             case LockState.Free:
                 return null;
             case LockState.Held:
-                return AwaitLocks(session, request, needsAll);
+                return AwaitLocks(session, row, request, needsAll);
             default:
                 return rejections.Reject(session, row, LockedKeyCheck.Stuck);
         }
@@ -116,16 +116,17 @@ internal sealed class CrossShardDispatcher(
         {
             ScriptObstacle.MovingSlot => waiting.Postpone(session, new BlockedBySlotMove(new OwnedRequestArguments(request)) { DeadlineMs = long.MaxValue }),
             ScriptObstacle.ClosedPrefix => rejections.Reject(session, row, SlotOwnershipCheck.Closed),
-            ScriptObstacle.HeldKey or ScriptObstacle.HeldLocks => AwaitLocks(session, request, needsAll: obstacle == ScriptObstacle.HeldLocks),
+            ScriptObstacle.HeldKey or ScriptObstacle.HeldLocks => AwaitLocks(session, row, request, needsAll: obstacle == ScriptObstacle.HeldLocks),
             ScriptObstacle.StuckLock => rejections.Reject(session, row, LockedKeyCheck.Stuck),
             ScriptObstacle.UnknownSlots => rejections.Reject(session, row, SlotOwnershipCheck.NotKnown),
             _ => RepeatInRound(session, row, request, missed ?? new UndeclaredKeys(), nowMs),
         };
     }
 
-    private ExecutionResult AwaitLocks(ClientSession session, in RequestArguments request, bool needsAll)
+    private ExecutionResult AwaitLocks(ClientSession session, CommandRow row, in RequestArguments request, bool needsAll)
     {
         roundStatistics.LockWaits++;
+        keyCheck.Reserve(session, row, request);
         return waiting.Postpone(session, keyCheck.Wait(session, request, needsAll));
     }
 

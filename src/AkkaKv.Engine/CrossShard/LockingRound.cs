@@ -66,7 +66,7 @@ internal sealed class LockingRound
         _isExtension = former is not null;
         _granted.AddRange(former?._granted ?? []);
         _clock = former is not null ? former._clock : otherShards.TakeCalls ? new RoundClock() : null;
-        requests[0].Plan.Calls?.PrepareProbes(keepsLocks: _isExtension);
+        requests.ForEach(wait => wait.Plan.Calls?.PrepareProbes(keepsLocks: former is not null));
         _server = server;
         _scope = scope;
         _locks = locks;
@@ -93,8 +93,8 @@ internal sealed class LockingRound
 
     public long Id => _id;
 
-    /// <summary>After <see cref="Decide"/>: the request that needs further locks; null if there is none.</summary>
-    public BlockedOnShards? Repeated { get; private set; }
+    /// <summary>After <see cref="Decide"/>: the requests that need further locks or replies.</summary>
+    public List<BlockedOnShards> Repeated { get; private set; } = [];
 
     private bool NeedsSilentShard => _wanted.Keys.Any(shard => !_granted.Contains(shard) && _silentShards.Has(shard));
 
@@ -169,7 +169,7 @@ internal sealed class LockingRound
         decision.Record.Slots.AddRange(KeyLocks.KeysOf(_wanted[_self].Part).Select(key => _scope.Cluster!.SlotOf(key.Key.Span)).Distinct());
         bool isFinished = decision.Make(_requests);
         Repeated = decision.Repeated;
-        _granted.FindAll(shard => Repeated is null && decision.Record.Parts.All(part => part.Shard != shard)).ForEach(Unlock);
+        _granted.FindAll(shard => Repeated.Count == 0 && decision.Record.Parts.All(part => part.Shard != shard)).ForEach(Unlock);
         return isFinished ? null : (decision.Record, decision.Clients);
     }
 
@@ -201,13 +201,15 @@ internal sealed class LockingRound
             WatchLinks = { keys.SelectMany(one => one.WatchLinks) },
             Probes = { shard == _self ? [] : ProbesAt(shard).Select(probe => probe.ToMessage()) },
             WantsTime = _clock is not null,
-            UndoesProbes = _requests[0].Plan.Calls?.ProbesAt(shard).Count > 0,
+            UndoesProbes = CallsAt(shard).Any(),
         };
     }
 
     /// <summary>The calls come last, because they may write.</summary>
     private IEnumerable<ShardCommand> ProbesAt(string shard) =>
-        _requests.SelectMany(wait => wait.Plan.Shards[shard].Probes).Concat(_requests[0].Plan.Calls?.ProbesAt(shard) ?? []);
+        _requests.SelectMany(wait => wait.Plan.Shards[shard].Probes).Concat(CallsAt(shard));
+
+    private IEnumerable<ShardCommand> CallsAt(string shard) => _requests.SelectMany(wait => wait.Plan.Calls?.ProbesAt(shard) ?? []);
 
     private void Ask(string shard, bool isLast)
     {
@@ -250,6 +252,7 @@ internal sealed class LockingRound
             case LockState.Held:
                 _roundStatistics.LockWaits++;
                 _locks.Wait(LockHere, request.Part.LocksAll);
+                _locks.Reserve(request.Part);
                 break;
             default:
                 _local = _locks.Take(request.Part);

@@ -8,29 +8,19 @@ using AkkaKv.Protocol.Records;
 namespace AkkaKv.Engine.CrossShard;
 
 /// <summary>Groups this master's requests across shards into rounds, and repeats those whose round has failed.</summary>
-/// <remarks>
-/// A lock lasts for several round trips, which would limit the rate of transactions on a hot key. So requests for the same shards wait in a lane while its
-/// round runs, and the next round takes all of them.
-/// <para>Requests do not share a round if they have WATCH or a script, or write depending on what they read.</para>
-/// </remarks>
 internal sealed class RoundCoordinator(
     IServerControl server, OtherShards otherShards, CrossShardStatistics roundStatistics, RoundSteps roundSteps, RoundRecords roundRecords,
     LockAdmission lockAdmission, PopWaiters pops, LockingRound.Factory createLockingRound, CommittingRound.Factory createCommittingRound)
 {
-    private const int BatchRequestsMax = 512;
-    private const int BatchBytesMax = 1024 * 1024;
-
-    /// <summary>How many rounds of single requests a lane runs at once. Each needs a channel to each of its shards.</summary>
-    private const int SingleRoundsMax = 16;
-
     /// <summary>After this long the router gets an error, and repeats the request itself.</summary>
     private const long RetryMaxMs = 1_000;
 
     private const int PauseMaxMs = 50;
 
-    private readonly Dictionary<(string Shards, LockKind Kind, bool IsAlone), Lane> _lanes = [];
+    private readonly Dictionary<(string Shards, LockKind Kind, RoundSharing Sharing), RoundLane> _lanes = [];
     private readonly Dictionary<long, LockingRound> _locking = [];
     private readonly Dictionary<long, CommittingRound> _committing = [];
+    private bool _isAdvanceDue;
 
     /// <summary>Whether a decided round has no <see cref="CommittingRound"/>, as after a promotion.</summary>
     public bool HasOrphans => roundRecords.Decided.Count > _committing.Count;
@@ -44,10 +34,10 @@ internal sealed class RoundCoordinator(
 
     public void Submit(BlockedOnShards wait)
     {
-        var name = (string.Join('\n', wait.Plan.Shards.Keys), wait.Plan.Kind, IsAlone: wait.IsAlone || !wait.Plan.MayShareRound);
-        if (!_lanes.TryGetValue(name, out Lane? lane))
+        var name = (string.Join('\n', wait.Plan.Shards.Keys), wait.Plan.Kind, Sharing: wait.IsAlone ? RoundSharing.None : wait.Plan.Sharing);
+        if (!_lanes.TryGetValue(name, out RoundLane? lane))
         {
-            _lanes[name] = lane = new Lane(name.IsAlone);
+            _lanes[name] = lane = new RoundLane(name.Sharing);
         }
 
         lane.Waiting.Enqueue(wait);
@@ -65,17 +55,20 @@ internal sealed class RoundCoordinator(
             }
         }
 
-        foreach ((var name, Lane lane) in _lanes)
+        foreach ((var name, RoundLane lane) in _lanes)
         {
-            while (lane.Running < (lane.IsAlone ? SingleRoundsMax : 1) && TakeBatch(lane) is [_, ..] batch)
+            while (lane.TryStart(server.MonotonicMs) is { } batch)
             {
-                lane.Running++;
                 Begin(lane, batch, isOrdered: false);
             }
 
-            if (lane is { Running: 0, Waiting.Count: 0 })
+            if (lane.IsIdle)
             {
                 _lanes.Remove(name);
+            }
+            else if (lane.Waiting.Count > 0)
+            {
+                AdvanceLater();
             }
         }
     }
@@ -124,30 +117,25 @@ internal sealed class RoundCoordinator(
         otherShards.Peers!.Later(pauseMs, () => roundSteps.Resume(paused));
     }
 
-    private static List<BlockedOnShards> TakeBatch(Lane lane)
+    /// <summary>Looks at the lanes again when their running rounds count as slow.</summary>
+    private void AdvanceLater()
     {
-        (List<BlockedOnShards> batch, long bytes) = ([], 0);
-        while (batch.Count < (lane.IsAlone ? 1 : BatchRequestsMax) && bytes < BatchBytesMax && lane.Waiting.TryDequeue(out BlockedOnShards? wait))
+        if (!_isAdvanceDue)
         {
-            if (wait.IsCurrent)
-            {
-                batch.Add(wait);
-                bytes += wait.Plan.Bytes;
-            }
+            _isAdvanceDue = true;
+            otherShards.Peers!.Later(RoundLane.PatienceMs, () => (_isAdvanceDue, roundSteps.IsDue) = (false, true));
         }
-
-        return batch;
     }
 
-    private void Begin(Lane lane, List<BlockedOnShards> batch, bool isOrdered, LockingRound? former = null)
+    private void Begin(RoundLane lane, List<BlockedOnShards> batch, bool isOrdered, LockingRound? former = null)
     {
         long id = former?.Id ?? NewRoundId();
-        var round = _locking[id] = createLockingRound(id, batch, isOrdered, error => OnLockingEnded(id, lane, batch, error), former);
+        var round = _locking[id] = createLockingRound(id, [.. batch], isOrdered, error => OnLockingEnded(id, lane, batch, error), former);
         round.Advance();
     }
 
     /// <summary>Ends a round's first phase, in which it holds all its locks unless there is an <paramref name="error"/>.</summary>
-    private void OnLockingEnded(long id, Lane lane, List<BlockedOnShards> batch, TypedError? error)
+    private void OnLockingEnded(long id, RoundLane lane, List<BlockedOnShards> batch, TypedError? error)
     {
         _locking.Remove(id, out LockingRound? round);
         if (error is { Code: "LOCKED" })
@@ -167,19 +155,21 @@ internal sealed class RoundCoordinator(
                 Retry(wait, error);
             }
 
-            Leave(lane);
+            Leave(lane, batch);
         }
         else if (round!.Decide() is var (decided, clients))
         {
-            Commit(decided, clients, () => Leave(lane));
+            Commit(decided, clients, () => Leave(lane, batch));
         }
-        else if (round.Repeated is { } repeated)
+        else if (round.Repeated.Count > 0)
         {
-            Begin(lane, [repeated], isOrdered: false, round);
+            batch.Clear();
+            batch.AddRange(round.Repeated);
+            Begin(lane, batch, isOrdered: false, round);
         }
         else
         {
-            Leave(lane);
+            Leave(lane, batch);
         }
     }
 
@@ -195,18 +185,9 @@ internal sealed class RoundCoordinator(
 
     private void OnFinished(long round) => _committing.Remove(round);
 
-    private void Leave(Lane lane)
+    private void Leave(RoundLane lane, List<BlockedOnShards> batch)
     {
-        lane.Running--;
+        lane.Leave(batch);
         roundSteps.IsDue = true;
-    }
-
-    private sealed class Lane(bool isAlone)
-    {
-        public bool IsAlone => isAlone;
-
-        public Queue<BlockedOnShards> Waiting { get; } = new();
-
-        public int Running { get; set; }
     }
 }

@@ -40,8 +40,8 @@ internal sealed class RoundDecision(
     /// <summary>The requests that <see cref="Record"/> lists, in its order.</summary>
     public List<BlockedOnShards> Clients { get; } = [];
 
-    /// <summary>The round's only request if its script has missed keys, which the round must lock too before it decides again.</summary>
-    public BlockedOnShards? Repeated { get; private set; }
+    /// <summary>The requests whose scripts have missed keys or replies, which the round must get before it decides again.</summary>
+    public List<BlockedOnShards> Repeated { get; } = [];
 
     public string Shard => scope.Cluster!.ShardName;
 
@@ -58,7 +58,19 @@ internal sealed class RoundDecision(
         clocks.SetEntryClock(NowMs);
         roundSteps.RunAtomically(() =>
         {
-            requests.ForEach(Add);
+            foreach (BlockedOnShards wait in requests)
+            {
+                Add(wait);
+
+                // A node that stops inside a script records no decision, so the requests before it must not run at other shards either.
+                if (effects.IsDiscarding)
+                {
+                    Record.Parts.Clear();
+                    Record.Parts.Add(new RoundPart());
+                    return;
+                }
+            }
+
             if (Record.Parts.Count > 1)
             {
                 roundRecords.Propagate(new() { RoundDecided = Record });
@@ -68,6 +80,11 @@ internal sealed class RoundDecision(
                 createReplies(Record).Deliver(Clients, isRecorded: !OnlyReads);
             }
         });
+        if (requests.Count > 1)
+        {
+            DismissRepeated(requests[0].Plan);
+        }
+
         roundStatistics.Rounds++;
         roundStatistics.Requests += Clients.Count;
         return Record.Parts.Count == 1;
@@ -200,10 +217,20 @@ internal sealed class RoundDecision(
             Accept(wait);
             wait.Plan.Commands.ForEach(command => command.Decide(this));
         }
-        else if (scripts.TryDecide(this, () => Accept(wait)) is { } missed)
+        else if (scripts.TryDecide(this, () => Accept(wait)) is { } missed && restarts.Repeat(wait, missed) is { } next)
         {
-            Repeated = restarts.Repeat(wait, missed);
+            Repeated.Add(next);
         }
+    }
+
+    /// <summary>Leaves scripts to later rounds: all of them if this one has committed others, and otherwise those that no longer fit together.</summary>
+    private void DismissRepeated(RequestPlan shared)
+    {
+        bool MustLeave(BlockedOnShards wait) => Clients.Count > 0 || wait.Plan.Sharing != shared.Sharing || wait.Plan.Kind != shared.Kind
+            || !wait.Plan.Shards.Keys.SequenceEqual(shared.Shards.Keys);
+
+        Repeated.FindAll(MustLeave).ForEach(roundSteps.Resume);
+        Repeated.RemoveAll(MustLeave);
     }
 
     /// <summary>Makes a request part of the round, and begins its reply.</summary>

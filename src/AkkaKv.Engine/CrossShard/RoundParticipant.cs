@@ -76,6 +76,7 @@ internal sealed class RoundParticipant(
             case LockState.Held when request.MayWait:
                 roundStatistics.LockWaits++;
                 context.Block(keyCheck.Wait(context.Session, context.Args, part.LocksAll));
+                locks.Reserve(part);
                 return;
             case LockState.Held:
                 context.Reply.Error(RoundErrors.Locked);

@@ -80,6 +80,22 @@ internal sealed class LockedKeyCheck(KeyValueStore store, IReplicationControl re
         return wait;
     }
 
+    /// <summary>Keeps later rounds from the keys of a request that waits; for EXEC, from those of its transaction.</summary>
+    public void Reserve(ClientSession session, CommandRow row, in RequestArguments request)
+    {
+        foreach (QueuedCommand queued in row == KnownCommands.Exec ? session.Transaction?.Commands ?? [] : [])
+        {
+            Reserve(session, queued.Row, queued.Arguments.View);
+        }
+
+        _keys.Clear();
+        CommandKeyExtractor.TryFind(row, request, _keys);
+        foreach ((int position, _) in _keys)
+        {
+            locks.Reserve(request[position], KeyLocks.Writes(row));
+        }
+    }
+
     private LockState StateOfCommand(CommandRow row, in RequestArguments request, ref bool needsAll)
     {
         // A script that meets an undeclared key with a lock is undone, and waits then.

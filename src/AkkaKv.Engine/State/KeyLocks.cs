@@ -42,6 +42,9 @@ internal sealed class KeyLocks(IServerControl server, OtherShards otherShards)
     private readonly Dictionary<byte[], Holder> _byKey = new(ByteKeyComparer.Instance);
     private readonly HashSet<HeldLocks> _held = [];
     private readonly List<HeldLocks> _locksOfAll = [];
+
+    /// <summary>The keys of the waiters, and whether one of them writes the key.</summary>
+    private readonly Dictionary<byte[], bool> _reserved = new(ByteKeyComparer.Instance);
     private List<Action<long>> _waiters = [];
     private int _waitersForAll;
     private bool _hasKeptKeys;
@@ -100,16 +103,17 @@ internal sealed class KeyLocks(IServerControl server, OtherShards otherShards)
     }
 
     /// <summary>
-    /// Whether a round may take its locks. It queues behind whatever needs all keys, which overlapping rounds would otherwise starve, unless it only extends
-    /// the locks that it has here.
+    /// Whether a round may take its locks. It queues behind the waiters that conflict with it, which overlapping rounds would otherwise starve, unless it only
+    /// extends the locks that it has here.
     /// </summary>
     public LockState StateOf(PartState wanted, bool isExtension)
     {
         LockState state = _waitersForAll > 0 && !isExtension ? LockState.Held
             : wanted.LocksAll ? StateOfAll(wanted.WritesAll, wanted.Round) : LockState.Free;
-        foreach ((ByteString key, bool writes) in Any ? KeysOf(wanted) : [])
+        foreach ((ByteString key, bool writes) in Any || HasWaiters ? KeysOf(wanted) : [])
         {
             state = Worse(state, StateOf(key.Span, writes, wanted.Round));
+            state = !isExtension && IsReserved(key.Span, writes) ? Worse(state, LockState.Held) : state;
         }
 
         return state;
@@ -189,11 +193,29 @@ internal sealed class KeyLocks(IServerControl server, OtherShards otherShards)
         _waitersForAll += isForAll ? 1 : 0;
     }
 
+    /// <summary>Keeps later rounds from a waiter's key, until it has tried again.</summary>
+    public void Reserve(ReadOnlySpan<byte> key, bool writes)
+    {
+        var reserved = _reserved.GetAlternateLookup<ReadOnlySpan<byte>>();
+        reserved[key] = writes || IsReserved(key, writes: false);
+    }
+
+    /// <summary>Reserves all keys of a round that waits.</summary>
+    public void Reserve(PartState wanted)
+    {
+        foreach ((ByteString key, bool writes) in KeysOf(wanted))
+        {
+            Reserve(key.Span, writes);
+        }
+    }
+
     /// <summary>Lets all waiters try again, in the order of their arrival. Call it outside of any command.</summary>
     public void Wake(long nowMs)
     {
         List<Action<long>> waiters = _waiters;
         (_waiters, _waitersForAll, IsWakeDue) = ([], 0, false);
+        _reserved.Clear();
+        _reserved.ShrinkIfSparse();
         waiters.ForEach(retry => retry(nowMs));
     }
 
@@ -208,6 +230,9 @@ internal sealed class KeyLocks(IServerControl server, OtherShards otherShards)
 
     public static IEnumerable<(ByteString Key, bool Writes)> KeysOf(PartState part) =>
         part.Written.Select(key => (key, true)).Concat(part.Read.Select(key => (key, false)));
+
+    private bool IsReserved(ReadOnlySpan<byte> key, bool writes) =>
+        _reserved.Count > 0 && _reserved.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(key, out bool isForWrite) && (writes || isForWrite);
 
     private sealed record Holder(HeldLocks Locks, bool Writes, Holder? Next)
     {

@@ -19,7 +19,7 @@ internal readonly struct RequestOrderRules(RoutedClient client)
     /// <summary>Whether a request may be sent together with those behind it; see <see cref="RequestBundler"/>.</summary>
     public bool MayBeginBundle(RoutedRequest request) =>
         request is { Next: not null, Transaction: null, Command.MayJoinBundle: true } && client.Routes.InFlight == 0
-        && Loop.Shards is { Only: null, KeepsOrder: true } && Loop.Common.HasBundles
+        && Loop.Shards is { Only: null, KeepsOrder: true } && Loop.Common.HasRemoteCalls
         && client.State is { MustLogIn: false, IsMonitor: false } and ({ IsSubscribed: false } or { IsResp3: true });
 
     /// <summary>

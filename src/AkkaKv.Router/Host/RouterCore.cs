@@ -138,7 +138,6 @@ internal sealed class RouterCore
         _common.HasRemoteCalls = reached.Level >= FeatureLevels.RemoteCalls;
 
         // In this order, no thread finds that the cluster neither has the catalog nor awaits it.
-        _common.HasBundles = reached.Level >= FeatureLevels.OrderedPipelines;
         _common.HasCatalog = reached.Level >= FeatureLevels.Catalog;
         _common.AwaitsCatalog = reached.IsDue && !_common.HasCatalog;
     }

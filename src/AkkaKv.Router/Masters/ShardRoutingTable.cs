@@ -52,7 +52,7 @@ internal sealed class ShardRoutingTable(LoopContext loop, bool hasSlots)
         && _shards.Exists(shard => shard.HasQuorum == true) && !_shards.Exists(shard => shard is { HasSlots: true, HasQuorum: false });
 
     /// <summary>Whether a client's requests take effect in their order across shards. With masters of 1.0.0 that would be too slow.</summary>
-    public bool KeepsOrder => hasSlots && !loop.Limits.SplitsMultiKey && (!loop.Common.HasCatalog || loop.Common.HasBundles) && HasTransactions;
+    public bool KeepsOrder => hasSlots && !loop.Limits.SplitsMultiKey && (!loop.Common.HasCatalog || loop.Common.HasRemoteCalls) && HasTransactions;
 
     /// <summary>Whether other shards than the owner of <paramref name="first"/> own some of the slots.</summary>
     public bool SpansShards(int first, IEnumerable<int> slots) => slots.Any(slot => OwnerOf(slot) != OwnerOf(first));

@@ -32,6 +32,9 @@ internal sealed class CrossShardPlanner(
     /// <summary>A round that only reads cannot keep its locks from one run to the next. After so many runs it locks like one that writes.</summary>
     private const int UnlockedRunsMax = 4;
 
+    /// <summary>After so many runs a script gets a round of its own.</summary>
+    private const int SharedRunsMax = 8;
+
     private readonly string _self = scope.Cluster!.ShardName;
     private int _database = session.DatabaseIndex;
 
@@ -75,9 +78,20 @@ internal sealed class CrossShardPlanner(
         List<ShardCommand> probes = [.. plan.Commands.SelectMany(command => command.Probes)];
         probes.ForEach(probe => plan.At(probe.Shard).Probes.Add(probe));
         bool isWatching = transaction is not null && (session.Watched.Count > 0 || transaction.OtherWatches is not null);
-        plan.MayShareRound = !isWatching && plan.Calls is null && !plan.At(_self).WritesAll
-            && (plan.Kind == LockKind.Read ? !plan.Commands.Exists(command => command is CopyPlan) : probes.Count == 0);
+        plan.Sharing = isWatching || plan.At(_self).LocksAll ? RoundSharing.None : FindSharing(plan, hasProbes: probes.Count > 0);
         return plan;
+    }
+
+    private RoundSharing FindSharing(RequestPlan plan, bool hasProbes)
+    {
+        if (plan.Calls is null)
+        {
+            bool isFixed = plan.Kind == LockKind.Read ? !plan.Commands.Exists(command => command is CopyPlan) : !hasProbes;
+            return isFixed ? RoundSharing.Any : RoundSharing.None;
+        }
+
+        bool isShort = undeclared is null or { Keys.Count: 0, Runs: < SharedRunsMax };
+        return isShort && plan is { Calls.IsOn: true, Kind: not LockKind.Read } && !hasProbes ? RoundSharing.OtherKeys : RoundSharing.None;
     }
 
     private static bool NeedsLastingLocks(UndeclaredKeys? missed) => missed?.Runs >= UnlockedRunsMax;

@@ -30,7 +30,7 @@ internal sealed class PipelinePlan : CommandPlan
     public static RequestPlan? TryMake(ClientSession session, ShardScope scope, byte[] bytes, RequestBatch requests)
     {
         var pipeline = new PipelinePlan();
-        var plan = new RequestPlan { Row = KnownCommands.Routed, Bytes = bytes.Length, MayShareRound = true, Commands = { pipeline } };
+        var plan = new RequestPlan { Row = KnownCommands.Routed, Bytes = bytes.Length, Sharing = RoundSharing.Any, Commands = { pipeline } };
         List<(int Position, KeySpec Spec)> keys = [];
         for (int i = 0; i < requests.Count; i++)
         {
@@ -63,7 +63,7 @@ internal sealed class PipelinePlan : CommandPlan
     /// <summary>Whether a request has its real name, and needs nothing but the keys that it names.</summary>
     private static bool RunsUnchanged(CommandRow row, in RequestArguments request) =>
         !request.Raw.IsEmpty && Ascii.EqualsIgnoreCase(request[0], row.NameBytes.Span) && !row.Has(CommandFlags.RunsScript) && !row.ChangesCatalog
-        && row.Module != BuiltInModule.TimeSeries && row.Module != BuiltInModule.Search && row.Name is not ("sort" or "sort_ro" or "migrate");
+        && !TentativeRun.UsesUnnamedKeys(row) && row.Name != "migrate";
 
     private static string? FindOwner(ShardScope scope, in RequestArguments request, List<(int Position, KeySpec Spec)> keys)
     {

@@ -5,6 +5,19 @@ using Google.Protobuf;
 
 namespace AkkaKv.Engine.CrossShard.Plans;
 
+/// <summary>Which other requests may be in a request's round.</summary>
+internal enum RoundSharing
+{
+    /// <summary>None, because their writes would outdate its probes or its WATCH, or because it may take many runs.</summary>
+    None,
+
+    /// <summary>Scripts with other keys, which leave the replies to its calls true.</summary>
+    OtherKeys,
+
+    /// <summary>Any, because its commands are fixed in advance.</summary>
+    Any,
+}
+
 /// <summary>What a request needs at one shard.</summary>
 internal sealed class ShardKeys
 {
@@ -58,8 +71,7 @@ internal sealed class RequestPlan
     /// <summary>The size of the commands.</summary>
     public long Bytes { get; init; }
 
-    /// <summary>Whether other requests can precede it in a round. Their writes would outdate its probes and its WATCH.</summary>
-    public bool MayShareRound { get; set; }
+    public RoundSharing Sharing { get; set; }
 
     /// <summary>Whether it has a SORT that finds keys of any shard while it runs.</summary>
     public bool SortsByPattern { get; init; }
