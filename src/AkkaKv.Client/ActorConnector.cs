@@ -6,14 +6,19 @@ namespace AkkaKv.Client;
 /// Opens connections for an actor and delivers each result as a message. A stopped actor reads no messages, so this class closes any socket that the actor
 /// never took over or that connects after the actor has stopped. Thread-safe.
 /// </summary>
-internal sealed class ActorConnector(INetwork network)
+internal sealed class ActorConnector(Action<ConnectRequest, Action<ConnectResult>> connect)
 {
     private readonly Lock _gate = new();
     private readonly List<ConnectedSocket> _untaken = [];
     private bool _isClosed;
 
+    public ActorConnector(INetwork network)
+        : this(network.Connect)
+    {
+    }
+
     /// <summary>Opens a connection like <see cref="INetwork.Connect"/>, but reports nothing after <see cref="Close"/>.</summary>
-    public void Connect(ConnectRequest request, Action<ConnectResult> done) => network.Connect(request, result =>
+    public void Connect(ConnectRequest request, Action<ConnectResult> done) => connect(request, result =>
     {
         if (TryKeep(result.Socket))
         {

@@ -8,6 +8,7 @@ using AkkaKv.DataNode.Saving.Aof;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Engine;
 using AkkaKv.Keyspace;
+using AkkaKv.Node.Routes;
 using AkkaKv.Persistence.Aof;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Platform;
@@ -51,12 +52,13 @@ internal sealed class DataNodeCompositionRoot : ISaveAndLoadHost, IReplicationLi
         if (settings.HasShards)
         {
             var cluster = Engine.Cluster = InitialClusterState.Of(settings, machine.Clock.UnixMs());
-            Mover = new SlotMover(new SlotMoveServices(context, Engine, Replication, Streams));
+            var routes = new MasterRoutes(machine, log, () => Replication.OutgoingTls, () => Engine.Settings.ClusterSecret.Value);
+            Mover = new SlotMover(new SlotMoveServices(context, Engine, Replication, Streams, routes));
             Bootstrap = new ClusterBootstrapStateExchange(machine, cluster, Replication, context.Shell, log);
-            Engine.CrossShard.Peers = Peers = Replication.Quorum.IsOn ? new ShardPeers(context, Engine, Replication, Aof.Commits) : null;
+            Engine.CrossShard.Peers = Peers = Replication.Quorum.IsOn ? new ShardPeers(context, Engine, Replication, Aof.Commits, routes) : null;
         }
 
-        Turn = new KeyspaceWorkContext(Engine, Aof.Commits, setup.Fence, machine) { Reserved = context.Reserved };
+        Turn = new KeyspaceWorkContext(Engine, Aof.Commits, setup.Fence, machine) { Reserved = context.Reserved, Peers = Peers };
         Streams.Throttle = Engine.Throttle;
         Backpressure = new WriteBackpressure(context, Engine, Replication, Aof);
         Checkpoints = new CheckpointCommand(context, Engine, Replication, Aof.Commits);

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using AkkaKv.DataNode.CrossShard;
 using AkkaKv.DataNode.Durability;
 using AkkaKv.DataNode.Gateway;
 using AkkaKv.DataNode.Saving;
@@ -40,6 +41,9 @@ internal sealed class KeyspaceWorkContext(CommandEngine engine, ReplyDurabilityG
 
     /// <inheritdoc cref="DataNodeContext.Reserved"/>
     public IMailbox? Reserved { get; init; }
+
+    /// <inheritdoc cref="DataNodeCompositionRoot.Peers"/>
+    public ShardPeers? Peers { get; init; }
 
     /// <summary>How long the running item of the <see cref="ReservedWorkQueue"/> may take; 0 for any other message.</summary>
     public long EarnedNanoseconds { get; set; }

@@ -33,6 +33,9 @@ public static class FeatureLevels
     /// <summary>A transaction across shards has one time, and its commands run at the owners of their keys, not on copies.</summary>
     public const int RemoteCalls = 3;
 
+    /// <summary>A replica relays the connections of members that cannot reach its master.</summary>
+    public const int Relays = 3;
+
     /// <summary>The machines of <c>akkakv start</c> exchange the messages of <c>roster.proto</c>.</summary>
     public const int Roster = 2;
 

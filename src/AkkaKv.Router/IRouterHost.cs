@@ -11,6 +11,9 @@ public interface IRouterHost
     /// <param name="isBusy">Whether the connection will carry the requests of many clients, and so should be served by their thread.</param>
     void Connect(MasterAddress master, RouterEndpoint endpoint, bool isBusy);
 
+    /// <summary>Reports that packets to a master are lost, so that the host can look for another route.</summary>
+    void SuspectRoute(MasterAddress master);
+
     /// <summary>A client id that no other client of any router has.</summary>
     long NextClientId();
 

@@ -4,6 +4,7 @@ using AkkaKv.Definitions;
 using AkkaKv.Definitions.Access;
 using AkkaKv.Engine.Statistics;
 using AkkaKv.Network;
+using AkkaKv.Node.Routes;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
@@ -14,10 +15,11 @@ namespace AkkaKv.DataNode.CrossShard;
 /// A connection to another shard's master, for one call at a time: a socket, which proves the cluster's secret as a router does, or a channel of such a socket.
 /// Its events are posted to the keyspace actor, which alone uses its state.
 /// </summary>
-internal sealed class PeerConnection(DataNodeContext context, string shard, ShardNode master, CurrentAndPreviousSecret secret, ServerStatistics statistics)
+internal sealed class PeerConnection(
+    DataNodeContext context, string shard, ShardNode master, MasterRoutes routes, CurrentAndPreviousSecret secret, ServerStatistics statistics)
     : IReplyListener
 {
-    private readonly ActorConnector _connector = new(context.Machine.Network);
+    private readonly ActorConnector _connector = new(routes.Connect);
     private readonly Queue<string> _secrets = new(secret.Accepted);
     private readonly OutputBuffer _request = new();
     private RespCallConnection? _socket;
@@ -35,6 +37,11 @@ internal sealed class PeerConnection(DataNodeContext context, string shard, Shar
 
     /// <summary>When the last call times out, in monotonic milliseconds.</summary>
     public long DueAtMs { get; private set; }
+
+    /// <summary>When the last call began, in monotonic milliseconds.</summary>
+    public long CalledAtMs { get; private set; }
+
+    public bool IsRetransmitting => _socket is { IsClosed: false, IsRetransmitting: true };
 
     public void Open(ConnectRequest target) => _connector.Connect(target, result => Post(() => OnConnected(result)));
 
@@ -58,7 +65,7 @@ internal sealed class PeerConnection(DataNodeContext context, string shard, Shar
 
     public void Call(string verb, byte[] payload, long dueAtMs, Action<RespValue?> done)
     {
-        (_done, DueAtMs) = (done, dueAtMs);
+        (_done, CalledAtMs, DueAtMs) = (done, context.MonotonicMs, dueAtMs);
         RequestWriter.WriteHeader(_request, 4);
         RequestWriter.WriteArgument(_request, "CLIENT"u8);
         RequestWriter.WriteArgument(_request, "ROUTED"u8);
@@ -68,6 +75,14 @@ internal sealed class PeerConnection(DataNodeContext context, string shard, Shar
         {
             _socket?.Send(_request);
         }
+    }
+
+    /// <summary>Sends an empty line, which the master ignores and its machine must acknowledge.</summary>
+    public void SendHeartbeat()
+    {
+        var line = new OutputBuffer();
+        line.Write("\r\n"u8);
+        _socket?.Send(line);
     }
 
     public void Close()

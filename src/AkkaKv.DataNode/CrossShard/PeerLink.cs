@@ -1,4 +1,5 @@
 using AkkaKv.Network;
+using AkkaKv.Node.Routes;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 
@@ -8,7 +9,8 @@ namespace AkkaKv.DataNode.CrossShard;
 /// The one socket to another shard's master. A call has a channel of it to itself, because it may wait for a lock; idle channels are used again. If the master
 /// declines to be linked, sockets take the place of the channels. Used only inside the keyspace actor.
 /// </summary>
-internal sealed class PeerLink(DataNodeContext context, string shard, ShardNode master, Func<ConnectRequest> target, Func<PeerConnection> createConnection)
+internal sealed class PeerLink(
+    DataNodeContext context, string shard, ShardNode master, MasterRoutes routes, Func<ConnectRequest> target, Func<PeerConnection> createConnection)
 {
     /// <summary>Longer than any wait for a lock. A call to a master that is replaced ends sooner.</summary>
     private const long CallMaxMs = 5_000;
@@ -18,9 +20,14 @@ internal sealed class PeerLink(DataNodeContext context, string shard, ShardNode 
 
     private const long IdleMaxMs = 30_000;
 
+    /// <summary>While a call has waited for this long, the link is tested at this interval.</summary>
+    private const long WatchIntervalMs = 500;
+
     private readonly PeerConnection _carrier = createConnection();
     private readonly List<PeerConnection> _connections = [];
+    private readonly HostPort? _relay = routes.RelayOf(master.Address);
     private LinkState _state;
+    private long _watchedAtMs;
 
     /// <summary>From this time on, new calls go to another link.</summary>
     private long _retiresAtMs = long.MaxValue;
@@ -61,6 +68,7 @@ internal sealed class PeerLink(DataNodeContext context, string shard, ShardNode 
     public void Review()
     {
         var nowMs = context.MonotonicMs;
+        WatchRoute(nowMs);
         foreach (var connection in _connections.ToArray())
         {
             if (connection.IsIdle && (!TakesCalls || nowMs >= connection.DueAtMs + IdleMaxMs))
@@ -95,6 +103,33 @@ internal sealed class PeerLink(DataNodeContext context, string shard, ShardNode 
         _state = LinkState.Closed;
         _carrier.Drop();
         _connections.ForEach(connection => connection.Drop());
+    }
+
+    /// <summary>Leaves a route that has changed, and tells a broken link from a call that waits for a lock.</summary>
+    private void WatchRoute(long nowMs)
+    {
+        var relay = routes.RelayOf(master.Address);
+        if (relay != _relay)
+        {
+            _retiresAtMs = nowMs;
+            if (relay is not null)
+            {
+                _carrier.Lose("its packets do not arrive");
+                Close();
+            }
+        }
+        else if (nowMs - _watchedAtMs >= WatchIntervalMs && _connections.Find(IsWaiting) is { } waiting)
+        {
+            _watchedAtMs = nowMs;
+            if (waiting.IsRetransmitting || _carrier.IsRetransmitting)
+            {
+                routes.Suspect(master.Address);
+            }
+
+            waiting.SendHeartbeat();
+        }
+
+        bool IsWaiting(PeerConnection connection) => connection is { IsIdle: false, IsClosed: false } && nowMs - connection.CalledAtMs >= WatchIntervalMs;
     }
 
     private void Connect(PeerConnection connection)

@@ -3,15 +3,20 @@ using AkkaKv.DataNode.Saving.Aof;
 using AkkaKv.Engine;
 using AkkaKv.Engine.Host;
 using AkkaKv.Network;
+using AkkaKv.Node.Routes;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 
 namespace AkkaKv.DataNode.CrossShard;
 
 /// <summary>Calls the masters of other shards, each over a <see cref="PeerLink"/>. Used only inside the keyspace actor.</summary>
-internal sealed class ShardPeers(DataNodeContext context, CommandEngine engine, ReplicationController replication, ReplyDurabilityGate gate) : IShardPeers
+internal sealed class ShardPeers(DataNodeContext context, CommandEngine engine, ReplicationController replication, ReplyDurabilityGate gate, MasterRoutes routes)
+    : IShardPeers
 {
     private readonly List<PeerLink> _links = [];
+
+    /// <summary>Where this node relays connections to; null if it knows no master of its shard.</summary>
+    public ConnectRequest? OwnMaster => engine.Cluster!.View.Find(engine.Cluster.ShardName) is { } own ? RequestFor(own.Master) : null;
 
     /// <inheritdoc/>
     public void Call(string shard, string verb, byte[] payload, Action<RespValue?> done)
@@ -42,6 +47,7 @@ internal sealed class ShardPeers(DataNodeContext context, CommandEngine engine, 
     /// <summary>Closes the connections that are overdue, unused, or lead to a former master.</summary>
     public void Review()
     {
+        routes.Learn(engine.Cluster!.View, engine.Replication.FeatureLevel);
         foreach (var link in _links.ToArray())
         {
             if (engine.Cluster!.View.Find(link.Shard)?.Master.Id != link.Master.Id)
@@ -58,18 +64,22 @@ internal sealed class ShardPeers(DataNodeContext context, CommandEngine engine, 
     }
 
     /// <summary>Closes all connections without answering their calls, because the node stops.</summary>
-    public void Dispose() => _links.ForEach(link => link.Drop());
+    public void Dispose()
+    {
+        routes.Close();
+        _links.ForEach(link => link.Drop());
+    }
+
+    private ConnectRequest RequestFor(ShardNode master) => new(master.Host, master.Port, replication.OutgoingTls) { IsLongLived = true, ServesKeyspace = true };
 
     private PeerLink Open(string shard, ShardNode master)
     {
-        var link = new PeerLink(context, shard, master, Target, CreateConnection);
+        var link = new PeerLink(context, shard, master, routes, () => RequestFor(master), CreateConnection);
         _links.Add(link);
         link.Open();
         return link;
 
-        ConnectRequest Target() => new(master.Host, master.Port, replication.OutgoingTls) { IsLongLived = true, ServesKeyspace = true };
-
-        PeerConnection CreateConnection() => new(context, shard, master, engine.Settings.ClusterSecret.Value, engine.Statistics);
+        PeerConnection CreateConnection() => new(context, shard, master, routes, engine.Settings.ClusterSecret.Value, engine.Statistics);
     }
 
     private sealed class Confirmation(Action<bool> done) : IConnectionAwaitingCommit

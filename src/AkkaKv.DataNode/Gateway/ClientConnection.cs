@@ -22,6 +22,7 @@ internal sealed class ClientConnection(ConnectedSocket socket, ClientConnectionS
     /// <summary>The start of the running batch in the receive buffer; -1 if no batch is running.</summary>
     private int _executedFrom = -1;
     private bool _isBeyondLimit;
+    private RelayToMaster? _relay;
 
     /// <summary>The address shown for both ends of a Unix socket connection, <c>path:0</c>; null for TCP.</summary>
     public string? UnixAddress { get; init; }
@@ -141,8 +142,8 @@ internal sealed class ClientConnection(ConnectedSocket socket, ClientConnectionS
         _executedFrom = -1;
     }
 
-    /// <summary>Ends the session, and takes each channel that the router opens for a new client. The confirmation reveals no data.</summary>
-    private void BecomeLink(KeyspaceWorkContext turn)
+    /// <summary>Ends the session, and takes each channel that the peer opens. The confirmation reveals no data.</summary>
+    private void BecomeLink(KeyspaceWorkContext turn, Action<ConnectedSocket> accepted)
     {
         if (!MaySendNow || Session.HasTouchedData)
         {
@@ -152,11 +153,25 @@ internal sealed class ClientConnection(ConnectedSocket socket, ClientConnectionS
 
         SendNow();
         End(turn);
-        CarryChannels(DeliverLater, Ports!.Admit);
+        CarryChannels(DeliverLater, accepted);
         EndBatch(isAfterWrite: false, isAboutData: false);
 
         // The thread that has posted this batch may run a long script next.
         TakeOverReading();
+    }
+
+    /// <summary>A shard without a quorum relays nothing, because a change of the route would leave the outcome of its requests unknown.</summary>
+    private void BecomeRelay(KeyspaceWorkContext turn)
+    {
+        if (turn.Peers?.OwnMaster is not { } master)
+        {
+            Close();
+            return;
+        }
+
+        _relay = new RelayToMaster(this, Services.Traffic);
+        BecomeLink(turn, _relay.OnChannelOpened);
+        Services.Round.Network.Connect(master, _relay.OnConnected);
     }
 
     /// <summary>A channel's request may run a long script on this thread. The link must be read meanwhile, because SCRIPT KILL comes on it too.</summary>
@@ -253,7 +268,11 @@ internal sealed class ClientConnection(ConnectedSocket socket, ClientConnectionS
         SendMessagesFirst(session);
         if (session.Router is { BecomesLink: true })
         {
-            BecomeLink(turn);
+            BecomeLink(turn, Ports!.Admit);
+        }
+        else if (session.BecomesRelay)
+        {
+            BecomeRelay(turn);
         }
         else if (MayAnswer(turn))
         {
@@ -308,6 +327,7 @@ internal sealed class ClientConnection(ConnectedSocket socket, ClientConnectionS
     /// <inheritdoc/>
     protected override void OnClosed()
     {
+        _relay?.EndIfCallerHasGone();
         Services.Keyspace.Post(new ConnectionClosed(this));
         if (IsChannel)
         {

@@ -5,6 +5,7 @@ using AkkaKv.Engine;
 using AkkaKv.Engine.Cluster;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
+using AkkaKv.Node.Routes;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
@@ -12,9 +13,12 @@ using AkkaKv.Slots;
 namespace AkkaKv.DataNode.Moves;
 
 /// <summary>The node's services that slot moves use.</summary>
-internal sealed class SlotMoveServices(DataNodeContext context, CommandEngine engine, ReplicationController replication, WritePropagationTargets streams)
+internal sealed class SlotMoveServices(
+    DataNodeContext context, CommandEngine engine, ReplicationController replication, WritePropagationTargets streams, MasterRoutes routes)
 {
     public MachineServices Machine => context.Machine;
+
+    public MasterRoutes Routes => routes;
 
     public ILog Log => context.Log;
 

@@ -48,6 +48,8 @@ internal sealed class SlotTransfer
     private readonly SlotChangeRequester _sentinels;
     private readonly TransferPacer _pacer;
     private SlotTransferAttempt? _attempt;
+    private (MoveLink Link, HostPort Master)? _target;
+    private HostPort? _relay;
     private long? _connectAt;
     private long _pauseMs;
     private bool _isCancelRequested;
@@ -173,7 +175,26 @@ internal sealed class SlotTransfer
         }
         else if (Stage < Deciding)
         {
+            WatchRoute();
             Advance();
+        }
+    }
+
+    /// <summary>Ends a link whose route has proved broken, so that the next attempt takes the new one.</summary>
+    private void WatchRoute()
+    {
+        if (_target is not var (link, master))
+        {
+            return;
+        }
+
+        if (_host.Routes.RelayOf(master) is { } relay && relay != _relay)
+        {
+            link.Close();
+        }
+        else if (link.IsLosingPackets(Now))
+        {
+            _host.Routes.Suspect(master);
         }
     }
 
@@ -234,7 +255,8 @@ internal sealed class SlotTransfer
         _connectAt = null;
         if (_host.Cluster.View.Find(Move.To)?.Master is { } master)
         {
-            _host.Machine.Network.Connect(
+            _relay = _host.Routes.RelayOf(master.Address);
+            _host.Routes.Connect(
                 new ConnectRequest(master.Host, master.Port, _host.Tls()), result => _host.Keyspace.Post(new TargetConnectResult(this, master, result)));
         }
         else
@@ -253,6 +275,7 @@ internal sealed class SlotTransfer
         {
             var link = new MoveLink(result.Socket, _host.Traffic, _pacer.RequestTurn);
             link.Introduce(_host.ProofFor(target));
+            _target = (link, target.Address);
             _attempt = new SlotTransferAttempt(_host, Move, link, _state, _history, _pacer);
         }
         else
@@ -360,6 +383,7 @@ internal sealed class SlotTransfer
     {
         _attempt?.Close();
         _attempt = null;
+        _target = null;
     }
 
     private sealed record TargetConnectResult(SlotTransfer Transfer, ShardNode Target, ConnectResult Result) : IKeyspaceWorkItem

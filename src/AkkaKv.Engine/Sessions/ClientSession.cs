@@ -102,6 +102,9 @@ public sealed class ClientSession
     /// <summary>Whether this is a channel of a router's proved link, on which the router has not named its client yet.</summary>
     public bool IsUnopenedChannel { get; set; }
 
+    /// <summary>Whether the session ends with this request, and the connection is then passed on to the shard's master.</summary>
+    public bool BecomesRelay { get; set; }
+
     /// <summary>The challenge that a router must answer to prove that it knows the cluster's secret.</summary>
     internal string? RouterChallenge { get; set; }
 

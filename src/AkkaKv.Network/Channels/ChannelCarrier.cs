@@ -24,6 +24,15 @@ public abstract class ChannelCarrier(ConnectedSocket socket, TrafficCounters tra
     /// <summary>Opens a channel, after <see cref="CarryChannels"/>.</summary>
     protected ConnectedSocket OpenChannel() => _channels!.Open();
 
+    /// <summary>Makes the connection carry a single channel, which then owns it.</summary>
+    protected ConnectedSocket CarrySoleChannel()
+    {
+        CarryChannels(static notify => notify(), accepted: null);
+        var channel = _channels!.Open();
+        channel.OwnsCarrier = true;
+        return channel;
+    }
+
     private protected sealed override bool TakeInput()
     {
         if (_channels is null)

@@ -42,7 +42,7 @@ internal sealed class ChannelMultiplexer(TcpConnection carrier, IBackgroundWorkR
     private bool HasRoom => _hasEnded || Frames.Length + carrier.UnsentBytes < BacklogBytesMax;
 
     /// <summary>Opens a channel. The peer learns of it with its first bytes.</summary>
-    public ConnectedSocket Open()
+    public ChannelSocket Open()
     {
         lock (Gate)
         {

@@ -7,6 +7,9 @@ namespace AkkaKv.Network.Channels;
 /// <summary>A channel in the form of a socket. Addresses, encryption and keepalive are those of the connection that carries it.</summary>
 internal sealed class ChannelSocket(ChannelMultiplexer multiplexer, ChannelIo io) : ConnectedSocket
 {
+    /// <summary>Whether the connection exists for this channel alone, and ends with it.</summary>
+    public bool OwnsCarrier { get; set; }
+
     public override IPEndPoint RemoteEndPoint => multiplexer.Carrier.RemoteEndPoint;
 
     public override IPEndPoint LocalEndPoint => multiplexer.Carrier.LocalEndPoint;
@@ -22,6 +25,8 @@ internal sealed class ChannelSocket(ChannelMultiplexer multiplexer, ChannelIo io
     internal override bool HasInput => io.HasInput;
 
     internal override bool HasUndeliveredOutput => !multiplexer.Carrier.IsAllDelivered;
+
+    internal override bool IsRetransmitting => OwnsCarrier && multiplexer.Carrier.IsRetransmitting;
 
     internal override IBackgroundWorkRunner Workers => multiplexer.Workers;
 
@@ -45,7 +50,22 @@ internal sealed class ChannelSocket(ChannelMultiplexer multiplexer, ChannelIo io
     {
     }
 
+    internal override void DiscardOutputOnClose()
+    {
+        if (OwnsCarrier)
+        {
+            multiplexer.Carrier.DiscardOutputOnClose();
+        }
+    }
+
     internal override void Shutdown() => io.Stop();
 
-    protected override void Close() => io.Stop();
+    protected override void Close()
+    {
+        io.Stop();
+        if (OwnsCarrier)
+        {
+            multiplexer.Carrier.Close();
+        }
+    }
 }

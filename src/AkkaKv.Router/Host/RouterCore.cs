@@ -6,6 +6,7 @@ using AkkaKv.Network.Tls;
 using AkkaKv.Node.Identity;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Node.Operations;
+using AkkaKv.Node.Routes;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Settings;
@@ -35,6 +36,7 @@ internal sealed class RouterCore
     private readonly MasterTracker _masterTracker = new();
     private ClusterView _shards = ClusterView.Unknown;
     private IListener? _listener;
+    private int _featureLevel = FeatureLevels.Initial;
     private int _clientCount;
     private uint _accepted;
 
@@ -53,7 +55,9 @@ internal sealed class RouterCore
         IClusterStatusSource? status)
     {
         (_settings, _tls, HasShards, _self, _log) = (settings, tls, hasShards, self, log);
-        _context = new RouterContext(machine, self, settings.TlsLinks ? linkTls : null, log);
+        var routes = new MasterRoutes(machine, log, () => LinkTls, () => secret.Value);
+        routes.Changed += OnRouteChanged;
+        _context = new RouterContext(machine, self, settings.TlsLinks ? linkTls : null, log, routes);
         var limits = new RouterLimits
         {
             ParkTimeoutMs = (long)settings.ParkTimeout.TotalMilliseconds,
@@ -125,6 +129,7 @@ internal sealed class RouterCore
     public void Close()
     {
         _listener?.Dispose();
+        _context.Routes.Close();
         OnEachLoop(loop => loop.Close());
         foreach (var host in _loops)
         {
@@ -138,6 +143,8 @@ internal sealed class RouterCore
         // In this order, no thread finds that the cluster neither has the catalog nor awaits it.
         _common.HasCatalog = reached.Level >= FeatureLevels.Catalog;
         _common.AwaitsCatalog = reached.IsDue && !_common.HasCatalog;
+        _featureLevel = reached.Level;
+        _context.Routes.Learn(_shards, _featureLevel);
     }
 
     /// <summary>Handles a change of the shards or their masters.</summary>
@@ -157,6 +164,7 @@ internal sealed class RouterCore
         }
 
         _shards = view;
+        _context.Routes.Learn(view, _featureLevel);
         OnEachLoop(loop => loop.SetShards(view));
     }
 
@@ -261,6 +269,14 @@ internal sealed class RouterCore
         _log.Info("Forwarding to the master {0}, epoch {1}", new HostPort(named.Host, named.Port), named.ConfigEpoch);
         OnEachLoop(loop => loop.SetMaster(named));
     }
+
+    private void OnRouteChanged(HostPort master, HostPort? relay) => OnEachLoop(loop =>
+    {
+        foreach (var shard in loop.Shards.All.Where(shard => shard.Master is { } address && new HostPort(address.Host, address.Port) == master))
+        {
+            shard.LeaveRoute(isBroken: relay is not null);
+        }
+    });
 
     private void OnEachLoop(Action<RouterLoop> work)
     {

@@ -1,6 +1,8 @@
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
+using AkkaKv.Node.Routes;
 using AkkaKv.Platform;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Router.Host;
 
@@ -9,7 +11,8 @@ namespace AkkaKv.Router.Host;
 /// <param name="Router">The router's actor, which runs the timers.</param>
 /// <param name="LinkTls">The certificates for connections to masters; null: without TLS.</param>
 /// <param name="Log">The router's log.</param>
-internal sealed record RouterContext(MachineServices Machine, IMailbox Router, TlsContext? LinkTls, ILog Log)
+/// <param name="Routes">Connects to the masters.</param>
+internal sealed record RouterContext(MachineServices Machine, IMailbox Router, TlsContext? LinkTls, ILog Log, MasterRoutes Routes)
 {
     /// <summary>Counts the bytes that the router exchanges with clients and masters.</summary>
     public TrafficCounters Traffic { get; } = new();
@@ -125,7 +128,7 @@ internal sealed class RouterLoopHost : IRouterHost
             MayStayInProcess = isBusy,
             PreferredThread = _thread,
         };
-        _context.Machine.Network.Connect(request, result =>
+        _context.Routes.Connect(request, result =>
         {
             if (!result.IsConnected)
             {
@@ -139,6 +142,8 @@ internal sealed class RouterLoopHost : IRouterHost
             socket.StartReceiving();
         });
     }
+
+    void IRouterHost.SuspectRoute(MasterAddress master) => _context.Routes.Suspect(new HostPort(master.Host, master.Port));
 
     long IRouterHost.NextClientId() => _context.Ids.Next();
 

@@ -160,6 +160,10 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         if (Socket is { } socket && _carrier is null)
         {
             _watchdog.Cron(socket);
+            if (_watchdog.UnacknowledgedMs > 0)
+            {
+                Loop.Host.SuspectRoute(address);
+            }
         }
 
         Link?.Cron();

@@ -143,6 +143,19 @@ internal sealed class RoutedShard(LoopContext loop, int index)
         loop.WakeAll();
     }
 
+    /// <summary>Replaces the connections, because new ones take another route to the master. A route that works may first deliver its replies.</summary>
+    public void LeaveRoute(bool isBroken)
+    {
+        var broken = _connections.Where(connection => isBroken && connection.IsUsable).ToArray();
+        (Control, _reconnectAtMs) = (null, loop.NowMs);
+        AwaitSubscribers();
+        Array.ForEach(broken, connection => connection.Abandon());
+        RetireAll(loop.NowMs + loop.Limits.DrainTimeoutMs);
+        Tick();
+        loop.Host.RequestTicks();
+        loop.WakeAll();
+    }
+
     public void ExpectHandover() => _handoverUntilMs = loop.NowMs + loop.Limits.HandoverTimeoutMs;
 
     /// <summary>Returns the link to the master, which may still be connecting; null if each connection needs a socket of its own.</summary>

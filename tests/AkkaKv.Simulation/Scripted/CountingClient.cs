@@ -11,12 +11,13 @@ internal sealed class CountingClient
     private readonly EventQueue _queue;
     private readonly SimulatedRespClient _link;
     private readonly string _key;
+    private readonly string[] _increment;
     private long _count;
     private string? _surprise;
 
-    public CountingClient(EventQueue queue, SimulatedRespClient link, string key)
+    public CountingClient(EventQueue queue, SimulatedRespClient link, string key, string[]? increment = null)
     {
-        (_queue, _link, _key) = (queue, link, key);
+        (_queue, _link, _key, _increment) = (queue, link, key, increment ?? ["INCR", key]);
         Increment();
     }
 
@@ -44,7 +45,7 @@ internal sealed class CountingClient
         }
 
         var sentMs = _queue.NowMs;
-        _link.Call(["INCR", _key], TimeoutMs, reply =>
+        _link.Call(_increment, TimeoutMs, reply =>
         {
             if (reply?.Text != $"{_count + 1}")
             {

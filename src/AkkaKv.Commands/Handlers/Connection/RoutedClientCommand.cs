@@ -47,6 +47,10 @@ internal sealed class RoutedClientCommand(
         {
             AdmitMember(context);
         }
+        else if (context.Args.Count == 4 && context.IsWord(2, "RELAY"u8) && context.Session is { IsMember: true, Router: null })
+        {
+            Relay(context);
+        }
         else if (!crossShard.TryProbe(context)
             && (context.Session.Router is not { } link || !(crossShard.TryRun(context) || trustedRouter.TryRun(context, link))))
         {
@@ -132,6 +136,22 @@ internal sealed class RoutedClientCommand(
             admission.Recognize(session);
         }
 
+        context.Reply.Ok();
+    }
+
+    /// <summary>
+    /// CLIENT ROUTED RELAY host:port: passes a member's connection on to this shard's master. The address is only compared, so no caller chooses the target.
+    /// </summary>
+    private static void Relay(CommandContext context)
+    {
+        string? master = context.Cluster is { } cluster ? cluster.View.Find(cluster.ShardName)?.Master.ToString() : null;
+        if (context.IsInScript || !context.IsOnReplica || master != Encoding.UTF8.GetString(context.Args[3]))
+        {
+            context.Reply.Error("ERR This node is not a replica of that master"u8);
+            return;
+        }
+
+        context.Session.BecomesRelay = true;
         context.Reply.Ok();
     }
 

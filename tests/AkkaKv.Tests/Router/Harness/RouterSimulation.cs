@@ -211,6 +211,10 @@ internal sealed class RouterSimulation : IRouterHost, IClock, IDisposable
 
     void IRouterHost.Connect(MasterAddress master, RouterEndpoint endpoint, bool isBusy) => _connecting.Enqueue((master, endpoint));
 
+    void IRouterHost.SuspectRoute(MasterAddress master)
+    {
+    }
+
     long IRouterHost.NextClientId() => ++_lastId;
 
     void IRouterHost.RequestTicks() => _wantsTicks = true;
