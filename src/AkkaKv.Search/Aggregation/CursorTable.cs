@@ -6,7 +6,7 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Aggregation;
 
-/// <summary>The open cursors of FT.AGGREGATE on one server. A cursor holds finished rows, so later writes do not change what it returns.</summary>
+/// <summary>The open cursors of FT.AGGREGATE and FT.HYBRID on one server. A cursor holds finished rows, so later writes do not change them.</summary>
 /// <remarks>
 /// Cursor ids are below 2^31, as in Redis, because Redis.OM stores them in 32 bits. The lowest 14 bits are one of this shard's hash slots, so that the router
 /// can find the shard. The remaining bits count up from a random start, so an id from before a restart or from another node is unlikely to match an open
@@ -112,6 +112,22 @@ public sealed class CursorTable(ulong randomSeed)
         }
 
         reply.Integer(end < result.Count ? Add(result, options, end, ChooseSlot(scope.Slots)) : 0);
+    }
+
+    /// <summary>Opens a cursor at the start of each result, or none if they do not all fit. Returns their ids.</summary>
+    internal List<long> OpenUnread(List<AggregateResult> results, CursorOptions options, QueryExecutionContext scope)
+    {
+        List<long> ids = [];
+        try
+        {
+            results.ForEach(result => ids.Add(Add(result, options, position: 0, ChooseSlot(scope.Slots))));
+            return ids;
+        }
+        catch (SearchException)
+        {
+            ids.ForEach(id => Close(_open[id]));
+            throw;
+        }
     }
 
     private static long ReadId(in RequestArguments arguments) =>

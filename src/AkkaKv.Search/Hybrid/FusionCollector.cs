@@ -69,7 +69,7 @@ internal sealed class FusionCollector(FusionStageTerminator fusion, int width, A
 
     private IEnumerable<WorkYieldPoint> Fuse(List<FusedRow> all, List<FusedRow> byText, List<FusedRow> byVector)
     {
-        foreach ((int index, FusedRow row) in byText.Take(fusion.Window).Index())
+        foreach ((int index, FusedRow row) in byText.Take(fusion.OmitsText ? 0 : fusion.Window).Index())
         {
             row.IsInTextWindow = true;
             row.Score += fusion.IsLinear ? fusion.TextWeight * row.Text : 1 / (fusion.Constant + index + 1);

@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Protocol;
+using AkkaKv.Search.Aggregation;
 using AkkaKv.Search.Aggregation.Planning;
 using AkkaKv.Search.Queries;
 using AkkaKv.Search.Schema;
@@ -8,7 +9,7 @@ using AkkaKv.Search.Schema;
 namespace AkkaKv.Search.Hybrid;
 
 /// <summary>Parses <c>FT.HYBRID index SEARCH … VSIM … [COMBINE …]</c> and the clauses of an aggregation after it.</summary>
-internal sealed class HybridParser(IndexDefinition definition, QuerySettings settings)
+internal sealed class HybridParser(IndexDefinition definition, QuerySettings settings, string user)
 {
     private const string Yield = "YIELD_SCORE_AS";
     private const int WindowMax = 100_000;
@@ -42,17 +43,44 @@ internal sealed class HybridParser(IndexDefinition definition, QuerySettings set
         var rest = new AggregateParser(settings with { DefaultDialect = DialectMin });
         rest.Read(arguments, cursor.Position, ignored: "NOSORT");
         QueryOptions options = rest.Options.Options;
-        if (rest.Cursor is not null || rest.AddsScores || options.Dialect != DialectMin)
+        if (rest.AddsScores || options.Dialect != DialectMin)
         {
-            throw new SearchException($"{(rest.Cursor is not null ? "WITHCURSOR" : rest.AddsScores ? "ADDSCORES" : "DIALECT")} is not supported on FT.HYBRID");
+            throw new SearchException($"{(rest.AddsScores ? "ADDSCORES" : "DIALECT")} is not supported on FT.HYBRID");
         }
 
         _fusion = _fusion with { Metric = field.Metric };
-        AggregationPipeline pipeline = new PipelineBuilder(definition, options.Parameters, repliesAsRedis8: true)
-            .BuildAfterFusion(_fusion, [_textName, _vectorName, _scoreName], rest.Clauses);
+        AggregationPipeline pipeline = Build(_fusion, [_textName, _vectorName, _scoreName], rest.Clauses);
         Query nearest = VectorQueryOf(field, VectorOf(vector, field, options), _filter is null ? new MatchAllQueryNode() : ParseFilter(_filter, options));
-        return new HybridPlan(new Query(ParseFilter(text, options), Nearest: null), _scorer, nearest, _fusion, pipeline, rest.Options.TimeoutMs);
+        var search = new Query(WithoutTagScores(ParseFilter(text, options)), Nearest: null);
+        var plan = new HybridPlan(search, _scorer, nearest, _fusion, pipeline, rest.Options.TimeoutMs);
+        if (rest.Cursor is not var (batchSize, idleMaxMs))
+        {
+            return plan;
+        }
+
+        // A linear fusion of one list has that list's own scores. Both pipelines load the same fields, so a shard's partial result fits either.
+        FusionStageTerminator alone = _fusion with { IsLinear = true, TextWeight = 1, VectorWeight = 1 };
+        List<PipelineClause> loads = [.. rest.Clauses.Where(clause => clause is LoadClause or LoadAllClause), new SortClause { Count = _fusion.Window }];
+        var cursors = new CursorOptions(definition.Name, user, batchSize, idleMaxMs, settings.IndexCursorsMax);
+        return plan with
+        {
+            Pipeline = Build(alone with { NearestMax = 0 }, [_textName, _vectorName, null], loads),
+            Cursors = (cursors, Build(alone with { OmitsText = true }, [_textName, _vectorName, null], loads)),
+        };
+
+        AggregationPipeline Build(FusionStageTerminator fusion, string?[] scoreNames, List<PipelineClause> clauses) =>
+            new PipelineBuilder(definition, options.Parameters, repliesAsRedis8: true).BuildAfterFusion(fusion, scoreNames, clauses);
     }
+
+    /// <summary>As in Redis, a tag only filters here, although it scores in FT.SEARCH.</summary>
+    private static QueryNode WithoutTagScores(QueryNode node) => node switch
+    {
+        TagQueryNode => node with { Weight = 0 },
+        AndQueryNode all => all with { Children = [.. all.Children.Select(WithoutTagScores)] },
+        OrQueryNode any => any with { Children = [.. any.Children.Select(WithoutTagScores)] },
+        OptionalQueryNode optional => optional with { Child = WithoutTagScores(optional.Child) },
+        _ => node,
+    };
 
     /// <summary>Reads a count and that many names and values.</summary>
     private static void ReadPairs(ArgumentCursor cursor, string clause, string[] names, Action<string> readValue)

@@ -1,4 +1,5 @@
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Search.Aggregation;
 using AkkaKv.Search.Aggregation.Planning;
 using AkkaKv.Search.Queries;
 using AkkaKv.Search.Schema;
@@ -12,7 +13,11 @@ namespace AkkaKv.Search.Hybrid;
 /// <param name="Fusion">How the two lists are combined.</param>
 /// <param name="Pipeline">What happens to the combined list. Its first stage ends with the fusion.</param>
 /// <param name="TimeoutMs">TIMEOUT; null for the server's setting.</param>
-internal sealed record HybridPlan(Query Text, Scorer Scorer, Query Vector, FusionStageTerminator Fusion, AggregationPipeline Pipeline, long? TimeoutMs);
+internal sealed record HybridPlan(Query Text, Scorer Scorer, Query Vector, FusionStageTerminator Fusion, AggregationPipeline Pipeline, long? TimeoutMs)
+{
+    /// <summary>With WITHCURSOR the lists are not combined: <see cref="Pipeline"/> gives that of SEARCH, and this pipeline that of VSIM.</summary>
+    public (CursorOptions Options, AggregationPipeline VectorPipeline)? Cursors { get; init; }
+}
 
 /// <summary>Ends the first stage of FT.HYBRID: ranks its rows by text and by vector, and orders those that are high in either list.</summary>
 internal sealed record FusionStageTerminator : PipelineStageTerminator
@@ -45,6 +50,9 @@ internal sealed record FusionStageTerminator : PipelineStageTerminator
 
     /// <summary>BETA of LINEAR.</summary>
     public double VectorWeight { get; init; } = 0.7;
+
+    /// <summary>Whether the list of the text query is left out.</summary>
+    public bool OmitsText { get; init; }
 
     public int VectorWindow => Math.Min(Window, NearestMax);
 }

@@ -2,6 +2,7 @@ using System.Buffers;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Protocol;
 using AkkaKv.Search.Aggregation;
+using AkkaKv.Search.Aggregation.Planning;
 using AkkaKv.Search.Aggregation.Running;
 using AkkaKv.Search.Documents;
 using AkkaKv.Search.Execution;
@@ -17,8 +18,9 @@ namespace AkkaKv.Search.Hybrid;
 public sealed class HybridRequest : IQueryRequest
 {
     private readonly HybridPlan _plan;
+    private readonly CursorTable _cursors;
 
-    private HybridRequest(HybridPlan plan) => _plan = plan;
+    private HybridRequest(HybridPlan plan, CursorTable cursors) => (_plan, _cursors) = (plan, cursors);
 
     /// <inheritdoc/>
     public Query Query => _plan.Text;
@@ -29,13 +31,15 @@ public sealed class HybridRequest : IQueryRequest
     /// <inheritdoc/>
     public long? TimeoutMs => _plan.TimeoutMs;
 
-    /// <summary>Reads a whole request, from the command's name on.</summary>
-    public static IQueryRequest Parse(in RequestArguments arguments, IndexDefinition definition, QuerySettings settings) =>
-        new HybridRequest(new HybridParser(definition, settings).Parse(arguments));
+    /// <summary>Whether the request has WITHCURSOR.</summary>
+    public bool OpensCursor => _plan.Cursors is not null;
+
+    /// <summary>Reads a whole request, from the command's name on. The parameters are those of <see cref="AggregateRequest.Parse"/>.</summary>
+    public static IQueryRequest Parse(in RequestArguments arguments, IndexDefinition definition, QuerySettings settings, CursorTable cursors, string user) =>
+        new HybridRequest(new HybridParser(definition, settings, user).Parse(arguments), cursors);
 
     /// <inheritdoc/>
-    public IEnumerable<WorkYieldPoint> Answer(SearchIndex index, QueryExecutionContext scope) =>
-        Run(scope, run => Collect(run, index, scope).Concat(Finish(run, scope, scope.ReadClockMs())));
+    public IEnumerable<WorkYieldPoint> Answer(SearchIndex index, QueryExecutionContext scope) => Reply(scope, run => Collect(run, index, scope));
 
     /// <inheritdoc/>
     public IEnumerable<WorkYieldPoint> AnswerPart(SearchIndex index, QueryExecutionContext scope, IBufferWriter<byte> part) =>
@@ -43,7 +47,7 @@ public sealed class HybridRequest : IQueryRequest
 
     /// <inheritdoc/>
     public IEnumerable<WorkYieldPoint> Merge(IReadOnlyList<ReadOnlyMemory<byte>> parts, QueryExecutionContext scope) =>
-        Run(scope, run => parts.SelectMany(run.Import).Concat(Finish(run, scope, scope.ReadClockMs())));
+        Reply(scope, run => parts.SelectMany(run.Import));
 
     /// <summary>Adds the matches with the lowest costs to <paramref name="chosen"/>.</summary>
     private static IEnumerable<WorkYieldPoint> Choose(
@@ -73,6 +77,37 @@ public sealed class HybridRequest : IQueryRequest
 
             return true;
         }
+    }
+
+    private IEnumerable<WorkYieldPoint> Reply(QueryExecutionContext scope, Func<PipelineRun, IEnumerable<WorkYieldPoint>> fill) =>
+        _plan.Cursors is var (options, vectorPipeline)
+            ? OpenCursors(scope, fill, options, [_plan.Pipeline, vectorPipeline])
+            : Run(scope, run => fill(run).Concat(Finish(run, scope, scope.ReadClockMs())));
+
+    private IEnumerable<WorkYieldPoint> OpenCursors(
+        QueryExecutionContext scope, Func<PipelineRun, IEnumerable<WorkYieldPoint>> fill, CursorOptions options, AggregationPipeline[] pipelines)
+    {
+        using var textMemory = new SharedQueryMemoryBudget.QueryMemoryReservation(scope.Memory);
+        using var vectorMemory = new SharedQueryMemoryBudget.QueryMemoryReservation(scope.Memory);
+        List<AggregateResult> lists = [];
+        foreach ((AggregationPipeline pipeline, var memory) in pipelines.Zip([textMemory, vectorMemory]))
+        {
+            var run = new PipelineRun(pipeline, new AggregationBudget(AggregateLimits.QueryBytesMax, memory));
+            foreach (WorkYieldPoint step in fill(run).Concat(run.Finish()))
+            {
+                yield return step;
+            }
+
+            lists.Add(new AggregateResult(pipeline, run.Rows, run.Total, isCounted: true, budget: null));
+        }
+
+        List<long> ids = _cursors.OpenUnread(lists, options, scope);
+        scope.Reply.Map(3);
+        scope.Reply.SimpleString("SEARCH"u8);
+        scope.Reply.Integer(ids[0]);
+        scope.Reply.SimpleString("VSIM"u8);
+        scope.Reply.Integer(ids[1]);
+        scope.Reply.Literal("+warnings\r\n*0\r\n"u8);
     }
 
     private IEnumerable<WorkYieldPoint> Run(QueryExecutionContext scope, Func<PipelineRun, IEnumerable<WorkYieldPoint>> steps)

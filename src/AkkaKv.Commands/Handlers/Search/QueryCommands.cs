@@ -54,14 +54,16 @@ internal static class QueryCommands
         AggregateRequest.Parse(request, index, SettingsOf(context.Settings), context.Indexes.Cursors, CursorCommands.OwnerOf(context));
 
     private static IQueryRequest ReadHybrid(CommandContext context, in RequestArguments request, IndexDefinition index) =>
-        HybridRequest.Parse(request, index, SettingsOf(context.Settings));
+        HybridRequest.Parse(request, index, SettingsOf(context.Settings), context.Indexes.Cursors, CursorCommands.OwnerOf(context));
 
     private static ProfiledRequest ReadProfile(CommandContext context, in RequestArguments request, IndexDefinition index)
     {
         OwnedRequestArguments inner = ProfiledRequest.Unwrap(request, out string kind);
         RequestReader read = kind == "SEARCH" ? ReadSearch : kind == "HYBRID" ? ReadHybrid : ReadAggregate;
         IQueryRequest profiled = read(context, inner.View, index);
-        return profiled is AggregateRequest { OpensCursor: true } ? throw new SearchException("FT.PROFILE does not support cursor") : new(profiled, index);
+        return profiled is AggregateRequest { OpensCursor: true } or HybridRequest { OpensCursor: true }
+            ? throw new SearchException("FT.PROFILE does not support cursor")
+            : new(profiled, index);
     }
 
     private static string ExplanationOf(CommandContext context)

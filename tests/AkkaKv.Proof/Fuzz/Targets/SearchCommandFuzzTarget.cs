@@ -99,7 +99,7 @@ internal sealed class SearchCommandFuzzTarget : IFuzzTarget
 
     private IQueryRequest Parse(string command, in RequestArguments arguments) => command switch
     {
-        "HYBRID" => HybridRequest.Parse(arguments, _index.Definition, new(DefaultDialect: 1)),
+        "HYBRID" => HybridRequest.Parse(arguments, _index.Definition, new(DefaultDialect: 1), new(randomSeed: 0), "default"),
         "SPELLCHECK" => SpellCheckRequest.Parse(arguments, _index.Definition, defaultDialect: 1, name => name == "d" ? ["teal"] : null),
         "TAGVALS" => TagValuesRequest.Parse(arguments, _index.Definition),
         _ => SearchRequest.Parse(arguments, _index.Definition, new(DefaultDialect: 1)),

@@ -1,3 +1,5 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Tests.Search.Hybrid;
 
 /// <summary>FT.HYBRID and the vectors of bytes. The letters A to Z are vectors of one component.</summary>
@@ -19,6 +21,35 @@ public sealed class HybridSearchTests : IDisposable
     {
         _both.Ask(Create, "HSET a t 'tea tea' g x v C", "HSET b t 'tea pot' g x v B", "HSET c t cup g y v A");
         Assert.Equal($"[total_results {total} results [{rows}] warnings []]", _both.Ask($"FT.HYBRID i SEARCH tea VSIM @v $q {options} PARAMS 2 q A"));
+    }
+
+    [Theory]
+    [InlineData("@g:{x}", "0")]
+    [InlineData("'tea @g:{x}'", "2")]
+    [InlineData("'tea ~(@g:{x}|cup)'", "2")]
+    public void A_tag_adds_nothing_to_the_score(string query, string score)
+    {
+        _both.Ask(Create, "HSET a t 'tea tea' g x v C");
+        string reply = _both.Ask($"FT.HYBRID i SEARCH {query} SCORER DISMAX VSIM @v A COMBINE LINEAR 4 ALPHA 1 BETA 0");
+        Assert.Equal($"[total_results 1 results [[__key a __score {score}]] warnings []]", reply);
+    }
+
+    [Theory]
+    [InlineData("", "[2 [__key a __score 2] [__key b __score 1]]", "[3 [__key c __score 1] [__key b __score 0.5]]", "[0 [__key a __score 0.2]]")]
+    [InlineData("YIELD_SCORE_AS s LOAD 1 @g", "[2 [g x] [g x]]", "[3 [s 1 g y] [s 0.5 g x]]", "[0 [s 0.2 g x]]")]
+    public void Each_list_gets_a_cursor(string options, string byText, string byVector, string rest)
+    {
+        _both.Ask(Create, "HSET a t 'tea tea' g x v C", "HSET b t 'tea pot' g x v B", "HSET c t cup g y v A");
+        foreach (Func<string[], RespValue> ask in (Func<string[], RespValue>[])[_both.AtNode, _both.AtRouter])
+        {
+            RespValue ids = ask(NodeAndShards.Words($"FT.HYBRID i SEARCH tea SCORER DISMAX VSIM @v A {options} WITHCURSOR COUNT 2"));
+            Assert.Equal(("SEARCH", "VSIM"), (ids[0].Text, ids[2].Text));
+            Assert.Equal($"[{byText} 0]", Read(ids[1]));
+            Assert.Equal($"[{byVector} {ids[3].Text}]", Read(ids[3]));
+            Assert.Equal($"[{rest} 0]", Read(ids[3]));
+
+            string Read(RespValue id) => NodeAndShards.Show(ask(["FT.CURSOR", "READ", "i", id.Text]));
+        }
     }
 
     [Theory]
@@ -54,7 +85,7 @@ public sealed class HybridSearchTests : IDisposable
     [InlineData("SEARCH tea VSIM @v A RANGE 0", "Missing required argument RADIUS")]
     [InlineData("SEARCH tea VSIM @v A COMBINE RRF 2 ALPHA 1", "Unknown argument `ALPHA` in RRF")]
     [InlineData("SEARCH tea VSIM @v A COMBINE RRF 2 WINDOW 100001", "Bad arguments for WINDOW")]
-    [InlineData("SEARCH tea VSIM @v A WITHCURSOR", "WITHCURSOR is not supported on FT.HYBRID")]
+    [InlineData("SEARCH tea VSIM @v A ADDSCORES", "ADDSCORES is not supported on FT.HYBRID")]
     [InlineData("SEARCH '*=>[KNN 1 @v $q]' VSIM @v $q PARAMS 2 q A", "Vector expressions are not allowed")]
     public void Bad_input_is_refused(string request, string error) => Assert.StartsWith(error, _both.Ask(Create, $"FT.HYBRID i {request}"));
 
