@@ -22,6 +22,9 @@ internal sealed class BlockedSessions(
     private readonly Queue<ClientSession> _ready = new();
     private readonly Queue<ClientSession> _throttled = new();
     private readonly Queue<QueuedForResume> _prepared = new();
+
+    /// <summary>The waiting sessions that INFO leaves out: other masters, and clients that wait only because there are shards.</summary>
+    private readonly HashSet<ClientSession> _uncounted = [];
     private int _heldBack;
     private bool _migrationEnded;
     private bool _slotsDecided;
@@ -29,12 +32,12 @@ internal sealed class BlockedSessions(
     private bool _resuming;
 
     /// <summary>The number of blocked client sessions. As in Redis, it includes sessions that wait for a client pause or a key migration to end.</summary>
-    public int Count => _waiting.Count;
+    public int Count => _waiting.Count - _uncounted.Count;
 
     /// <summary>Whether a session is blocked in WAITAOF.</summary>
     public bool AwaitsFsync => _forFsync > 0;
 
-    public int TimedCount => _deadlines.Count;
+    public int TimedCount => _deadlines.Count - _uncounted.Count(session => session.Blocked is { DeadlineMs: not long.MaxValue });
 
     private bool MayRunThrottled => throttle is not { IsOn: true, Refusal: null };
 
@@ -71,6 +74,11 @@ internal sealed class BlockedSessions(
     {
         BlockedState blocked = session.Blocked!;
         blocked.ListNode = _waiting.AddLast(session);
+        if (blocked.IsBetweenShards || session.IsShardPeer)
+        {
+            _uncounted.Add(session);
+        }
+
         if (blocked is BlockedByPause { IsThrottled: true })
         {
             _throttled.Enqueue(session);
@@ -96,6 +104,7 @@ internal sealed class BlockedSessions(
         session.Blocked = null;
         blocked.ListNode = null;
         _waiting.Remove(node);
+        _uncounted.Remove(session);
         _heldBack -= IsPolled(blocked) ? 1 : 0;
         _forFsync -= blocked is BlockedForFsync ? 1 : 0;
         if (blocked.DeadlineMs != long.MaxValue)

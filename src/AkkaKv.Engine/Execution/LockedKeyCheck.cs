@@ -10,7 +10,10 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Engine.Execution;
 
 /// <summary>A request that waits for a key's lock.</summary>
-internal sealed record BlockedOnLock(ClientSession Session, OwnedRequestArguments Request) : QueuedForResume(Session, Request);
+internal sealed record BlockedOnLock(ClientSession Session, OwnedRequestArguments Request) : QueuedForResume(Session, Request)
+{
+    internal override bool IsBetweenShards => true;
+}
 
 /// <summary>
 /// Keeps this shard's own requests away from locked keys. A round may already be visible at another shard, so even a read must wait until it has run here.

@@ -5,6 +5,9 @@ namespace AkkaKv.Engine.Sessions;
 /// <summary>The state of a blocked client session, which says what the session is waiting for.</summary>
 public abstract record BlockedState
 {
+    /// <summary>Whether only the shards cause this wait, so that a single server would not count the client as blocked.</summary>
+    internal virtual bool IsBetweenShards => false;
+
     /// <summary>When the blocked session times out, in Unix milliseconds; <see cref="long.MaxValue"/> for never.</summary>
     public required long DeadlineMs { get; set; }
 
@@ -90,4 +93,8 @@ internal abstract record BlockedOnBackgroundJob : BlockedState
 }
 
 /// <summary>A request that waits for a transaction across shards.</summary>
-internal abstract record BlockedOnRound(ClientSession Session, OwnedRequestArguments Request) : QueuedForResume(Session, Request);
+internal abstract record BlockedOnRound(ClientSession Session, OwnedRequestArguments Request) : QueuedForResume(Session, Request)
+{
+    /// <summary>Only a pop that waits for an element can be unblocked.</summary>
+    internal override bool IsBetweenShards => !CanBeUnblocked;
+}

@@ -18,6 +18,7 @@ internal static class InfoReplyMerger
 
     private const string CommandPrefix = "cmdstat_";
     private const string ErrorPrefix = "errorstat_";
+    private const string LatencyPrefix = "latency_percentiles_usec_";
 
     private static readonly HashSet<string> Summed = (
         "used_memory used_memory_rss used_memory_dataset used_memory_overhead total_commands_processed instantaneous_ops_per_sec total_net_input_bytes "
@@ -25,7 +26,11 @@ internal static class InfoReplyMerger
         + "instantaneous_input_kbps instantaneous_output_kbps expired_keys evicted_keys keyspace_hits keyspace_misses total_error_replies "
         + "rdb_changes_since_last_save maxmemory "
         + "used_memory_peak connected_clients blocked_clients clients_in_timeout_table total_watched_keys total_blocking_keys total_blocking_keys_on_nokey "
-        + "expired_subkeys expired_fields "
+        + "expired_subkeys expired_fields expired_time_cap_reached_count expire_cycle_cpu_milliseconds evicted_clients rejected_connections "
+        + "tracking_total_keys tracking_total_items total_reads_processed total_writes_processed unexpected_error_replies "
+        + "client_query_buffer_limit_disconnections client_output_buffer_limit_disconnections lazyfree_pending_objects lazyfreed_objects "
+        + "used_cpu_sys used_cpu_user used_memory_startup mem_not_counted_for_evict mem_clients_normal mem_fragmentation_bytes "
+        + "allocator_allocated allocator_active allocator_resident aof_current_size aof_base_size "
         + "search_used_memory_indexes search_used_memory_vector_index search_global_total_user search_errors_indexing_failures "
         + "acl_access_denied_auth acl_access_denied_cmd acl_access_denied_key acl_access_denied_channel acl_access_denied_db acl_access_denied_tls_cert")
             .Split(' ').ToHashSet(StringComparer.Ordinal);
@@ -67,6 +72,10 @@ internal static class InfoReplyMerger
             {
                 WriteCounters(line is "# Commandstats" ? CommandPrefix : ErrorPrefix, fields, text);
             }
+            else if (line is "# Latencystats")
+            {
+                WriteLatencies(fields, text);
+            }
         }
 
         return text.ToString();
@@ -96,7 +105,8 @@ internal static class InfoReplyMerger
         return fields;
     }
 
-    private static bool HasCounters(ReadOnlySpan<char> name) => IsNumbered(name, "db") || name.StartsWith(CommandPrefix) || name.StartsWith(ErrorPrefix);
+    private static bool HasCounters(ReadOnlySpan<char> name) =>
+        IsNumbered(name, "db") || name.StartsWith(CommandPrefix) || name.StartsWith(ErrorPrefix) || name.StartsWith(LatencyPrefix);
 
     private static bool IsDatabase(string name) => IsNumbered(name, "db");
 
@@ -159,6 +169,16 @@ internal static class InfoReplyMerger
                 ? string.Create(CultureInfo.InvariantCulture, $"{sum.Key}={perCall:0.00}")
                 : string.Create(CultureInfo.InvariantCulture, $"{sum.Key}={sum.Value}"));
             text.Append(lines.Key).Append(':').AppendJoin(',', counters).Append("\r\n");
+        }
+    }
+
+    /// <summary>Percentiles cannot be added, so each command has those of the first master that has run it.</summary>
+    private static void WriteLatencies(IReadOnlyList<Dictionary<string, string>> fields, StringBuilder text)
+    {
+        var lines = fields.SelectMany(one => one).Where(line => line.Key.StartsWith(LatencyPrefix, StringComparison.Ordinal));
+        foreach (var (name, percentiles) in lines.DistinctBy(line => line.Key))
+        {
+            text.Append(name).Append(':').Append(percentiles).Append("\r\n");
         }
     }
 
