@@ -490,7 +490,13 @@ public sealed class CommandEngine : IDisposable
 
     /// <inheritdoc cref="RequestExecutor.Execute"/>
     public ExecutionResult Execute(ClientSession session, in RequestArguments request, long nowMs, bool follows = false) =>
-        _executor.Execute(session, request, nowMs, follows);
+        session.Import is { Deadlines: { } deadlines }
+            ? ExecuteImported(session, deadlines, request, nowMs)
+            : _executor.Execute(session, request, nowMs, follows);
+
+    /// <summary>The deadline is converted here, so that a request that is held and runs again is converted only once.</summary>
+    private ExecutionResult ExecuteImported(ClientSession session, ImportedDeadlines deadlines, in RequestArguments request, long nowMs) =>
+        _executor.Execute(session, deadlines.Convert(request), nowMs);
 
     /// <inheritdoc cref="RequestExecutor.ExecuteWhileBusy"/>
     public ExecutionResult ExecuteWhileBusy(ClientSession session, in RequestArguments request, long nowMs) =>

@@ -33,6 +33,9 @@ public static class FeatureLevels
     /// <summary>A transaction across shards has one time, and its commands run at the owners of their keys, not on copies.</summary>
     public const int RemoteCalls = 3;
 
+    /// <summary>The target of a slot move converts deadlines to its own clock.</summary>
+    public const int MoveClocks = 3;
+
     /// <summary>A replica relays the connections of members that cannot reach its master.</summary>
     public const int Relays = 3;
 

@@ -1,5 +1,7 @@
+using System.Globalization;
 using AkkaKv.Commands.Handlers.TimeSeries;
 using AkkaKv.Engine.Cluster;
+using AkkaKv.Protocol;
 using AkkaKv.Slots;
 using static AkkaKv.DataNode.Moves.SlotExportStage;
 
@@ -35,6 +37,7 @@ internal sealed class SlotTransferAttempt
     private readonly SlotMoveRetryState _history;
     private readonly TransferPacer _pacer;
     private readonly SlotMoveSender _feed;
+    private readonly MoveTargetClock _clock = new();
     private MoveTargetInfo _target = new(RoomBytes: null, HasQuorum: false);
     private SlotMoveMemoryEstimator? _size;
     private CrossSlotRuleScan? _rules;
@@ -90,7 +93,7 @@ internal sealed class SlotTransferAttempt
         var isAnswered = _feed.Unanswered == 0;
         return _state.Stage switch
         {
-            Clearing when isAnswered && !_isStartRefused => RequestTargetInfo(),
+            Clearing when isAnswered && !_isStartRefused => CompareClocks(),
             Checking when _rules is { IsComplete: false } => CheckRules(),
             Checking when isAnswered => Check(),
             Measuring => Measure(),
@@ -181,6 +184,23 @@ internal sealed class SlotTransferAttempt
         return MoveTargetErrorClassifier.AdviceFor(error) is { } advice
             ? new TransferAttemptResult.PermanentTransferFailure($"{reason} ({advice})")
             : new TransferAttemptResult.RetryableTransferFailure(reason);
+    }
+
+    private TransferAttemptResult? CompareClocks()
+    {
+        if (_host.Engine.Replication.FeatureLevel >= FeatureLevels.MoveClocks && _clock.ShouldAsk(_feed.Answer, _host.NowMs))
+        {
+            _feed.Ask("TIME");
+            return null;
+        }
+
+        if (_clock.LeadMs != 0)
+        {
+            _host.Log.Info("The clock of {0} differs from this node's by {1} ms. The moving keys keep the time that they have left", _move.To, _clock.LeadMs);
+            _feed.Send("CLUSTER", "IMPORTSLOTS", "CLOCK", _move.Id, _clock.LeadMs.ToString(CultureInfo.InvariantCulture));
+        }
+
+        return RequestTargetInfo();
     }
 
     private TransferAttemptResult? RequestTargetInfo()

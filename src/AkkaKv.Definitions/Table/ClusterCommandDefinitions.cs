@@ -149,7 +149,7 @@ internal static class ClusterCommandDefinitions
                 {
                     Routing = RoutingRules.AnyShard,
                     Summary = "Announces the keys of slots that another master of an AkkaKv cluster sends.",
-                    Syntax = "stage(start!START|end!END) move-id [placement-generation.int]",
+                    Syntax = "stage(start!START|clock!CLOCK|end!END) move-id [generation-or-lead.int]",
                     Complexity = "O(1)",
                 },
                 new("info", 2, "3.0.0", Stale)

@@ -18,6 +18,9 @@ internal sealed class SlotImport(SlotMove move, ClientSession session)
     /// <summary>The connection from the move's source master; null once it has closed.</summary>
     public ClientSession? Session { get; set; } = session;
 
+    /// <summary>Null unless the source has found that the two clocks differ.</summary>
+    public ImportedDeadlines? Deadlines { get; set; }
+
     /// <summary>Whether all keys of the import have arrived. From then on this shard may become the slots' owner at any moment.</summary>
     public bool IsComplete { get; set; }
 

@@ -51,7 +51,9 @@ internal sealed class ClusterSimulation : IDisposable
             DataNodes = () => [.. DataHosts.Select(host => (host.Address, SimulatedClusterTopology.DataPort))],
             HasShards = options.HasShards,
             UnixStartMs = MachineClocksAndSpeed.Origin.ToUnixTimeMilliseconds(),
-            SkewMaxMs = options.DateErrorMaxMs + 1,
+
+            // A slot move keeps the error that a failover has given a deadline, and a failover at the target adds its own.
+            SkewMaxMs = ((options.HasShards ? 2 : 1) * options.DateErrorMaxMs) + 1,
             Eviction = options.Eviction,
             KeepsAcknowledgedWrites = options.HasQuorum,
             RecoversReplies = options.HasQuorum,

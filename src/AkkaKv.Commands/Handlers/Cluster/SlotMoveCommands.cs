@@ -110,6 +110,20 @@ internal sealed class SlotMoveCommands(
         context.Reply.Ok();
     }
 
+    /// <summary>CLUSTER IMPORTSLOTS CLOCK id lead-ms: before its keys, the source says how far this node's clock is ahead of its own.</summary>
+    private static void SetClockLead(CommandContext context, string id)
+    {
+        if (context.Args.Count != 5 || context.Session.Import is not { } import || import.Move.Id != id
+            || !DecimalNumber.TryParse(context.Args[4], out long leadMs) || leadMs is < -ImportedDeadlines.LeadMaxMs or > ImportedDeadlines.LeadMaxMs)
+        {
+            context.Reply.Error(CommonErrorReplies.Syntax);
+            return;
+        }
+
+        import.Deadlines = new ImportedDeadlines(leadMs, context.NowMs);
+        context.Reply.Ok();
+    }
+
     /// <summary>
     /// CLUSTER IMPORTSLOTS START id [placement-generation] and END id. The source of a slot move sends them before and after the keys that it transfers on
     /// this connection.
@@ -122,6 +136,12 @@ internal sealed class SlotMoveCommands(
         }
 
         string id = Encoding.Latin1.GetString(context.Args[3]);
+        if (context.IsWord(2, "CLOCK"u8))
+        {
+            SetClockLead(context, id);
+            return;
+        }
+
         bool isStart = context.IsWord(2, "START"u8);
         long generation = 0;
         if ((!isStart && !context.IsWord(2, "END"u8)) || context.Args.Count > 5

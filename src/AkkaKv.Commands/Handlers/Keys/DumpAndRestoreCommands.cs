@@ -115,12 +115,37 @@ internal static class DumpAndRestoreCommands
             context.Database.SetExpiry(key, expireAtMs);
         }
 
+        ConvertImportedFieldDeadlines(context, key);
         KeyValueEntry entry = context.Database.Find(key);
         Propagate(context, entry, options);
         entry.AccessClock = options.ClockAt(context);
         context.SignalModified(key);
         context.NotifyKeyspaceEvent(KeyspaceEvents.Generic, "restore"u8, key);
         context.NotifyOverwrite(context.Database, key, before);
+    }
+
+    private static void ConvertImportedFieldDeadlines(CommandContext context, ReadOnlySpan<byte> key)
+    {
+        if (context.Session.Import?.Deadlines is not { } deadlines || context.Database.Find(key) is not { Type: DataType.Hash } entry)
+        {
+            return;
+        }
+
+        List<(byte[] Name, long ExpireAtMs)> expiring = [];
+        Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
+        foreach (HashField field in context.Database.ReadHash(entry))
+        {
+            if (field.ExpireAtMs != Database.NoExpiry)
+            {
+                expiring.Add((field.Name.AsBytes(scratch).ToArray(), field.ExpireAtMs));
+            }
+        }
+
+        HashEditor hash = context.Database.EditHash(entry);
+        foreach ((byte[] name, long expireAtMs) in expiring)
+        {
+            hash.SetExpiry(name, deadlines.Convert(expireAtMs));
+        }
     }
 
     /// <summary>
