@@ -111,7 +111,7 @@ internal sealed class PeerLink(
         var relay = routes.RelayOf(master.Address);
         if (relay != _relay)
         {
-            _retiresAtMs = nowMs;
+            _retiresAtMs = Math.Min(_retiresAtMs, nowMs);
             if (relay is not null)
             {
                 _carrier.Lose("its packets do not arrive");

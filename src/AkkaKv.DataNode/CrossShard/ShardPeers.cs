@@ -10,8 +10,8 @@ using AkkaKv.Slots;
 namespace AkkaKv.DataNode.CrossShard;
 
 /// <summary>Calls the masters of other shards, each over a <see cref="PeerLink"/>. Used only inside the keyspace actor.</summary>
-internal sealed class ShardPeers(DataNodeContext context, CommandEngine engine, ReplicationController replication, ReplyDurabilityGate gate, MasterRoutes routes)
-    : IShardPeers
+internal sealed class ShardPeers(
+    DataNodeContext context, CommandEngine engine, ReplicationController replication, ReplyDurabilityGate gate, MasterRoutes routes) : IShardPeers
 {
     private readonly List<PeerLink> _links = [];
 

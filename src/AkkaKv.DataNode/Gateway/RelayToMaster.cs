@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.DataNode.Gateway;
 
-/// <summary>A replica's side of <c>CLIENT ROUTED RELAY</c>. It joins the only channel of a member's connection to a socket to the master. Thread-safe.</summary>
+/// <summary>A replica's side of <c>CLIENT ROUTED RELAY</c>. It joins a member's only channel to a socket to the master. Thread-safe.</summary>
 /// <param name="caller">The member's connection, whose session has ended.</param>
 /// <param name="traffic">Counts the relayed bytes.</param>
 internal sealed class RelayToMaster(TcpConnection caller, TrafficCounters traffic)
