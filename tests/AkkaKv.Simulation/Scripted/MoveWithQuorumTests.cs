@@ -95,7 +95,7 @@ public sealed class MoveWithQuorumTests(ITestOutputHelper output) : ScriptedTest
         World.Fabric.Opened += client => client.ExtraDelayUs = client.Host == source.Address && client.Peer.Host == target.Address ? 700_000 : 0;
         Assert.Equal("OK", Ask(source, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "866", "866", "NODE", Ask(target, "CLUSTER", "MYID")));
         Await("the end of the copy", () => Field(Call(source, "CLUSTER", "GETSLOTMIGRATIONS")[0], "state") == "replicating");
-        MoveBlockingMisconfigurations.Block(World, [source], [target], SimulatedClusterTopology.DataPort, PacketDeliveryOutcome.Dropped);
+        MoveBlockingMisconfigurations.Block(World, [source], [target, Node(5), Node(6)], SimulatedClusterTopology.DataPort, PacketDeliveryOutcome.Dropped);
         var eventsBefore = EventsOfOneSecond();
 
         for (var count = 2; count < 100; count++)
@@ -105,6 +105,22 @@ public sealed class MoveWithQuorumTests(ITestOutputHelper output) : ScriptedTest
 
         Assert.InRange(EventsOfOneSecond(), 0, 2 * eventsBefore);
         Assert.Equal("replicating", Field(Call(source, "CLUSTER", "GETSLOTMIGRATIONS")[0], "state"));
+    }
+
+    [Fact]
+    public void A_move_whose_link_breaks_goes_on_through_a_replica_of_the_target()
+    {
+        Start(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2, AppendFsync = null });
+        AwaitFeatureLevel();
+        var (source, target) = (Node(1), Node(4));
+        AwaitReply("OK", source, "SET", "hello", "1");
+        Assert.Equal("OK", Ask(source, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "866", "866", "NODE", Ask(target, "CLUSTER", "MYID")));
+        Await("the end of the copy", () => Field(Call(source, "CLUSTER", "GETSLOTMIGRATIONS")[0], "state") == "replicating");
+
+        MoveBlockingMisconfigurations.Block(World, [source], [target], SimulatedClusterTopology.DataPort, PacketDeliveryOutcome.Dropped);
+        Assert.Equal("2", Ask(source, "INCR", "hello"));
+
+        Await("the key at the target", () => Ask(target, "GET", "hello") == "2", timeoutMs: 6_000);
     }
 
     private long EventsOfOneSecond()
