@@ -24,7 +24,10 @@ internal sealed class MoveTargetClock
         if (_askedAtMs is { } askedAtMs && askedAtMs <= nowMs && nowMs - askedAtMs < _shortestTripMs && TimeOf(lastReply) is { } thereMs)
         {
             var leadMs = thereMs - Math.Clamp(thereMs, askedAtMs, nowMs);
-            (LeadMs, _shortestTripMs) = (Math.Abs(leadMs) < ToleranceMs ? 0 : leadMs, nowMs - askedAtMs);
+            _shortestTripMs = nowMs - askedAtMs;
+
+            // A lead that is smaller than its own error is not worth changing the deadlines.
+            LeadMs = Math.Abs(leadMs) < Math.Max(ToleranceMs, _shortestTripMs) ? 0 : leadMs;
         }
 
         _askedAtMs = nowMs;

@@ -38,6 +38,24 @@ public sealed class BrokenLinkTests(ITestOutputHelper output) : ExactlyOnceTestB
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    public void A_master_notices_a_broken_link_before_its_call_times_out(bool hasCallArrived)
+    {
+        StartWithPatientRouter(TwoShards);
+        var client = CountOnBothShards(Router);
+        World.Run(1_000);
+        SimulatedHost[] paused = hasCallArrived ? [Node(4)] : [];
+        Pause(paused);
+        World.Run(150);
+
+        World.Fabric.Add(Cut(Node(1), Node(4)));
+        Resume(paused);
+
+        AssertServed([client], forMs: 10_000, pauseMaxMs: 4_500);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
     public void Clients_keep_their_state_on_the_way_to_a_relay_and_back(bool isSilent)
     {
         StartWithPatientRouter(TwoShards);

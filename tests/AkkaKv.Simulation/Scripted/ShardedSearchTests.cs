@@ -56,7 +56,7 @@ public sealed class ShardedSearchTests(ITestOutputHelper output) : ScriptedTestB
         Fill();
 
         // Documents that stay at the source make its query longer, but not the move.
-        const int staying = 150;
+        const int staying = 300;
         Assert.All(Enumerable.Range(0, staying), number => Assert.Equal("1", Ask(Router, "HSET", $"{{bar}}{number}", "position", "1")));
         var (source, target) = (MasterOf("shard1"), MasterOf("shard2"));
         source.Hardware.ClockReadingNs = SlowClockReadingNs;
