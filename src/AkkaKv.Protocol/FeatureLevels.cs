@@ -33,6 +33,12 @@ public static class FeatureLevels
     /// <summary>A transaction across shards has one time, its commands run at the owners of their keys, and it may be a piece of a pipeline.</summary>
     public const int RemoteCalls = 3;
 
+    /// <summary>The target of a slot move converts deadlines to its own clock.</summary>
+    public const int MoveClocks = 3;
+
+    /// <summary>A replica relays the connections of members that cannot reach its master.</summary>
+    public const int Relays = 3;
+
     /// <summary>The machines of <c>akkakv start</c> exchange the messages of <c>roster.proto</c>.</summary>
     public const int Roster = 2;
 
