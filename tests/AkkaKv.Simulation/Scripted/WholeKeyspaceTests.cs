@@ -150,13 +150,15 @@ public sealed class WholeKeyspaceTests(ITestOutputHelper output) : ExactlyOnceTe
     public void Nobody_sees_half_of_a_flush_although_a_master_dies(string flush, string dying)
     {
         var (client, reply) = (StartAndConnect(), (string?)null);
-        var (reader, first, second, victim) = (Connect(Router), MasterOf("shard1"), MasterOf("shard2"), MasterOf(dying));
-        Assert.Equal("OK", Send(reader, "MSET {b} 1 {a} 1"));
-        Assert.All(World.Fabric.OpenEnds.Where(end => (end.Host, end.Peer.Host) == (first.Address, second.Address)), end => end.ExtraDelayUs = 200_000);
-        client.Send(Parse(flush), PatienceMs, (replies, _) => reply = Show(replies));
-        Await("the first half", () => Ask(reader, "EXISTS", "{b}") == "0");
+        var (reader, victim) = (Connect(Router), MasterOf(dying));
+        var cut = CommitExceptAt("shard2", client, flush, replies => reply = replies);
+        Assert.Equal("0", Ask(reader, "EXISTS", "{b}"));
 
-        Assert.Equal("0", Send(reader, "EXISTS {a}", () => Kill(victim)));
+        Assert.Equal("0", Send(reader, "EXISTS {a}", () =>
+        {
+            Kill(victim);
+            World.Fabric.Remove(cut);
+        }));
 
         Await("the reply", () => reply is not null);
         Assert.EndsWith("OK", reply);
@@ -190,19 +192,16 @@ public sealed class WholeKeyspaceTests(ITestOutputHelper output) : ExactlyOnceTe
         // Of three shards, {b} is on the first, {c} on the second and {a} on the third.
         var client = StartAndConnect(shards: 3);
         World.MoveChecker.ExpectsFlushes = true;
-        var (writer, coordinator, source, target) = (Connect(Router), MasterOf("shard1"), MasterOf("shard2"), MasterOf("shard3"));
-        Assert.Equal("OK", Send(writer, "MSET {b} old {c} old {a} old"));
-        Assert.All(World.Fabric.OpenEnds.Where(end => (end.Host, end.Peer.Host) == (coordinator.Address, target.Address)), end => end.ExtraDelayUs = 200_000);
-        client.Send(Parse("MULTI | GET {b} | FLUSHALL | EXEC"), PatienceMs, (_, _) => { });
-        Await("the flush of the source", () => Ask(source, "DBSIZE") == "0");
-        FirewallRule[] cut = [.. World.DataHosts.Skip(3).SelectMany(node => Cut(coordinator, node))];
-        World.Fabric.Add(cut);
-        Array.ForEach([.. World.Fabric.OpenEnds.Where(end => (end.Host, end.Peer.Host) == (target.Address, coordinator.Address))], end => end.Reset());
+        var (writer, source, target) = (Connect(Router), MasterOf("shard2"), MasterOf("shard3"));
+        var cut = CommitExceptAt("shard3", client, "MULTI | GET {b} | FLUSHALL | EXEC", _ => { });
+        Assert.Equal(("0", "1"), (Ask(source, "DBSIZE"), Ask(target, "DBSIZE")));
+        Pause([.. World.DataHosts.Take(3)]);
 
         Assert.Equal("OK", Send(writer, "SET {c} new"));
         AwaitReply("OK", source, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "7000", "8000", "NODE", Ask(target, "CLUSTER", "MYID"));
         World.Run(3_000);
         World.Fabric.Remove(cut);
+        Resume([.. World.DataHosts.Take(3)]);
 
         Await("the flush of the target", () => Ask(target, "EXISTS", "{a}") == "0");
         AwaitReply("new", target, "GET", "{c}");
@@ -219,6 +218,25 @@ public sealed class WholeKeyspaceTests(ITestOutputHelper output) : ExactlyOnceTe
     /// <summary>Keys are listed in any order.</summary>
     private static string ShowCall(string[] call, RespValue? reply) =>
         $"{string.Join(' ', call)}: {(call[0] is "KEYS" or "SCAN" ? string.Join(' ', Show([reply]).Split(' ').Order()) : Show([reply]))}";
+
+    /// <summary>Lets the first shard commit a flush, and cuts it off from another one before that gets its part.</summary>
+    private FirewallRule[] CommitExceptAt(string shard, SimulatedRespClient client, string flush, Action<string> onAnswered)
+    {
+        var (coordinator, other) = (MasterOf("shard1"), MasterOf(shard));
+        SimulatedHost[] replicas = [.. World.DataHosts.Take(3).Where(node => node != coordinator)];
+
+        // The router learns that a script needs other shards, and the masters connect.
+        Send(client, flush);
+        Assert.Equal("OK", Send(client, "MSET {b} old {c} old {a} old"));
+        Pause(replicas);
+        client.Send(Parse(flush), PatienceMs, (replies, _) => onAnswered(Show(replies)));
+        World.Run(50);
+        var cut = Cut(coordinator, other);
+        World.Fabric.Add(cut);
+        Resume(replicas);
+        World.Run(20);
+        return cut;
+    }
 
     private void AwaitEqualReplicas()
     {
