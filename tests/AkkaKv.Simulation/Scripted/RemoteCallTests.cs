@@ -117,6 +117,17 @@ public sealed class RemoteCallTests(ITestOutputHelper output) : ExactlyOnceTestB
         Assert.Contains("cmdstat_dump", Ask(client, "INFO", "commandstats"));
     }
 
+    [Fact]
+    public void A_script_whose_locks_would_take_too_much_memory_has_no_effect()
+    {
+        var client = StartAndConnect();
+        const string Reach = "redis.call('INCR', KEYS[1]) for i = 1, 140 do redis.call('GET', '{b}' .. i .. ARGV[1]) end return redis.call('INCR', KEYS[2])";
+
+        Assert.Contains("CROSSSLOT The locks", Ask(client, "EVAL", Reach, "2", "{b}n", "{a}n", new string('x', 1_000_000)));
+
+        Assert.Equal("0", Send(client, "EXISTS {b}n {a}n"));
+    }
+
     [Theory]
     [InlineData("redis.call('TIME')[2]")]
     [InlineData("math.random(1000000)")]

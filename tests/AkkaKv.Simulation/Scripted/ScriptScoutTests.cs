@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>Scripts follow a chain of keys over two shards. The tag <c>{b}</c> is on the first shard, which coordinates, and <c>{a}</c> on the second.</summary>
+/// <summary>Scripts follow a chain of keys. The tag <c>{b}</c> is on the first shard, which coordinates, and <c>{a}</c> on the second.</summary>
 public sealed class ScriptScoutTests(ITestOutputHelper output) : ExactlyOnceTestBase(output)
 {
     private const string Count = "redis.call('INCR', '{a}count') redis.call('INCR', '{b}count')";
