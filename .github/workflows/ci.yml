@@ -41,6 +41,7 @@ jobs:
           EXPECTED_SKIPS: |
             the Helm chart on a real Kubernetes
             the build for musl
+            the own tests of two libraries, on two shards
 
   # Builds leave the audit out, because a closed network cannot reach its data.
   audit:
