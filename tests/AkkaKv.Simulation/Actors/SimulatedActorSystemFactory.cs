@@ -41,11 +41,19 @@ internal sealed class SimulatedActorSystemFactory(SimulatedCluster cluster, Simu
         var self = new ClusterMember(
             AddressOf(settings.Cluster.Reachable), uid(), [.. ActorSystemConfiguration.Roles(settings).Order(StringComparer.Ordinal)], ClusterMemberStatus.Up);
         var member = new SimulatedMember(
-            cluster, running.System, threads.Life, self, [.. settings.Cluster.Seeds.Select(AddressOf)], () => Terminate(running.System, () => { }));
+            cluster, running.System, threads.Life, self, [.. settings.Cluster.Seeds.Union(memory.Contacts).Select(AddressOf)], End);
         running.Member = member;
         running.System.UseMembership(member);
         cluster.Add(member);
         return running.System;
+
+        // As with the membership actors, a removed node rejoins through the sentinels that it has known, because its seeds may have left.
+        void End()
+        {
+            var sentinels = running.Member!.Members.Where(other => other.Roles.Contains(RoleNames.Sentinel) && !other.Address.Equals(self.Address));
+            memory.Contacts = [.. sentinels.Select(other => new HostPort(other.Address.Host!, other.Address.Port!.Value))];
+            Terminate(running.System, () => { });
+        }
 
         Address AddressOf(HostPort address) => new("akka.tcp", settings.Cluster.Name, address.Host, address.Port);
     }
