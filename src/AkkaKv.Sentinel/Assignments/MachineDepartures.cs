@@ -51,8 +51,11 @@ internal sealed class MachineDepartures(NodeRoster roster, NodeStopPolicy leavin
             return all.Count == roster.NodesPerShard && all.Count > 1 ? all : null;
         }
 
-        var dead = members.FirstOrDefault(member => !wanted.Contains(member) && !shard.Nodes.Any(node => !node.IsDown && node.ToString() == member));
-        return next is null && dead is not null && members.Count > 2 ? [.. members.Where(member => member != dead)] : next;
+        // The master has just reported these members, so it runs even if it counts as down here. Without it the others might be no majority.
+        List<string> running = [.. shard.Replicas.Where(node => !node.IsDown).Append(shard.Master).Select(node => node.ToString())];
+        var dead = members.FirstOrDefault(member => !wanted.Contains(member) && !running.Contains(member));
+        var keepsMajority = 2 * members.Count(running.Contains) > members.Count - 1;
+        return next is null && dead is not null && members.Count > 2 && keepsMajority ? [.. members.Where(member => member != dead)] : next;
     }
 
     /// <summary>Whether a shard with slots depends on a data node, or may do so.</summary>

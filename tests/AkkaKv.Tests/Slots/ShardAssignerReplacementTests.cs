@@ -34,6 +34,22 @@ public sealed class ShardAssignerReplacementTests : IShardAssignerHost
         Assert.Equal(Nodes[..3], _told);
     }
 
+    [Theory]
+    [InlineData(2, new[] { 2 }, 2)]
+    [InlineData(2, new[] { 1, 2 }, 3)]
+    [InlineData(0, new[] { 0 }, 3)]
+    [InlineData(0, new[] { 0, 2 }, 3)]
+    public void A_removed_machine_leaves_its_quorum_unreplaced_only_if_it_is_dead_and_the_others_can_serve(int removed, int[] down, int membersLeft)
+    {
+        ShardNode[] seen = [.. Nodes[..3].Select((node, index) => node with { IsDown = down.Contains(index) })];
+        _assignments.WantOnly(Nodes[..3].Where(node => node != Nodes[removed]).Select(node => node.Address));
+        _assignments.RecordReport(Nodes[0], Name, _now);
+
+        _assignments.RecordReport(Nodes[0], _members, new ClusterView(Map, [new Shard(Name, 0, seen[0], seen[1..])]), _now);
+
+        Assert.Equal(membersLeft, _members.Count);
+    }
+
     [Fact]
     public void A_member_that_lost_its_disk_is_kept_for_its_shard()
     {
