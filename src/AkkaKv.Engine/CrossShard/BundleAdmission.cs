@@ -16,13 +16,15 @@ namespace AkkaKv.Engine.CrossShard;
 internal sealed class BundleAdmission(
     AccessControl access, ShardScope scope, OtherShards otherShards, CatalogGate catalogGate, CrossShardPlanner.Factory createPlanner)
 {
-    /// <summary>A bundle is refused after so many runs of its scripts, each of which needs only one at its own shard.</summary>
-    public const int RunsMax = 12;
+    private const int RunsMax = 12;
 
     private readonly RequestBatch _requests = new();
 
     public static bool IsBundle(ClientSession session, in RequestArguments request) =>
         session.Link is not null && request.Count == 4 && request[2].SequenceEqual("BUNDLE"u8);
+
+    /// <summary>Whether a bundle needs copies, or many runs of its scripts. At their own shards its requests would need neither.</summary>
+    public static bool IsBetterSingly(RequestPlan plan) => plan.IsBundle && (plan.CopiesValues || plan.Undeclared?.Runs >= RunsMax);
 
     /// <summary>Returns null if the bundle is refused.</summary>
     /// <param name="former">Its last plan, if a script has made it begin again.</param>
@@ -47,7 +49,7 @@ internal sealed class BundleAdmission(
 
         // A coordinator needs a slot of its own in the round, which keeps its shard from being dissolved.
         ShardKeys own = plan.At(scope.Cluster.ShardName);
-        return plan is { Refusal: null, Shards.Count: > 1 } && own.Written.Count + own.Read.Count > 0 ? plan : null;
+        return plan is { Refusal: null, Shards.Count: > 1 } && !IsBetterSingly(plan) && own.Written.Count + own.Read.Count > 0 ? plan : null;
     }
 
     private List<ClientCommand> ReadCommands(ClientSession session) =>

@@ -59,7 +59,7 @@ internal sealed class ScriptRestarts(
         {
             next.Error = new(ErrorKind.NotExecuted, refusal);
         }
-        else if (wait.Plan.IsBundle && missed.Runs >= BundleAdmission.RunsMax)
+        else if (BundleAdmission.IsBetterSingly(next.Plan))
         {
             next.Error = RoundErrors.Unavailable;
         }

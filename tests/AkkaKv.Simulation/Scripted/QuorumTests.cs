@@ -44,7 +44,11 @@ public sealed class QuorumTests(ITestOutputHelper output) : ScriptedTestBase(out
     [Fact]
     public void A_router_keeps_the_connection_if_a_write_at_another_shard_follows_an_unconfirmed_transaction()
     {
-        Start(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2, DownAfterMs = 10_000, DataTuning = ["replication.quorum.reply-timeout=1s"] });
+        // Only a router that gives the order up sends the later write.
+        Launch(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2, DownAfterMs = 10_000, DataTuning = ["replication.quorum.reply-timeout=1s"] });
+        Router.Tuning = ["router.split-multi-key=on"];
+        AwaitOrder();
+        AwaitClusterId();
         var (client, replies) = (Connect(Router), new List<string?>());
         Assert.Equal("OK", Ask(client, "MSET", "bar", "0", "foo", "0"));
 

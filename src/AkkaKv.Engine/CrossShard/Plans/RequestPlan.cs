@@ -68,6 +68,9 @@ internal sealed class RequestPlan
     /// <summary>The calls of its <see cref="ScriptPlan"/> to other shards; null if it has none.</summary>
     public RemoteCalls? Calls { get; set; }
 
+    /// <summary>Whether whole values travel to the coordinator.</summary>
+    public bool CopiesValues => Commands.Exists(command => command is CopyPlan { Probes.Count: > 0 });
+
     /// <summary>The size of the commands.</summary>
     public long Bytes { get; init; }
 
