@@ -1,3 +1,4 @@
+using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Links;
 using Xunit.Abstractions;
 
@@ -23,6 +24,23 @@ public sealed class DistantReplicaTests(ITestOutputHelper output) : ScriptedTest
         Await("the replies", () => doneAtMs > 0);
 
         Assert.Equal(isRouted ? 3 : 2, (doneAtMs - sentAtMs) / roundTripMs);
+    }
+
+    [Fact]
+    public void A_write_across_shards_waits_for_three_majorities()
+    {
+        // The other round trips lead to the router, to the coordinator, and twice to the other shard.
+        const int roundTripMs = 20, otherRoundTrips = 4;
+        Start(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2, DownAfterMs = 10_000 });
+        AwaitFeatureLevel();
+        var client = Connect(Router);
+        Assert.Equal("OK", Ask(client, "MSET", "{a}k", "1", "{b}k", "1"));
+        World.Fabric.Weather = new NetworkConditions(roundTripMs * 500, roundTripMs * 500, 0, 0, 0, WindowBytes: 4 << 20);
+
+        var sentAtMs = World.Queue.NowMs;
+        Assert.Equal("OK", Ask(client, "MSET", "{a}k", "2", "{b}k", "2"));
+
+        Assert.Equal(otherRoundTrips + 3, (World.Queue.NowMs - sentAtMs) / roundTripMs);
     }
 
     [Fact]
