@@ -32,6 +32,7 @@ public sealed class CommandContext
     private readonly RandomSequence _random;
     private readonly RunningRequest _running;
     private readonly ShardScope _scope;
+    private readonly OtherShards _otherShards;
     private readonly WriteAuthority _authority;
     private readonly BlockedSessions _waiting;
     private readonly AccessClocks _clocks;
@@ -44,7 +45,7 @@ public sealed class CommandContext
         KeyValueStore store, ServerSettings settings, IReplicationControl replication, AccessControl access, EngineModules modules, RandomSequence random,
         RunningRequest running, ShardScope scope, WriteAuthority authority, ServerStatistics statistics, LostWriteList lostWrites,
         BlockingKeyWaitQueues awaitedKeys, BlockedSessions waiting, CommandEffects effects, AccessClocks clocks, MaxMemoryAccounting memory, LazyFree lazyFree,
-        ExpiredKeyRemover expiry, RequestPrefetcher prefetcher)
+        ExpiredKeyRemover expiry, RequestPrefetcher prefetcher, OtherShards otherShards)
     {
         _replication = replication;
         _access = access;
@@ -52,6 +53,7 @@ public sealed class CommandContext
         _random = random;
         _running = running;
         _scope = scope;
+        _otherShards = otherShards;
         _authority = authority;
         _waiting = waiting;
         _clocks = clocks;
@@ -138,6 +140,12 @@ public sealed class CommandContext
 
     /// <summary>The copies on which a request across shards is working; null for other commands.</summary>
     internal KeyCopies? Copies => _running.Copies;
+
+    /// <inheritdoc cref="RunningRequest.Series"/>
+    internal SeriesExchange? Series => _running.Series;
+
+    /// <inheritdoc cref="OtherShards.FollowRules"/>
+    internal bool HasRulesAcrossShards => _otherShards.FollowRules;
 
     /// <inheritdoc cref="RunningRequest.IsPop"/>
     internal bool IsPop => _running.IsPop;

@@ -186,8 +186,9 @@ public sealed class CommandEngine : IDisposable
         var changeTimes = new KeyChangeTimes(store, server, _scope, Observers);
         var partRunner = new PartRunner(store, settings, _running, PubSub, Effects, _runner);
         var fence = new BackupFence(server, _otherShards, locks, Waiting);
+        var rules = new RuleAdmission(store, _scope, _otherShards);
         var lockAdmission = new LockAdmission(
-            server, replication, MigratingKeys, _scope, _otherShards, Pause, Throttle, Shard, Authority, Results, preconditions, partRunner, fence);
+            server, replication, MigratingKeys, _scope, _otherShards, Pause, Throttle, Shard, Authority, Results, preconditions, partRunner, fence, rules);
         var silentShards = new SilentShards(server, roundSteps);
         var pops = new PopWaiters(store, replication, _scope, _otherShards, _awaitedKeys, Waiting, roundSteps);
         TentativeRun.Factory createTentativeRun = (decision, calls, resources) => new TentativeRun(
@@ -216,7 +217,7 @@ public sealed class CommandEngine : IDisposable
         var collector = new PartCollector(server, _scope, roundSteps, roundRecords, lockAdmission);
         var crossShardDispatcher = new CrossShardDispatcher(
             store, replication, _running, _scope, _otherShards, locks, WatchedKeys, Waiting, keyCheck, _runner, attempt, rejections, roundStatistics,
-            createPlanner, new BundleAdmission(Access, _scope, _otherShards, CatalogGate, createPlanner), coordinator);
+            createPlanner, new BundleAdmission(Access, _scope, _otherShards, CatalogGate, createPlanner), coordinator, rules);
         CrossShard = new CrossShardTransactions(
             replication, _running, _scope, _otherShards, Turns, locks, Tracking, Waiting, blockedCommands, roundStatistics, roundSteps, roundRecords,
             changeTimes, fence, lockAdmission, pops, coordinator, participant, collector);
@@ -531,7 +532,7 @@ public sealed class CommandEngine : IDisposable
     /// <summary>Creates a context for running commands, or for calling a handler outside of any request.</summary>
     internal CommandContext CreateContext(long nowMs) => new(
         Store, Settings, Replication, Access, _modules, _random, _running, _scope, Authority, Statistics, LostWrites, _awaitedKeys, Waiting, Effects, _clocks,
-        _memory, LazyFree, Expiry, _prefetcher)
+        _memory, LazyFree, Expiry, _prefetcher, _otherShards)
     {
         NowMs = nowMs,
     };

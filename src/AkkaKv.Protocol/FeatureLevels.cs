@@ -45,7 +45,7 @@ public static class FeatureLevels
     /// <summary>Machines tell each other which machines they have lost, and former voters say when their leases end.</summary>
     public const int VoterReports = 3;
 
-    /// <summary>In a cluster with one shard, a rule may link time series in different slots.</summary>
+    /// <summary>In a cluster with a quorum or with one shard, a rule may link time series in different slots.</summary>
     public const int RulesAcrossSlots = 3;
 
     /// <summary>A quorum's members tell their master how much memory they have.</summary>

@@ -60,8 +60,13 @@ internal sealed class LiveCopyClusterReader(JobEventLoop loop, ServerConnectionO
             await ReadSnapshotAsync(connection, (long)info.Number("master_repl_offset"), new RdbReader(sink, SnapshotDigestSink.Limits), stop);
             digests.AddDefinitions(sink.DigestDefinitions());
             digests.LeftOut.AddRange(IndexDefinitionSet.Of(sink.Indexes).SkipErrors);
-            var linksAnySlots = !layout.IsSharded || (masters.Count == 1 && info.Number("feature_level") >= FeatureLevels.RulesAcrossSlots);
+            var linksAnySlots = !layout.IsSharded
+                || ((masters.Count == 1 || info["quorum_standing"].Length > 0) && info.Number("feature_level") >= FeatureLevels.RulesAcrossSlots);
             digests.SeriesRules.UnionWith(sink.SeriesRules.Rules.Where(rule => !rule.IsSplitBy(linksAnySlots ? null : placement)));
+            if (linksAnySlots)
+            {
+                digests.AddRulesAcrossShards(sink.SeriesRules);
+            }
         }));
         return masters.SequenceEqual(await FindMastersAsync(stop))
             ? digests

@@ -8,9 +8,11 @@ namespace AkkaKv.Backup.Copying;
 /// <param name="placement">The rules by which keys are counted. A target's digests need those of the source to be compared with its.</param>
 internal sealed class SlotDigests(KeyPlacement placement)
 {
+    private readonly SnapshotSeriesRules _acrossShards = new();
     private readonly ulong[] _sums = new ulong[KeySlot.Count];
     private readonly long[] _keys = new long[KeySlot.Count];
     private readonly List<IReadOnlySet<ulong>> _definitions = [];
+    private KeyPlacement? _target;
 
     /// <summary>What the snapshots hold that AkkaKv cannot, and that no digest therefore covers.</summary>
     public List<string> LeftOut { get; } = [];
@@ -35,9 +37,16 @@ internal sealed class SlotDigests(KeyPlacement placement)
 
     public void AddDefinitions(IReadOnlySet<ulong> ofOneMaster) => _definitions.Add(ofOneMaster);
 
+    public void AddRulesAcrossShards(SnapshotSeriesRules ofOneMaster)
+    {
+        _acrossShards.AddHalvesOf(ofOneMaster);
+        SeriesRules.UnionWith(_acrossShards.Rules);
+    }
+
     /// <summary>Counts the rules that a target cannot apply as left out, so that they are not expected there.</summary>
     public void LeaveOutRulesSplitBy(KeyPlacement? target)
     {
+        _target = target;
         List<SeriesRule> split = [.. SeriesRules.Where(rule => rule.IsSplitBy(target))];
         SeriesRules.ExceptWith(split);
         LeftOut.AddRange(SeriesRule.DescribeStopped(split));
@@ -47,7 +56,8 @@ internal sealed class SlotDigests(KeyPlacement placement)
 
     public SlotSet SlotsDifferentFrom(SlotDigests other) =>
         new SlotSet(Enumerable.Range(0, KeySlot.Count).Where(slot => _sums[slot] != other._sums[slot] || _keys[slot] != other._keys[slot])
-            .Concat(SeriesRules.Except(other.SeriesRules).Concat(other.SeriesRules.Except(SeriesRules)).SelectMany(rule => rule.SlotsIn(placement)))
+            .Concat(SeriesRules.Except(other.SeriesRules).Concat(other.SeriesRules.Except(SeriesRules))
+                .Where(rule => !rule.IsSplitBy(other._target)).SelectMany(rule => rule.SlotsIn(placement)))
             .Distinct().Order().Select(slot => new SlotRange(slot, slot))).In(placement);
 
     /// <summary>

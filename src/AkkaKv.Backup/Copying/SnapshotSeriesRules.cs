@@ -24,5 +24,14 @@ internal sealed class SnapshotSeriesRules
         }
     }
 
+    /// <summary>Adds the ends that have no partner in another shard's snapshot.</summary>
+    public void AddHalvesOf(SnapshotSeriesRules shard)
+    {
+        foreach (var half in shard._halves)
+        {
+            AddHalf(half);
+        }
+    }
+
     private void AddHalf(SeriesRule rule) => (_halves.Remove(rule) ? Rules : _halves).Add(rule);
 }

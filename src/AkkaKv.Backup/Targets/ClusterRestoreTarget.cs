@@ -310,7 +310,8 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
             [.. needed.Where(name => name.Length > 0).Select(AsLatin1).Distinct()])
         {
             HasRedisAclCategories = facts.All(master => master.HasRedisAclCategories),
-            StopsRulesAcrossSlots = PlacementIfSharded is not null,
+            StopsRulesAcrossSlots = PlacementIfSharded is not null
+                && !_masters.Shards.All(shard => shard.MasterInfo is { HasQuorum: true, AllowsRulesAcrossSlots: true }),
             EncodingLimits = [.. TargetMasterInfo.EncodingSettings.Select(setting => (setting, facts.Min(master => master.ValueOf(setting))))],
             UnixMs = facts.Min(master => master.UnixMs),
             EvictedKeys = facts.Sum(master => master.EvictedKeys),

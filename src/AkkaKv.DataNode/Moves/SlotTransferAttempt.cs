@@ -207,7 +207,7 @@ internal sealed class SlotTransferAttempt
     {
         _feed.SendProbe();
         _feed.Ask("INFO", "memory", "replication", "keyspace");
-        _rules = CrossSlotRuleScan.Begin(_host.Engine.Store, _host.Cluster, _host.Engine.Replication.FeatureLevel);
+        _rules = _host.Quorum.IsOn ? null : CrossSlotRuleScan.Begin(_host.Engine.Store, _host.Cluster, _host.Engine.Replication.FeatureLevel);
         Enter(Checking);
         return null;
     }

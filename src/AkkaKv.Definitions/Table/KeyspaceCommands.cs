@@ -21,6 +21,9 @@ public static class KeyspaceCommands
     /// <summary>Whether a queued command needs all shards. A script's INFO does not, because scripts use it to learn the version.</summary>
     public static bool SpansShardsWhenQueued(CommandRow row) => CoversAllKeys(row) || row.FullName == "info";
 
+    /// <summary>Whether a command may read or change the other end of a time series' rule.</summary>
+    public static bool MayUseRules(CommandRow row) => row.Module == BuiltInModule.TimeSeries || row.FullName is "rename" or "renamenx";
+
     /// <summary>Whether a command is SORT or SORT_RO.</summary>
     public static bool Sorts(CommandRow row) => row.FullName is "sort" or "sort_ro";
 

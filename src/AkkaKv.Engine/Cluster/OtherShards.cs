@@ -18,6 +18,9 @@ internal sealed class OtherShards(IReplicationControl replication)
     /// <inheritdoc cref="FeatureLevels.RemoteCalls"/>
     public bool TakeCalls => replication.FeatureLevel >= FeatureLevels.RemoteCalls;
 
+    /// <summary>Whether the rules of time series are in force between any shards.</summary>
+    public bool FollowRules => Peers is not null && replication.FeatureLevel >= FeatureLevels.RulesAcrossSlots;
+
     /// <summary>Whether a session's requests may have keys of other shards. One that waited on a shared connection would delay other clients.</summary>
     public bool Coordinates(ClientSession session) =>
         IsOn && session is { Link: not null, Router.Role: not RouterConnectionRole.Shared } && !replication.IsReplica;

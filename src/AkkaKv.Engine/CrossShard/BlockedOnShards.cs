@@ -16,7 +16,7 @@ internal sealed record BlockedOnShards(ClientSession Session, OwnedRequestArgume
     /// <summary>When the first attempt failed, in monotonic milliseconds.</summary>
     public long? FailingSinceMs { get; set; }
 
-    /// <summary>Whether the request gets a round of its own, because one of its batch has met a stuck lock.</summary>
+    /// <summary>Whether the request gets a round of its own, because one of its batch has met a stuck lock or a rule of a time series.</summary>
     public bool IsAlone { get; set; }
 
     /// <summary>The error that the next dispatch replies with.</summary>

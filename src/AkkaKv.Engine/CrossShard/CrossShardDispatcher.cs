@@ -21,7 +21,7 @@ internal sealed class CrossShardDispatcher(
     KeyValueStore store, IReplicationControl replication, RunningRequest running, ShardScope scope, OtherShards otherShards, KeyLocks locks,
     WatchedKeys watchedKeys, BlockedSessions waiting, LockedKeyCheck keyCheck, CommandRunner runner, ScriptAttempt attempt, RequestRejections rejections,
     CrossShardStatistics roundStatistics, CrossShardPlanner.Factory createPlanner, BundleAdmission bundles,
-    RoundCoordinator coordinator)
+    RoundCoordinator coordinator, RuleAdmission rules)
 {
     /// <summary>Whether the dispatcher must call <see cref="Dispatch"/>.</summary>
     public bool NeedsAttention => running.MaySpanShards || Resumed is not null || (otherShards.Peers is not null && locks.Any);
@@ -29,11 +29,20 @@ internal sealed class CrossShardDispatcher(
     /// <summary>The former attempt of the request that is being dispatched.</summary>
     public BlockedOnShards? Resumed { get; set; }
 
+    /// <summary>Whether the dispatcher must call <see cref="Dispatch"/> because of a rule of a time series.</summary>
+    public bool FollowsRule(ClientSession session, CommandRow row, in RequestArguments request) =>
+        otherShards.Peers is not null && rules.NeedsRound(session, row, request);
+
     /// <summary>Takes over a request that needs other shards or a locked key. Returns null if it can run here now.</summary>
     public ExecutionResult? Dispatch(ClientSession session, CommandRow row, in RequestArguments request, long nowMs)
     {
         RequestPlan? former = Resumed?.Session == session ? Resumed.Plan : null;
         UndeclaredKeys? undeclared = former?.Undeclared;
+        if (rules.NeedsRound(session, row, request))
+        {
+            (undeclared ??= new UndeclaredKeys()).FollowsRules = true;
+        }
+
         bool maySpan = (running.MaySpanShards || undeclared is not null) && otherShards.Coordinates(session);
         running.MaySpanShards = false;
         if (session is not { Kind: SessionKind.Normal, Import: null } || replication.IsReplica || IsDoomed(session, row, nowMs))
@@ -77,7 +86,8 @@ internal sealed class CrossShardDispatcher(
         bool mayReachOtherShards = otherShards.Coordinates(session) && !scope.Cluster!.OwnsAll;
         bool mayHaveToWait = attempt.LocalObstacle != ScriptObstacle.None && session is { Kind: SessionKind.Normal, Import: null } && !replication.IsReplica;
         bool awaitsLevel = otherShards.AwaitsLevel(session);
-        if (!hasScript || !(mayReachOtherShards || mayHaveToWait || awaitsLevel))
+        bool isSplitting = scope.Cluster is { OwnsAll: true, OwnMove: not null } && otherShards.FollowRules && otherShards.Coordinates(session);
+        if (!hasScript || !(mayReachOtherShards || isSplitting || mayHaveToWait || awaitsLevel))
         {
             return runner.Execute(session, row, request, nowMs);
         }
@@ -86,6 +96,7 @@ internal sealed class CrossShardDispatcher(
         WatchedKey[] watched = transaction is null ? [] : [.. session.Watched.Keys];
         var login = new SessionLogin(session);
         attempt.BeginInPlace(session, mayReachOtherShards, awaitsLevel, nowMs);
+        attempt.IsSplitting = isSplitting;
         ScriptObstacle obstacle;
         UndeclaredKeys? missed;
         try
@@ -121,6 +132,21 @@ internal sealed class CrossShardDispatcher(
             ScriptObstacle.UnknownSlots => rejections.Reject(session, row, SlotOwnershipCheck.NotKnown),
             _ => RepeatInRound(session, row, request, missed ?? new UndeclaredKeys(), nowMs),
         };
+    }
+
+    /// <summary>Runs a stage of a query by labels, and repeats it in a round if it needs the open bucket of a series in another slot.</summary>
+    public ExecutionResult ExecuteStage(ClientSession session, CommandRow row, in RequestArguments request, long nowMs)
+    {
+        long replyStart = session.Output.Length;
+        running.NeedsOneShard = false;
+        ExecutionResult result = runner.Execute(session, row, request, nowMs);
+        if (!running.NeedsOneShard || result != ExecutionResult.Continue || !otherShards.Coordinates(session))
+        {
+            return result;
+        }
+
+        session.Output.Truncate(replyStart);
+        return Submit(session, row, request, createPlanner(session, new UndeclaredKeys { FollowsRules = true }, calls: null).Plan(row, request), nowMs);
     }
 
     private ExecutionResult AwaitLocks(ClientSession session, CommandRow row, in RequestArguments request, bool needsAll)

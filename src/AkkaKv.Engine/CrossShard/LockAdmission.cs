@@ -18,7 +18,7 @@ namespace AkkaKv.Engine.CrossShard;
 internal sealed class LockAdmission(
     IServerControl server, IReplicationControl replication, MigratingKeys migratingKeys, ShardScope scope, OtherShards otherShards, CommandPauseState pause,
     WriteThrottle throttle, QuorumAccessState quorum, WriteAuthority authority, RouterResults results, CommandPreconditions preconditions,
-    PartRunner partRunner, BackupFence fence)
+    PartRunner partRunner, BackupFence fence, RuleAdmission rules)
 {
     /// <summary>Whether this node has everything that its shard has acknowledged, and may begin to read or write for a round.</summary>
     public bool Serves(LockKind kind, long nowMs) => otherShards.IsOn && (kind == LockKind.Read
@@ -49,6 +49,11 @@ internal sealed class LockAdmission(
             {
                 return RoundErrors.Unavailable;
             }
+        }
+
+        if (rules.Refuses(request))
+        {
+            return RoundErrors.Linked;
         }
 
         return first is null ? null : CheckAsCommand(request.Kind, first, nowMs);

@@ -200,6 +200,7 @@ internal sealed class LockingRound
             Kind = Array.Exists(keys, one => one.ReceivesValue) ? LockKind.Grow : _kind,
             WatchLinks = { keys.SelectMany(one => one.WatchLinks) },
             Probes = { shard == _self ? [] : ProbesAt(shard).Select(probe => probe.ToMessage()) },
+            RuleUse = _requests.Max(wait => wait.Plan.RuleUse),
             WantsTime = _clock is not null,
             UndoesProbes = CallsAt(shard).Any(),
         };

@@ -8,6 +8,7 @@ using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Engine.State;
 using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
 using Google.Protobuf;
@@ -50,12 +51,39 @@ internal sealed class PartRunner(
         (running.IsPop, running.WritesCopyBack) = (command.IsPop, command.Events is not null);
         try
         {
-            return UnsafeByteOperations.UnsafeWrap(Run(session, request.View, nowMs));
+            return UnsafeByteOperations.UnsafeWrap(Run(session, request.View, command.Series, nowMs));
         }
         finally
         {
             (running.IsPop, running.WritesCopyBack) = (false, false);
             PublishEventsOf(command);
+        }
+    }
+
+    /// <summary>Runs a command. With <paramref name="series"/> it returns a <see cref="SeriesResult"/>, unless the round is committed already.</summary>
+    public byte[] Run(ClientSession session, in RequestArguments request, SeriesCall? series, long nowMs)
+    {
+        if (series is null)
+        {
+            return Run(session, request, nowMs);
+        }
+
+        SeriesResult result = (running.Series = new SeriesExchange(series)).Result;
+        try
+        {
+            KeyValueEntry entry = session.DatabaseIndex < store.DatabaseCount ? store[session.DatabaseIndex].Find(request[1]) : default;
+            for (int index = 0; LinkedKeys.TryGet(entry, index, out ReadOnlySpan<byte> key); index++)
+            {
+                result.Linked.Add(ByteString.CopyFrom(key));
+            }
+
+            byte[] reply = Run(session, request, nowMs);
+            result.Reply = UnsafeByteOperations.UnsafeWrap(reply);
+            return running.IsCommitting ? reply : result.ToByteArray();
+        }
+        finally
+        {
+            running.Series = null;
         }
     }
 

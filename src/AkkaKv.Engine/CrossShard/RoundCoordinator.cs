@@ -102,6 +102,10 @@ internal sealed class RoundCoordinator(
         {
             (wait.Error, pauseMs) = (error, 0);
         }
+        else if (error.Code is "LINKED" && wait.Plan.RuleUse != RuleUse.None)
+        {
+            (wait.Plan.Undeclared ??= new UndeclaredKeys()).FollowsRules = true;
+        }
         else if (error.Code is "OOM" && wait.Plan is { IsTransaction: false, Commands: [ScriptPlan { LacksMemory: false }] })
         {
             (wait.Plan.Undeclared ??= new UndeclaredKeys()).LacksMemory = true;
@@ -147,6 +151,7 @@ internal sealed class RoundCoordinator(
         {
             bool isStuck = error.Kind == ErrorKind.StuckLock;
             batch.ForEach(wait => wait.IsAlone |= isStuck);
+            batch.ForEach(wait => wait.IsAlone |= error.Code is "LINKED" && wait.Plan.RuleUse == RuleUse.None);
             batch.ForEach(wait => Retry(wait, error));
 
             // The waiting requests need the same shards. One after the other, their timeouts would add up.

@@ -162,7 +162,7 @@ internal sealed class RoundDecision(
         session.DatabaseIndex = command.Database;
         try
         {
-            return RunIn(session, new OwnedRequestArguments([.. command.Words]));
+            return RunIn(session, new OwnedRequestArguments([.. command.Words]), command.Series);
         }
         finally
         {
@@ -170,14 +170,14 @@ internal sealed class RoundDecision(
         }
     }
 
-    private byte[] RunIn(ClientSession session, OwnedRequestArguments request)
+    private byte[] RunIn(ClientSession session, OwnedRequestArguments request, SeriesCall? series = null)
     {
         // A request that only reads leaves no trace of its copies in the replication stream.
         bool wasSuspended = effects.IsPropagationSuspended;
         effects.IsPropagationSuspended = OnlyReads && running.Copies is not null;
         try
         {
-            return partRunner.Run(session, request.View, NowMs);
+            return partRunner.Run(session, request.View, series, NowMs);
         }
         finally
         {

@@ -21,6 +21,9 @@ internal static class RoundErrors
     /// <summary>The reply to a request for locks that must not wait.</summary>
     public static TypedError Locked { get; } = new(ErrorKind.NotExecuted, "LOCKED Another transaction has one of the keys");
 
+    /// <summary>The reply to a request for locks that <see cref="RuleAdmission"/> refuses.</summary>
+    public static TypedError Linked { get; } = new(ErrorKind.NotExecuted, "LINKED A time series has a rule that needs a key in another slot");
+
     public static TypedError Stuck { get; } = OfCheck(LockedKeyCheck.Stuck);
 
     public static TypedError OfCheck(ReadOnlySpan<byte> refusal) => new(RefusalKinds.Of(refusal), Encoding.UTF8.GetString(refusal));

@@ -136,7 +136,8 @@ internal sealed class RequestDispatcher(
             return crossShardDispatcher.DispatchBundle(session, request, nowMs);
         }
 
-        if (crossShardDispatcher.NeedsAttention && crossShardDispatcher.Dispatch(session, row, request, nowMs) is { } taken)
+        if ((crossShardDispatcher.NeedsAttention || crossShardDispatcher.FollowsRule(session, row, request))
+            && crossShardDispatcher.Dispatch(session, row, request, nowMs) is { } taken)
         {
             return taken;
         }
@@ -146,6 +147,8 @@ internal sealed class RequestDispatcher(
         return mayWait && session.Kind == SessionKind.Normal
             ? ExecuteWhenPrepared(session, row, request, nowMs)
             : row.Has(CommandFlags.RunsScript) || row == KnownCommands.Exec ? crossShardDispatcher.ExecuteInPlace(session, row, request, nowMs)
+            : row.Module == BuiltInModule.TimeSeries && RuleUses.IsStageWithLatest(row, request)
+                ? crossShardDispatcher.ExecuteStage(session, row, request, nowMs)
             : runner.Execute(session, row, request, nowMs);
     }
 

@@ -46,6 +46,9 @@ internal sealed class ScriptAttempt(KeyValueStore store, ShardScope scope, KeyLo
     /// <summary>The run of a round that is in progress.</summary>
     public ITentativeRun? Tentative { get; set; }
 
+    /// <summary>Whether the only shard is giving slots away during the run in place. It then changes the rules of time series only in a round.</summary>
+    public bool IsSplitting { get; set; }
+
     /// <summary>What has ended the run in place.</summary>
     public ScriptObstacle Obstacle { get; private set; }
 
@@ -162,7 +165,7 @@ internal sealed class ScriptAttempt(KeyValueStore store, ShardScope scope, KeyLo
         {
             run.Refuse(error);
         }
-        else if (MayUndo && _mayReachOtherShards)
+        else if (MayUndo && (_mayReachOtherShards || (IsSplitting && !scope.Cluster!.HoldsAny)))
         {
             Obstacle = ScriptObstacle.OtherShard;
         }

@@ -14,6 +14,9 @@ internal sealed class UndeclaredKeys
     /// <summary>Whether they must be locked against reads too.</summary>
     public bool Flushes { get; set; }
 
+    /// <summary>Whether the request must run tentatively even without a script, because a rule of a time series leads to another slot.</summary>
+    public bool FollowsRules { get; set; }
+
     /// <summary>How many calls the last run had made before it missed something.</summary>
     public int Progress { get; set; }
 
@@ -66,6 +69,7 @@ internal sealed class UndeclaredKeys
         RunsForReplies += earlier.RunsForReplies;
         LacksMemory |= earlier.LacksMemory;
         ListsKeys |= earlier.ListsKeys;
+        FollowsRules |= earlier.FollowsRules;
         Flushes |= earlier.Flushes;
     }
 }

@@ -35,6 +35,9 @@ public sealed class Transaction
     /// <summary>Whether a queued SORT makes the names of keys from its elements.</summary>
     internal bool SortsByPattern { get; private set; }
 
+    /// <summary>Whether a queued command may meet a rule of a time series.</summary>
+    internal bool MayUseRules { get; private set; }
+
     /// <summary>The links on which a router's client watches keys of other shards; null if there are none.</summary>
     internal List<(string Shard, long Link)>? OtherWatches { get; set; }
 
@@ -56,6 +59,7 @@ public sealed class Transaction
         ChangesCatalog |= row.ChangesCatalog;
         CoversAllKeys |= row.SingleKeyPosition == 0 && KeyspaceCommands.SpansShardsWhenQueued(row);
         SortsByPattern |= KeyspaceCommands.SortsByPattern(row, request);
+        MayUseRules |= KeyspaceCommands.MayUseRules(row);
         OnlyReads &= row.IsPlainRead;
         AnyFlags |= flags;
         CommonFlags &= flags;

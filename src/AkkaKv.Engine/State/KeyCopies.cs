@@ -15,6 +15,7 @@ namespace AkkaKv.Engine.State;
 internal sealed class KeyCopies(RoundDecided round)
 {
     private readonly Dictionary<byte[], byte[]> _names = new(ByteKeyComparer.Instance);
+    private readonly Dictionary<byte[], byte[]> _keysByName = new(ByteKeyComparer.Instance);
     private readonly List<(int Position, KeySpec Spec)> _keys = [];
     private readonly HashSet<byte[]> _givenToWrites = new(ByteKeyComparer.Instance);
 
@@ -49,8 +50,9 @@ internal sealed class KeyCopies(RoundDecided round)
 
     public bool Has(ReadOnlySpan<byte> key) => _names.GetAlternateLookup<ReadOnlySpan<byte>>().ContainsKey(key);
 
-    public bool IsCopyOf(ReadOnlySpan<byte> name, ReadOnlySpan<byte> key) =>
-        _names.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(key, out byte[]? copy) && name.SequenceEqual(copy);
+    /// <summary>The key for which a copy stands. Any other name stands for itself.</summary>
+    public ReadOnlySpan<byte> KeyOf(ReadOnlySpan<byte> name) =>
+        _keysByName.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(name, out byte[]? key) ? key : name;
 
     /// <summary>Keeps a keyspace event if its key is a copy.</summary>
     public void NoteEvent(int database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> name)
@@ -68,6 +70,7 @@ internal sealed class KeyCopies(RoundDecided round)
         if (!_names.TryGetValue(key, out byte[]? name))
         {
             All.Add(name = _names[key] = NameOf(round, All.Count));
+            _keysByName[name] = key;
         }
 
         return name;

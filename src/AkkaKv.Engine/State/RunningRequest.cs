@@ -23,6 +23,9 @@ internal sealed class RunningRequest
     /// <summary>The copies of keys on which commands are running.</summary>
     public KeyCopies? Copies { get; set; }
 
+    /// <summary>Set while a command must use no time series but those that it names.</summary>
+    public SeriesExchange? Series { get; set; }
+
     /// <summary>Whether a command of a transaction across shards is running.</summary>
     public bool IsInRound { get; set; }
 

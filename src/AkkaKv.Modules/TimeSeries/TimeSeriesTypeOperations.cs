@@ -24,6 +24,13 @@ internal sealed unsafe class TimeSeriesTypeOperations()
 
     public override bool IsTimeSeries => true;
 
+    public override bool TryGetLinkedKey(KeyValueEntry entry, int index, out ReadOnlySpan<byte> key)
+    {
+        var series = new SeriesView(entry);
+        key = index < series.Rules.Length ? series.Rules[index].Destination.Span : series.Source;
+        return index < series.Rules.Length + (series.HasSource ? 1 : 0);
+    }
+
     public override void Load(Database database, ReadOnlySpan<byte> key, RdbModuleFieldBuffer fields) => SeriesLoader.Load(database, key, fields);
 
     public void AddToIndex(DatabaseContents contents, KeyValueMemoryBlock entry)

@@ -50,10 +50,10 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : RestoreJobTestBa
     }
 
     [Fact]
-    public void A_restore_into_shards_warns_of_a_rule_between_two_slots()
+    public void A_restore_into_shards_without_a_quorum_warns_of_a_rule_between_two_slots()
     {
         Start(SingleServer);
-        var target = StartAnother(Sharded(2));
+        var target = StartAnother(Sharded(2) with { HasQuorum = false });
         AwaitFeatureLevel();
         Do(World, "TS.CREATE a", "TS.CREATE b", "TS.CREATE {a}x", "TS.CREATERULE a b AGGREGATION sum 10");
         Do(World, "TS.CREATE {a}y", "TS.CREATERULE {a}x {a}y AGGREGATION sum 10");
@@ -61,6 +61,24 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : RestoreJobTestBa
 
         Assert.Empty(Restore(World, new() { Replaces = true, IsDryRun = true }).Warnings);
         Assert.Contains("other slots (1, such as \"a\")", Assert.Single(Restore(target, new() { IsDryRun = true }).Warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_rule_between_shards_goes_on_after_a_restore_from_their_logs()
+    {
+        Start(Sharded(2));
+        var target = StartAnother(Sharded(3));
+        AwaitFeatureLevel();
+        Do(World, "TS.CREATE a", "TS.CREATE b");
+        Follow();
+        Do(World, "TS.CREATERULE a b AGGREGATION sum 10", "TS.MADD a 1 1 a 2 2 a 10 4", "RENAME b c", "TS.DEL a 1 1", "RENAME a b", "TS.ADD b 11 8");
+        Do(World, "RENAME c d", "TS.INCRBY b 1 TIMESTAMP 20");
+        AwaitPoint();
+
+        Assert.Empty(Restore(target, new()).Warnings);
+
+        Do(target, "TS.ADD b 30 0");
+        Assert.Equal(["2", "12", "9"], Call(EntryOf(target), "TS.RANGE", "d", "-", "+").Items.Select(sample => sample[1].Text));
     }
 
     [Fact]

@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Backups;
 
-/// <summary>Copies time series with rules from a single server. Of two shards, the first has <c>b</c> and <c>c</c>, and the second <c>a</c>.</summary>
+/// <summary>Copies time series with rules. Of two shards, the first has <c>b</c> and <c>c</c>, and the second <c>a</c>.</summary>
 public sealed class SeriesRuleCopyTests(ITestOutputHelper output) : ClusterCopyTestBase(output)
 {
     private const string Stopped = "rules that stop at the target";
@@ -77,6 +77,23 @@ public sealed class SeriesRuleCopyTests(ITestOutputHelper output) : ClusterCopyT
         Assert.Empty(CutOver(Follow()).LeftOut);
         Assert.DoesNotContain(Tool.Log, line => line.Contains(Stopped, StringComparison.Ordinal));
         AssertRuleWorks("a", destination);
+    }
+
+    [Theory]
+    [InlineData("a", "b")]
+    [InlineData("b", "a")]
+    public void A_copy_of_shards_takes_the_samples_of_a_destination_only_from_its_own_log(string source, string destination)
+    {
+        StartBoth(Sharded(2), SingleServer);
+        AwaitFeatureLevel();
+        Write("TS.CREATE a", "TS.CREATE b", $"TS.CREATERULE {source} {destination} AGGREGATION sum 2");
+        var copy = Follow();
+        Write($"TS.ADD {source} 1 5", $"TS.ADD {source} 2 7", $"TS.DEL {destination} 0 0");
+
+        Assert.Empty(CutOver(copy).LeftOut);
+
+        Assert.Equal("4", Ask(To, "TS.ADD", source, "4", "1"));
+        Assert.Equal("7", Assert.Single(Call(To, "TS.RANGE", destination, "-", "+").Items)[1].Text);
     }
 
     private void StartWithRule(ClusterOptions target, string source, string destination)

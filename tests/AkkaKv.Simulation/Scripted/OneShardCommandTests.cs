@@ -52,20 +52,24 @@ public sealed class OneShardCommandTests(ITestOutputHelper output) : ExactlyOnce
     }
 
     [Fact]
-    public void A_cluster_does_not_split_while_that_would_stop_a_rule()
+    public void A_cluster_without_a_quorum_does_not_split_while_that_would_stop_a_rule()
     {
-        Launch(new() { Layout = DataNodeLayout.FoundShards, Shards = 2 });
+        Launch(new() { Layout = DataNodeLayout.FoundShards, Shards = 2, HasQuorum = false });
         SimulatedHost[] later = [.. World.DataHosts.Skip(3)];
         Kill(later);
         AwaitReply("OK", Router, "TS.CREATE", "a");
         AwaitReply("OK", Router, "TS.CREATE", "b");
-        AwaitReply("OK", Router, "TS.CREATERULE", "a", "b", "AGGREGATION", "sum", "10");
+
+        // Without a quorum a router refuses keys of two slots, so only a restore or a copy brings such a rule.
+        var direct = Connect(MasterOf("shard1"));
+        Ask(direct, "CLIENT", "ROUTED", "1");
+        Await("the rule", () => Ask(direct, "TS.CREATERULE", "a", "b", "AGGREGATION", "sum", "10") == "OK");
 
         Restart(later);
         AwaitLog(MasterOf("shard1"), "the time series rule from \"a\" to \"b\" would stop");
         Assert.Equal("1 10 0 1", Send(Connect(Router), "TS.MADD a 1 1 a 10 2 | TS.RANGE b - +"));
 
-        Assert.Equal("OK OK", Send(Connect(Router), "RENAME b {a}b | SET b x"));
+        Assert.Equal("OK OK", Send(direct, "RENAME b {a}b | SET b x"));
         Await("a key at the second shard", () => later.Any(node => Ask(node, "DBSIZE") is "1" or "2"), timeoutMs: 5 * PatienceMs);
         Assert.Equal("20 0 1 10 2", Send(Connect(Router), "TS.ADD a 20 4 | TS.RANGE {a}b - +"));
     }

@@ -78,8 +78,8 @@ public sealed class UndeclaredKeyTests(ITestOutputHelper output) : ExactlyOnceTe
     {
         StartWithPatientRouter(TwoShards);
         var client = Connect(Router);
-        Assert.Equal("OK OK OK", Send(client, "TS.CREATE {b}series | TS.CREATE {a}series | FT.CREATE index SCHEMA name TAG"));
-        string[] calls = ["'SWAPDB', 0, 1", "'FT.DROPINDEX', 'index'", "'TS.CREATERULE', '{b}series', '{a}series', 'AGGREGATION', 'sum', 10"];
+        Assert.Equal("OK", Send(client, "FT.CREATE index SCHEMA name TAG"));
+        string[] calls = ["'SWAPDB', 0, 1", "'FT.DROPINDEX', 'index'"];
         foreach (var call in calls)
         {
             string[] request = ["EVAL", $"redis.call('INCR', KEYS[1]) {atOtherShard} redis.pcall({call})", "1", "{b}n"];

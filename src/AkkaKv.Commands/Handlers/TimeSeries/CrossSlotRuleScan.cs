@@ -7,7 +7,8 @@ using AkkaKv.Slots;
 namespace AkkaKv.Commands.Handlers.TimeSeries;
 
 /// <summary>
-/// Looks between requests for a rule that links two slots. Such a rule would stop when the cluster's only shard gives slots away, so that move is refused.
+/// Looks between requests for a rule that links two slots. Without a quorum, such a rule would stop when the cluster's only shard gives slots
+/// away, so that move is refused.
 /// </summary>
 public sealed class CrossSlotRuleScan(KeyValueStore store, KeyPlacement placement)
 {

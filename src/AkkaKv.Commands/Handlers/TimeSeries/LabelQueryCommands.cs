@@ -187,6 +187,11 @@ internal static class LabelQueryCommands
             return context.Refuse(NotPermitted);
         }
 
+        if (query.Reader.Query.WantsLatest && series.HasSource && !RuleLinks.RequireReach(context, entry))
+        {
+            return false;
+        }
+
         context.CountUse(entry);
         if (query.Kind != LabelQueryKind.Newest)
         {

@@ -1,17 +1,20 @@
 using AkkaKv.Commands.Handlers.Sketches;
+using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.State;
 using AkkaKv.Keyspace;
 using AkkaKv.Modules;
 using AkkaKv.Modules.TimeSeries;
 using AkkaKv.Protocol;
+using AkkaKv.Protocol.Records;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Handlers.TimeSeries;
 
 /// <summary>Follows the links between the source and the destination of a rule.</summary>
 /// <remarks>
-/// A rule is in force while both series exist, name each other and, with several shards, share a slot. So deleting, evicting or moving one key never has to
-/// visit the other, and keys may arrive in any order. A rule that is not in force is dead: it is hidden, and removed by the next TS.CREATERULE.
+/// A rule is in force while both series exist and name each other; with several shards and no quorum they must also share a slot. So deleting, evicting or
+/// moving one key never has to visit the other, and keys may arrive in any order. A rule that is not in force is dead: it is hidden, and removed by the next
+/// TS.CREATERULE. In a tentative run, the other end is reached only through <see cref="CommandContext.Series"/>.
 /// <para>A replica does not know which slot map its master had. It keeps the links between different slots, but leaves their samples to the master.</para>
 /// </remarks>
 internal static class RuleLinks
@@ -25,22 +28,31 @@ internal static class RuleLinks
 
     /// <summary>As <see cref="TryFindDestination"/>, if this node computes the destination's samples itself.</summary>
     public static bool TryFindDestinationToWrite(CommandContext context, ReadOnlySpan<byte> source, ReadOnlySpan<byte> destination, out KeyValueEntry entry) =>
-        TryFindDestination(context, source, destination, out entry) && (!context.IsFromMaster || ShareSlot(context, source, destination));
+        TryFindDestination(context, source, destination, out entry) && (!context.IsFromMaster || ShareSlot(context, source, destination))
+        && !SeriesPropagation.IsForSourceOnly(context);
 
-    /// <summary>Finds the rule in force that writes to a series.</summary>
-    public static bool TryFindRuleOf(CommandContext context, SeriesView destination, out CompactionRule rule)
+    /// <summary>The name by which the other ends know a key, which may be a copy.</summary>
+    public static ReadOnlySpan<byte> NameOf(CommandContext context, ReadOnlySpan<byte> key) => context.Copies is { } copies ? copies.KeyOf(key) : key;
+
+    /// <summary>Whether a stored rule is in force. One whose destination is out of reach counts as such.</summary>
+    public static bool IsInForce(CommandContext context, ReadOnlySpan<byte> source, ReadOnlySpan<byte> destination)
     {
-        rule = default;
-        if (!destination.HasSource || !TryFindOther(context, destination.Key, destination.Source, out KeyValueEntry entry))
+        if (context.Series is not { } exchange)
         {
-            return false;
+            return IsOutOfReach(context, source, destination) || TryFindDestination(context, source, destination, out _);
         }
 
-        var source = new SeriesView(entry);
-        int index = source.IndexOfRule(destination.Key);
-        rule = index < 0 ? default : source.Rules[index];
-        return index >= 0;
+        ReadOnlySpan<byte> name = NameOf(context, source);
+        return !name.SequenceEqual(destination) && exchange.EndOf(destination) is { HasSource: true } end && name.SequenceEqual(end.Source.Span);
     }
+
+    /// <summary>Whether a rule in force writes to a series. One whose source is out of reach counts as such.</summary>
+    public static bool IsDestination(CommandContext context, SeriesView series) =>
+        TryFindRuleOf(context, series, out _) || (series.HasSource && IsOutOfReach(context, series.Key, series.Source));
+
+    /// <summary>The value that a rule's open bucket has so far, if any.</summary>
+    public static Sample? OpenBucketOf(in CompactionRule rule) =>
+        rule.State.Count > 0 || BucketState.StartsAtZero(rule.Aggregator) ? new Sample(rule.OpenBucket, rule.State.Result(rule.Aggregator)) : null;
 
     /// <summary>The number of a series' rules that are in force.</summary>
     public static int CountRules(CommandContext context, SeriesView source)
@@ -48,7 +60,7 @@ internal static class RuleLinks
         int count = 0;
         foreach (ref readonly CompactionRule rule in source.Rules)
         {
-            count += TryFindDestination(context, source.Key, rule.Destination.Span, out _) ? 1 : 0;
+            count += IsInForce(context, source.Key, rule.Destination.Span) ? 1 : 0;
         }
 
         return count;
@@ -58,7 +70,7 @@ internal static class RuleLinks
     {
         for (int index = source.Rules.Length - 1; index >= 0; index--)
         {
-            if (!TryFindDestination(context, source.View.Key, source.Rules[index].Destination.Span, out _))
+            if (!IsInForce(context, source.View.Key, source.Rules[index].Destination.Span))
             {
                 source.RemoveRule(index);
             }
@@ -68,16 +80,14 @@ internal static class RuleLinks
     /// <summary>The open bucket of the rule that writes to a series, if it is later than the series' samples.</summary>
     public static Sample? LatestOf(CommandContext context, SeriesView destination)
     {
-        if (!TryFindRuleOf(context, destination, out CompactionRule rule))
+        if (!TryFindRuleOf(context, destination, out Sample? open))
         {
             return null;
         }
 
         // The reply shows the source, which the command does not name, so it must wait for the quorum like any command without keys.
         context.Session.RevealedOffset = long.MaxValue;
-        bool isShown = rule.OpenBucket > (destination.IsEmpty ? CompactionRule.NoBucket : destination.Last.Time)
-            && (rule.State.Count > 0 || BucketState.StartsAtZero(rule.Aggregator));
-        return isShown ? new Sample(rule.OpenBucket, rule.State.Result(rule.Aggregator)) : null;
+        return open?.Time > (destination.IsEmpty ? CompactionRule.NoBucket : destination.Last.Time) ? open : null;
     }
 
     /// <summary>The keys that a value names as the source and the destinations of its rules, whether these are in force or not.</summary>
@@ -108,30 +118,50 @@ internal static class RuleLinks
 
     /// <summary>Refuses to link two keys that a slot move could separate.</summary>
     public static bool RequireOneSlot(CommandContext context, ReadOnlySpan<byte> one, ReadOnlySpan<byte> other) =>
-        context.Cluster is null || context.IsReplicated
+        context.Cluster is null || context.IsReplicated || context.Series is not null
         || ((ShareSlot(context, one, other) || (LinksAnySlots(context) && context.Cluster.OwnMove is null))
             && !KeyCopies.IsCopy(one) && !KeyCopies.IsCopy(other))
         || context.RefuseAcrossShards(
             "CROSSSLOT The keys of a compaction rule, and of a script that uses it, must be in one slot; give them a common hash tag or a placement rule");
 
-    /// <summary>Refuses to use the rules of the copy on which a request across shards works, because the other end of a rule does not know that name.</summary>
-    public static bool RequireOwnName(CommandContext context, SeriesView series) =>
-        !IsLinked(series) || context.Cluster is null || context.IsReplicated || !KeyCopies.IsCopy(series.Key) || context.RefuseAcrossShards(
-            "CROSSSLOT A series with a compaction rule cannot be used by a script with keys on several shards; give the keys a common hash tag");
+    /// <summary>Refuses to use rules whose other ends only a tentative run can reach. A script that has called the command then begins again as one.</summary>
+    public static bool RequireReach(CommandContext context, KeyValueEntry entry, bool changesLinks = false)
+    {
+        if (!IsLinked(new SeriesView(entry)) || context.Cluster is not { } cluster || context.IsReplicated || context.Series is not null)
+        {
+            return true;
+        }
 
-    /// <summary>Refuses a RENAME that would take one end of a rule to another slot. Call it after both keys were looked up.</summary>
+        // The target of a move could not repeat a change of links, because it lacks the keys that stay.
+        bool hasAllEnds = context.HasAllKeys && !(changesLinks && cluster.OwnMove is not null);
+        return (!KeyCopies.IsCopy(entry.Key) && (hasAllEnds || !context.HasRulesAcrossShards || !RuleUses.LinksOtherSlot(entry, cluster)))
+            || context.RefuseAcrossShards(
+                "CROSSSLOT This request cannot reach the other key of a compaction rule; send it to the masters through a router, or use a common hash tag");
+    }
+
+    /// <summary>Ends a write that has missed another end, before it changes anything. No client sees the reply.</summary>
+    public static bool RequireKnownEnds(CommandContext context)
+    {
+        if (context.Series is not { HasMissed: true })
+        {
+            return true;
+        }
+
+        context.Reply.NullBulk();
+        return false;
+    }
+
+    /// <summary>Refuses a RENAME that the other ends of its rules could not follow. Call it after both keys were looked up.</summary>
     public static bool AllowRename(CommandContext context, ReadOnlySpan<byte> from, ReadOnlySpan<byte> to)
     {
-        // A request across shards ends by giving each changed copy its key's name back.
-        if (context.Cluster is null || context.Copies?.IsCopyOf(from, to) == true
-            || context.Database.Find(from) is not { Exists: true, Type: ModuleTypes.TimeSeries } entry)
+        if (context.Cluster is null || context.Series is not null || context.Database.Find(from) is not { Exists: true, Type: ModuleTypes.TimeSeries } entry)
         {
             return true;
         }
 
         var series = new SeriesView(entry);
-        bool hasRule = KeyCopies.IsCopy(from) ? IsLinked(series) : CountRules(context, series) > 0 || TryFindRuleOf(context, series, out _);
-        return !hasRule || RequireOneSlot(context, from, to);
+        return RequireReach(context, entry, changesLinks: true)
+            && ((CountRules(context, series) == 0 && !IsDestination(context, series)) || RequireOneSlot(context, from, to));
     }
 
     /// <summary>Gives the other ends of a renamed key's rules its new name.</summary>
@@ -143,6 +173,12 @@ internal static class RuleLinks
         }
 
         var series = new SeriesView(entry);
+        if (context.Series is not null)
+        {
+            RuleEffects.SendRename(context, series, from);
+            return;
+        }
+
         foreach (ref readonly CompactionRule rule in series.Rules)
         {
             ReadOnlySpan<byte> destination = rule.Destination.Span;
@@ -155,21 +191,53 @@ internal static class RuleLinks
 
         if (series.HasSource && TryFindOther(context, to, series.Source, out KeyValueEntry other) && new SeriesView(other).IndexOfRule(from) >= 0)
         {
-            // A rule for the key that was overwritten must not come into force for the new one.
-            var source = new SeriesEditor(context.Database, other);
-            if (source.View.IndexOfRule(to) is >= 0 and int dead)
-            {
-                source.RemoveRule(dead);
-            }
-
-            source.RedirectRule(source.View.IndexOfRule(from), to);
+            Redirect(new SeriesEditor(context.Database, other), from, to);
             context.SignalModified(series.Source);
         }
     }
 
+    /// <summary>Gives a source the new name of one of its destinations.</summary>
+    public static void Redirect(SeriesEditor source, ReadOnlySpan<byte> from, ReadOnlySpan<byte> to)
+    {
+        // A rule for the key that was overwritten must not come into force for the new one.
+        if (source.View.IndexOfRule(to) is >= 0 and int dead)
+        {
+            source.RemoveRule(dead);
+        }
+
+        source.RedirectRule(source.View.IndexOfRule(from), to);
+    }
+
+    /// <summary>Finds the rule in force that writes to a series, and its open bucket.</summary>
+    private static bool TryFindRuleOf(CommandContext context, SeriesView destination, out Sample? open)
+    {
+        open = null;
+        if (!destination.HasSource || destination.Source.SequenceEqual(NameOf(context, destination.Key)))
+        {
+            return false;
+        }
+
+        if (context.Series is { } exchange)
+        {
+            byte[] name = NameOf(context, destination.Key).ToArray();
+            OpenBucket? told = exchange.EndOf(destination.Source).Rules.FirstOrDefault(rule => rule.Destination.Span.SequenceEqual(name));
+            open = told is { HasValue: true } ? new Sample(told.Start, told.Value) : null;
+            return told is not null;
+        }
+
+        int index = TryFindOther(context, destination.Key, destination.Source, out KeyValueEntry entry)
+            ? new SeriesView(entry).IndexOfRule(destination.Key)
+            : -1;
+        open = index < 0 ? null : OpenBucketOf(new SeriesView(entry).Rules[index]);
+        return index >= 0;
+    }
+
+    private static bool IsOutOfReach(CommandContext context, ReadOnlySpan<byte> own, ReadOnlySpan<byte> other) =>
+        context is { Series: null, Cluster.OwnsAll: false, HasRulesAcrossShards: true, IsReplicated: false } && !ShareSlot(context, own, other);
+
     private static bool IsLinked(SeriesView series) => series.HasSource || !series.Rules.IsEmpty;
 
-    /// <summary>Such rules keep the cluster from splitting; see <see cref="CrossSlotRuleScan"/>.</summary>
+    /// <summary>Without a quorum, such rules keep the cluster from splitting; see <see cref="CrossSlotRuleScan"/>.</summary>
     private static bool LinksAnySlots(CommandContext context) =>
         context.Cluster is { OwnsAll: true } && !context.IsBelowFeatureLevel(FeatureLevels.RulesAcrossSlots);
 

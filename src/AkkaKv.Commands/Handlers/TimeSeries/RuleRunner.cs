@@ -1,6 +1,6 @@
-using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Modules.TimeSeries;
+using AkkaKv.Protocol.Records;
 
 namespace AkkaKv.Commands.Handlers.TimeSeries;
 
@@ -129,6 +129,12 @@ internal readonly ref struct RuleRunner(CommandContext context, SeriesEditor sou
             return true;
         }
 
+        if (context.Series is not null)
+        {
+            SendCorrection(rule, start, ResultOf(rule, start, before), write);
+            return true;
+        }
+
         if (!RuleLinks.TryFindDestinationToWrite(context, Source.Key, rule.Destination.Span, out KeyValueEntry entry)
             || new SeriesView(entry).ValueAt(start) is not { } stored || stored == ResultOf(rule, start, before))
         {
@@ -158,28 +164,44 @@ internal readonly ref struct RuleRunner(CommandContext context, SeriesEditor sou
     private double ResultOf(in CompactionRule rule, long start, in BucketState state) => state.Result(
         rule.Aggregator, rule.Aggregator == Aggregator.TimeWeightedAverage ? Source.NumberAfter(rule.Grid.LastOf(start)) : null, rule.Grid.EndOf(start));
 
+    /// <summary>Leaves the choice between correcting a closed bucket and computing it again to the destination, which has its value.</summary>
+    private void SendCorrection(in CompactionRule rule, long start, double explained, LateSample late)
+    {
+        BucketState state = Aggregate(rule, start);
+        BucketChange change = state.Count > 0 ? new() { First = start, Value = ResultOf(rule, start, state) } : new() { First = start, Last = start };
+        change.Correction = new LateCorrection { Explained = explained, Written = late.Written.Value, Aggregator = (int)rule.Aggregator };
+        if (late.Replaced is { } replaced)
+        {
+            change.Correction.Replaced = replaced;
+        }
+
+        Send(rule, change);
+    }
+
+    private void Send(in CompactionRule rule, BucketChange change) =>
+        RuleEffects.Send(context, Source.Key, rule.Destination.Span, new RuleEffect { Buckets = change });
+
     private void Store(in CompactionRule rule, long start, double value)
     {
-        ReadOnlySpan<byte> key = rule.Destination.Span;
-        if (RuleLinks.TryFindDestinationToWrite(context, Source.Key, key, out KeyValueEntry entry) && start >= new SeriesView(entry).VisibleFrom)
+        if (context.Series is not null)
         {
-            var sample = new Sample(start, value);
-            new SeriesEditor(context.Database, entry).Put(sample, DuplicatePolicy.Last);
-            context.CountUse(entry);
-            context.SignalModified(key);
-            context.NotifyKeyspaceEvent(KeyspaceEvents.Module, "ts.add:dest"u8, key);
-            SeriesPropagation.Add(context, key, sample, DuplicatePolicy.Last);
+            Send(rule, new BucketChange { First = start, Value = value });
+        }
+        else if (RuleLinks.TryFindDestinationToWrite(context, Source.Key, rule.Destination.Span, out KeyValueEntry entry))
+        {
+            RuleEffects.Store(context, entry, new Sample(start, value));
         }
     }
 
     private void Remove(in CompactionRule rule, long from, long to)
     {
-        ReadOnlySpan<byte> key = rule.Destination.Span;
-        if (from <= to && RuleLinks.TryFindDestinationToWrite(context, Source.Key, key, out KeyValueEntry entry)
-            && new SeriesEditor(context.Database, entry).Remove(from, to) > 0)
+        if (from <= to && context.Series is not null)
         {
-            context.SignalModified(key);
-            SeriesPropagation.Delete(context, key, from, to);
+            Send(rule, new BucketChange { First = from, Last = to });
+        }
+        else if (from <= to && RuleLinks.TryFindDestinationToWrite(context, Source.Key, rule.Destination.Span, out KeyValueEntry entry))
+        {
+            RuleEffects.Remove(context, entry, from, to);
         }
     }
 }

@@ -79,7 +79,7 @@ internal static class SampleWriteCommands
     {
         if (!RangeArguments.TryReadBounds(context, context.Args, 2, out long from, out long to)
             || !context.TryFindSeries(1, forWrite: true, out KeyValueEntry entry)
-            || !RuleLinks.RequireOwnName(context, new(entry))
+            || !RuleLinks.RequireReach(context, entry)
             || !RequireRetainedBuckets(context, new(entry), from))
         {
             return;
@@ -91,12 +91,26 @@ internal static class SampleWriteCommands
         if (removed > 0)
         {
             context.SignalModified(context.Args[1]);
-            SeriesPropagation.Delete(context, context.Args[1], from, to);
-            new RuleRunner(context, series).Correct(from, to);
+            CorrectAndPropagate(context, series, from, to);
         }
 
         context.NotifyKeyspaceEvent(KeyspaceEvents.Module, "ts.del"u8, context.Args[1]);
         context.Reply.Integer(removed);
+    }
+
+    private static void CorrectAndPropagate(CommandContext context, SeriesEditor series, long from, long to)
+    {
+        if (SeriesPropagation.LeavesDestinations(context, series.View.Key))
+        {
+            // TS.DEL takes no further word that could keep a replay from the destinations.
+            new RuleRunner(context, series).Correct(from, to);
+            SeriesPropagation.Value(context, series.View.Key);
+        }
+        else
+        {
+            SeriesPropagation.Delete(context, series.View.Key, from, to);
+            new RuleRunner(context, series).Correct(from, to);
+        }
     }
 
     /// <summary>A bucket cannot be computed again once retention has taken some of its samples.</summary>
@@ -105,14 +119,14 @@ internal static class SampleWriteCommands
         foreach (ref readonly CompactionRule rule in series.Rules)
         {
             if (rule.Grid.StartOf(from) < series.VisibleFrom && !context.IsReplicated
-                && RuleLinks.TryFindDestinationToWrite(context, series.Key, rule.Destination.Span, out _))
+                && RuleLinks.IsInForce(context, series.Key, rule.Destination.Span))
             {
                 return context.Refuse(
                     "ERR TSDB: When a series has compactions, deleting samples or compaction buckets beyond the series retention period is not possible"u8);
             }
         }
 
-        return true;
+        return RuleLinks.RequireKnownEnds(context);
     }
 
     private static void Increment(CommandContext context, WriteKind kind)
@@ -148,7 +162,7 @@ internal static class SampleWriteCommands
     {
         var view = new SeriesView(entry);
         DuplicatePolicy policy = SeriesArguments.PolicyOf(context, named != DuplicatePolicy.Unset ? named : view.Settings.Duplicates);
-        if (!RuleLinks.RequireOwnName(context, view) || !context.Require(sample.Time >= view.VisibleFrom, "ERR TSDB: Timestamp is older than retention"u8))
+        if (!RuleLinks.RequireReach(context, entry) || !context.Require(sample.Time >= view.VisibleFrom, "ERR TSDB: Timestamp is older than retention"u8))
         {
             return;
         }

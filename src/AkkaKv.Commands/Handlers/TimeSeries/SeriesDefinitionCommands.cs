@@ -1,6 +1,7 @@
 using AkkaKv.Commands.Handlers.Sketches;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Modules.TimeSeries;
 using AkkaKv.Protocol;
 
@@ -31,6 +32,12 @@ internal static class SeriesDefinitionCommands
     /// <summary>TS.ALTER key [settings]. As in Redis, an encoding is checked and has no effect.</summary>
     public static void Alter(CommandContext context)
     {
+        if (context.Series?.Call.Effect is { } effect)
+        {
+            RuleEffects.Apply(context, effect);
+            return;
+        }
+
         if (!context.TryFindSeries(1, forWrite: true, out KeyValueEntry entry))
         {
             return;
@@ -61,6 +68,7 @@ internal static class SeriesDefinitionCommands
             || !context.TryFindSeries(1, forWrite: true, out KeyValueEntry source)
             || !context.TryFindSeries(2, forWrite: true, out KeyValueEntry destination)
             || !RuleLinks.RequireOneSlot(context, args[1], args[2])
+            || !RequireEnds(context, source, destination)
             || !RequireNoChain(context, source, destination))
         {
             return;
@@ -71,8 +79,8 @@ internal static class SeriesDefinitionCommands
         RuleLinks.RemoveDeadRules(context, from);
         RuleLinks.RemoveDeadRules(context, to);
         from.ClearSource();
-        to.SetSource(args[1]);
-        from.AddRule(args[2], aggregator, grid);
+        to.SetSource(RuleLinks.NameOf(context, args[1]));
+        from.AddRule(RuleLinks.NameOf(context, args[2]), aggregator, grid);
         FinishRule(context, "ts.createrule:src"u8, "ts.createrule:dest"u8);
     }
 
@@ -80,14 +88,16 @@ internal static class SeriesDefinitionCommands
     public static void DeleteRule(CommandContext context)
     {
         RequestArguments args = context.Args;
-        if (!context.TryFindSeries(1, forWrite: true, out KeyValueEntry source) || !context.TryFindSeries(2, forWrite: true, out _)
-            || !RuleLinks.RequireOwnName(context, new(source)))
+        if (!context.TryFindSeries(1, forWrite: true, out KeyValueEntry source)
+            || !context.TryFindSeries(2, forWrite: true, out KeyValueEntry destination)
+            || !RequireEnds(context, source, destination))
         {
             return;
         }
 
-        int index = new SeriesView(source).IndexOfRule(args[2]);
-        if (context.Require(index >= 0 && RuleLinks.TryFindDestination(context, args[1], args[2], out _), "ERR TSDB: compaction rule does not exist"u8))
+        ReadOnlySpan<byte> name = RuleLinks.NameOf(context, args[2]);
+        int index = new SeriesView(source).IndexOfRule(name);
+        if (context.Require(index >= 0 && RuleLinks.IsInForce(context, args[1], name), "ERR TSDB: compaction rule does not exist"u8))
         {
             RuleLinks.Edit(context, args[1]).RemoveRule(index);
             RuleLinks.Edit(context, args[2]).ClearSource();
@@ -109,12 +119,33 @@ internal static class SeriesDefinitionCommands
         return entry;
     }
 
+    /// <summary>Checks that the command can judge all rules of its keys.</summary>
+    private static bool RequireEnds(CommandContext context, KeyValueEntry source, KeyValueEntry destination)
+    {
+        if (context.Series is not { } exchange)
+        {
+            return RuleLinks.RequireReach(context, source, changesLinks: true) && RuleLinks.RequireReach(context, destination, changesLinks: true);
+        }
+
+        AskForEnds(source);
+        AskForEnds(destination);
+        return RuleLinks.RequireKnownEnds(context);
+
+        void AskForEnds(KeyValueEntry entry)
+        {
+            for (int index = 0; LinkedKeys.TryGet(entry, index, out ReadOnlySpan<byte> key); index++)
+            {
+                exchange.EndOf(key);
+            }
+        }
+    }
+
     /// <summary>A shard's replica relies on its master's check, because it cannot tell which rules between slots were in force there.</summary>
     private static bool RequireNoChain(CommandContext context, KeyValueEntry source, KeyValueEntry destination) =>
         context is { IsFromMaster: true, Cluster: not null }
-        || (context.Require(!RuleLinks.TryFindRuleOf(context, new(source), out _), "ERR TSDB: the source key already has a source rule"u8)
+        || (context.Require(!RuleLinks.IsDestination(context, new(source)), "ERR TSDB: the source key already has a source rule"u8)
             && context.Require(RuleLinks.CountRules(context, new(destination)) == 0, "ERR TSDB: the destination key already has a dst rule"u8)
-            && context.Require(!RuleLinks.TryFindRuleOf(context, new(destination), out _), "ERR TSDB: the destination key already has a src rule"u8));
+            && context.Require(!RuleLinks.IsDestination(context, new(destination)), "ERR TSDB: the destination key already has a src rule"u8));
 
     private static bool TryReadRule(CommandContext context, out Aggregator aggregator, out BucketGrid grid)
     {
@@ -134,6 +165,12 @@ internal static class SeriesDefinitionCommands
     {
         context.SignalModified(context.Args[1]);
         context.SignalModified(context.Args[2]);
+        if (context.Series is not null)
+        {
+            SeriesPropagation.Value(context, context.Args[1]);
+            SeriesPropagation.Value(context, context.Args[2]);
+        }
+
         context.NotifyKeyspaceEvent(KeyspaceEvents.Module, sourceEvent, context.Args[1]);
         context.NotifyKeyspaceEvent(KeyspaceEvents.Module, destinationEvent, context.Args[2]);
         context.Reply.Ok();

@@ -1,5 +1,8 @@
 using System.Text;
+using AkkaKv.Commands.Handlers.Keys;
+using AkkaKv.Keyspace;
 using AkkaKv.Modules.TimeSeries;
+using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.TimeSeries;
@@ -8,6 +11,28 @@ namespace AkkaKv.Commands.Handlers.TimeSeries;
 internal static class SeriesPropagation
 {
     private const int CreateArgumentCount = 13;
+
+    /// <summary>
+    /// Ends the write of a sample whose rules have reached other slots in a round. The destinations' own writes may arrive earlier or later, by another
+    /// shard's log or a slot move, so whoever replays it must leave them alone.
+    /// </summary>
+    private static ReadOnlySpan<byte> SourceOnly => "AKKAKV_SOURCE_ONLY"u8;
+
+    public static bool IsForSourceOnly(CommandContext context) => context.IsReplicated && context.IsWord(context.Args.Count - 1, SourceOnly);
+
+    /// <summary>Propagates a whole series, after a change that a server without the other ends of its rules could not repeat.</summary>
+    public static void Value(CommandContext context, ReadOnlySpan<byte> key)
+    {
+        KeyValueEntry entry = context.Database.Find(key);
+        if (entry.MemoryUsage > Database.MaxLength / 2)
+        {
+            context.Series!.Result.Refusal = "CROSSSLOT A request across shards cannot change the rules or delete samples of a series with more than 256 MB";
+            return;
+        }
+
+        ReadOnlyMemory<byte> payload = DumpPayload.Create(entry, compress: true);
+        CopyAsRestorePropagation.Propagate(context, context.Database, key, payload.Span);
+    }
 
     public static void Create(CommandContext context, SeriesView series)
     {
@@ -42,7 +67,8 @@ internal static class SeriesPropagation
     /// <summary>Propagates one sample, with a policy if that differs from the series' own.</summary>
     public static void Add(CommandContext context, ReadOnlySpan<byte> key, Sample sample, DuplicatePolicy policy = DuplicatePolicy.Unset)
     {
-        context.PropagateInstead(policy == DuplicatePolicy.Unset ? 4 : 6);
+        bool isSourceOnly = LeavesDestinations(context, key);
+        context.PropagateInstead((policy == DuplicatePolicy.Unset ? 4 : 6) + (isSourceOnly ? 1 : 0));
         context.PropagateArgument("TS.ADD"u8);
         context.PropagateArgument(key);
         context.PropagateArgument(sample.Time);
@@ -52,17 +78,27 @@ internal static class SeriesPropagation
             context.PropagateArgument("ON_DUPLICATE"u8);
             Policy(context, policy);
         }
+
+        if (isSourceOnly)
+        {
+            context.PropagateArgument(SourceOnly);
+        }
     }
 
     /// <summary>Propagates the running TS.INCRBY or TS.DECRBY with its time.</summary>
     public static void Increment(CommandContext context, long time)
     {
-        context.PropagateInstead(5);
+        bool isSourceOnly = LeavesDestinations(context, context.Args[1]);
+        context.PropagateInstead(isSourceOnly ? 6 : 5);
         context.PropagateArgument(context.Row.NameBytes.Span);
         context.PropagateArgument(context.Args[1]);
         context.PropagateArgument(context.Args[2]);
         context.PropagateArgument("TIMESTAMP"u8);
         context.PropagateArgument(time);
+        if (isSourceOnly)
+        {
+            context.PropagateArgument(SourceOnly);
+        }
     }
 
     public static void Delete(CommandContext context, ReadOnlySpan<byte> key, long from, long to)
@@ -73,6 +109,10 @@ internal static class SeriesPropagation
         context.PropagateArgument(from);
         context.PropagateArgument(to);
     }
+
+    /// <summary>Whether a replay of the running write must not touch the destinations of its series.</summary>
+    public static bool LeavesDestinations(CommandContext context, ReadOnlySpan<byte> key) =>
+        context.Series is null ? IsForSourceOnly(context) : RuleLinks.HasRuleAcrossSlots(context.Database.Find(key), context.Cluster!.Placement);
 
     private static void Policy(CommandContext context, DuplicatePolicy policy)
     {

@@ -17,7 +17,7 @@ internal static class SeriesReadCommands
     {
         if (context.RequireArity(context.Args.Count <= 3) && context.TryFindSeries(1, forWrite: false, out KeyValueEntry entry)
             && context.Require(context.Args.Count == 2 || context.IsWord(2, "LATEST"u8), "ERR TSDB: wrong 3rd argument"u8)
-            && (context.Args.Count == 2 || RuleLinks.RequireOwnName(context, new(entry))))
+            && (context.Args.Count == 2 || RuleLinks.RequireReach(context, entry)))
         {
             context.Reply.OneSample(NewestOf(context, new SeriesView(entry), wantsLatest: context.Args.Count == 3));
         }
@@ -32,7 +32,14 @@ internal static class SeriesReadCommands
     /// <summary>TS.INFO key [DEBUG].</summary>
     public static void Info(CommandContext context)
     {
-        if (!context.RequireArity(context.Args.Count <= 3) || !context.TryFindSeries(1, forWrite: false, out KeyValueEntry entry))
+        if (context.Series is { Call.Describes: true })
+        {
+            RuleEffects.Describe(context);
+            return;
+        }
+
+        if (!context.RequireArity(context.Args.Count <= 3) || !context.TryFindSeries(1, forWrite: false, out KeyValueEntry entry)
+            || (context is { IsInScript: true, HasRulesAcrossShards: true } && !RuleLinks.RequireReach(context, entry)))
         {
             return;
         }
@@ -82,7 +89,7 @@ internal static class SeriesReadCommands
         module.Rows.Clear();
         if (context.TryFindSeries(1, forWrite: false, out KeyValueEntry entry)
             && new RangeArguments(context, context.Args, module.Reader.Query).TryRead(2, labels: null)
-            && (!module.Reader.Query.WantsLatest || RuleLinks.RequireOwnName(context, new(entry))))
+            && (!module.Reader.Query.WantsLatest || RuleLinks.RequireReach(context, entry)))
         {
             long start = context.Reply.Output.Length;
             try
@@ -129,7 +136,7 @@ internal static class SeriesReadCommands
     {
         ReplyWriter reply = context.Reply;
         reply.SimpleString("sourceKey"u8);
-        if (RuleLinks.TryFindRuleOf(context, series, out _))
+        if (RuleLinks.IsDestination(context, series))
         {
             reply.Bulk(series.Source);
         }
@@ -142,7 +149,7 @@ internal static class SeriesReadCommands
         reply.BeginNamedItems(RuleLinks.CountRules(context, series));
         foreach (ref readonly CompactionRule rule in series.Rules)
         {
-            if (RuleLinks.TryFindDestination(context, series.Key, rule.Destination.Span, out _))
+            if (RuleLinks.IsInForce(context, series.Key, rule.Destination.Span))
             {
                 reply.NamedItem(rule.Destination.Span, fields: 3);
                 reply.Integer(rule.Grid.DurationMs);

@@ -201,6 +201,12 @@ internal sealed class CrossShardPlanner(
             return RunTentatively(plan, commands);
         }
 
+        RuleUse ruleUse = FindRuleUse(commands);
+        if (ruleUse == RuleUse.Links || undeclared is { FollowsRules: true })
+        {
+            return RunTentatively(plan, commands);
+        }
+
         HashSet<byte[]> written = new(ByteKeyComparer.Instance), reshaped = new(ByteKeyComparer.Instance);
         foreach (ClientCommand command in commands)
         {
@@ -228,7 +234,15 @@ internal sealed class CrossShardPlanner(
             reshaped.UnionWith(StreamReadPlan.KeepsErrors(command) ? [] : changed);
         }
 
+        plan.RuleUse = ruleUse;
         return commands.SelectMany(command => command.Keys);
+    }
+
+    private RuleUse FindRuleUse(List<ClientCommand> commands)
+    {
+        List<ClientCommand> users = commands.FindAll(command => KeyspaceCommands.MayUseRules(command.Row));
+        return users.Count == 0 || !otherShards.FollowRules ? RuleUse.None : RuleUses.Of(
+            users.Select(command => (command.Row, command.Arguments)), restores: commands.Exists(command => command.Row.Name == "restore"), scope.Cluster!);
     }
 
     private List<CommandKey> RunTentatively(RequestPlan plan, List<ClientCommand> commands)

@@ -63,7 +63,7 @@ internal sealed class PipelinePlan : CommandPlan
     /// <summary>Whether a request has its real name, and needs nothing but the keys that it names.</summary>
     private static bool RunsUnchanged(CommandRow row, in RequestArguments request) =>
         !request.Raw.IsEmpty && Ascii.EqualsIgnoreCase(request[0], row.NameBytes.Span) && !row.Has(CommandFlags.RunsScript) && !row.ChangesCatalog
-        && !TentativeRun.UsesUnnamedKeys(row) && row.Name != "migrate";
+        && !TentativeRun.UsesUnnamedKeys(row) && !KeyspaceCommands.MayUseRules(row) && row.Name != "migrate";
 
     private static string? FindOwner(ShardScope scope, in RequestArguments request, List<(int Position, KeySpec Spec)> keys)
     {

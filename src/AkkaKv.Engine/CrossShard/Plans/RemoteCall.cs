@@ -44,5 +44,6 @@ internal sealed class RemoteCall(int id, ShardCommand command, bool writes)
             IsNoTouch = isNoTouch,
             IsPop = isPop,
             Events = command.Events,
+            Series = command.Series,
         };
 }

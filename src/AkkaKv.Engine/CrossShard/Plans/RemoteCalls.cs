@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using System.Text;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
+using Google.Protobuf;
 
 namespace AkkaKv.Engine.CrossShard.Plans;
 
@@ -159,9 +160,10 @@ internal sealed class RemoteCalls(bool isOn)
         _name.ResetWrittenCount();
         AddToName(_lastFlush);
         AddToName(command.Database);
+        AddToName(command.Series is null ? 0 : 1);
         AddToName(command.Session.Reply.RespVersion);
         AddToName(command.Words.Count);
-        foreach (byte[] word in command.Words.Append(Encoding.UTF8.GetBytes(command.Shard)))
+        foreach (byte[] word in command.Words.Append(Encoding.UTF8.GetBytes(command.Shard)).Append(command.Series?.ToByteArray() ?? []))
         {
             AddToName(word.Length);
             _name.Write(word);

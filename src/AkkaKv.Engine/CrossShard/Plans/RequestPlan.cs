@@ -79,7 +79,10 @@ internal sealed class RequestPlan
     /// <summary>Whether it has a SORT that finds keys of any shard while it runs.</summary>
     public bool SortsByPattern { get; init; }
 
-    public bool NeedsRound => Shards.Count > 1 || SortsByPattern;
+    /// <summary>What its commands do with the rules of time series, if they are fixed in advance.</summary>
+    public RuleUse RuleUse { get; set; }
+
+    public bool NeedsRound => Shards.Count > 1 || SortsByPattern || Undeclared is { FollowsRules: true };
 
     /// <summary>The error if the request cannot run on several shards.</summary>
     public string? Refusal { get; set; }

@@ -30,6 +30,9 @@ internal sealed class ShardCommand(string shard, IReadOnlyList<byte[]> words, Cl
     /// <summary>The keyspace events of the key, in place of the command's own; null for those.</summary>
     public EventNames? Events { get; set; }
 
+    /// <summary>Set if the command leaves the other ends of its rules to <see cref="SeriesCalls"/>.</summary>
+    public SeriesCall? Series { get; init; }
+
     public int Database { get; init; } = source.Database;
 
     /// <summary>The reply, if the command has run as a probe at another shard.</summary>
@@ -43,5 +46,6 @@ internal sealed class ShardCommand(string shard, IReadOnlyList<byte[]> words, Cl
         IsNoTouch = IsNoTouch ?? Session.IsNoTouch,
         IsPop = IsPop,
         Events = Events,
+        Series = Series,
     };
 }

@@ -8,6 +8,7 @@ using AkkaKv.Engine.Sessions;
 using AkkaKv.Engine.State;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
+using AkkaKv.Protocol.Records;
 
 namespace AkkaKv.Engine.CrossShard.Plans;
 
@@ -82,7 +83,9 @@ internal sealed class TentativeRun(
     public bool MustStop => _isAstray || _missed is { Databases.Count: > 0 } or { RefusedCall: not null } || _missedCopies >= MissedKeysMax
         || _guesses >= GuessesMin + (GuessesPerUsefulCall * _usefulCalls);
 
-    private KeyspaceCalls Keyspace => field ??= new KeyspaceCalls(scope, decision, Copies, _seeds, Call);
+    private KeyspaceCalls Keyspace => field ??= new KeyspaceCalls(scope, decision, Copies, _seeds, CallForKeyspace);
+
+    private SeriesCalls Series => field ??= new SeriesCalls(scope, CallForSeries, HasKeys, Refuse);
 
     public uint NextSeed() => (uint)_seeds.Next();
 
@@ -97,6 +100,11 @@ internal sealed class TentativeRun(
     public byte[]? Intercept(ClientSession session, CommandRow row, in RequestArguments request, int database)
     {
         _progress++;
+        if (calls.IsOn && !Command!.IsScript && RuleUses.IsStageWithLatest(row, request))
+        {
+            return CallForKeyspace(new ShardCommand(decision.Shard, Command.Words, Command)) ?? Guess(row);
+        }
+
         if (calls.IsOn && (Command!.IsScript ? KeyspaceCommands.CoversAllKeys(row) : KeyspaceCommands.SpansShardsWhenQueued(row)))
         {
             return RunAtAllShards(ClientCommand.Of(session, row, request, database, scope));
@@ -122,6 +130,11 @@ internal sealed class TentativeRun(
         if (row.Publishes)
         {
             return PublishLater(command);
+        }
+
+        if (calls.IsOn && command.Keys.Count > 0 && KeyspaceCommands.MayUseRules(row))
+        {
+            return Remember(row, Series.TryRun(command)) is { } reply ? Copies.TranslateBack(reply).ToArray() : Guess(row);
         }
 
         List<CommandKey> foreign = command.Keys.FindAll(key => key.Shard != decision.Shard);
@@ -200,6 +213,40 @@ internal sealed class TentativeRun(
         _usefulCalls += call.IsUsed || call.Reply.Length > UsefulBytesMax ? 0 : 1;
         call.IsUsed = true;
         return call.Reply;
+    }
+
+    private byte[]? CallForKeyspace(ShardCommand command) =>
+        command.Source.Row.Module == BuiltInModule.TimeSeries
+        && RuleUses.IsStageWithLatest(command.Source.Row, new OwnedRequestArguments([.. command.Words]).View)
+            ? Series.TryRunStage(command, Call)
+            : Call(command);
+
+    /// <summary>Runs a command of <see cref="SeriesCalls"/> where its keys or their copies are. Returns null if its result is not known.</summary>
+    private byte[]? CallForSeries(ClientCommand command, SeriesCall series)
+    {
+        _progress++;
+        if (!HasKeys(command))
+        {
+            return null;
+        }
+
+        List<CommandKey> foreign = command.Keys.FindAll(key => key.Shard != decision.Shard);
+        if (command.SpansShards || foreign.Exists(key => calls.IsCopied(key.Name)))
+        {
+            return PrepareCopies(command, foreign) is null
+                ? Call(new ShardCommand(decision.Shard, Copies.Translate(command.Row, command.Arguments.View)!.View.ToList(), command) { Series = series })
+                : null;
+        }
+
+        var atOwner = new ShardCommand(command.Keys[0].Shard, command.Words, command) { Series = series };
+        if (foreign.Count == 0 || series.Effect?.Buckets is null)
+        {
+            return Call(atOwner);
+        }
+
+        // Nothing depends on the result of a bucket's write, so it needs no further run.
+        calls.Make(atOwner);
+        return null;
     }
 
     private byte[]? Remember(CommandRow row, byte[]? reply)

@@ -44,7 +44,7 @@ internal sealed class ScoutCalls(ShardScope scope, RemoteCalls calls, Func<Scout
         List<CommandKey> foreign = command.Keys.FindAll(key => key.Shard != Shard);
         CallPlan? plan = TentativeRun.UsesUnnamedKeys(command.Row) ? null : CallPlan.For(command, onlyReads: false);
         _isCopied = plan is null || foreign.Exists(key => calls.IsCopied(key.Name));
-        foreach (CommandKey key in _isCopied ? foreign : [])
+        foreach (CommandKey key in _isCopied && command.Row.Module != BuiltInModule.TimeSeries ? foreign : [])
         {
             calls.Copy(key.Name);
         }

@@ -31,6 +31,13 @@ internal abstract class ModuleTypeOperations(string moduleName, int version) : V
     /// <summary>Whether this is the type of the module timeseries, which a server with the other modules may lack.</summary>
     public virtual bool IsTimeSeries => false;
 
+    /// <inheritdoc cref="LinkedKeys.TryGet"/>
+    public virtual bool TryGetLinkedKey(KeyValueEntry entry, int index, out ReadOnlySpan<byte> key)
+    {
+        key = default;
+        return false;
+    }
+
     /// <summary>Whether this is the type of the module search, which a server with the other modules may lack.</summary>
     public virtual bool IsOfSearch => false;
 
