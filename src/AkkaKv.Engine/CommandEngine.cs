@@ -192,7 +192,7 @@ public sealed class CommandEngine : IDisposable
         var silentShards = new SilentShards(server, roundSteps);
         var pops = new PopWaiters(store, replication, _scope, _otherShards, _awaitedKeys, Waiting, roundSteps);
         TentativeRun.Factory createTentativeRun = (decision, calls, resources) => new TentativeRun(
-            store, server, _scope, locks, PubSub, decision, calls, resources);
+            store, settings, server, _scope, locks, PubSub, decision, calls, resources);
         CrossShardPlanner.Factory createPlanner = (session, undeclared, calls) => new CrossShardPlanner(
             store, settings, _scope, _otherShards, Effects, Logins, attempt, Scripts, _random, createTentativeRun, session, undeclared, calls);
         var restarts = new ScriptRestarts(Waiting, roundStatistics, roundSteps, createPlanner);

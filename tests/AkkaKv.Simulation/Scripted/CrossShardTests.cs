@@ -32,6 +32,15 @@ public sealed class CrossShardTests(ITestOutputHelper output) : ExactlyOnceTestB
         Assert.Equal("2", Ask(client, "DBSIZE"));
     }
 
+    [Fact]
+    public void Malformed_commands_get_the_errors_of_one_server()
+    {
+        StartWithPatientRouter(TwoShards);
+        var client = Connect(Router);
+        Assert.Equal("ERR syntax error", Ask(client, "LMPOP", "2", "{a}l", "{b}l"));
+        Assert.Equal("OK QUEUED QUEUED QUEUED 1 ERR 1", Send(client, "MULTI | INCR {a}n | LMPOP 0 {a}l LEFT | INCR {b}n | EXEC"));
+    }
+
     [Theory]
     [InlineData("PING", "OK QUEUED 1")]
     [InlineData("SET {a}w 1", "OK QUEUED")]

@@ -35,7 +35,10 @@ internal sealed record ClientCommand(ClientSession Session, CommandRow Row, List
     public static ClientCommand Of(ClientSession session, CommandRow row, in RequestArguments request, int database, ShardScope scope)
     {
         List<byte[]> words = request.ToList();
-        words[0] = (row.Parent ?? row).NameBytes.ToArray();
+        ReadOnlySpan<byte> name = (row.Parent ?? row).NameBytes.Span;
+
+        // Some errors repeat the name as the client has spelled it.
+        words[0] = Ascii.EqualsIgnoreCase(words[0], name) ? words[0] : name.ToArray();
         List<(int Position, KeySpec Spec)> positions = [];
         if (row.Has(CommandFlags.SubscribedContext) || !CommandKeyExtractor.TryFind(row, request, positions, withChannels: true))
         {

@@ -108,7 +108,7 @@ internal sealed class CrossShardPlanner(
     }
 
     private static bool NeedsOneShard(ClientCommand command) =>
-        (command.Keys.Count == 0 && ScriptAttempt.ChangesServer(command.Row)) || command.Row.ChangesCatalog || command.Row.Name == "migrate";
+        (command.Row.Keys.Count == 0 && ScriptAttempt.ChangesServer(command.Row)) || command.Row.ChangesCatalog || command.Row.Name == "migrate";
 
     /// <summary>Outside a transaction, the router sends such a command to each shard itself.</summary>
     private bool CoversAllKeys(RequestPlan plan, ClientCommand command) =>
@@ -260,6 +260,7 @@ internal sealed class CrossShardPlanner(
         }
 
         plan.Calls = calls ?? new RemoteCalls(otherShards.TakeCalls);
+        plan.Calls.MayWrite = plan.Kind != LockKind.Read;
         bool listsKeys = plan.Calls.IsOn && (undeclared is { ListsKeys: true } || commands.Exists(command => CoversAllKeys(plan, command)));
         bool flushes = undeclared is { Flushes: true } || commands.Exists(command => Flushes(plan, command));
         if (listsKeys)

@@ -21,8 +21,10 @@ internal sealed class PopPlan : CallPlan
 
     private bool IsCounted => _command.Row.Name.EndsWith("mpop", StringComparison.Ordinal);
 
+    /// <summary>A command that ends with a key is malformed, and would get another error with fewer keys.</summary>
     public static bool Applies(ClientCommand command) =>
-        command.Row.Name is "blpop" or "brpop" or "bzpopmin" or "bzpopmax" or "lmpop" or "blmpop" or "zmpop" or "bzmpop";
+        command.Row.Name is "blpop" or "brpop" or "bzpopmin" or "bzpopmax" or "lmpop" or "blmpop" or "zmpop" or "bzmpop"
+        && command.Keys[^1].Position < command.Words.Count - 1;
 
     /// <summary>If the first key is here, exists and is not locked, the others do not matter. Returns the command for that key alone; otherwise null.</summary>
     public OwnedRequestArguments? FindShortcut(KeyValueStore store, ShardScope scope, KeyLocks locks, long nowMs)

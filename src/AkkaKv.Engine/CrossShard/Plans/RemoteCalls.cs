@@ -45,6 +45,9 @@ internal sealed class RemoteCalls(bool isOn)
 
     public bool IsOn => isOn;
 
+    /// <summary>Whether the request's round can commit writes.</summary>
+    public bool MayWrite { get; set; }
+
     /// <summary>Whether all keys of other shards are copied.</summary>
     public bool CopiesAll { get; private set; } = !isOn;
 
@@ -140,7 +143,8 @@ internal sealed class RemoteCalls(bool isOn)
         (same.Used, same.Run) = (same.Run == _run ? same.Used : 0, _run);
         if (same.Used == same.Calls.Count)
         {
-            same.Calls.Add(new RemoteCall(++_count, command, row.Has(CommandFlags.Write)));
+            // PFCOUNT stores its result in the value, which spares the next one its work.
+            same.Calls.Add(new RemoteCall(++_count, command, row.Has(CommandFlags.Write) || (MayWrite && row.Name == "pfcount")));
             _bytes += CallBytes + _name.WrittenCount;
         }
 

@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Channels;
 using AkkaKv.Engine.Cluster;
@@ -35,8 +36,8 @@ internal sealed record RunResources(HashSet<byte[]> Locked, bool ListsKeys, KeyC
 /// <para>MONITOR, the statistics and redis.log show a discarded run. A script counts as out of memory if any of its shards is.</para>
 /// </remarks>
 internal sealed class TentativeRun(
-    KeyValueStore store, IServerControl server, ShardScope scope, KeyLocks locks, PubSubHub pubSub, RoundDecision decision, RemoteCalls calls,
-    RunResources resources) : ITentativeRun
+    KeyValueStore store, ServerSettings settings, IServerControl server, ShardScope scope, KeyLocks locks, PubSubHub pubSub,
+    RoundDecision decision, RemoteCalls calls, RunResources resources) : ITentativeRun
 {
     private const int MissedKeysMax = 4096;
 
@@ -143,7 +144,8 @@ internal sealed class TentativeRun(
             return null;
         }
 
-        if (foreign.Exists(key => calls.IsCopied(key.Name)) || UsesUnnamedKeys(row) || CallPlan.For(command, onlyReads: false) is not { } plan)
+        if (foreign.Exists(key => calls.IsCopied(key.Name)) || UsesUnnamedKeys(row) || BlocksInScript(command)
+            || CallPlan.For(command, onlyReads: false) is not { } plan)
         {
             return PrepareCopies(command, foreign);
         }
@@ -157,6 +159,10 @@ internal sealed class TentativeRun(
     /// <summary>These commands notice on a copy if they need further keys. Their owner would use those keys without a lock.</summary>
     public static bool UsesUnnamedKeys(CommandRow row) =>
         row.Module == BuiltInModule.TimeSeries || row.Module == BuiltInModule.Search || KeyspaceCommands.Sorts(row);
+
+    /// <summary>Redis 7.0 refuses a script's stream read with BLOCK. Only this shard knows that the command comes from a script.</summary>
+    private bool BlocksInScript(ClientCommand command) => Command!.IsScript && !settings.RepliesAsRedis8 && StreamReadPlan.Applies(command)
+        && Enumerable.Range(1, command.Keys[0].Position - 1).Any(index => command.Is(index, "BLOCK"u8));
 
     private UndeclaredKeys Miss() => _missed ??= new UndeclaredKeys { Progress = _progress };
 
