@@ -7,17 +7,13 @@ namespace AkkaKv.EndToEnd.Tests.Differential;
 /// different shards.
 /// </summary>
 /// <param name="seed">The seed of the random generator.</param>
-/// <param name="usesTags">Whether most commands get a hash tag. If not, their keys are spread over the shards.</param>
-internal sealed class MultiShardCommandGenerator(int seed, bool usesTags = true)
+internal sealed class MultiShardCommandGenerator(int seed)
 {
     /// <summary>
     /// Commands that the generator leaves out because they behave differently with several shards. For example, a SCAN ends only at the last shard, and SORT
     /// with patterns is refused, as in Redis Cluster.
     /// </summary>
     private static readonly string[] Others = ["SCAN", "SORT", "SORT_RO", "COMMAND"];
-
-    /// <summary>Commands that show how a value is stored, which may change when it travels between shards.</summary>
-    private static readonly string[] AboutStorage = ["OBJECT", "MEMORY", "DUMP"];
 
     /// <summary>Hash tags for a slot in the first, the second and the last shard.</summary>
     private static readonly string[] Tags = ["{b}", "{c}", "{a}"];
@@ -31,13 +27,13 @@ internal sealed class MultiShardCommandGenerator(int seed, bool usesTags = true)
             .. SetCommandGenerators.All, .. SortedSetCommandGenerators.All,
             .. HashCommandGenerators.All,
             .. StreamCommandGenerators.All, .. HyperLogLogCommandGenerators.All, .. GeoCommandGenerators.All, .. MalformedCommandGenerators.All]).Steps(count)
-            .Where(step => !step.Requests.Any(request => Others.Contains(request.Name) || (!usesTags && AboutStorage.Contains(request.Name))))
+            .Where(step => !step.Requests.Any(request => Others.Contains(request.Name)))
             .Select(Together),
     ];
 
     private CommandOrTransaction Together(CommandOrTransaction step)
     {
-        if (!usesTags || _random.Next(5) == 0)
+        if (_random.Next(5) == 0)
         {
             return step;
         }

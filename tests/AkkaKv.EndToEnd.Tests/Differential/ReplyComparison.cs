@@ -94,8 +94,8 @@ internal static class ReplyComparison
             || (left.Items.Count == right.Items.Count && left.Items.Zip(right.Items).All(pair => SameShape(pair.First, pair.Second))));
 
     /// <summary>
-    /// Whether two replies are equal, allowing small differences in timestamps and idle times. An idle time is the value after "idle", or the third of the four
-    /// fields of an XPENDING entry.
+    /// Whether two replies are equal, allowing small differences in timestamps and idle times. An idle time is the value after "idle" or "inactive", or the
+    /// third of the four fields of an XPENDING entry.
     /// </summary>
     private static bool SameButTimes(RespValue left, RespValue right)
     {
@@ -117,7 +117,7 @@ internal static class ReplyComparison
         bool isPending = left.Items.Count == 4 && left[2].Kind == RespKind.Integer && left[3].Kind == RespKind.Integer;
         return left.Items.Count == right.Items.Count && Enumerable.Range(0, left.Items.Count).All(i =>
             SameButTimes(left[i], right[i])
-            || (((isPending && i == 2) || (i > 0 && left[i - 1].Kind == RespKind.Bulk && left[i - 1].Text == "idle"))
+            || (((isPending && i == 2) || (i > 0 && left[i - 1].Kind == RespKind.Bulk && left[i - 1].Text is "idle" or "inactive"))
                 && Near(left[i], right[i], MillisecondTolerance)));
     }
 
