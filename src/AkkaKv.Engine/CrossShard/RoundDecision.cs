@@ -50,7 +50,7 @@ internal sealed class RoundDecision(
 
     private bool OnlyReads => kind == LockKind.Read;
 
-    public long NowMs { get; } = clock?.NowMs ?? server.UnixMs;
+    public long NowMs { get; private set; } = clock?.NowMs ?? server.UnixMs;
 
     /// <summary>Decides the requests in order. Returns true if no other shard has anything to execute, so that they are answered already.</summary>
     public bool Make(List<BlockedOnShards> requests)
@@ -136,6 +136,21 @@ internal sealed class RoundDecision(
 
     /// <summary>Runs a command here in the client's session, with whatever state that has by now.</summary>
     public byte[] RunInSession(OwnedRequestArguments request) => RunIn(_session!, request);
+
+    /// <summary>Runs commands here by the slower of this shard's clock and another's, so that nothing expires while its deadline changes clocks.</summary>
+    public void RunBySlowerClock(string shard, Action commands)
+    {
+        long nowMs = NowMs;
+        NowMs += Math.Min(0, LeadOf(shard));
+        try
+        {
+            commands();
+        }
+        finally
+        {
+            NowMs = nowMs;
+        }
+    }
 
     /// <summary>Names the copies on which the next commands run, and lets those commands be undone.</summary>
     public void BeginTentative(KeyCopies copies)

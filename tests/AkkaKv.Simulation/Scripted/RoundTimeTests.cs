@@ -25,6 +25,25 @@ public sealed class RoundTimeTests(ITestOutputHelper output) : ExactlyOnceTestBa
     }
 
     [Theory]
+    [InlineData("shard1")]
+    [InlineData("shard3")]
+    public void The_fields_of_a_renamed_hash_keep_the_time_that_they_have_left(string ahead)
+    {
+        StartWithPatientRouter(ThreeShards);
+        var client = Connect(Router);
+        MasterOf(ahead).Hardware.DateErrorMs += 3_000;
+        Assert.Equal("2 1 2 1", Send(client, "HSET {b}1 f 1 g 2 | HPEXPIRE {b}1 2000 FIELDS 1 f | HSET {a}2 f 1 g 2 | HPEXPIRE {a}2 2000 FIELDS 1 f"));
+
+        Assert.Equal("OK QUEUED QUEUED OK OK", Send(client, "MULTI | RENAME {b}1 {a}1 | RENAME {a}2 {b}2 | EXEC"));
+
+        foreach (var left in ((string[])["{a}1", "{b}2"]).Select(key => Call(Router, "HPTTL", key, "FIELDS", "2", "f", "g")))
+        {
+            Assert.InRange(left[0].Integer, 1_500, 2_050);
+            Assert.Equal(-1, left[1].Integer);
+        }
+    }
+
+    [Theory]
     [InlineData("MSETEX 3 {b}n 1 {c}n 1 {a}n 1 PX 50000")]
     [InlineData("MULTI | SET {b}n 1 EX 50 | SET {c}n 1 EX 50 | SET {a}n 1 EX 50 | EXEC")]
     [InlineData("EVAL redis.call('SETEX',KEYS[1],50,1);redis.call('SETEX','{c}n',50,1);redis.call('SETEX','{a}n',50,1) 1 {b}n")]

@@ -145,10 +145,43 @@ internal class CopyPlan : CommandPlan
         byte[] name = names.Add(copy.Key.Name);
         if (decision.ReadValue(copy.Value) is { IsNull: false } value)
         {
-            RunHere(decision, copy, "RESTORE", RestoreArguments(name, value, ExpiryHere(decision, copy)));
+            decision.RunBySlowerClock(copy.Key.Shard, () =>
+            {
+                RunHere(decision, copy, "RESTORE", RestoreArguments(name, value, ExpiryHere(decision, copy)));
+                ShiftFields(decision, copy, name, -decision.LeadOf(copy.Key.Shard));
+            });
             names.Touched.Remove(KeyCopies.IdOf(copy.Value.Database, name));
             names.Events.Remove(KeyCopies.IdOf(copy.Value.Database, name));
         }
+    }
+
+    /// <summary>Moves the deadlines of a hash's fields to another clock. Unlike the key's own, they travel inside its dump.</summary>
+    private void ShiftFields(RoundDecision decision, Copy copy, byte[] name, long byMs)
+    {
+        if (byMs == 0 || RunHere(decision, copy, "TYPE", name).Text != "hash")
+        {
+            return;
+        }
+
+        byte[][] fields = [.. RunHere(decision, copy, "HKEYS", name).Items.Select(field => field.Bytes)];
+        IEnumerable<long> deadlines = RunHere(decision, copy, "HPEXPIRETIME", [name, .. Counted(fields)]).Items.Select(deadline => deadline.Integer);
+        foreach (var same in fields.Zip(deadlines).Where(field => field.Second >= 0).GroupBy(field => field.Second, field => field.First))
+        {
+            RunHere(decision, copy, "HPEXPIREAT", [name, ClientCommand.Word(Shift(same.Key, byMs)), .. Counted([.. same])]);
+        }
+
+        static byte[][] Counted(byte[][] names) => [ClientCommand.Word("FIELDS"), ClientCommand.Word(names.Length), .. names];
+    }
+
+    private RespValue DumpForOwner(RoundDecision decision, Copy copy, byte[] name)
+    {
+        RespValue value = RespValue.Null;
+        decision.RunBySlowerClock(copy.Key.Shard, () =>
+        {
+            ShiftFields(decision, copy, name, decision.LeadOf(copy.Key.Shard));
+            value = RunHere(decision, copy, "DUMP", name);
+        });
+        return value;
     }
 
     /// <summary>The commands that make a key like its copy. One that was written is written even if it ends as it began, because WATCH must notice.</summary>
@@ -162,10 +195,11 @@ internal class CopyPlan : CommandPlan
         }
 
         long expiry = RunHere(decision, copy, "PEXPIRETIME", name).Integer;
-        bool exists = expiry >= -1;
+        var events = new EventNames { Names = { names.Events.GetValueOrDefault(KeyCopies.IdOf(database, name))?.Names ?? [] } };
+        (RespValue value, long formerExpiry) = (DumpForOwner(decision, copy, name), ExpiryHere(decision, copy));
+        bool exists = expiry >= -1 && !value.IsNull;
 
         // Some writes touch no key, such as those to consumer groups.
-        (RespValue value, long formerExpiry) = (RunHere(decision, copy, "DUMP", name), ExpiryHere(decision, copy));
         if (!isTouched && expiry == formerExpiry && value.Bytes.AsSpan().SequenceEqual(decision.ReadValue(copy.Value).Bytes))
         {
             return [];
@@ -175,7 +209,7 @@ internal class CopyPlan : CommandPlan
             : formerExpiry >= -1 ? [Make(shard, database, "DEL", key)]
             : [Make(shard, database, "SET", key, []), Make(shard, database, "DEL", key)];
         Array.ForEach(writes, write => write.Events = new EventNames());
-        writes[^1].Events!.Names.AddRange(names.Events.GetValueOrDefault(KeyCopies.IdOf(database, name))?.Names ?? []);
+        writes[^1].Events = events;
         return writes;
     }
 
