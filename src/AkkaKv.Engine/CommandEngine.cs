@@ -188,7 +188,8 @@ public sealed class CommandEngine : IDisposable
         var fence = new BackupFence(server, _otherShards, locks, Waiting);
         var rules = new RuleAdmission(store, _scope, _otherShards);
         var lockAdmission = new LockAdmission(
-            server, replication, MigratingKeys, _scope, _otherShards, Pause, Throttle, Shard, Authority, Results, preconditions, partRunner, fence, rules);
+            server, replication, MigratingKeys, _scope, _otherShards, Pause, Throttle, Shard, Authority, Results, preconditions, partRunner, fence, rules,
+            _awaitedKeys);
         var silentShards = new SilentShards(server, roundSteps);
         var pops = new PopWaiters(store, replication, _scope, _otherShards, _awaitedKeys, Waiting, roundSteps);
         TentativeRun.Factory createTentativeRun = (decision, calls, resources) => new TentativeRun(

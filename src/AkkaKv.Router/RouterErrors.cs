@@ -57,7 +57,7 @@ internal static class RouterErrors
     public static RouterError ExecAbort { get; } = Refused("EXECABORT Transaction discarded because of previous errors.");
 
     public static RouterError SeveralShardsInTransaction { get; } = Refused(
-        "ERR This command goes to all shards, but a transaction runs on one; send it outside the transaction");
+        "ERR This command goes to all shards, and cannot be part of a transaction; send it by itself");
 
     public static RouterError NotInTransaction { get; } = Refused("ERR A router does not take this command in a transaction");
 

@@ -5,6 +5,7 @@ using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.CrossShard.Plans;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
+using Google.Protobuf;
 
 namespace AkkaKv.Engine.CrossShard;
 
@@ -23,8 +24,9 @@ internal sealed class BundleAdmission(
     public static bool IsBundle(ClientSession session, in RequestArguments request) =>
         session.Link is not null && request.Count == 4 && request[2].SequenceEqual("BUNDLE"u8);
 
-    /// <summary>Whether a bundle needs copies, or many runs of its scripts. At their own shards its requests would need neither.</summary>
-    public static bool IsBetterSingly(RequestPlan plan) => plan.IsBundle && (plan.CopiesValues || plan.Undeclared?.Runs >= RunsMax);
+    /// <summary>Whether a bundle needs copies or many runs, which its requests would not at their own shards, or could pass maxmemory by far.</summary>
+    public static bool IsBetterSingly(RequestPlan plan) =>
+        plan.IsBundle && (plan.CopiesValues || plan.Undeclared?.Runs >= RunsMax || plan.Calls is { MayGrowMuch: true });
 
     /// <summary>Returns null if the bundle is refused.</summary>
     /// <param name="former">Its last plan, if a script has made it begin again.</param>
@@ -46,10 +48,42 @@ internal sealed class BundleAdmission(
 
         RequestPlan plan = PipelinePlan.TryMake(session, scope, bytes, _requests)
             ?? createPlanner(session, former?.Undeclared, former?.Calls).PlanBundle(ReadCommands(session));
+        AddUnawaitedKeys(session, plan);
 
         // A coordinator needs a slot of its own in the round, which keeps its shard from being dissolved.
         ShardKeys own = plan.At(scope.Cluster.ShardName);
         return plan is { Refusal: null, Shards.Count: > 1 } && !IsBetterSingly(plan) && own.Written.Count + own.Read.Count > 0 ? plan : null;
+    }
+
+    /// <summary>A round serves blocked clients at its end. Another command could by then have counted, displaced or taken the element of a push.</summary>
+    private void AddUnawaitedKeys(ClientSession session, RequestPlan plan)
+    {
+        var pushed = new Dictionary<byte[], CommandRow>(ByteKeyComparer.Instance).GetAlternateLookup<ReadOnlySpan<byte>>();
+        List<(int Position, KeySpec Spec)> keys = [];
+        for (int i = 0; i < _requests.Count; i++)
+        {
+            RequestArguments request = _requests[i];
+            CommandRow row = session.Commands.FindForCall(request)!;
+            bool mayPush = row.Has(CommandFlags.RunsScript)
+                || (row.Has(CommandFlags.DenyOom) && (row.AllCategories & (AclCategories.List | AclCategories.SortedSet)) != 0);
+            keys.Clear();
+            if ((!mayPush && pushed.Dictionary.Count == 0) || !CommandKeyExtractor.TryFind(row, request, keys))
+            {
+                continue;
+            }
+
+            foreach ((int position, _) in keys)
+            {
+                if (pushed.TryGetValue(request[position], out CommandRow? push) && push != row)
+                {
+                    plan.At(scope.OwnerOf(request[position])).Unawaited.Add(ByteString.CopyFrom(request[position]));
+                }
+                else if (mayPush)
+                {
+                    pushed[request[position]] = row;
+                }
+            }
+        }
     }
 
     private List<ClientCommand> ReadCommands(ClientSession session) =>

@@ -3,6 +3,7 @@ using AkkaKv.Engine.Checks;
 using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Migrations;
+using AkkaKv.Engine.Observers;
 using AkkaKv.Engine.Results;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Engine.State;
@@ -18,7 +19,7 @@ namespace AkkaKv.Engine.CrossShard;
 internal sealed class LockAdmission(
     IServerControl server, IReplicationControl replication, MigratingKeys migratingKeys, ShardScope scope, OtherShards otherShards, CommandPauseState pause,
     WriteThrottle throttle, QuorumAccessState quorum, WriteAuthority authority, RouterResults results, CommandPreconditions preconditions,
-    PartRunner partRunner, BackupFence fence, RuleAdmission rules)
+    PartRunner partRunner, BackupFence fence, RuleAdmission rules, BlockingKeyWaitQueues awaitedKeys)
 {
     /// <summary>Whether this node has everything that its shard has acknowledged, and may begin to read or write for a round.</summary>
     public bool Serves(LockKind kind, long nowMs) => otherShards.IsOn && (kind == LockKind.Read
@@ -49,6 +50,11 @@ internal sealed class LockAdmission(
             {
                 return RoundErrors.Unavailable;
             }
+        }
+
+        if (request.Unawaited.Any(key => awaitedKeys.HasInAnyDatabase(key.Span)))
+        {
+            return RoundErrors.Unavailable;
         }
 
         if (rules.Refuses(request))

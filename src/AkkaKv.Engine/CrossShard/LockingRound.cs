@@ -198,6 +198,7 @@ internal sealed class LockingRound
             Shard = shard,
             Part = part,
             Kind = Array.Exists(keys, one => one.ReceivesValue) ? LockKind.Grow : _kind,
+            Unawaited = { keys.SelectMany(one => one.Unawaited).Distinct() },
             WatchLinks = { keys.SelectMany(one => one.WatchLinks) },
             Probes = { shard == _self ? [] : ProbesAt(shard).Select(probe => probe.ToMessage()) },
             RuleUse = _requests.Max(wait => wait.Plan.RuleUse),

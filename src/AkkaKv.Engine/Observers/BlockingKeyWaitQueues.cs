@@ -37,6 +37,20 @@ internal sealed class BlockingKeyWaitQueues
     /// <summary>The number of keys whose loss would wake a session.</summary>
     public int CountAwaitedForLoss { get; private set; }
 
+    /// <summary>Whether a session is blocked on a key with this name.</summary>
+    public bool HasInAnyDatabase(ReadOnlySpan<byte> key)
+    {
+        foreach (Dictionary<byte[], AwaitedKey> keys in _byDatabase)
+        {
+            if (keys.Count > 0 && keys.GetAlternateLookup<ReadOnlySpan<byte>>().ContainsKey(key))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     /// <summary>Blocks the session on one more key. A duplicate key is ignored.</summary>
     public void Add(ClientSession session, BlockedOnKeys blocked, ReadOnlySpan<byte> key)
     {

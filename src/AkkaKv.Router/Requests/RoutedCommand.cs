@@ -36,7 +36,8 @@ internal sealed class RoutedCommand
             ? !MayBlock && !row.Has(CommandFlags.RunsScript | CommandFlags.Admin) && Name != "migrate" && !KeyspaceCommands.Sorts(row)
             : Name is "ping" or "echo" or "time" or "publish";
         MayJoinGroup = IsPlain && Action == RouterAction.None && Rule.To is RoutingTarget.Keys or RoutingTarget.SplitKeys;
-        MayJoinBundle = (MayJoinGroup || Action is RouterAction.DefineScript or RouterAction.NameScript) && (IsRecoverable || !MayWrite);
+        MayJoinBundle = (MayJoinGroup || Action is RouterAction.DefineScript or RouterAction.NameScript) && (IsRecoverable || !MayWrite)
+            && !GrowingCommands.Has(row);
 
         // A change of a stream's consumer groups does not count as a change of its key.
         IsUnlockedRead = IsPlain && !MayWrite && row is { ReadsOnlyItsKeys: true, SingleKeyPosition: > 0 } && (row.AllCategories & AclCategories.Stream) == 0;

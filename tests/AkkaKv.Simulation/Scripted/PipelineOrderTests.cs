@@ -89,6 +89,34 @@ public sealed class PipelineOrderTests(ITestOutputHelper output) : ExactlyOnceTe
     }
 
     [Theory]
+    [InlineData("SETRANGE {a}# 1000000 x")]
+    [InlineData("COPY {a}large {a}#")]
+    [InlineData("EVAL return(redis.call('SETBIT',KEYS[1],8000000,1)) 1 key#")]
+    public void Short_requests_that_take_much_memory_stop_at_maxmemory(string request)
+    {
+        var client = StartWithClient();
+        Send(client, $"SETRANGE {{a}}large 1000000 x | {request}");
+        Assert.All(["shard1", "shard2"], shard => Assert.Equal("OK", Ask(MasterOf(shard), "CONFIG", "SET", "maxmemory", "6mb")));
+
+        var pipeline = Enumerable.Range(0, 30).Select(number => request.Replace("#", $"{number}", StringComparison.Ordinal) + " | DEL {b}none");
+
+        Assert.InRange(Send(client, string.Join(" | ", pipeline)).Split(' ').Count(reply => reply == "OOM"), 18, 29);
+    }
+
+    [Theory]
+    [InlineData("SET {b}k 1 | RPUSH {a}q first | SET {b}k 2 | LPUSH {a}q second | LLEN {a}q", "OK 1 OK 1 1")]
+    [InlineData("RPUSH {a}q first | SET {b}k 1 | DEL {a}q | SET {b}k 2", "1 OK 0 OK")]
+    public void A_blocked_pop_is_served_before_another_command_uses_its_key(string pipeline, string expected)
+    {
+        var (client, popped) = (StartWithClient(), (string?)null);
+        Connect(Router).Send(Parse("BLPOP {a}q 0"), PatienceMs, (replies, _) => popped = Show(replies));
+        AwaitReply("blocked_clients:1", MasterOf("shard2"), "INFO", "clients");
+
+        Assert.Equal(expected, Send(client, pipeline));
+        Assert.Equal("{a}q first", popped);
+    }
+
+    [Theory]
     [InlineData(0, "TRYAGAIN 1 TRYAGAIN 2")]
     [InlineData(1, "1 TRYAGAIN 2 TRYAGAIN")]
     public void A_dead_shard_fails_only_its_own_requests(int shard, string expected)

@@ -48,6 +48,9 @@ internal sealed class RemoteCalls(bool isOn)
     /// <summary>Whether the request's round can commit writes.</summary>
     public bool MayWrite { get; set; }
 
+    /// <summary>Whether a run has called one of the <see cref="GrowingCommands"/>, at any shard.</summary>
+    public bool MayGrowMuch { get; set; }
+
     /// <summary>Whether all keys of other shards are copied.</summary>
     public bool CopiesAll { get; private set; } = !isOn;
 

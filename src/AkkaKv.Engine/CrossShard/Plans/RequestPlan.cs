@@ -25,6 +25,9 @@ internal sealed class ShardKeys
 
     public List<ByteString> Read { get; } = [];
 
+    /// <summary>The keys of a bundle for which no blocked client may be waiting.</summary>
+    public List<ByteString> Unawaited { get; } = [];
+
     /// <summary>Whether the request lists the keys there, so that no other request may write any.</summary>
     public bool LocksAll { get; set; }
 

@@ -101,6 +101,7 @@ internal sealed class TentativeRun(
     public byte[]? Intercept(ClientSession session, CommandRow row, in RequestArguments request, int database)
     {
         _progress++;
+        calls.MayGrowMuch |= GrowingCommands.Has(row);
         if (calls.IsOn && !Command!.IsScript && RuleUses.IsStageWithLatest(row, request))
         {
             return CallForKeyspace(new ShardCommand(decision.Shard, Command.Words, Command)) ?? Guess(row);
