@@ -33,7 +33,7 @@ public sealed class CommandEffectsTests
         [typeof(TrackingTable)] = ["Enable", "Disable", "RememberKeys", "set_Current", "EndReply", "EndCommand", "Exceeds", "DropSome"],
         [typeof(InvalidationMessageSender)] = [],
         [typeof(WatchedKeys)] = ["Watch", "Unwatch", "HasExpired", "AnyOfRouters", "set_UnreplicatedAtOffset"],
-        [typeof(BlockingKeyWaitQueues)] = ["Add", "Remove", "TryTakeReady"],
+        [typeof(BlockingKeyWaitQueues)] = ["Add", "Remove", "TryTakeReady", "HasInAnyDatabase"],
         [typeof(MigratingKeys)] = ["Add", "Release", "BlocksWrite"],
         [typeof(WritableReplicaKeyExpiry)] = ["EndCommand", "TakeDue", "Remember", "Clear"],
         [typeof(KeyObservers)] = ["Register", "Refresh", "RequestCatchUp"],
