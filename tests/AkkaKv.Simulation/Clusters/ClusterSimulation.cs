@@ -204,6 +204,7 @@ internal sealed class ClusterSimulation : IDisposable
             Workload.Outcomes.OnSilentMaster($"{host.Address}:{SimulatedClusterTopology.RouterPort}");
         }
 
+        Workload.Outcomes.HasLevelRisen |= line.StartsWith("The cluster has feature level", StringComparison.Ordinal);
         Logged?.Invoke(host, line);
     }
 

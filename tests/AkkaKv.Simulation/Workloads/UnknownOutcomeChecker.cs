@@ -20,6 +20,9 @@ internal sealed class UnknownOutcomeChecker(WorkloadContext context)
     /// <summary>The number of writes at routers whose outcome had to be known.</summary>
     public long Checked { get; private set; }
 
+    /// <summary>Whether any node has raised its feature level. A founder that keeps crashing acknowledges writes for seconds before that.</summary>
+    public bool HasLevelRisen { get; set; }
+
     /// <summary>The router's <c>park-timeout</c>, less the drift of its clock.</summary>
     private long OutageMs => context.Target.ParkTimeoutMs * 94 / 100;
 
@@ -45,7 +48,7 @@ internal sealed class UnknownOutcomeChecker(WorkloadContext context)
             }
         }
 
-        if (result.Outcome == RequestOutcome.Executed)
+        if (result.Outcome == RequestOutcome.Executed && HasLevelRisen)
         {
             _acknowledged[key] = (isKnown ? span.FirstMs : result.EndedMs, result.EndedMs);
         }
