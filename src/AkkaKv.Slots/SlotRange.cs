@@ -51,6 +51,10 @@ public readonly record struct SlotRange(int First, int Last)
         return joined;
     }
 
+    /// <summary>A number by which two processes compare lists of ranges that <see cref="Join"/> has made. It is the FNV-1a hash of their ends.</summary>
+    public static long DigestOf(IEnumerable<SlotRange> ranges) =>
+        (long)ranges.Aggregate(14695981039346656037, (hash, range) => (hash ^ (uint)((range.First * KeySlot.Count) + range.Last)) * 1099511628211);
+
     /// <summary>The parts of this range that are not in <paramref name="others"/>, which must be in ascending order.</summary>
     public IEnumerable<SlotRange> Without(IReadOnlyList<SlotRange> others)
     {

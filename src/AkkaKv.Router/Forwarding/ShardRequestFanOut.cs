@@ -134,6 +134,8 @@ internal sealed class ShardRequestFanOut(RoutedClient client)
         { To: RoutingTarget.IndexDefinitions } => new DistributedIndexChange(client, request),
         { To: RoutingTarget.Owners } => new DistributedIndexInfo(client, request),
         { To: RoutingTarget.Cursor } => new DistributedScan(client, request),
+        { To: RoutingTarget.AllShards } when KeyspaceCommands.Lists(request.Command.Row!) && KeyListingRequest.NeedsCheck(client) =>
+            new DistributedKeyList(client, request),
         _ => null,
     };
 

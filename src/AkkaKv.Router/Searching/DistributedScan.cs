@@ -11,7 +11,7 @@ namespace AkkaKv.Router.Searching;
 /// Runs a SCAN at the shard of its cursor. If that shard ends before the reply has as many keys as were asked for, it goes on at the next one. So one SCAN
 /// returns a small database whole, as programs expect of one server.
 /// </summary>
-internal sealed class DistributedScan(RoutedClient client, RoutedRequest request) : MultiRoundRequest(client, request)
+internal sealed class DistributedScan(RoutedClient client, RoutedRequest request) : KeyListingRequest(client, request)
 {
     private const long DefaultCount = 10;
 
@@ -21,7 +21,7 @@ internal sealed class DistributedScan(RoutedClient client, RoutedRequest request
     private CrossShardScanCursor? _cursor;
     private bool _hasPage;
 
-    public override void OnAnswered(List<RoutedRequest> parts)
+    protected override void OnListed(List<RoutedRequest> parts)
     {
         var position = 0;
         new ReplyReader { BulkLengthMax = int.MaxValue }.Read(parts[0].Reply.Span, ref position, out var reply);
@@ -68,7 +68,7 @@ internal sealed class DistributedScan(RoutedClient client, RoutedRequest request
         _cursor = cursor;
         var words = arguments.ToList();
         words[1] = Encoding.ASCII.GetBytes(cursor.Position.ToString(CultureInfo.InvariantCulture));
-        RequestWriter.Write(AddPart(Shards.All[cursor.Shard]), new OwnedRequestArguments([.. words]).View);
+        AddListing(Shards.All[cursor.Shard], new OwnedRequestArguments([.. words]).View);
     }
 
     private long FindCount()
@@ -93,8 +93,11 @@ internal sealed class DistributedScan(RoutedClient client, RoutedRequest request
         {
             RequestWriter.WriteHeader(output, 2);
             CrossShardScanCursor.Write(_cursor, output);
-            RequestWriter.WriteHeader(output, _keys.Count);
-            _keys.ForEach(key => RequestWriter.WriteArgument(output, key));
+
+            // After a slot move the scan begins again, also within one reply.
+            List<byte[]> keys = [.. _keys.Distinct(ByteKeyComparer.Instance)];
+            RequestWriter.WriteHeader(output, keys.Count);
+            keys.ForEach(key => RequestWriter.WriteArgument(output, key));
         }
 
         Client.Replies.Answer(Request, output.Span);

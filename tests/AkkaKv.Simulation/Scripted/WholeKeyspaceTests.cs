@@ -2,6 +2,7 @@ using System.Text.Json;
 using AkkaKv.Protocol;
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Links;
+using AkkaKv.Simulation.Moves;
 using AkkaKv.Simulation.Workloads;
 using AkkaKv.Simulation.Workloads.Reference;
 using Xunit.Abstractions;
@@ -205,6 +206,38 @@ public sealed class WholeKeyspaceTests(ITestOutputHelper output) : ExactlyOnceTe
 
         Await("the flush of the target", () => Ask(target, "EXISTS", "{a}") == "0");
         AwaitReply("new", target, "GET", "{c}");
+    }
+
+    [Theory]
+    [InlineData("KEYS *", "{a} {b}")]
+    [InlineData("DBSIZE", "2")]
+    [InlineData("SCAN 0", "0 {a} {b}")]
+    public void A_listing_has_each_key_while_its_slot_changes_its_owner(string listing, string expected)
+    {
+        var client = StartAndConnect();
+        Assert.Equal("OK", Send(client, "MSET {a} 1 {b} 1"));
+        var (source, target) = (MasterOf("shard1"), MasterOf("shard2"));
+        foreach (var late in new[] { target, target, source, source, Router, Router })
+        {
+            AwaitReply("OK", source, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "3300", "3300", "NODE", Ask(target, "CLUSTER", "MYID"));
+            List<string> replies = [];
+            for (var step = 0; step < 10; step++)
+            {
+                // One process hears from the sentinels later than the others do.
+                var cut = MoveBlockingMisconfigurations.Block(
+                    World, [late], [.. World.SentinelHosts], SimulatedClusterTopology.ClusterPort, PacketDeliveryOutcome.Dropped);
+                World.Run(100);
+                client.Send(Parse(listing), PatienceMs, (answers, _) => replies.Add(Show(answers)));
+                World.Run(50);
+                World.Fabric.Remove(cut);
+                Await("the listing", () => replies.Count > step);
+                World.Run(30);
+            }
+
+            Assert.All(replies, reply => Assert.Equal(expected, string.Join(' ', reply.Split(' ').Order(StringComparer.Ordinal))));
+            AwaitReply("1", target, "GET", "{b}");
+            (source, target) = (target, source);
+        }
     }
 
     [Fact]

@@ -6,6 +6,7 @@ using AkkaKv.Engine.Scripts;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
+using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Handlers.Connection;
 
@@ -38,6 +39,13 @@ internal sealed class CrossShardCommands(CrossShardTransactions transactions, Sc
         if (context.Args.Count > FirstArgument && context.IsWord(2, "UNCHANGED"u8))
         {
             ReplyWithUnchangedTime(context);
+            return true;
+        }
+
+        // CLIENT ROUTED OWNED: the digest of the slots whose keys this master lists; null while some of them are changing their owner.
+        if (context.Args.Count == FirstArgument && context.IsWord(2, "OWNED"u8))
+        {
+            ReplyWithOwnedSlots(context);
             return true;
         }
 
@@ -97,6 +105,18 @@ internal sealed class CrossShardCommands(CrossShardTransactions transactions, Sc
 
         (transaction.OtherWatches ??= []).Add((Encoding.UTF8.GetString(context.Args[FirstArgument]), link));
         context.Reply.Ok();
+    }
+
+    private static void ReplyWithOwnedSlots(CommandContext context)
+    {
+        if (context.Cluster is { HoldsAny: false, NewestMap: { } map } cluster)
+        {
+            context.Reply.Integer(SlotRange.DigestOf(map.RangesOf(cluster.ShardName)));
+        }
+        else
+        {
+            context.Reply.NullBulk();
+        }
     }
 
     /// <summary>CLIENT ROUTED DECLARES TEXT|SHA script: replies with 1 if the <see cref="DeclaredKeyProof"/> holds, and null for an unknown digest.</summary>
