@@ -18,8 +18,22 @@ public static class KeyspaceCommands
     /// <summary>Whether a command lists, searches or flushes.</summary>
     public static bool CoversAllKeys(CommandRow row) => Lists(row) || Searches(row) || Flushes(row);
 
-    /// <summary>Whether a queued command needs all shards. A script's INFO does not, because scripts use it to learn the version.</summary>
+    /// <summary>Whether a queued command needs all shards.</summary>
     public static bool SpansShardsWhenQueued(CommandRow row) => CoversAllKeys(row) || row.FullName == "info";
+
+    /// <summary>Whether a script's call needs all shards. INFO does only if it asks for the keys, because scripts use it to learn the version.</summary>
+    public static bool SpansShardsInScript(CommandRow row, in RequestArguments request)
+    {
+        for (int i = 1; i < request.Count && row.FullName == "info"; i++)
+        {
+            if (Ascii.EqualsIgnoreCase(request[i], "keyspace"u8))
+            {
+                return true;
+            }
+        }
+
+        return CoversAllKeys(row);
+    }
 
     /// <summary>Whether a command may read or change the other end of a time series' rule.</summary>
     public static bool MayUseRules(CommandRow row) => row.Module == BuiltInModule.TimeSeries || row.FullName is "rename" or "renamenx";

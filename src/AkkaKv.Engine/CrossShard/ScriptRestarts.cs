@@ -36,6 +36,7 @@ internal sealed class ScriptRestarts(
         }
 
         RemoteCalls calls = wait.Plan.Calls!;
+        missed.HadAllCopies = calls.CopiesAll;
         if (wait.Plan.Undeclared is { } earlier)
         {
             missed.Add(earlier, calls.HasKeptLocks);

@@ -184,7 +184,9 @@ internal sealed class SlotOwnershipCheck(
     {
         if (row.Keys.Count == 0)
         {
-            return UsesWholeKeyspace(row) ? CheckWholeKeyspaceCall(cluster, caller) : default;
+            bool countsKeys = row.FullName == "info" && KeyspaceCommands.SpansShardsInScript(row, request)
+                && otherShards.TakeCalls && otherShards.Coordinates(caller);
+            return UsesWholeKeyspace(row) || countsKeys ? CheckWholeKeyspaceCall(cluster, caller) : default;
         }
 
         bool mayUseAnySlot = caller.IsRouted && otherShards.IsOn;

@@ -21,6 +21,9 @@ internal interface ITentativeRun
     /// <summary>The seed of <c>math.random</c> for the request's next script, which is the same in each run.</summary>
     uint NextSeed();
 
+    /// <summary>The next value of <c>os.clock</c>, which is the same in each run.</summary>
+    double ReadLuaClock(double nowSeconds);
+
     /// <summary>Returns a call's reply, or null if the call must run here, on this shard's keys and on <see cref="Copies"/>.</summary>
     byte[]? Intercept(ClientSession session, CommandRow row, in RequestArguments request, int database);
 

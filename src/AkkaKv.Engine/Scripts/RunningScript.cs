@@ -81,7 +81,14 @@ internal sealed class RunningScript(
     public long ElapsedMs => (server.TimestampNanoseconds - _startedNanoseconds) / 1_000_000;
 
     /// <inheritdoc/>
-    public double ClockSeconds => (server.TimestampNanoseconds - _createdNanoseconds) / 1e9;
+    public double ClockSeconds
+    {
+        get
+        {
+            double seconds = (server.TimestampNanoseconds - _createdNanoseconds) / 1e9;
+            return attempt.Tentative?.ReadLuaClock(seconds) ?? seconds;
+        }
+    }
 
     /// <inheritdoc/>
     public string? StopReason => attempt.MustStop ? Discarded : null;

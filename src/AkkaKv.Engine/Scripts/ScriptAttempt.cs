@@ -131,7 +131,7 @@ internal sealed class ScriptAttempt(KeyValueStore store, ShardScope scope, KeyLo
     /// <summary>After a refused call: discards the run in place if a later one can get the call's keys.</summary>
     public bool TryDiscard(CommandRow row, in RequestArguments request, int database)
     {
-        if (MayUndo && _mayReachOtherShards && KeyspaceCommands.CoversAllKeys(row))
+        if (MayUndo && _mayReachOtherShards && KeyspaceCommands.SpansShardsInScript(row, request))
         {
             (Obstacle, Missed) = (ScriptObstacle.OtherShard, new UndeclaredKeys { ListsKeys = true, Flushes = KeyspaceCommands.Flushes(row) });
             return true;

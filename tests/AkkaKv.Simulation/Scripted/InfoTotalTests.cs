@@ -39,6 +39,17 @@ public sealed class InfoTotalTests(ITestOutputHelper output) : ExactlyOnceTestBa
     }
 
     [Fact]
+    public void A_script_counts_the_keys_of_both_shards_with_its_own_writes()
+    {
+        const string Count = "redis.call('SET', '{a}new', 1) return string.match(redis.call('INFO', 'Keyspace'), 'keys=(%d+)')";
+        StartWithPatientRouter(TwoShards);
+        Assert.Equal("OK OK", Send(Connect(Router), "FLUSHALL | MSET {a}1 x {b}1 x"));
+
+        Assert.Equal("3", Ask(Router, "EVAL", Count, "0"));
+        Assert.Equal("3", Ask(Router, "EVAL", Count, "1", "{a}new"));
+    }
+
+    [Fact]
     public void Commands_errors_and_shard_channels_of_both_shards_are_counted()
     {
         StartWithPatientRouter(TwoShards);

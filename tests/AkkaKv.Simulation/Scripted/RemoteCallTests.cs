@@ -130,6 +130,7 @@ public sealed class RemoteCallTests(ITestOutputHelper output) : ExactlyOnceTestB
 
     [Theory]
     [InlineData("redis.call('TIME')[2]")]
+    [InlineData("os.clock()")]
     [InlineData("math.random(1000000)")]
     public void A_script_names_its_keys_by_time_or_chance(string suffix)
     {

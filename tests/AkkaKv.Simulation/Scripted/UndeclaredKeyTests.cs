@@ -148,15 +148,22 @@ public sealed class UndeclaredKeyTests(ITestOutputHelper output) : ExactlyOnceTe
         Assert.Equal("0", Ask(Router, "EXISTS", "{a}secret"));
     }
 
-    [Fact]
-    public void A_script_that_always_needs_another_key_ends_without_an_effect()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void A_script_that_always_needs_another_key_ends_without_an_effect(int period)
     {
         StartWithPatientRouter(TwoShards);
         var client = Connect(Router);
-        Assert.Equal("lib", Ask(client, "FUNCTION", "LOAD", """
+        Assert.Equal("lib", Ask(client, "FUNCTION", "LOAD", $$"""
             #!lua name=lib
             local runs = 0
-            redis.register_function('invent', function(keys) runs = runs + 1 redis.call('INCR', keys[1]) return redis.call('INCR', '{a}' .. runs) end)
+            redis.register_function('invent', function(keys)
+                runs = runs + 1
+                -- With a period, most runs get further than the one before.
+                for _ = 0, runs > 10 and runs % {{period}} or 0 do redis.call('INCR', keys[1]) end
+                return redis.call('INCR', '{a}' .. runs)
+            end)
             """));
         Assert.Contains("is on another shard. Declare the key", Ask(client, "FCALL", "invent", "1", "{b}n"));
         Assert.Equal("0", Send(client, "EXISTS {b}n"));

@@ -23,13 +23,10 @@ internal sealed class RemoteCalls(bool isOn)
     /// <summary>About the memory of a call, beside its words.</summary>
     private const int CallBytes = 256;
 
-    /// <summary>A script that reads the time more often is waiting for it.</summary>
-    private const int TimesMax = 4096;
-
     private readonly Dictionary<byte[], Repetitions> _byName = new(ByteKeyComparer.Instance);
     private readonly HashSet<byte[]> _copied = new(ByteKeyComparer.Instance);
     private readonly Dictionary<string, List<ShardCommand>> _probes = [];
-    private readonly List<long> _times = [];
+    private readonly RepeatedClock<long> _times = new();
     private readonly ArrayBufferWriter<byte> _name = new();
     private readonly List<(int Position, KeySpec Spec)> _keys = [];
 
@@ -38,12 +35,14 @@ internal sealed class RemoteCalls(bool isOn)
     private readonly Dictionary<byte[], int> _lastWriteByKey = new(ByteKeyComparer.Instance);
     private int _lastFlush;
     private int _run;
-    private int _timesRead;
     private int _count;
     private long _bytes;
     private long _replyBytes;
 
     public bool IsOn => isOn;
+
+    /// <summary>The seconds of <c>os.clock</c>.</summary>
+    public RepeatedClock<double> LuaClock { get; } = new();
 
     /// <summary>Whether the request's round can commit writes.</summary>
     public bool MayWrite { get; set; }
@@ -87,7 +86,8 @@ internal sealed class RemoteCalls(bool isOn)
         HasKeptLocks = keepsLocks;
         if (!keepsLocks)
         {
-            _times.Clear();
+            _times.Forget();
+            LuaClock.Forget();
             foreach (RemoteCall call in _byName.Values.SelectMany(same => same.Calls))
             {
                 call.ForgetReply();
@@ -107,22 +107,19 @@ internal sealed class RemoteCalls(bool isOn)
 
     public void BeginRun()
     {
-        (_run, _timesRead) = (_run + 1, 0);
+        _run++;
+        _times.BeginRun();
+        LuaClock.BeginRun();
         _replyBytes = _byName.Values.SelectMany(same => same.Calls).Sum(call => call.Reply?.LongLength ?? 0);
         _made.Clear();
         _lastWriteByKey.Clear();
         _lastFlush = 0;
     }
 
-    /// <summary>The reply to the run's next TIME. Each run gets the same, because a script may put it into its calls.</summary>
+    /// <summary>The reply to the run's next TIME.</summary>
     public byte[] ReplyToTime(long nowMicroseconds)
     {
-        if (_timesRead == _times.Count && _times.Count < TimesMax)
-        {
-            _times.Add(nowMicroseconds);
-        }
-
-        (long seconds, long microseconds) = Math.DivRem(_timesRead < _times.Count ? _times[_timesRead++] : nowMicroseconds, 1_000_000);
+        (long seconds, long microseconds) = Math.DivRem(_times.Read(nowMicroseconds), 1_000_000);
         var reply = new ReplyWriter(new OutputBuffer());
         reply.Array(2);
         reply.BulkInteger(seconds);

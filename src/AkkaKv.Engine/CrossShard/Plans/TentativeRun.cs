@@ -90,6 +90,8 @@ internal sealed class TentativeRun(
 
     public uint NextSeed() => (uint)_seeds.Next();
 
+    public double ReadLuaClock(double nowSeconds) => calls.LuaClock.Read(nowSeconds);
+
     /// <summary>Returns what the run has missed; null if nothing. This shard's keys count too, because the next run must find the same in them.</summary>
     public UndeclaredKeys? End()
     {
@@ -107,7 +109,7 @@ internal sealed class TentativeRun(
             return CallForKeyspace(new ShardCommand(decision.Shard, Command.Words, Command)) ?? Guess(row);
         }
 
-        if (calls.IsOn && (Command!.IsScript ? KeyspaceCommands.CoversAllKeys(row) : KeyspaceCommands.SpansShardsWhenQueued(row)))
+        if (calls.IsOn && (Command!.IsScript ? KeyspaceCommands.SpansShardsInScript(row, request) : KeyspaceCommands.SpansShardsWhenQueued(row)))
         {
             return RunAtAllShards(ClientCommand.Of(session, row, request, database, scope));
         }
