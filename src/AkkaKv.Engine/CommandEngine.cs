@@ -203,8 +203,8 @@ public sealed class CommandEngine : IDisposable
             restarts, createReplies, round, kind, clock);
         var scoutProbes = new ScoutProbes(server, locks, Effects, _random, roundSteps, partRunner, lockAdmission);
         ScoutRun.Factory createScoutRun = (plan, calls) => new ScoutRun(store, server, Access, _scope, Scripts.Scouts, plan, calls);
-        ScriptScout.Factory createScout = (wait, round, clock, onEnded) => new ScriptScout(
-            server, _scope, _otherShards, roundSteps, scoutProbes, createScoutRun, wait, round, clock, onEnded);
+        ScriptScout.Factory createScout = (wait, round, clock, renewal, onEnded) => new ScriptScout(
+            server, _scope, _otherShards, roundSteps, scoutProbes, createScoutRun, wait, round, clock, renewal, onEnded);
         LockingRound.Factory createLockingRound = (id, requests, isOrdered, onEnded, former) => new LockingRound(
             server, _scope, _otherShards, locks, roundStatistics, roundSteps, lockAdmission, silentShards, createDecision, createScout, id, requests,
             isOrdered, onEnded, former);

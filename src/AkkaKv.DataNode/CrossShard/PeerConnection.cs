@@ -41,6 +41,9 @@ internal sealed class PeerConnection(
     /// <summary>When the last call began, in monotonic milliseconds.</summary>
     public long CalledAtMs { get; private set; }
 
+    /// <summary>Whether the last call is one that may wait for another round's locks.</summary>
+    public bool AsksForLocks { get; private set; }
+
     public bool IsRetransmitting => _socket is { IsClosed: false, IsRetransmitting: true };
 
     public void Open(ConnectRequest target) => _connector.Connect(target, result => Post(() => OnConnected(result)));
@@ -65,7 +68,7 @@ internal sealed class PeerConnection(
 
     public void Call(string verb, byte[] payload, long dueAtMs, Action<RespValue?> done)
     {
-        (_done, CalledAtMs, DueAtMs) = (done, context.MonotonicMs, dueAtMs);
+        (_done, CalledAtMs, DueAtMs, AsksForLocks) = (done, context.MonotonicMs, dueAtMs, verb == "LOCK");
         RequestWriter.WriteHeader(_request, 4);
         RequestWriter.WriteArgument(_request, "CLIENT"u8);
         RequestWriter.WriteArgument(_request, "ROUTED"u8);

@@ -12,7 +12,7 @@ namespace AkkaKv.DataNode.CrossShard;
 internal sealed class PeerLink(
     DataNodeContext context, string shard, ShardNode master, MasterRoutes routes, Func<ConnectRequest> target, Func<PeerConnection> createConnection)
 {
-    /// <summary>Longer than any wait for a lock. A call to a master that is replaced ends sooner.</summary>
+    /// <summary>Longer than a wait for a majority. A call to a master that is replaced ends sooner.</summary>
     private const long CallMaxMs = 5_000;
 
     /// <summary>A large request gets a further millisecond for so many bytes.</summary>
@@ -28,6 +28,7 @@ internal sealed class PeerLink(
     private readonly HostPort? _relay = routes.RelayOf(master.Address);
     private LinkState _state;
     private long _watchedAtMs;
+    private long _answeredAtMs = long.MinValue;
 
     /// <summary>From this time on, new calls go to another link.</summary>
     private long _retiresAtMs = long.MaxValue;
@@ -61,7 +62,11 @@ internal sealed class PeerLink(
             Connect(connection);
         }
 
-        connection.Call(verb, payload, context.MonotonicMs + CallMaxMs + (payload.Length / BytesPerMs), done);
+        connection.Call(verb, payload, context.MonotonicMs + CallMaxMs + (payload.Length / BytesPerMs), reply =>
+        {
+            _answeredAtMs = reply is { IsError: false } ? context.MonotonicMs : _answeredAtMs;
+            done(reply);
+        });
     }
 
     /// <summary>Closes the connections that are overdue or unused, and the link with the last of them.</summary>
@@ -75,7 +80,7 @@ internal sealed class PeerLink(
             {
                 connection.Close();
             }
-            else if (connection.IsOverdue(nowMs))
+            else if (connection.IsOverdue(nowMs) && !WaitsAtHealthyMaster(connection, nowMs))
             {
                 // The socket may be broken. The other calls keep their own deadlines, because the master may only be busy with a large one.
                 _retiresAtMs = nowMs;
@@ -104,6 +109,10 @@ internal sealed class PeerLink(
         _carrier.Drop();
         _connections.ForEach(connection => connection.Drop());
     }
+
+    /// <summary>A lock may have a long queue. That is no fault while the master answers other calls on the same socket.</summary>
+    private bool WaitsAtHealthyMaster(PeerConnection connection, long nowMs) =>
+        connection.AsksForLocks && _state == LinkState.Linked && nowMs < _answeredAtMs + CallMaxMs;
 
     /// <summary>Leaves a route that has changed, and tells a broken link from a call that waits for a lock.</summary>
     private void WatchRoute(long nowMs)

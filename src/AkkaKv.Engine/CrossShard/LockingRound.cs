@@ -37,10 +37,14 @@ internal sealed class LockingRound
     private readonly Queue<string[]> _steps;
 
     /// <summary>The other shards at which the round holds locks.</summary>
-    private readonly List<string> _granted = [];
+    private readonly List<string> _granted;
 
     /// <summary>When each shard was asked that has neither answered nor been reported as slow.</summary>
     private readonly Dictionary<string, long> _askedAtMs = [];
+
+    /// <summary>The shards that were reported as slow, and have not answered since.</summary>
+    private readonly List<string> _slow = [];
+    private readonly LockRenewal _renewal;
     private readonly bool _isExtension;
 
     /// <summary>Null while some shards cannot tell their time.</summary>
@@ -64,7 +68,7 @@ internal sealed class LockingRound
         List<BlockedOnShards> requests, bool isOrdered, Action<TypedError?> onEnded, LockingRound? former)
     {
         _isExtension = former is not null;
-        _granted.AddRange(former?._granted ?? []);
+        _granted = former?._granted ?? [];
         _clock = former is not null ? former._clock : otherShards.TakeCalls ? new RoundClock() : null;
         requests.ForEach(wait => wait.Plan.Calls?.PrepareProbes(keepsLocks: former is not null));
         _server = server;
@@ -78,6 +82,7 @@ internal sealed class LockingRound
         _createScout = createScout;
         (_id, _requests, _onEnded) = (id, requests, onEnded);
         (_self, _kind) = (_scope.Cluster!.ShardName, requests[0].Plan.Kind);
+        _renewal = former?._renewal ?? new LockRenewal(server, locks, roundSteps, id, _self, _granted);
         foreach (string shard in requests[0].Plan.Shards.Keys)
         {
             _wanted[shard] = RequestFor(shard);
@@ -121,7 +126,7 @@ internal sealed class LockingRound
         }
         else if (_scout is null && _clock is not null && _requests[0].Plan is { Calls.IsOn: true, Undeclared.Scouting.CallsDue: > 0 })
         {
-            _scout = _createScout(_requests[0], _id, _clock, onEnded: Advance);
+            _scout = _createScout(_requests[0], _id, _clock, _renewal, onEnded: Advance);
             _scout.Start();
         }
         else if (_lockAdmission.Serves(_kind, _server.UnixMs))
@@ -142,8 +147,15 @@ internal sealed class LockingRound
             if (_server.MonotonicMs - askedAtMs >= KeyLocks.SlowAfterMs)
             {
                 _askedAtMs.Remove(shard);
+                _slow.Add(shard);
                 _silentShards.Suspect(shard);
             }
+        }
+
+        // Only shards that take calls know renewals. A scout renews the locks itself, as long as it gets its replies.
+        if (_clock is not null && _scout is null)
+        {
+            _renewal.RenewWhileWaitingFor(_slow);
         }
     }
 
@@ -267,6 +279,7 @@ internal sealed class LockingRound
     private void OnAnswer(string shard, RespValue? reply, long sentAtUnixMs)
     {
         _askedAtMs.Remove(shard);
+        _slow.Remove(shard);
         bool isGranted = reply is { IsError: false, IsNull: false };
         if (isGranted && !(_kind == LockKind.Read && _wanted[shard].IsLast) && !_granted.Contains(shard))
         {

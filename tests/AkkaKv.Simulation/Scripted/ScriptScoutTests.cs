@@ -93,6 +93,22 @@ public sealed class ScriptScoutTests(ITestOutputHelper output) : ExactlyOnceTest
         Assert.Equal(("400", "400", "400"), (reply(), first(), second()));
     }
 
+    [Fact]
+    public void A_queue_of_requests_outlasts_all_timeouts_behind_a_healthy_script()
+    {
+        var script = BeginSlowly(StartWithChain(800));
+        var startMs = World.Queue.NowMs;
+
+        // The write waits for the script at the last shard, and meanwhile holds its key at the first.
+        var write = Begin(Connect(Router), "BITOP", "OR", "{b}held", "{a}count");
+        World.Run(4_000);
+        var read = Begin(Connect(MasterOf("shard1")), "GET", "{b}held");
+
+        Assert.Equal(("800", "3", "800"), (script(), write(), read()));
+        Assert.InRange(World.Queue.NowMs - startMs, 7_000, PatienceMs);
+        Assert.Equal(0, Total("lost_links_master"));
+    }
+
     [Theory]
     [InlineData("shard1")]
     [InlineData("shard2")]

@@ -1,7 +1,6 @@
 using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.CrossShard.Plans;
 using AkkaKv.Engine.Host;
-using AkkaKv.Engine.State;
 using AkkaKv.Protocol.Records;
 using Google.Protobuf;
 
@@ -17,18 +16,15 @@ namespace AkkaKv.Engine.CrossShard.Scouts;
 /// </remarks>
 internal sealed class ScriptScout(
     IServerControl server, ShardScope scope, OtherShards otherShards, RoundSteps roundSteps, ScoutProbes probes, ScoutRun.Factory createRun,
-    BlockedOnShards wait, long round, RoundClock clock, Action onEnded)
+    BlockedOnShards wait, long round, RoundClock clock, LockRenewal renewal, Action onEnded)
 {
     /// <summary>After so many calls that need no other shard, or after so long, other clients get a turn.</summary>
     private const int TurnStepsMax = 1024, TurnMaxMs = 5;
 
-    private const long RenewAfterMs = KeyLocks.StuckAfterMs / 4;
-
-    private long _renewedAtMs = server.MonotonicMs - RenewAfterMs;
     private bool _isCancelled;
 
     /// <summary>Creates an instance. The engine's composition supplies the other arguments of the constructor.</summary>
-    public delegate ScriptScout Factory(BlockedOnShards wait, long round, RoundClock clock, Action onEnded);
+    public delegate ScriptScout Factory(BlockedOnShards wait, long round, RoundClock clock, LockRenewal renewal, Action onEnded);
 
     private ScoutCalls Calls => field ??= new ScoutCalls(scope, wait.Plan.Calls!, question => probes.Run(RequestFor(question)));
 
@@ -58,7 +54,7 @@ internal sealed class ScriptScout(
             return;
         }
 
-        RenewLocks();
+        renewal.RenewIfDue();
         long endNanoseconds = server.TimestampNanoseconds + (TurnMaxMs * 1_000_000L);
         for (int steps = 0; wait.IsCurrent && !Run.HasEnded; steps++)
         {
@@ -88,35 +84,18 @@ internal sealed class ScriptScout(
         Advance();
     });
 
-    /// <summary>Tells all shards of the round that it makes progress, so that they let other clients wait for its keys instead of refusing them.</summary>
-    private void RenewLocks()
+    private LockRequest RequestFor(ScoutQuestion question) => new()
     {
-        if (server.MonotonicMs - _renewedAtMs < RenewAfterMs)
-        {
-            return;
-        }
-
-        _renewedAtMs = server.MonotonicMs;
-        probes.Run(RequestFor(Calls.Shard));
-        foreach (string shard in wait.Plan.Shards.Keys.Where(shard => shard != Calls.Shard))
-        {
-            roundSteps.Call(shard, "LOCK", RequestFor(shard), static _ => { });
-        }
-    }
-
-    private LockRequest RequestFor(ScoutQuestion question)
-    {
-        LockRequest request = RequestFor(question.Shard);
-        request.Part.Written.AddRange(question.Keys.Select(key => UnsafeByteOperations.UnsafeWrap(key)).Distinct());
-        request.Probes.AddRange(question.Probes);
-        return request;
-    }
-
-    private LockRequest RequestFor(string shard) => new()
-    {
-        Shard = shard,
+        Shard = question.Shard,
         Kind = LockKind.Write,
-        Part = new PartState { Round = round, Coordinator = Calls.Shard, UnixMs = clock.TimeAt(shard) ?? 0 },
+        Part = new PartState
+        {
+            Round = round,
+            Coordinator = Calls.Shard,
+            UnixMs = clock.TimeAt(question.Shard) ?? 0,
+            Written = { question.Keys.Select(key => UnsafeByteOperations.UnsafeWrap(key)).Distinct() },
+        },
+        Probes = { question.Probes },
         Scout = new ScoutOptions { Seed = wait.Plan.Undeclared!.Seed!.Value },
     };
 }
