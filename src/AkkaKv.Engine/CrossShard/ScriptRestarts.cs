@@ -15,12 +15,12 @@ internal sealed class ScriptRestarts(
     private const int KeyBytes = 128;
 
     /// <summary>A script that makes its keys' names up would run for ever.</summary>
-    private const int StallsMax = 32;
+    private const int StallsMax = 40;
 
     /// <summary>
     /// After so many runs for keys that it had locked, or so many stalls, a script gets copies of its keys. It then needs runs only for further keys.
     /// </summary>
-    private const int RunsWithCallsMax = 256, StallsWithCallsMax = 4;
+    private const int RunsWithCallsMax = 256, StallsWithCallsMax = 8;
 
     private const string Remedy = "Declare the key in KEYS, give the keys a common hash tag, or add a placement rule for their prefix";
 
@@ -36,7 +36,6 @@ internal sealed class ScriptRestarts(
         }
 
         RemoteCalls calls = wait.Plan.Calls!;
-        missed.HadAllCopies = calls.CopiesAll;
         if (wait.Plan.Undeclared is { } earlier)
         {
             missed.Add(earlier, calls.HasKeptLocks);

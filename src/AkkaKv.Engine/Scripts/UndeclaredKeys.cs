@@ -3,9 +3,6 @@ namespace AkkaKv.Engine.Scripts;
 /// <summary>What the discarded runs of a request's scripts have needed beyond the request's own keys.</summary>
 internal sealed class UndeclaredKeys
 {
-    /// <summary>The greatest progress of the earlier runs that can be compared with the last one.</summary>
-    private int _furthestBefore;
-
     /// <summary>The keys to lock, in the order in which they were reached.</summary>
     public List<byte[]> Keys { get; } = [];
 
@@ -23,10 +20,8 @@ internal sealed class UndeclaredKeys
     /// <summary>How many calls the last run had made before it missed something.</summary>
     public int Progress { get; set; }
 
-    /// <summary>Whether the last run had copies of all keys. Until then a further copy can lower the progress, in which a remote call counts twice.</summary>
-    public bool HadAllCopies { get; set; }
-
-    /// <summary>How many runs in a row have got no further than earlier ones, as when a script names its keys by a Lua variable that outlives it.</summary>
+    /// <summary>How many runs have got no further than the one before, as when a script names its keys by a Lua variable that outlives it.</summary>
+    /// <remarks>All count, not only those in a row, because such a script gets further by chance in between.</remarks>
     public int Stalls { get; private set; }
 
     /// <summary>Whether a shard was above <c>maxmemory</c>. As in Redis, a script then runs, unless its first write may take memory.</summary>
@@ -58,22 +53,21 @@ internal sealed class UndeclaredKeys
     public void Add(UndeclaredKeys earlier, bool hadSameData)
     {
         Scouting = earlier.Scouting;
-        int furthest = Math.Max(earlier.Progress, earlier._furthestBefore);
-        _furthestBefore = hadSameData && earlier.HadAllCopies ? furthest : 0;
         if (IsOfScout)
         {
             Scouting.AfterScout();
-            (Progress, Stalls, HadAllCopies) = (earlier.Progress, earlier.Stalls, earlier.HadAllCopies);
+            Progress = earlier.Progress;
         }
         else
         {
             Scouting.AfterRun(Progress, earlier.Progress, hasMissedKey: RunsForReplies == 0);
-            Stalls = hadSameData && Progress <= furthest ? earlier.Stalls + 1 : 0;
+            Stalls = hadSameData && Progress <= earlier.Progress ? 1 : 0;
         }
 
         Keys.InsertRange(0, earlier.Keys);
         Databases.UnionWith(earlier.Databases);
         Runs += earlier.Runs;
+        Stalls += earlier.Stalls;
         RunsForReplies += earlier.RunsForReplies;
         LacksMemory |= earlier.LacksMemory;
         ListsKeys |= earlier.ListsKeys;

@@ -149,24 +149,20 @@ public sealed class UndeclaredKeyTests(ITestOutputHelper output) : ExactlyOnceTe
     }
 
     [Theory]
-    [InlineData(1)]
-    [InlineData(3)]
-    public void A_script_that_always_needs_another_key_ends_without_an_effect(int period)
+    [InlineData("runs = runs + 1 redis.call('INCR', '{a}' .. runs)")]
+    [InlineData("for _ = 1, 20 do runs = runs + 1 redis.call('SET', 'g' .. runs, 1) end")]
+    public void A_script_that_always_needs_another_key_ends_without_an_effect(string calls)
     {
         StartWithPatientRouter(TwoShards);
         var client = Connect(Router);
-        Assert.Equal("lib", Ask(client, "FUNCTION", "LOAD", $$"""
+        Assert.Equal("lib", Ask(client, "FUNCTION", "LOAD", $"""
             #!lua name=lib
             local runs = 0
-            redis.register_function('invent', function(keys)
-                runs = runs + 1
-                -- With a period, most runs get further than the one before.
-                for _ = 0, runs > 10 and runs % {{period}} or 0 do redis.call('INCR', keys[1]) end
-                return redis.call('INCR', '{a}' .. runs)
-            end)
+            redis.register_function('invent', function(keys) redis.call('INCR', keys[1]) {calls} end)
             """));
         Assert.Contains("is on another shard. Declare the key", Ask(client, "FCALL", "invent", "1", "{b}n"));
         Assert.Equal("0", Send(client, "EXISTS {b}n"));
+        Assert.InRange(int.Parse(Info(MasterOf("shard1"), "replication", "cross_shard_retries"), provider: null), 1, 100);
         World.Run(1_000);
         Assert.All(World.DataHosts, node => Assert.Equal("0", Info(node, "replication", "cross_shard_open_rounds")));
     }
