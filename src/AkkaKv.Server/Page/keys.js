@@ -1,5 +1,6 @@
 // The key browser: a page of keys, and beside it the selected one.
 import { fromLabel, label } from './bytes.js';
+import { deleteKeys } from './deletion.js';
 import { make } from './dom.js';
 import { bytes, number, timeToLive } from './format.js';
 import { arrowKeys, ask, button, errorLine, field, fill, form, grid, input, submit } from './forms.js';
@@ -87,14 +88,26 @@ export function keysView(database) {
     if (isCreated) await Promise.all([open(key), onChanged(key, key)]);
   }
 
+  function find(match) {
+    [pattern.value, type.value] = [label(match, Infinity), ''];
+    search();
+  }
+
+  async function deleteMatching() {
+    if (!await deleteKeys(database, fromLabel(pattern.value), type.value)) return;
+    search();
+    if (selected !== null) await panel.show(selected);
+  }
+
   search();
   return {
     element: make('div', { class: 'split' },
       make('section', { class: 'card pane', 'aria-label': 'Keys' },
-        make('header', {}, make('h2', {}, 'Keys'), total, button('New key', create)),
+        make('header', {}, make('h2', {}, 'Keys'), total, button('Delete keys…', deleteMatching), button('New key', create)),
         form('toolbar', search, pattern, type, submit('Search')), error, list, pages.element),
       panel.element),
     focus: pattern,
     open,
+    find,
   };
 }

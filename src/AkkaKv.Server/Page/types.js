@@ -6,8 +6,9 @@
 //   add         the fields for a new entry, and its `command`, or a function `write`. Both give a false value if the entry exists. It also creates a key
 //   edit        changes a row's second cell, and returns it if the server spells it differently
 //   remove      deletes a row
+import { inBatches } from './batches.js';
 import { label } from './bytes.js';
-import { count as countOf, duration, some } from './format.js';
+import { count as countOf, duration, some, timeToLive } from './format.js';
 import { pairs } from './resp.js';
 
 const changedMeanwhile = 'It has changed since it was read, so nothing was written. Reload it.';
@@ -215,7 +216,10 @@ export const typeName = type => types[type]?.name ?? type;
 
 /** The type, TTL and size of each key. What the user may not read is null. */
 export async function describeKeys(database, keys) {
-  const replies = await database.pipeline(keys.flatMap(key => [['TYPE', key], ['PTTL', key], ['MEMORY', 'USAGE', key]]));
+  const replies = [];
+  for (const batch of inBatches(keys)) {
+    replies.push(...await database.pipeline(batch.flatMap(key => [['TYPE', key], ['PTTL', key], ['MEMORY', 'USAGE', key]])));
+  }
   return keys.map((key, index) => {
     const own = replies.slice(3 * index, 3 * index + 3);
     const [type, ttlMs, size] = own.map(reply => (reply instanceof Error ? null : reply));

@@ -5,12 +5,14 @@ import { consoleView } from './console.js';
 import { make } from './dom.js';
 import { button, errorLine, field, fill, form, input, submit } from './forms.js';
 import { keysView } from './keys.js';
+import { prefixesView } from './prefixes.js';
 import { currentUser, logIn, logOut, sessionEvents } from './session.js';
 import { topKeysView } from './top-keys.js';
 import { quiet } from './widgets.js';
 
 const tabs = {
   keys: ['Keys', keysView],
+  prefixes: ['Prefixes', prefixesView],
   console: ['Console', consoleView],
   top: ['Big and hot keys', topKeysView],
   slow: ['Slow log', slowLogView],
@@ -29,7 +31,7 @@ const tabInUrl = () => Object.keys(tabs).find(name => name === new URLSearchPara
 
 function viewOf(name) {
   if (!views.has(name)) {
-    views.set(name, tabs[name][1](database, openKey));
+    views.set(name, tabs[name][1](database, openKey, findKeys));
     workspace.append(views.get(name).element);
   }
   return views.get(name);
@@ -38,6 +40,11 @@ function viewOf(name) {
 function openKey(key) {
   location.hash = 'view=keys';
   viewOf('keys').open(key);
+}
+
+function findKeys(pattern) {
+  location.hash = 'view=keys';
+  viewOf('keys').find(pattern);
 }
 
 function loginForm(reason) {
