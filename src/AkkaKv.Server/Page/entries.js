@@ -32,8 +32,10 @@ export function entries({ database, key, body, attempt, signal }, type, onChange
   function showRows(rows) {
     const link = (text, row, action) => button(text, () => action(row), { class: 'link', 'aria-label': `${text} ${label(row[0], 60)}` });
     const links = row => [type.edit && row[1].length <= editableBytesMax && link('Edit', row, edit), link('Delete', row, remove)];
-    fill(list, rows.length > 0
-      && grid([...type.columns, ...type.remove ? ['>'] : []], rows.map(row => [...row.map(cell), ...type.remove ? [links(row)] : []])));
+    const width = type.columns.length;
+    const [last, absent] = rows.some(row => row.length > width) ? type.lastColumn : [];
+    const cells = row => [...row.slice(0, width).map(cell), ...last ? [row[width] ?? quiet(absent)] : [], ...type.remove ? [links(row)] : []];
+    fill(list, rows.length > 0 && grid([...type.columns, ...last ? [last] : [], ...type.remove ? ['>'] : []], rows.map(cells)));
     list.querySelectorAll('.link').forEach((one, index) => { one.tabIndex = index === 0 ? 0 : -1; });
   }
 

@@ -2,6 +2,7 @@
 //   length      the command that counts a value's entries, and their noun
 //   describe    instead of `length`: the figures of a value, as pairs of name and text
 //   columns     the cells of a row; its first one identifies it
+//   lastColumn  a further column, which is shown only if a row of the page has a cell for it, and the text for the other rows
 //   read        one step of a Scan, given the text of the `filter` field and the number of rows that the user has changed since the last step
 //   add         the fields for a new entry, and its `command`, or a function `write`. Both give a false value if the entry exists. It also creates a key
 //   edit        changes a row's second cell, and returns it if the server spells it differently
@@ -24,6 +25,18 @@ const scanWith = (command, toRows) => async (database, key, pattern, cursor, cou
 };
 
 const scanSortedSet = scanWith('ZSCAN', pairs);
+const scanHash = scanWith('HSCAN', pairs);
+
+/** A field that expires has its TTL as a third cell. A user who may not run HPTTL still sees the fields. */
+async function readHash(database, key, ...step) {
+  const [next, rows] = await scanHash(database, key, ...step);
+  const ttlsMs = [];
+  for (const names of inBatches(rows.map(([name]) => name))) {
+    const [reply] = await database.pipeline([['HPTTL', key, 'FIELDS', names.length, ...names]]);
+    ttlsMs.push(...Array.isArray(reply) ? reply : names.map(() => -1));
+  }
+  return [next, rows.map((row, index) => (ttlsMs[index] >= 0 ? [...row, timeToLive(ttlsMs[index])] : row))];
+}
 
 /** A type whose entries are read by position. */
 const readByIndex = range => async (database, key, first, cursor, count) => {
@@ -65,8 +78,9 @@ export const types = {
     name: 'hash',
     length: ['HLEN', 'field'],
     columns: ['Field', 'Value'],
+    lastColumn: ['TTL>', 'none'],
     filter: 'Pattern of fields',
-    read: scanWith('HSCAN', pairs),
+    read: readHash,
     add: { fields: [{ name: 'Field' }, value], command: (key, name, text) => ['HSETNX', key, name, text] },
     async edit(database, key, [name, old], text) {
       check(await database.call('HGET', key, name) === old);

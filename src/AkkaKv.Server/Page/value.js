@@ -4,6 +4,8 @@ import { make } from './dom.js';
 import { entries } from './entries.js';
 import { bytes, count, timeToLive } from './format.js';
 import { ask, button, errorLine, fill, form, input, submit } from './forms.js';
+import { showGroups } from './groups.js';
+import { indentJson } from './json-text.js';
 import { check, describeKeys, typeName, types } from './types.js';
 import { figures, quiet } from './widgets.js';
 
@@ -20,6 +22,7 @@ export function valuePanel(database, onChanged) {
   const element = make('section', { class: 'card pane', id: 'value', 'aria-label': 'Selected key' });
   const [error, attempt] = errorLine();
   const showHint = hint => fill(element, make('p', { class: 'quiet empty' }, hint));
+  const chosenParts = new Map();
   let shown = new AbortController();
 
   async function describe(key) {
@@ -56,15 +59,16 @@ export function valuePanel(database, onChanged) {
     if (hadFocus) title.focus({ preventScroll: true });
     element.scrollIntoView({ block: 'nearest' });
 
-    const context = { database, key, body, attempt, signal, reload };
+    const context = { database, key, body, attempt, signal, reload, chosenParts };
     if (facts.type === 'string') return showString(context, facts.length, 0);
     if (facts.type === 'ReJSON-RL') return showDocument(context, facts.size);
-    return entries(context, types[facts.type], async () => {
+    const showEntries = own => entries(own, types[facts.type], async () => {
       const now = await describe(key);
       if (now.type === 'none') return forget(key);
       fill(top, summary(now));
       return onChanged(key, key);
     });
+    return facts.type === 'stream' ? showParts(context, 'stream', { Entries: showEntries, 'Consumer groups': showGroups }) : showEntries(context);
   });
 
   function forget(key) {
@@ -99,6 +103,28 @@ export function valuePanel(database, onChanged) {
   return { element, show };
 }
 
+/** Lets the user choose between views of a value, given as names and functions of a context. The choice also holds for the next value of that kind. */
+function showParts(context, kind, parts) {
+  const { body, attempt, signal, chosenParts } = context;
+  const controls = Object.keys(parts).map(name => button(name, () => attempt(() => choose(name)), { class: null }));
+  const bar = make('div', { class: 'parts' }, controls);
+  let shown = new AbortController();
+
+  function choose(name) {
+    const own = make('div', { class: 'pane' });
+    shown.abort();
+    shown = new AbortController();
+    chosenParts.set(kind, name);
+    for (const control of controls) control.ariaPressed = `${control.textContent === name}`;
+    bar.nextSibling?.remove();
+    bar.after(own);
+    return parts[name]({ ...context, body: own, signal: AbortSignal.any([signal, shown.signal]) });
+  }
+
+  fill(body, bar);
+  return choose(chosenParts.get(kind) ?? Object.keys(parts)[0]);
+}
+
 const editButton = ({ reload }, name, value, save) => button('Edit value', async () =>
   await ask({ title: 'Edit value', fields: [{ name, value, hasLines: true }], verb: 'Save', action: save }) && reload());
 
@@ -112,14 +138,18 @@ async function showString(context, length, start) {
     button(name, () => isPossible && attempt(() => showString(context, length, to).then(() => body.querySelector('pre').focus())),
       { 'aria-disabled': `${!isPossible}` });
   signal.throwIfAborted();
-  fill(body, text(part), make('div', { class: 'toolbar pager' },
-    quiet(!isWhole && `Bytes ${start}–${start + part.length} of ${length}. Too long to edit here. `, plainText(part, true) === null && 'Shown with escapes.'),
-    isWhole
-      ? editButton(context, 'Value', part, async value => {
-        check(await database.call('GETRANGE', key, 0, partBytes) === part);
-        check(await database.call('SET', key, value, 'XX', 'KEEPTTL'));
-      })
-      : [move('First', 0, start > 0), move('Next', start + part.length, part !== read)]));
+  // An edit starts from the stored text, also where the formatted one is shown.
+  const footer = (...notes) => make('div', { class: 'toolbar pager' }, quiet(notes), isWhole
+    ? editButton(context, 'Value', part, async value => {
+      check(await database.call('GETRANGE', key, 0, partBytes) === part);
+      check(await database.call('SET', key, value, 'XX', 'KEEPTTL'));
+    })
+    : [move('First', 0, start > 0), move('Next', start + part.length, part !== read)]);
+  const showStored = own => fill(own.body, text(part), footer(
+    !isWhole && `Bytes ${start}–${start + part.length} of ${length}. Too long to edit here. `, plainText(part, true) === null && 'Shown with escapes.'));
+  const json = isWhole ? indentJson(part) : null;
+  if (json === null) showStored({ body });
+  else showParts(context, 'JSON', { 'Formatted JSON': own => fill(own.body, text(fromText(json)), footer()), 'Stored text': showStored });
 }
 
 async function showDocument(context, size) {
