@@ -1,5 +1,6 @@
 // The console. It has a connection of its own, so SELECT, MULTI, blocking commands and subscriptions work as in redis-cli.
 import { cut, escape, splitWords, toText } from './bytes.js';
+import { completion } from './completion.js';
 import { Connection } from './connection.js';
 import { make } from './dom.js';
 import { button, form, input, submit } from './forms.js';
@@ -44,6 +45,7 @@ export function consoleView(database) {
   const line = input('Command', { placeholder: 'A command, such as GET user:1', onkeydown: onKey });
   const stop = button('Stop', interrupt, { hidden: true });
   const run = submit('Run');
+  const hints = completion(database, line);
   const history = [];
   let place = 0;
   let connection = null;
@@ -75,6 +77,7 @@ export function consoleView(database) {
       event.preventDefault();
       place = Math.max(0, Math.min(history.length, place + step));
       line.value = history[place] ?? '';
+      hints.update();
     } else if (event.key === 'Escape') {
       interrupt();
     }
@@ -106,6 +109,7 @@ export function consoleView(database) {
     const [secretStart] = withSecret.exec(command) ?? [];
     if (!secretStart && typed !== history.at(-1)) history.push(typed);
     [line.value, place] = ['', history.length];
+    hints.update();
     print('typed', secretStart ? `${secretStart}…` : typed);
     setRunning(new AbortController());
     try {
@@ -125,10 +129,11 @@ export function consoleView(database) {
   }
 
   database.signal.addEventListener('abort', () => connection?.close());
-  print('quiet', 'Commands run at once, with your rights. The arrow keys recall earlier ones. Escape stops one that waits or subscribes.');
+  print('quiet', 'Commands run at once, with your rights. Tab completes, the arrow keys recall earlier ones, and Escape stops one that waits or subscribes.');
   return {
     element: make('section', { class: 'card pane tall', 'aria-label': 'Console' },
-      make('header', {}, make('h2', {}, 'Console'), button('Clear', () => log.replaceChildren())), log, form('toolbar', execute, line, run, stop)),
+      make('header', {}, make('h2', {}, 'Console'), button('Clear', () => log.replaceChildren())),
+      log, form('toolbar', execute, line, run, stop), hints.element),
     focus: line,
   };
 }
