@@ -28,6 +28,14 @@ public sealed class StatusPageBrowserTests
     }
 
     [BrowserFact]
+    public async Task The_page_sums_up_prefixes_deletes_in_bulk_explains_values_and_completes_commands()
+    {
+        using LocalCluster cluster = await LocalCluster.StartWithOneSentinelAsync(2, 0, "--set", "akkakv.http.data=on", "--set", "akkakv.sentinel.balance=off");
+        using TestProcess script = BrowserScripts.Start("with-tools.mjs", cluster.RouterPort + HttpOffset);
+        Assert.True(await script.EndAsync(Deadline) == 0, script.Output);
+    }
+
+    [BrowserFact]
     public async Task The_page_follows_a_cluster_that_loses_its_master_and_then_the_node_of_the_page()
     {
         using LocalCluster cluster = await LocalCluster.StartAsync(arguments: ["--set", "akkakv.sentinel.master-defaults.down-after=2s"]);

@@ -1,64 +1,8 @@
 // The page of the router of two real shards from `akkakv local`. The tests prepare and check the data at the router's own port.
 import assert from 'node:assert/strict';
-import { connect } from 'node:net';
-import { after, afterEach, test } from 'node:test';
-import { browser, newTab, pageUrl, screenshot } from './browser.mjs';
-
-const routerPort = Number(new URL(pageUrl).port) - 40;
-const { page, errors } = await newTab();
-after(() => browser.close());
-afterEach(async () => {
-  assert.doesNotMatch(await page.locator('body').innerText(), /null|undefined|NaN|false|Infinity|\[object/);
-  assert.deepEqual(errors.splice(0), []);
-});
-
-/** The raw replies to inline commands, with blanks for line ends. */
-async function ask(port, commands) {
-  const socket = connect(port, '127.0.0.1');
-  socket.write(`${commands.join('\r\n')}\r\nQUIT\r\n`);
-  return Buffer.concat(await socket.toArray()).toString('latin1').replaceAll('\r\n', ' ').replace(/ \+OK $/, '');
-}
-
-const server = (...commands) => ask(routerPort, commands);
-const times = (length, item) => Array.from({ length }, (_, index) => item(index));
-const button = (name, scope = page) => scope.getByRole('button', { name, exact: true });
-const tab = name => page.getByRole('link', { name, exact: true }).click();
-const see = (text, scope = page) => scope.getByText(text).filter({ visible: true }).first().waitFor();
-const [keys, value, dialog, log] = ['#workspace [aria-label=Keys]', '#value', 'dialog', '#log'].map(selector => page.locator(selector));
-
-async function logIn(user, password) {
-  await page.getByLabel('User').fill(user);
-  await page.getByLabel('Password').fill(password);
-  await page.keyboard.press('Enter');
-}
-
-async function search(pattern) {
-  await keys.getByLabel('Pattern').fill(pattern);
-  await page.keyboard.press('Enter');
-}
-
-async function open(key) {
-  await search(key);
-  await button(key, keys).click();
-  await value.getByRole('heading', { name: key, exact: true }).waitFor();
-}
-
-/** Fills the dialog's fields in their order, and submits it. */
-async function answer(...texts) {
-  await dialog.waitFor();
-  const own = await dialog.elementHandle();
-  for (const [index, text] of texts.entries()) await dialog.getByRole('textbox').nth(index).fill(text);
-  await page.keyboard.press('Control+Enter');
-  return own;
-}
-
-const confirm = async (...texts) => (await answer(...texts)).waitForElementState('hidden');
-
-async function type(line) {
-  await button('Run').waitFor();
-  await page.getByLabel('Command', { exact: true }).fill(line);
-  await page.keyboard.press('Enter');
-}
+import { test } from 'node:test';
+import { pageUrl, screenshot } from './browser.mjs';
+import { answer, ask, button, confirm, dialog, keys, log, logIn, open, page, routerPort, search, see, server, tab, times, type, value } from './workspace.mjs';
 
 assert.doesNotMatch(await server(
   'ACL SETUSER admin on >secret ~* &* +@all', 'ACL SETUSER reader on >word ~user:* +@read +@connection',
