@@ -48,10 +48,11 @@ internal sealed class EmbeddedNodeDirectory : IDisposable
                 throw new AkkaKvException(string.Join(Environment.NewLine, loaded.Problems));
             }
 
-            if (settings.Http.Port != 0 || settings.Http.TlsPort != 0)
+            if (settings.Http is not { Port: 0, TlsPort: 0, LoopbackPort: 0 })
             {
+                string setting = settings.Http.Port != 0 ? "port" : settings.Http.TlsPort != 0 ? "tls-port" : "loopback-port";
                 throw new AkkaKvException(
-                    $"akkakv.http.{(settings.Http.Port != 0 ? "port" : "tls-port")}: expected 0: only the akkakv executable has an HTTP port. "
+                    $"akkakv.http.{setting}: expected 0: only the akkakv executable has an HTTP port. "
                     + "Use the health check and the meter instead");
             }
 

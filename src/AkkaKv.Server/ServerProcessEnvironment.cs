@@ -16,7 +16,8 @@ namespace AkkaKv.Server;
 /// <summary>Connects a <see cref="NodeProcess"/> to the real log, HTTP port, service manager and exit code.</summary>
 /// <param name="load">Reads the configuration; returns null if it is wrong, after reporting why.</param>
 /// <param name="signals">The process's signals.</param>
-internal sealed class ServerProcessEnvironment(Func<LoadedConfiguration?> load, StopSignals signals) : INodeProcessEnvironment
+/// <param name="onLoopbackPort">Is told at each start of the node whether the process has got the page's loopback port.</param>
+internal sealed class ServerProcessEnvironment(Func<LoadedConfiguration?> load, StopSignals signals, Action<bool>? onLoopbackPort) : INodeProcessEnvironment
 {
     private readonly TaskCompletionSource<int> _exitCode = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -46,7 +47,12 @@ internal sealed class ServerProcessEnvironment(Func<LoadedConfiguration?> load, 
         new AkkaActorSystemFactory(configuration.Akka, loggers);
 
     /// <inheritdoc/>
-    public IDisposable? OpenOperationsPort(NodeSettings settings, RunningNode node) => OperationsPort.Open(settings, node);
+    public IDisposable? OpenOperationsPort(NodeSettings settings, RunningNode node)
+    {
+        var port = OperationsPort.Open(settings, node);
+        onLoopbackPort?.Invoke(port is { HasLoopbackPort: true });
+        return port;
+    }
 
     /// <inheritdoc/>
     public void OnServing()

@@ -35,7 +35,8 @@ internal static class NodeCommand
     /// <summary>Runs a node, and returns the process's exit code.</summary>
     /// <param name="load">Reads the configuration; returns null if it is wrong, after reporting why.</param>
     /// <param name="endWithInput">Whether the node stops when standard input ends.</param>
-    public static async Task<int> ServeAsync(Func<LoadedConfiguration?> load, bool endWithInput)
+    /// <param name="onLoopbackPort">Is told at each start of the node whether the process has got the page's loopback port.</param>
+    public static async Task<int> ServeAsync(Func<LoadedConfiguration?> load, bool endWithInput, Action<bool>? onLoopbackPort = null)
     {
         ThreadPoolWarmUp.FillPool();
         using var signals = new StopSignals(ignoreInterrupt: endWithInput, ignoreHangUp: true);
@@ -44,7 +45,7 @@ internal static class NodeCommand
             StopWhenStdinCloses(signals);
         }
 
-        var shell = new ServerProcessEnvironment(load, signals);
+        var shell = new ServerProcessEnvironment(load, signals, onLoopbackPort);
         var process = new NodeProcess(MachineServices.Real, shell);
         process.Start();
         using CancellationTokenRegistration asked = signals.Token.Register(() => process.Signal(signals.IsInterrupt));

@@ -18,17 +18,23 @@ namespace AkkaKv.Server.Operations;
 /// <summary>A node's HTTP and HTTPS ports for operators: health checks, metrics, and the page with its data.</summary>
 internal sealed class OperationsPort : IDisposable
 {
+    /// <summary>The address of <see cref="HttpSettings.LoopbackPort"/>.</summary>
+    public const string LoopbackHost = "127.0.0.1";
+
     private readonly List<HttpPort> _ports = [];
     private readonly PageRoutes _page;
 
     private OperationsPort(PageRoutes page) => _page = page;
+
+    /// <summary>Whether this process, and not another one, listens on <see cref="HttpSettings.LoopbackPort"/>.</summary>
+    public bool HasLoopbackPort { get; private set; }
 
     /// <summary>Opens a node's HTTP ports, possibly before the node has started. Returns null if none is configured.</summary>
     /// <exception cref="NodeStartException">A port cannot be opened.</exception>
     public static OperationsPort? Open(NodeSettings settings, RunningNode node)
     {
         HttpSettings http = settings.Http;
-        if (http is { Port: 0, TlsPort: 0 })
+        if (http is { Port: 0, TlsPort: 0, LoopbackPort: 0 })
         {
             return null;
         }
@@ -37,6 +43,7 @@ internal sealed class OperationsPort : IDisposable
         var opened = new OperationsPort(new PageRoutes(settings, queries, () => ClientPort.Of(settings, node.EndPoint)));
         Listen("port", http.Port, null);
         Listen("tls-port", http.TlsPort, () => queries.ApplicationTls);
+        opened.TryListenOnLoopback(settings, AnswerOnLoopback);
         return opened;
 
         void Listen(string setting, int port, Func<TlsContext?>? certificates)
@@ -55,7 +62,13 @@ internal sealed class OperationsPort : IDisposable
             }
         }
 
-        Task<HttpResponse> Answer(HttpCall call) => PageRoutes.Has(call.Request.Path) ? opened._page.AnswerAsync(call)
+        Task<HttpResponse> Answer(HttpCall call) => Route(call, isLoopbackPort: false);
+
+        // Nobody has chosen to publish this port, so a web site that points its name at 127.0.0.1 must not read even the status.
+        Task<HttpResponse> AnswerOnLoopback(HttpCall call) =>
+            opened._page.RefuseOtherSite(call) is { } refusal ? Task.FromResult(refusal) : Route(call, isLoopbackPort: true);
+
+        Task<HttpResponse> Route(HttpCall call, bool isLoopbackPort) => PageRoutes.Has(call.Request.Path) ? opened._page.AnswerAsync(call, isLoopbackPort)
             : call.RefuseUnlessRead() is { } refusal ? Task.FromResult(refusal)
             : AnswerAsync(call.Request.Path, settings, queries);
     }
@@ -65,6 +78,30 @@ internal sealed class OperationsPort : IDisposable
     {
         _ports.ForEach(port => port.Dispose());
         _page.Dispose();
+    }
+
+    private void TryListenOnLoopback(NodeSettings settings, Func<HttpCall, Task<HttpResponse>> answer)
+    {
+        // The node opens its own ports after this one, and needs them more.
+        int[] reserved =
+        [
+            0, settings.Router.Port, settings.Router.TlsPort, settings.Gateway.Port, settings.Gateway.TlsPort, settings.Sentinel.Port,
+            settings.Sentinel.TlsPort, settings.Cluster.Port,
+        ];
+        if (reserved.Contains(settings.Http.LoopbackPort))
+        {
+            return;
+        }
+
+        try
+        {
+            _ports.Add(new HttpPort(LoopbackHost, settings.Http.LoopbackPort, answer));
+            HasLoopbackPort = true;
+        }
+        catch (SocketException)
+        {
+            // Several members may share a host, and then the first has the port. The greeting of akkakv start says so.
+        }
     }
 
     private static async Task<HttpResponse> AnswerAsync(string path, NodeSettings settings, NodeStatusQueries node)

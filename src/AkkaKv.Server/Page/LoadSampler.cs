@@ -2,15 +2,24 @@ using AkkaKv.Actors.Operations;
 
 namespace AkkaKv.Server.Page;
 
-/// <summary>Fills a <see cref="LoadHistory"/> while the node runs, whether a page is open or not.</summary>
+/// <summary>Fills a <see cref="LoadHistory"/> once it is started, whether a page is open or not.</summary>
 internal sealed class LoadSampler : IDisposable
 {
     private readonly CancellationTokenSource _stop = new();
+    private readonly Lazy<Task> _sampling;
 
-    public LoadSampler(NodeStatusQueries node) => _ = SampleAsync(node, _stop.Token);
+    public LoadSampler(NodeStatusQueries node)
+    {
+        // A request may start the sampler while the node stops, when the source no longer gives out its token.
+        CancellationToken stop = _stop.Token;
+        _sampling = new(() => SampleAsync(node, stop));
+    }
 
     /// <summary>The samples so far.</summary>
     public LoadHistory History { get; } = new();
+
+    /// <summary>Starts to take samples. Later calls do nothing.</summary>
+    public void Start() => _ = _sampling.Value;
 
     /// <inheritdoc/>
     public void Dispose()

@@ -34,6 +34,12 @@ internal sealed class PageRoutes : IDisposable
         {
             _data = new DataRoutes(ConnectAsync);
             _sampler = new LoadSampler(node);
+
+            // The loopback port is open by default, so it must cost a member nothing until somebody opens the page.
+            if (settings.Http is not { Port: 0, TlsPort: 0 })
+            {
+                _sampler.Start();
+            }
         }
     }
 
@@ -42,23 +48,30 @@ internal sealed class PageRoutes : IDisposable
     /// <summary>Whether a path is one of these routes.</summary>
     public static bool Has(string path) => path is "/about" or "/history" || path.StartsWith("/data/", StringComparison.Ordinal);
 
+    /// <summary>The refusal of a request that another web site may have caused; null for any other request.</summary>
+    public HttpResponse? RefuseOtherSite(HttpCall call) => _site.FindProblem(call.Request) is { } problem ? HttpResponse.Text(403, problem) : null;
+
     /// <summary>Answers a request for one of these routes.</summary>
-    public async Task<HttpResponse> AnswerAsync(HttpCall call)
+    /// <param name="call">The request.</param>
+    /// <param name="isLoopbackPort">Whether it came to the loopback port, whose traffic does not leave the machine and so needs no TLS.</param>
+    public async Task<HttpResponse> AnswerAsync(HttpCall call, bool isLoopbackPort)
     {
-        if (_site.FindProblem(call.Request) is { } problem)
+        if (RefuseOtherSite(call) is { } refusal)
         {
-            return HttpResponse.Text(403, problem);
+            return refusal;
         }
 
+        _sampler?.Start();
+        string? obstacle = FindDataObstacle(isPrivate: call.IsEncrypted || isLoopbackPort);
         try
         {
             return call.Request.Path switch
             {
-                "/about" => call.RefuseUnlessRead() ?? HttpResponse.Json(JsonSerializer.SerializeToUtf8Bytes(Describe(call), PageJson.Default.PageFacts)),
+                "/about" => call.RefuseUnlessRead() ?? HttpResponse.Json(JsonSerializer.SerializeToUtf8Bytes(Describe(obstacle), PageJson.Default.PageFacts)),
                 _ when _data is null || _sampler is null => HttpResponse.Text(404, DataOff),
                 "/history" => call.RefuseUnlessRead()
                     ?? HttpResponse.Json(JsonSerializer.SerializeToUtf8Bytes(_sampler.History.Read(), PageJson.Default.LoadHistoryDocument)),
-                _ => FindDataObstacle(call) is { } obstacle ? HttpResponse.Text(403, obstacle) : await _data.AnswerAsync(call).ConfigureAwait(false),
+                _ => obstacle is not null ? HttpResponse.Text(403, obstacle) : await _data.AnswerAsync(call).ConfigureAwait(false),
             };
         }
         catch (PageRefusalException e)
@@ -74,14 +87,14 @@ internal sealed class PageRoutes : IDisposable
         _sampler?.Dispose();
     }
 
-    private PageFacts Describe(HttpCall call) => new(
+    private PageFacts Describe(string? dataObstacle) => new(
         _findClientPort() is { Announced: var address } port ? new ClientAddress(port.Scheme, address.Host, address.Port) : null,
-        FindDataObstacle(call), HasHistory: _sampler is not null);
+        dataObstacle, HasHistory: _sampler is not null);
 
-    private string? FindDataObstacle(HttpCall call) =>
+    private string? FindDataObstacle(bool isPrivate) =>
         _data is null ? DataOff
         : _findClientPort() is null ? NoClientPort
-        : call.IsEncrypted ? null
+        : isPrivate ? null
         : _settings.Http.TlsPort != 0 ? $"This node serves data only by HTTPS, at port {_settings.Http.TlsPort}."
         : _settings.Tls.HasApplicationCertificate ? "This node serves data only by HTTPS. Start it with a port in akkakv.http.tls-port."
         : null;

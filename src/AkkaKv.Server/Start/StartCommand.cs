@@ -94,7 +94,7 @@ internal sealed class StartCommand
         Task greeted = Task.Run(() => greeting.RunAsync(ended.Token));
         int exitCode = await NodeCommand.ServeAsync(
             () => Load(parsed, directory) is var loaded && ConfigurationOptions.Report(loaded, Console.Error) ? null : loaded,
-            endWithInput: false).ConfigureAwait(false);
+            endWithInput: false, greeting.OnLoopbackPort).ConfigureAwait(false);
         await ended.CancelAsync().ConfigureAwait(false);
         await greeted.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 

@@ -14,13 +14,16 @@ internal sealed class StartDirectory(string path) : IDisposable
     /// <summary>The port of a machine's sentinel.</summary>
     public const int SentinelPort = 26379;
 
+    /// <summary>The page's port at 127.0.0.1. As in <c>akkakv local</c>, it is 40 above the port for clients. Other programs would want 8080.</summary>
+    public const int PagePort = 6419;
+
     private const int ClusterPort = 16379;
     private const int TokenLengthMax = 4096;
     private const string NodeFolder = "node";
     private const string DirectoryKey = "  directory = ";
 
     private static readonly string[] SetupFiles =
-        ["password", "join-token", "cluster-secret", "ca.crt", "node.crt", "node.key", "tls.conf", "tls.pem", "founding", "draft.conf"];
+        ["password", "join-token", "cluster-secret", "ca.crt", "node.crt", "node.key", "tls.conf", "tls.pem", "page.conf", "founding", "draft.conf"];
 
     private bool _wasCreated;
 
@@ -41,8 +44,14 @@ internal sealed class StartDirectory(string path) : IDisposable
     /// </summary>
     public string TlsConfiguration => In("tls.conf");
 
+    /// <summary>
+    /// The setting that turns the page on in a new directory. It is not in <see cref="Configuration"/>, where the last release would refuse it.
+    /// </summary>
+    public string PageConfiguration => In("page.conf");
+
     /// <summary>The files that a start reads. Later ones override earlier ones.</summary>
-    public string[] ConfigurationFiles => [IsSetUp ? Configuration : Draft, .. new[] { TlsConfiguration }.Where(File.Exists)];
+    public string[] ConfigurationFiles =>
+        [.. new[] { PageConfiguration }.Where(File.Exists), IsSetUp ? Configuration : Draft, .. new[] { TlsConfiguration }.Where(File.Exists)];
 
     /// <summary>The certificate of the cluster's authority.</summary>
     public string Authority => In("ca.crt");
@@ -113,6 +122,10 @@ internal sealed class StartDirectory(string path) : IDisposable
     {
         var (authority, certificate, key) = token.IssueCertificate();
         Write(Draft, Describe(advertise, zone, seed));
+        Write(PageConfiguration, $"""
+            # Written by the first `akkakv start`, and read before akkakv.conf. To turn the page at 127.0.0.1 off, delete this file and restart.
+            akkakv.http.loopback-port = {PagePort}
+            """);
         Write(Token, token.Text);
         Write(Password, password);
         Write(In("cluster-secret"), token.ClusterSecret);
@@ -268,7 +281,7 @@ internal sealed class StartDirectory(string path) : IDisposable
           keyspace.max-memory = "60%"
           persistence { appendonly = on, appendfsync = everysec }
 
-          # For the metrics and the page, whose key browser needs a login, set a port.
+          # To serve the metrics and the page to other machines, set a port. The key browser needs a login.
           http { host = ${define.address}, port = 0, data = on }
 
           shards = ["*"]

@@ -4,6 +4,7 @@ using AkkaKv.Network.Tls;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Server.Administration;
+using AkkaKv.Server.Operations;
 using AkkaKv.Server.Page;
 using AkkaKv.Settings;
 
@@ -18,12 +19,17 @@ internal sealed class StartGreeting(StartDirectory directory, NodeSettings setti
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan ExplainAfter = TimeSpan.FromSeconds(20);
 
+    private volatile bool _hasPage;
+
     private string Host => settings.Cluster.ReachableHost;
 
     private bool HasTls => settings.Tls.HasApplicationCertificate;
 
     /// <summary>The stored roster; null until the machine is admitted.</summary>
     public Roster? ReadRoster() => new RosterFile(SystemDisk.Instance, settings.StateDirectory).Read()?.Roster;
+
+    /// <summary>Notes whether the process has got the page's loopback port. The node tries that before it opens its port for clients.</summary>
+    public void OnLoopbackPort(bool isOpen) => _hasPage = isOpen;
 
     /// <summary>Ends when the greeting is printed, or the token is cancelled.</summary>
     public async Task RunAsync(CancellationToken cancel)
@@ -54,7 +60,7 @@ internal sealed class StartGreeting(StartDirectory directory, NodeSettings setti
                 : (", with TLS", " --tls-cert-file CERTIFICATE --tls-key-file KEY");
         Console.WriteLine($"""
             AkkaKv takes clients at {router}{tls}. The password is in {directory.Password}.
-            {Describe(roster.Machines.Count)}
+            {DescribePage()}{Describe(roster.Machines.Count)}
             To add a machine, copy {directory.Token} to it, and run there:
               akkakv start --data-dir DIR --advertise ITS_ADDRESS --join {Host} --token-file join-token{tlsOptions}
             """);
@@ -79,6 +85,14 @@ internal sealed class StartGreeting(StartDirectory directory, NodeSettings setti
         1 => "This is the cluster's only machine, so there is no redundancy yet. Three survive the loss of any one.",
         2 => "The cluster has two machines, so there is no redundancy yet. Three survive the loss of any one.",
         _ => $"The cluster has {machines} machines. akkakv status shows whether it would survive the loss of any one.",
+    };
+
+    /// <summary>A line about the page's loopback port; empty if none is configured.</summary>
+    private string DescribePage() => settings.Http.LoopbackPort switch
+    {
+        0 => "",
+        var port when _hasPage => $"Its page is at http://{OperationsPort.LoopbackHost}:{port}/, for a browser on this machine.\n",
+        var port => $"Its page is off, because port {port} of {OperationsPort.LoopbackHost} is not free. akkakv.http.loopback-port chooses another.\n",
     };
 
     /// <summary>Returns false if the node does not take changes yet. A rule that the cluster refuses is not tried again.</summary>

@@ -55,6 +55,18 @@ public sealed class StartAddressOptionsTests : IDisposable
     }
 
     [Fact]
+    public void Only_a_directory_with_the_file_of_the_page_has_the_loopback_port()
+    {
+        Assert.Equal(StartDirectory.PagePort, SetUp("--advertise 10.0.0.11").Http.LoopbackPort);
+        using var directory = new StartDirectory(_folder.FullName);
+
+        // The last release reads this file, and would refuse the setting.
+        Assert.DoesNotContain("loopback-port", File.ReadAllText(directory.Configuration), StringComparison.Ordinal);
+        File.Delete(directory.PageConfiguration);
+        Assert.True(Load(directory, []).Settings!.Http is { Port: 0, TlsPort: 0, LoopbackPort: 0 });
+    }
+
+    [Fact]
     public void A_new_machine_refuses_DEBUG() => Assert.Equal(ProtectedFeatureAccess.No, SetUp("--advertise 10.0.0.11").Get(Setting.DebugCommand));
 
     [Theory]

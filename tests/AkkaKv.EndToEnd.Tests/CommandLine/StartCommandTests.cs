@@ -155,6 +155,42 @@ public sealed class StartCommandTests : IDisposable
         }
     }
 
+    [LinuxFact]
+    public async Task The_page_is_at_the_loopback_address_also_with_TLS_and_a_machine_runs_without_it_while_its_port_is_taken()
+    {
+        int port = FreePorts.One();
+        using (var occupant = new TcpListener(IPAddress.Loopback, port))
+        {
+            occupant.Start();
+            TestProcess first = Start(15, "--tls", "--set", $"akkakv.http.loopback-port={port}");
+            await first.LineAsync($"Its page is off, because port {port} of 127.0.0.1 is not free", Patience);
+            Assert.Single(first.Output.Split('\n'), line => line.Contains("loopback-port", StringComparison.Ordinal));
+            first.Kill();
+            await first.EndAsync(Patience);
+        }
+
+        string url = $"http://127.0.0.1:{port}/";
+        await Start(15).LineAsync($"Its page is at {url}", Patience);
+        using var browser = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = new Uri(url) };
+        Assert.Contains("<title>AkkaKv</title>", await browser.GetStringAsync(""), StringComparison.Ordinal);
+        string password = File.ReadAllText(In(15, "password")).Trim();
+        await Eventually.TrueAsync("a login", async () => await LogInAsync(password) == HttpStatusCode.OK, Patience);
+        Assert.Equal(HttpStatusCode.Unauthorized, await LogInAsync("wrong"));
+        await Eventually.TrueAsync(
+            "a history", async () => (await browser.GetStringAsync("history")).Contains("time_ms", StringComparison.Ordinal), Patience);
+
+        browser.DefaultRequestHeaders.Host = "other.example";
+        using HttpResponseMessage ofOtherSite = await browser.GetAsync("status");
+        Assert.Equal(HttpStatusCode.Forbidden, ofOtherSite.StatusCode);
+
+        async Task<HttpStatusCode> LogInAsync(string typed)
+        {
+            using var login = new StringContent($"default\n{typed}");
+            using HttpResponseMessage response = await browser.PostAsync("data/login", login);
+            return response.StatusCode;
+        }
+    }
+
     [Theory]
     [InlineData("utf-8")]
     [InlineData("utf-16")]
