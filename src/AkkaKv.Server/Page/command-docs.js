@@ -11,7 +11,9 @@ function syntaxOf(argument) {
   // The square brackets of an optional choice enclose it already.
   const value = isChoice && (!isOptional || token || flags.includes('multiple')) ? `<${inner}>` : inner;
   const once = [token === '' ? '""' : token, value].filter(Boolean).join(' ');
-  const all = flags.includes('multiple') ? `${once} [${flags.includes('multiple_token') || !value ? once : value} ...]` : once;
+  // A choice is too long to be written twice.
+  const more = isChoice ? '...' : `[${flags.includes('multiple_token') || !value ? once : value} ...]`;
+  const all = flags.includes('multiple') ? `${once} ${more}` : once;
   return isOptional ? `[${all}]` : all;
 }
 

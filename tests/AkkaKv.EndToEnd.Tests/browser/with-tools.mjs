@@ -53,8 +53,12 @@ test('the tree has the keys and the memory of each prefix, over both shards', as
   assert.equal(await page.locator('u').count(), 0);
   await screenshot(page, 'prefixes');
   await page.setViewportSize({ width: 360, height: 800 });
-  await screenshot(page, 'prefixes-360');
-  assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 360);
+  for (const name of ['Keys', 'Prefixes']) {
+    await tab(name);
+    await see(name === 'Keys' ? '1–100' : 'shop:cart:');
+    await screenshot(page, `${name.toLowerCase()}-phone`);
+    assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 360);
+  }
   await page.setViewportSize({ width: 1280, height: 800 });
 });
 
