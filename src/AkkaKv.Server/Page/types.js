@@ -2,12 +2,14 @@
 //   length      the command that counts a value's entries, and their noun
 //   describe    instead of `length`: the figures of a value, as pairs of name and text
 //   columns     the cells of a row; its first one identifies it
+//   lastColumn  a further column, which is shown only if a row of the page has a cell for it, and the text for the other rows
 //   read        one step of a Scan, given the text of the `filter` field and the number of rows that the user has changed since the last step
 //   add         the fields for a new entry, and its `command`, or a function `write`. Both give a false value if the entry exists. It also creates a key
 //   edit        changes a row's second cell, and returns it if the server spells it differently
 //   remove      deletes a row
+import { inBatches } from './batches.js';
 import { label } from './bytes.js';
-import { count as countOf, duration, some } from './format.js';
+import { count as countOf, duration, some, timeToLive } from './format.js';
 import { pairs } from './resp.js';
 
 const changedMeanwhile = 'It has changed since it was read, so nothing was written. Reload it.';
@@ -23,6 +25,18 @@ const scanWith = (command, toRows) => async (database, key, pattern, cursor, cou
 };
 
 const scanSortedSet = scanWith('ZSCAN', pairs);
+const scanHash = scanWith('HSCAN', pairs);
+
+/** A field that expires has its TTL as a third cell. A user who may not run HPTTL still sees the fields. */
+async function readHash(database, key, ...step) {
+  const [next, rows] = await scanHash(database, key, ...step);
+  const ttlsMs = [];
+  for (const names of inBatches(rows.map(([name]) => name))) {
+    const [reply] = await database.pipeline([['HPTTL', key, 'FIELDS', names.length, ...names]]);
+    ttlsMs.push(...Array.isArray(reply) ? reply : names.map(() => -1));
+  }
+  return [next, rows.map((row, index) => (ttlsMs[index] >= 0 ? [...row, timeToLive(ttlsMs[index])] : row))];
+}
 
 /** A type whose entries are read by position. */
 const readByIndex = range => async (database, key, first, cursor, count) => {
@@ -64,8 +78,9 @@ export const types = {
     name: 'hash',
     length: ['HLEN', 'field'],
     columns: ['Field', 'Value'],
+    lastColumn: ['TTL>', 'none'],
     filter: 'Pattern of fields',
-    read: scanWith('HSCAN', pairs),
+    read: readHash,
     add: { fields: [{ name: 'Field' }, value], command: (key, name, text) => ['HSETNX', key, name, text] },
     async edit(database, key, [name, old], text) {
       check(await database.call('HGET', key, name) === old);
@@ -215,7 +230,10 @@ export const typeName = type => types[type]?.name ?? type;
 
 /** The type, TTL and size of each key. What the user may not read is null. */
 export async function describeKeys(database, keys) {
-  const replies = await database.pipeline(keys.flatMap(key => [['TYPE', key], ['PTTL', key], ['MEMORY', 'USAGE', key]]));
+  const replies = [];
+  for (const batch of inBatches(keys)) {
+    replies.push(...await database.pipeline(batch.flatMap(key => [['TYPE', key], ['PTTL', key], ['MEMORY', 'USAGE', key]])));
+  }
   return keys.map((key, index) => {
     const own = replies.slice(3 * index, 3 * index + 3);
     const [type, ttlMs, size] = own.map(reply => (reply instanceof Error ? null : reply));
