@@ -45,6 +45,9 @@ public static class FeatureLevels
     /// <summary>Machines tell each other which machines they have lost, and former voters say when their leases end.</summary>
     public const int VoterReports = 3;
 
+    /// <summary>A machine's hello says whether its router serves.</summary>
+    public const int RouterReports = 3;
+
     /// <summary>In a cluster with a quorum or with one shard, a rule may link time series in different slots.</summary>
     public const int RulesAcrossSlots = 3;
 

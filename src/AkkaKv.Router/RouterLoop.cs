@@ -164,6 +164,14 @@ public sealed class RouterLoop
             IsPending: asked.Count > 0);
     }
 
+    /// <summary>Returns whether any master has lately reported that it serves, and asks all for new reports.</summary>
+    public bool CheckMasters()
+    {
+        List<ControlConnection> controls = [.. Shards.All.Where(shard => shard.HasSlots).Select(shard => shard.Control).OfType<ControlConnection>()];
+        controls.ForEach(control => control.Refresh());
+        return controls.Exists(control => control.HasSeenService);
+    }
+
     /// <summary>Adds this router event loop's statistics to <paramref name="sum"/>.</summary>
     public void AddStatisticsTo(RouterStatistics sum)
     {

@@ -231,7 +231,8 @@ public sealed record NodeSettings
             IsNamed = name.Length > 0,
             MemoryBudget = new(settings.Cluster.HasRoster ? ContainerMemory.ReadUnthrottledBytes(reader.Disk) : long.MaxValue),
             Gateway = settings.Gateway with { AnnouncesTlsPort = settings.Get(Setting.TlsReplication) },
-            Router = settings.Has(RoleSet.Gateway) && settings.Tls.HasApplicationCertificate ? settings.Router.WithTlsPort(reader) : settings.Router,
+            Router = (settings.Has(RoleSet.Gateway) && settings.Tls.HasApplicationCertificate ? settings.Router.WithTlsPort(reader) : settings.Router)
+                .AdvertisedIn(settings.Cluster),
         };
         settings = AutoShardSettings.Read(reader) is { } found
             ? found.Apply(settings, reader)

@@ -13,6 +13,9 @@ public sealed record RouterSettings
     /// <summary>The host announced to other nodes.</summary>
     public string ReachableHost => ListenAddress.FirstHost(Host);
 
+    /// <summary>On a machine of <c>akkakv start</c>, the address that Sentinel and Cluster clients are given. Otherwise null.</summary>
+    public HostPort? AdvertisedAddress { get; init; }
+
     /// <summary>The router's plaintext port. 0 turns it off if <see cref="TlsPort"/> is set, and otherwise lets the system choose a port.</summary>
     public required int Port { get; init; }
 
@@ -71,6 +74,14 @@ public sealed record RouterSettings
             MaxBytes = reader.Bytes($"{At}.max-bytes", 1 << 20, long.MaxValue),
             DrainTimeout = reader.Duration($"{At}.drain-timeout", TimeSpan.Zero, TimeSpan.FromHours(1)),
         };
+    }
+
+    /// <summary>Sets <see cref="AdvertisedAddress"/>. The router shares the machine's address, unless it listens at one of its own.</summary>
+    internal RouterSettings AdvertisedIn(ClusterSettings cluster)
+    {
+        var sharesAddress = Host == cluster.Host || ReachableHost is "0.0.0.0" or "::" or "*" or "::*";
+        var address = new HostPort(sharesAddress ? cluster.ReachableHost : ReachableHost, Port != 0 ? Port : TlsPort);
+        return cluster.HasRoster && address.Port != 0 ? this with { AdvertisedAddress = address } : this;
     }
 
     /// <summary>Makes the plain port the TLS port, unless there is one already.</summary>

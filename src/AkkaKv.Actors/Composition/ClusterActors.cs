@@ -197,7 +197,7 @@ internal sealed class ClusterActors : IClusterActorSystem
         }
 
         var props = Settings.Cluster.HasRoster
-            ? MachineActor.Props(_context.Machine, Settings, _tls, _context.Control)
+            ? MachineActor.Props(_context.Machine, Settings, _tls, _context.Control, _localActors.Router)
             : SentinelActor.Props(_context.Machine, Settings, _tls, new TrafficCounters(), _context.Control.Stop);
         _sentinel = system.ActorOf(props, "sentinel");
         Requests.OpenPort(_sentinel, "akkakv.sentinel", Finish, failed);

@@ -4,6 +4,7 @@ using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Dispatch;
 using AkkaKv.Actors.Operations;
 using AkkaKv.Cluster;
+using AkkaKv.Cluster.Machines;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Node.Identity;
@@ -41,6 +42,7 @@ public sealed class RouterActor : LightweightReceiveActor, IWithTimers
         Receive<MasterAddressComparisonResult>(_router.OnHostsCompared);
         Receive<UpcomingHandoverAnnouncement>(_router.OnMasterLeaves);
         Receive<StuckRequestNotice>(_router.OnStuckRequest);
+        Receive<RouterCheck>(_ => _router.OnCheck(Sender.AsMailbox()));
         Receive<OnDemandTimer>(OnTick);
         Receive<StartOnDemandTimer>(wanted => Timers.StartPeriodicTimer(wanted.Ticker, wanted.Ticker, wanted.Ticker.Interval));
         Receive<OpenPortsRequest>(_ => OnListen());

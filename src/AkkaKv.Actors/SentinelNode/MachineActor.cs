@@ -12,6 +12,7 @@ using AkkaKv.Node.LifeCycle;
 using AkkaKv.Platform;
 using AkkaKv.Sentinel.Host;
 using AkkaKv.Sentinel.Machines;
+using AkkaKv.Sentinel.Routers;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.SentinelNode;
@@ -40,6 +41,7 @@ internal sealed class MachineActor : LightweightReceiveActor, IWithTimers, IMach
     private readonly TrafficCounters _traffic = new();
     private readonly TlsContext _tls;
     private readonly INodeControl _node;
+    private readonly IActorRef _router;
     private readonly ActorClusterLinks _links;
     private readonly MachineCore _core;
     private readonly SentinelPort _port;
@@ -52,16 +54,17 @@ internal sealed class MachineActor : LightweightReceiveActor, IWithTimers, IMach
     private bool _isPortWanted;
     private bool _isLeaving;
 
-    public MachineActor(NodeSettings settings, TlsContext tls, INodeControl node)
+    public MachineActor(NodeSettings settings, TlsContext tls, INodeControl node, IActorRef router)
     {
         var turns = new ActorWorkScheduler(Self, Timers);
-        (_tls, _node, _links) = (tls, node, new ActorClusterLinks(Context, Self));
+        (_tls, _node, _router, _links) = (tls, node, router, new ActorClusterLinks(Context, Self));
         _port = new SentinelPort(settings, Self.AsMailbox(), tls, _traffic, Context.GetMachine(), _log);
         _core = new MachineCore(settings, this, _links, turns, Context.GetMachine(), _log);
         Receive<ActorWorkScheduler.ScheduledActorWork>(turns.Run);
         Receive<MachineMessage>(message => _core.OnMessage(message.Body, _membership.At(Sender).AsMailbox(Self)));
         Receive<Roster>(_core.OnRoster);
         Receive<ClusterRecordUpdate>(_core.OnCluster);
+        Receive<RouterState>(_core.OnRouterState);
         Receive<Terminated>(_ => OnSentinelEnded());
         Receive<OpenPortsRequest>(request =>
         {
@@ -92,7 +95,7 @@ internal sealed class MachineActor : LightweightReceiveActor, IWithTimers, IMach
 
     /// <summary>The Akka props that create a <see cref="MachineActor"/>.</summary>
     /// <exception cref="NodeStartException">The machine's files cannot be read or written.</exception>
-    public static Props Props(MachineServices machine, NodeSettings settings, TlsContext tls, INodeControl node)
+    public static Props Props(MachineServices machine, NodeSettings settings, TlsContext tls, INodeControl node, IActorRef router)
     {
         try
         {
@@ -107,7 +110,7 @@ internal sealed class MachineActor : LightweightReceiveActor, IWithTimers, IMach
             throw new NodeStartException($"akkakv.data-dir: the machine's state cannot be read or written: {problem.Message}", problem);
         }
 
-        return Akka.Actor.Props.Create(() => new MachineActor(settings, tls, node)).WithDispatcher(ActorSystemConfiguration.MonitorDispatcher);
+        return Akka.Actor.Props.Create(() => new MachineActor(settings, tls, node, router)).WithDispatcher(ActorSystemConfiguration.MonitorDispatcher);
     }
 
     void IMachineHost.TakeSeat(VoterSeat seat)
@@ -134,6 +137,20 @@ internal sealed class MachineActor : LightweightReceiveActor, IWithTimers, IMach
     }
 
     void IMachineHost.TellSentinel(object message) => _sentinel.Tell(message, Self);
+
+    void IMachineHost.CheckRouter(RouterCheck check) => _router.Tell(check, Self);
+
+    void IMachineHost.NameRouter(NamedRouter router)
+    {
+        if (_sentinel.IsNobody())
+        {
+            _held.Enqueue((router, Self));
+        }
+        else
+        {
+            _sentinel.Tell(router, Self);
+        }
+    }
 
     void IMachineHost.ReportReady() => _node.OnMachineReady();
 

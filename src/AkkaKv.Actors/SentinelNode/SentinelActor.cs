@@ -17,6 +17,7 @@ using AkkaKv.Sentinel.Catalog;
 using AkkaKv.Sentinel.Host;
 using AkkaKv.Sentinel.Machines;
 using AkkaKv.Sentinel.Messages;
+using AkkaKv.Sentinel.Routers;
 using AkkaKv.Settings;
 using AkkaKv.Slots;
 
@@ -87,7 +88,11 @@ internal sealed class SentinelActor : LightweightReceiveActor, IWithTimers
         var statistics = new SentinelStatistics(_profile, directory, scripts, _port, traffic, machine);
         _passwordFiles = new SentinelPasswordFiles(_profile, _masters, _journal, turns, _log);
         _passwordFiles.Start(settings, _port.Users);
-        _clients = new SentinelClients(_masters, directory, statistics, shutdown, _port.Users, machine.Clock) { Status = StatusCollector.Of(Context) };
+        _clients = new SentinelClients(_masters, directory, statistics, shutdown, _port.Users, machine.Clock)
+        {
+            Status = StatusCollector.Of(Context),
+            Router = _port.Router,
+        };
         _description = new SentinelViewBuilder(settings, _profile, _shards, _level, _catalog, _journal) { Roster = _roster };
         var reports = new NodeReportRouter(_masters, _peers, _shards, ownNode);
 
@@ -238,6 +243,13 @@ internal sealed class SentinelActor : LightweightReceiveActor, IWithTimers
         Receive<RequestsArrived>(_clients.OnRequests);
         Receive<ClientDisconnected>(gone => _clients.Remove(gone.Connection));
         Receive<MonitorCommandReply>(_clients.OnAnswer);
+        Receive<NamedRouter>(router =>
+        {
+            if (_port.Router.Take(router) is { } switched)
+            {
+                OnEvent(switched);
+            }
+        });
     }
 
     private long SlotMapVersion(string shard) => _shards?.Slots.Fence.VersionFor(shard) ?? 0;

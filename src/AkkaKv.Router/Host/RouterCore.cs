@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using AkkaKv.Cluster;
+using AkkaKv.Cluster.Machines;
 using AkkaKv.Definitions;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
@@ -34,6 +35,8 @@ internal sealed class RouterCore
     private readonly RouterLoopHost[] _loops;
     private readonly RouterSharedState _common;
     private readonly MasterTracker _masterTracker = new();
+    private readonly RouterAvailability? _availability;
+    private IMailbox? _machine;
     private ClusterView _shards = ClusterView.Unknown;
     private IListener? _listener;
     private int _featureLevel = FeatureLevels.Initial;
@@ -55,6 +58,7 @@ internal sealed class RouterCore
         IClusterStatusSource? status)
     {
         (_settings, _tls, HasShards, _self, _log) = (settings, tls, hasShards, self, log);
+        _availability = settings.AdvertisedAddress is { } address ? new RouterAvailability(address, machine.Clock) : null;
         var routes = new MasterRoutes(machine, log, () => LinkTls, () => secret.Value);
         routes.Changed += OnRouteChanged;
         _context = new RouterContext(machine, self, settings.TlsLinks ? linkTls : null, log, routes);
@@ -102,6 +106,12 @@ internal sealed class RouterCore
     public void Drain(Action done)
     {
         _listener?.Dispose();
+        if (_availability is not null)
+        {
+            _availability.Stop();
+            _machine?.Post(_availability.State);
+        }
+
         OnEachLoop(loop => loop.Drain());
         var (clock, isDone) = (_context.Machine.Clock, false);
         var deadlineMs = clock.MonotonicMs + (long)_settings.DrainTimeout.TotalMilliseconds;
@@ -135,6 +145,19 @@ internal sealed class RouterCore
         {
             host.Run(host.Lingering.Close);
         }
+    }
+
+    /// <summary>Answers the periodic check by the router's machine.</summary>
+    public void OnCheck(IMailbox machine)
+    {
+        if (_availability is null)
+        {
+            return;
+        }
+
+        _machine = machine;
+        _availability.Record(_loops[0].Ask(_loops[0].Loop.CheckMasters));
+        machine.Post(_availability.State);
     }
 
     /// <summary>Handles a rise of the cluster's feature level.</summary>

@@ -10,6 +10,9 @@ internal sealed class ControlConnection(RoutedShard shard, MasterAddress address
 {
     private const long ReportAgeMaxMs = 250;
 
+    /// <summary>A machine checks its router every second, and each check sees the report that the previous one has asked for.</summary>
+    private const long CheckedReportAgeMaxMs = 2_500;
+
     /// <summary>The position of the placement rules in a report, after the <see cref="MasterServingState"/>.</summary>
     private const int PlacementAt = 14;
 
@@ -19,6 +22,9 @@ internal sealed class ControlConnection(RoutedShard shard, MasterAddress address
 
     /// <summary>Whether the master answers the router's requests for reports promptly.</summary>
     public bool IsAnswering => IsUsable && IsTrusted && (IsIdle || Loop.NowMs - _askedAtMs < ReportAgeMaxMs);
+
+    /// <summary>Whether the master has lately reported that it serves. One that does not trust the router gives no reports.</summary>
+    public bool HasSeenService => IsUsable && (!IsTrusted || (Loop.NowMs - _reportedAtMs < CheckedReportAgeMaxMs && !Shard.ServingState.RefusesAll));
 
     public override bool HasTimedOut => base.HasTimedOut || (!IsIdle && Math.Min(SilentMs, Loop.NowMs - _askedAtMs) >= Loop.Limits.SilenceTimeoutMs);
 

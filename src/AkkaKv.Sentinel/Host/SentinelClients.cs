@@ -5,6 +5,7 @@ using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel.Messages;
 using AkkaKv.Sentinel.Requests;
+using AkkaKv.Sentinel.Routers;
 
 namespace AkkaKv.Sentinel.Host;
 
@@ -27,6 +28,9 @@ internal sealed class SentinelClients(
 
     /// <summary>The status of the cluster, for operators.</summary>
     public IClusterStatusSource? Status { get; init; }
+
+    /// <summary>The router that clients are given.</summary>
+    public required RouterAsMaster Router { get; init; }
 
     /// <summary>The number of connected clients.</summary>
     public int Count => _clients.Count;
@@ -273,14 +277,15 @@ internal sealed class SentinelClients(
 
     private void Route(ConnectedClient client, SentinelArguments request)
     {
-        if (SentinelCommands.ExecuteOrRoute(directory, request, client.Session.Reply) is not { } route)
+        if ((Router.IsShownBeside(masters.Masters) && Router.TryAnswer(request, client.Session.Reply))
+            || SentinelCommands.ExecuteOrRoute(directory, request, client.Session.Reply) is not { } route)
         {
             return;
         }
 
         if (route.MasterNames.Count == 0)
         {
-            client.Session.Reply.Array(0);
+            WriteAnswers(new PendingMonitorRequest(client, route, request));
             return;
         }
         var number = ++_lastTicket;
@@ -309,17 +314,29 @@ internal sealed class SentinelClients(
             return;
         }
 
+        WriteAnswers(ticket);
+        Continue(client);
+    }
+
+    private void WriteAnswers(PendingMonitorRequest ticket)
+    {
+        var reply = ticket.Client.Session.Reply;
+        var listsRouter = ticket.Route.Subcommand.Name is "masters" or "primaries" && Router.IsShownBeside(masters.Masters);
         if (ticket.Route.IsJoined)
         {
-            client.Session.Reply.Array(ticket.Route.ArrayLength);
+            reply.Array(ticket.Route.ArrayLength + (listsRouter ? 1 : 0));
         }
 
         foreach (var name in ticket.Route.MasterNames)
         {
-            client.Session.Reply.Literal(ticket.Answers[name]);
+            reply.Literal(ticket.Answers[name]);
         }
 
-        Continue(client);
+        // The router comes last, because tools go on with the first master of the list.
+        if (listsRouter)
+        {
+            Router.WriteMaster(reply);
+        }
     }
 
     /// <summary>Implements CLIENT KILL, with an address or with filters.</summary>

@@ -5,6 +5,7 @@ using AkkaKv.Definitions.Table;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Platform;
+using AkkaKv.Sentinel.Routers;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Sentinel.Host;
@@ -31,6 +32,9 @@ internal sealed class SentinelPort(NodeSettings settings, IMailbox sentinel, Tls
 
     /// <summary>The sentinel's latest events.</summary>
     public SentinelEvents Events { get; } = new(machine.Clock, log) { HasRoster = settings.Cluster.HasRoster };
+
+    /// <summary>The router that clients are given. Only a machine of <c>akkakv start</c> names one.</summary>
+    public RouterAsMaster Router { get; } = new(settings.Router.MasterName);
 
     /// <summary>The users that may log in.</summary>
     public LocalCommandAccessControl Users { get; } =

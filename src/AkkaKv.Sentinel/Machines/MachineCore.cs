@@ -5,6 +5,7 @@ using AkkaKv.Network;
 using AkkaKv.Node.Identity;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
+using AkkaKv.Sentinel.Routers;
 using AkkaKv.Settings;
 using AkkaKv.Slots;
 
@@ -21,6 +22,12 @@ internal interface IMachineHost
 
     /// <summary>Passes a message to the running sentinel.</summary>
     void TellSentinel(object message);
+
+    /// <summary>Asks the machine's router, whose answer goes to <see cref="MachineCore.OnRouterState"/>.</summary>
+    void CheckRouter(RouterCheck check);
+
+    /// <summary>Tells the sentinel, or the next one, which router its clients are given.</summary>
+    void NameRouter(NamedRouter router);
 
     /// <summary>Reports that the machine is ready; see <see cref="MachineReadiness"/>.</summary>
     void ReportReady();
@@ -53,12 +60,15 @@ internal sealed class MachineCore
     private readonly long _startedAt;
     private readonly long _generationAtStart;
     private readonly MachineContacts _contacts;
+    private readonly RouterChoice _routers;
 
     /// <summary>By the id of each voter that was sent a handover, which has the whole catalog.</summary>
     private readonly Dictionary<string, CatalogResendPacer> _handovers = new(StringComparer.Ordinal);
     private long _standsByFrom = long.MinValue;
     private ClusterRecordUpdate? _cluster;
     private VoterHandover? _offered;
+    private RouterState? _ownRouter;
+    private NamedRouter? _namedRouter;
     private bool _isStopping;
 
     /// <summary>Null once the machine is ready.</summary>
@@ -71,6 +81,7 @@ internal sealed class MachineCore
         _self = MachineDirectory.Describe(settings, record.Id);
         _generationAtStart = record.VotingGeneration;
         _contacts = new MachineContacts((long)settings.Sentinel.ReplaceAfter.TotalMilliseconds, _startedAt);
+        _routers = new RouterChoice(_self.Id);
         _succession = new VoterSuccession(settings, record, turns, machine, log);
         _succession.Advanced += Advance;
         _readiness = new MachineReadiness(_self, _contacts, _succession.Leases);
@@ -79,6 +90,7 @@ internal sealed class MachineCore
             SayHello();
             Advance();
             CheckReadiness();
+            _host.CheckRouter(new RouterCheck());
         });
     }
 
@@ -111,6 +123,17 @@ internal sealed class MachineCore
 
     /// <inheritdoc cref="MachineReadiness.Record"/>
     public void OnStatus(DataNodeStatus status) => _readiness?.Record(status, _clock.MonotonicMs);
+
+    /// <summary>Takes the state of this machine's router. The others hear at once that it begins or ceases to serve.</summary>
+    public void OnRouterState(RouterState router)
+    {
+        var isNews = router.ServingSinceUnixMs != (_ownRouter?.ServingSinceUnixMs ?? 0);
+        _ownRouter = router;
+        if (isNews)
+        {
+            SayHello();
+        }
+    }
 
     /// <summary>Handles another machine's message.</summary>
     public void OnMessage(MachineEnvelope message, IMailbox sender)
@@ -179,6 +202,7 @@ internal sealed class MachineCore
     private void OnHello(MachineHello hello, IMailbox sender)
     {
         _contacts.Record(hello, _clock.MonotonicMs);
+        ChooseRouter(hello);
         TellVoter(hello);
         if (_succession.Roster is not { } roster)
         {
@@ -284,8 +308,11 @@ internal sealed class MachineCore
             RosterVersion = roster?.Version ?? 0,
             UptimeMs = now - _startedAt,
             AwaitsHandover = _succession.AwaitsHandover,
+            Router = _ownRouter,
         };
         _contacts.Record(hello, now);
+        ChooseRouter(hello);
+        hello.Router = _cluster?.FeatureLevel >= FeatureLevels.RouterReports ? _ownRouter : null;
         if (roster is not null)
         {
             _contacts.KeepOnly(roster, now);
@@ -298,6 +325,20 @@ internal sealed class MachineCore
         // The cluster's membership finds machines that an old roster lacks.
         var others = (roster?.Machines.Select(Rosters.ClusterAddress) ?? _links.Seeds).Union(_links.OthersWith(RoleNames.Sentinel));
         Send(others, new MachineEnvelope { Hello = hello });
+    }
+
+    private void ChooseRouter(MachineHello hello)
+    {
+        if (_succession.Roster is not { } roster)
+        {
+            return;
+        }
+
+        _routers.Record(hello, _clock.MonotonicMs);
+        if (_routers.Choose(roster, _clock.MonotonicMs) is { } named && !named.IsSameAs(_namedRouter))
+        {
+            _host.NameRouter(_namedRouter = named);
+        }
     }
 
     private void TellVoter(object message)

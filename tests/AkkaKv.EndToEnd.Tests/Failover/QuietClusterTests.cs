@@ -37,7 +37,7 @@ public sealed class QuietClusterTests
         // The fixture is not told of this fault, which shows that its check can fail.
         ClusterMember master = await cluster.MasterAsync();
         master.Process.Kill();
-        await cluster.Members.First(member => member != master).Process.LineAsync("+switch-master");
+        await cluster.Members.First(member => member != master).Process.LineAsync("+switch-master shard1");
         string? complaints = Record.Exception(cluster.AssertQuiet)?.Message;
         cluster.ExpectFaults();
         Assert.Contains("Lost the link to", complaints, StringComparison.Ordinal);

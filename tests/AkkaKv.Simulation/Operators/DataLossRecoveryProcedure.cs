@@ -72,7 +72,8 @@ internal sealed class DataLossRecoveryProcedure(ClusterSimulation world, Converg
         var sentinel = world.Random.Pick([.. world.SentinelHosts.Where(host => !world.Options.HasRoster || host.IsWanted)]);
         world.Cli.Ask(sentinel, SimulatedClusterTopology.SentinelPort, ["SENTINEL", "MASTERS"], masters =>
         {
-            foreach (var master in masters?.Items ?? [])
+            // A machine's sentinel lists a router too.
+            foreach (var master in (masters?.Items ?? []).Where(master => master.Field("port") != $"{SimulatedClusterTopology.RouterPort}"))
             {
                 if (!world.Hosts.Any(host => host.Address == master[3].Text && world.Monitoring.InfoOf(host) is { IsMaster: true, IsAtWork: true }))
                 {

@@ -73,7 +73,7 @@ public sealed class MachineContinuityTests(ITestOutputHelper output) : ScriptedT
 
         void Poll() => link.Call(["SENTINEL", "MASTERS"], 400, reply =>
         {
-            counts.Add(reply?.Items.Count);
+            counts.Add(reply?.Items.Count(master => master.Field("name") == "shard1"));
             World.Queue.AfterMs(1, Poll);
         });
     }

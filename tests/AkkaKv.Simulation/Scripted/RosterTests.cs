@@ -226,10 +226,10 @@ public sealed class RosterTests(ITestOutputHelper output) : ScriptedTestBase(out
         Operator.Remove(Node(3));
         Await("the next generation", () => MachineOperator.RosterOf(Node(4))!.Generation > generation);
         World.Run(10_000);
-        Assert.Empty(AskSentinel(Node(4), "MASTERS").Items);
+        Assert.DoesNotContain(AskSentinel(Node(4), "MASTERS").Items, master => master.Field("name") == "shard1");
         Restart([.. World.Hosts.Where(host => host.IsHeldDown)]);
         AwaitMachines();
-        Assert.Single(AskSentinel(Node(4), "MASTERS").Items);
+        Assert.Contains(AskSentinel(Node(4), "MASTERS").Items, master => master.Field("name") == "shard1");
     }
 
     [Fact]
