@@ -1,5 +1,6 @@
 using AkkaKv.Definitions;
 using AkkaKv.Platform;
+using AkkaKv.Protocol;
 using AkkaKv.Router.Clients;
 using AkkaKv.Router.Forwarding;
 
@@ -19,6 +20,9 @@ public sealed class RouterSharedState(RouterLimits limits, RotatingSecret secret
     /// other INFO.
     /// </summary>
     public IClusterStatusSource? Status { get; init; }
+
+    /// <summary>The address that Cluster clients are given; null if the router shows them no cluster.</summary>
+    public HostPort? AdvertisedAddress { get; init; }
 
     /// <summary>Whether the cluster has a catalog, so that any one master can change users, settings and functions for all.</summary>
     public bool HasCatalog { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }

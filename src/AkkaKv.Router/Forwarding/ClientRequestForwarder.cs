@@ -19,6 +19,7 @@ internal sealed class ClientRequestForwarder
     private readonly ClientLoopContext _loop;
     private readonly RequestPlanner _planner;
     private readonly RequestSender _sender;
+    private readonly ClusterTopologyResponder? _topology;
 
     private ForwardingGate _gate;
 
@@ -45,6 +46,7 @@ internal sealed class ClientRequestForwarder
         FanOut = new ShardRequestFanOut(client);
         _planner = new RequestPlanner(client, Transactions);
         _sender = new RequestSender(client);
+        _topology = _loop.Common.AdvertisedAddress is { } router ? new ClusterTopologyResponder(client, router) : null;
         Reads = new UnlockedReads(client, _sender);
     }
 
@@ -225,6 +227,11 @@ internal sealed class ClientRequestForwarder
             return true;
         }
 
+        if (!request.Command.IsPlain && _topology?.Takes(request) == true)
+        {
+            return TryAnswerTopology(request);
+        }
+
         if (_sender.TryTunnel(request) || TrySendBundle(request))
         {
             return true;
@@ -376,6 +383,28 @@ internal sealed class ClientRequestForwarder
         }
 
         StatusInfoResponder.Answer(_client, request, isChecked: request.Details is { IsChecked: true });
+        return true;
+    }
+
+    private bool TryAnswerTopology(RoutedRequest request)
+    {
+        if (!TryCheckAcl(request))
+        {
+            return false;
+        }
+
+        if (request.State != RequestState.Unsent)
+        {
+            return true;
+        }
+
+        // A master that does not trust the router checks no login for it.
+        if (request.Details is not { IsChecked: true })
+        {
+            return TrySendWhole(request);
+        }
+
+        _topology!.Answer(request);
         return true;
     }
 

@@ -71,7 +71,7 @@ internal sealed class RouterCore
             TotalBytesMax = settings.MaxBytes,
             MemoryBudget = settings.MemoryBudget,
         };
-        var common = _common = new RouterSharedState(limits, secret) { Status = status };
+        var common = _common = new RouterSharedState(limits, secret) { Status = status, AdvertisedAddress = settings.AdvertisedAddress };
         _loops = [.. Enumerable.Range(0, machine.Network.SocketThreads).Select(thread => new RouterLoopHost(_context, common, hasShards, thread))];
     }
 

@@ -33,6 +33,12 @@ internal sealed record ClusterNodesEntry(string Id, HostPort Address, string[] F
         try
         {
             List<ClusterNodesEntry> nodes = [.. text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(Parse)];
+            if (nodes.Count == 1)
+            {
+                // A router shows itself as the only node, but refuses this.
+                await session.CallAsync(node, "CLUSTER", "MYID").ConfigureAwait(false);
+            }
+
             return nodes.Count > 0 ? nodes : throw unexpected;
         }
         catch (Exception e) when (e is IndexOutOfRangeException or ArgumentException or FormatException or OverflowException)

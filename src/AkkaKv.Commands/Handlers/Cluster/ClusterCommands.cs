@@ -11,7 +11,7 @@ namespace AkkaKv.Commands.Handlers.Cluster;
 
 /// <summary>
 /// CLUSTER, READONLY, READWRITE and ASKING. A node without shards replies that cluster support is disabled, in the wording that clients check for. A router's
-/// client always gets that reply, because it must see a single server.
+/// client gets that reply too, because it must see a single server. The router itself may show a cluster of one node.
 /// </summary>
 internal sealed class ClusterCommands(IServerControl server, IReplicationControl replication, ClusterInfoFormatter clusterInfoFormatter)
 {
