@@ -42,7 +42,7 @@ public sealed class RouterActor : LightweightReceiveActor, IWithTimers
         Receive<MasterAddressComparisonResult>(_router.OnHostsCompared);
         Receive<UpcomingHandoverAnnouncement>(_router.OnMasterLeaves);
         Receive<StuckRequestNotice>(_router.OnStuckRequest);
-        Receive<RouterCheck>(_ => _router.OnCheck(Sender.AsMailbox()));
+        Receive<RouterCheck>(check => _router.OnCheck(check, Sender.AsMailbox()));
         Receive<OnDemandTimer>(OnTick);
         Receive<StartOnDemandTimer>(wanted => Timers.StartPeriodicTimer(wanted.Ticker, wanted.Ticker, wanted.Ticker.Interval));
         Receive<OpenPortsRequest>(_ => OnListen());

@@ -25,10 +25,8 @@ namespace AkkaKv.Router.Host;
 /// </remarks>
 internal sealed class RouterCore
 {
-    private const int Backlog = 511;
-
     private readonly RouterSettings _settings;
-    private readonly TlsContext _tls;
+    private readonly RouterPorts _ports;
     private readonly IMailbox _self;
     private readonly ILog _log;
     private readonly RouterContext _context;
@@ -38,7 +36,6 @@ internal sealed class RouterCore
     private readonly RouterAvailability? _availability;
     private IMailbox? _machine;
     private ClusterView _shards = ClusterView.Unknown;
-    private IListener? _listener;
     private int _featureLevel = FeatureLevels.Initial;
     private int _clientCount;
     private uint _accepted;
@@ -57,8 +54,9 @@ internal sealed class RouterCore
         RouterSettings settings, TlsContext tls, TlsContext linkTls, bool hasShards, RotatingSecret secret, MachineServices machine, IMailbox self, ILog log,
         IClusterStatusSource? status)
     {
-        (_settings, _tls, HasShards, _self, _log) = (settings, tls, hasShards, self, log);
-        _availability = settings.AdvertisedAddress is { } address ? new RouterAvailability(address, machine.Clock) : null;
+        (_settings, HasShards, _self, _log) = (settings, hasShards, self, log);
+        _ports = new RouterPorts(settings, tls, machine.Network, Accept, log);
+        _availability = settings.AdvertisedAddress is { } address ? new RouterAvailability(address, _ports, machine.Clock) : null;
         var routes = new MasterRoutes(machine, log, () => LinkTls, () => secret.Value);
         routes.Changed += OnRouteChanged;
         _context = new RouterContext(machine, self, settings.TlsLinks ? linkTls : null, log, routes);
@@ -89,14 +87,13 @@ internal sealed class RouterCore
     /// <exception cref="PortOpenFailedException">A port cannot be opened.</exception>
     public PortsOpened Open()
     {
-        _listener = _context.Machine.Network.Listen(_settings.Host, _settings.Port, _settings.TlsPort, Backlog, _tls, Accept);
-        _listener.StartOnSocketThread();
-        foreach (var endPoint in _listener.EndPoints)
+        var endPoints = _ports.Open();
+        foreach (var endPoint in endPoints)
         {
             _log.Info("Router for {0} listens on {1}", HasShards ? "all shards" : _settings.MasterName, endPoint);
         }
 
-        return new PortsOpened(_listener.EndPoints[0]);
+        return new PortsOpened(endPoints[0]);
     }
 
     /// <summary>
@@ -105,13 +102,8 @@ internal sealed class RouterCore
     /// </summary>
     public void Drain(Action done)
     {
-        _listener?.Dispose();
-        if (_availability is not null)
-        {
-            _availability.Stop();
-            _machine?.Post(_availability.State);
-        }
-
+        _ports.Close();
+        _machine?.Post(_availability!.State);
         OnEachLoop(loop => loop.Drain());
         var (clock, isDone) = (_context.Machine.Clock, false);
         var deadlineMs = clock.MonotonicMs + (long)_settings.DrainTimeout.TotalMilliseconds;
@@ -138,7 +130,7 @@ internal sealed class RouterCore
     /// <summary>Closes the router's ports and all its connections.</summary>
     public void Close()
     {
-        _listener?.Dispose();
+        _ports.Close();
         _context.Routes.Close();
         OnEachLoop(loop => loop.Close());
         foreach (var host in _loops)
@@ -148,7 +140,7 @@ internal sealed class RouterCore
     }
 
     /// <summary>Answers the periodic check by the router's machine.</summary>
-    public void OnCheck(IMailbox machine)
+    public void OnCheck(RouterCheck check, IMailbox machine)
     {
         if (_availability is null)
         {
@@ -156,7 +148,7 @@ internal sealed class RouterCore
         }
 
         _machine = machine;
-        _availability.Record(_loops[0].Ask(_loops[0].Loop.CheckMasters));
+        _availability.Record(_loops[0].Ask(_loops[0].Loop.CheckMasters), check.MayOthersServe);
         machine.Post(_availability.State);
     }
 

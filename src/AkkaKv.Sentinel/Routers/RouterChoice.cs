@@ -16,7 +16,7 @@ internal sealed class RouterChoice(string selfId)
 
     private readonly Dictionary<string, (RouterState? Router, long At)> _heard = new(StringComparer.Ordinal);
 
-    /// <summary>The machines that have fallen silent while a majority was heard. Otherwise it may be this machine that is cut off, or that was paused.</summary>
+    /// <summary>The machines that have fallen silent while a majority was heard. Without one, this machine may be cut off or paused.</summary>
     private readonly HashSet<string> _silent = new(StringComparer.Ordinal);
     private string? _chosenId;
 
@@ -62,6 +62,10 @@ internal sealed class RouterChoice(string selfId)
         // The clients of a router that still serves need not move.
         return new NamedRouter(address, others) { Replaced = former is null || former == _chosenId || serving.Contains(former) ? null : AddressOf(former) };
     }
+
+    /// <inheritdoc cref="RouterCheck.MayOthersServe"/>
+    public bool MayOthersServe(Roster roster, long now) => roster.Voters.Count(voter => IsHeard(voter.Id, now)) <= roster.Voters.Count / 2
+        || _heard.Any(other => other.Key != selfId && other.Value.Router is { ReachesShard: true } && IsHeard(other.Key, now));
 
     private bool IsHeard(string id, long now) => _heard.TryGetValue(id, out var heard) && now - heard.At < SilenceMaxMs;
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using AkkaKv.Protocol;
+using AkkaKv.Server.Start;
 
 namespace AkkaKv.Server.CommandLine;
 
@@ -9,16 +10,15 @@ namespace AkkaKv.Server.CommandLine;
 internal static class OwnServerAddress
 {
     /// <summary>The address to use instead of 127.0.0.1, by the system's list of listening sockets; null if there is none.</summary>
-    public static HostPort? Find(int port)
+    public static HostPort? Find(int port) => Choose(ListListeners(), port);
+
+    /// <summary>As <see cref="Find"/>, but also finds a machine whose router has closed the port, by its sentinel.</summary>
+    public static HostPort? FindForStatus(int port)
     {
-        try
-        {
-            return Choose(IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners(), port);
-        }
-        catch (Exception e) when (e is NetworkInformationException or PlatformNotSupportedException or IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
+        IPEndPoint[] listeners = ListListeners();
+        return Array.Exists(listeners, listener => listener.Port == port) ? Choose(listeners, port)
+            : Choose(listeners, StartDirectory.SentinelPort) is { } sentinel ? sentinel with { Port = port }
+            : null;
     }
 
     /// <summary>The port's only listener. One at a loopback address is never chosen, because it is usually one of several machines of a trial.</summary>
@@ -28,5 +28,17 @@ internal static class OwnServerAddress
         return addresses is [var only] && !IPAddress.IsLoopback(only) && !only.Equals(IPAddress.Any) && !only.Equals(IPAddress.IPv6Any)
             ? new HostPort(only.ToString(), port)
             : null;
+    }
+
+    private static IPEndPoint[] ListListeners()
+    {
+        try
+        {
+            return IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners();
+        }
+        catch (Exception e) when (e is NetworkInformationException or PlatformNotSupportedException or IOException or UnauthorizedAccessException)
+        {
+            return [];
+        }
     }
 }

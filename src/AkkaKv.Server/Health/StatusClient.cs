@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using AkkaKv.Actors.Remoting;
 using AkkaKv.Client;
 using AkkaKv.Definitions;
@@ -8,7 +9,7 @@ using AkkaKv.Server.Administration;
 
 namespace AkkaKv.Server.Health;
 
-/// <summary>Fetches the cluster's status from a single address. It connects to no other node, so it also works through one forwarded port.</summary>
+/// <summary>Fetches the cluster's status from a single address. It connects to no other host, so it also works through one forwarded port.</summary>
 /// <param name="tls">The certificates for the port; null: without TLS, or the system's authorities for HTTPS.</param>
 /// <param name="login">The words of the login command; empty: no login.</param>
 internal sealed class StatusClient(TlsContext? tls, string[] login)
@@ -28,6 +29,10 @@ internal sealed class StatusClient(TlsContext? tls, string[] login)
         {
             return (url is null ? await TryRespAsync(port, deadline.Token).ConfigureAwait(false) : null)
                 ?? await GetAsync(url ?? new Uri($"http://{port}/"), deadline.Token).ConfigureAwait(false);
+        }
+        catch (ConnectException e) when (url is null && e.SocketErrorCode == SocketError.ConnectionRefused)
+        {
+            return await new MachineStatusFallback(tls, login).FetchAsync(port, e.Message).ConfigureAwait(false);
         }
         catch (Exception e) when (e is HttpRequestException || TcpConnector.IsFailure(e))
         {

@@ -70,7 +70,7 @@ internal sealed class StatusCommand
     private async Task<int> RunAsync(ParseResult parsed)
     {
         var text = parsed.GetValue(_address)!;
-        if (parsed.GetResult(_address) is not { Tokens.Count: > 0 } && OwnServerAddress.Find(ServerAddress.Default.Endpoint.Port) is { } own)
+        if (parsed.GetResult(_address) is not { Tokens.Count: > 0 } && OwnServerAddress.FindForStatus(ServerAddress.Default.Endpoint.Port) is { } own)
         {
             text = own.ToString();
         }

@@ -1,4 +1,6 @@
+using System.Net.Sockets;
 using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.Node.Health;
 using StackExchange.Redis;
 
 namespace AkkaKv.EndToEnd.Tests.Clients;
@@ -9,7 +11,7 @@ namespace AkkaKv.EndToEnd.Tests.Clients;
 public sealed class LiveRouterTests
 {
     [ClientsFact]
-    public async Task Sentinel_and_Cluster_clients_go_on_when_their_router_dies()
+    public async Task Sentinel_and_Cluster_clients_go_on_when_their_router_dies_and_a_lone_router_refuses_new_ones()
     {
         using StartedCluster cluster = await StartedCluster.StartAsync();
         string[] arguments = [cluster.Password, .. cluster.Members.Select(member => member.Host)];
@@ -31,6 +33,14 @@ public sealed class LiveRouterTests
 
         await Task.WhenAll(FinishAsync(python), FinishAsync(node), Eventually.TrueAsync("a write of StackExchange.Redis", () => TryWriteAsync(dotnet)));
         await AssertStandaloneAsync(dotnet);
+
+        // The last machine cannot tell this from being cut off.
+        await cluster.Running[0].KillAsync();
+        ClusterMember last = cluster.Running[0];
+        await last.Process.LineAsync("refuses new clients", StartedCluster.Patience);
+        await Assert.ThrowsAnyAsync<SocketException>(() => last.ConnectAsync());
+        (int code, string status) = await TestProcess.RunAsync(TestProcess.Program, "status", last.Host, "--password-file", last.PathOf("password"));
+        Assert.True(code == (int)HealthLevel.Down, status);
     }
 
     /// <summary>In cluster mode the library itself would refuse both the database and the keys of two slots.</summary>
