@@ -3,6 +3,8 @@ using AkkaKv.EndToEnd.Tests.Harness;
 namespace AkkaKv.EndToEnd.Tests.Operations;
 
 /// <summary>The status page in Chromium. The scripts hold the assertions.</summary>
+/// <remarks>As root, Chromium raises its own priority, and would starve the processes of other tests.</remarks>
+[Collection(WholeMachineCollection.Name)]
 public sealed class StatusPageBrowserTests
 {
     private const int HttpOffset = 40;
