@@ -17,6 +17,8 @@ function connect($way, $ports) {
             $redis = new Redis();
             if ($redis->connect($host, $port, 1)) {
                 $redis->setOption(Redis::OPT_READ_TIMEOUT, -1);
+                // If a connection ends just after a request was sent, phpredis would open another one, and wait there for ever for the reply.
+                $redis->setOption(Redis::OPT_MAX_RETRIES, 0);
                 return $redis;
             }
         } catch (RedisException $error) {
