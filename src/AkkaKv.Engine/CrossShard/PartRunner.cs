@@ -22,7 +22,8 @@ internal sealed class PartRunner(
     private readonly RequestBatch _pipeline = new();
 
     /// <summary>The session in which the commands of another shard's clients run.</summary>
-    public ClientSession Session => field ??= new ClientSession(0, this, "cross-shard", "", 0) { IsAuthenticated = true, IsRouted = true };
+    /// <remarks>Libraries that parse the lines of MONITOR need a port in its address.</remarks>
+    public ClientSession Session => field ??= new ClientSession(0, this, "cross-shard:0", "", 0) { IsAuthenticated = true, IsRouted = true };
 
     ConnectionBufferSizes ISessionHost.Buffers => default;
 

@@ -67,6 +67,17 @@ public sealed class RemoteCallTests(ITestOutputHelper output) : ExactlyOnceTestB
     }
 
     [Fact]
+    public void A_command_that_another_master_has_passed_on_has_a_client_with_a_port()
+    {
+        var client = StartAndConnect();
+        Assert.Equal("OK", Ask(MasterOf("shard2"), "CONFIG", "SET", "slowlog-log-slower-than", "0"));
+
+        Assert.Equal("OK QUEUED QUEUED 1 1", Send(client, "MULTI | INCR {b}n | INCR {a}n | EXEC"));
+
+        Assert.Contains("INCR {a}n cross-shard:0", Show([Call(MasterOf("shard2"), "SLOWLOG", "GET", "128")]));
+    }
+
+    [Fact]
     public void A_move_beside_a_copied_key_leaves_the_copy_alone()
     {
         var client = StartAndConnect();
