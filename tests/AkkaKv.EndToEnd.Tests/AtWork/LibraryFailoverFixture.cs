@@ -7,7 +7,7 @@ namespace AkkaKv.EndToEnd.Tests.AtWork;
 /// A cluster whose master in turn hands over, is killed, is stopped and is frozen, while all installed client libraries run jobs against it. LIBRARIES_AT_WORK
 /// sets the number of rounds. A separate test checks each library's result.
 /// </summary>
-/// <remarks>Plain clients use members of <c>akkakv start</c>. Sentinel clients need open data nodes, so they get <c>akkakv local</c> afterwards.</remarks>
+/// <remarks>Plain clients use members of <c>akkakv start</c>. Sentinel clients get <c>akkakv local</c>, where they reach the data nodes.</remarks>
 public sealed class LibraryFailoverFixture : IAsyncLifetime
 {
     private static int Rounds => int.TryParse(Environment.GetEnvironmentVariable("LIBRARIES_AT_WORK"), out int rounds) ? rounds : 0;
