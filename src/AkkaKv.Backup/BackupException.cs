@@ -33,5 +33,8 @@ internal sealed class BackupException(BackupFailureKind failure, string message)
     /// <summary>Whether the file is intact, but the store must bring it back before it can be read. Until then it is handled like a missing file.</summary>
     public bool IsInColdStorage { get; init; }
 
+    /// <summary>Whether a restore's target lacks the memory for the keys.</summary>
+    public bool IsTooLarge { get; init; }
+
     public bool IsTransient => failure == BackupFailureKind.Unreachable;
 }

@@ -9,7 +9,7 @@ public sealed class StateFile(IDisk disk, string directory, string name)
 {
     /// <summary>What an operator does about a damaged file whose content the node cannot learn again.</summary>
     public const string JoinAgainRemedy =
-        "move the whole data directory aside and join the cluster again with an empty one, or restore a backup if no other node has the data";
+        "move the whole data directory aside and join the cluster again with an empty one, or use akkakv recover if no other node has the data";
 
     private bool _isDirectoryDurable;
 

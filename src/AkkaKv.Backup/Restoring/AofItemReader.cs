@@ -4,7 +4,7 @@ using AkkaKv.Platform;
 namespace AkkaKv.Backup.Restoring;
 
 /// <summary>Reads the commands and annotations of an append-only file one by one, and verifies each block's checksum when the block ends. It blocks.</summary>
-internal sealed class AofItemReader(IDiskFile file)
+internal sealed class AofItemReader(IDiskFile file, long start)
 {
     private const int BufferBytes = 1024 * 1024;
 
@@ -15,10 +15,16 @@ internal sealed class AofItemReader(IDiskFile file)
     private AofChecksum _computed;
 
     /// <summary>The file offset of the next item.</summary>
-    public long Offset { get; private set; }
+    public long Offset { get; private set; } = start;
+
+    /// <summary>The offset up to which all items are verified, and at which the current block begins.</summary>
+    public long VerifiedOffset { get; private set; } = start;
 
     /// <summary>Whether some items that were read belong to a block that is not verified yet.</summary>
     public bool IsInsideBlock => _computed.Length < _expected.Length;
+
+    /// <summary>The offset at which the current block ends.</summary>
+    public long BlockEnd => Offset + _expected.Length - _computed.Length;
 
     /// <summary>Reads the next item, which is valid until the next call. It is <see cref="AofItemKind.Incomplete"/> at the end of the file.</summary>
     /// <exception cref="AofFormatException">The file is damaged.</exception>
@@ -39,6 +45,7 @@ internal sealed class AofItemReader(IDiskFile file)
         Verify(item);
         _start += item.Length;
         Offset += item.Length;
+        VerifiedOffset = IsInsideBlock ? VerifiedOffset : Offset;
         return kind;
     }
 

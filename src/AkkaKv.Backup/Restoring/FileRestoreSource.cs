@@ -1,57 +1,46 @@
 using AkkaKv.Backup.Replay;
 using AkkaKv.Backup.Staging;
 using AkkaKv.Commands.Search;
-using AkkaKv.Persistence.Aof;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Restoring;
 
-/// <summary>Restores from local files, such as one dump from each master of a cluster, or the directories that its nodes have kept at a flush.</summary>
+/// <summary>Restores from local files, such as one dump from each master of a cluster, or the directories of its nodes.</summary>
 /// <remarks>
-/// Such files do not say which hash slots their server owned, so every key is restored. A slot migration can leave part of a slot's keys in another shard's
-/// file. So the file with the most keys of a slot is written last, and its values win.
+/// A slot migration can leave part of a slot's keys in another shard's file. So the file with the most keys of a slot is written last, and its values win.
 /// </remarks>
-internal sealed class FileRestoreSource(JobEventLoop loop, IReadOnlyList<string> paths, RestoreOptions options, JobProgress progress)
-    : IRestoreSource, IDisposable
+internal sealed class FileRestoreSource(JobEventLoop loop, IReadOnlyList<IShardData> files, JobProgress progress) : IRestoreSource, IDisposable
 {
-    /// <summary>How far apart the shards may see one flush. It is short: --slots overcomes a wrong refusal, but nobody notices a mixture.</summary>
-    private const long FlushSpreadMaxMs = 1_000;
-
-    private readonly List<IShardData> _files = [];
     private readonly List<(int File, SlotSet Slots)> _passes = [];
 
-    public IReadOnlyList<string> Users => [];
+    public IReadOnlyList<string> Users { get; init; } = [];
+
+    public IReadOnlyList<string> Settings { get; init; } = [];
 
     public async Task<(RestoreReport Report, FunctionLibrarySet Libraries, IndexDefinitionSet Indexes)> StageAsync(StagedKeys keys, CancellationToken stop)
     {
-        var bytes = 0L;
-        foreach (var path in paths)
+        foreach (var file in files)
         {
-            IShardData file = await SourceFile.AccessAsync(loop, path, () => new FlushedAofDirectory(loop.Machine.Disk, path).Exists)
-                ? new FlushedShardData(loop, path, keys.Options, options, progress)
-                : new RdbShardData(loop, path, options, progress);
-            _files.Add(file);
-            await file.OpenAsync(stop);
-            RequireOneFlush();
-            bytes += file.Bytes;
+            await file.OpenAsync(keys.Options, stop);
         }
 
+        var bytes = files.Sum(file => file.Bytes);
         using var history = new SpooledHistory(loop, keys.Options);
-        var counts = paths.Select(_ => new long[KeySlot.Count]).ToArray();
+        var counts = files.Select(_ => new long[KeySlot.Count]).ToArray();
         progress.Begin("verifying", bytes);
-        for (var file = 0; file < paths.Count && paths.Count > 1; file++)
+        for (var file = 0; file < files.Count && files.Count > 1; file++)
         {
-            await _files[file].ReplayAsync(history, SlotSet.All, counts[file], stop);
+            await files[file].ReplayAsync(history, SlotSet.All, counts[file], stop);
         }
 
         var shared = PlanPasses(counts);
         var passes = _passes.FindAll(pass => !pass.Slots.IsEmpty);
         var (libraries, indexes) = (FunctionLibrarySet.Empty, IndexDefinitionSet.Empty);
         var hasKeys = Array.ConvertAll(counts, slots => slots.Any(count => count > 0));
-        progress.Begin("verifying", passes.Sum(pass => _files[pass.File].Bytes));
+        progress.Begin("verifying", passes.Sum(pass => files[pass.File].Bytes));
         foreach (var (file, slots) in passes)
         {
-            var state = await _files[file].ReplayAsync(history, slots, keysBySlot: null, stop);
+            var state = await files[file].ReplayAsync(history, slots, keysBySlot: null, stop);
             libraries = state.Libraries.Union(libraries);
 
             // A file without keys may come from a shard without slots, which still lists indexes that have since been dropped.
@@ -62,14 +51,14 @@ internal sealed class FileRestoreSource(JobEventLoop loop, IReadOnlyList<string>
         }
 
         keys.Indexes = indexes;
-        await history.FoldAsync(string.Join(", ", paths), keys, stop);
+        await history.FoldAsync(string.Join(", ", files.Select(file => file.Path)), keys, stop);
         var warning = $"Several files have keys of the same slots ({shared.Count} in all). If a key is in two files, the file with more keys of its slot wins, "
             + $"or else the later file. "
             + "If slots were moving when the files were saved, deleted keys may be back.";
         var report = new RestoreReport
         {
-            IsOrdered = paths.Count == 1,
-            SourceShards = paths.Count,
+            IsOrdered = files.Count == 1,
+            SourceShards = files.Count,
             Bytes = bytes,
             BaseKeys = history.Counts.Keys - keys.ExpiredKeys,
             Warnings = shared.IsEmpty ? [.. indexes.SkipErrors, .. indexes.Notices] : [warning, .. indexes.SkipErrors, .. indexes.Notices],
@@ -77,16 +66,11 @@ internal sealed class FileRestoreSource(JobEventLoop loop, IReadOnlyList<string>
         return (report, libraries, indexes);
     }
 
-    public void Dispose() => _files.ForEach(file => file.Dispose());
-
-    /// <summary>Each node decides alone whether a flush replaces what it has kept, so one shard may still have the files of an earlier flush.</summary>
-    private void RequireOneFlush()
+    public void Dispose()
     {
-        if (_files.OfType<FlushedShardData>().OrderBy(file => file.FlushedAtMs).ToList() is [var oldest, .., var newest]
-            && newest.FlushedAtMs - oldest.FlushedAtMs is > FlushSpreadMaxMs and var spreadMs)
+        foreach (var file in files)
         {
-            throw new BackupException(BackupFailureKind.Usage, $"{oldest.Path} is from a flush {spreadMs / 1000} s before that of {newest.Path}, "
-                + "by their machines' clocks. Restore each that you want by itself, with its shard's --slots");
+            file.Dispose();
         }
     }
 

@@ -8,15 +8,17 @@ internal sealed class RdbShardData(JobEventLoop loop, string path, RestoreOption
 {
     private SourceFile? _file;
 
+    public string Path => path;
+
     public long Bytes => _file!.Length;
 
-    public async Task OpenAsync(CancellationToken stop) => _file = await SourceFile.OpenAsync(loop, path);
+    public async Task OpenAsync(StagingOptions staging, CancellationToken stop) => _file = await SourceFile.OpenAsync(loop, path);
 
     public async Task<ReplayStreamState> ReplayAsync(SpooledHistory into, SlotSet slots, long[]? keysBySlot, CancellationToken stop)
     {
         var writer = new SelectedKeyWriter(into, new ReplayKeySelection(slots, options.Match), new SwapDbMap([]));
         using var replay = new BaseSnapshotReplay(loop, writer) { KeysBySlot = keysBySlot };
-        return await replay.RunAsync(path, _file!.ReadAsync(), progress, stop);
+        return await replay.RunAsync(path, _file!.ReadAsync(_file.Length), progress, stop);
     }
 
     public void Dispose() => _file?.Dispose();

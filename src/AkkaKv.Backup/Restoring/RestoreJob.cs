@@ -1,4 +1,5 @@
 using AkkaKv.Backup.Archives;
+using AkkaKv.Backup.Recovery;
 using AkkaKv.Backup.Servers;
 using AkkaKv.Backup.Staging;
 using AkkaKv.Backup.Stores;
@@ -62,7 +63,21 @@ internal static class RestoreJob
         }
 
         using var cluster = await OpenAsync(loop, access, options, progress, stop);
-        using var source = new FileRestoreSource(loop, paths, options, progress);
+        using var flushes = await FlushedDirectories.OpenAsync(loop, paths, stop);
+        IShardData[] files = [.. paths.Select(path => flushes.Find(path) is { } chain
+            ? (IShardData)new AofShardData(loop, chain, SlotSet.All, options, progress)
+            : new RdbShardData(loop, path, options, progress))];
+        using var source = new FileRestoreSource(loop, files, progress);
+        return await RunAsync(loop, source, cluster, options, progress, stop);
+    }
+
+    /// <summary>Restores what the directories of stopped servers have. The caller has decided about <see cref="SurvivingData.Losses"/>.</summary>
+    public static async Task<RestoreReport> FromDirectoriesAsync(
+        JobEventLoop loop, SurvivingData data, ServerConnectionOptions access, RestoreOptions options, JobProgress progress, CancellationToken stop)
+    {
+        using var cluster = await OpenAsync(loop, access, options, progress, stop);
+        IShardData[] shards = [.. data.Shards.Select(shard => new AofShardData(loop, shard.Directory.Chain, shard.Slots, options, progress))];
+        using var source = new FileRestoreSource(loop, shards, progress) { Users = data.Catalog.Users, Settings = data.Settings };
         return await RunAsync(loop, source, cluster, options, progress, stop);
     }
 

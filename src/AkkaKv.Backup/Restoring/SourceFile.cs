@@ -47,12 +47,12 @@ internal sealed class SourceFile : IDisposable
 
     public Task<T> AccessAsync<T>(Func<IDiskFile, T> access) => AccessAsync(_loop, Path, () => access(_file));
 
-    /// <summary>Reads the file from its beginning. Each piece is valid until the next one is requested.</summary>
-    public async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync()
+    /// <summary>Reads the first bytes of the file. Each piece is valid until the next one is requested.</summary>
+    public async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(long bytes)
     {
         var buffer = new byte[PieceBytes];
         var offset = 0L;
-        while (await AccessAsync(file => file.Read(buffer, offset)) is > 0 and var length)
+        while (await AccessAsync(file => file.Read(buffer.AsSpan(0, (int)Math.Min(PieceBytes, bytes - offset)), offset)) is > 0 and var length)
         {
             offset += length;
             yield return buffer.AsMemory(0, length);

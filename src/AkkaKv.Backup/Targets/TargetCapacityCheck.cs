@@ -37,12 +37,15 @@ internal sealed class TargetCapacityCheck(RestoreFootprint footprint, SlotSet sl
         if (lacking > 0)
         {
             throw Refusal(shard, $"the keys take about {ByteSizeFormatter.Format(share.Bytes)} there, and it lacks {ByteSizeFormatter.Format(lacking)}. "
-                + "Raise its maxmemory, add shards or remove keys");
+                + "Raise its maxmemory, add shards or remove keys", lacksMemory: true);
         }
     }
 
-    private static BackupException Refusal(TargetShard shard, string reason) =>
-        new(BackupFailureKind.Other, $"The restore does not fit into {shard.Connection.Address}: {reason}, and run this again. Nothing was changed.");
+    private static BackupException Refusal(TargetShard shard, string reason, bool lacksMemory = false) =>
+        new(BackupFailureKind.Other, $"The restore does not fit into {shard.Connection.Address}: {reason}, and run this again. Nothing was changed.")
+        {
+            IsTooLarge = lacksMemory,
+        };
 
     private async Task<long> FindLackingBytesAsync(TargetShard shard, RestoreFootprint.Share share, CancellationToken stop)
     {

@@ -1,4 +1,5 @@
 using AkkaKv.Platform;
+using AkkaKv.Replication;
 
 namespace AkkaKv.DataNode.Durability;
 

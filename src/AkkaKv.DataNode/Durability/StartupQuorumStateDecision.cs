@@ -1,3 +1,5 @@
+using AkkaKv.Replication;
+
 namespace AkkaKv.DataNode.Durability;
 
 /// <summary>Describes the files that a node loaded at its start. The default value means that it found none.</summary>

@@ -8,6 +8,7 @@ using AkkaKv.Keyspace;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
+using AkkaKv.Replication;
 using AkkaKv.Settings;
 
 namespace AkkaKv.DataNode.Saving;

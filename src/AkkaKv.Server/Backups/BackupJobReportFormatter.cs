@@ -99,13 +99,7 @@ internal static class BackupJobReportFormatter
                 + $"{(report.TimeMs is null ? "" : $" as of {Time(report.TimeMs)}")}{(report.EndsBeforeFlush ? ", just before the flush," : "")} into "
                 + $"{Count(report.TargetShards, "shard")}: "
                 + $"{Count(report.BaseKeys, "key")} from snapshots and {Count(report.LogWrites, "later write")}.",
-            .. If(report.ExpiredKeys > 0, $"Left out: {Count(report.ExpiredKeys, "expired key")}."),
-            .. If(report.Libraries > 0, $"Function libraries: {report.Libraries}."),
-            .. If(report.Indexes > 0, $"Search indexes: {report.Indexes}."),
-            .. If(report.Users.Count > 0, $"Users: {string.Join(", ", report.Users)}."),
-            .. If(report.SkippedUsers.Count > 0, $"Users left as they are: {string.Join(", ", report.SkippedUsers)}."),
-            .. If(report.Settings.Count > 0, $"Settings: {string.Join(", ", report.Settings)}."),
-            .. report.Warnings.Select(warning => $"Warning: {warning}"),
+            .. DetailsOf(report),
             .. If(report is { IsDryRun: true, KeysBefore: > 0 }, "With --replace, the target's keys are DELETED first, also those written after the backup. "
                 + "With --match or --slots, only the matching ones are."),
             $"The target has {Count(report.Keys ?? report.KeysBefore, "key")}.{(report.IsDryRun ? " Nothing was written." : "")}",
@@ -131,6 +125,8 @@ internal static class BackupJobReportFormatter
             ["settings"] = Array(report.Settings),
             ["warnings"] = Array(report.Warnings),
         });
+
+    public static IEnumerable<string> OfRecovery(RestoreReport report) => [$"Recovered {Count(report.Keys ?? 0, "key")}.", .. DetailsOf(report)];
 
     public static BackupJobReport Of(CopyReport report) => report.IsCutOver
         ? new(
@@ -160,11 +156,22 @@ internal static class BackupJobReportFormatter
             ],
             () => new() { ["is_cut_over"] = false, ["time"] = Time(report.CompleteUntilMs) });
 
+    private static IEnumerable<string> DetailsOf(RestoreReport report) =>
+    [
+        .. If(report.ExpiredKeys > 0, $"Left out: {Count(report.ExpiredKeys, "expired key")}."),
+        .. If(report.Libraries > 0, $"Function libraries: {report.Libraries}."),
+        .. If(report.Indexes > 0, $"Search indexes: {report.Indexes}."),
+        .. If(report.Users.Count > 0, $"Users: {string.Join(", ", report.Users)}."),
+        .. If(report.SkippedUsers.Count > 0, $"Users left as they are: {string.Join(", ", report.SkippedUsers)}."),
+        .. If(report.Settings.Count > 0, $"Settings: {string.Join(", ", report.Settings)}."),
+        .. report.Warnings.Select(warning => $"Warning: {warning}"),
+    ];
+
     private static string? Time(long? unixMs) => unixMs is { } known ? UnixTime.Format(known) : null;
 
     private static string Count(long count, string noun) => $"{count:N0} {noun}{(count == 1 ? "" : "s")}";
 
     private static string[] If(bool isWanted, string line) => isWanted ? [line] : [];
 
-    private static JsonArray Array(IEnumerable<string> texts) => new([.. texts.Select(text => JsonValue.Create(text))]);
+    public static JsonArray Array(IEnumerable<string> texts) => new([.. texts.Select(text => JsonValue.Create(text))]);
 }

@@ -1,8 +1,10 @@
 using System.CommandLine;
 using System.Text;
 using AkkaKv.Backup;
+using AkkaKv.Backup.Recovery;
 using AkkaKv.Backup.Restoring;
 using AkkaKv.Persistence.Aof;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Server.Backups;
 
@@ -13,7 +15,7 @@ internal static class RestoreCommand
     {
         var source = new Argument<string[]>("SOURCE")
         {
-            Description = "An archive (a directory or s3://bucket/prefix), RDB files, a directory of them, or what each shard has kept at a flush.",
+            Description = "An archive (a directory or s3://bucket/prefix), RDB files, servers' directories, or what each shard has kept at a flush.",
             Arity = ArgumentArity.OneOrMore,
         };
         var at = new Option<string?>("--at")
@@ -31,9 +33,10 @@ internal static class RestoreCommand
             Description = "Where to keep a local copy of the data meanwhile. The default is the directory for temporary files.",
             HelpName = "directory",
         };
+        var acceptLoss = CreateAcceptLossOption();
         var command = new Command("restore", "Write a backup into a cluster with any number of shards.")
         {
-            source, at, replace, settings, dryRun, match, slots, work,
+            source, at, replace, settings, dryRun, match, slots, work, acceptLoss,
         };
         var store = new ArchiveStoreOption(command);
         var to = new SourceOrTargetServerOptions(command, "--to");
@@ -41,7 +44,6 @@ internal static class RestoreCommand
             "Interrupted. If anything was written, the target has a key akkakv:restore-incomplete:* on each shard. Run the same command again.", async run =>
         {
             var (parsed, sources) = (run.Arguments, run.Arguments.GetRequiredValue(source));
-            var files = FindFiles(sources);
             var options = new RestoreOptions
             {
                 AtMs = parsed.GetValue(at) is { } time ? ReadTime(time) : null,
@@ -53,10 +55,54 @@ internal static class RestoreCommand
                 WorkDirectory = Path.GetFullPath(parsed.GetValue(work) is { Length: > 0 } directory ? directory : Path.GetTempPath()),
                 Description = sources[0],
             };
+            if (AreOfServers(sources))
+            {
+                using var data = await OpenDirectoriesAsync(run, sources, options, parsed.GetValue(acceptLoss));
+                return BackupJobReportFormatter.Of(await RestoreJob.FromDirectoriesAsync(run.Loop, data, to.Read(parsed), options, run.Progress, run.Stop));
+            }
+
+            var files = FindFiles(sources);
             return BackupJobReportFormatter.Of(files.Count > 0
                 ? await RestoreJob.FromFilesAsync(run.Loop, files, to.Read(parsed), options, run.Progress, run.Stop)
                 : await RestoreJob.FromArchiveAsync(run.Loop, store.Open(run, sources[0]), to.Read(parsed), options, run.Progress, run.Stop));
         });
+    }
+
+    public static Option<bool> CreateAcceptLossOption() =>
+        new("--accept-loss") { Description = "Go on although no directory of some shard is named, or a log is damaged." };
+
+    /// <summary>The parser takes an unknown option for a source.</summary>
+    public static string RefuseOption(string source) => source.StartsWith("--", StringComparison.Ordinal)
+        ? throw new BackupException(BackupFailureKind.Usage, $"There is no option {source.Split('=')[0]}. See --help")
+        : source;
+
+    /// <summary>A directory that has nothing but RDB files stands for all of them, and an archive has no server's files.</summary>
+    private static bool AreOfServers(string[] sources) => sources.Any(path =>
+        Directory.Exists(path) && !IsOfFlush(path) && !HasOnlyRdbFiles(path) && ServerFiles.Find(SystemDisk.Instance, path) is not null);
+
+    private static bool HasOnlyRdbFiles(string directory) =>
+        ListEntries(directory).All(entry => entry is FileInfo { Extension: ".rdb" });
+
+    private static FileSystemInfo[] ListEntries(string directory) =>
+        new DirectoryInfo(directory).GetFileSystemInfos("*", new EnumerationOptions { IgnoreInaccessible = true });
+
+    private static async Task<SurvivingData> OpenDirectoriesAsync(BackupJobContext run, string[] sources, RestoreOptions options, bool acceptsLoss)
+    {
+        if (options.AtMs is not null)
+        {
+            throw new BackupException(BackupFailureKind.Usage, "A server's directory holds only one moment. Leave out --at, or restore from an archive");
+        }
+
+        var data = await SurvivingData.OpenAsync(run.Loop, sources.Select(RefuseOption).Select(Path.GetFullPath), run.Stop);
+        data.Findings.ForEach(line => run.Loop.Log.Info("{0}", line));
+        data.Losses.ForEach(line => run.Loop.Log.Warning("{0}", line));
+        if (data.Losses.Count > 0 && !acceptsLoss)
+        {
+            data.Dispose();
+            throw new BackupException(BackupFailureKind.Damaged, "Name a surviving directory of each shard, or add --accept-loss");
+        }
+
+        return data;
     }
 
     private static SlotSet ReadSlots(string text) => SlotSet.TryParse(text, out var slots) && !slots.IsEmpty
@@ -70,11 +116,7 @@ internal static class RestoreCommand
     /// <summary>The RDB files and the directories of a flush that the arguments name; none for an archive.</summary>
     private static List<string> FindFiles(string[] sources)
     {
-        if (sources.FirstOrDefault(word => word.StartsWith("--", StringComparison.Ordinal)) is { } option)
-        {
-            throw new BackupException(BackupFailureKind.Usage, $"There is no option {option.Split('=')[0]}. See akkakv restore --help");
-        }
-
+        sources = [.. sources.Select(RefuseOption)];
         if (sources is [var url] && ArchiveStoreOption.IsUrl(url))
         {
             return [];
@@ -84,7 +126,7 @@ internal static class RestoreCommand
         {
             // A directory with subfolders is an archive. Any other directory must contain only RDB files, because an RDB file next to other files may be just
             // the base snapshot of an append-only file.
-            var entries = new DirectoryInfo(directory).GetFileSystemInfos("*", new EnumerationOptions { IgnoreInaccessible = true });
+            var entries = ListEntries(directory);
             if (entries.Any(entry => entry is DirectoryInfo))
             {
                 return [];
@@ -92,7 +134,7 @@ internal static class RestoreCommand
 
             return entries.FirstOrDefault(entry => entry.Extension != ".rdb") is { } other
                 ? throw new BackupException(BackupFailureKind.Usage,
-                    $"{other.FullName} is not an RDB file. Name the RDB files one by one. For an append-only file, start a server on it and use akkakv copy")
+                    $"{other.FullName} is not an RDB file. Name the RDB files one by one")
                 : [.. entries.Select(entry => entry.FullName).Order(StringComparer.Ordinal)];
         }
 

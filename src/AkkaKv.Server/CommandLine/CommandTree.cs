@@ -2,6 +2,7 @@ using System.CommandLine;
 using AkkaKv.Server.Backups;
 using AkkaKv.Server.Cli;
 using AkkaKv.Server.Health;
+using AkkaKv.Server.Recovery;
 using AkkaKv.Server.Start;
 
 namespace AkkaKv.Server.CommandLine;
@@ -9,8 +10,8 @@ namespace AkkaKv.Server.CommandLine;
 /// <summary>The commands of <c>akkakv</c>, except for <see cref="RedisProgramCommand"/>, which has Redis's syntax.</summary>
 internal static class CommandTree
 {
-    /// <summary>Creates the backup, restore and copy commands, which share their exit codes.</summary>
-    public static Command[] CreateJobs() => [BackupCommand.Create(), RestoreCommand.Create(), CopyCommand.Create()];
+    /// <summary>Creates the backup, restore, copy and recover commands, which share their exit codes.</summary>
+    public static Command[] CreateJobs() => [BackupCommand.Create(), RestoreCommand.Create(), CopyCommand.Create(), RecoverCommand.Create()];
 
     /// <summary>Creates the root command with all its subcommands.</summary>
     public static RootCommand Create(Command[] jobs)

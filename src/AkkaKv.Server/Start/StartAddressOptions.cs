@@ -40,6 +40,13 @@ internal sealed class StartAddressOptions
     /// <summary>Adds the options to the command.</summary>
     public void AddTo(Command command) => Array.ForEach<Option>([_advertise, _listen, _port, _join], command.Add);
 
+    /// <summary>Adds the options to a command that only founds clusters.</summary>
+    public void AddWithoutJoinTo(Command command) => Array.ForEach<Option>([_advertise, _listen, _port], command.Add);
+
+    /// <summary>The values of <c>--set</c> with which a machine listens at one address, and is known by another.</summary>
+    public static IEnumerable<string> ToSets(string listen, string advertise) => ListeningSections.Select(section => $"akkakv.{section}.host={listen}")
+        .Concat(AnnouncingSections.Select(section => $"akkakv.{section}.announce-host={advertise}"));
+
     /// <summary>The value of <c>--advertise</c>, or null.</summary>
     public string? ReadAdvertise(ParseResult parsed) => ReadMachine(parsed, _advertise);
 
@@ -59,8 +66,7 @@ internal sealed class StartAddressOptions
         List<string> sets = [];
         if (ReadListen(parsed) is { } listen)
         {
-            sets.AddRange(ListeningSections.Select(section => $"akkakv.{section}.host={listen}"));
-            sets.AddRange(AnnouncingSections.Select(section => $"akkakv.{section}.announce-host={advertise}"));
+            sets.AddRange(ToSets(listen, advertise));
         }
 
         if (parsed.GetValue(_port) is { } port)

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Net;
 using System.Net.Sockets;
-using System.Security.Cryptography;
 using AkkaKv.Cluster.Machines;
 using AkkaKv.Configuration;
 using AkkaKv.Platform;
@@ -20,8 +19,6 @@ internal sealed class StartCommand
 {
     /// <summary>The command's name.</summary>
     public const string Name = "start";
-
-    private const int PasswordDigits = 32;
 
     private readonly Option<string> _dataDir = new("--data-dir")
     {
@@ -77,6 +74,11 @@ internal sealed class StartCommand
         }
 
         using var directory = new StartDirectory(path);
+        if (directory.Replacement.IsUnfinished)
+        {
+            throw new AdminException($"A recovery was interrupted. To finish it, run: akkakv recover --data-dir {directory.FullPath}");
+        }
+
         bool isFirst = !directory.IsSetUp;
         if (isFirst)
         {
@@ -139,7 +141,7 @@ internal sealed class StartCommand
                 await StartChecks.CheckNotMissedAsync(advertise, listening).ConfigureAwait(false);
             }
 
-            directory.WriteDraft(advertise, parsed.GetValue(_zone) ?? "", join ?? advertise, token, RandomNumberGenerator.GetHexString(PasswordDigits, true));
+            directory.WriteDraft(advertise, parsed.GetValue(_zone) ?? "", join ?? advertise, token, StartDirectory.CreatePassword());
             LoadedConfiguration loaded = Load(parsed, directory);
             NodeSettings settings = Require(loaded);
             directory.AddToDraft([.. StartOptions.ToHocon(loaded, [.. _addressSets, .. parsed.GetValue(_sets) ?? []])]);
@@ -165,16 +167,7 @@ internal sealed class StartCommand
                 StartDirectory.Write(directory.Password, password);
             }
 
-            if (resumes)
-            {
-                directory.ResumeAfterPowerLoss();
-            }
-
-            // The typed settings are still those of a spare, which has no files.
-            if (SettingValueSyntax.TrySwitch(loaded.Effective.Settings["akkakv.persistence.appendonly"].Entry.Text, out bool isOn) && isOn)
-            {
-                directory.DropSavePoints();
-            }
+            directory.AddDefaults(loaded, resumes);
         }
         catch
         {
@@ -261,7 +254,7 @@ internal sealed class StartCommand
 
     private void NoteUnsavedOptions(ParseResult parsed, StartDirectory directory)
     {
-        if (SetsOf(parsed) is [_, ..] sets && StartOptions.FindUnsaved(Load(sets, directory), Load([], directory), sets).ToArray() is [_, ..] paths)
+        if (SetsOf(parsed) is [_, ..] sets && StartOptions.FindUnsaved(directory.Load(sets), directory.Load([]), sets).ToArray() is [_, ..] paths)
         {
             Console.WriteLine($"These options hold only for this run: {string.Join(", ", paths)}. To keep them, add them to {directory.Configuration}.");
         }
@@ -273,12 +266,5 @@ internal sealed class StartCommand
         return [.. zone, .. _addressSets, .. parsed.GetValue(_sets) ?? []];
     }
 
-    private LoadedConfiguration Load(ParseResult parsed, StartDirectory directory) => Load(SetsOf(parsed), directory);
-
-    /// <summary>The options override the variables too. The container image sets <c>AKKAKV_DATA_DIR</c>.</summary>
-    private static LoadedConfiguration Load(string[] options, StartDirectory directory)
-    {
-        string[] sets = [.. options, $"akkakv.data-dir={directory.NodeDirectory}"];
-        return ConfigurationLoader.Load(SystemDisk.Instance, directory.ConfigurationFiles, sets, Environment.GetEnvironmentVariables());
-    }
+    private LoadedConfiguration Load(ParseResult parsed, StartDirectory directory) => directory.Load(SetsOf(parsed));
 }

@@ -1,7 +1,11 @@
+using System.Security.Cryptography;
 using System.Text;
+using AkkaKv.Backup.Recovery;
+using AkkaKv.Configuration;
 using AkkaKv.Hocon;
 using AkkaKv.Platform;
 using AkkaKv.Server.Administration;
+using AkkaKv.Settings;
 
 namespace AkkaKv.Server.Start;
 
@@ -18,7 +22,9 @@ internal sealed class StartDirectory(string path) : IDisposable
     public const int PagePort = 6419;
 
     private const int ClusterPort = 16379;
+    private const int PasswordDigits = 32;
     private const int TokenLengthMax = 4096;
+    private const string ConfigurationName = "akkakv.conf";
     private const string NodeFolder = "node";
     private const string DirectoryKey = "  directory = ";
 
@@ -34,7 +40,7 @@ internal sealed class StartDirectory(string path) : IDisposable
     public string FullPath { get; } = Path.GetFullPath(path);
 
     /// <summary>The configuration. It is written last, so a directory that has it is complete.</summary>
-    public string Configuration => In("akkakv.conf");
+    public string Configuration => In(ConfigurationName);
 
     /// <summary>The configuration while the directory is being set up.</summary>
     public string Draft => In("draft.conf");
@@ -74,7 +80,23 @@ internal sealed class StartDirectory(string path) : IDisposable
     /// <summary>Whether an earlier start has set the directory up.</summary>
     public bool IsSetUp => File.Exists(Configuration);
 
+    /// <summary>Whether the configuration is missing or has no content, with which the process would be a standalone server without a password.</summary>
+    public bool LacksConfiguration => !IsSetUp || File.ReadAllText(Configuration).All(letter => letter == '\0' || char.IsWhiteSpace(letter));
+
+    /// <summary>Puts a recovered cluster's files in the place of those that <see cref="IsOfCluster"/> names.</summary>
+    public DirectoryReplacement Replacement => new(SystemDisk.Instance, FullPath, ConfigurationName, IsOfCluster);
+
     private string DirectoryLine => DirectoryKey + HoconText.Quote(FullPath);
+
+    /// <summary>Whether an entry of the directory belongs to a cluster or holds a server's data, and so is not a file of the operator's own.</summary>
+    public static bool IsOfCluster(string name) => name is ConfigurationName or NodeFolder or "appendonlydir"
+        || Path.GetExtension(name) is ".rdb" or ".aof" || SetupFiles.Any(file => name == file || name.StartsWith(file + ".", StringComparison.Ordinal));
+
+    /// <summary>The name of the machine with this first address. It is also that of a folder.</summary>
+    public static string NameOf(string advertise) => advertise.Replace(':', '_');
+
+    /// <summary>Generates the password of a new cluster.</summary>
+    public static string CreatePassword() => RandomNumberGenerator.GetHexString(PasswordDigits, lowercase: true);
 
     /// <summary>Reads a token.</summary>
     /// <exception cref="AdminException">The file is missing or has no token.</exception>
@@ -92,14 +114,20 @@ internal sealed class StartDirectory(string path) : IDisposable
             ?? throw new AdminException($"{file} is not a join token. Copy the file join-token from the directory of any machine of the cluster.");
     }
 
+    /// <summary>Creates the directory if it is missing, and keeps other commands from setting it up.</summary>
+    public FileStream Lock()
+    {
+        _wasCreated = !Directory.Exists(FullPath);
+        DurableFiles.CreateDirectory(SystemDisk.Instance, FullPath);
+        return new FileStream(In("set-up.lock"), FileMode.OpenOrCreate, FileAccess.Write, FileShare.None, bufferSize: 0, FileOptions.DeleteOnClose);
+    }
+
     /// <summary>Makes sure that the directory has nothing but the leftovers of an interrupted set-up, and removes those.</summary>
     /// <param name="tokenFile">The token that the user has named, which may be inside the directory.</param>
     /// <exception cref="AdminException">The directory has other files.</exception>
     public void Prepare(string? tokenFile)
     {
-        _wasCreated = !Directory.Exists(FullPath);
-        DurableFiles.CreateDirectory(SystemDisk.Instance, FullPath);
-        _lock = new FileStream(In("set-up.lock"), FileMode.OpenOrCreate, FileAccess.Write, FileShare.None, bufferSize: 0, FileOptions.DeleteOnClose);
+        _lock = Lock();
         string? given = tokenFile is null ? null : Path.GetFullPath(tokenFile);
         if (!IsSetUp && File.Exists(Draft))
         {
@@ -108,7 +136,8 @@ internal sealed class StartDirectory(string path) : IDisposable
 
         if (Directory.EnumerateFileSystemEntries(FullPath).Except([given, _lock.Name, In("lost+found")]).FirstOrDefault() is { } other)
         {
-            throw new AdminException($"{FullPath} is not empty: it has {Path.GetFileName(other)}, and no akkakv.conf of an earlier start.");
+            throw new AdminException($"{FullPath} is not empty: it has {Path.GetFileName(other)}, and no akkakv.conf of an earlier start. "
+                + "To found a cluster with a server's data, use akkakv recover.");
         }
     }
 
@@ -136,23 +165,37 @@ internal sealed class StartDirectory(string path) : IDisposable
     }
 
     /// <summary>Saves the options of the first start. They come last, and so override the lines before them.</summary>
-    public void AddToDraft(string[] lines)
+    public void AddToDraft(string[] lines, string command = "the first start")
     {
         if (lines.Length > 0)
         {
-            Write(Draft, $"{File.ReadAllText(Draft)}\n# The options of the first start. They override the lines above.\n{string.Join('\n', lines)}");
+            Write(Draft, $"{File.ReadAllText(Draft)}\n# The options of {command}. They override the lines above.\n{string.Join('\n', lines)}");
         }
     }
 
     /// <summary>Durably writes a line into a file that only its owner may read.</summary>
     public static void Write(string file, string text) => DurableFiles.Write(SystemDisk.Instance, file, Encoding.UTF8.GetBytes(text + "\n"));
 
-    /// <summary>Adds the setting to the draft, before any option that overrides it. The last release refuses it, so not every new directory gets it.</summary>
-    public void ResumeAfterPowerLoss() => InsertAfterPersistence("  replication.quorum.resume-after-power-loss = on");
+    /// <summary>Adds the settings that depend on others to the draft, before any option that overrides them.</summary>
+    /// <param name="loaded">The draft with the options.</param>
+    /// <param name="resumes">Whether to resume after a loss of power. The last release refuses that setting, so not every new directory gets it.</param>
+    public void AddDefaults(LoadedConfiguration loaded, bool resumes)
+    {
+        if (resumes)
+        {
+            InsertAfterPersistence("  replication.quorum.resume-after-power-loss = on");
+        }
 
-    /// <summary>Turns periodic snapshots off in the draft, before any option that overrides this. They would only repeat the append-only file.</summary>
-    public void DropSavePoints() =>
-        InsertAfterPersistence("  # The append-only file has every write. Delete the next line if you turn it off.", "  persistence.save = \"\"");
+        // The typed settings are still those of a spare, which has no files.
+        if (SettingValueSyntax.TrySwitch(loaded.Effective.Settings["akkakv.persistence.appendonly"].Entry.Text, out bool isOn) && isOn)
+        {
+            InsertAfterPersistence("  # The append-only file has every write. Delete the next line if you turn it off.", "  persistence.save = \"\"");
+        }
+    }
+
+    /// <summary>Reads the configuration. The options override the variables too, because the container image sets <c>AKKAKV_DATA_DIR</c>.</summary>
+    public LoadedConfiguration Load(IEnumerable<string> options) => ConfigurationLoader.Load(
+        SystemDisk.Instance, ConfigurationFiles, [.. options, $"akkakv.data-dir={NodeDirectory}"], Environment.GetEnvironmentVariables());
 
     /// <summary>Makes the draft the configuration. From then on the directory belongs to its cluster.</summary>
     public void Commit()
@@ -161,11 +204,11 @@ internal sealed class StartDirectory(string path) : IDisposable
         Dispose();
     }
 
-    /// <summary>Refuses a configuration without content, with which the process would be a standalone server without a password.</summary>
+    /// <summary>Refuses a configuration without content.</summary>
     /// <exception cref="AdminException">The configuration was emptied.</exception>
     public void CheckNotEmptied()
     {
-        if (File.ReadAllText(Configuration).All(letter => letter == '\0' || char.IsWhiteSpace(letter)))
+        if (LacksConfiguration)
         {
             throw new AdminException($"{Configuration} is empty: put a copy back, or {StateFile.JoinAgainRemedy}.");
         }
@@ -268,7 +311,7 @@ internal sealed class StartDirectory(string path) : IDisposable
           password = ${define.directory}/password
         }
         akkakv {
-          name = {{HoconText.Quote(advertise.Replace(':', '_'))}}
+          name = {{HoconText.Quote(NameOf(advertise))}}
           zone = {{HoconText.Quote(zone)}}
           data-dir = ${define.directory}/{{NodeFolder}}
           roles = [data, sentinel, router]

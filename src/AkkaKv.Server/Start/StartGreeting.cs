@@ -1,9 +1,7 @@
 using System.Net.Sockets;
 using AkkaKv.Cluster.Machines;
-using AkkaKv.Network.Tls;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
-using AkkaKv.Server.Administration;
 using AkkaKv.Server.Operations;
 using AkkaKv.Server.Page;
 using AkkaKv.Settings;
@@ -13,9 +11,6 @@ namespace AkkaKv.Server.Start;
 /// <summary>Runs beside a node until it is part of its cluster, gives a new cluster its placement rules, and tells the user what to do next.</summary>
 internal sealed class StartGreeting(StartDirectory directory, NodeSettings settings)
 {
-    /// <summary>The prefixes of BullMQ and RQ, whose scripts and transactions are quicker on one shard.</summary>
-    private static readonly string[] Rules = ["bull:", "rq:"];
-
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan ExplainAfter = TimeSpan.FromSeconds(20);
 
@@ -95,45 +90,14 @@ internal sealed class StartGreeting(StartDirectory directory, NodeSettings setti
         var port => $"Its page is off, because port {port} of {OperationsPort.LoopbackHost} is not free. akkakv.http.loopback-port chooses another.\n",
     };
 
-    /// <summary>Returns false if the node does not take changes yet. A rule that the cluster refuses is not tried again.</summary>
     private async Task<bool> TryAddRulesAsync()
     {
-        var node = new HostPort(settings.Gateway.ReachableHost, settings.Gateway.ReachablePort);
-        using var session = new AdminSession(new TlsContext(settings.Tls), login: [], isDryRun: false, TextWriter.Null)
+        bool isDone = await FirstPlacementRules.TryAddAsync(settings, FirstPlacementRules.Default).ConfigureAwait(false);
+        if (isDone)
         {
-            Proof = new MemberProof(settings.Cluster.Secret.Value, node, HasPassword: false),
-        };
-        try
-        {
-            foreach (string prefix in Rules)
-            {
-                RespValue state = await session.CallAsync(node, "CLUSTER", "PLACEMENT", "LIST").ConfigureAwait(false);
-                if (state.Field("changing").Length > 0)
-                {
-                    return false;
-                }
-
-                if (Slots.KeyPlacement.Parse(state.Field("rules")).Prefixes.Contains(prefix))
-                {
-                    continue;
-                }
-
-                if (state.Field("refusal") is { Length: > 0 } refusal)
-                {
-                    Console.WriteLine($"The placement rule '{prefix}' was not added: {refusal}.");
-                    break;
-                }
-
-                await session.CallAsync(node, "CLUSTER", "PLACEMENT", "ADD", prefix).ConfigureAwait(false);
-                return false;
-            }
-        }
-        catch (AdminException)
-        {
-            return false;
+            File.Delete(directory.FoundingMark);
         }
 
-        File.Delete(directory.FoundingMark);
-        return true;
+        return isDone;
     }
 }

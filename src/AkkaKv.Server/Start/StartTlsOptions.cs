@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Net;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using AkkaKv.Network.Tls;
 using AkkaKv.Server.Administration;
@@ -60,6 +61,17 @@ internal sealed class StartTlsOptions
 
             Generate(directory, [settings.Cluster.ReachableHost, .. names, .. settings.Http.Names, Dns.GetHostName(), .. LoopbackNames]);
         }
+    }
+
+    /// <summary>Gives a directory a generated certificate with the names of an earlier one, and the machine's present address.</summary>
+    public static void Reissue(string earlierFile, StartDirectory directory, string address)
+    {
+        using X509Certificate2 earlier = X509Certificate2.CreateFromPem(File.ReadAllText(earlierFile));
+        IEnumerable<string> names = earlier.Extensions.OfType<X509SubjectAlternativeNameExtension>()
+            .SelectMany(list => list.EnumerateDnsNames().Concat(list.EnumerateIPAddresses().Select(ip => ip.ToString())));
+        StartDirectory.Write(
+            directory.ApplicationCertificate,
+            StartDirectory.ReadToken(directory.Token).IssueForApplications(names.Prepend(address).Distinct(StringComparer.OrdinalIgnoreCase)));
     }
 
     private static bool IsHost(string name) => !name.StartsWith('[') && Ascii.IsValid(name) && Uri.CheckHostName(name) != UriHostNameType.Unknown;

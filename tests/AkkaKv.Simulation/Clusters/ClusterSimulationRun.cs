@@ -135,6 +135,7 @@ internal sealed class ClusterSimulationRun
             _catalog?.Start();
             RosterWorld.Play(_world, _faults, _catalog);
             VerifyData();
+            RosterWorld.EndWithRecovery(_world, _faults);
             return;
         }
 

@@ -95,6 +95,26 @@ internal static class RosterWorld
         power.Finish();
     }
 
+    /// <summary>Ends some worlds with one more round, after which the cluster is founded anew from the directories. Eviction would blur the result.</summary>
+    public static void EndWithRecovery(ClusterSimulation world, FaultSchedule faults)
+    {
+        if (world.Options.MaxMemoryBytes > 0 || !world.Random.Chance(0.5))
+        {
+            return;
+        }
+
+        var (machines, check) = (new MachineOperator(world), new SurvivorCheck(world));
+        check.Prepare(machines.Machines[0]);
+        while (!world.Random.Pick<Func<ClusterSimulation, MachineOperator, bool>>(Grow, Remove)(world, machines))
+        {
+        }
+
+        faults.Begin();
+        world.Run(world.Random.Between(500, 15_000));
+        faults.Heal();
+        check.Check();
+    }
+
     /// <summary>All machines lose power, at once or as their batteries run out, and return one by one.</summary>
     private static void CutAllPower(ClusterSimulation world, DataLossBudget budget)
     {

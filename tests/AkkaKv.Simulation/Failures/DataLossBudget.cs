@@ -1,4 +1,5 @@
 using AkkaKv.DataNode.Durability;
+using AkkaKv.Replication;
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Operators;
 

@@ -1,6 +1,7 @@
 using AkkaKv.DataNode.Durability;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Persistence.Aof;
+using AkkaKv.Replication;
 
 namespace AkkaKv.DataNode.Saving.Aof;
 

@@ -3,6 +3,7 @@ using AkkaKv.Definitions.Parameters;
 using AkkaKv.Engine.Host;
 using AkkaKv.Persistence.Aof;
 using AkkaKv.Platform;
+using AkkaKv.Replication;
 
 namespace AkkaKv.DataNode.Saving.Aof;
 

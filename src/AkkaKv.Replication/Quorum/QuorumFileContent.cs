@@ -1,6 +1,4 @@
-using AkkaKv.Replication;
-
-namespace AkkaKv.DataNode.Durability;
+namespace AkkaKv.Replication;
 
 /// <summary>
 /// The content of quorum.json. It records the replication history of the node's data, and the conditions under which the restarted node can be sure that it
@@ -28,7 +26,7 @@ namespace AkkaKv.DataNode.Durability;
 /// <param name="AofBirthTime">The birth time of the directory in which the node appends; null if unknown, or if it has no append-only file.</param>
 /// <param name="CompleteUntil">See <see cref="QuorumMemberState.CompleteUntil"/>.</param>
 /// <param name="LastPowerLoss">See <see cref="QuorumMemberState.LastPowerLoss"/>.</param>
-internal sealed record QuorumFileContent(
+public sealed record QuorumFileContent(
     int Format,
     long Epoch,
     IReadOnlyList<string> Members,
@@ -46,6 +44,7 @@ internal sealed record QuorumFileContent(
     long? CompleteUntil = null,
     PowerLoss? LastPowerLoss = null)
 {
+    /// <summary>The version that this program writes and reads.</summary>
     public const int CurrentFormat = 1;
 
     /// <summary>
@@ -63,11 +62,11 @@ internal sealed record QuorumFileContent(
 /// <param name="History">The replication id of the node's data when the master announced its epoch.</param>
 /// <param name="MarkedAt">The replication offset just after the master's epoch announcement.</param>
 /// <param name="CompleteUntil">See <see cref="QuorumMemberState.CompleteUntil"/>. The end of the log counts instead if it is earlier.</param>
-internal sealed record QuorumMemberStateAtEpoch(
+public sealed record QuorumMemberStateAtEpoch(
     long Epoch, IReadOnlyList<string> Members, bool IsWhole, string History, long MarkedAt, long? CompleteUntil = null);
 
 /// <summary>The durability level of the writes that a node confirms, from the weakest to the strongest.</summary>
-internal enum DurabilityLevel
+public enum DurabilityLevel
 {
     /// <summary>The writes are only in memory, and are lost when the process is killed.</summary>
     Memory,

@@ -2,10 +2,10 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using AkkaKv.Platform;
 
-namespace AkkaKv.DataNode.Durability;
+namespace AkkaKv.Replication;
 
 /// <summary>quorum.json, in which a data node keeps its <see cref="QuorumFileContent"/> beside its data.</summary>
-internal sealed class QuorumFile(IDisk disk, string directory)
+public sealed class QuorumFile(IDisk disk, string directory)
 {
     private readonly StateFile _file = new(disk, directory, "quorum.json");
     private volatile bool _isUnsynced;

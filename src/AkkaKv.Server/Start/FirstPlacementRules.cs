@@ -1,0 +1,54 @@
+using AkkaKv.Network.Tls;
+using AkkaKv.Protocol;
+using AkkaKv.Server.Administration;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Server.Start;
+
+/// <summary>Gives a new cluster its placement rules, through the data node of its founder.</summary>
+internal static class FirstPlacementRules
+{
+    /// <summary>The prefixes of BullMQ and RQ, whose scripts and transactions are quicker on one shard.</summary>
+    public static readonly IReadOnlyList<string> Default = ["bull:", "rq:"];
+
+    /// <summary>Takes one step, and returns false while more are needed. A rule that the cluster refuses is not tried again.</summary>
+    public static async Task<bool> TryAddAsync(NodeSettings settings, IReadOnlyList<string> prefixes)
+    {
+        var node = new HostPort(settings.Gateway.ReachableHost, settings.Gateway.ReachablePort);
+        using var session = new AdminSession(new TlsContext(settings.Tls), login: [], isDryRun: false, TextWriter.Null)
+        {
+            Proof = new MemberProof(settings.Cluster.Secret.Value, node, HasPassword: false),
+        };
+        try
+        {
+            RespValue state = await session.CallAsync(node, "CLUSTER", "PLACEMENT", "LIST").ConfigureAwait(false);
+            foreach (string prefix in prefixes)
+            {
+                if (state.Field("changing").Length > 0)
+                {
+                    return false;
+                }
+
+                if (Slots.KeyPlacement.Parse(state.Field("rules")).Prefixes.Contains(prefix))
+                {
+                    continue;
+                }
+
+                if (state.Field("refusal") is { Length: > 0 } refusal)
+                {
+                    Console.WriteLine($"The placement rule '{prefix}' was not added: {refusal}.");
+                    break;
+                }
+
+                await session.CallAsync(node, "CLUSTER", "PLACEMENT", "ADD", prefix).ConfigureAwait(false);
+                return false;
+            }
+        }
+        catch (AdminException)
+        {
+            return false;
+        }
+
+        return true;
+    }
+}
