@@ -8,6 +8,7 @@ using AkkaKv.DataNode.Saving.Aof;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Engine;
 using AkkaKv.Keyspace;
+using AkkaKv.Node.Rotation;
 using AkkaKv.Node.Routes;
 using AkkaKv.Persistence.Aof;
 using AkkaKv.Persistence.Rdb;
@@ -32,7 +33,7 @@ internal sealed class DataNodeCompositionRoot : ISaveAndLoadHost, IReplicationLi
         (_disk, _log) = (machine.Disk, log);
 
         var store = new KeyValueStore(
-            settings.Get(Setting.Databases), settings.HasShards ? SharedHashSeed.Of(settings.Cluster) : machine.Random.NextUInt64(),
+            settings.Get(Setting.Databases), settings.HasShards ? SharedHashSeed.Of(_disk, settings) : machine.Random.NextUInt64(),
             freesElsewhere: memory => machine.Workers.Run(memory.Dispose));
         var saving = new SaveAndLoadServices(this, machine, context.Shell.Keyspace, log) { Reserved = context.Reserved };
         DiskQueue = saving.DiskQueue;

@@ -48,6 +48,9 @@ public static class FeatureLevels
     /// <summary>A machine's hello says whether its router serves.</summary>
     public const int RouterReports = 3;
 
+    /// <summary>Machines keep their password equal, and their join token can be rotated.</summary>
+    public const int SharedSecrets = 3;
+
     /// <summary>In a cluster with a quorum or with one shard, a rule may link time series in different slots.</summary>
     public const int RulesAcrossSlots = 3;
 

@@ -12,6 +12,7 @@ using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Node.Identity;
 using AkkaKv.Node.LifeCycle;
+using AkkaKv.Node.Rotation;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Composition;
@@ -51,6 +52,9 @@ internal sealed class ClusterActors : IClusterActorSystem
         local.ActorOf(RelayActor.Props(() => _assignment), "place");
         local.ActorOf(LogLevelActor.Props(level => _system.EventStream.SetLogLevel(level)), "log-level");
     }
+
+    /// <summary>The secrets of a machine of <c>akkakv start</c>; otherwise null.</summary>
+    public SecretKeeper? Secrets { get; init; }
 
     /// <summary>The current <see cref="NodeActor"/>. Safe from any thread.</summary>
     public IActorRef Node => _node;
@@ -197,7 +201,7 @@ internal sealed class ClusterActors : IClusterActorSystem
         }
 
         var props = Settings.Cluster.HasRoster
-            ? MachineActor.Props(_context.Machine, Settings, _tls, _context.Control, _localActors.Router)
+            ? MachineActor.Props(_context.Machine, Settings, _tls, _context.Control, _localActors.Router, Secrets)
             : SentinelActor.Props(_context.Machine, Settings, _tls, new TrafficCounters(), _context.Control.Stop);
         _sentinel = system.ActorOf(props, "sentinel");
         Requests.OpenPort(_sentinel, "akkakv.sentinel", Finish, failed);

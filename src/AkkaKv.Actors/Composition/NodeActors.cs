@@ -13,6 +13,7 @@ using AkkaKv.Network.Tls;
 using AkkaKv.Node.Certificates;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Node.Operations;
+using AkkaKv.Node.Rotation;
 using AkkaKv.Node.Secrets;
 using AkkaKv.Platform;
 using AkkaKv.Settings;
@@ -31,6 +32,7 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
     private volatile ClusterActors? _cluster;
     private IActorRef _sentinel = ActorRefs.Nobody;
     private WriteFence? _fence;
+    private SecretKeeper? _keeper;
     private volatile CertificateReloader[] _certificates = [];
 
     /// <summary>The settings of the present data node. The other roles keep those with which the node has started.</summary>
@@ -98,9 +100,10 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
         context.Status.Register(_system);
         context.Systems.Watch(_system, context.Control.OnActorsEnded);
         tls.HandshakeFailed += reason => Log.Debug("A TLS handshake failed: {0}", reason);
+        _keeper = SecretKeeper.Start(_settings, tls, ApplicationTls, context.Machine, Log);
         if (_settings.Cluster.Enabled)
         {
-            _cluster = new ClusterActors(context, tls, _system);
+            _cluster = new ClusterActors(context, tls, _system) { Secrets = _keeper };
         }
 
         StartData(tls, () => StartRouter(tls, () => StartClusterOrSentinel(tls, Finish, failed), failed), failed);
@@ -198,6 +201,7 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
     {
         Array.ForEach(_certificates, reloader => reloader.Dispose());
         context.Files.Dispose();
+        _keeper?.Stop();
         if (_system is not { } system)
         {
             terminated();
@@ -225,6 +229,7 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
         _fence = Settings.Cluster.Enabled && Settings.Replication.Fencing ? new WriteFence(context.Machine.Clock) : null;
         var traffic = new TrafficCounters();
         var inForce = EngineConfiguration.Of(Settings);
+        inForce.MachineSecrets = _keeper;
         inForce.MaxClients = OpenFileLimit.FitAtStart(context.Machine.Process, inForce.MaxClients, Log);
         inForce.ReservedConnections = OpenFileLimit.FitReserve(context.Machine.Process, inForce.MaxClients);
         Keyspace = Local.ActorOf(

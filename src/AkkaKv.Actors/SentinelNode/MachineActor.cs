@@ -9,6 +9,7 @@ using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Node.Identity;
 using AkkaKv.Node.LifeCycle;
+using AkkaKv.Node.Rotation;
 using AkkaKv.Platform;
 using AkkaKv.Sentinel.Host;
 using AkkaKv.Sentinel.Machines;
@@ -54,12 +55,12 @@ internal sealed class MachineActor : LightweightReceiveActor, IWithTimers, IMach
     private bool _isPortWanted;
     private bool _isLeaving;
 
-    public MachineActor(NodeSettings settings, TlsContext tls, INodeControl node, IActorRef router)
+    public MachineActor(NodeSettings settings, TlsContext tls, INodeControl node, IActorRef router, SecretKeeper? secrets)
     {
         var turns = new ActorWorkScheduler(Self, Timers);
         (_tls, _node, _router, _links) = (tls, node, router, new ActorClusterLinks(Context, Self));
         _port = new SentinelPort(settings, Self.AsMailbox(), tls, _traffic, Context.GetMachine(), _log);
-        _core = new MachineCore(settings, this, _links, turns, Context.GetMachine(), _log);
+        _core = new MachineCore(settings, this, _links, turns, Context.GetMachine(), _log) { Secrets = secrets };
         Receive<ActorWorkScheduler.ScheduledActorWork>(turns.Run);
         Receive<MachineMessage>(message => _core.OnMessage(message.Body, _membership.At(Sender).AsMailbox(Self)));
         Receive<Roster>(_core.OnRoster);
@@ -95,7 +96,7 @@ internal sealed class MachineActor : LightweightReceiveActor, IWithTimers, IMach
 
     /// <summary>The Akka props that create a <see cref="MachineActor"/>.</summary>
     /// <exception cref="NodeStartException">The machine's files cannot be read or written.</exception>
-    public static Props Props(MachineServices machine, NodeSettings settings, TlsContext tls, INodeControl node, IActorRef router)
+    public static Props Props(MachineServices machine, NodeSettings settings, TlsContext tls, INodeControl node, IActorRef router, SecretKeeper? secrets)
     {
         try
         {
@@ -110,7 +111,8 @@ internal sealed class MachineActor : LightweightReceiveActor, IWithTimers, IMach
             throw new NodeStartException($"akkakv.data-dir: the machine's state cannot be read or written: {problem.Message}", problem);
         }
 
-        return Akka.Actor.Props.Create(() => new MachineActor(settings, tls, node, router)).WithDispatcher(ActorSystemConfiguration.MonitorDispatcher);
+        return Akka.Actor.Props.Create(() => new MachineActor(settings, tls, node, router, secrets))
+            .WithDispatcher(ActorSystemConfiguration.MonitorDispatcher);
     }
 
     void IMachineHost.TakeSeat(VoterSeat seat)

@@ -256,6 +256,9 @@ public sealed class ServerSettings : ISettingValues
     /// <summary>The secret with which routers authenticate; if it is empty, no router can. No command shows the secret.</summary>
     public RotatingSecret ClusterSecret { get; init; } = new(CurrentAndPreviousSecret.None);
 
+    /// <summary>Answers CLIENT ROUTED SECRETS; null unless this is a machine of <c>akkakv start</c>.</summary>
+    public Access.IMachineSecrets? MachineSecrets { get; set; }
+
     /// <summary>The configured address at which the cluster's other processes call this node.</summary>
     public HostPort AnnouncedAddress { get; set; } = new("", 0);
 

@@ -1,4 +1,5 @@
 using System.Net.Security;
+using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 
@@ -16,12 +17,14 @@ public static class NodeTls
     public static async Task<Stream> ConnectAsync(Stream connection, TlsContext context, CancellationToken cancellation)
     {
         string? refusal = null;
+        var link = Track(connection, context);
         var tls = new SslStream(connection, leaveInnerStreamOpen: false);
         try
         {
             await tls.AuthenticateAsClientAsync(
                 context.NodeClientOptions((certificate, chain) => (refusal = FindNodeCertificateProblem(context, certificate, chain)) is null),
                 cancellation).ConfigureAwait(false);
+            link?.OnEstablished(tls);
             return tls;
         }
         catch (AuthenticationException e) when (refusal is not null)
@@ -39,6 +42,7 @@ public static class NodeTls
     public static async Task<(Stream Stream, string? Refusal)> AcceptAsync(Stream connection, TlsContext context, CancellationToken cancellation)
     {
         string? refusal = null;
+        var link = Track(connection, context);
         var tls = new SslStream(connection, leaveInnerStreamOpen: false);
         await tls.AuthenticateAsServerAsync(
             context.NodeServerOptions((certificate, chain) =>
@@ -47,8 +51,11 @@ public static class NodeTls
                 return true;
             }),
             cancellation).ConfigureAwait(false);
+        link?.OnEstablished(tls);
         return (tls, refusal);
     }
+
+    private static TlsLink? Track(Stream connection, TlsContext context) => connection is NetworkStream stream ? context.Links?.Add(stream.Socket) : null;
 
     private static string? FindNodeCertificateProblem(TlsContext context, X509Certificate? certificate, X509Chain? chain) =>
         certificate is X509Certificate2 shown ? context.FindNodeCertificateProblem(shown, chain) : "it has shown no certificate";

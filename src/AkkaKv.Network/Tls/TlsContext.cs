@@ -52,6 +52,9 @@ public sealed class TlsContext
         }
     }
 
+    /// <summary>The open connections, if those of a dropped authority are to be closed. Set it before the first handshake.</summary>
+    public TlsLinks? Links { get; set; }
+
     /// <summary>Raised after <see cref="Change"/> or <see cref="ChangeOptions"/> has applied new TLS settings, on the thread that called it.</summary>
     public event Action? SettingsChanged;
 
@@ -117,9 +120,25 @@ public sealed class TlsContext
                 return false;
             }
 
+            var kept = state.Credentials.Authorities.Select(authority => authority.GetPublicKeyString()).ToHashSet();
+            var dropsAuthority = _state.Credentials.Authorities.Any(authority => !kept.Contains(authority.GetPublicKeyString()));
             _state = state;
+            if (dropsAuthority)
+            {
+                Links?.OnAuthorityDropped();
+            }
+
             return true;
         }
+    }
+
+    /// <summary>Reads the files, and returns whether they have the certificates that are in use.</summary>
+    /// <exception cref="TlsConfigurationException">The files cannot be used.</exception>
+    public bool HasLoadedItsFiles()
+    {
+        var state = _state;
+        return state.HasPipe
+            || !ReloadedCertificateValidator.Check(state.Credentials, LoadFromDisk(state.Settings).Credentials, state.Settings, DateTimeOffset.UtcNow);
     }
 
     /// <summary>Loads the context for applications and browsers, which follows this one's options. Without a certificate for them, it is this one.</summary>

@@ -12,10 +12,11 @@ namespace AkkaKv.Network.Tls;
 public sealed class TlsSession : IDisposable
 {
     private readonly TlsContext _context;
+    private readonly Socket _socket;
 
     private TlsSession(Socket socket, TlsContext context, bool isOutgoing, LoopChoice? loop)
     {
-        _context = context;
+        (_context, _socket) = (context, socket);
         IsEstablished = isOutgoing;
         Encrypted = new SocketIoStream(socket, loop) { ContinuesInPool = true };
         Stream = new TlsStream(Encrypted);
@@ -53,6 +54,7 @@ public sealed class TlsSession : IDisposable
         var session = new TlsSession(socket, context, isOutgoing: true, loop);
         try
         {
+            var link = context.Links?.Add(socket);
             session.Encrypted.StartAsClient();
             await using (cancellation.Register(Abort).ConfigureAwait(false))
             {
@@ -62,6 +64,7 @@ public sealed class TlsSession : IDisposable
             // Check for cancellation again. The certificate is validated after the last socket read, so the handshake can succeed even though cancellation has
             // closed the socket.
             cancellation.ThrowIfCancellationRequested();
+            link?.OnEstablished(session.Stream);
             session.Encrypted.ContinuesInPool = false;
             return session;
         }
@@ -101,8 +104,10 @@ public sealed class TlsSession : IDisposable
     /// <summary>Performs the server side of the TLS handshake.</summary>
     internal async Task AuthenticateAsServerAsync()
     {
+        var link = _context.Links?.Add(_socket);
         var (options, field) = (_context.ServerOptions(), _context.Settings.AuthClientsUser);
         await Stream.AuthenticateAsServerAsync(options, CancellationToken.None).ConfigureAwait(false);
+        link?.OnEstablished(Stream);
 
         // A client's certificate is verified only if the server requested it.
         if (field == CertificateUserNameField.Off || !options.ClientCertificateRequired)

@@ -21,6 +21,9 @@ public sealed class CertificateReloader(TlsContext tls, IReadOnlyList<SecretFile
 {
     private static readonly TimeSpan ExpiryCheckInterval = TimeSpan.FromSeconds(5);
 
+    /// <summary>Time for a closed link to be opened again before the next one closes, so that a master keeps its majority and its lease.</summary>
+    private static readonly TimeSpan LinkClosingInterval = TimeSpan.FromMilliseconds(200);
+
     private readonly Lock _lock = new();
     private readonly CertificateExpiry _expiry = new(tls, log);
     private volatile WatchedFileGroup? _watch;
@@ -111,6 +114,7 @@ public sealed class CertificateReloader(TlsContext tls, IReadOnlyList<SecretFile
             if (tls.Reload(_listed.Settings, new TlsFiles(contents.GetText, _ => _listed.Directory), machine.Clock.UtcNow))
             {
                 LogReload(trustedItself);
+                CloseOutdatedLinks();
             }
 
             return null;
@@ -118,6 +122,14 @@ public sealed class CertificateReloader(TlsContext tls, IReadOnlyList<SecretFile
         catch (TlsConfigurationException failure)
         {
             return failure.Message;
+        }
+    }
+
+    private void CloseOutdatedLinks()
+    {
+        if (tls.Links?.CloseSomeOutdated() == true)
+        {
+            machine.Workers.RunAfter(LinkClosingInterval, CloseOutdatedLinks);
         }
     }
 

@@ -3,6 +3,7 @@ using AkkaKv.Cluster.Catalog;
 using AkkaKv.Cluster.Machines;
 using AkkaKv.Network;
 using AkkaKv.Node.Identity;
+using AkkaKv.Node.Rotation;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel.Routers;
@@ -97,6 +98,9 @@ internal sealed class MachineCore
     /// <summary>The seat that the sentinel has or is leaving; null if there is none.</summary>
     public VoterSeat? Seat { get; private set; }
 
+    /// <summary>Keeps the machine's secrets equal to the others'; null if its directory is not one of <c>akkakv start</c>.</summary>
+    public SecretKeeper? Secrets { get; init; }
+
     /// <summary>The cluster address of a voter, for requests that any voter can handle; null if none is known.</summary>
     public HostPort? ChooseVoter(int attempt) => _succession.Roster?.Voters.Where(voter => voter.Id != _self.Id).ToList() is { Count: > 0 } others
         ? others[attempt % others.Count].ClusterAddress()
@@ -157,6 +161,10 @@ internal sealed class MachineCore
             _succession.Take(handover);
             Advance();
         }
+        else if (message.Secret is { } secret)
+        {
+            Secrets?.Take(secret);
+        }
         else if (message.HasRefusal && _succession.Roster is null)
         {
             _host.Refuse(message.Refusal);
@@ -207,6 +215,12 @@ internal sealed class MachineCore
         if (_succession.Roster is not { } roster)
         {
             return;
+        }
+
+        if (hello.Secrets is { } theirs && roster.Find(hello.Machine.Id) is not null)
+        {
+            var clusterId = _cluster!.ClusterId;
+            Secrets?.Compare(theirs, secret => sender.Post(new MachineMessage(new MachineEnvelope { ClusterId = clusterId, Secret = secret })));
         }
 
         var offer = hello.AwaitsHandover && _succession.Offer is { } ready && TryBeginHandover(hello.Machine, ready) ? ready : null;
@@ -313,6 +327,7 @@ internal sealed class MachineCore
         _contacts.Record(hello, now);
         ChooseRouter(hello);
         hello.Router = _cluster?.FeatureLevel >= FeatureLevels.RouterReports ? _ownRouter : null;
+        hello.Secrets = Secrets?.Summarize(roster, _cluster?.FeatureLevel ?? FeatureLevels.Initial);
         if (roster is not null)
         {
             _contacts.KeepOnly(roster, now);

@@ -2,6 +2,7 @@ using System.CommandLine;
 using AkkaKv.Server.Backups;
 using AkkaKv.Server.Cli;
 using AkkaKv.Server.Health;
+using AkkaKv.Server.Rotation;
 using AkkaKv.Server.Start;
 
 namespace AkkaKv.Server.CommandLine;
@@ -22,6 +23,7 @@ internal static class CommandTree
         root.Add(NodeCommand.Create());
         root.Add(ConfigurationCheckCommand.Create());
         root.Add(ClusterCommand.Create());
+        root.Add(RotateCommand.Create());
         root.Add(StatusCommand.Create());
         root.Add(CliCommand.Create());
         root.Add(PingCommand.Create());

@@ -4,11 +4,13 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using AkkaKv.Cluster.Machines;
 using AkkaKv.Configuration;
+using AkkaKv.Network.Tls;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel.Machines;
 using AkkaKv.Server.Administration;
 using AkkaKv.Server.CommandLine;
+using AkkaKv.Server.Rotation;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Server.Start;
@@ -36,7 +38,7 @@ internal sealed class StartCommand
     };
 
     private readonly StartAddressOptions _addresses = new();
-    private readonly Option<string?> _tokenFile = Text("--token-file", "file", "With --join: a copy of the file join-token of any machine.");
+    private readonly Option<string?> _tokenFile = Text("--token-file", "file", "A copy of any machine's join-token: to join, or after a missed rotation.");
     private readonly Option<string?> _zone = Text("--zone", "name", "This machine's data center, rack or other failure domain.");
     private readonly Option<string[]> _sets = ConfigurationOptions.CreateSetOption();
     private readonly StartTlsOptions _tls = new();
@@ -84,14 +86,15 @@ internal sealed class StartCommand
         }
         else
         {
-            PrepareRestart(parsed, directory);
+            await PrepareRestartAsync(parsed, directory).ConfigureAwait(false);
         }
 
         NodeSettings settings = Require(Load(parsed, directory));
         WarnOfLoopbackName(settings);
         var greeting = new StartGreeting(directory, settings);
         using var ended = new CancellationTokenSource();
-        Task greeted = Task.Run(() => greeting.RunAsync(ended.Token));
+        Task greeted = Task.WhenAll(
+            Task.Run(() => greeting.RunAsync(ended.Token)), Task.Run(() => new TokenCatchUp(directory, settings).WarnOfMissedRotationAsync(ended.Token)));
         int exitCode = await NodeCommand.ServeAsync(
             () => Load(parsed, directory) is var loaded && ConfigurationOptions.Report(loaded, Console.Error) ? null : loaded,
             endWithInput: false, greeting.OnLoopbackPort).ConfigureAwait(false);
@@ -163,6 +166,7 @@ internal sealed class StartCommand
                 var member = new HostPort(join, settings.Gateway.ReachablePort);
                 (string password, resumes) = await StartChecks.FetchSettingsAsync(member, settings).ConfigureAwait(false);
                 StartDirectory.Write(directory.Password, password);
+                await TokenCatchUp.FetchHashSeedAsync(member, settings).ConfigureAwait(false);
             }
 
             if (resumes)
@@ -185,12 +189,14 @@ internal sealed class StartCommand
         directory.Commit();
     }
 
-    private void PrepareRestart(ParseResult parsed, StartDirectory directory)
+    private async Task PrepareRestartAsync(ParseResult parsed, StartDirectory directory)
     {
         directory.CheckNotEmptied();
         directory.FollowMove();
         _addressSets = _addresses.ToSets(parsed, Require(Load(parsed, directory)).Cluster.ReachableHost);
         NodeSettings settings = Require(Load(parsed, directory));
+        var token = new TokenCatchUp(directory, settings);
+        await token.CheckAsync(parsed.GetValue(_tokenFile)).ConfigureAwait(false);
         CheckSameMachine(parsed, directory, settings, new RosterFile(SystemDisk.Instance, settings.StateDirectory).Read()?.Roster);
         try
         {
@@ -202,6 +208,7 @@ internal sealed class StartCommand
             throw new IOException(failure.Message, failure);
         }
 
+        token.Apply();
         PrepareTls(parsed, directory, settings);
         NoteUnsavedOptions(parsed, directory);
     }
@@ -215,12 +222,6 @@ internal sealed class StartCommand
     /// <summary>A repeated first command only starts the machine again, so its options must agree with the directory.</summary>
     private void CheckSameMachine(ParseResult parsed, StartDirectory directory, NodeSettings settings, Roster? roster)
     {
-        if (parsed.GetValue(_tokenFile) is { } file && File.Exists(file)
-            && StartDirectory.ReadToken(file).Text != StartDirectory.ReadToken(directory.Token).Text)
-        {
-            throw new AdminException($"{directory.FullPath} belongs to another cluster than the token. To join, give an empty directory.");
-        }
-
         string? join = _addresses.ReadJoin(parsed);
         if (join is not null && parsed.GetValue(_tokenFile) is null)
         {

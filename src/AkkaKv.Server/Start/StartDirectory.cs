@@ -1,5 +1,6 @@
 using System.Text;
 using AkkaKv.Hocon;
+using AkkaKv.Network.Tls;
 using AkkaKv.Platform;
 using AkkaKv.Server.Administration;
 

@@ -2,6 +2,8 @@ using System.CommandLine;
 using System.Net;
 using System.Text;
 using AkkaKv.Network.Tls;
+using AkkaKv.Node.Rotation;
+using AkkaKv.Platform;
 using AkkaKv.Server.Administration;
 using AkkaKv.Settings;
 
@@ -58,7 +60,7 @@ internal sealed class StartTlsOptions
                 throw new AdminException($"--tls-name: expected an address or a host name in ASCII, without a port, found '{wrong}'.");
             }
 
-            Generate(directory, [settings.Cluster.ReachableHost, .. names, .. settings.Http.Names, Dns.GetHostName(), .. LoopbackNames]);
+            Generate(directory, settings, [settings.Cluster.ReachableHost, .. names, .. settings.Http.Names, Dns.GetHostName(), .. LoopbackNames]);
         }
     }
 
@@ -81,9 +83,10 @@ internal sealed class StartTlsOptions
         directory.WriteTlsConfiguration(certFile, keyFile);
     }
 
-    private static void Generate(StartDirectory directory, string[] hosts)
+    private static void Generate(StartDirectory directory, NodeSettings settings, string[] hosts)
     {
-        JoinToken token = StartDirectory.ReadToken(directory.Token);
+        var files = new SecretDirectory(SystemDisk.Instance, settings);
+        JoinToken token = MachineTokens.Of(files.ReadRecord(), files).ForApplications;
         if (token.RenewAuthority(File.ReadAllText(directory.Authority)) is { } authorities)
         {
             StartDirectory.Write(directory.Authority, authorities);

@@ -5,6 +5,7 @@ using System.Net.Sockets;
 using AkkaKv.Configuration;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.Network.Tls;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Server.Administration;

@@ -5,6 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 using AkkaKv.Configuration;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.EndToEnd.Tests.Tls;
+using AkkaKv.Network.Tls;
 using AkkaKv.Platform;
 using AkkaKv.Server.Administration;
 using AkkaKv.Server.CommandLine;

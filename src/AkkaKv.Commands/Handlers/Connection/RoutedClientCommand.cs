@@ -51,6 +51,10 @@ internal sealed class RoutedClientCommand(
         {
             Relay(context);
         }
+        else if (context.Args.Count == 4 && context.IsWord(2, "SECRETS"u8))
+        {
+            AnswerSecretRequest(context);
+        }
         else if (!crossShard.TryProbe(context)
             && (context.Session.Router is not { } link || !(crossShard.TryRun(context) || trustedRouter.TryRun(context, link))))
         {
@@ -153,6 +157,23 @@ internal sealed class RoutedClientCommand(
 
         context.Session.BecomesRelay = true;
         context.Reply.Ok();
+    }
+
+    /// <summary>CLIENT ROUTED SECRETS request: see <see cref="IMachineSecrets"/>. No user has this right, and neither has a router's channel.</summary>
+    private static void AnswerSecretRequest(CommandContext context)
+    {
+        if (context.IsInScript || context.Session is not { IsMember: true, Router: null })
+        {
+            context.Reply.Error("NOPERM Only a member of the cluster may use its secrets"u8);
+        }
+        else if (context.Settings.MachineSecrets?.Answer(Encoding.ASCII.GetString(context.Args[3])) is { } report)
+        {
+            context.Reply.Bulk(report);
+        }
+        else
+        {
+            context.Reply.Error("ERR This node is not a machine of akkakv start, or the request is malformed"u8);
+        }
     }
 
     /// <summary>
