@@ -3,6 +3,7 @@ using AkkaKv.Server.Backups;
 using AkkaKv.Server.Cli;
 using AkkaKv.Server.Health;
 using AkkaKv.Server.Recovery;
+using AkkaKv.Server.Rotation;
 using AkkaKv.Server.Start;
 
 namespace AkkaKv.Server.CommandLine;
@@ -23,6 +24,7 @@ internal static class CommandTree
         root.Add(NodeCommand.Create());
         root.Add(ConfigurationCheckCommand.Create());
         root.Add(ClusterCommand.Create());
+        root.Add(RotateCommand.Create());
         root.Add(StatusCommand.Create());
         root.Add(CliCommand.Create());
         root.Add(PingCommand.Create());

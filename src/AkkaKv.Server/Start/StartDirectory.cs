@@ -3,6 +3,7 @@ using System.Text;
 using AkkaKv.Backup.Recovery;
 using AkkaKv.Configuration;
 using AkkaKv.Hocon;
+using AkkaKv.Network.Tls;
 using AkkaKv.Platform;
 using AkkaKv.Server.Administration;
 using AkkaKv.Settings;
