@@ -88,7 +88,7 @@ internal sealed class NodeProcess : INodeLifeCycleListener
         }
 
         // The router goes on, and must see what the new data node uses.
-        return life.Settings = next with { MemoryBudget = former.MemoryBudget };
+        return life.Settings = next with { MemoryBudget = former.MemoryBudget, Cluster = next.Cluster with { Addresses = former.Cluster.Addresses } };
     }
 
     private void Post(Action<NodeRunResources> step) => _queue.Post(() =>

@@ -13,6 +13,7 @@ public static class EngineConfiguration
         var gateway = settings.Gateway;
         var engine = new ServerSettings { UserLines = gateway.UserLines, Commands = gateway.Commands, ClusterSecret = settings.Cluster.Secret };
         engine.AnnouncedAddress = new(gateway.ReachableHost, gateway.ReachablePort);
+        engine.Addresses = settings.Cluster.Addresses;
         engine.MemoryBudget = settings.MemoryBudget;
         settings.Values.CopyTo(engine);
         if (engine.AclFile.Length > 0 && settings.ConfigFile is null)

@@ -60,6 +60,9 @@ public static class FeatureLevels
     /// <summary>Every process offers and accepts a <see cref="MemberProof"/>, so none depends on <c>masterauth</c>.</summary>
     public const int MemberIdentity = 3;
 
+    /// <summary>Machines look each other up in an <see cref="AddressBook"/>.</summary>
+    public const int ChangedAddresses = 3;
+
     /// <summary>The level that a program must support to join this one in a cluster.</summary>
     public const int OldestPeer = 2;
 

@@ -20,11 +20,21 @@ public sealed record MemberProof(CurrentAndPreviousSecret Secret, HostPort Targe
     /// <summary>Ends the challenges of a node that knows the members' identity. Earlier releases treat a challenge as opaque text.</summary>
     public const string ChallengeSuffix = "-member";
 
+    /// <summary>In a challenge, it comes between the random part and the name of a machine whose cluster has an <see cref="AddressBook"/>.</summary>
+    public const char NameSeparator = '@';
+
+    /// <summary>Whether any member will do, because <see cref="Target"/> is an address that an operator has given, and not a member's name.</summary>
+    public bool IsForAnyMember { get; init; }
+
     /// <summary>The request for a challenge.</summary>
     public static string[] ChallengeRequest => ["CLIENT", "ROUTED", "CHALLENGE"];
 
     /// <summary>Whether the node that has sent this reply to <see cref="ChallengeRequest"/> knows the members' identity.</summary>
     public static bool IsInvitedBy(string challenge) => challenge.EndsWith(ChallengeSuffix, StringComparison.Ordinal);
+
+    /// <summary>Whether a challenge comes from another machine than the one that was called, because that one has moved away from the address.</summary>
+    public static bool IsFromAnother(string challenge, string calledHost) =>
+        IsInvitedBy(challenge) && challenge[..^ChallengeSuffix.Length].Split(NameSeparator, 2) is [_, var name] && name != calledHost;
 
     /// <summary>Whether one of the offered proofs was made with an accepted secret, for this challenge and one of the node's own addresses.</summary>
     public static bool IsValid(in RequestArguments offered, CurrentAndPreviousSecret secret, string challenge, string[] ownAddresses)
@@ -42,10 +52,12 @@ public sealed record MemberProof(CurrentAndPreviousSecret Secret, HostPort Targe
     }
 
     /// <summary>The request that answers a challenge; null if the server would not understand it.</summary>
+    /// <remarks>The wrong machine gets QUIT, so it executes nothing that follows, and the caller sees a broken connection.</remarks>
     /// <param name="challenge">The text of the reply to <see cref="ChallengeRequest"/>.</param>
     /// <param name="reachedAddress">The socket's remote address, because the node may not know the name in <see cref="Target"/>.</param>
-    public string[]? Answer(string challenge, string reachedAddress) =>
-        IsInvitedBy(challenge) ? ["CLIENT", "ROUTED", "MEMBER", .. Compute(Secret, challenge, [Target.ToString(), reachedAddress])] : null;
+    public string[]? Answer(string challenge, string reachedAddress) => !IsInvitedBy(challenge) ? null
+        : !IsForAnyMember && IsFromAnother(challenge, Target.Host) ? ["QUIT"]
+        : ["CLIENT", "ROUTED", "MEMBER", .. Compute(Secret, challenge, [Target.ToString(), reachedAddress])];
 
     private static IEnumerable<string> Compute(CurrentAndPreviousSecret secret, string challenge, string[] addresses) =>
         from key in secret.Accepted

@@ -51,6 +51,12 @@ public sealed record ClusterSettings
     /// <summary>Whether the machines and voters are listed in an agreed roster instead of the configuration, as with <c>akkakv start</c>.</summary>
     public bool HasRoster { get; init; }
 
+    /// <summary>With a roster: where the machines are that have changed their addresses. All roles of the process share it.</summary>
+    public AddressBook Addresses { get; init; } = new();
+
+    /// <summary>The address at which applications and operators find this process. It is <see cref="ReachableHost"/> until the machine moves.</summary>
+    public string PresentHost => Addresses.Resolve(ReachableHost);
+
     /// <summary>With a roster: whether this machine has founded the cluster, and no other has been admitted yet.</summary>
     public bool IsFounder { get; init; }
 

@@ -36,8 +36,9 @@ public sealed class AkkaActorSystemFactory(Config akka, ILoggerFactory loggers) 
         var rotating = settings.SecretFileOf("akkakv.cluster.secret") is not null || cluster.Secret.Value.Accepted.Count > 1 ? cluster.Secret : null;
 
         // When given a Setup object, Akka searches for an app.config even though it has its settings, which takes a tenth of the node's start time.
-        return ForwardLog(PortBindErrors.OpenClusterPort(cluster, () => cluster.Tls || rotating is not null
-            ? ActorSystem.Create(cluster.Name, ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config), new NodeTransportSetup(tls, rotating)))
+        var transport = new NodeTransportSetup(tls, rotating) { Addresses = cluster.Addresses };
+        return ForwardLog(PortBindErrors.OpenClusterPort(cluster, () => cluster.Tls || rotating is not null || cluster.HasRoster
+            ? ActorSystem.Create(cluster.Name, ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config), transport))
             : ActorSystem.Create(cluster.Name, config)));
     }
 

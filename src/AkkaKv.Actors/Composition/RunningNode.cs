@@ -2,6 +2,7 @@ using System.Net;
 using AkkaKv.Actors.Operations;
 using AkkaKv.Network;
 using AkkaKv.Node.LifeCycle;
+using AkkaKv.Node.Routes;
 using AkkaKv.Platform;
 using AkkaKv.Settings;
 
@@ -20,7 +21,11 @@ public sealed class RunningNode : INodeControl
     public RunningNode(NodeSettings settings, MachineServices machine, IActorSystemFactory systems, INodeLifeCycleListener listener)
     {
         Disk = PinnedDirectoryDisk.Pin(settings.OwnsDataDir ? PinnedDirectoryDisk.Pin(machine.Disk, settings.DataDir) : machine.Disk, settings.StateDirectory);
-        machine = machine with { Disk = Disk };
+        machine = machine with
+        {
+            Disk = Disk,
+            Network = settings.Cluster.HasRoster ? new AddressBookNetwork(machine.Network, settings, machine.Workers) : machine.Network,
+        };
         _queue = new SerialQueue(machine.Workers, Fail);
         Status = new StatusCollector(this, machine.Clock);
         Actors = new NodeActors(new NodeContext(settings, machine, systems, _queue, this, Status));

@@ -41,6 +41,7 @@ public sealed class NodeTransport : Transport
     private readonly TimeSpan _flushTimeout;
     private readonly RotatingSecret _secret;
     private readonly TlsContext? _tls;
+    private readonly AddressBook _addresses;
     private IReadOnlyList<TcpAcceptor> _acceptors = [];
     private Address _local = Address.AllSystems;
 
@@ -55,6 +56,7 @@ public sealed class NodeTransport : Transport
         _log = new ActorLog(system.EventStream, nameof(NodeTransport), typeof(NodeTransport));
         var setup = system.Settings.Setup.Get<NodeTransportSetup>();
         _tls = config.GetBoolean("enable-ssl") ? setup.Value.Tls : null;
+        _addresses = setup.HasValue ? setup.Value.Addresses : new AddressBook();
         SchemeIdentifier = _tls is null ? "tcp" : "ssl.tcp";
         MaximumPayloadBytes = config.GetByteSize("maximum-frame-size") ?? 0;
         if (MaximumPayloadBytes is < FrameLengthMin or > int.MaxValue / 4)
@@ -170,8 +172,8 @@ public sealed class NodeTransport : Transport
 
     private async Task<Stream> DialAsync(Address remote, string secret, CancellationToken cancellation)
     {
-        Stream stream = new NetworkStream(
-            await TcpConnector.ConnectAsync(remote.ToHostPort().Host, remote.Port!.Value, cancellation).ConfigureAwait(false), ownsSocket: true);
+        var (host, port) = _addresses.Resolve(remote.ToHostPort());
+        Stream stream = new NetworkStream(await TcpConnector.ConnectAsync(host, port, cancellation).ConfigureAwait(false), ownsSocket: true);
         try
         {
             if (_tls is not null)

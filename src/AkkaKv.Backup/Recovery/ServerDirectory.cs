@@ -3,6 +3,7 @@ using AkkaKv.Cluster;
 using AkkaKv.Cluster.Catalog;
 using AkkaKv.Cluster.Machines;
 using AkkaKv.Platform;
+using AkkaKv.Protocol;
 using AkkaKv.Replication;
 using AkkaKv.Settings;
 
@@ -40,6 +41,9 @@ internal sealed class ServerDirectory : IDisposable
 
     /// <summary>The machines of <c>akkakv start</c> as the server knew them; null for another kind of server.</summary>
     public Roster? Roster { get; private set; }
+
+    /// <summary>Where the server knew those machines to be.</summary>
+    public AddressBook Addresses { get; private set; } = new();
 
     public ClusterCatalog? Catalog { get; private set; }
 
@@ -93,6 +97,7 @@ internal sealed class ServerDirectory : IDisposable
         Cluster = UnlessDamaged(() => new StateFile(disk, directory, "cluster.json").Read() is { } bytes ? ClusterRecord.Decode(bytes) : null) ?? Cluster;
         Shard = UnlessDamaged(new ShardAssignmentFile(disk, directory).Read)?.Name;
         Roster = UnlessDamaged(new RosterFile(disk, directory).Read)?.Roster;
+        Addresses = UnlessDamaged(new AddressBookFile(disk, directory).Read) ?? Addresses;
         Catalog = new CatalogFile(disk, directory, CatalogFile.DataNodeName).Read(log).Catalog;
         _quorum = new QuorumFile(disk, directory).Read();
         return this;

@@ -123,7 +123,7 @@ internal sealed class AofChain(JobEventLoop loop, string path) : IChainReader, I
             _swaps.AddRange(survey.Swaps);
             Position = survey.Position;
             var problem = survey.Problem ?? (!survey.HasMark && survey.End < file.Length && file != last ? "it ends inside a command or a transaction" : null);
-            Damage = problem is null ? null : $"{file.Path} is damaged after {survey.End} of {file.Length} bytes: {problem}";
+            Damage = problem is null ? null : $"{file.Path} is damaged: {problem}, after {survey.End} of {file.Length} bytes";
             if (survey.HasMark || Damage is not null)
             {
                 return;

@@ -262,6 +262,9 @@ public sealed class ServerSettings : ISettingValues
     /// <summary>The configured address at which the cluster's other processes call this node.</summary>
     public HostPort AnnouncedAddress { get; set; } = new("", 0);
 
+    /// <summary>Where the machines of the node's cluster are that have changed their addresses.</summary>
+    public AddressBook Addresses { get; set; } = new();
+
     /// <inheritdoc/>
     public T Get<T>(Setting<T> setting)
         where T : notnull => setting.Property is { } property ? property.Get(this) : _others.Get(setting);

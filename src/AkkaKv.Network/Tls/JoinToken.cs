@@ -90,6 +90,10 @@ public sealed class JoinToken
         return (authority.ExportCertificatePem(), certificate.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
     }
 
+    /// <summary>The names and addresses for which a server's certificate was issued.</summary>
+    public static IEnumerable<string> HostsOf(X509Certificate2 certificate) => certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>()
+        .SelectMany(names => names.EnumerateDnsNames().Concat(names.EnumerateIPAddresses().Select(address => address.ToString())));
+
     /// <summary>Issues a server's certificate for host names and IP addresses. It names no user. The text is PEM, and ends with the new key.</summary>
     public string IssueForApplications(IEnumerable<string> hosts)
     {

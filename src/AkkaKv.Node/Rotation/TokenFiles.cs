@@ -36,9 +36,7 @@ internal sealed class TokenFiles(SecretDirectory directory)
 
         if (ReadCertificates(ApplicationCertificate) is [var served, ..] && served.Issuer != tokens.ForApplications.AuthorityName)
         {
-            var hosts = served.Extensions.OfType<X509SubjectAlternativeNameExtension>()
-                .SelectMany(names => names.EnumerateDnsNames().Concat(names.EnumerateIPAddresses().Select(address => address.ToString())));
-            directory.Write(ApplicationCertificate, tokens.ForApplications.IssueForApplications(hosts));
+            directory.Write(ApplicationCertificate, tokens.ForApplications.IssueForApplications(JoinToken.HostsOf(served)));
         }
     }
 

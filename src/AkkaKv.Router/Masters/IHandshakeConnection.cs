@@ -13,6 +13,9 @@ internal readonly record struct MasterTrust(string RunId, bool WasDismissed, boo
 /// <summary>A connection as its <see cref="MasterHandshake"/> sees it.</summary>
 internal interface IHandshakeConnection
 {
+    /// <summary>The master that is called.</summary>
+    MasterAddress Address { get; }
+
     /// <summary>The client id that the master is to give this connection.</summary>
     long Id { get; }
 

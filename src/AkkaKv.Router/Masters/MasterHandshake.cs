@@ -66,6 +66,12 @@ internal sealed class MasterHandshake(IHandshakeConnection connection)
             return;
         }
 
+        if (MemberProof.IsFromAnother(challenge.Text, connection.Address.Host))
+        {
+            connection.OnFailed(isProofRejected: false);
+            return;
+        }
+
         _isMember = !connection.CarriesClients && MemberProof.IsInvitedBy(challenge.Text);
         var id = RouterRequestBuilder.Number(_isMember ? 0 : connection.Id);
         var trust = RouterRequestBuilder.Routed(["TRUST", RouterChallengeResponse.Of(secret.Current, challenge.Text), id, .. connection.Origin]);

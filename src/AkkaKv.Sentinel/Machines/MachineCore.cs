@@ -62,6 +62,7 @@ internal sealed class MachineCore
     private readonly long _generationAtStart;
     private readonly MachineContacts _contacts;
     private readonly RouterChoice _routers;
+    private readonly AddressKeeper _addresses;
 
     /// <summary>By the id of each voter that was sent a handover, which has the whole catalog.</summary>
     private readonly Dictionary<string, CatalogResendPacer> _handovers = new(StringComparer.Ordinal);
@@ -82,7 +83,8 @@ internal sealed class MachineCore
         _self = MachineDirectory.Describe(settings, record.Id);
         _generationAtStart = record.VotingGeneration;
         _contacts = new MachineContacts((long)settings.Sentinel.ReplaceAfter.TotalMilliseconds, _startedAt);
-        _routers = new RouterChoice(_self.Id);
+        _routers = new RouterChoice(_self.Id) { Addresses = settings.Cluster.Addresses };
+        _addresses = new AddressKeeper(settings, machine, log);
         _succession = new VoterSuccession(settings, record, turns, machine, log);
         _succession.Advanced += Advance;
         _readiness = new MachineReadiness(_self, _contacts, _succession.Leases);
@@ -91,6 +93,7 @@ internal sealed class MachineCore
             SayHello();
             Advance();
             CheckReadiness();
+            _addresses.Store();
             _host.CheckRouter(new RouterCheck(_succession.Roster is { } roster && _routers.MayOthersServe(roster, _clock.MonotonicMs)));
         });
     }
@@ -110,7 +113,11 @@ internal sealed class MachineCore
     public void Start() => Advance();
 
     /// <inheritdoc cref="VoterSuccession.Close"/>
-    public void Close() => _succession.Close();
+    public void Close()
+    {
+        _succession.Close();
+        _addresses.Close();
+    }
 
     /// <summary>Takes the cluster's id and feature level, which every later sentinel gets too.</summary>
     public void OnCluster(ClusterRecordUpdate cluster)
@@ -147,6 +154,12 @@ internal sealed class MachineCore
             return;
         }
 
+        if (_addresses.Take(message.Addresses) is { } reason)
+        {
+            _host.Refuse(reason);
+            return;
+        }
+
         if (message.Roster is { } roster)
         {
             OnRoster(roster);
@@ -155,6 +168,12 @@ internal sealed class MachineCore
         if (message.Hello is { Machine: not null } hello)
         {
             OnHello(hello, sender);
+
+            // Its answer is the only way to reach a machine that does not know that its address is out of date.
+            if (message.Addresses != _settings.Cluster.Addresses.Text)
+            {
+                sender.Post(new MachineMessage(new MachineEnvelope { ClusterId = message.ClusterId, Addresses = _settings.Cluster.Addresses.Text }));
+            }
         }
         else if (message.Handover is { } handover)
         {
@@ -373,7 +392,7 @@ internal sealed class MachineCore
             return;
         }
 
-        message.ClusterId = cluster.ClusterId;
+        (message.ClusterId, message.Addresses) = (cluster.ClusterId, _settings.Cluster.Addresses.Text);
         foreach (var address in addresses.Where(address => address != _self.ClusterAddress()))
         {
             _links.At(address, ActorNames.Sentinel).Post(new MachineMessage(message));

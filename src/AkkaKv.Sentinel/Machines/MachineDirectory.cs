@@ -44,6 +44,13 @@ public static class MachineDirectory
     /// <exception cref="FormatException">The roster is damaged, lacks this machine, or has other addresses for it.</exception>
     public static NodeSettings Complete(IDisk disk, NodeSettings settings)
     {
+        var book = new AddressBookFile(disk, settings.StateDirectory).Read();
+        settings = settings with { Cluster = settings.Cluster with { Addresses = book } };
+        if (settings.Router.AdvertisedAddress is { } router && router.Host == settings.Cluster.ReachableHost)
+        {
+            settings = settings with { Router = settings.Router with { AdvertisedAddress = book.Resolve(router) } };
+        }
+
         if (new RosterFile(disk, settings.StateDirectory).Read() is not { Roster: { } roster } record)
         {
             return settings;
@@ -56,7 +63,7 @@ public static class MachineDirectory
         {
             throw new FormatException(
                 $"The cluster knows this machine as {self.Host} with the ports {self.DataPort}, {self.ClusterPort} and {self.SentinelPort}, "
-                    + "which cannot be changed.");
+                    + "which cannot be changed in the configuration. For a new address, give akkakv start --advertise.");
         }
 
         // The first seed begins a membership if no other answers. Any voter may do so, since the others may be gone for good.

@@ -112,8 +112,8 @@ internal sealed class SentinelRoster
         {
             string[] fields =
             [
-                "name", machine.Name, "host", machine.Host, "sentinel", machine.SentinelAddress().ToString(), "zone", _contacts.ZoneOf(machine),
-                "voter", Current!.HasVoter(machine.Id) ? "yes" : "no", "leaving", machine.IsLeaving ? "yes" : "no",
+                "name", machine.Name, "host", AddressOf(machine), "sentinel", new HostPort(AddressOf(machine), machine.SentinelPort).ToString(),
+                "zone", _contacts.ZoneOf(machine), "voter", Current!.HasVoter(machine.Id) ? "yes" : "no", "leaving", machine.IsLeaving ? "yes" : "no",
             ];
             reply.Map(fields.Length / 2);
             Array.ForEach(fields, field => reply.Bulk(field));
@@ -127,7 +127,7 @@ internal sealed class SentinelRoster
         {
             reply.Error("TRYAGAIN This sentinel does not vote, or has not heard from a majority of the voters since its start");
         }
-        else if (roster.Machines.FirstOrDefault(machine => machine.Host == host || machine.Name == host) is not { } leaver)
+        else if (Find(roster, host) is not { } leaver)
         {
             reply.Bulk("The cluster has no such machine.");
         }
@@ -146,6 +146,13 @@ internal sealed class SentinelRoster
             }
         }
     }
+
+    private string AddressOf(Machine machine) => _seat.Settings.Cluster.Addresses.Resolve(machine.Host);
+
+    /// <summary>A machine's name may have become another's address. If a dead machine and a running one have the address, the dead one is meant.</summary>
+    private Machine? Find(Roster roster, string host) =>
+        roster.Machines.Where(machine => AddressOf(machine) == host).MinBy(machine => _contacts.IsUp(machine.Id, Now))
+            ?? roster.Machines.FirstOrDefault(machine => machine.Name == host);
 
     private bool HasData(Machine machine) => _shards!.Assignments!.Assigner.MayDependOn(machine.DataAddress(), _shards.Slots.View, Now);
 

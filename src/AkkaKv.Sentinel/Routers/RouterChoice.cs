@@ -26,6 +26,9 @@ internal sealed class RouterChoice(string selfId)
     /// <summary>Since when a majority has been heard without a break.</summary>
     private long _majoritySince;
 
+    /// <summary>Where clients find the sentinels of machines that have moved.</summary>
+    public AddressBook Addresses { get; init; } = new();
+
     /// <summary>Records a hello of any machine, also of this one.</summary>
     public void Record(MachineHello hello, long now)
     {
@@ -56,7 +59,7 @@ internal sealed class RouterChoice(string selfId)
         List<NamedSentinel> others =
         [
             .. roster.Machines.Where(machine => machine.Id != selfId)
-                .Select(machine => new NamedSentinel(machine.SentinelAddress(), IsDown: !IsHeard(machine.Id, now))),
+                .Select(machine => new NamedSentinel(Addresses.Resolve(machine.SentinelAddress()), IsDown: !IsHeard(machine.Id, now))),
         ];
 
         // The clients of a router that still serves need not move.

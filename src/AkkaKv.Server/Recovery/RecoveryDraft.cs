@@ -1,7 +1,10 @@
 using System.CommandLine;
+using AkkaKv.Cluster.Machines;
 using AkkaKv.Configuration;
 using AkkaKv.Network;
+using AkkaKv.Network.Tls;
 using AkkaKv.Platform;
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel.Machines;
 using AkkaKv.Server.Administration;
 using AkkaKv.Server.Start;
@@ -12,7 +15,7 @@ namespace AkkaKv.Server.Recovery;
 /// <summary>The directory of a recovered cluster's founder, inside the one that it will replace. It has the old configuration, and new secrets.</summary>
 internal sealed class RecoveryDraft(StartDirectory old) : IDisposable
 {
-    private string _advertise = "";
+    private NodeSettings? _settings;
 
     public StartDirectory Directory { get; } = new(old.Replacement.Draft);
 
@@ -32,16 +35,16 @@ internal sealed class RecoveryDraft(StartDirectory old) : IDisposable
         if (!old.LacksConfiguration)
         {
             NodeSettings former = TakeOldConfiguration();
-            advertise = addresses.ReadAdvertise(parsed) ?? former.Cluster.ReachableHost;
+            advertise = addresses.ReadAdvertise(parsed) ?? ReadAddresses(former).Resolve(former.Cluster.ReachableHost);
             string listen = new ListenAddress(former.Cluster.Host).IsWildcard ? former.Cluster.Host : advertise;
-            moved = advertise == former.Cluster.ReachableHost
+            moved = advertise == former.Cluster.ReachableHost && !File.Exists(old.AddressConfiguration)
                 ? []
                 : [$"akkakv.name={StartDirectory.NameOf(advertise)}", .. StartAddressOptions.ToSets(listen, advertise)];
         }
 
         string[] options = [.. moved, .. addresses.ToSets(parsed, advertise), .. sets];
         LoadedConfiguration loaded = Directory.Load(options);
-        NodeSettings settings = Require(loaded);
+        NodeSettings settings = _settings = Require(loaded);
         Directory.AddToDraft([.. StartOptions.ToHocon(loaded, options)], "akkakv recover");
         StartChecks.CheckPorts(settings);
         MachineDirectory.Found(SystemDisk.Instance, settings, MachineServices.Real.Random);
@@ -51,7 +54,6 @@ internal sealed class RecoveryDraft(StartDirectory old) : IDisposable
         }
 
         Directory.Commit();
-        _advertise = advertise;
     }
 
     /// <summary>Takes over the page and TLS for applications, which are off during the restore.</summary>
@@ -70,7 +72,8 @@ internal sealed class RecoveryDraft(StartDirectory old) : IDisposable
 
         if (File.Exists(old.ApplicationCertificate))
         {
-            StartTlsOptions.Reissue(old.ApplicationCertificate, Directory, _advertise);
+            Copy(old.ApplicationCertificate);
+            StartTlsOptions.AddName(Directory, _settings!, _settings!.Cluster.PresentHost);
         }
 
         SystemDisk.Instance.SyncDirectory(Directory.FullPath);
@@ -83,7 +86,7 @@ internal sealed class RecoveryDraft(StartDirectory old) : IDisposable
     /// <summary>The configuration may name further files of its directory, so the draft gets copies of them.</summary>
     private NodeSettings TakeOldConfiguration()
     {
-        string text = File.ReadAllText(old.Configuration);
+        string text = string.Join('\n', ((string[])[old.Configuration, old.AddressConfiguration]).Where(File.Exists).Select(File.ReadAllText));
         foreach (FileInfo file in new DirectoryInfo(old.FullPath).EnumerateFiles())
         {
             if (!StartDirectory.IsOfCluster(file.Name) && text.Contains(file.Name, StringComparison.Ordinal))
@@ -96,6 +99,9 @@ internal sealed class RecoveryDraft(StartDirectory old) : IDisposable
         Directory.FollowMove();
         return Require(Directory.Load([]));
     }
+
+    private AddressBook ReadAddresses(NodeSettings former) =>
+        new AddressBookFile(SystemDisk.Instance, Path.Combine(old.NodeDirectory, former.StateFolder)).Read();
 
     private void Copy(string file) =>
         DurableFiles.Write(SystemDisk.Instance, Path.Combine(Directory.FullPath, Path.GetFileName(file)), File.ReadAllBytes(file));

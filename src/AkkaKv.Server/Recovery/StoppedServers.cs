@@ -21,8 +21,8 @@ internal sealed class StoppedServers(SurvivingData data) : IDisposable
             Lock(source);
         }
 
-        Roster? roster = data.Directories.Select(source => source.Roster).MaxBy(known => known?.Version ?? 0);
-        HostPort[] machines = [.. roster?.Machines.Select(Rosters.SentinelAddress) ?? []];
+        ServerDirectory newest = data.Directories.MaxBy(source => source.Roster?.Version ?? 0)!;
+        HostPort[] machines = [.. newest.Roster?.Machines.Select(machine => newest.Addresses.Resolve(machine.SentinelAddress())) ?? []];
         bool[] answers = await Task.WhenAll(machines.Select(AnswersAsync));
         if (machines.Where((_, index) => answers[index]).Select(machine => machine.Host).ToList() is [_, ..] running)
         {

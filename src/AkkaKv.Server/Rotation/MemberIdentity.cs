@@ -11,6 +11,9 @@ namespace AkkaKv.Server.Rotation;
 /// <summary>The certificates and secrets with which a command calls a machine as a member.</summary>
 internal sealed record MemberIdentity(TlsContext Tls, CurrentAndPreviousSecret Secret)
 {
+    /// <summary>Where the machines are that have moved; null if the caller has an address from the operator, and takes any member there.</summary>
+    public AddressBook? Addresses { get; init; }
+
     /// <summary>The identity that a machine's files give.</summary>
     public static MemberIdentity Of(MemberAccess access) => new(access.Tls, access.Settings.Cluster.Secret.Value);
 
@@ -39,8 +42,8 @@ internal sealed record MemberIdentity(TlsContext Tls, CurrentAndPreviousSecret S
     /// <summary>Connects to a machine's data node.</summary>
     public async Task<RespClient> ConnectAsync(HostPort dataNode, CancellationToken cancel)
     {
-        RespClient client = await RespClient.ConnectAsync(dataNode, Tls, cancel).ConfigureAwait(false);
-        client.Introduce(new MemberProof(Secret, dataNode, HasPassword: true));
+        RespClient client = await RespClient.ConnectAsync(Addresses?.Resolve(dataNode) ?? dataNode, Tls, cancel).ConfigureAwait(false);
+        client.Introduce(new MemberProof(Secret, dataNode, HasPassword: true) { IsForAnyMember = Addresses is null });
         return client;
     }
 

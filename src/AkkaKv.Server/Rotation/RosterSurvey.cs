@@ -104,7 +104,8 @@ internal sealed class RosterSurvey(MemberAccess access, params MemberIdentity[] 
 
         MachineContact[] before = _contacts;
         (Roster, _ownId) = (record.Roster, record.Id);
-        _contacts = [.. Roster.Machines.Select(machine => Array.Find(before, contact => IsFor(contact, machine)) ?? new MachineContact(machine, identities))];
+        MemberIdentity[] callers = [.. identities.Select(identity => identity with { Addresses = access.Settings.Cluster.Addresses })];
+        _contacts = [.. Roster.Machines.Select(machine => Array.Find(before, contact => IsFor(contact, machine)) ?? new MachineContact(machine, callers))];
         Array.ForEach([.. before.Except(_contacts)], contact => contact.Dispose());
 
         static bool IsFor(MachineContact contact, Machine machine) =>

@@ -90,7 +90,7 @@ internal sealed class TokenCatchUp(StartDirectory directory, NodeSettings settin
     /// <summary>Tells the operator if another machine shows a certificate of an unknown authority. It runs beside the starting node.</summary>
     public async Task WarnOfMissedRotationAsync(CancellationToken cancel)
     {
-        var identity = new MemberIdentity(new TlsContext(settings.Tls), settings.Cluster.Secret.Value);
+        var identity = new MemberIdentity(new TlsContext(settings.Tls), settings.Cluster.Secret.Value) { Addresses = settings.Cluster.Addresses };
         foreach (HostPort other in Others)
         {
             var (_, failure) = await TryAskAsync(identity, other, cancel).ConfigureAwait(false);
@@ -125,7 +125,7 @@ internal sealed class TokenCatchUp(StartDirectory directory, NodeSettings settin
 
     private async Task<SecretReport[]> AskOthersAsync(JoinToken token)
     {
-        var identity = MemberIdentity.Of(token);
+        var identity = MemberIdentity.Of(token) with { Addresses = settings.Cluster.Addresses };
         var answers = await Task.WhenAll(
             Others.Where(_ => token.IsFromRotation).Select(other => TryAskAsync(identity, other, CancellationToken.None))).ConfigureAwait(false);
         SecretReport[] reports =

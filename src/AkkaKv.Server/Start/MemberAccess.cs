@@ -44,7 +44,7 @@ internal sealed class MemberAccess
     /// <summary>Connects to a machine's data node as a member, which needs no user.</summary>
     public async Task<RespClient> ConnectAsync(HostPort dataNode, CancellationToken cancellation)
     {
-        RespClient client = await RespClient.ConnectAsync(dataNode, Tls, cancellation).ConfigureAwait(false);
+        RespClient client = await RespClient.ConnectAsync(Settings.Cluster.Addresses.Resolve(dataNode), Tls, cancellation).ConfigureAwait(false);
         client.Introduce(new MemberProof(Settings.Cluster.Secret.Value, dataNode, HasPassword: false));
         return client;
     }

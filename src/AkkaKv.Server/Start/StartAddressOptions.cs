@@ -15,13 +15,15 @@ internal sealed class StartAddressOptions
     private static readonly string[] AnnouncingSections = ["gateway", "sentinel", "cluster"];
 
     private readonly Option<string?> _advertise = Host(
-        "--advertise", $"The address or name at which others reach this machine. The default is the address of --listen, or {Loopback}.");
+        "--advertise",
+        $"The address or name at which others reach this machine; give it again if it changes. The default is that of --listen, or {Loopback}.");
 
     private readonly Option<string?> _listen = Host(
         "--listen", "The address to listen on, if it is not the advertised one, as behind NAT. 0.0.0.0 or :: is all addresses.");
 
     private readonly Option<int?> _port = new("--port") { Description = "The port for applications. The default is 6379.", HelpName = "port" };
-    private readonly Option<string?> _join = Host("--join", "Any machine of the cluster to join. Without it, a first start founds a cluster.");
+    private readonly Option<string?> _join = Host(
+        "--join", "Any machine of the cluster to join, or to find again after all have moved. Without it, a first start founds a cluster.");
 
     /// <summary>
     /// The one spelling of a host that all machines use. They compare addresses as text, and Akka.NET writes names in lower case and IPv6 addresses in their
@@ -44,8 +46,11 @@ internal sealed class StartAddressOptions
     public void AddWithoutJoinTo(Command command) => Array.ForEach<Option>([_advertise, _listen, _port], command.Add);
 
     /// <summary>The values of <c>--set</c> with which a machine listens at one address, and is known by another.</summary>
-    public static IEnumerable<string> ToSets(string listen, string advertise) => ListeningSections.Select(section => $"akkakv.{section}.host={listen}")
-        .Concat(AnnouncingSections.Select(section => $"akkakv.{section}.announce-host={advertise}"));
+    public static IEnumerable<string> ToSets(string listen, string advertise) =>
+        ListeningSections.Select(section => $"akkakv.{section}.host={listen}").Concat(Announce(advertise));
+
+    /// <summary>The values of <c>--set</c> that give a machine the name by which the others know it.</summary>
+    public static IEnumerable<string> Announce(string name) => AnnouncingSections.Select(section => $"akkakv.{section}.announce-host={name}");
 
     /// <summary>The value of <c>--advertise</c>, or null.</summary>
     public string? ReadAdvertise(ParseResult parsed) => ReadMachine(parsed, _advertise);

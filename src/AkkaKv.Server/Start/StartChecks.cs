@@ -87,7 +87,7 @@ internal static class StartChecks
                 {
                     SocketError.AddressAlreadyInUse => $"Port {port} of {host} is in use by another process.",
                     SocketError.AddressNotAvailable => $"{host} is not an address of this machine."
-                        + (host == settings.Cluster.ReachableHost ? " Behind NAT or a published port, add --listen 0.0.0.0." : ""),
+                        + (host != settings.Cluster.PresentHost ? "" : " If it has a new one, give --advertise. Behind NAT or a published port, add --listen 0.0.0.0."),
                     _ => $"Port {port} of {host} cannot be opened: {e.Message}.",
                 });
             }
@@ -169,7 +169,7 @@ internal static class StartChecks
             try
             {
                 using RespClient client = await RespClient.ConnectAsync(member, tls, deadline.Token).ConfigureAwait(false);
-                client.Introduce(new MemberProof(settings.Cluster.Secret.Value, member, HasPassword: false));
+                client.Introduce(new MemberProof(settings.Cluster.Secret.Value, member, HasPassword: false) { IsForAnyMember = true });
                 RespValue reply = await client.CallAsync(deadline.Token, "CONFIG", "GET", "requirepass").ConfigureAwait(false);
                 if (reply is { IsError: false, Items: [_, { Text.Length: > 0 } password] })
                 {

@@ -168,7 +168,10 @@ internal sealed class StartCommand
                 var member = new HostPort(join, settings.Gateway.ReachablePort);
                 (string password, resumes) = await StartChecks.FetchSettingsAsync(member, settings).ConfigureAwait(false);
                 StartDirectory.Write(directory.Password, password);
-                await TokenCatchUp.FetchHashSeedAsync(member, settings).ConfigureAwait(false);
+                var (name, named) = await AddressChange.JoinAsync(directory, settings, join).ConfigureAwait(false);
+                directory.AddToDraft([.. StartOptions.ToHocon(directory.Load(named), named)], "the join");
+                _addressSets = _addresses.ToSets(parsed, name);
+                await TokenCatchUp.FetchHashSeedAsync(member, Require(Load(parsed, directory))).ConfigureAwait(false);
             }
 
             directory.AddDefaults(loaded, resumes);
@@ -188,9 +191,10 @@ internal sealed class StartCommand
         directory.FollowMove();
         _addressSets = _addresses.ToSets(parsed, Require(Load(parsed, directory)).Cluster.ReachableHost);
         NodeSettings settings = Require(Load(parsed, directory));
+        CheckSameCluster(parsed, directory, settings, new RosterFile(SystemDisk.Instance, settings.StateDirectory).Read()?.Roster);
+        settings = await FollowAddressesAsync(parsed, directory, settings).ConfigureAwait(false);
         var token = new TokenCatchUp(directory, settings);
         await token.CheckAsync(parsed.GetValue(_tokenFile)).ConfigureAwait(false);
-        CheckSameMachine(parsed, directory, settings, new RosterFile(SystemDisk.Instance, settings.StateDirectory).Read()?.Roster);
         try
         {
             StartChecks.CheckPorts(settings);
@@ -212,27 +216,30 @@ internal sealed class StartCommand
         Require(ConfigurationCheckCommand.CheckCertificates(Load(parsed, directory)));
     }
 
-    /// <summary>A repeated first command only starts the machine again, so its options must agree with the directory.</summary>
-    private void CheckSameMachine(ParseResult parsed, StartDirectory directory, NodeSettings settings, Roster? roster)
+    /// <summary>A machine that was meant to join may have founded a cluster before, by mistake.</summary>
+    private void CheckSameCluster(ParseResult parsed, StartDirectory directory, NodeSettings settings, Roster? roster)
     {
-        string? join = _addresses.ReadJoin(parsed);
-        if (join is not null && parsed.GetValue(_tokenFile) is null)
-        {
-            throw new AdminException($"{directory.FullPath} belongs to a cluster already. Start it without --join, or give an empty directory.");
-        }
-
-        string own = StartAddressOptions.Normalize(settings.Cluster.ReachableHost);
-        if (join is not null && roster?.Machines is [var only] && only.Host == settings.Cluster.ReachableHost && join != own)
+        if (_addresses.ReadJoin(parsed) is { } join && roster?.Machines is [var only] && only.Host == settings.Cluster.ReachableHost
+            && join != (_addresses.ReadAdvertise(parsed) ?? StartAddressOptions.Normalize(settings.Cluster.PresentHost)))
         {
             throw new AdminException(
                 $"{directory.FullPath} has founded a cluster of its own. To join {join}, give an empty directory and that machine's token.");
         }
+    }
 
-        if (_addresses.ReadAdvertise(parsed) is { } advertise && advertise != own)
+    /// <summary>A repeated first command only starts the machine again. It does not wait for the machine of --join, which may be gone.</summary>
+    private async Task<NodeSettings> FollowAddressesAsync(ParseResult parsed, StartDirectory directory, NodeSettings settings)
+    {
+        string present = StartAddressOptions.Normalize(settings.Cluster.PresentHost);
+        string advertise = _addresses.ReadAdvertise(parsed) ?? present;
+        string? join = _addresses.ReadJoin(parsed) is { } other && other != advertise ? other : null;
+        if (advertise == present && (join is null || parsed.GetValue(_tokenFile) is not null))
         {
-            throw new AdminException(
-                $"{directory.FullPath} belongs to the machine {settings.Cluster.ReachableHost}. For another address, join with an empty directory.");
+            return settings;
         }
+
+        await AddressChange.ApplyAsync(directory, Require(directory.Load([])), advertise, _addresses.ReadListen(parsed), join).ConfigureAwait(false);
+        return Require(Load(parsed, directory));
     }
 
     private static void WarnOfLoopbackName(NodeSettings settings)

@@ -4,6 +4,7 @@ using AkkaKv.Backup.Recovery;
 using AkkaKv.Configuration;
 using AkkaKv.Hocon;
 using AkkaKv.Network.Tls;
+using AkkaKv.Node.Rotation;
 using AkkaKv.Platform;
 using AkkaKv.Server.Administration;
 using AkkaKv.Settings;
@@ -30,7 +31,10 @@ internal sealed class StartDirectory(string path) : IDisposable
     private const string DirectoryKey = "  directory = ";
 
     private static readonly string[] SetupFiles =
-        ["password", "join-token", "cluster-secret", "ca.crt", "node.crt", "node.key", "tls.conf", "tls.pem", "page.conf", "founding", "draft.conf"];
+    [
+        "password", "join-token", "cluster-secret", "ca.crt", "node.crt", "node.key", SharedSecrets.BackupCredentials,
+        "tls.conf", "tls.pem", "page.conf", "address.conf", "founding", "draft.conf",
+    ];
 
     private bool _wasCreated;
 
@@ -56,9 +60,12 @@ internal sealed class StartDirectory(string path) : IDisposable
     /// </summary>
     public string PageConfiguration => In("page.conf");
 
+    /// <summary>The settings of a machine that has changed its address.</summary>
+    public string AddressConfiguration => In("address.conf");
+
     /// <summary>The files that a start reads. Later ones override earlier ones.</summary>
     public string[] ConfigurationFiles =>
-        [.. new[] { PageConfiguration }.Where(File.Exists), IsSetUp ? Configuration : Draft, .. new[] { TlsConfiguration }.Where(File.Exists)];
+        [.. new[] { PageConfiguration }.Where(File.Exists), IsSetUp ? Configuration : Draft, .. new[] { AddressConfiguration, TlsConfiguration }.Where(File.Exists)];
 
     /// <summary>The certificate of the cluster's authority.</summary>
     public string Authority => In("ca.crt");
@@ -228,6 +235,12 @@ internal sealed class StartDirectory(string path) : IDisposable
             }
         }
     }
+
+    /// <summary>Writes <see cref="AddressConfiguration"/>.</summary>
+    public void WriteAddressConfiguration(string[] lines) => Write(AddressConfiguration, $"""
+        # Written by `akkakv start` with a new --advertise, and read after akkakv.conf. The other machines go on knowing this one by announce-host.
+        {string.Join('\n', lines)}
+        """);
 
     /// <summary>Writes <see cref="TlsConfiguration"/>, given the absolute paths of the certificate for applications and of its key.</summary>
     public void WriteTlsConfiguration(string certFile, string keyFile) => Write(TlsConfiguration, $$"""

@@ -16,7 +16,7 @@ internal sealed class StartGreeting(StartDirectory directory, NodeSettings setti
 
     private volatile bool _hasPage;
 
-    private string Host => settings.Cluster.ReachableHost;
+    private string Host => settings.Cluster.PresentHost;
 
     private bool HasTls => settings.Tls.HasApplicationCertificate;
 

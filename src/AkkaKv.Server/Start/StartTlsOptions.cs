@@ -61,19 +61,19 @@ internal sealed class StartTlsOptions
                 throw new AdminException($"--tls-name: expected an address or a host name in ASCII, without a port, found '{wrong}'.");
             }
 
-            Generate(directory, settings, [settings.Cluster.ReachableHost, .. names, .. settings.Http.Names, Dns.GetHostName(), .. LoopbackNames]);
+            Issue(directory, settings, [settings.Cluster.PresentHost, .. names, .. settings.Http.Names, Dns.GetHostName(), .. LoopbackNames]);
+            directory.WriteTlsConfiguration(directory.ApplicationCertificate, directory.ApplicationCertificate);
         }
     }
 
-    /// <summary>Gives a directory a generated certificate with the names of an earlier one, and the machine's present address.</summary>
-    public static void Reissue(string earlierFile, StartDirectory directory, string address)
+    /// <summary>Adds a machine's new address to its generated certificate, if it has one.</summary>
+    public static void AddName(StartDirectory directory, NodeSettings settings, string address)
     {
-        using X509Certificate2 earlier = X509Certificate2.CreateFromPem(File.ReadAllText(earlierFile));
-        IEnumerable<string> names = earlier.Extensions.OfType<X509SubjectAlternativeNameExtension>()
-            .SelectMany(list => list.EnumerateDnsNames().Concat(list.EnumerateIPAddresses().Select(ip => ip.ToString())));
-        StartDirectory.Write(
-            directory.ApplicationCertificate,
-            StartDirectory.ReadToken(directory.Token).IssueForApplications(names.Prepend(address).Distinct(StringComparer.OrdinalIgnoreCase)));
+        if (File.Exists(directory.ApplicationCertificate))
+        {
+            using var earlier = X509Certificate2.CreateFromPem(File.ReadAllText(directory.ApplicationCertificate));
+            Issue(directory, settings, [address, .. JoinToken.HostsOf(earlier)]);
+        }
     }
 
     private static bool IsHost(string name) => !name.StartsWith('[') && Ascii.IsValid(name) && Uri.CheckHostName(name) != UriHostNameType.Unknown;
@@ -95,7 +95,7 @@ internal sealed class StartTlsOptions
         directory.WriteTlsConfiguration(certFile, keyFile);
     }
 
-    private static void Generate(StartDirectory directory, NodeSettings settings, string[] hosts)
+    private static void Issue(StartDirectory directory, NodeSettings settings, string[] hosts)
     {
         var files = new SecretDirectory(SystemDisk.Instance, settings);
         JoinToken token = MachineTokens.Of(files.ReadRecord(), files).ForApplications;
@@ -105,6 +105,5 @@ internal sealed class StartTlsOptions
         }
 
         StartDirectory.Write(directory.ApplicationCertificate, token.IssueForApplications(hosts.Where(IsHost).Distinct(StringComparer.OrdinalIgnoreCase)));
-        directory.WriteTlsConfiguration(directory.ApplicationCertificate, directory.ApplicationCertificate);
     }
 }

@@ -24,18 +24,21 @@ public sealed class ClusterMember : IDisposable
     {
         _cluster = cluster;
         _program = cluster.Options.Program;
-        Host = host;
+        Host = FirstHost = host;
         Directory = directory;
     }
 
     /// <summary>The advertised address.</summary>
-    public string Host { get; }
+    public string Host { get; private set; }
+
+    /// <summary>The address of its first start.</summary>
+    public string FirstHost { get; }
 
     /// <summary>The value of <c>--data-dir</c>.</summary>
     public string Directory { get; }
 
     /// <summary>The folder with the data node's files.</summary>
-    public string DataFolder => Path.Combine(Directory, "node", Host);
+    public string DataFolder => Path.Combine(Directory, "node", FirstHost);
 
     /// <summary>The name of the data node in the status.</summary>
     public string DataAddress => $"{Host}:{DataPort}";
@@ -132,6 +135,13 @@ public sealed class ClusterMember : IDisposable
 
         _program = program ?? _program;
         await StartAsync([], settings);
+    }
+
+    /// <summary>Starts a stopped member at another address, and waits until it takes clients.</summary>
+    public Task MoveAsync(string host, params string[] options)
+    {
+        Host = host;
+        return StartAsync(["--advertise", host, .. options], []);
     }
 
     /// <inheritdoc/>

@@ -81,11 +81,14 @@ public sealed class StartedCluster : IDisposable
     });
 
     /// <summary>Starts one more member, with further values of <c>--set</c>, and waits until it takes clients.</summary>
-    public async Task<ClusterMember> JoinAsync(params string[] settings)
+    public Task<ClusterMember> JoinAsync(params string[] settings) => JoinAtAsync(host: null, settings);
+
+    /// <summary>As <see cref="JoinAsync"/>, at a chosen address.</summary>
+    public async Task<ClusterMember> JoinAtAsync(string? host, params string[] settings)
     {
         ExpectFaults();
         ClusterMember seed = Running[0];
-        ClusterMember member = AddMember();
+        ClusterMember member = AddMember(host);
         await member.StartAsync(["--advertise", member.Host, "--join", seed.Host, "--token-file", seed.PathOf("join-token")], settings);
         return member;
     }
@@ -227,10 +230,10 @@ public sealed class StartedCluster : IDisposable
         }
     }
 
-    private ClusterMember AddMember()
+    private ClusterMember AddMember(string? host = null)
     {
-        string host = $"{_network}.{Members.Count + 1}";
-        Members = [.. Members, new ClusterMember(this, host, Path.Combine(_directory.FullName, host))];
+        string next = $"{_network}.{Members.Count + 1}";
+        Members = [.. Members, new ClusterMember(this, host ?? next, Path.Combine(_directory.FullName, next))];
         return Members[^1];
     }
 

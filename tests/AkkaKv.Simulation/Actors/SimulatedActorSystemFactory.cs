@@ -41,7 +41,10 @@ internal sealed class SimulatedActorSystemFactory(SimulatedCluster cluster, Simu
         var self = new ClusterMember(
             AddressOf(settings.Cluster.Reachable), uid(), [.. ActorSystemConfiguration.Roles(settings).Order(StringComparer.Ordinal)], ClusterMemberStatus.Up);
         var member = new SimulatedMember(
-            cluster, running.System, threads.Life, self, [.. settings.Cluster.Seeds.Union(memory.Contacts).Select(AddressOf)], End);
+            cluster, running.System, threads.Life, self, [.. settings.Cluster.Seeds.Union(memory.Contacts).Select(AddressOf)], End)
+        {
+            Addresses = settings.Cluster.Addresses,
+        };
         running.Member = member;
         running.System.UseMembership(member);
         cluster.Add(member);

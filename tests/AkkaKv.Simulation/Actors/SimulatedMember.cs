@@ -1,6 +1,7 @@
 using Akka.Actor;
 using AkkaKv.Actors.Cluster;
 using AkkaKv.Cluster;
+using AkkaKv.Protocol;
 using AkkaKv.Simulation.Machines;
 
 namespace AkkaKv.Simulation.Actors;
@@ -29,6 +30,9 @@ internal sealed class SimulatedMember : IMembership
 
     /// <summary>Raised when this member removes another member from its view of the cluster.</summary>
     public event Action<SimulatedMember>? Removing;
+
+    /// <summary>Where the member believes the machines to be.</summary>
+    public required AddressBook Addresses { get; init; }
 
     public ExtendedActorSystem System { get; }
 

@@ -55,6 +55,12 @@ internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMembe
             return;
         }
 
+        // The transport's handshake refuses a connection that reaches another machine. A reply takes the connection on which the message came.
+        if (only is null && self.Addresses.Resolve(host) != cluster.Fabric.AddressOf(host))
+        {
+            return;
+        }
+
         if (!_associations.TryGetValue(host, out var association) || association.Target != target)
         {
             _associations[host] = association = new SimulatedAssociation(cluster.Fabric, self, target);

@@ -24,7 +24,7 @@ internal static class RosterWorld
     ];
 
     /// <summary>Each action returns false if it does not apply now.</summary>
-    private static readonly Func<ClusterSimulation, MachineOperator, bool>[] Actions = [Grow, Grow, Remove, Remove, LoseMachine, LoseDisk];
+    private static readonly Func<ClusterSimulation, MachineOperator, bool>[] Actions = [Grow, Grow, Remove, Remove, LoseMachine, LoseDisk, ChangeAddresses];
 
     /// <summary>Whether a seed's world is one of machines.</summary>
     public static bool Has(ulong seed) => seed >= FirstSeed || (seed % 3 == 0 && !PinnedSeeds.WithoutMachines.Contains(seed));
@@ -178,6 +178,14 @@ internal static class RosterWorld
         world.Count("lost disks");
         victim.Kill();
         machines.Join(victim);
+        return true;
+    }
+
+    /// <summary>One machine moves, or all do. They may take each other's addresses.</summary>
+    private static bool ChangeAddresses(ClusterSimulation world, MachineOperator machines)
+    {
+        var moving = world.Random.Chance(0.5) ? machines.Machines : [world.Random.Pick([.. machines.Machines])];
+        machines.Move(moving, rotates: moving.Count > 1 && world.Random.Chance(0.5));
         return true;
     }
 

@@ -29,6 +29,7 @@ internal sealed class NetworkFabric(EventQueue queue, SimulationRandom random, N
     private readonly Dictionary<(string Host, int Port), Action<SimulatedTcpEndpoint>> _listeners = [];
     private readonly List<Action> _blocked = [];
     private readonly List<SimulatedTcpEndpoint> _ends = [];
+    private readonly Dictionary<string, string> _movedHosts = [];
     private int _connections;
 
     /// <summary>Raised when a process sends bytes on a TCP connection. Checkers listen to it, as tcpdump would.</summary>
@@ -89,6 +90,15 @@ internal sealed class NetworkFabric(EventQueue queue, SimulationRandom random, N
 
         Retransmit();
     }
+
+    /// <summary>Gives a host another address. The fabric, its rules and the clients go on knowing it by its first one; only processes must find it.</summary>
+    public void Move(string host, string address) => _movedHosts[host] = address;
+
+    public string AddressOf(string host) => _movedHosts.GetValueOrDefault(host, host);
+
+    /// <summary>The host that has an address now, or one that nothing listens on.</summary>
+    public string HostAt(string address) =>
+        _movedHosts.FirstOrDefault(moved => moved.Value == address).Key ?? (_movedHosts.ContainsKey(address) ? "0.0.0.0" : address);
 
     public void PowerOff(string host) => _poweredOff.Add(host);
 

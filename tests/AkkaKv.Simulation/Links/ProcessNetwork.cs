@@ -31,7 +31,8 @@ internal sealed class ProcessNetwork(NetworkFabric fabric, string host, ProcessL
             return;
         }
 
-        fabric.Connect(host, request.Host, request.Port, (long)(request.Timeout ?? TcpConnector.Timeout).TotalMicroseconds, (end, isRefused) =>
+        var timeoutUs = (long)(request.Timeout ?? TcpConnector.Timeout).TotalMicroseconds;
+        fabric.Connect(host, fabric.HostAt(request.Host), request.Port, timeoutUs, (end, isRefused) =>
         {
             if (life.IsOver)
             {
@@ -62,7 +63,7 @@ internal sealed class ProcessNetwork(NetworkFabric fabric, string host, ProcessL
 
     public void AreSameHost(string a, string b, TimeSpan retryFor, Action<bool> done) => workers.Run(() => done(a == b));
 
-    public void IsOwnHost(string other, Action<bool> done) => workers.Run(() => done(other == host));
+    public void IsOwnHost(string other, Action<bool> done) => workers.Run(() => done(other == fabric.AddressOf(host)));
 
     /// <summary>
     /// Simulates deferring an action until the socket thread finishes its current poll. The action runs after a short delay, as the real thread may handle

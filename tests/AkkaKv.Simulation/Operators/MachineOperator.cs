@@ -1,6 +1,7 @@
 using System.Collections;
 using AkkaKv.Cluster.Machines;
 using AkkaKv.Configuration;
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel.Machines;
 using AkkaKv.Simulation.Checks;
 using AkkaKv.Simulation.Clusters;
@@ -42,6 +43,7 @@ internal sealed class MachineOperator(ClusterSimulation world)
         world.Trace.Note("operator", $"joins {host.Name} through {member.Name}");
         world.Count("join");
         host.Wipe();
+        TellAddresses(host, member);
         (host.Seed, host.IsWanted, host.MayLeave) = (member.Address, true, false);
         world.UpdateRouters();
         host.Start();
@@ -77,6 +79,24 @@ internal sealed class MachineOperator(ClusterSimulation world)
         }
     }
 
+    /// <summary>
+    /// Kills machines, and starts each at another address: a new one, or the one that the next of them had. If more than one moves, the others are given the
+    /// first with <c>--join</c>.
+    /// </summary>
+    public void Move(IReadOnlyList<SimulatedHost> hosts, bool rotates)
+    {
+        world.Count(hosts.Count == 1 ? "address changes" : "address changes together");
+        string[] former = [.. hosts.Select(host => world.Fabric.AddressOf(host.Address))];
+        foreach (var (index, host) in hosts.Index())
+        {
+            var address = rotates ? former[(index + 1) % hosts.Count] : $"10.9.{world.Random.Between(0, 250)}.{world.Hosts.ToList().IndexOf(host) + 1}";
+            world.Trace.Note("operator", $"moves {host.Name} to {address}");
+            host.Kill();
+            world.Fabric.Move(host.Address, address);
+            TellAddresses(host, index > 0 ? hosts[0] : null);
+        }
+    }
+
     /// <summary>Ends a machine for good.</summary>
     public void Destroy(SimulatedHost host)
     {
@@ -90,6 +110,28 @@ internal sealed class MachineOperator(ClusterSimulation world)
     {
         world.RunUntil(() => FindMissing() is null, timeoutMs);
         return FindMissing() ?? _convergence.Await(timeoutMs) ?? (world.RunUntil(() => FindMissing() is null, timeoutMs) ? null : FindMissing());
+    }
+
+    private static AddressBook AddressesOf(SimulatedHost host) => AddressBook.Parse(System.Text.Encoding.ASCII.GetString(
+        host.Disk.Snapshot().Files.FirstOrDefault(file => file.Path == $"{host.Directory}/addresses")?.Bytes ?? []))!;
+
+    /// <summary>Writes what <c>akkakv start</c> learns from <c>--advertise</c> and <c>--join</c> into a stopped machine's directory.</summary>
+    private void TellAddresses(SimulatedHost host, SimulatedHost? join)
+    {
+        var book = AddressesOf(host);
+        book.Merge(join is null ? book : AddressesOf(join), ownName: null);
+        if (book.Resolve(host.Address) != world.Fabric.AddressOf(host.Address))
+        {
+            book.Move(host.Address, world.Fabric.AddressOf(host.Address), world.Queue.NowMs);
+        }
+
+        if (!book.IsEmpty)
+        {
+            var disk = host.Disk.Mount();
+            Platform.DurableFiles.CreateDirectory(disk, host.Directory);
+            new AddressBookFile(disk, host.Directory).Write(book.Text);
+            host.Disk.Unmount();
+        }
     }
 
     private string? FindMissing()

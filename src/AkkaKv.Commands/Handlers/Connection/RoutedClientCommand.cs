@@ -55,6 +55,10 @@ internal sealed class RoutedClientCommand(
         {
             AnswerSecretRequest(context);
         }
+        else if (context.Args.Count == 4 && context.IsWord(2, "ADDRESSES"u8) && context.Session is { IsMember: true, Router: null })
+        {
+            ExchangeAddresses(context);
+        }
         else if (!crossShard.TryProbe(context)
             && (context.Session.Router is not { } link || !(crossShard.TryRun(context) || trustedRouter.TryRun(context, link))))
         {
@@ -113,7 +117,8 @@ internal sealed class RoutedClientCommand(
 
         Span<byte> random = stackalloc byte[ChallengeBytes];
         server.FillRandom(random);
-        context.Session.RouterChallenge = Convert.ToHexStringLower(random) + MemberProof.ChallengeSuffix;
+        string name = context.Settings.Addresses.IsEmpty ? "" : MemberProof.NameSeparator + context.Settings.AnnouncedAddress.Host;
+        context.Session.RouterChallenge = Convert.ToHexStringLower(random) + name + MemberProof.ChallengeSuffix;
         context.Reply.Bulk(context.Session.RouterChallenge);
     }
 
@@ -126,7 +131,8 @@ internal sealed class RoutedClientCommand(
         var asReplica = new HostPort(
             settings.Get(Setting.ReplicaAnnounceHost) is { Length: > 0 } host ? host : settings.AnnouncedAddress.Host,
             settings.Get(Setting.ReplicaAnnouncePort) is not 0 and var port ? port : settings.AnnouncedAddress.Port);
-        string[] addresses = [session.LocalAddress, settings.AnnouncedAddress.ToString(), asReplica.ToString()];
+        string[] addresses =
+            [session.LocalAddress, settings.AnnouncedAddress.ToString(), settings.Addresses.Resolve(settings.AnnouncedAddress).ToString(), asReplica.ToString()];
         if (challenge is null || session.IsRouted || session.Router is not null
             || !MemberProof.IsValid(context.Args.From(3), settings.ClusterSecret.Value, challenge, addresses))
         {
@@ -157,6 +163,25 @@ internal sealed class RoutedClientCommand(
 
         context.Session.BecomesRelay = true;
         context.Reply.Ok();
+    }
+
+    /// <summary>
+    /// CLIENT ROUTED ADDRESSES book: takes the <see cref="AddressBook"/> of a machine that knows this one only by its present address. The reply has this
+    /// machine's name and its book.
+    /// </summary>
+    private static void ExchangeAddresses(CommandContext context)
+    {
+        (AddressBook own, string name) = (context.Settings.Addresses, context.Settings.AnnouncedAddress.Host);
+        if (context.IsInScript || context.Args[3].Length > AddressBook.TextLengthMax || AddressBook.Parse(Encoding.Latin1.GetString(context.Args[3])) is not { } theirs)
+        {
+            context.Reply.Error(CommonErrorReplies.Syntax);
+            return;
+        }
+
+        own.Merge(theirs, name);
+        context.Reply.Array(2);
+        context.Reply.Bulk(name);
+        context.Reply.Bulk(own.Text);
     }
 
     /// <summary>CLIENT ROUTED SECRETS request: see <see cref="IMachineSecrets"/>. No user has this right, and neither has a router's channel.</summary>
