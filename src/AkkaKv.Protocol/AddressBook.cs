@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using System.Text.RegularExpressions;
 
 namespace AkkaKv.Protocol;
 
@@ -17,6 +18,11 @@ public sealed class AddressBook
 {
     /// <summary>The longest text that is read. It has room for thousands of machines.</summary>
     public const int TextLengthMax = 256 * 1024;
+
+    /// <summary>Finds IPv6 addresses with and without brackets, and then words that may be names or IPv4 addresses.</summary>
+    private static readonly Lazy<Regex> HostPattern = new(() => new Regex(
+        @"(?<![\w./-])(\[(?<host>[0-9a-f:]+)\](?<port>:\d+)|(?<host>[0-9a-f]*(:[0-9a-f]*){2,7})(?<=[0-9a-f])|(?<host>[\w-]+(\.[\w-]+)*)(?<port>:\d+)?)",
+        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant));
 
     private readonly Lock _gate = new();
     private volatile ImmutableSortedDictionary<string, Entry> _entries = ImmutableSortedDictionary.Create<string, Entry>(StringComparer.Ordinal);
@@ -58,6 +64,15 @@ public sealed class AddressBook
 
     /// <inheritdoc cref="Resolve(string)"/>
     public HostPort Resolve(HostPort address) => address with { Host = Resolve(address.Host) };
+
+    /// <summary>Replaces the machines' first addresses in a text for operators with their present ones. Paths stay as they are.</summary>
+    public string Translate(string text) => IsEmpty ? text : HostPattern.Value.Replace(text, found =>
+    {
+        var (host, port) = (found.Groups["host"].Value, found.Groups["port"]);
+        return !_entries.TryGetValue(host, out var entry) ? found.Value
+            : port.Success && entry.Address.Contains(':', StringComparison.Ordinal) ? $"[{entry.Address}]{port.Value}"
+            : entry.Address + port.Value;
+    });
 
     /// <summary>Records a machine's new address. The version follows the date, so that it also rises if the machine has lost its book.</summary>
     public void Move(string name, string address, long unixMs)
