@@ -20,7 +20,7 @@ public sealed class JoinToken
 
     private const string FirstPrefix = "akkakv-";
     private const string RotatedPrefix = "akkakv2-";
-    private const int FingerprintBytes = 8;
+    private const int FingerprintBytes = 16;
     private const int SecretBytes = 32;
     private const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
 

@@ -34,10 +34,10 @@ public sealed record MachineTokens(TokenPhase Phase, JoinToken Newest, JoinToken
             return null;
         }
 
-        var isKnown = token.Text == Newest.Text;
+        var isKnown = token.Fingerprint == Newest.Fingerprint;
         return (Phase, change.Phase) switch
         {
-            (_, TokenPhase.Trusting) when !isKnown && token.IsFromRotation && token.Text != InUse.Text && change.FormerFingerprint == InUse.Fingerprint =>
+            (_, TokenPhase.Trusting) when !isKnown && token.IsFromRotation && !IsInUse(change.Token) && IsInUse(change.FormerToken) =>
                 new(TokenPhase.Trusting, token, InUse),
             (TokenPhase.Trusting, TokenPhase.Using) or (TokenPhase.Using, TokenPhase.Serving) when isKnown => this with { Phase = change.Phase },
             (TokenPhase.Using or TokenPhase.Serving, TokenPhase.Finished) when isKnown => new(TokenPhase.Finished, token, null),
@@ -45,7 +45,7 @@ public sealed record MachineTokens(TokenPhase Phase, JoinToken Newest, JoinToken
         };
     }
 
-    /// <summary>Puts these tokens into a record, in place of those that the machine had. <see cref="SecretDirectory.Commit"/> then writes their files.</summary>
+    /// <summary>Puts these tokens into a record, in place of the earlier ones. <see cref="SecretDirectory.Commit"/> then writes their files.</summary>
     public void Replace(MachineTokens before, SecretRecord record)
     {
         (record.Phase, record.Token, record.FormerToken, record.HasUnwrittenToken) = (Phase, Newest.Text, Former?.Text ?? "", true);
@@ -54,4 +54,7 @@ public sealed record MachineTokens(TokenPhase Phase, JoinToken Newest, JoinToken
             record.RetiredFingerprints.Add(before.InUse.Fingerprint);
         }
     }
+
+    /// <summary>Compares fingerprints, so that the time of the comparison reveals nothing of the token.</summary>
+    private bool IsInUse(string token) => JoinToken.Parse(token)?.Fingerprint == InUse.Fingerprint;
 }

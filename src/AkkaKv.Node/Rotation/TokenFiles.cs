@@ -46,7 +46,8 @@ internal sealed class TokenFiles(SecretDirectory directory)
     private void WriteAuthorities(JoinToken[] accepted)
     {
         var present = ReadCertificates(Authorities);
-        var own = accepted.Select(token => present.FirstOrDefault(one => one.Subject == token.AuthorityName)?.ExportCertificatePem() ?? token.ExportAuthority());
+        var own = accepted.Select(
+            token => present.FirstOrDefault(one => one.Subject == token.AuthorityName)?.ExportCertificatePem() ?? token.ExportAuthority());
         var added = present.Where(one => !one.Subject.StartsWith(JoinToken.AuthorityNamePrefix, StringComparison.Ordinal));
         directory.Write(Authorities, string.Join('\n', own.Concat(added.Select(one => one.ExportCertificatePem()))));
     }

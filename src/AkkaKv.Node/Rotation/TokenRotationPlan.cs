@@ -2,7 +2,7 @@ using AkkaKv.Cluster.Machines;
 
 namespace AkkaKv.Node.Rotation;
 
-/// <summary>Decides which machines take which step of a token's rotation. It keeps no state, so a command that starts again goes on where the last ended.</summary>
+/// <summary>Decides which machines take which step of a token's rotation. It keeps no state, so a new command goes on where the last ended.</summary>
 /// <param name="NewFingerprint">The new token.</param>
 /// <param name="FormerFingerprint">The token that it replaces; empty if the command's machine does not know it.</param>
 /// <param name="Goal">The phase that all machines are to reach.</param>

@@ -10,7 +10,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Server.Rotation;
 
-/// <summary>What <c>akkakv start</c> does about rotations of the token: it completes an interrupted change, and takes a token that the machine has missed.</summary>
+/// <summary>The part of <c>akkakv start</c> in rotations: it completes an interrupted change, and takes a token that the machine has missed.</summary>
 internal sealed class TokenCatchUp(StartDirectory directory, NodeSettings settings)
 {
     /// <summary>What an operator does with a machine that has missed a rotation.</summary>
@@ -26,22 +26,24 @@ internal sealed class TokenCatchUp(StartDirectory directory, NodeSettings settin
 
     /// <summary>Gives a joining machine the cluster's hash seed, which no longer follows from the token after a rotation.</summary>
     /// <exception cref="IOException">The member does not answer.</exception>
-    public static async Task FetchHashSeedAsync(HostPort member, NodeSettings settings)
+    public static async Task FetchHashSeedAsync(HostPort member, JoinToken token, NodeSettings settings)
     {
+        if (!token.IsFromRotation)
+        {
+            return;
+        }
+
         var identity = new MemberIdentity(new TlsContext(settings.Tls), settings.Cluster.Secret.Value);
         var (report, failure) = await TryAskAsync(identity, member, CancellationToken.None).ConfigureAwait(false);
-        if (failure is not null || report is { Summary: null })
+        if (report is not { HasHashSeed: true })
         {
-            throw new IOException($"{member} has stopped answering, or is still starting. Try again.", failure);
+            throw new IOException($"{member.Host} does not give out the cluster's hash seed. Try again, or give --join another machine.", failure);
         }
 
-        if (report is { HasHashSeed: true })
-        {
-            new SecretRecordFile(SystemDisk.Instance, settings.StateDirectory).Write(new SecretRecord { HashSeed = report.HashSeed });
-        }
+        new SecretRecordFile(SystemDisk.Instance, settings.StateDirectory).Write(new SecretRecord { HashSeed = report.HashSeed });
     }
 
-    /// <summary>Checks the token of <c>--token-file</c>. One that the machine never had must open another machine that knows this one. Writes nothing.</summary>
+    /// <summary>Checks <c>--token-file</c>. A token that the machine never had must open another machine that knows this one. Writes nothing.</summary>
     /// <exception cref="AdminException">The token is another cluster's.</exception>
     /// <exception cref="IOException">No other machine answers.</exception>
     public async Task CheckAsync(string? tokenFile)

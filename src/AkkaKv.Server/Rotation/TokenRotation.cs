@@ -61,7 +61,7 @@ internal sealed class TokenRotation(MemberAccess access, TextWriter output)
         output.WriteLine($"The old token is refused on {RosterSurvey.NamesOf(survey.Running)}, and its links are closed.");
         foreach (MachineContact contact in survey.Down)
         {
-            output.WriteLine($"{contact.Machine.Name} is down. If it has the new token, it follows by itself when it is back. Otherwise: {TokenCatchUp.Advice}");
+            output.WriteLine($"{contact.Machine.Name} is down. If it has the new token, it follows when it is back. Otherwise: {TokenCatchUp.Advice}");
         }
 
         output.WriteLine($"The old token could read the password, so now run:\n  akkakv rotate password --data-dir {access.Directory.FullPath}");
@@ -82,7 +82,7 @@ internal sealed class TokenRotation(MemberAccess access, TextWriter output)
                 survey.NoteProgress();
             }
 
-            var request = new SecretRequest { Token = new TokenChange { Phase = phase, Token = next.Text, FormerFingerprint = plan.FormerFingerprint } };
+            var request = new SecretRequest { Token = new TokenChange { Phase = phase, Token = next.Text, FormerToken = former?.Text ?? "" } };
             await Task.WhenAll(machines.Select(index => running[index].AskAsync(request, cancel))).ConfigureAwait(false);
             await survey.AwaitAsync(behind, cancel).ConfigureAwait(false);
         }

@@ -166,7 +166,7 @@ internal sealed class StartCommand
                 var member = new HostPort(join, settings.Gateway.ReachablePort);
                 (string password, resumes) = await StartChecks.FetchSettingsAsync(member, settings).ConfigureAwait(false);
                 StartDirectory.Write(directory.Password, password);
-                await TokenCatchUp.FetchHashSeedAsync(member, settings).ConfigureAwait(false);
+                await TokenCatchUp.FetchHashSeedAsync(member, token, settings).ConfigureAwait(false);
             }
 
             if (resumes)

@@ -20,6 +20,7 @@ internal sealed class SimulatedClusterTopology
     public const int DataPort = 6379, RouterPort = 6380, SentinelPort = 26379, ClusterPort = 7100;
     public const string SingleMasterName = "mymaster";
     public const string Password = "simulated-password";
+    public const string ClusterSecret = "only-for-the-simulation";
 
     private const int RosterHosts = 7;
 
@@ -98,7 +99,10 @@ internal sealed class SimulatedClusterTopology
 
     private static string List(IEnumerable<string> items) => $"[{string.Join(", ", items.Select(item => $"\"{item}\""))}]";
 
-    private IEnumerable<string> Passwords(params string[] paths) => _options.HasPassword ? paths.Select(path => $"{path}={Password}") : [];
+    private IEnumerable<string> Passwords(params string[] paths) =>
+        _options.RotatesPassword ? paths.Select(path => $"{path}-file={Operators.PasswordRotator.PasswordFile}")
+        : _options.HasPassword ? paths.Select(path => $"{path}={Password}")
+        : [];
 
     private IEnumerable<string> Common(SimulatedNodeSpec host)
     {
@@ -113,7 +117,7 @@ internal sealed class SimulatedClusterTopology
 
         yield return $"cluster.host={host.Address}";
         yield return $"cluster.port={ClusterPort}";
-        yield return "cluster.secret=only-for-the-simulation";
+        yield return $"cluster.secret={ClusterSecret}";
         yield return $"cluster.seeds={List(Sentinels.Select(sentinel => $"{sentinel.Address}:{ClusterPort}"))}";
         if (_options.Layout == DataNodeLayout.FoundShards)
         {

@@ -29,6 +29,7 @@ internal sealed class MachineOperator(ClusterSimulation world)
     /// <summary>Prepares the directory of a new cluster's first machine.</summary>
     public static void Found(SimulatedHost host)
     {
+        PasswordRotator.PrepareDirectory(host);
         var disk = host.Disk.Mount();
         var settings = ConfigurationLoader.Load(disk, [], host.World.Topology.SettingsOf(host), new Hashtable()).Settings!;
         MachineDirectory.Found(disk, settings, new SeededRandomSource(host.World.Random.Fork()));
