@@ -157,17 +157,20 @@ public sealed class ClusterMember : IDisposable
         IsRunning = false;
     }
 
+    /// <summary>There are two during a rotation of the token.</summary>
+    private X509ChainPolicy ReadAuthorities()
+    {
+        var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+        policy.CustomTrustStore.ImportFromPemFile(PathOf("ca.crt"));
+        return policy;
+    }
+
     private SslClientAuthenticationOptions ReadCertificate() => new()
     {
         TargetHost = Host,
         ClientCertificateContext =
             SslStreamCertificateContext.Create(X509Certificate2.CreateFromPemFile(PathOf("node.crt"), PathOf("node.key")), null, offline: true),
-        CertificateChainPolicy = new X509ChainPolicy
-        {
-            TrustMode = X509ChainTrustMode.CustomRootTrust,
-            CustomTrustStore = { X509CertificateLoader.LoadCertificateFromFile(PathOf("ca.crt")) },
-            RevocationMode = X509RevocationMode.NoCheck,
-        },
+        CertificateChainPolicy = ReadAuthorities(),
 
         // The members' certificates name no host.
         RemoteCertificateValidationCallback = (_, _, _, errors) => errors is SslPolicyErrors.None or SslPolicyErrors.RemoteCertificateNameMismatch,
