@@ -171,7 +171,7 @@ internal sealed class StartCommand
                 var (name, named) = await AddressChange.JoinAsync(directory, settings, join).ConfigureAwait(false);
                 directory.AddToDraft([.. StartOptions.ToHocon(directory.Load(named), named)], "the join");
                 _addressSets = _addresses.ToSets(parsed, name);
-                await TokenCatchUp.FetchHashSeedAsync(member, Require(Load(parsed, directory))).ConfigureAwait(false);
+                await TokenCatchUp.FetchHashSeedAsync(member, token, Require(Load(parsed, directory))).ConfigureAwait(false);
             }
 
             directory.AddDefaults(loaded, resumes);
