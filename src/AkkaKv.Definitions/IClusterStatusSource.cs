@@ -13,6 +13,12 @@ public interface IClusterStatusSource
     /// <summary>The value of the INFO status field while there is no recent status.</summary>
     const string Pending = "pending";
 
+    /// <summary>The name of the INFO field for <see cref="BackupReport"/>.</summary>
+    const string BackupField = "akkakv_backup";
+
+    /// <summary>This machine's part in the cluster's own backup, which the others learn from INFO; null if backups were never enabled.</summary>
+    string? BackupReport => null;
+
     /// <summary>The state of this process's certificates and secret files, which sentinels learn from INFO.</summary>
     (bool ExpiresSoon, long SecondsLeft, bool HasReloadFailed) CredentialWarnings => default;
 

@@ -21,6 +21,9 @@ internal sealed class ServerProcessEnvironment(Func<LoadedConfiguration?> load, 
 {
     private readonly TaskCompletionSource<int> _exitCode = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    /// <summary>Is given each node of the process before it starts.</summary>
+    public Action<RunningNode>? OnNode { get; init; }
+
     /// <summary>Completes when the process is to exit.</summary>
     public Task<int> ExitCode => _exitCode.Task;
 
@@ -49,6 +52,7 @@ internal sealed class ServerProcessEnvironment(Func<LoadedConfiguration?> load, 
     /// <inheritdoc/>
     public IDisposable? OpenOperationsPort(NodeSettings settings, RunningNode node)
     {
+        OnNode?.Invoke(node);
         var port = OperationsPort.Open(settings, node);
         onLoopbackPort?.Invoke(port is { HasLoopbackPort: true });
         return port;

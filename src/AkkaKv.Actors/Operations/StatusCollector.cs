@@ -1,6 +1,7 @@
 using Akka.Actor;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Definitions;
+using AkkaKv.Node.Backups;
 using AkkaKv.Node.Health;
 using AkkaKv.Node.Operations;
 using AkkaKv.Platform;
@@ -33,6 +34,12 @@ internal sealed class StatusCollector(RunningNode node, IClock clock) : ICluster
             return (expiresSoon, secondsLeft, hasReloadFailed);
         }
     }
+
+    /// <summary>Gives this machine's part in the cluster's own backup, on any thread. Only <c>akkakv start</c> has one.</summary>
+    public Func<OwnBackupState?> ReadBackup { get; set; } = () => null;
+
+    /// <inheritdoc/>
+    public string? BackupReport => ReadBackup()?.Report is { PlanVersion: > 0 } report ? report.Write() : null;
 
     /// <summary>The status collector of an actor's node; null in an actor system without a node.</summary>
     public static StatusCollector? Of(IActorContext context) => context.System.TryGetExtension<StatusCollector>(out var collector) ? collector : null;
@@ -73,6 +80,7 @@ internal sealed class StatusCollector(RunningNode node, IClock clock) : ICluster
         var status = ClusterStatusBuilder.Of(new HealthCheckInput(settings.Name, clock.UnixMs(), own, views)
         {
             ExpectsSentinels = settings.Cluster.Enabled && (settings.Replication.Fencing || settings.Cluster.HasRoster || !settings.Has(RoleSet.Data)),
+            Backup = ReadBackup(),
             AwaitsCluster = settings.AwaitedCluster is not null,
             ShardName = settings.IsSpare || settings.AwaitedCluster is not null ? null : settings.Replication.MasterName is { Length: > 0 } name
                 ? name

@@ -154,6 +154,7 @@ internal sealed class ChainReplicationSession(BackupRecorderContext run, BackupC
             _storingSince = null;
             run.ProgressedAt = run.Loop.NowMs;
             run.Progress.DoneBytes += piece.Length;
+            run.Progress.SnapshotBytes += piece.Length;
             feed.BytesLeft = Math.Max(0, feed.BytesLeft - piece.Length);
         }
     }

@@ -6,7 +6,6 @@ namespace AkkaKv.Backup.Recording;
 internal sealed class ClusterLayoutMonitor(BackupRecorderContext run, ClusterFinder finder, ClusterLayout first)
 {
     private const string Topic = "Finding the masters";
-    private const long IntervalMs = 3_000;
     private const long RetryMs = 200;
     private const long WrongAddressAfterMs = 2_000;
     private const long UnassignedAfterMs = 30_000;
@@ -58,7 +57,7 @@ internal sealed class ClusterLayoutMonitor(BackupRecorderContext run, ClusterFin
     {
         while (true)
         {
-            var dueAt = run.Loop.NowMs + IntervalMs;
+            var dueAt = run.Loop.NowMs + run.Options.LayoutIntervalMs;
             do
             {
                 await run.Loop.DelayAsync(RetryMs, stop);

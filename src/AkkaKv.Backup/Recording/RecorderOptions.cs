@@ -8,6 +8,9 @@ internal sealed record RecorderOptions
 
     public long PointIntervalMs { get; init; } = 100;
 
+    /// <summary>How often the masters are looked up while nothing contradicts them. Each lookup connects to every node.</summary>
+    public long LayoutIntervalMs { get; init; } = 3_000;
+
     /// <summary>A shard's backup gets a new base snapshot when its replication log is larger than both this size and the current base snapshot.</summary>
     public long RebaseMinBytes { get; init; } = 64 << 20;
 

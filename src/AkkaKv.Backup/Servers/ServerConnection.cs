@@ -40,7 +40,9 @@ internal sealed class ServerConnection : IDisposable
         try
         {
             stop.ThrowIfCancellationRequested();
-            await connection.LogInAsync(new Credentials(access.User, access.ReadPasswords?.Invoke() ?? new(access.Password)), stop);
+            var credentials = access.ReadCredentials();
+            connection._socket.Introduce(credentials.ProofFor(address.Host, address.Port));
+            await connection.LogInAsync(credentials, stop);
             return connection;
         }
         catch

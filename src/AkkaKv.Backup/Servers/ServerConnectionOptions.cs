@@ -10,6 +10,9 @@ internal sealed class ServerConnectionOptions
     /// <summary>The address of any data node, router or sentinel of the cluster.</summary>
     public required HostPort Address { get; init; }
 
+    /// <summary>Called at each login for the cluster's secret, which makes the job a member that needs no user; null if the job has none.</summary>
+    public Func<CurrentAndPreviousSecret>? ReadClusterSecret { get; init; }
+
     public string User { get; init; } = "";
 
     public string Password { get; init; } = "";
@@ -28,4 +31,8 @@ internal sealed class ServerConnectionOptions
 
     /// <summary>The sentinels' password, if it differs from <see cref="Password"/>.</summary>
     public string SentinelPassword { get; init; } = "";
+
+    /// <summary>The login for a new connection.</summary>
+    public Credentials ReadCredentials() =>
+        new(User, ReadPasswords?.Invoke() ?? new(Password)) { ClusterSecret = ReadClusterSecret?.Invoke() ?? CurrentAndPreviousSecret.None };
 }

@@ -16,6 +16,9 @@ internal sealed class DirectoryArchiveStore(JobEventLoop loop, string path, bool
 
     public string Location { get; } = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
 
+    /// <summary>A file of the directory without which nothing is written, because its volume is then not mounted; null for none.</summary>
+    public string? RequiredFile { get; init; }
+
     public Task<FolderEntries> ListAsync(string folder, CancellationToken stop) => RunAsync("list", folder, stop, directory =>
     {
         try
@@ -108,6 +111,11 @@ internal sealed class DirectoryArchiveStore(JobEventLoop loop, string path, bool
 
     private IDiskFile Create(string file)
     {
+        if (RequiredFile is not null && !_disk.FileExists(Path.Combine(Location, RequiredFile)))
+        {
+            throw new IOException($"the directory has lost its file {RequiredFile}");
+        }
+
         if (_syncs)
         {
             DurableFiles.CreateDirectory(_disk, Path.GetDirectoryName(file)!);

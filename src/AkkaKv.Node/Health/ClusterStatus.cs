@@ -63,6 +63,9 @@ public sealed record ClusterStatus(
     /// <summary>How many reachable data nodes lack that version.</summary>
     public int CatalogLaggingNodes { get; init; }
 
+    /// <summary>The backup that the cluster takes itself; null unless the process is <c>akkakv start</c>.</summary>
+    public BackupStatus? Backup { get; init; }
+
     /// <summary>The latest slot moves that the running data nodes have completed. They are for the page's history, and not part of the document.</summary>
     [JsonIgnore]
     public IReadOnlyList<CompletedMove> CompletedMoves { get; init; } = [];

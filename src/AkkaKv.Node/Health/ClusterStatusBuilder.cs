@@ -19,6 +19,7 @@ internal static class ClusterStatusBuilder
         findings.AddRange(check.CheckOwn(isDown: HealthOf(findings) == HealthLevel.Down));
         findings.AddRange(PowerLossHealthCheck.Run(cluster, facts.NowUnixMs));
         findings = RosterHealthCheck.Adapt(findings, cluster);
+        var backup = BackupHealthCheck.Run(facts, cluster, findings);
 
         var (problems, byShard) = (HealthFinding.Group(findings), findings.ToLookup(finding => finding.Shard));
         ShardStatus[] shards = [.. cluster.Shards.Select(shard => shard.Describe(HealthOf(byShard[shard.Name]), zones))];
@@ -41,6 +42,7 @@ internal static class ClusterStatusBuilder
             FeatureLevel = level?.FeatureLevel,
             FeatureLevelObstacle = level?.FeatureLevelObstacle,
             CatalogVersion = cluster.Views.Where(view => view.CatalogVersion > 0).Max(view => (long?)view.CatalogVersion),
+            Backup = backup,
             CatalogLaggingNodes = cluster.CatalogLaggards.Count(),
             CompletedMoves = [.. cluster.Shards.SelectMany(shard => shard.Nodes.SelectMany(node => node.CompletedMoves(shard.Name)))],
         };

@@ -1,3 +1,4 @@
+using AkkaKv.Node.Backups;
 using AkkaKv.Node.Operations;
 using AkkaKv.Protocol;
 
@@ -15,6 +16,9 @@ internal sealed record HealthCheckInput(string Name, long NowUnixMs, NodeReport 
 
     /// <summary>Whether the process waits for <c>redis-cli --cluster create</c>.</summary>
     public bool AwaitsCluster { get; init; }
+
+    /// <summary>The machine's part in the cluster's own backup; null unless the process is <c>akkakv start</c>.</summary>
+    public OwnBackupState? Backup { get; init; }
 
     /// <summary>The shard of the process's data node; null if it has none.</summary>
     public string? ShardName { get; init; }

@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using AkkaKv.Client;
 using AkkaKv.Cluster;
+using AkkaKv.Definitions;
 using AkkaKv.Node.Operations;
 using AkkaKv.Protocol;
 
@@ -30,7 +31,7 @@ internal sealed class ObservedNode
         + "min_slaves_good_slaves min_replicas_to_write masterauth_mismatch write_lease errorstat_MISCONF cluster_stray_keys certificate_expires_soon "
         + "certificate_expires_in_seconds credential_reload_failed cross_shard_stuck_keys cluster_recent_moves").Split(' ').ToFrozenSet(StringComparer.Ordinal);
 
-    private static readonly string[] FieldPrefixes = ["slave", "quorum_", "tls_", "db"];
+    private static readonly string[] FieldPrefixes = [IClusterStatusSource.BackupField, "slave", "quorum_", "tls_", "db"];
 
     public ObservedNode(InstanceOutlook seen)
     {

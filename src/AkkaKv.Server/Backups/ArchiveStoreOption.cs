@@ -18,6 +18,8 @@ internal sealed class ArchiveStoreOption
 
     public static bool IsUrl(string archive) => archive.Contains("://", StringComparison.Ordinal);
 
+    public string? ReadEndpoint(BackupJobContext run) => run.Arguments.GetValue(_endpoint);
+
     public IArchiveStore Open(BackupJobContext run, string archive)
     {
         if (archive.StartsWith(S3Store.Scheme, StringComparison.Ordinal))

@@ -3,15 +3,14 @@ using AkkaKv.Backup;
 using AkkaKv.Backup.Archives;
 using AkkaKv.Backup.Recording;
 using AkkaKv.Backup.Stores;
+using AkkaKv.Server.Backups.Automatic;
 
 namespace AkkaKv.Server.Backups;
 
-/// <summary><c>akkakv backup create</c>, <c>follow</c>, <c>list</c> and <c>verify</c>.</summary>
+/// <summary><c>akkakv backup</c>, with <c>create</c>, <c>follow</c>, <c>list</c> and <c>verify</c>.</summary>
 internal sealed class BackupCommand
 {
     private const int HoldMaxMs = 1_000;
-    private const int IntervalMinMs = 100;
-    private const int IntervalMaxMs = 60_000;
 
     private readonly Command _command = new("backup", "Back a cluster up, once or continuously, and inspect the archive.");
     private readonly Argument<string> _archive = new("ARCHIVE") { Description = "A directory, or s3://bucket/prefix." };
@@ -27,6 +26,10 @@ internal sealed class BackupCommand
     private BackupCommand()
     {
         _store = new ArchiveStoreOption(_command);
+        var automatic = new BackupEnableCommand(_store);
+        _command.Add(automatic.CreateEnable());
+        _command.Add(automatic.CreateDisable());
+        _command.Add(BackupRunCommand.Create());
         AddCreate();
         AddFollow();
         Add(new("list", "Show the times that can be restored, and every FLUSHALL and FLUSHDB.") { _archive }, "Interrupted.", async run =>
@@ -64,37 +67,15 @@ internal sealed class BackupCommand
 
     private void AddFollow()
     {
-        var retention = new Option<string?>("--retention")
-        {
-            Description = "How far back times stay restorable.",
-            HelpName = "duration",
-            DefaultValueFactory = _ => "7d",
-        };
-        var interval = new Option<string?>("--interval")
-        {
-            Description = "How often new writes are stored. A longer interval makes fewer billed requests, and loses more writes if the cluster is lost.",
-            HelpName = "duration",
-            DefaultValueFactory = _ => $"{new ArchiveOptions().FlushIntervalMs}ms",
-        };
-        var command = new Command("follow", "Archive every write until stopped, so that any time can be restored.")
-        {
-            _archive,
-            retention,
-            interval,
-            _maxPause,
-        };
+        var command = new Command("follow", "Archive every write until stopped, so that any time can be restored.") { _archive };
+        var continuous = new ContinuousBackupOptions();
+        continuous.AddTo(command);
+        command.Add(_maxPause);
         var metrics = new MetricsPortOption(command, "akkakv_backup");
         var from = new SourceOrTargetServerOptions(command, "--from");
         Add(command, "Stopped before a point was stored.", async run =>
         {
-            var options = new ArchiveOptions
-            {
-                IsContinuous = true,
-                RetentionMs = CommandLineTimeFormat.ReadDuration(run.Arguments, retention),
-                FlushIntervalMs = CommandLineTimeFormat.ReadDuration(run.Arguments, interval) is { } intervalMs and >= IntervalMinMs and <= IntervalMaxMs
-                    ? intervalMs
-                    : throw new BackupException(BackupFailureKind.Usage, $"--interval must be between {IntervalMinMs}ms and {IntervalMaxMs / 1000}s"),
-            };
+            var options = continuous.Read(run.Arguments);
             using var port = metrics.Open(run);
             try
             {

@@ -21,6 +21,10 @@ internal sealed class S3Store : IArchiveStore, IDisposable
 
     private S3Store(S3RequestRunner calls, string prefix) => (_calls, _prefix) = (calls, prefix);
 
+    public static string? DefaultEndpoint => Variable("AWS_ENDPOINT_URL_S3") ?? Variable("AWS_ENDPOINT_URL");
+
+    public static string? DefaultRegion => Variable("AWS_REGION") ?? Variable("AWS_DEFAULT_REGION");
+
     public string Location => $"{Scheme}{_calls.Bucket}/{_prefix}".TrimEnd('/');
 
     /// <summary>
@@ -34,13 +38,13 @@ internal sealed class S3Store : IArchiveStore, IDisposable
             throw new BackupException(BackupFailureKind.Usage, "An archive in S3 is named s3://bucket/prefix, without credentials, a port or empty parts.");
         }
 
-        endpoint ??= Variable("AWS_ENDPOINT_URL_S3") ?? Variable("AWS_ENDPOINT_URL");
+        endpoint ??= DefaultEndpoint;
         if (endpoint is not null && !(Uri.TryCreate(endpoint, UriKind.Absolute, out Uri? address) && address is { Scheme: "http" or "https", UserInfo: "" }))
         {
             throw new BackupException(BackupFailureKind.Usage, "The S3 endpoint must be a URL without credentials, such as https://minio.example.com:9000.");
         }
 
-        region ??= Variable("AWS_REGION") ?? Variable("AWS_DEFAULT_REGION");
+        region ??= DefaultRegion;
         return new S3Store(new S3RequestRunner(() => Connect(endpoint, credentials, region), parts[0], timeout ?? DefaultTimeout),
             string.Concat(parts[1..].Select(part => $"{part}/")));
     }
@@ -118,7 +122,7 @@ internal sealed class S3Store : IArchiveStore, IDisposable
 
     public void Dispose() => _calls.Dispose();
 
-    private static string? Variable(string name) => Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : null;
+    public static string? Variable(string name) => Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : null;
 
     private static AmazonS3Client Connect(string? endpoint, AWSCredentials? credentials, string? region)
     {

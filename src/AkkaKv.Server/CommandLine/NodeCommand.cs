@@ -1,4 +1,5 @@
 using System.CommandLine;
+using AkkaKv.Actors.Composition;
 using AkkaKv.Configuration;
 using AkkaKv.Network;
 using AkkaKv.Server.Local;
@@ -36,7 +37,9 @@ internal static class NodeCommand
     /// <param name="load">Reads the configuration; returns null if it is wrong, after reporting why.</param>
     /// <param name="endWithInput">Whether the node stops when standard input ends.</param>
     /// <param name="onLoopbackPort">Is told at each start of the node whether the process has got the page's loopback port.</param>
-    public static async Task<int> ServeAsync(Func<LoadedConfiguration?> load, bool endWithInput, Action<bool>? onLoopbackPort = null)
+    /// <param name="onNode">Is given each node of the process before it starts.</param>
+    public static async Task<int> ServeAsync(
+        Func<LoadedConfiguration?> load, bool endWithInput, Action<bool>? onLoopbackPort = null, Action<RunningNode>? onNode = null)
     {
         ThreadPoolWarmUp.FillPool();
         using var signals = new StopSignals(ignoreInterrupt: endWithInput, ignoreHangUp: true);
@@ -45,7 +48,7 @@ internal static class NodeCommand
             StopWhenStdinCloses(signals);
         }
 
-        var shell = new ServerProcessEnvironment(load, signals, onLoopbackPort);
+        var shell = new ServerProcessEnvironment(load, signals, onLoopbackPort) { OnNode = onNode };
         var process = new NodeProcess(MachineServices.Real, shell);
         process.Start();
         using CancellationTokenRegistration asked = signals.Token.Register(() => process.Signal(signals.IsInterrupt));

@@ -120,6 +120,7 @@ internal sealed class ClusterStatusFormatter(ClusterStatus status, bool showsAll
         List("Sentinels",
             [.. status.Sentinels.OrderByDescending(one => one.State).Select(one => $"{(one.Address.Length > 0 ? one.Address : one.Name)} {Word(one.State)}")]);
         List("Features", status.FeatureLevel is { } level ? [$"level {level}", .. new[] { status.FeatureLevelObstacle }.OfType<string>()] : []);
+        List("Backup", BackupStatusText.Describe(status.Backup));
         List("Spares", [.. status.Spares.Select(spare => $"{spare.Address} in {spare.Zone}")]);
         List("Moves", [.. status.Moves.Select(move => $"{Count(CountSlots(move.Slots), "slot")} from {move.From} to {move.To}")]);
         List("Failovers", [.. status.Failovers.Select(Describe)]);

@@ -90,6 +90,7 @@ internal sealed class PrometheusText
 
             samples.Append('"');
         }
-        samples.Append(labels.Length > 0 ? "} " : " ").Append(value.ToString("R", CultureInfo.InvariantCulture)).Append('\n');
+        string number = double.IsPositiveInfinity(value) ? "+Inf" : value.ToString("R", CultureInfo.InvariantCulture);
+        samples.Append(labels.Length > 0 ? "} " : " ").Append(number).Append('\n');
     }
 }

@@ -1,4 +1,5 @@
 // Asks the node for the status document, and shows it. The server judges the health; the page only marks it as unknown when it is stale.
+import { backup } from './backup.js';
 import { attachControls, shardInUrl } from './controls.js';
 import { make, patch } from './dom.js';
 import { graphs, recordSample } from './graphs.js';
@@ -23,7 +24,7 @@ let lastStatus = null;
 function render(status = lastStatus) {
   if (!status && !view.silence) return;
   if (status?.shards.length && !status.shards.some(shard => shard.name === view.shard)) view.shard = worstShard(status.shards).name;
-  const sections = status ? [verdict, graphs, hour, shards, members, thisNode, failovers, events] : [verdict];
+  const sections = status ? [verdict, graphs, hour, shards, members, backup, thisNode, failovers, events] : [verdict];
   const main = document.querySelector('main');
   patch(document.getElementById('masthead'), masthead(status, view));
   patch(main, make('main', { class: view.silence && 'stale', hidden: main.hidden && '' }, sections.map(section => section(status, view))));

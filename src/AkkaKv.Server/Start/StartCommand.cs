@@ -9,6 +9,7 @@ using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel.Machines;
 using AkkaKv.Server.Administration;
+using AkkaKv.Server.Backups.Automatic;
 using AkkaKv.Server.CommandLine;
 using AkkaKv.Server.Rotation;
 using AkkaKv.Settings;
@@ -95,9 +96,10 @@ internal sealed class StartCommand
         using var ended = new CancellationTokenSource();
         Task greeted = Task.WhenAll(
             Task.Run(() => greeting.RunAsync(ended.Token)), Task.Run(() => new TokenCatchUp(directory, settings).WarnOfMissedRotationAsync(ended.Token)));
+        await using var backups = new BackupSupervisor(directory);
         int exitCode = await NodeCommand.ServeAsync(
             () => Load(parsed, directory) is var loaded && ConfigurationOptions.Report(loaded, Console.Error) ? null : loaded,
-            endWithInput: false, greeting.OnLoopbackPort).ConfigureAwait(false);
+            endWithInput: false, greeting.OnLoopbackPort, backups.Attach).ConfigureAwait(false);
         await ended.CancelAsync().ConfigureAwait(false);
         await greeted.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 

@@ -1,3 +1,4 @@
+using AkkaKv.Node.Backups;
 using AkkaKv.Node.Health;
 using AkkaKv.Node.Operations;
 
@@ -30,6 +31,8 @@ internal sealed class ObservedClusterBuilder
     }
 
     public NodeReport Own { get; private set; } = new();
+
+    public OwnBackupState? Backup { get; init; }
 
     /// <summary>Overrides lines of a node's INFO.</summary>
     public ObservedClusterBuilder Info(int node, string lines) =>
@@ -69,7 +72,7 @@ internal sealed class ObservedClusterBuilder
         var views = Three.Except(_deadSentinels)
             .Select(i => new SentinelOutlook([shard], []) { Self = _sentinels[i], Voters = _sentinels, HasShards = true, MapVersion = 1 })
             .Select(view => SentinelOutlookJsonCodec.TryRead(SentinelOutlookJsonCodec.Write(_changes.Aggregate(view, (changed, change) => change(changed))))!);
-        return ClusterStatusBuilder.Of(new HealthCheckInput("asked", 1_000_000, Own, [.. views]) { ExpectsSentinels = true });
+        return ClusterStatusBuilder.Of(new HealthCheckInput("asked", 1_000_000, Own, [.. views]) { ExpectsSentinels = true, Backup = Backup });
     }
 
     private ObservedClusterBuilder Do(Action change)

@@ -35,6 +35,21 @@ internal static class ManifestCommitter
         return new BackupFolder(files, name) { Manifest = Manifest.Empty with { Run = 1, Writer = writer, ClusterId = options.ClusterId } };
     }
 
+    /// <summary>Throws what a continuous backup would meet at its start, without taking the archive from a running one.</summary>
+    public static async Task CheckAsync(ArchiveFiles files, ArchiveOptions options, CancellationToken stop)
+    {
+        foreach (var backup in await BackupFolder.LoadAllAsync(files, stop))
+        {
+            RefuseOtherCluster(files, backup.Manifest, options);
+            if (backup is { IsContinuous: true, Damage: { } damage })
+            {
+                throw new BackupException(BackupFailureKind.Damaged, $"{damage.Message} Keep this archive for restores, and follow into a new one.");
+            }
+        }
+
+        await RequireConditionalWritesAsync(files, files.Loop.Machine.Random.NextHex(8), stop);
+    }
+
     /// <summary>
     /// Commits a new manifest for a backup, and deletes the older manifests. Returns false if another process has taken over writing the backup.
     /// </summary>

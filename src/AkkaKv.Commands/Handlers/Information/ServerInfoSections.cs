@@ -52,6 +52,11 @@ internal sealed class ServerInfoSections(
             text.Field("certificate_expires_in_seconds", Math.Max(0, secondsLeft));
         }
 
+        if (getStatus()?.BackupReport is { } backup)
+        {
+            text.Field(IClusterStatusSource.BackupField, backup);
+        }
+
         text.Field("os", facts.OperatingSystem);
         text.Field("arch_bits", 8 * IntPtr.Size);
         text.Field("multiplexing_api", facts.MultiplexingApi);

@@ -71,6 +71,6 @@ internal static class MetricReference
     private static ClusterStatus SampleStatus()
     {
         var shard = new ShardStatus("shard1", HealthLevel.Healthy, [], 3, null, null, [], null, null, null, null, null, null);
-        return new(HealthLevel.Healthy, "", "", "", 0, [], SizeAndLoadFigures.Unknown, [], [shard], [], [], [], [], [], null);
+        return new(HealthLevel.Healthy, "", "", "", 0, [], SizeAndLoadFigures.Unknown, [], [shard], [], [], [], [], [], null) { Backup = new() };
     }
 }
