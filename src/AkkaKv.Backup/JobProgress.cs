@@ -15,8 +15,10 @@ internal sealed class JobProgress
     /// <summary>The bytes processed so far in the job's current phase.</summary>
     public long DoneBytes { get; set; }
 
-    /// <summary>The bytes of snapshots that the job has passed to its archive. Unlike the logs, they are not buffered while the store is down.</summary>
-    public long SnapshotBytes { get; set; }
+    /// <summary>
+    /// Grows while a master prepares a snapshot, and while the archive takes it. Unlike <see cref="DoneBytes"/>, it stands still while the store is down.
+    /// </summary>
+    public long SnapshotSteps { get; set; }
 
     /// <summary>The total bytes of the job's current phase, possibly an estimate; 0: unknown.</summary>
     public long TotalBytes { get; set; }

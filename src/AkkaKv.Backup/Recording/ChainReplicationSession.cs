@@ -74,7 +74,7 @@ internal sealed class ChainReplicationSession(BackupRecorderContext run, BackupC
         try
         {
             _connection = await ServerConnection.OpenAsync(run.Loop, run.Access, master, dropped);
-            var link = new PassiveReplicaLink(run.Loop, _connection) { Preparing = () => run.ProgressedAt = run.Loop.NowMs };
+            var link = new PassiveReplicaLink(run.Loop, _connection) { Preparing = NoteSnapshotStep };
             await link.SynchronizeAsync(feed.Log?.End, dropped);
             _synchronizedAt = run.Loop.NowMs;
             var start = link.SnapshotOffset is { } offset
@@ -152,11 +152,16 @@ internal sealed class ChainReplicationSession(BackupRecorderContext run, BackupC
             _storingSince = run.Loop.NowMs;
             await writer.WriteAsync(piece, stop);
             _storingSince = null;
-            run.ProgressedAt = run.Loop.NowMs;
+            NoteSnapshotStep();
             run.Progress.DoneBytes += piece.Length;
-            run.Progress.SnapshotBytes += piece.Length;
             feed.BytesLeft = Math.Max(0, feed.BytesLeft - piece.Length);
         }
+    }
+
+    private void NoteSnapshotStep()
+    {
+        run.ProgressedAt = run.Loop.NowMs;
+        run.Progress.SnapshotSteps++;
     }
 
     private async Task ReceiveAsync(ServerConnection connection, UnarchivedStreamBuffer stream, CancellationToken dropped)

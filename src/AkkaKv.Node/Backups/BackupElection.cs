@@ -39,7 +39,7 @@ internal sealed class BackupElection(long planVersion, long intervalMs)
     private long? _vacantSinceMs;
     private long _progressedAtMs;
     private long _restUntilMs;
-    private (long? LastPointMs, long SnapshotBytes) _progress;
+    private (long? LastPointMs, long SnapshotSteps) _progress;
     private int _failures;
 
     /// <summary>What this machine tells the others. The backup's process must run exactly while the role is <see cref="BackupRole.Running"/>.</summary>
@@ -91,10 +91,10 @@ internal sealed class BackupElection(long planVersion, long intervalMs)
         }
     }
 
-    /// <summary>Takes the figures of this machine's run: its newest stored point, and how much of its snapshots it has stored.</summary>
-    public void OnProgress(long nowMs, long? lastPointMs, long snapshotBytes)
+    /// <summary>Takes the figures of this machine's run: its newest stored point, and a count that grows while it takes snapshots.</summary>
+    public void OnProgress(long nowMs, long? lastPointMs, long snapshotSteps)
     {
-        if (_progress == (lastPointMs, snapshotBytes))
+        if (_progress == (lastPointMs, snapshotSteps))
         {
             return;
         }
@@ -105,7 +105,7 @@ internal sealed class BackupElection(long planVersion, long intervalMs)
             ForgetFailures();
         }
 
-        (_progressedAtMs, _progress) = (nowMs, (lastPointMs, snapshotBytes));
+        (_progressedAtMs, _progress) = (nowMs, (lastPointMs, snapshotSteps));
         Report = Report with { LastPointMs = lastPointMs ?? Report.LastPointMs };
     }
 

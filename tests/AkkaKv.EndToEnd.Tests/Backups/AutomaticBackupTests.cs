@@ -11,16 +11,19 @@ namespace AkkaKv.EndToEnd.Tests.Backups;
 public sealed class AutomaticBackupTests
 {
     private const string Target = $"s3://{S3Server.Bucket}/shop";
+    private const int HttpPort = 6420;
 
     [RequiresProgram(S3Server.Program)]
     public async Task Another_machine_takes_over_from_a_killed_one_and_the_archive_restores_every_write()
     {
         // The server turns the SDK's metadata lookups off for all later processes. The members get no other AWS variable.
         using var s3 = await S3Server.StartAsync();
-        using var cluster = await StartedCluster.StartAsync();
+        using var cluster = await StartedCluster.StartAsync(options: new() { Settings = [$"akkakv.http.port={HttpPort}"] });
         ClusterMember first = cluster.Members[0];
         Assert.Contains("Backup     off", await BackupCommandRunner.RunAsync(0, "status", $"{first.Host}:6379", "--password-file", first.PathOf("password")));
+        Assert.Contains("\nakkakv_cluster_backup_age_seconds +Inf\n", await ReadMetricsAsync(first));
         await AssertMistakesChangeNothingAsync(cluster, s3);
+        Assert.Equal("OK", (await first.CallAsync("CONFIG", "SET", "slowlog-log-slower-than", "0", "slowlog-max-len", "100000")).Text);
 
         await WriteAsync(cluster, "before");
         Assert.Contains("last restorable point", await EnableAsync(0, s3.Variables, first, Target, "--retention", "3d"));
@@ -28,6 +31,7 @@ public sealed class AutomaticBackupTests
         ClusterMember runner = await AwaitPointAsync(cluster);
         Assert.Single(cluster.Members.SelectMany(BackupProcessesOf));
         Assert.Equal(3 * 86_400_000, (await cluster.StatusAsync()).Backup!.RetentionMs);
+        Assert.Matches(@"\nakkakv_cluster_backup_age_seconds [\d.]+\n", await ReadMetricsAsync(first));
         await AssertSecretIsHiddenAsync(cluster, runner, s3.Variables["AWS_SECRET_ACCESS_KEY"]);
         cluster.AssertQuiet();
 
@@ -61,6 +65,34 @@ public sealed class AutomaticBackupTests
         Assert.Null((await cluster.StatusAsync()).Backup!.Target);
     }
 
+    [RequiresProgram(S3Server.Program)]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
+    public async Task The_advice_about_a_bucket_mends_the_backup_after_an_outage_and_after_revoked_keys()
+    {
+        using var s3 = await S3Server.StartAsync();
+        using var cluster = await StartedCluster.StartAsync(members: 1);
+        cluster.ExpectFaults();
+        ClusterMember only = cluster.Members[0];
+        await EnableAsync(0, s3.Variables, only, Target);
+        await AwaitPointAsync(cluster);
+
+        s3.Process.Kill();
+        await WriteAsync(cluster, "outage");
+        await AwaitBehindAsync(cluster, Target);
+        s3.Restart();
+        await AwaitPointAsync(cluster);
+
+        Dictionary<string, string> renewed = new(s3.Variables) { ["AWS_SECRET_ACCESS_KEY"] = "renewed-secret-key" };
+        s3.Restart(renewed["AWS_SECRET_ACCESS_KEY"]);
+        await WriteAsync(cluster, "revoked");
+        await AwaitBehindAsync(cluster, "Check the AWS credentials");
+        await EnableAsync(0, renewed, only, Target);
+        await AwaitPointAsync(cluster);
+
+        await BackupCommandRunner.ResultAsync(renewed, ["restore", Target, "--replace", .. only.ToolOptions("--to")]);
+        await AssertWrittenAsync(cluster, "outage", "revoked");
+    }
+
     [LinuxFact]
     [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task The_advice_about_a_directory_mends_the_backup_and_hung_runners_are_replaced()
@@ -87,13 +119,13 @@ public sealed class AutomaticBackupTests
 
         // The volume goes away and comes back; later it is replaced by an empty one.
         Directory.Move(archive, archive + ".away");
-        await AwaitBehindAsync(cluster);
+        await AwaitBehindAsync(cluster, "sees its directory");
         Assert.Equal(HealthLevel.Healthy, (await cluster.StatusAsync()).Health);
         Assert.False(Directory.Exists(archive));
         Directory.Move(archive + ".away", archive);
         await AwaitPointAsync(cluster);
         Directory.Move(archive, archive + ".lost");
-        await AwaitBehindAsync(cluster);
+        await AwaitBehindAsync(cluster, "sees its directory");
         Assert.False(Directory.Exists(archive));
         await EnableMountedAsync();
 
@@ -144,11 +176,21 @@ public sealed class AutomaticBackupTests
         int process = BackupProcessesOf(runner).Single();
         string[] texts =
         [
-            cluster.DescribeLogs(), File.ReadAllText($"/proc/{process}/cmdline"), File.ReadAllText($"/proc/{process}/environ"),
+            .. cluster.Members.SelectMany(member => member.Log), File.ReadAllText($"/proc/{process}/cmdline"), File.ReadAllText($"/proc/{process}/environ"),
             StatusJson.Write(await cluster.StatusAsync()), (await runner.CallAsync(ClusterMember.DataPort, "INFO", "everything")).Text,
-            .. (await runner.CallAsync(ClusterMember.DataPort, "SLOWLOG", "GET", "-1")).Items.SelectMany(entry => entry[3].Items).Select(word => word.Text),
         ];
         Assert.All(texts, text => Assert.DoesNotContain(secret, text));
+
+        // The slow log has every command, except the one that has brought the credentials.
+        RespValue slow = await runner.CallAsync(ClusterMember.DataPort, "SLOWLOG", "GET", "-1");
+        Assert.NotEmpty(slow.Items);
+        Assert.DoesNotContain("SECRETS", slow.Items.SelectMany(entry => entry[3].Items).Select(word => word.Text));
+    }
+
+    private static async Task<string> ReadMetricsAsync(ClusterMember member)
+    {
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        return await http.GetStringAsync(new Uri($"http://{member.Host}:{HttpPort}/metrics"));
     }
 
     private static async Task<string> EnableAsync(int exitCode, IReadOnlyDictionary<string, string> variables, ClusterMember at, params string[] arguments)
@@ -169,8 +211,8 @@ public sealed class AutomaticBackupTests
         ClusterMember? FindRunner(ClusterStatus status) => cluster.Running.FirstOrDefault(member => member.Host == status.Backup!.Machine);
     }
 
-    private static Task<ClusterStatus> AwaitBehindAsync(StartedCluster cluster) => cluster.AwaitStatusAsync(
-        "the warning", status => status.Problems is [{ Kind: "backup_behind" } problem] && problem.Text.Contains("sees its directory"));
+    private static Task<ClusterStatus> AwaitBehindAsync(StartedCluster cluster, string reason) => cluster.AwaitStatusAsync(
+        "the warning", status => status.Problems.Any(problem => problem.Kind == "backup_behind" && problem.Text.Contains(reason)));
 
     private static IEnumerable<int> BackupProcessesOf(ClusterMember member) =>
         from line in member.Log

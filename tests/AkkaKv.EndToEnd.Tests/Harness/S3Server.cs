@@ -19,7 +19,7 @@ public sealed class S3Server : IDisposable
 
     private readonly TestDirectory _directory = new();
 
-    private S3Server() => Process = Launch();
+    private S3Server() => Process = Launch(SecretKey);
 
     /// <summary>The server's current process.</summary>
     public TestProcess Process { get; private set; }
@@ -69,10 +69,10 @@ public sealed class S3Server : IDisposable
             new AmazonS3Config { ServiceURL = Endpoint, AuthenticationRegion = Region, ForcePathStyle = true, MaxErrorRetry = 0 });
 
     /// <summary>Kills the S3 server and restarts it with the same files and port, without waiting until it is ready.</summary>
-    public void Restart()
+    public void Restart(string secretKey = SecretKey)
     {
         Process.Dispose();
-        Process = Launch();
+        Process = Launch(secretKey);
     }
 
     /// <inheritdoc/>
@@ -90,8 +90,8 @@ public sealed class S3Server : IDisposable
         return S3Store.Open(url, endpoint, new BasicAWSCredentials(AccessKey, secretKey), Region, timeout);
     }
 
-    private TestProcess Launch() => TestProcess.Start(
-        "env", $"HOME={_directory.FullName}", $"MINIO_ROOT_USER={AccessKey}", $"MINIO_ROOT_PASSWORD={SecretKey}", "MINIO_UPDATE=off",
+    private TestProcess Launch(string secretKey) => TestProcess.Start(
+        "env", $"HOME={_directory.FullName}", $"MINIO_ROOT_USER={AccessKey}", $"MINIO_ROOT_PASSWORD={secretKey}", "MINIO_UPDATE=off",
         "MINIO_CALLHOME_ENABLE=off", "MINIO_BROWSER=off",
         Program, "server", "--quiet", "--address", $"127.0.0.1:{Port}", Path.Combine(_directory.FullName, "data"));
 }

@@ -38,6 +38,7 @@ internal sealed class BackupEnableCommand(ArchiveStoreOption store)
 
     private static async Task<BackupJobReport> DisableAsync(BackupJobContext run, MemberSource cluster)
     {
+        run.Progress.Begin("waiting");
         IReadOnlyList<string> notes = await BackupPlanFile.PublishAsync(cluster.Member, plan: null, run.Stop);
         return new BackupJobReport(["The cluster takes no more backups. Its archive stays, and nothing in it expires.", .. notes], () => []);
     }

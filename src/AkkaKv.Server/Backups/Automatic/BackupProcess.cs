@@ -84,8 +84,8 @@ internal sealed class BackupProcess : IDisposable
     {
         switch (line.Split(' ', 2))
         {
-            case [BackupRunOutput.ProgressWord, var text] when text.Split(' ') is [var point, var bytes]:
-                var figures = new Figures(Parse(point), Parse(bytes) ?? 0);
+            case [BackupRunOutput.ProgressWord, var text] when text.Split(' ') is [var point, var steps]:
+                var figures = new Figures(Parse(point), Parse(steps) ?? 0);
                 if (figures.LastPointMs > _figures.LastPointMs)
                 {
                     _complaint = "";
@@ -111,6 +111,6 @@ internal sealed class BackupProcess : IDisposable
         static long? Parse(string text) => long.TryParse(text, CultureInfo.InvariantCulture, out long number) ? number : null;
     }
 
-    /// <summary>The Unix time of the archive's newest point, and the bytes of snapshots that this run has stored.</summary>
-    internal sealed record Figures(long? LastPointMs, long SnapshotBytes);
+    /// <summary>The Unix time of the archive's newest point, and a count that grows while this run takes snapshots.</summary>
+    internal sealed record Figures(long? LastPointMs, long SnapshotSteps);
 }

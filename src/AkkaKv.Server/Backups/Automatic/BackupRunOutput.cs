@@ -12,7 +12,7 @@ internal sealed class BackupRunOutput(TextWriter output) : ILog
     public const string WarningWord = "warning";
     public const string FailureWord = "failed";
 
-    public void Show(JobProgress progress) => Write(ProgressWord, "{0} {1}", [progress.CompleteUntilMs, progress.SnapshotBytes]);
+    public void Show(JobProgress progress) => Write(ProgressWord, "{0} {1}", [progress.CompleteUntilMs, progress.SnapshotSteps]);
 
     public void Fail(string reason) => Write(FailureWord, reason, []);
 

@@ -117,8 +117,8 @@ internal sealed class BackupSupervisor : IAsyncDisposable
 
         if (_process is not null && election.Report.Role == BackupRole.Running)
         {
-            var (lastPointMs, snapshotBytes) = _process.Progress;
-            election.OnProgress(NowMs, lastPointMs, snapshotBytes);
+            var (lastPointMs, snapshotSteps) = _process.Progress;
+            election.OnProgress(NowMs, lastPointMs, snapshotSteps);
             if (_process.Failure is { } failure)
             {
                 election.OnFailed(NowMs, failure);
