@@ -15,6 +15,11 @@ internal sealed class JobProgress
     /// <summary>The bytes processed so far in the job's current phase.</summary>
     public long DoneBytes { get; set; }
 
+    /// <summary>
+    /// Grows while a master prepares a snapshot, and while the archive takes it. Unlike <see cref="DoneBytes"/>, it stands still while the store is down.
+    /// </summary>
+    public long SnapshotSteps { get; set; }
+
     /// <summary>The total bytes of the job's current phase, possibly an estimate; 0: unknown.</summary>
     public long TotalBytes { get; set; }
 
