@@ -26,6 +26,9 @@ public interface IRouterHost
     /// <summary>Runs an action on the loop soon. Any thread may call it, also from inside another loop.</summary>
     void Post(Action work);
 
+    /// <summary>Takes a client's socket away if its CLIENT ROUTED is one of those that the tools send to a machine. Returns whether it has.</summary>
+    bool TryTakeOver(IRouterSocket client, in RequestArguments request) => false;
+
     /// <summary>Logs a warning.</summary>
     void Warn(string message);
 }

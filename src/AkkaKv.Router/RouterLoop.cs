@@ -88,6 +88,14 @@ public sealed class RouterLoop
         return client;
     }
 
+    /// <summary>Like <see cref="Accept"/>, for a client that has proved the cluster's secret.</summary>
+    internal RouterEndpoint AcceptDefaultUser(string address, string localAddress)
+    {
+        var client = (ClientEndpoint)Accept(address, localAddress);
+        client.State.SetUser("default", hasPassword: true, _context.NowMs);
+        return client;
+    }
+
     /// <summary>Sets the master of a cluster without shards.</summary>
     public void SetMaster(MasterAddress master)
     {

@@ -33,6 +33,9 @@ public sealed class RouterSharedState(RouterLimits limits, RotatingSecret secret
     /// <summary>Whether the cluster is about to get its catalog; see <see cref="Forwarding.CatalogWait"/>.</summary>
     internal bool AwaitsCatalog { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
+    /// <summary>The machines of <c>akkakv start</c>, this one first; empty until the router's machine has its roster.</summary>
+    internal IReadOnlyList<MachineAddresses> Machines { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = [];
+
     internal RouterLimits Limits => limits;
 
     internal CurrentAndPreviousSecret Secret => secret.Value;

@@ -1,4 +1,5 @@
 using AkkaKv.Backup.Servers;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Recording;
 
@@ -111,9 +112,22 @@ internal sealed class ClusterLayoutMonitor(BackupRecorderContext run, ClusterFin
 
     private static async Task<bool> AnswersAsync(JobEventLoop loop, ServerConnectionOptions access, CancellationToken stop)
     {
+        foreach (var address in access.OtherAddresses.Prepend(access.Address))
+        {
+            if (await AnswersAsync(loop, access, address, stop))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private static async Task<bool> AnswersAsync(JobEventLoop loop, ServerConnectionOptions access, HostPort address, CancellationToken stop)
+    {
         try
         {
-            using var connection = await ServerConnection.OpenAsync(loop, access, access.Address, stop);
+            using var connection = await ServerConnection.OpenAsync(loop, access, address, stop);
             await connection.CallAsync(["PING"], stop);
             return true;
         }

@@ -19,7 +19,11 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
     private const int UnansweredLookupsMax = 5;
 
     private readonly List<DiscoveredClusterNode> _contacts =
-        [new(access.Address, new NodeClusterReportReader(loop, access, access.Address) { MayBeSentinel = true })];
+    [
+        new(access.Address, new NodeClusterReportReader(loop, access, access.Address) { MayBeSentinel = true }),
+        .. access.OtherAddresses.Select(other => new DiscoveredClusterNode(other, new NodeClusterReportReader(loop, access, other))),
+    ];
+
     private readonly UnshardedMasterSelector _single = new(access.Address);
     private readonly ShardMasterSelector _shards = new();
     private string _masterName = access.MasterName;
@@ -270,11 +274,12 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
 
         // The router has just reached a master, so waiting would not help.
         var hasCertificate = access.Tls is { Settings.CertFile.Length: > 0 };
-        if (_last is null && !hasCertificate && views is [{ IsRouter: true, Peers: [var peer, ..] }] && _unansweredLookups >= UnansweredLookupsMax)
+        if (_last is null && !hasCertificate && access.Routers is null && views is [{ IsRouter: true, Peers: [var peer, ..] }]
+            && _unansweredLookups >= UnansweredLookupsMax)
         {
             return new BackupException(BackupFailureKind.Usage,
                 $"The data nodes behind {access.Address} take only TLS, with a client certificate. Give the address of one, such as {peer}, "
-                    + "and the options for the certificate files. In a directory of akkakv start these are ca.crt, node.crt and node.key");
+                    + "and the options for the certificate files");
         }
 
         var reasons = views.Where(node => !IsOurs(node)).Select(node => $"{node.Address} is not known to belong to this cluster")

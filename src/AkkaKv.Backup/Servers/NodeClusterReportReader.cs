@@ -153,6 +153,12 @@ internal sealed class NodeClusterReportReader(JobEventLoop loop, ServerConnectio
             view = await AskAkkaKvAsync(connection, view, stop);
         }
 
+        if (view is { IsRouter: true, HasCheckpoints: true } && address == access.Address && access.Routers is null
+            && (await connection.CallAsync(OperatorRequest.Probe, stop)).Text == OperatorRequest.ProbeReply)
+        {
+            access.Routers ??= new MachineRouters(address);
+        }
+
         if (view is { IsSharded: true, HasCheckpoints: false })
         {
             return ReadClusterNodes(view, (await connection.RequireAsync(["CLUSTER", "NODES"], stop)).Text);

@@ -26,6 +26,30 @@ internal sealed class ServerConnection : IDisposable
     /// <summary>Connects to one of the cluster's servers and logs in.</summary>
     public static async Task<ServerConnection> OpenAsync(JobEventLoop loop, ServerConnectionOptions access, HostPort address, CancellationToken stop)
     {
+        if (access.Routers is { } routers && address != access.Address)
+        {
+            return await RouterPassage.OpenAsync(loop, access, routers, address, stop);
+        }
+
+        var connection = await ConnectAsync(loop, access, address, name: address);
+        try
+        {
+            stop.ThrowIfCancellationRequested();
+            var credentials = access.ReadCredentials();
+            connection._socket.Introduce(credentials.ProofFor(address.Host, address.Port));
+            await connection.LogInAsync(credentials, stop);
+            return connection;
+        }
+        catch
+        {
+            connection.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Connects to <paramref name="address"/> without a login. The connection's <see cref="Address"/> is <paramref name="name"/>.</summary>
+    public static async Task<ServerConnection> ConnectAsync(JobEventLoop loop, ServerConnectionOptions access, HostPort address, HostPort name)
+    {
         var connecting = new TaskCompletionSource<ConnectResult>();
         loop.Machine.Network.Connect(
             new ConnectRequest(address.Host, address.Port, access.Tls) { Timeout = ConnectTimeout }, done => loop.Post(() => connecting.SetResult(done)));
@@ -36,18 +60,7 @@ internal sealed class ServerConnection : IDisposable
                 $"Cannot connect to {address}: {result.Error.Message.Replace($": {address}", "", StringComparison.Ordinal)}");
         }
 
-        var connection = new ServerConnection(address, new BackpressuredSocket(loop, result.Socket, new TrafficCounters()));
-        try
-        {
-            stop.ThrowIfCancellationRequested();
-            await connection.LogInAsync(new Credentials(access.User, access.ReadPasswords?.Invoke() ?? new(access.Password)), stop);
-            return connection;
-        }
-        catch
-        {
-            connection.Dispose();
-            throw;
-        }
+        return new ServerConnection(name, new BackpressuredSocket(loop, result.Socket, new TrafficCounters()));
     }
 
     /// <summary>Queues the encoded requests for sending to the server, leaving the given buffer empty.</summary>

@@ -1,3 +1,4 @@
+using AkkaKv.Client;
 using AkkaKv.Network.Tls;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
@@ -9,6 +10,15 @@ internal sealed class ServerConnectionOptions
 {
     /// <summary>The address of any data node, router or sentinel of the cluster.</summary>
     public required HostPort Address { get; init; }
+
+    /// <summary>Further data nodes of the cluster, in case <see cref="Address"/> is down from the start.</summary>
+    public IReadOnlyList<HostPort> OtherAddresses { get; init; } = [];
+
+    /// <summary>Set once <see cref="Address"/> has turned out to be a router of <c>akkakv start</c>. Data nodes are then reached through these.</summary>
+    public MachineRouters? Routers { get; set; }
+
+    /// <summary>Called at each login for the cluster's secret, which makes the job a member that needs no user; null if the job has none.</summary>
+    public Func<CurrentAndPreviousSecret>? ReadClusterSecret { get; init; }
 
     public string User { get; init; } = "";
 
@@ -28,4 +38,8 @@ internal sealed class ServerConnectionOptions
 
     /// <summary>The sentinels' password, if it differs from <see cref="Password"/>.</summary>
     public string SentinelPassword { get; init; } = "";
+
+    /// <summary>The login for a new connection.</summary>
+    public Credentials ReadCredentials() =>
+        new(User, ReadPasswords?.Invoke() ?? new(Password)) { ClusterSecret = ReadClusterSecret?.Invoke() ?? CurrentAndPreviousSecret.None };
 }

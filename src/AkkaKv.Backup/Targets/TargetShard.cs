@@ -35,11 +35,11 @@ internal sealed class TargetShard(string name, ServerConnection connection, Slot
         var connection = await ServerConnection.OpenAsync(loop, access, address, stop);
         try
         {
+            // Name the connection, because the server's log and backups record which client ran a FLUSHALL or FLUSHDB. This comes first, because a node
+            // ignores the certificate of a connection that begins with CLIENT ROUTED.
+            await connection.CallAsync(["CLIENT", "SETNAME", ClientName], stop);
             var id = (loop.Machine.Random.NextUInt64() >> 12) | (1UL << 52);
             await connection.RequireAsync(["CLIENT", "ROUTED", id.ToString(CultureInfo.InvariantCulture)], stop);
-
-            // Name the connection, because the server's log and backups record which client ran a FLUSHALL or FLUSHDB.
-            await connection.CallAsync(["CLIENT", "SETNAME", ClientName], stop);
             return connection;
         }
         catch

@@ -33,7 +33,7 @@ internal static class ServerHandlers
             new RouterWatchCommands(engine.Replication, engine.WatchedKeys), engine.Placement, engine.Throttle);
         var routedClient = new RoutedClientCommand(
             engine.Server, engine.Replication, engine.Sessions, engine.Routers, engine.Admission, engine.Closing, trustedRouter, engine.Results,
-            new CrossShardCommands(engine.CrossShard, engine.Scripts.Cache), restorer);
+            new CrossShardCommands(engine.CrossShard, engine.Scripts.Cache), restorer, engine.Logins);
         var connection = new ConnectionCommands(engine.Logins, engine.PubSub, engine.Tracking, engine.Slots, engine.WatchedKeys, engine.Monitors);
         var serverProcess = new ServerProcessCommands(engine.Server, engine.Scripts, engine.Waiting, engine.Pause, engine.Monitors);
         var flushAuditRecorder = new FlushAuditRecorder(engine.Server, engine.Replication, engine.Scripts);

@@ -105,6 +105,9 @@ public sealed class ClientSession
     /// <summary>Whether the session ends with this request, and the connection is then passed on to the shard's master.</summary>
     public bool BecomesRelay { get; set; }
 
+    /// <summary>The address of the tool whose bytes a router passes on over this connection; otherwise null. Such a session never becomes a member.</summary>
+    public string? OperatorAddress { get; internal set; }
+
     /// <summary>The challenge that a router must answer to prove that it knows the cluster's secret.</summary>
     internal string? RouterChallenge { get; set; }
 
@@ -112,7 +115,7 @@ public sealed class ClientSession
     internal CommandRow? ReportedCommand { get; set; }
 
     /// <summary>The client's address as shown to operators. Access checks use <see cref="Address"/> instead.</summary>
-    public string ShownAddress => Router is { Role: not RouterConnectionRole.Shared } link ? link.Address : Address;
+    public string ShownAddress => Router is { Role: not RouterConnectionRole.Shared } link ? link.Address : OperatorAddress ?? Address;
 
     /// <summary>The address that the client connected to, as operators see it.</summary>
     public string ShownLocalAddress => Router is { Role: not RouterConnectionRole.Shared } link ? link.LocalAddress : LocalAddress;

@@ -354,6 +354,13 @@ internal abstract class ClientEndpoint : RouterEndpoint, IWaitingClient
             return;
         }
 
+        if (command.Action == RouterAction.Internal && Queue.Head == request && UnsentBytes == 0 && Loop.Host.TryTakeOver(_socket!, arguments))
+        {
+            _socket = null;
+            Forget();
+            return;
+        }
+
         if (command.Name is "subscribe" or "psubscribe" or "ssubscribe" && !IsUnauthenticated)
         {
             Loop.Common.Subscriptions.Add(request, arguments, arePatterns: command.Name == "psubscribe", Loop.NowNanoseconds);

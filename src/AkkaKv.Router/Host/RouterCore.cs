@@ -105,6 +105,7 @@ internal sealed class RouterCore
         _ports.Close();
         _machine?.Post(_availability!.State);
         OnEachLoop(loop => loop.Drain());
+        CloseOperators();
         var (clock, isDone) = (_context.Machine.Clock, false);
         var deadlineMs = clock.MonotonicMs + (long)_settings.DrainTimeout.TotalMilliseconds;
         new OnDemandTimer(_self, RouterLimits.TickInterval, IsWaiting).Request();
@@ -133,6 +134,7 @@ internal sealed class RouterCore
         _ports.Close();
         _context.Routes.Close();
         OnEachLoop(loop => loop.Close());
+        CloseOperators();
         foreach (var host in _loops)
         {
             host.Run(host.Lingering.Close);
@@ -147,7 +149,7 @@ internal sealed class RouterCore
             return;
         }
 
-        _machine = machine;
+        (_machine, _common.Machines) = (machine, check.Machines);
         _availability.Record(_loops[0].Ask(_loops[0].Loop.CheckMasters), check.MayOthersServe);
         machine.Post(_availability.State);
     }
@@ -294,6 +296,15 @@ internal sealed class RouterCore
             shard.LeaveRoute(isBroken: relay is not null);
         }
     });
+
+    /// <summary>A tool goes on through another machine, and its connection might never end by itself.</summary>
+    private void CloseOperators()
+    {
+        foreach (var host in _loops)
+        {
+            host.Run(() => Array.ForEach([.. host.Operators], connection => connection.Close()));
+        }
+    }
 
     private void OnEachLoop(Action<RouterLoop> work)
     {

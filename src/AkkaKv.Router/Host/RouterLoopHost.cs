@@ -60,6 +60,9 @@ internal sealed class RouterLoopHost : IRouterHost
     /// </summary>
     public LingeringSockets Lingering { get; } = new();
 
+    /// <summary>The connections that the loop passes on to data nodes and sentinels. Use it only while holding the loop's lock.</summary>
+    public List<OperatorConnection> Operators { get; } = [];
+
     /// <summary>Locks the router loop until the result is disposed.</summary>
     public LoopLockScope Enter()
     {
@@ -154,6 +157,34 @@ internal sealed class RouterLoopHost : IRouterHost
     void IRouterHost.Post(Action work) => _context.Machine.Workers.Run(() => Run(work));
 
     void IRouterHost.Warn(string message) => _context.Log.Warning("{0}", message);
+
+    bool IRouterHost.TryTakeOver(IRouterSocket client, in RequestArguments request)
+    {
+        if (Loop.IsDraining || Loop.Common.AdvertisedAddress is not { } advertised || client is not RouterSocket socket)
+        {
+            return false;
+        }
+
+        var (address, localAddress) = (socket.RemoteEndPoint.ToString(), socket.LocalEndPoint.ToString());
+        if (MemberChallenge.IsRouted(request, "CONNECT"u8))
+        {
+            var connection = new OperatorConnection(this, _context, Loop.Common, socket, address);
+            socket.Endpoint = connection;
+            connection.Begin(OperatorRequest.Read(request));
+            return true;
+        }
+
+        if (!MemberChallenge.IsRouted(request, "CHALLENGE"u8))
+        {
+            return false;
+        }
+
+        var challenge = new MemberChallenge(() => Loop.Common.Secret, [localAddress, advertised.ToString()], _context.Machine.Random);
+        var login = new MemberLogin(socket, challenge, admit: () => (socket.Endpoint = Loop.AcceptDefaultUser(address, localAddress)).OnConnected(socket));
+        socket.Endpoint = login;
+        login.Begin(request);
+        return true;
+    }
 
     private void FlushAtEndOfRound()
     {

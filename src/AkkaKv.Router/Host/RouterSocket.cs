@@ -14,6 +14,9 @@ internal sealed class RouterSocket(ConnectedSocket socket, TrafficCounters traff
     /// <summary>Called once, when the connection has ended.</summary>
     public Action? Ended { get; init; }
 
+    /// <summary>Gets the socket's events. Use it only inside the loop, where it may be replaced.</summary>
+    public RouterEndpoint Endpoint { get; set; } = endpoint;
+
     void IRouterSocket.Send(OutputBuffer bytes)
     {
         Send(bytes);
@@ -65,8 +68,8 @@ internal sealed class RouterSocket(ConnectedSocket socket, TrafficCounters traff
         using var turn = host.Enter();
         try
         {
-            InputStart = endpoint.OnInput(Buffer, InputStart, InputEnd);
-            return endpoint.WantsInput;
+            InputStart = Endpoint.OnInput(Buffer, InputStart, InputEnd);
+            return Endpoint.WantsInput;
         }
         catch (Exception defect)
         {
@@ -77,12 +80,12 @@ internal sealed class RouterSocket(ConnectedSocket socket, TrafficCounters traff
     }
 
     /// <inheritdoc/>
-    protected override void OnEndOfInput() => host.Run(endpoint.OnEndOfInput);
+    protected override void OnEndOfInput() => host.Run(() => Endpoint.OnEndOfInput());
 
     /// <inheritdoc/>
     protected override void OnClosed()
     {
-        host.Run(endpoint.OnClosed);
+        host.Run(() => Endpoint.OnClosed());
         Ended?.Invoke();
     }
 
@@ -95,6 +98,6 @@ internal sealed class RouterSocket(ConnectedSocket socket, TrafficCounters traff
         }
 
         _wantsDrained = false;
-        host.Run(endpoint.OnDrained);
+        host.Run(() => Endpoint.OnDrained());
     }
 }

@@ -28,6 +28,9 @@ internal sealed class SentinelClientConnection : TcpConnection
     public SentinelClientConnection(ConnectedSocket socket, TrafficCounters traffic, IMailbox sentinel)
         : base(socket, traffic) => _sentinel = sentinel;
 
+    /// <inheritdoc cref="SentinelSession.Member"/>
+    public MemberChallenge? Member { get; init; }
+
     /// <summary>Whether the client has still to log in, and so gets little memory. Set it only while reading is paused.</summary>
     public bool MustLogIn
     {

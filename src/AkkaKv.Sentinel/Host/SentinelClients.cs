@@ -58,6 +58,7 @@ internal sealed class SentinelClients(
             new OutputBuffer())
         {
             SocketNumber = connection.SocketNumber,
+            Member = connection.Member,
         };
         _clients.Add(connection, new ConnectedClient(connection, session));
         connection.MustLogIn = session.MustLogIn;

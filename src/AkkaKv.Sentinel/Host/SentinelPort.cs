@@ -5,6 +5,7 @@ using AkkaKv.Definitions.Table;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Platform;
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel.Routers;
 using AkkaKv.Settings;
 
@@ -69,7 +70,15 @@ internal sealed class SentinelPort(NodeSettings settings, IMailbox sentinel, Tls
     }
 
     /// <summary>Creates the connection of a client that the port has accepted.</summary>
-    public SentinelClientConnection Connect(ClientAccepted accepted) => new(accepted.Socket, traffic, sentinel);
+    public SentinelClientConnection Connect(ClientAccepted accepted)
+    {
+        var advertised = new HostPort(settings.Cluster.ReachableHost, settings.Sentinel.ReachablePort);
+        string[] addresses = [accepted.Socket.LocalEndPoint.ToString(), advertised.ToString()];
+        return new SentinelClientConnection(accepted.Socket, traffic, sentinel)
+        {
+            Member = settings.Cluster.HasRoster ? new MemberChallenge(() => settings.Cluster.Secret.Value, addresses, machine.Random) : null,
+        };
+    }
 
     /// <summary>Closes the sentinel's port and all its client connections.</summary>
     public void Close()

@@ -90,7 +90,7 @@ internal sealed class MachineCore
             SayHello();
             Advance();
             CheckReadiness();
-            _host.CheckRouter(new RouterCheck(_succession.Roster is { } roster && _routers.MayOthersServe(roster, _clock.MonotonicMs)));
+            _host.CheckRouter(_succession.Roster is { } roster ? _routers.CreateCheck(roster, _clock.MonotonicMs) : new RouterCheck(MayOthersServe: false));
         });
     }
 

@@ -74,6 +74,9 @@ public sealed class SentinelSession
     /// <summary>Where replies and events are written; bound to the connection's output.</summary>
     public ReplyWriter Reply { get; }
 
+    /// <summary>Lets the client prove that it is a member, which may then send the <see cref="MemberRequests"/>. Null except on a machine.</summary>
+    public MemberChallenge? Member { get; init; }
+
     /// <summary>Whether the client must log in before anything else.</summary>
     public bool MustLogIn => !_login.IsAuthenticated;
 
@@ -97,6 +100,10 @@ public sealed class SentinelSession
             return SentinelRequestOutcome.Close;
         }
         var bytes = request.ToBytes();
+        if (Member?.TryAnswer(bytes, Reply) == true)
+        {
+            return SentinelRequestOutcome.Replied;
+        }
         if (SentinelPortCommandTable.Value.Find(bytes[0]) is null)
         {
             if (HttpRequestDetector.IsHttpLine(bytes[0]))
@@ -113,6 +120,10 @@ public sealed class SentinelSession
             return SentinelRequestOutcome.Replied;
         }
         LastCommand = row.FullName;
+        if (Member is { IsProved: true })
+        {
+            return ExecuteForMember(row, request, now);
+        }
         if (!_login.IsAuthenticated && !row.Has(CommandFlags.NoAuth))
         {
             Reply.Error("NOAUTH Authentication required.");
@@ -148,6 +159,17 @@ public sealed class SentinelSession
 
     /// <summary>The name of the logged-in user.</summary>
     public string User => _login.Name;
+
+    private SentinelRequestOutcome ExecuteForMember(CommandRow row, SentinelArguments request, long now)
+    {
+        if (MemberRequests.Has(request))
+        {
+            return Execute(row, request, now);
+        }
+
+        Reply.Error($"NOPERM this user has no permissions to run the '{row.FullName}' command");
+        return SentinelRequestOutcome.Replied;
+    }
 
     private SentinelRequestOutcome Execute(CommandRow row, SentinelArguments request, long now)
     {

@@ -14,6 +14,8 @@ internal sealed class RouterChoice(string selfId)
     /// <summary>A running machine says hello every second.</summary>
     private const long SilenceMaxMs = 2_500;
 
+    private const int UsualPort = 6379;
+
     private readonly Dictionary<string, (RouterState? Router, long At)> _heard = new(StringComparer.Ordinal);
 
     /// <summary>The machines that have fallen silent while a majority was heard. Without one, this machine may be cut off or paused.</summary>
@@ -66,6 +68,16 @@ internal sealed class RouterChoice(string selfId)
     /// <inheritdoc cref="RouterCheck.MayOthersServe"/>
     public bool MayOthersServe(Roster roster, long now) => roster.Voters.Count(voter => IsHeard(voter.Id, now)) <= roster.Voters.Count / 2
         || _heard.Any(other => other.Key != selfId && other.Value.Router is { ReachesShard: true } && IsHeard(other.Key, now));
+
+    /// <summary>What this machine's router is told at each check. A router that was never heard of is taken to have the same port.</summary>
+    public RouterCheck CreateCheck(Roster roster, long now) => new(MayOthersServe(roster, now))
+    {
+        Machines =
+        [
+            .. roster.Machines.OrderBy(machine => machine.Id != selfId).Select(machine => new MachineAddresses(
+                machine.DataAddress(), machine.SentinelAddress(), AddressOf(machine.Id) ?? new HostPort(machine.Host, AddressOf(selfId)?.Port ?? UsualPort))),
+        ],
+    };
 
     private bool IsHeard(string id, long now) => _heard.TryGetValue(id, out var heard) && now - heard.At < SilenceMaxMs;
 

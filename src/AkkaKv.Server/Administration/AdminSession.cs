@@ -1,12 +1,11 @@
 using System.Diagnostics;
 using AkkaKv.Actors.Remoting;
+using AkkaKv.Definitions;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Node.Health;
 using AkkaKv.Protocol;
-using AkkaKv.Server.CommandLine;
 using AkkaKv.Server.Health;
-using AkkaKv.Server.Start;
 
 namespace AkkaKv.Server.Administration;
 
@@ -30,6 +29,9 @@ internal sealed class AdminSession(TlsContext? tls, string[] login, bool isDryRu
     /// <summary>The proof to offer on each connection, if the caller is a member of the cluster.</summary>
     public MemberProof? Proof { get; init; }
 
+    /// <summary>Makes the connections in a cluster of <c>akkakv start</c>; null: each node is called at its own port, with the login.</summary>
+    public IMachineEntrance? Entrance { get; init; }
+
     /// <summary>Prints a line for the operator.</summary>
     public void Say(string line) => output.WriteLine(line);
 
@@ -50,6 +52,11 @@ internal sealed class AdminSession(TlsContext? tls, string[] login, bool isDryRu
     /// <exception cref="AdminException">The node did not reply, or replied with an error.</exception>
     public async Task<RespValue> CallAsync(HostPort address, params string[] request)
     {
+        if (Entrance is { } entrance && !_clients.ContainsKey(address))
+        {
+            _clients[address] = await entrance.ConnectAsync(address).ConfigureAwait(false);
+        }
+
         using var deadline = new CancellationTokenSource(AnswerMax);
         try
         {
@@ -66,25 +73,27 @@ internal sealed class AdminSession(TlsContext? tls, string[] login, bool isDryRu
                 }
             }
             RespValue reply = await client.CallAsync(deadline.Token, request).ConfigureAwait(false);
-            return reply.IsError ? throw new AdminException($"{address}: {reply.Text}{Advise(address, reply.Text)}") : reply;
+            return reply.IsError ? throw AdminException.OfReply(address, reply.Text) : reply;
         }
         catch (Exception e) when (TcpConnector.IsFailure(e))
         {
-            throw new AdminException(e switch
-            {
-                ConnectException => e.Message,
-                OperationCanceledException => $"{address}: no answer within {AnswerMax.TotalSeconds:0} s",
-                _ => $"{address}: {e.Message}",
-            });
+            Disconnect(address);
+            throw AdminException.OfConnection(address, e, AnswerMax);
         }
     }
+
+    /// <summary>Fetches the status document from a process.</summary>
+    /// <exception cref="AdminException">It gives none.</exception>
+    public Task<string> FetchStatusAsync(HostPort address) => Entrance is null
+        ? new StatusClient(tls, login).FetchAsync(address, url: null)
+        : StatusClient.PollAsync(address, () => CallAsync(address, "INFO", IClusterStatusSource.Section));
 
     /// <summary>Asks a process for the cluster's status; null if it gives none.</summary>
     public async Task<ClusterStatus?> TryGetStatusAsync(HostPort address)
     {
         try
         {
-            return StatusJson.TryRead(await new StatusClient(tls, login).FetchAsync(address, url: null).ConfigureAwait(false));
+            return StatusJson.TryRead(await FetchStatusAsync(address).ConfigureAwait(false));
         }
         catch (AdminException)
         {
@@ -110,7 +119,7 @@ internal sealed class AdminSession(TlsContext? tls, string[] login, bool isDryRu
         while (still.Elapsed < StallMax)
         {
             await Task.Delay(PollInterval).ConfigureAwait(false);
-            if (await look().ConfigureAwait(false) is not { } progress)
+            if (await LookAsync(look).ConfigureAwait(false) is not { } progress)
             {
                 return true;
             }
@@ -135,10 +144,16 @@ internal sealed class AdminSession(TlsContext? tls, string[] login, bool isDryRu
         }
     }
 
-    private static string Advise(HostPort address, string error) =>
-        error.StartsWith("NOAUTH", StringComparison.Ordinal) ? $" Put the password into the variable {ServerAddress.PasswordVariable}."
-        : error.EndsWith("cluster support disabled", StringComparison.Ordinal)
-            ? $". Give the address of a data node of a cluster with shards. On a machine of akkakv start that is "
-                + $"{address with { Port = StartDirectory.DataPort }}, with --ca-file ca.crt --cert-file node.crt --key-file node.key from its directory."
-        : "";
+    /// <summary>A lost connection may be the fault of the router between, so the next look tries another.</summary>
+    private async Task<string?> LookAsync(Func<Task<string?>> look)
+    {
+        try
+        {
+            return await look().ConfigureAwait(false);
+        }
+        catch (AdminException failure) when (failure.IsTransient && Entrance is not null)
+        {
+            return $"trying again after: {failure.Message}";
+        }
+    }
 }

@@ -8,9 +8,9 @@ namespace AkkaKv.Server.Administration;
 
 /// <summary>Removes a machine from a cluster of <c>akkakv start</c>. The voters do the work, so it goes on if this command is interrupted.</summary>
 /// <param name="session">The command's connections and output.</param>
-/// <param name="member">The address of any running machine.</param>
+/// <param name="member">The sentinel of any running machine.</param>
 /// <param name="host">The address or name of the machine to remove.</param>
-internal sealed class MachineRemoval(AdminSession session, string member, string host)
+internal sealed class MachineRemoval(AdminSession session, HostPort member, string host)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
@@ -20,7 +20,6 @@ internal sealed class MachineRemoval(AdminSession session, string member, string
     /// <summary>After so much silence the voters know that a machine does not run.</summary>
     private static readonly TimeSpan DeadAfter = TimeSpan.FromMilliseconds(3_500);
 
-    private readonly HostPort _member = new(member, StartDirectory.SentinelPort);
     private IReadOnlyList<RespValue> _machines = [];
     private int _attempt;
 
@@ -30,7 +29,7 @@ internal sealed class MachineRemoval(AdminSession session, string member, string
     /// <exception cref="AdminException">The machine cannot be removed.</exception>
     public async Task RunAsync(bool isConfirmed)
     {
-        _machines = (await session.CallAsync(_member, "SENTINEL", "MACHINES").ConfigureAwait(false)).Items;
+        _machines = (await session.CallAsync(member, "SENTINEL", "MACHINES").ConfigureAwait(false)).Items;
         if (Leaver is not { } leaver)
         {
             throw new AdminException($"The cluster has no machine {host}. It has {string.Join(", ", _machines.Select(machine => machine.Field("host")))}.");
@@ -128,18 +127,18 @@ internal sealed class MachineRemoval(AdminSession session, string member, string
     private HostPort ChooseVoter()
     {
         List<RespValue> voters = [.. _machines.Where(machine => machine.Field("voter") == "yes").OrderBy(machine => machine == Leaver)];
-        return voters.Count > 0 && HostPort.TryParse(voters[_attempt % voters.Count].Field("sentinel"), out var address) ? address : _member;
+        return voters.Count > 0 && HostPort.TryParse(voters[_attempt % voters.Count].Field("sentinel"), out var address) ? address : member;
     }
 
     private async Task<IReadOnlyList<RespValue>?> TryListAsync()
     {
         try
         {
-            return (await session.CallAsync(_member, "SENTINEL", "MACHINES").ConfigureAwait(false)).Items;
+            return (await session.CallAsync(member, "SENTINEL", "MACHINES").ConfigureAwait(false)).Items;
         }
         catch (AdminException)
         {
-            session.Disconnect(_member);
+            session.Disconnect(member);
             return null;
         }
     }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using AkkaKv.Backup;
 using AkkaKv.Backup.Copying;
 using AkkaKv.Protocol;
+using AkkaKv.Server.Administration;
 
 namespace AkkaKv.Server.Backups;
 
@@ -42,6 +43,7 @@ internal sealed class CopyCommand
         Description = "Also copy the settings that are set through the source's routers, and list the others that will differ.",
     };
 
+    private readonly Option<string?> _dataDir = DirectoryEntrance.CreateOption("either --from or --to, and its login");
     private readonly Command _command;
     private readonly MetricsPortOption _metrics;
     private readonly SourceOrTargetServerOptions _from;
@@ -52,10 +54,10 @@ internal sealed class CopyCommand
         _command = new Command(
             "copy", "Keep a live copy of Redis, Valkey or AkkaKv. A running copy cuts over at SIGUSR1, or when the line \"cutover\" is piped to it.")
         {
-            _replace, _withSettings, _cutover, _pause, _workDirectory, _promote, _force, _acceptDataLoss,
+            _replace, _withSettings, _cutover, _pause, _workDirectory, _promote, _force, _acceptDataLoss, _dataDir,
         };
         _metrics = new MetricsPortOption(_command, "akkakv_copy");
-        (_from, _to) = (new SourceOrTargetServerOptions(_command, "--from"), new SourceOrTargetServerOptions(_command, "--to"));
+        (_from, _to) = (new SourceOrTargetServerOptions(_command, "--from", _dataDir), new SourceOrTargetServerOptions(_command, "--to", _dataDir));
         BackupJobContext.Attach(_command, "Interrupted without a cutover. Run the same command to continue.",
             run => run.Arguments.GetValue(_promote) ? PromoteAsync(run) : CopyAsync(run));
     }
@@ -67,6 +69,11 @@ internal sealed class CopyCommand
     private async Task<BackupJobReport> CopyAsync(BackupJobContext run)
     {
         var parsed = run.Arguments;
+        if (parsed.GetValue(_dataDir) is not null && _from.IsGiven(parsed) == _to.IsGiven(parsed))
+        {
+            throw new BackupException(BackupFailureKind.Usage, "--data-dir stands for one side of the copy. Give either --from or --to for the other");
+        }
+
         var (from, to) = (run.WatchCertificates(_from.Read(parsed)), run.WatchCertificates(_to.Read(parsed)));
         var options = new CopyOptions
         {
@@ -106,6 +113,11 @@ internal sealed class CopyCommand
         if (_from.IsGiven(run.Arguments) || run.Arguments.GetValue(_cutover))
         {
             throw new BackupException(BackupFailureKind.Usage, "--promote is for a source that is lost, and takes only --to. With a source, use --cutover");
+        }
+
+        if (_to.IsGiven(run.Arguments) && run.Arguments.GetValue(_dataDir) is not null)
+        {
+            throw new BackupException(BackupFailureKind.Usage, "Give either --to or --data-dir");
         }
 
         await CopyJob.PromoteAsync(run.Loop, _to.Read(run.Arguments), run.Arguments.GetValue(_force), run.Arguments.GetValue(_acceptDataLoss), run.Stop);

@@ -1,8 +1,10 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using AkkaKv.Backup;
 using AkkaKv.Backup.Servers;
 using AkkaKv.Network;
 using AkkaKv.Platform;
+using AkkaKv.Server.Administration;
 using AkkaKv.Server.CommandLine;
 
 namespace AkkaKv.Server.Backups;
@@ -18,17 +20,28 @@ internal sealed class SourceOrTargetServerOptions
     private readonly Option<string?> _passwordFile;
     private readonly Option<string?> _masterName;
     private readonly Option<string?> _sentinelPasswordFile;
+    private readonly Option<string?> _dataDir;
     private readonly TlsOptions _tls;
 
-    public SourceOrTargetServerOptions(Command command, string name)
+    /// <summary>Adds the options of one side.</summary>
+    /// <param name="command">The command that gets the options.</param>
+    /// <param name="name">The option with the address, and the start of the others' names.</param>
+    /// <param name="sharedDataDir">The option <c>--data-dir</c> of a command with two sides, where it stands for the side without an address.</param>
+    public SourceOrTargetServerOptions(Command command, string name, Option<string?>? sharedDataDir = null)
     {
-        _address = Add("", "address", $"Any node, router or sentinel of the cluster: {ServerAddress.Forms}.");
+        _address = Add("", "address", $"Any machine, node, router or sentinel of the cluster: {ServerAddress.Forms}.");
         _user = Add("-user", "name", "The user to log in as.");
         _password = Add("-password", "text", $"The password, which shows in the list of processes. The default is ${ServerAddress.PasswordVariable}.");
         _passwordFile = Add("-password-file", "file", "A file with the password.");
         _masterName = Add("-master", "name", "The master's name, at a sentinel that watches several.");
         _sentinelPasswordFile = Add("-sentinel-password-file", "file", "A file with the sentinels' password, if they have their own.");
         _tls = new TlsOptions(command, $"{name}-");
+        _dataDir = sharedDataDir ?? DirectoryEntrance.CreateOption($"{name} and its login");
+        if (sharedDataDir is null)
+        {
+            command.Add(_dataDir);
+            command.Validators.Add(RefuseBesideDataDir);
+        }
 
         Option<string?> Add(string suffix, string helpName, string description)
         {
@@ -42,9 +55,16 @@ internal sealed class SourceOrTargetServerOptions
 
     public ServerConnectionOptions Read(ParseResult parsed)
     {
+        if (!IsGiven(parsed) && parsed.GetValue(_dataDir) is { } path)
+        {
+            return (parsed.GetValue(_user) ?? parsed.GetValue(_password) ?? parsed.GetValue(_passwordFile)) is null
+                ? ReadDirectory(path)
+                : throw new BackupException(BackupFailureKind.Usage, $"{_dataDir.Name} gives the login. Leave {_user.Name} and the password out");
+        }
+
         if (parsed.GetValue(_address) is not { } text || !ServerAddress.TryParse(text, out var address))
         {
-            throw new BackupException(BackupFailureKind.Usage, $"{_address.Name} needs {ServerAddress.Forms}");
+            throw new BackupException(BackupFailureKind.Usage, $"{_address.Name} needs {ServerAddress.Forms}. On a machine, give {_dataDir.Name} instead");
         }
 
         if (address.Database > 0)
@@ -75,6 +95,34 @@ internal sealed class SourceOrTargetServerOptions
             ReadPasswords = Follow(parsed.GetValue(_passwordFile), fromFile),
             ReadSentinelPasswords = Follow(parsed.GetValue(_sentinelPasswordFile), sentinelPassword),
         };
+    }
+
+    private static ServerConnectionOptions ReadDirectory(string path)
+    {
+        try
+        {
+            var directory = DirectoryEntrance.Open(path);
+            var member = directory.Member;
+            return new ServerConnectionOptions
+            {
+                Address = directory.Machines[0].DataNode,
+                OtherAddresses = [.. directory.Machines.Skip(1).Select(machine => machine.DataNode)],
+                Tls = member.Tls,
+                ReadClusterSecret = Follow(Path.Combine(member.Directory.FullPath, "cluster-secret"), member.Settings.Cluster.Secret.Current),
+            };
+        }
+        catch (AdminException failure)
+        {
+            throw new BackupException(BackupFailureKind.Usage, failure.Message);
+        }
+    }
+
+    private void RefuseBesideDataDir(CommandResult result)
+    {
+        if (result.GetResult(_dataDir) is not null && result.GetResult(_address) is not null)
+        {
+            result.AddError($"Give either {_address.Name} or {_dataDir.Name}");
+        }
     }
 
     private static Func<CurrentAndPreviousSecret>? Follow(string? path, string? first) =>

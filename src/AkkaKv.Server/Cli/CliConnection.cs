@@ -20,6 +20,7 @@ internal sealed class CliConnection : IDisposable
 
     private readonly TlsContext? _tls;
     private readonly CliOutput _output;
+    private readonly CliDirectory? _directory;
     private (RespClient Client, Task<RespValue> Next)? _open;
     private bool _wasRefused;
 
@@ -28,12 +29,15 @@ internal sealed class CliConnection : IDisposable
 
     public CliConnection(CliOptions options, CliOutput output)
     {
-        (Address, _isHostSettled, _output) = (options.Address.Endpoint, options.HasHost, output);
-        var login = options.Address.CreateLogin();
+        _directory = options.DataDirectory is { } path ? CliDirectory.Open(path) : null;
+        (Address, _isHostSettled, _output) = (_directory?.Router ?? options.Address.Endpoint, options.HasHost, output);
+
+        // REDISCLI_AUTH alone does not replace the directory's login, because it may be left over from another server.
+        var login = _directory is not null && options.Address is { User: null, Password: null } ? [] : options.Address.CreateLogin();
         State = new SessionState(login.Length > 0 ? CliRequest.Of(login) : null, options.Address.Database ?? 0, options.Protocol);
         try
         {
-            _tls = TlsOptions.CreateContext(options.TlsFiles, options.Address.IsTls);
+            _tls = _directory is not null ? _directory.CreateTls(options.TlsFiles) : TlsOptions.CreateContext(options.TlsFiles, options.Address.IsTls);
         }
         catch (TlsConfigurationException failure)
         {
@@ -160,6 +164,13 @@ internal sealed class CliConnection : IDisposable
 
     private async Task<RespClient> DialAsync(CancellationToken cancel)
     {
+        if (_directory is not null)
+        {
+            var client = await _directory.DialAsync(_tls, cancel).ConfigureAwait(false);
+            Address = _directory.Router;
+            return client;
+        }
+
         try
         {
             return await RespClient.ConnectAsync(Address, _tls, cancel).ConfigureAwait(false);
@@ -174,6 +185,11 @@ internal sealed class CliConnection : IDisposable
     /// <summary>Returns the server's refusal, or null. After a refusal the user's commands would run as another user or in another database.</summary>
     private async Task<string?> SetUpAsync(RespClient client, CliRequest? login, CancellationToken cancel)
     {
+        if (login is null && _directory is not null && await _directory.LogInAsync(client, cancel).ConfigureAwait(false) is { } refusal)
+        {
+            return refusal;
+        }
+
         if (login is not null && await CallAsync(client, login, cancel).ConfigureAwait(false) is { IsError: true } refused)
         {
             // REDISCLI_AUTH is often set for other servers than this one.

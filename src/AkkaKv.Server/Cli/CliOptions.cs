@@ -17,6 +17,7 @@ internal sealed class CliOptions
           -h HOST              The default is 127.0.0.1, or else the only address at which this machine has the port open.
           -p PORT              The default is 6379.
           -u URL               redis://[[USER:]PASSWORD@]HOST[:PORT][/DATABASE], or rediss:// for TLS.
+          --data-dir DIRECTORY On a machine of akkakv start: take the address, the login and TLS from its directory.
           -a, --pass PASSWORD  The default is $REDISCLI_AUTH, which other users cannot see.
           --no-auth-warning    Do not warn about a password on the command line.
           --user NAME          The user to log in as.
@@ -59,6 +60,9 @@ internal sealed class CliOptions
 
     /// <summary>Whether an option has named the host.</summary>
     public bool HasHost { get; private set; }
+
+    /// <summary>The directory of a machine; null if none is given.</summary>
+    public string? DataDirectory { get; private set; }
 
     /// <summary>The files that the TLS options name.</summary>
     public TlsSettings TlsFiles { get; private set; } = new();
@@ -105,6 +109,11 @@ internal sealed class CliOptions
             options.ReadOption(next[0] == '-' ? Encoding.UTF8.GetString(options._rest.Dequeue()) : "-u");
         }
 
+        if (options.DataDirectory is not null && (options.HasHost || options.Address.Endpoint != ServerAddress.Default.Endpoint))
+        {
+            throw new CliException("--data-dir gives the address. Leave -h, -p and -u out");
+        }
+
         options.Words = [.. options._rest];
         return ((bool[])[options.Scans, options.SendsProtocol, options.Words.Length > 0]).Count(isGiven => isGiven) > 1
             ? throw new CliException("Give only one of --scan, --pipe and a command")
@@ -132,6 +141,9 @@ internal sealed class CliOptions
                 break;
             case "-a" or "--pass":
                 Address = Address with { Password = ReadText(name) };
+                break;
+            case "--data-dir":
+                DataDirectory = ReadText(name);
                 break;
             case "--no-auth-warning":
                 _silencesWarning = true;

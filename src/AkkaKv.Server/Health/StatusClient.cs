@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net.Sockets;
 using AkkaKv.Actors.Remoting;
 using AkkaKv.Client;
@@ -46,6 +47,27 @@ internal sealed class StatusClient(TlsContext? tls, string[] login)
         }
     }
 
+    /// <summary>Asks a RESP port until it has collected the status, and returns the document.</summary>
+    /// <exception cref="AdminException">It gives none.</exception>
+    public static async Task<string> PollAsync(HostPort address, Func<Task<RespValue>> ask, RespValue? first = null)
+    {
+        var waited = Stopwatch.StartNew();
+        for (var reply = first ?? await ask().ConfigureAwait(false); waited.Elapsed < RequestTimeout; reply = await ask().ConfigureAwait(false))
+        {
+            var value = reply.IsError ? throw new AdminException($"{address}: {reply.Text}") : new ParsedInfoReply(reply.Text)[IClusterStatusSource.Section];
+            if (value != IClusterStatusSource.Pending)
+            {
+                return value.Length > 0
+                    ? value
+                    : throw new AdminException($"{address} reports no status: it runs an earlier release, or is not AkkaKv. Ask an upgraded process");
+            }
+
+            await Task.Delay(PollInterval).ConfigureAwait(false);
+        }
+
+        throw AdminException.OfConnection(address, new OperationCanceledException(), RequestTimeout);
+    }
+
     private async Task<string> GetAsync(Uri url, CancellationToken cancel)
     {
         var handler = OfflineTlsHttpHandler.Create(usesProxy: false);
@@ -81,33 +103,18 @@ internal sealed class StatusClient(TlsContext? tls, string[] login)
         }
 
         // Log in only when the server demands it, because a router without masters cannot answer AUTH.
-        for (var mayLogIn = login.Length > 0; ; reply = await AskAsync().ConfigureAwait(false))
+        if (NeedsLogin(reply) && login.Length > 0)
         {
-            if (NeedsLogin(reply) && mayLogIn)
-            {
-                (reply, mayLogIn) = (await client.CallAsync(cancel, login).ConfigureAwait(false), false);
-                if (!reply.IsError)
-                {
-                    continue;
-                }
-            }
-
-            if (reply.IsError)
-            {
-                throw new AdminException(
-                    $"{address}: {reply.Text}{(NeedsLogin(reply) && login.Length == 0 ? " Give the password by --password-file or REDISCLI_AUTH." : "")}");
-            }
-
-            var value = new ParsedInfoReply(reply.Text)[IClusterStatusSource.Section];
-            if (value != IClusterStatusSource.Pending)
-            {
-                return value.Length > 0
-                    ? value
-                    : throw new AdminException($"{address} reports no status: it runs an earlier release, or is not AkkaKv. Ask an upgraded process");
-            }
-
-            await Task.Delay(PollInterval, cancel).ConfigureAwait(false);
+            reply = await client.CallAsync(cancel, login).ConfigureAwait(false);
+            reply = reply.IsError ? reply : await AskAsync().ConfigureAwait(false);
         }
+
+        if (NeedsLogin(reply) && login.Length == 0)
+        {
+            throw new AdminException($"{address}: {reply.Text} Give the password by --password-file or REDISCLI_AUTH, or a machine's --data-dir.");
+        }
+
+        return await PollAsync(address, AskAsync, first: reply).ConfigureAwait(false);
 
         Task<RespValue> AskAsync() => client.CallAsync(cancel, "INFO", IClusterStatusSource.Section);
     }

@@ -35,6 +35,7 @@ internal sealed class StatusCommand
         Description = "A file with the password. The default is $REDISCLI_AUTH.",
         HelpName = "file",
     };
+    private readonly Option<string?> _dataDir = DirectoryEntrance.CreateOption("an address and a login");
     private readonly Command _command;
     private readonly TlsOptions _tls;
 
@@ -47,6 +48,7 @@ internal sealed class StatusCommand
             _all,
             _user,
             _passwordFile,
+            _dataDir,
         };
         _tls = new TlsOptions(_command);
         _command.SetAction(async (parsed, _) =>
@@ -69,6 +71,27 @@ internal sealed class StatusCommand
 
     private async Task<int> RunAsync(ParseResult parsed)
     {
+        var json = await (parsed.GetValue(_dataDir) is { } path ? FetchAsMemberAsync(parsed, path) : FetchAsync(parsed)).ConfigureAwait(false);
+        var status = StatusJson.TryRead(json) ?? throw new AdminException("The answer is not the status of an AkkaKv process. Check the address");
+        var width = Console.IsOutputRedirected || Console.WindowWidth < WidthMin ? DefaultWidth : Console.WindowWidth;
+        Console.WriteLine(parsed.GetValue(_json) ? json : new ClusterStatusFormatter(status, parsed.GetValue(_all), width).Write());
+        return (int)status.Health;
+    }
+
+    private async Task<string> FetchAsMemberAsync(ParseResult parsed, string path)
+    {
+        if (parsed.GetResult(_address) is { Tokens.Count: > 0 } || (parsed.GetValue(_user) ?? parsed.GetValue(_passwordFile)) is not null)
+        {
+            throw new AdminException($"{_dataDir.Name} gives the address and the login. Leave ADDRESS, {_user.Name} and {_passwordFile.Name} out");
+        }
+
+        var directory = DirectoryEntrance.Open(path);
+        using var session = new AdminSession(tls: null, login: [], isDryRun: false, TextWriter.Null) { Entrance = directory };
+        return await new MachineChoice(session, directory.Machines).FetchStatusAsync().ConfigureAwait(false);
+    }
+
+    private async Task<string> FetchAsync(ParseResult parsed)
+    {
         var text = parsed.GetValue(_address)!;
         if (parsed.GetResult(_address) is not { Tokens.Count: > 0 } && OwnServerAddress.FindForStatus(ServerAddress.Default.Endpoint.Port) is { } own)
         {
@@ -90,10 +113,6 @@ internal sealed class StatusCommand
         }
 
         var login = address.CreateLogin(parsed.GetValue(_user), SourceOrTargetServerOptions.ReadSecret(parsed, _passwordFile));
-        var json = await new StatusClient(tls, login).FetchAsync(address.Endpoint, url).ConfigureAwait(false);
-        var status = StatusJson.TryRead(json) ?? throw new AdminException("The answer is not the status of an AkkaKv process. Check the address");
-        var width = Console.IsOutputRedirected || Console.WindowWidth < WidthMin ? DefaultWidth : Console.WindowWidth;
-        Console.WriteLine(parsed.GetValue(_json) ? json : new ClusterStatusFormatter(status, parsed.GetValue(_all), width).Write());
-        return (int)status.Health;
+        return await new StatusClient(tls, login).FetchAsync(address.Endpoint, url).ConfigureAwait(false);
     }
 }

@@ -18,7 +18,7 @@ namespace AkkaKv.Commands.Handlers.Connection;
 internal sealed class RoutedClientCommand(
     IServerControl server, IReplicationControl replication, SessionRegistry sessions, RouterReconnectHistory routers, ConnectionAdmission admission,
     ClientSessionCloser closer, TrustedRouterCommands trustedRouter, RouterResults results, CrossShardCommands crossShard,
-    RoutedSessionRestorer restorer)
+    RoutedSessionRestorer restorer, SessionAccessControl logins)
 {
     private const int ChallengeBytes = 16;
     private const int SessionStateAt = 7;
@@ -50,6 +50,14 @@ internal sealed class RoutedClientCommand(
         else if (context.Args.Count == 4 && context.IsWord(2, "RELAY"u8) && context.Session is { IsMember: true, Router: null })
         {
             Relay(context);
+        }
+        else if (context.Args.Count == 4 && context.IsWord(2, "OPERATOR"u8) && context.Session is { IsMember: true, Router: null })
+        {
+            HandToOperator(context);
+        }
+        else if (context.Args.Count > 3 && context.IsWord(2, "CHECK"u8) && context.Session.OperatorAddress is not null)
+        {
+            trustedRouter.Check(context);
         }
         else if (!crossShard.TryProbe(context)
             && (context.Session.Router is not { } link || !(crossShard.TryRun(context) || trustedRouter.TryRun(context, link))))
@@ -107,6 +115,13 @@ internal sealed class RoutedClientCommand(
             return;
         }
 
+        // Every proof needs a challenge, so the port for applications never leads to the members' identity.
+        if (context.Session.OperatorAddress is not null)
+        {
+            context.Reply.Error("ERR A connection through a router cannot become a member"u8);
+            return;
+        }
+
         Span<byte> random = stackalloc byte[ChallengeBytes];
         server.FillRandom(random);
         context.Session.RouterChallenge = Convert.ToHexStringLower(random) + MemberProof.ChallengeSuffix;
@@ -134,6 +149,21 @@ internal sealed class RoutedClientCommand(
         if (session.Place == ConnectionPlace.Candidate)
         {
             admission.Recognize(session);
+        }
+
+        context.Reply.Ok();
+    }
+
+    /// <summary>CLIENT ROUTED OPERATOR address: a router gives up the members' identity for good, before it passes a tool's bytes on.</summary>
+    private void HandToOperator(CommandContext context)
+    {
+        ClientSession session = context.Session;
+        (session.OperatorAddress, session.RouterChallenge) = (Encoding.UTF8.GetString(context.Args[3]), null);
+        logins.LogOut(session);
+        if (session.Place == ConnectionPlace.Reserved)
+        {
+            context.Reply.Error("ERR max number of clients reached"u8);
+            return;
         }
 
         context.Reply.Ok();

@@ -125,7 +125,7 @@ internal sealed class TrustedRouterCommands(
     /// <summary>
     /// CLIENT ROUTED CHECK <c>command</c>: replies OK if the ACL allows the connection's user to run the given command. The command is not executed.
     /// </summary>
-    private void Check(CommandContext context)
+    public void Check(CommandContext context)
     {
         RequestArguments request = context.Args.From(FirstArgument);
         if (CommandTable.Default.FindForCall(request) is not { } row || !row.AcceptsCount(request.Count))

@@ -1,0 +1,78 @@
+using AkkaKv.Actors.Remoting;
+using AkkaKv.Network;
+using AkkaKv.Network.Tls;
+using AkkaKv.Protocol;
+using AkkaKv.Server.Administration;
+using AkkaKv.Server.CommandLine;
+
+namespace AkkaKv.Server.Cli;
+
+/// <summary>What <c>akkakv cli --data-dir</c> takes from a machine's directory: the routers, the authority to trust, and the login.</summary>
+internal sealed class CliDirectory(DirectoryEntrance directory)
+{
+    /// <summary>A machine that has lost power refuses nothing, and must leave time for the others.</summary>
+    private static readonly TimeSpan ConnectMax = TimeSpan.FromSeconds(3);
+
+    /// <summary>The router that was reached last, or else the machine's own.</summary>
+    public HostPort Router { get; private set; } = directory.Machines[0].Router;
+
+    /// <summary>Reads the directory.</summary>
+    /// <exception cref="CliException">It is not a machine's.</exception>
+    public static CliDirectory Open(string path)
+    {
+        try
+        {
+            return new CliDirectory(DirectoryEntrance.Open(path));
+        }
+        catch (AdminException failure)
+        {
+            throw new CliException(failure.Message);
+        }
+    }
+
+    /// <summary>Adds the machine's authority to the files of the options. The operator's own certificate comes from another, by default the system's.</summary>
+    public TlsContext? CreateTls(TlsSettings files)
+    {
+        var member = directory.Member;
+        bool isTls = member.Settings.Router.TlsPort == Router.Port;
+        bool isOwnAuthority = isTls && !files.HasAuthorities
+            && (!member.Settings.Tls.HasApplicationCertificate || member.Settings.Tls.ApplicationCertFile == member.Directory.ApplicationCertificate);
+        return TlsOptions.CreateContext(isOwnAuthority ? files with { CaFile = member.Directory.Authority } : files, isTls);
+    }
+
+    /// <summary>Connects to the first router that takes the connection. If none does, it throws the failure of the first.</summary>
+    public async Task<RespClient> DialAsync(TlsContext? tls, CancellationToken cancel)
+    {
+        Exception? firstFailure = null;
+        foreach (HostPort router in directory.Machines.Select(machine => machine.Router).OrderBy(router => router != Router).ToList())
+        {
+            using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+            deadline.CancelAfter(ConnectMax);
+            try
+            {
+                RespClient client = await RespClient.ConnectAsync(router, tls, deadline.Token).ConfigureAwait(false);
+                Router = router;
+                return client;
+            }
+            catch (Exception e) when (TcpConnector.IsFailure(e) && !cancel.IsCancellationRequested)
+            {
+                firstFailure ??= e;
+            }
+        }
+
+        throw firstFailure!;
+    }
+
+    /// <summary>Logs in as the default user by proving the cluster's secret. Returns the router's refusal, or null.</summary>
+    public async Task<string?> LogInAsync(RespClient client, CancellationToken cancel)
+    {
+        RespValue challenge = await client.CallAsync(cancel, MemberProof.ChallengeRequest).ConfigureAwait(false);
+        if (directory.ProofFor(Router).Answer(challenge.Text, client.RemoteEndPoint.ToString()) is not { } answer)
+        {
+            return $"{Router} takes no login by {DirectoryEntrance.OptionName}. If it runs an earlier release, give -h and the password";
+        }
+
+        RespValue verdict = await client.CallAsync(cancel, answer).ConfigureAwait(false);
+        return verdict.IsError ? $"{Router}: {verdict.Text}" : null;
+    }
+}
