@@ -26,7 +26,6 @@ public sealed class LiveRouterTests
             await AssertStandaloneAsync(unnamed);
         }
 
-        await AssertToolNeedsDataNodeAsync(cluster, cluster.Members[1]);
         await Task.WhenAll(python.LineAsync("working"), node.LineAsync("working"));
         string named = (await cluster.Members[1].CallAsync(ClusterMember.SentinelPort, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster"))[0].Text;
         await cluster.Members.Single(member => member.Host == named).KillAsync();
@@ -48,14 +47,6 @@ public sealed class LiveRouterTests
     {
         Assert.True(await connection.GetDatabase(1).StringSetAsync([new("{a}", "1"), new("{b}", "2")]));
         Assert.All(connection.GetServers(), server => Assert.Equal(ServerType.Standalone, server.ServerType));
-    }
-
-    private static async Task AssertToolNeedsDataNodeAsync(StartedCluster cluster, ClusterMember member)
-    {
-        using TestProcess tool = TestProcess.AkkaKv(
-            new Dictionary<string, string> { ["REDISCLI_AUTH"] = cluster.Password }, "cluster", "move", $"{member.Host}:{ClusterMember.ClientPort}", "0-9");
-        Assert.NotEqual(0, await tool.EndAsync());
-        Assert.Contains(member.DataAddress, tool.Output, StringComparison.Ordinal);
     }
 
     private static async Task<bool> TryWriteAsync(ConnectionMultiplexer connection)

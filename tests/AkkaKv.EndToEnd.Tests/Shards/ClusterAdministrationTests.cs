@@ -76,9 +76,14 @@ public sealed class ClusterAdministrationTests
         string address = At(((IPEndPoint)listener.LocalEndpoint).Port);
         using TestProcess command = TestProcess.AkkaKv("cluster", "move", address, "1");
         using var deadline = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-        using Socket peer = await listener.AcceptSocketAsync(deadline.Token);
-        await peer.ReceiveAsync(new byte[256], deadline.Token);
-        await peer.SendAsync(Encoding.ASCII.GetBytes($"${reply.Length}\r\n{reply}\r\n"), deadline.Token);
+
+        // The first connection asks whether this is a machine's router.
+        for (int connection = 0; connection < 2; connection++)
+        {
+            using Socket peer = await listener.AcceptSocketAsync(deadline.Token);
+            await peer.ReceiveAsync(new byte[256], deadline.Token);
+            await peer.SendAsync(Encoding.ASCII.GetBytes($"${reply.Length}\r\n{reply}\r\n"), deadline.Token);
+        }
 
         Assert.Equal(1, await command.EndAsync());
         Assert.Equal($"{address}: its reply to CLUSTER NODES is not a list of nodes. Check the address", command.Output);
