@@ -149,7 +149,7 @@ public sealed class OneWayInTests : IDisposable
         Assert.Equal("brief", (await dataNode.CallAsync("ACL", "WHOAMI")).Text);
         await AssertRefusedAsync(
             dataNode, "ERR", "CLIENT ROUTED CHALLENGE", "CLIENT ROUTED OPERATOR 127.0.0.1:1",
-            "REPLCONF listening-port 6380", "REPLICAOF NO ONE", "CLUSTER RESET");
+            "REPLCONF listening-port 6380", "REPLICAOF NO ONE", "CLUSTER RESET", "EVAL return(1) 0");
         using RespConnection voter = await PassAsync(sentinel);
         await AssertRefusedAsync(voter, "NOPERM", "SHUTDOWN", "ACL LIST", "AUTH wrong", "SENTINEL CONFIG GET *", "SENTINEL CONFIG SET sentinel-pass new");
 
