@@ -26,17 +26,12 @@ internal sealed class ServerConnection : IDisposable
     /// <summary>Connects to one of the cluster's servers and logs in.</summary>
     public static async Task<ServerConnection> OpenAsync(JobEventLoop loop, ServerConnectionOptions access, HostPort address, CancellationToken stop)
     {
-        var connecting = new TaskCompletionSource<ConnectResult>();
-        loop.Machine.Network.Connect(
-            new ConnectRequest(address.Host, address.Port, access.Tls) { Timeout = ConnectTimeout }, done => loop.Post(() => connecting.SetResult(done)));
-        var result = await connecting.Task;
-        if (!result.IsConnected)
+        if (access.Routers is { } routers && address != access.Address)
         {
-            throw new BackupException(result.Error is AuthenticationException ? BackupFailureKind.Denied : BackupFailureKind.Unreachable,
-                $"Cannot connect to {address}: {result.Error.Message.Replace($": {address}", "", StringComparison.Ordinal)}");
+            return await RouterPassage.OpenAsync(loop, access, routers, address, stop);
         }
 
-        var connection = new ServerConnection(address, new BackpressuredSocket(loop, result.Socket, new TrafficCounters()));
+        var connection = await ConnectAsync(loop, access, access.Addresses.Resolve(address), name: address);
         try
         {
             stop.ThrowIfCancellationRequested();
@@ -50,6 +45,22 @@ internal sealed class ServerConnection : IDisposable
             connection.Dispose();
             throw;
         }
+    }
+
+    /// <summary>Connects to <paramref name="address"/> without a login. The connection's <see cref="Address"/> is <paramref name="name"/>.</summary>
+    public static async Task<ServerConnection> ConnectAsync(JobEventLoop loop, ServerConnectionOptions access, HostPort address, HostPort name)
+    {
+        var connecting = new TaskCompletionSource<ConnectResult>();
+        loop.Machine.Network.Connect(
+            new ConnectRequest(address.Host, address.Port, access.Tls) { Timeout = ConnectTimeout }, done => loop.Post(() => connecting.SetResult(done)));
+        var result = await connecting.Task;
+        if (!result.IsConnected)
+        {
+            throw new BackupException(result.Error is AuthenticationException ? BackupFailureKind.Denied : BackupFailureKind.Unreachable,
+                $"Cannot connect to {address}: {result.Error.Message.Replace($": {address}", "", StringComparison.Ordinal)}");
+        }
+
+        return new ServerConnection(name, new BackpressuredSocket(loop, result.Socket, new TrafficCounters()));
     }
 
     /// <summary>Queues the encoded requests for sending to the server, leaving the given buffer empty.</summary>

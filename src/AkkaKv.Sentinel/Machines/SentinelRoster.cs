@@ -112,7 +112,7 @@ internal sealed class SentinelRoster
         {
             string[] fields =
             [
-                "name", machine.Name, "host", AddressOf(machine), "sentinel", new HostPort(AddressOf(machine), machine.SentinelPort).ToString(),
+                "name", machine.Name, "host", AddressOf(machine), "sentinel", machine.SentinelAddress().ToString(),
                 "zone", _contacts.ZoneOf(machine), "voter", Current!.HasVoter(machine.Id) ? "yes" : "no", "leaving", machine.IsLeaving ? "yes" : "no",
             ];
             reply.Map(fields.Length / 2);
@@ -133,13 +133,13 @@ internal sealed class SentinelRoster
         }
         else if (!leaver.IsLeaving && FindObstacleToRemoving(leaver, roster) is { } obstacle)
         {
-            reply.Error($"ERR {obstacle}");
+            reply.Error($"ERR {_seat.Settings.Cluster.Addresses.Translate(obstacle)}");
         }
         else
         {
             reply.Bulk(_contacts.IsUp(leaver.Id, Now)
-                ? $"{leaver.Name} hands its data and its vote to the other machines, and then stops."
-                : $"{leaver.Name} does not answer, and is forgotten. The other machines have every acknowledged write.");
+                ? $"{AddressOf(leaver)} hands its data and its vote to the other machines, and then stops."
+                : $"{AddressOf(leaver)} does not answer, and is forgotten. The other machines have every acknowledged write.");
             if (!isDryRun && !leaver.IsLeaving)
             {
                 _catalog!.Propose(RosterPlanner.Dismiss(roster, leaver));
@@ -149,10 +149,9 @@ internal sealed class SentinelRoster
 
     private string AddressOf(Machine machine) => _seat.Settings.Cluster.Addresses.Resolve(machine.Host);
 
-    /// <summary>A machine's name may have become another's address. If a dead machine and a running one have the address, the dead one is meant.</summary>
+    /// <summary>A machine's name may have become another's address.</summary>
     private Machine? Find(Roster roster, string host) =>
-        roster.Machines.Where(machine => AddressOf(machine) == host).MinBy(machine => _contacts.IsUp(machine.Id, Now))
-            ?? roster.Machines.FirstOrDefault(machine => machine.Name == host);
+        roster.Machines.FirstOrDefault(machine => AddressOf(machine) == host) ?? roster.Machines.FirstOrDefault(machine => machine.Name == host);
 
     private bool HasData(Machine machine) => _shards!.Assignments!.Assigner.MayDependOn(machine.DataAddress(), _shards.Slots.View, Now);
 

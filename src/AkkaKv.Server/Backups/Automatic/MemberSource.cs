@@ -36,6 +36,7 @@ internal sealed class MemberSource
         Access = run.WatchCertificates(new ServerConnectionOptions
         {
             Address = new HostPort(settings.Gateway.ReachableHost, settings.Gateway.ReachablePort),
+            Addresses = settings.Cluster.Addresses,
             Tls = Member.Tls,
             ReadClusterSecret = new PasswordFile(run.Loop.Machine.Disk, secretFile, settings.Cluster.Secret.Current).Read,
         });
