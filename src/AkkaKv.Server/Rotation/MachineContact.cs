@@ -10,6 +10,9 @@ namespace AkkaKv.Server.Rotation;
 /// <param name="identities">Tried in turn, because a machine may know only one of two tokens.</param>
 internal sealed class MachineContact(Machine machine, IReadOnlyList<MemberIdentity> identities) : IDisposable
 {
+    /// <summary>The machine's present address, for the operator.</summary>
+    public string Host => identities[0].Addresses?.Resolve(machine.Host) ?? machine.Host;
+
     /// <summary>Longer than a data node needs to restart in its process. A machine that is silent for so long is left behind.</summary>
     private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(10);
 
@@ -56,7 +59,7 @@ internal sealed class MachineContact(Machine machine, IReadOnlyList<MemberIdenti
         {
             _client ??= await identities[_failures % identities.Count].ConnectAsync(machine.DataAddress(), deadline).ConfigureAwait(false);
             Report = await MemberIdentity.AskAsync(_client, request, deadline).ConfigureAwait(false) ?? throw new AdminException(
-                $"{machine.Name} refuses the request. It runs an earlier release, or has another cluster-secret. Upgrade all machines first.");
+                $"{Host} refuses the request. It runs an earlier release, or has another cluster-secret. Upgrade all machines first.");
 
             // A machine that has just started has yet to read its files, or to hear of its cluster.
             return Report is { RosterVersion: > 0 } and ({ Summary: not null } or { Failure.Length: > 0 });

@@ -96,8 +96,8 @@ internal sealed class PasswordRotation(MemberAccess access, TextWriter output) :
         foreach (MachineContact contact in _survey.Down)
         {
             output.WriteLine(contact.HasOtherToken
-                ? $"{contact.Machine.Name} has an old join token. {TokenCatchUp.Advice} It then fetches the password."
-                : $"{contact.Machine.Name} is down. It fetches the change by itself when it is back.");
+                ? $"{contact.Host} has an old join token. {TokenCatchUp.Advice} It then fetches the password."
+                : $"{contact.Host} is down. It fetches the change by itself when it is back.");
         }
     }
 }

@@ -38,7 +38,7 @@ internal sealed class RosterSurvey(MemberAccess access, params MemberIdentity[] 
     public SecretDirectory Files { get; } = new(SystemDisk.Instance, access.Settings);
 
     /// <summary>Lists machines for a message.</summary>
-    public static string NamesOf(IEnumerable<MachineContact> machines) => string.Join(", ", machines.Select(contact => contact.Machine.Name));
+    public static string NamesOf(IEnumerable<MachineContact> machines) => string.Join(", ", machines.Select(contact => contact.Host));
 
     /// <summary>Gets a new report from each machine of the newest roster.</summary>
     /// <exception cref="AdminException">The cluster is not in a state in which its secrets may change.</exception>
@@ -53,7 +53,7 @@ internal sealed class RosterSurvey(MemberAccess access, params MemberIdentity[] 
             // An older roster may have a machine that was just removed. A machine that has just started may not know the feature level yet.
             if (Running.Any(contact => contact.Report.RosterVersion > Roster.Version))
             {
-                await PauseAsync($"{Own.Machine.Name} has not heard of the latest change of the machines", cancel).ConfigureAwait(false);
+                await PauseAsync($"{Own.Host} has not heard of the latest change of the machines", cancel).ConfigureAwait(false);
             }
             else if (Running.Where(contact => contact.Report.Summary is null || !HasFeatureLevel(contact)).ToArray() is [_, ..] late)
             {
@@ -87,7 +87,7 @@ internal sealed class RosterSurvey(MemberAccess access, params MemberIdentity[] 
         if (_sinceProgress.Elapsed > StepTimeout)
         {
             IEnumerable<string> failures = Running.Where(contact => contact.Report.Failure.Length > 0)
-                .Select(contact => $" {contact.Machine.Name}: {contact.Report.Failure.TrimEnd('.')}.");
+                .Select(contact => $" {contact.Host}: {contact.Report.Failure.TrimEnd('.')}.");
             throw new AdminException($"{problem}.{string.Concat(failures)} Look at the log there, and then run this command again.");
         }
 
@@ -122,7 +122,7 @@ internal sealed class RosterSurvey(MemberAccess access, params MemberIdentity[] 
         if (Running.Length <= _contacts.Length / 2)
         {
             throw new AdminException(Array.Find(Down, contact => contact.HasOtherToken) is { } other
-                ? $"{other.Machine.Name} has a join token that this machine lacks. Run this command there."
+                ? $"{other.Host} has a join token that this machine lacks. Run this command there."
                 : $"A majority of the machines must run, but there is no answer from {NamesOf(Down)}. Start them, and run this command again.");
         }
 

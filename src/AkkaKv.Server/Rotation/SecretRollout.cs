@@ -23,7 +23,7 @@ internal static class SecretRollout
         using var survey = new RosterSurvey(access, MemberIdentity.Of(access));
         await survey.RefreshAsync(cancel).ConfigureAwait(false);
         await SetAsync(survey, new SharedSecret { Name = name, Value = value }, cancel).ConfigureAwait(false);
-        return [.. survey.Down.Select(contact => contact.Machine.Name)];
+        return [.. survey.Down.Select(contact => contact.Host)];
     }
 
     /// <summary>Gives a secret its version, and waits until all machines that run have loaded it.</summary>

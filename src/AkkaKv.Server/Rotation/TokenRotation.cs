@@ -32,7 +32,7 @@ internal sealed class TokenRotation(MemberAccess access, TextWriter output)
             + $"The new token is in use on {RosterSurvey.NamesOf(survey.Running)}, and is in {access.Directory.Token}. The old one still works.");
         foreach (MachineContact contact in survey.Down)
         {
-            output.WriteLine($"{contact.Machine.Name} is down. {TokenCatchUp.Advice}");
+            output.WriteLine($"{contact.Host} is down. {TokenCatchUp.Advice}");
         }
 
         output.WriteLine($"Give {access.Directory.Authority}, which now has both authorities, to all clients that trust it. Then run:");
@@ -61,7 +61,7 @@ internal sealed class TokenRotation(MemberAccess access, TextWriter output)
         output.WriteLine($"The old token is refused on {RosterSurvey.NamesOf(survey.Running)}, and its links are closed.");
         foreach (MachineContact contact in survey.Down)
         {
-            output.WriteLine($"{contact.Machine.Name} is down. If it has the new token, it follows when it is back. Otherwise: {TokenCatchUp.Advice}");
+            output.WriteLine($"{contact.Host} is down. If it has the new token, it follows when it is back. Otherwise: {TokenCatchUp.Advice}");
         }
 
         output.WriteLine($"The old token could read the password, so now run:\n  akkakv rotate password --data-dir {access.Directory.FullPath}");
@@ -103,7 +103,7 @@ internal sealed class TokenRotation(MemberAccess access, TextWriter output)
 
         if (Array.Find(survey.Running, contact => plan.PhaseOf(contact.Report.Summary) is null) is { } other)
         {
-            throw new AdminException($"{other.Machine.Name} has a join token that this machine lacks. Run this command there.");
+            throw new AdminException($"{other.Host} has a join token that this machine lacks. Run this command there.");
         }
     }
 
@@ -111,7 +111,7 @@ internal sealed class TokenRotation(MemberAccess access, TextWriter output)
     {
         if (Array.Find(survey.Down, contact => contact.HasOtherToken) is { } other)
         {
-            throw new AdminException($"{other.Machine.Name} has another join token than this machine. If its token is the newer one, run this command there. "
+            throw new AdminException($"{other.Host} has another join token than this machine. If its token is the newer one, run this command there. "
                 + $"Otherwise: {TokenCatchUp.Advice}");
         }
 

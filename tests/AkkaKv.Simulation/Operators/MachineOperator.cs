@@ -76,7 +76,8 @@ internal sealed class MachineOperator(ClusterSimulation world)
 
             var asked = world.Random.Pick([.. Machines]);
             world.Cli.Ask(
-                asked, SimulatedClusterTopology.SentinelPort, ["SENTINEL", "REMOVE-MACHINE", host.Address], _ => world.Queue.AfterMs(RepeatMs, Repeat));
+                asked, SimulatedClusterTopology.SentinelPort, ["SENTINEL", "REMOVE-MACHINE", world.Fabric.AddressOf(host.Address)],
+                _ => world.Queue.AfterMs(RepeatMs, Repeat));
         }
     }
 
