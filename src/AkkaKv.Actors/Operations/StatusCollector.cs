@@ -88,6 +88,8 @@ internal sealed class StatusCollector(RunningNode node, IClock clock) : ICluster
             Address = new HostPort(settings.Gateway.ReachableHost, settings.Gateway.ReachablePort is > 0 and var port ? port : node.EndPoint?.Port ?? 0),
         });
 
+        status = StatusJson.WithPresentAddresses(status, settings.Cluster.Addresses);
+
         // The status is serialised to JSON here, so that no thread that serves clients has to do it.
         return new CollectedStatus(status, Section(StatusJson.Write(status)), Section(StatusJson.Write(status.Redact())), clock.MonotonicMs);
     }

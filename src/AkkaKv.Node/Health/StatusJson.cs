@@ -1,6 +1,7 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Health;
 
@@ -31,6 +32,12 @@ public static class StatusJson
             return null;
         }
     }
+
+    /// <summary>Calls machines that have moved by their present addresses, in all fields, sentences and commands.</summary>
+    public static ClusterStatus WithPresentAddresses(ClusterStatus status, AddressBook addresses) =>
+        !addresses.IsEmpty && TryRead(addresses.Translate(Write(status))) is { } translated
+            ? translated with { Backup = translated.Backup is { } backup ? backup with { View = status.Backup?.View } : null }
+            : status;
 
     private static JsonStringEnumConverter<T> Words<T>()
         where T : struct, Enum => new(JsonNamingPolicy.SnakeCaseLower, allowIntegerValues: false);
