@@ -28,9 +28,10 @@ internal static class RotateCommand
                 throw new AdminException("Give --password-file to the first step, without --finish.");
             }
 
-            if (chosen is not null && (string.IsNullOrWhiteSpace(chosen) || chosen.AsSpan().ContainsAny('\r', '\n')))
+            // A space that an editor has left would become an invisible part of the password.
+            if (chosen is not null && (chosen.Length == 0 || chosen != chosen.Trim() || chosen.AsSpan().ContainsAny('\r', '\n')))
             {
-                throw new AdminException($"--password-file: expected one line with the password in {parsed.GetValue(file)}.");
+                throw new AdminException($"--password-file: expected one line with the password in {parsed.GetValue(file)}, and no spaces around it.");
             }
 
             using var rotation = new PasswordRotation(access, Console.Out);

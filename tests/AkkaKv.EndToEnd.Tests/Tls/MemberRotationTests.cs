@@ -96,7 +96,7 @@ public sealed class MemberRotationTests : IDisposable
     {
         using var cluster = await StartedCluster.StartAsync(members: 2);
         var (first, second, password) = (cluster.Members[0], cluster.Members[1], cluster.Password);
-        Assert.Contains("expected one line", await RotateAsync(1, first, "password", "--password-file", SaveAsOnWindows("empty", " ")));
+        Assert.Contains("expected one line", await RotateAsync(1, first, "password", "--password-file", SaveAsOnWindows("spaced", "password ")));
         Assert.Contains("already", await RotateAsync(1, first, "password", "--password-file", first.PathOf("password")));
         Assert.Contains("No rotation", await RotateAsync(0, first, "token", "--finish"));
 
