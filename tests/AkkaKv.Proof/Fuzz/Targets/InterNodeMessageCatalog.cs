@@ -62,7 +62,15 @@ internal static class InterNodeMessageCatalog
 
             for (int left = random.Next(3); left > 0; left--)
             {
-                ((System.Collections.IList)field.Accessor.GetValue(message)).Add(RandomOf(field, random));
+                if (field.IsMap)
+                {
+                    var map = (System.Collections.IDictionary)field.Accessor.GetValue(message);
+                    map[RandomOf(field.MessageType.Fields[1], random)] = RandomOf(field.MessageType.Fields[2], random);
+                }
+                else
+                {
+                    ((System.Collections.IList)field.Accessor.GetValue(message)).Add(RandomOf(field, random));
+                }
             }
         }
 
