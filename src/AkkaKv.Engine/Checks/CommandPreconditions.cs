@@ -226,7 +226,7 @@ internal sealed class CommandPreconditions(
             }
         }
 
-        return session.OperatorAddress is null || OperatorCommands.Has(session, row, request) ? default : OperatorCommands.Refusal;
+        return session.OperatorAddress is null || OperatorCommands.Has(row, request) ? default : OperatorCommands.Refusal;
     }
 
     /// <summary>Whether a request that has just been checked needs other shards or a locked key.</summary>

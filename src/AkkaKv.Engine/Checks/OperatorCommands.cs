@@ -1,6 +1,5 @@
 using System.Text;
 using AkkaKv.Definitions.Table;
-using AkkaKv.Engine.Sessions;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Engine.Checks;
@@ -14,15 +13,12 @@ internal static class OperatorCommands
     /// <summary>The error for any other request.</summary>
     public static ReadOnlySpan<byte> Refusal => "ERR This command is not available on a connection through a router"u8;
 
-    public static bool Has(ClientSession session, CommandRow row, in RequestArguments request) => (row.Parent?.Name ?? row.Name) switch
+    public static bool Has(CommandRow row, in RequestArguments request) => (row.Parent?.Name ?? row.Name) switch
     {
         "checkpoint" or "failover" => true,
         "cluster" => row.Name is "nodes" or "myid" or "getslotmigrations" or "leave" or "migrateslots" or "placement",
         "psync" => request.Count == 3,
         "replconf" => IsOfObserver(request),
-
-        // A script could call CLUSTER, unless its session is routed and so sees no cluster.
-        _ when row.Has(CommandFlags.RunsScript) => session.IsRouted,
         _ => row.Routing is not { To: RoutingTarget.Refused },
     };
 

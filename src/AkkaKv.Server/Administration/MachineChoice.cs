@@ -13,15 +13,14 @@ internal sealed class MachineChoice(AdminSession session, IReadOnlyList<MachineA
     /// <summary>The first data node that answers.</summary>
     public Task<HostPort> FindDataNodeAsync() => FindAsync(machines.Select(machine => machine.DataNode));
 
-    /// <summary>The first sentinel that answers.</summary>
-    public Task<HostPort> FindSentinelAsync() => FindAsync(machines.Select(machine => machine.Sentinel));
-
     /// <summary>The first voter that answers. Only voters plan slot moves.</summary>
     public async Task<HostPort> FindVoterAsync()
     {
-        RespValue listed = await session.CallAsync(await FindSentinelAsync().ConfigureAwait(false), "SENTINEL", "MACHINES").ConfigureAwait(false);
+        HostPort first = await FindAsync(machines.Select(machine => machine.Sentinel)).ConfigureAwait(false);
+        RespValue listed = await session.CallAsync(first, "SENTINEL", "MACHINES").ConfigureAwait(false);
         HashSet<string> voters = [.. listed.Items.Where(machine => machine.Field("voter") == "yes").Select(machine => machine.Field("sentinel"))];
-        return await FindAsync(machines.Select(machine => machine.Sentinel).OrderBy(sentinel => !voters.Contains(sentinel.ToString()))).ConfigureAwait(false);
+        IEnumerable<HostPort> votersFirst = machines.Select(machine => machine.Sentinel).OrderBy(sentinel => !voters.Contains(sentinel.ToString()));
+        return voters.Contains(first.ToString()) ? first : await FindAsync(votersFirst).ConfigureAwait(false);
     }
 
     /// <summary>The status document of the first machine that gives one. A sentinel answers while its machine's data node is busy.</summary>

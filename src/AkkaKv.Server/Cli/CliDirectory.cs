@@ -11,7 +11,7 @@ namespace AkkaKv.Server.Cli;
 internal sealed class CliDirectory(DirectoryEntrance directory)
 {
     /// <summary>A machine that has lost power refuses nothing, and must leave time for the others.</summary>
-    private static readonly TimeSpan ConnectMax = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ProbeMax = TimeSpan.FromSeconds(3);
 
     /// <summary>The router that was reached last, or else the machine's own.</summary>
     public HostPort Router { get; private set; } = directory.Machines[0].Router;
@@ -40,27 +40,20 @@ internal sealed class CliDirectory(DirectoryEntrance directory)
         return TlsOptions.CreateContext(isOwnAuthority ? files with { CaFile = member.Directory.Authority } : files, isTls);
     }
 
-    /// <summary>Connects to the first router that takes the connection. If none does, it throws the failure of the first.</summary>
+    /// <summary>Connects to the first router that answers, or else to the machine's own.</summary>
     public async Task<RespClient> DialAsync(TlsContext? tls, CancellationToken cancel)
     {
-        Exception? firstFailure = null;
-        foreach (HostPort router in directory.Machines.Select(machine => machine.Router).OrderBy(router => router != Router).ToList())
+        Router = directory.Machines[0].Router;
+        foreach (HostPort router in directory.Machines.Select(machine => machine.Router))
         {
-            using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-            deadline.CancelAfter(ConnectMax);
-            try
+            if (await AnswersAsync(router, tls, cancel).ConfigureAwait(false))
             {
-                RespClient client = await RespClient.ConnectAsync(router, tls, deadline.Token).ConfigureAwait(false);
                 Router = router;
-                return client;
-            }
-            catch (Exception e) when (TcpConnector.IsFailure(e) && !cancel.IsCancellationRequested)
-            {
-                firstFailure ??= e;
+                break;
             }
         }
 
-        throw firstFailure!;
+        return await RespClient.ConnectAsync(Router, tls, cancel).ConfigureAwait(false);
     }
 
     /// <summary>Logs in as the default user by proving the cluster's secret. Returns the router's refusal, or null.</summary>
@@ -74,5 +67,22 @@ internal sealed class CliDirectory(DirectoryEntrance directory)
 
         RespValue verdict = await client.CallAsync(cancel, answer).ConfigureAwait(false);
         return verdict.IsError ? $"{Router}: {verdict.Text}" : null;
+    }
+
+    /// <summary>A frozen process still accepts connections. A router answers the probe without a master or a login.</summary>
+    private static async Task<bool> AnswersAsync(HostPort router, TlsContext? tls, CancellationToken cancel)
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        deadline.CancelAfter(ProbeMax);
+        try
+        {
+            using RespClient client = await RespClient.ConnectAsync(router, tls, deadline.Token).ConfigureAwait(false);
+            await client.CallAsync(deadline.Token, OperatorRequest.Probe).ConfigureAwait(false);
+            return true;
+        }
+        catch (Exception e) when (TcpConnector.IsFailure(e) && !cancel.IsCancellationRequested)
+        {
+            return false;
+        }
     }
 }

@@ -46,12 +46,13 @@ public sealed class OneWayInTests : IDisposable
         using (TestProcess follower = Run("backup", "follow", Archive, "--from", lost.Host, "--from-user", "reader", "--json"))
         {
             await follower.LineAsync("\"phase\":\"following\"", StartedCluster.Patience);
-            await lost.KillAsync();
+            lost.Freeze();
             Assert.Equal("OK", (await master.CallAsync("SET", "written", "after the loss")).Text);
             await StopAfterLaterPointAsync(follower);
         }
 
         await SaysAsync(0, "1", "cli", "--data-dir", lost.Directory, "del", "written");
+        await lost.KillAsync();
         await SaysAsync(0, "Restored", "restore", Archive, "--to", master.Host, "--to-user", "admin", "--replace");
         Assert.Equal("after the loss", (await master.CallAsync("GET", "written")).Text);
 
@@ -149,7 +150,7 @@ public sealed class OneWayInTests : IDisposable
         Assert.Equal("brief", (await dataNode.CallAsync("ACL", "WHOAMI")).Text);
         await AssertRefusedAsync(
             dataNode, "ERR", "CLIENT ROUTED CHALLENGE", "CLIENT ROUTED OPERATOR 127.0.0.1:1",
-            "REPLCONF listening-port 6380", "REPLICAOF NO ONE", "CLUSTER RESET", "EVAL return(1) 0");
+            "REPLCONF listening-port 6380", "REPLICAOF NO ONE", "CLUSTER RESET");
         using RespConnection voter = await PassAsync(sentinel);
         await AssertRefusedAsync(voter, "NOPERM", "SHUTDOWN", "ACL LIST", "AUTH wrong", "SENTINEL CONFIG GET *", "SENTINEL CONFIG SET sentinel-pass new");
 
