@@ -72,7 +72,12 @@ internal sealed class ObservedClusterBuilder
         var views = Three.Except(_deadSentinels)
             .Select(i => new SentinelOutlook([shard], []) { Self = _sentinels[i], Voters = _sentinels, HasShards = true, MapVersion = 1 })
             .Select(view => SentinelOutlookJsonCodec.TryRead(SentinelOutlookJsonCodec.Write(_changes.Aggregate(view, (changed, change) => change(changed))))!);
-        return ClusterStatusBuilder.Of(new HealthCheckInput("asked", 1_000_000, Own, [.. views]) { ExpectsSentinels = true, Backup = Backup });
+        return ClusterStatusBuilder.Of(new HealthCheckInput("asked", 1_000_000, Own, [.. views])
+        {
+            ExpectsSentinels = true,
+            Address = new("n0", 6379),
+            Backup = Backup,
+        });
     }
 
     private ObservedClusterBuilder Do(Action change)
