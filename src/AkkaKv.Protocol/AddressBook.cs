@@ -100,8 +100,8 @@ public sealed class AddressBook
         _entries.TryGetValue(name, out var own) && own.Version > (other._entries.GetValueOrDefault(name)?.Version ?? -1);
 
     /// <summary>
-    /// The name for a machine that joins at an address. It replaces one that was last there, and has lost its disk. If the address is the name of a machine that
-    /// has moved away, the newcomer needs another.
+    /// The name for a machine that joins at an address. It replaces one that was last there, and has lost its disk. If the address is the name of a machine
+    /// that has moved away, the newcomer needs another.
     /// </summary>
     public string ChooseName(string address)
     {
@@ -125,7 +125,8 @@ public sealed class AddressBook
     private void Replace(ImmutableSortedDictionary<string, Entry> entries)
     {
         _entries = entries;
-        _text = string.Concat(entries.Select(entry => string.Create(CultureInfo.InvariantCulture, $"{entry.Key} {entry.Value.Address} {entry.Value.Version}\n")));
+        _text = string.Concat(
+            entries.Select(entry => string.Create(CultureInfo.InvariantCulture, $"{entry.Key} {entry.Value.Address} {entry.Value.Version}\n")));
     }
 
     private sealed record Entry(string Address, long Version);

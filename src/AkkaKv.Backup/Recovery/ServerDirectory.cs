@@ -9,7 +9,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Backup.Recovery;
 
-/// <summary>What a stopped server's directory says about its data. A damaged state file counts as missing, because it may be why the server is stopped.</summary>
+/// <summary>What a stopped server's directory says about its data. A damaged state file counts as missing, since it may be why it stopped.</summary>
 internal sealed class ServerDirectory : IDisposable
 {
     /// <summary>A server with an append-only file may save an RDB file as it stops.</summary>

@@ -25,7 +25,8 @@ internal sealed class SurvivingCatalog(ClusterCatalog? catalog)
     /// <summary>The rules by which keys belonged to slots; null if they are unknown.</summary>
     public KeyPlacement? Placement => catalog is null
         ? null
-        : new KeyPlacement(ValuesOf(CatalogKind.Placement).SelectMany(rules => PlacementState.Parser.ParseFrom(Convert.FromBase64String(rules.Value)).Prefixes));
+        : new KeyPlacement(
+            ValuesOf(CatalogKind.Placement).SelectMany(rules => PlacementState.Parser.ParseFrom(Convert.FromBase64String(rules.Value)).Prefixes));
 
     private IEnumerable<(GroupKey Key, string Value)> ValuesOf(CatalogKind kind) =>
         catalog?.Entries.Where(entry => entry.Key.Key.Kind == kind && entry.Value.Value is not null).Select(entry => (entry.Key, entry.Value.Value!)) ?? [];

@@ -134,7 +134,8 @@ internal sealed class SurvivingData : IDisposable
 
         if (copy.HasNewerRdb && copy.Roster is null)
         {
-            Findings.Add($"{copy.Files.UnusedRdb} is newer than the append-only file, but is not used. If the server had appendonly off, name that file instead.");
+            Findings.Add($"{copy.Files.UnusedRdb} is newer than the append-only file, but is not used. "
+                + "If the server had appendonly off, name that file instead.");
         }
     }
 
@@ -160,7 +161,8 @@ internal sealed class SurvivingData : IDisposable
 
         foreach (var move in map.Moves.Where(move => !missing.Contains(move.From) && !Shards.Exists(shard => shard.Name == move.To)))
         {
-            Losses.Add($"The slots {new SlotSet(move.Slots)} were moving to {move.To}, of which no directory is named. If the move had ended, their keys are lost.");
+            Losses.Add($"The slots {new SlotSet(move.Slots)} were moving to {move.To}, of which no directory is named. "
+                + "If the move had ended, their keys are lost.");
         }
     }
 }

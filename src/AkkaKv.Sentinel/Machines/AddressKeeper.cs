@@ -65,6 +65,6 @@ internal sealed class AddressKeeper(NodeSettings settings, MachineServices machi
     /// <summary>Waits for a running write, because the file is read again next.</summary>
     public void Close() => machine.Workers.WaitUntil(() => !_isWriting, Timeout.InfiniteTimeSpan);
 
-    private static string Describe(string text) =>
-        string.Join(", ", text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split(' ')).Select(words => $"{words[0]} is at {words[1]}"));
+    private static string Describe(string text) => string.Join(
+        ", ", text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split(' ')).Select(words => $"{words[0]} is at {words[1]}"));
 }

@@ -1,8 +1,10 @@
 using System.CommandLine;
 using AkkaKv.Actors.Remoting;
+using AkkaKv.Backup.Servers;
 using AkkaKv.Cluster.Machines;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Server.Start;
 using AkkaKv.Settings;
@@ -60,6 +62,17 @@ internal sealed class DirectoryEntrance : IMachineEntrance
             throw new AdminException($"{OptionName} {path}: {e.Message}");
         }
     }
+
+    /// <summary>How a backup, restore or copy reaches the cluster. It reads the secret at each login, because a rotation may change it.</summary>
+    public ServerConnectionOptions CreateJobAccess() => new()
+    {
+        Address = Machines[0].DataNode,
+        OtherAddresses = [.. Machines.Skip(1).Select(machine => machine.DataNode)],
+        Addresses = Member.Settings.Cluster.Addresses,
+        Tls = Member.Tls,
+        ReadClusterSecret = new PasswordFile(
+            SystemDisk.Instance, Member.Settings.SecretFileOf("akkakv.cluster.secret")?.Path ?? "", Member.Settings.Cluster.Secret.Current).Read,
+    };
 
     /// <summary>The proof for one of a machine's ports.</summary>
     public MemberProof ProofFor(HostPort port) => new(Member.Settings.Cluster.Secret.Value, port, HasPassword: false);

@@ -101,16 +101,7 @@ internal sealed class SourceOrTargetServerOptions
     {
         try
         {
-            var directory = DirectoryEntrance.Open(path);
-            var member = directory.Member;
-            return new ServerConnectionOptions
-            {
-                Address = directory.Machines[0].DataNode,
-                OtherAddresses = [.. directory.Machines.Skip(1).Select(machine => machine.DataNode)],
-                Addresses = member.Settings.Cluster.Addresses,
-                Tls = member.Tls,
-                ReadClusterSecret = Follow(Path.Combine(member.Directory.FullPath, "cluster-secret"), member.Settings.Cluster.Secret.Current),
-            };
+            return DirectoryEntrance.Open(path).CreateJobAccess();
         }
         catch (AdminException failure)
         {

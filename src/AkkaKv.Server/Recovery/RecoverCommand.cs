@@ -80,7 +80,12 @@ internal sealed class RecoverCommand
     private async Task<BackupJobReport> RunAsync(BackupJobContext run)
     {
         ParseResult parsed = run.Arguments;
-        using var directory = new StartDirectory(parsed.GetValue(_dataDir) is { Length: > 0 } path ? path : throw new AdminException("--data-dir: expected a directory."));
+        if (parsed.GetValue(_dataDir) is not { Length: > 0 } path)
+        {
+            throw new AdminException("--data-dir: expected a directory.");
+        }
+
+        using var directory = new StartDirectory(path);
         if (directory.Replacement.IsUnfinished)
         {
             using FileStream finishing = directory.Lock();
@@ -121,7 +126,8 @@ internal sealed class RecoverCommand
 
         // A new directory may have been given the sources, whose data are then not its own.
         bool holdsSources = sources.Exists(source => source.StartsWith(directory.FullPath + Path.DirectorySeparatorChar, StringComparison.Ordinal));
-        if (sources.Count == 0 || Directory.Exists(directory.NodeDirectory) || (!holdsSources && ServerFiles.Find(SystemDisk.Instance, directory.FullPath) is not null))
+        if (sources.Count == 0 || Directory.Exists(directory.NodeDirectory)
+            || (!holdsSources && ServerFiles.Find(SystemDisk.Instance, directory.FullPath) is not null))
         {
             sources.Insert(0, directory.FullPath);
         }

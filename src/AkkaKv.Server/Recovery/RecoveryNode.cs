@@ -2,8 +2,7 @@ using AkkaKv.Backup;
 using AkkaKv.Backup.Recovery;
 using AkkaKv.Backup.Restoring;
 using AkkaKv.Backup.Servers;
-using AkkaKv.Network.Tls;
-using AkkaKv.Protocol;
+using AkkaKv.Server.Administration;
 using AkkaKv.Server.Backups;
 using AkkaKv.Server.CommandLine;
 using AkkaKv.Server.Start;
@@ -34,12 +33,7 @@ internal sealed class RecoveryNode(BackupJobContext run, StartDirectory director
         {
             NodeSettings settings = directory.Load(Private).Settings!;
             await AddRulesAsync(node, settings, data.Catalog.Placement?.Prefixes ?? FirstPlacementRules.Default);
-            var target = new ServerConnectionOptions
-            {
-                Address = new HostPort(settings.Gateway.ReachableHost, settings.Gateway.ReachablePort),
-                Tls = new TlsContext(settings.Tls),
-                Password = settings.Gateway.Password.Value.Current,
-            };
+            ServerConnectionOptions target = DirectoryEntrance.Open(directory.FullPath).CreateJobAccess();
             var options = new RestoreOptions { WithSettings = data.Settings.Count > 0, WorkDirectory = directory.FullPath, Description = "akkakv recover" };
             report = await RestoreJob.FromDirectoriesAsync(run.Loop, data, target, options, run.Progress, run.Stop);
         }

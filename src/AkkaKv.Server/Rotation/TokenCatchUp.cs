@@ -104,7 +104,8 @@ internal sealed class TokenCatchUp(StartDirectory directory, NodeSettings settin
             if (MemberIdentity.IsOtherAuthority(failure))
             {
                 await Console.Error.WriteLineAsync(
-                    $"Warning: {settings.Cluster.Addresses.Resolve(other.Host)} has another join token. If the token was rotated while this machine was down, stop this machine. {Advice}")
+                    $"Warning: {settings.Cluster.Addresses.Resolve(other.Host)} has another join token. "
+                        + $"If the token was rotated while this machine was down, stop this machine. {Advice}")
                     .ConfigureAwait(false);
                 return;
             }

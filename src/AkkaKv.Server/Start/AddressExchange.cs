@@ -49,7 +49,8 @@ internal sealed record AddressExchange(string Name, AddressBook Book)
             RespValue reply = await client.CallAsync(deadline.Token, "CLIENT", "ROUTED", "ADDRESSES", book.Text).ConfigureAwait(false);
             return reply switch
             {
-                { IsError: false, Items: [var name, var text] } when AddressBook.Parse(text.Text) is { } theirs => (new AddressExchange(name.Text, theirs), null),
+                { IsError: false, Items: [var name, var text] } when AddressBook.Parse(text.Text) is { } theirs =>
+                    (new AddressExchange(name.Text, theirs), null),
                 { IsError: true } when reply.Text.StartsWith("ERR", StringComparison.Ordinal) => (new AddressExchange(host, new AddressBook()), null),
                 _ => (null, null),
             };

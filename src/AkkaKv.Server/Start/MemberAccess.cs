@@ -33,8 +33,7 @@ internal sealed class MemberAccess
             throw new AdminException($"{directory.FullPath} is not the directory of a machine, or you may not read it. Give the --data-dir of akkakv start.");
         }
 
-        LoadedConfiguration loaded = ConfigurationLoader.Load(
-            SystemDisk.Instance, directory.ConfigurationFiles, [$"akkakv.data-dir={directory.NodeDirectory}"], Environment.GetEnvironmentVariables());
+        LoadedConfiguration loaded = directory.Load([]);
         return new MemberAccess(directory, loaded.Settings ?? throw new AdminException(string.Join('\n', loaded.Problems)));
     }
 

@@ -87,7 +87,8 @@ internal static class StartChecks
                 {
                     SocketError.AddressAlreadyInUse => $"Port {port} of {host} is in use by another process.",
                     SocketError.AddressNotAvailable => $"{host} is not an address of this machine."
-                        + (host != settings.Cluster.PresentHost ? "" : " If it has a new one, give --advertise. Behind NAT or a published port, add --listen 0.0.0.0."),
+                        + (host != settings.Cluster.PresentHost ? ""
+                            : " If it has a new one, give --advertise. Behind NAT or a published port, add --listen 0.0.0.0."),
                     _ => $"Port {port} of {host} cannot be opened: {e.Message}.",
                 });
             }

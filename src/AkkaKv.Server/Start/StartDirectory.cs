@@ -65,7 +65,11 @@ internal sealed class StartDirectory(string path) : IDisposable
 
     /// <summary>The files that a start reads. Later ones override earlier ones.</summary>
     public string[] ConfigurationFiles =>
-        [.. new[] { PageConfiguration }.Where(File.Exists), IsSetUp ? Configuration : Draft, .. new[] { AddressConfiguration, TlsConfiguration }.Where(File.Exists)];
+    [
+        .. new[] { PageConfiguration }.Where(File.Exists),
+        IsSetUp ? Configuration : Draft,
+        .. new[] { AddressConfiguration, TlsConfiguration }.Where(File.Exists),
+    ];
 
     /// <summary>The certificate of the cluster's authority.</summary>
     public string Authority => In("ca.crt");

@@ -106,7 +106,8 @@ public sealed class SurvivorRecoveryTests(ITestOutputHelper output) : ScriptedTe
         World.MoveChecker.AwaitEnd();
         World.Run(5_000);
         Kill([.. World.DataHosts]);
-        string CopyOf(int number) => Recovery.Copy(Node(number), (path, bytes) => path.EndsWith("/cluster.json", StringComparison.Ordinal) ? duringMove : bytes);
+        string CopyOf(int number) =>
+            Recovery.Copy(Node(number), (path, bytes) => path.EndsWith("/cluster.json", StringComparison.Ordinal) ? duringMove : bytes);
 
         Assert.Equal("100", Ask(Recovery.Recover(CopyOf(1), CopyOf(5)), "DBSIZE"));
 

@@ -50,7 +50,8 @@ public sealed class AddressChangeTests(ITestOutputHelper output) : ScriptedTestB
         var replica = World.Monitoring.ShardOf(masters[0]).First(node => node != masters[0]);
         var misled = false;
         World.Fabric.Sent += (end, bytes) =>
-            misled |= end.Host == masters[1].Address && end.Peer.Host == replica.Address && (bytes.StartsWith("+FULLRESYNC"u8) || bytes.StartsWith("+OK\r\n+OK"u8));
+            misled |= end.Host == masters[1].Address && end.Peer.Host == replica.Address
+                && (bytes.StartsWith("+FULLRESYNC"u8) || bytes.StartsWith("+OK\r\n+OK"u8));
 
         // Without the cluster port, the replica does not hear of the move.
         Links.FirewallRule[] rules =

@@ -146,8 +146,8 @@ internal sealed class RoutedClientCommand(
         var asReplica = new HostPort(
             settings.Get(Setting.ReplicaAnnounceHost) is { Length: > 0 } host ? host : settings.AnnouncedAddress.Host,
             settings.Get(Setting.ReplicaAnnouncePort) is not 0 and var port ? port : settings.AnnouncedAddress.Port);
-        string[] addresses =
-            [session.LocalAddress, settings.AnnouncedAddress.ToString(), settings.Addresses.Resolve(settings.AnnouncedAddress).ToString(), asReplica.ToString()];
+        HostPort present = settings.Addresses.Resolve(settings.AnnouncedAddress);
+        string[] addresses = [session.LocalAddress, settings.AnnouncedAddress.ToString(), present.ToString(), asReplica.ToString()];
         if (challenge is null || session.IsRouted || session.Router is not null
             || !MemberProof.IsValid(context.Args.From(3), settings.ClusterSecret.Value, challenge, addresses))
         {
@@ -202,7 +202,8 @@ internal sealed class RoutedClientCommand(
     private static void ExchangeAddresses(CommandContext context)
     {
         (AddressBook own, string name) = (context.Settings.Addresses, context.Settings.AnnouncedAddress.Host);
-        if (context.IsInScript || context.Args[3].Length > AddressBook.TextLengthMax || AddressBook.Parse(Encoding.Latin1.GetString(context.Args[3])) is not { } theirs)
+        if (context.IsInScript || context.Args[3].Length > AddressBook.TextLengthMax
+            || AddressBook.Parse(Encoding.Latin1.GetString(context.Args[3])) is not { } theirs)
         {
             context.Reply.Error(CommonErrorReplies.Syntax);
             return;

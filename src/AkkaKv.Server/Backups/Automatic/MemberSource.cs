@@ -3,7 +3,6 @@ using AkkaKv.Backup.Recording;
 using AkkaKv.Backup.Servers;
 using AkkaKv.Client;
 using AkkaKv.Definitions;
-using AkkaKv.Network.Tls;
 using AkkaKv.Node.Health;
 using AkkaKv.Protocol;
 using AkkaKv.Server.Administration;
@@ -24,22 +23,13 @@ internal sealed class MemberSource
         _run = run;
         try
         {
-            Member = MemberAccess.Open(dataDir);
+            var directory = DirectoryEntrance.Open(dataDir);
+            (Member, Access) = (directory.Member, run.WatchCertificates(directory.CreateJobAccess()));
         }
-        catch (Exception e) when (e is AdminException or IOException or UnauthorizedAccessException or ArgumentException or TlsConfigurationException)
+        catch (AdminException failure)
         {
-            throw new BackupException(BackupFailureKind.Usage, $"--data-dir: {e.Message}");
+            throw new BackupException(BackupFailureKind.Usage, failure.Message);
         }
-
-        var settings = Member.Settings;
-        string secretFile = settings.SecretFileOf("akkakv.cluster.secret")?.Path ?? "";
-        Access = run.WatchCertificates(new ServerConnectionOptions
-        {
-            Address = new HostPort(settings.Gateway.ReachableHost, settings.Gateway.ReachablePort),
-            Addresses = settings.Cluster.Addresses,
-            Tls = Member.Tls,
-            ReadClusterSecret = new PasswordFile(run.Loop.Machine.Disk, secretFile, settings.Cluster.Secret.Current).Read,
-        });
     }
 
     public MemberAccess Member { get; }
