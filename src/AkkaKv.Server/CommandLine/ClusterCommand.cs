@@ -144,9 +144,14 @@ internal sealed class ClusterCommand
     {
         (string? address, string[] words) = Split(result);
         (Argument first, Argument last) = (result.Command.Arguments[0], result.Command.Arguments[^1]);
-        if (address is null ? !_entry.NamesEntry(result) : !ServerAddress.TryParse(address, out _))
+        if (address is null && !_entry.NamesEntry(result))
         {
-            return IsAddress(first) ? $"{first.Name}: expected {ServerAddress.Forms}, or else --data-dir" : "Give --data-dir or --at";
+            return $"{(IsAddress(first) ? first.Name : "--at")} or --data-dir is required";
+        }
+
+        if (address is not null && !ServerAddress.TryParse(address, out _))
+        {
+            return $"{first.Name}: expected {ServerAddress.Forms}";
         }
 
         if (words.Length > (IsAddress(last) ? 0 : last.Arity.MaximumNumberOfValues))
@@ -156,7 +161,7 @@ internal sealed class ClusterCommand
 
         if (words.Length == 0 && !IsAddress(last))
         {
-            return $"{last.Name} is missing";
+            return $"{last.Name} is required";
         }
 
         return last == _slots && SplitSlots(words).FirstOrDefault(text => !SlotRange.TryParse(text, out _)) is { } wrong

@@ -115,9 +115,9 @@ public sealed class OneWayInTests : IDisposable
     [InlineData(3, "gives the address and the login", "status db1 --data-dir DIR")]
     [InlineData(1, "is not the directory of a machine", "cli --data-dir DIR ping")]
     [InlineData(2, "is not the directory of a machine", "cluster move --data-dir DIR 0-9")]
-    [InlineData(1, "SLOTS is missing", "cluster move --data-dir DIR db1")]
+    [InlineData(1, "SLOTS is required", "cluster move --data-dir DIR db1")]
     [InlineData(1, "leave SENTINEL out", "cluster plan --data-dir DIR db1")]
-    [InlineData(1, "Give --data-dir or --at", "cluster remove db1")]
+    [InlineData(1, "--at or --data-dir is required", "cluster remove db1")]
     [InlineData(2, "Give either --from or --data-dir", "backup create DIR --from db1 --data-dir DIR")]
     [InlineData(2, "stands for one side", "copy --data-dir DIR")]
     public Task A_wrong_way_in_is_reported(int code, string text, string line) =>
