@@ -226,7 +226,7 @@ internal sealed class MasterMonitorState
             Timelines.RemoveAt(0);
         }
 
-        Timelines.Add(timeline);
+        Timelines.Add(timeline with { AheadOfHostMs = AheadOfHostMs });
         Outbox.Add(new RecordFailoverTimeline(timeline));
     }
 

@@ -38,6 +38,9 @@ public sealed record FailoverTimeline(
     long? LastReconfiguredAt,
     long? SwitchedAt)
 {
+    /// <summary>By how much the clock of these times, which leaves out the sentinel's pauses, was ahead of the host's clock at the failover's end.</summary>
+    public long AheadOfHostMs { get; init; }
+
     /// <summary>The duration of each phase in milliseconds, for the log: <c>detected 120 agreed 1 elected 4 …</c>.</summary>
     public string Describe()
     {

@@ -39,7 +39,7 @@ public static class MasterReportBuilder
         };
     }
 
-    private static InstanceReport Of(MasterMonitorState state, WatchedInstance instance, long now) => Of(instance, now) with
+    private static InstanceReport Of(MasterMonitorState state, WatchedInstance instance, long now) => Of(instance, now + state.AheadOfHostMs) with
     {
         Contact = new InstanceConnectionReport(
             instance.InfoText ?? "", state.Now - instance.InfoAt, instance.Link.IsUp, RefusesLogin: instance.Link is { IsUp: true, IsLoginRefused: true },
@@ -61,9 +61,10 @@ public static class MasterReportBuilder
 
     private static PeerSentinelReport Of(PeerSentinel peer) => new(peer.Id, peer.Address, peer.IsDown, peer.SeesMasterDown);
 
-    /// <summary>Builds the report on one failover.</summary>
-    internal static FailoverReport Of(FailoverTimeline timeline, long now)
+    /// <summary>Builds the report on one failover, given the time of the host's clock.</summary>
+    internal static FailoverReport Of(FailoverTimeline timeline, long hostNow)
     {
+        var now = hostNow + timeline.AheadOfHostMs;
         var reached = timeline.Phases().Where(phase => phase.At is not null).Select(phase => (phase.Name, At: phase.At!.Value)).ToList();
         var began = (timeline.Manual ? timeline.TriedAt : timeline.LastReplyAt) ?? (reached.Count > 0 ? reached[0].At : now);
         return new FailoverReport(

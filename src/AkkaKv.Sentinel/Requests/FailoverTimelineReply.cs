@@ -15,7 +15,7 @@ internal static class FailoverTimelineReply
         reply.Array(state.Timelines.Count);
         foreach (var timeline in Enumerable.Reverse(state.Timelines))
         {
-            Write(MasterReportBuilder.Of(timeline, state.Now), reply);
+            Write(MasterReportBuilder.Of(timeline, state.Now - state.AheadOfHostMs), reply);
         }
     }
 
