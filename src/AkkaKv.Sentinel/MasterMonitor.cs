@@ -110,6 +110,9 @@ public sealed class MasterMonitor
         init => State.InheritedLeaseMs = value;
     }
 
+    /// <summary>Whether the master belongs to a cluster of <c>akkakv start</c>.</summary>
+    public bool HasRoster { get; init; }
+
     /// <summary>The master's current settings.</summary>
     public MasterSettings Settings => State.Settings;
 

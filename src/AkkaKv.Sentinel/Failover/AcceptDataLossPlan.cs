@@ -33,6 +33,22 @@ internal static class AcceptDataLossPlan
         return (monitor.MasterEpoch with { Number = lastOfGeneration }).AfterLoss();
     }
 
+    /// <summary>Why accepting a loss would not make a shard of <c>akkakv start</c> serve; null if it would.</summary>
+    public static string? FindObstacleForMachines(MasterMonitorState monitor)
+    {
+        const string Advice = "so accepting a loss would not help. Start the missing machines with their directories. "
+            + "If they are gone for good, stop the others, and run akkakv recover --data-dir DIR on one of them";
+        if (1 + monitor.LiveVotingPeers < monitor.Voters.Majority)
+        {
+            return $"No majority of the voting machines runs, {Advice}";
+        }
+
+        var majority = QuorumReplicaSelection.Newest(monitor)?.Majority ?? 1;
+        return Reachable(monitor, QuorumReplicaSelection.BootstrapMembers(monitor)).Count() < majority
+            ? $"No majority of the machines of {monitor.Settings.Name} runs, {Advice}"
+            : null;
+    }
+
     /// <summary>Whether a node's data date from before a data loss that a user has accepted with SENTINEL ACCEPT-DATA-LOSS.</summary>
     public static bool Covers(MasterMonitorState monitor, QuorumReport report) =>
         monitor.MasterEpoch.Number / GenerationLength > report.Epoch / GenerationLength;

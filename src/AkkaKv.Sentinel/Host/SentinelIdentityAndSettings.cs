@@ -17,6 +17,7 @@ internal sealed class SentinelIdentityAndSettings
     /// <summary>Initialises the sentinel's identity and options from the node's settings and the sentinel's saved state.</summary>
     public SentinelIdentityAndSettings(NodeSettings settings, SentinelState state)
     {
+        HasRoster = settings.Cluster.HasRoster;
         Settings = settings.Sentinel;
         RedisVersion = settings.Get(Setting.ReportedVersion);
         Zone = settings.Zone;
@@ -42,6 +43,9 @@ internal sealed class SentinelIdentityAndSettings
 
     /// <summary>The sentinel's zone; empty if not set.</summary>
     public string Zone { get; }
+
+    /// <summary>Whether the sentinel belongs to a machine of <c>akkakv start</c>.</summary>
+    public bool HasRoster { get; }
 
     /// <summary>This sentinel's id.</summary>
     public string MyId { get; }

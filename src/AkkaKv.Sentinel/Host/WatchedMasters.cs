@@ -249,6 +249,7 @@ internal sealed class WatchedMasters(
             {
                 Beacons = machine.Beacons,
                 InheritedLeaseMs = inheritedLeaseMs,
+                HasRoster = profile.HasRoster,
             });
         foreach (var peer in peers.Found)
         {

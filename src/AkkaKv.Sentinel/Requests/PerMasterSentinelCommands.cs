@@ -48,6 +48,9 @@ public static class PerMasterSentinelCommands
             case "forget":
                 Forget(monitor, now, request[3], reply, outbox);
                 break;
+            case "accept-data-loss" when monitor.HasRoster && AcceptDataLossPlan.FindObstacleForMachines(monitor.State) is { } obstacle:
+                reply.Error($"NOQUORUM {obstacle}");
+                break;
             case "accept-data-loss" when request.Count > 3:
                 WriteLossPlan(monitor.State, reply);
                 break;
