@@ -36,6 +36,7 @@ internal sealed class DataNodeServerControl(DataNodeContext context, NodePersist
     private readonly AofBeforeFlush _aofBeforeFlush = new(context.Machine.Disk, aof, persistence.DiskQueue, context.Log);
     private readonly TlsFileReader _tlsFiles = new(context.Machine.Workers, context.Shell.Keyspace);
     private readonly ProcessStatistics _statistics = new(context.Settings, context.Machine, context.Traffic, tls);
+    private readonly DiskSpaceMeter? _diskSpace = context.Settings.Cluster.HasRoster ? new(context.Machine, context.Settings.StateDirectory) : null;
 
     /// <inheritdoc/>
     public ServerProcessInfo Facts => _statistics.Facts;
@@ -72,6 +73,9 @@ internal sealed class DataNodeServerControl(DataNodeContext context, NodePersist
 
     /// <inheritdoc/>
     public ProcessCounters GetCounters() => _statistics.GetCounters();
+
+    /// <inheritdoc/>
+    public DiskSpace? GetDiskSpace() => _diskSpace?.Read();
 
     /// <inheritdoc/>
     public RdbSaveInfo GetPersistence() => persistence.Facts;

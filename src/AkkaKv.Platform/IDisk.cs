@@ -35,6 +35,9 @@ public interface IDisk
     /// </summary>
     string? GetBirthTime(string directory);
 
+    /// <summary>The space on the file system of a directory; null if the system does not say.</summary>
+    DiskSpace? GetSpace(string directory) => null;
+
     /// <summary>Opens a file, without a buffer.</summary>
     /// <param name="path">The path of the file to open.</param>
     /// <param name="mode">Whether the file is created or emptied. <see cref="FileMode.Append"/> is not supported.</param>

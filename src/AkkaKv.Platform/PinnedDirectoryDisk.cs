@@ -28,6 +28,9 @@ public sealed class PinnedDirectoryDisk : IDisk
     public string GetMountId(string directory) => Guard(directory, () => _disk.GetMountId(directory));
 
     /// <inheritdoc/>
+    public DiskSpace? GetSpace(string directory) => Guard(directory, () => _disk.GetSpace(directory));
+
+    /// <inheritdoc/>
     public string? GetDirectoryId(string path) => Guard(path, () => _disk.GetDirectoryId(path));
 
     /// <inheritdoc/>

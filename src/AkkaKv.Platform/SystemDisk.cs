@@ -39,6 +39,16 @@ public sealed class SystemDisk : IDisk
     public string? GetBirthTime(string directory) => OperatingSystem.IsLinux() && DirectoryExists(directory) ? LinuxMountId.BirthTimeOf(directory) : null;
 
     /// <inheritdoc/>
+    public DiskSpace? GetSpace(string directory)
+    {
+        // On Windows this finds the drive, which does not exist for a network path.
+        var path = Path.GetFullPath(directory);
+        return !path.StartsWith(@"\\", StringComparison.Ordinal) && new DriveInfo(path) is { TotalSize: > 0 and var size } drive
+            ? new DiskSpace(size, drive.AvailableFreeSpace)
+            : null;
+    }
+
+    /// <inheritdoc/>
     public IDiskFile Open(string path, FileMode mode, FileAccess access, FileShare share = FileShare.Read, FileOptions options = FileOptions.None,
         UnixFileMode? permissions = null)
     {

@@ -181,6 +181,7 @@ public sealed class RouterLoop
             sum.WaitingRequests += client.Queue.CountUnsent();
             sum.RequestsInFlight += client.Routes.InFlight;
             sum.BufferedBytes += client.HeldBytes;
+            sum.StatusClients += client.HasAskedForStatus ? 1 : 0;
         }
     }
 }

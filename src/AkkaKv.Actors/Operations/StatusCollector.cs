@@ -73,6 +73,7 @@ internal sealed class StatusCollector(RunningNode node, IClock clock) : ICluster
         var status = ClusterStatusBuilder.Of(new HealthCheckInput(settings.Name, clock.UnixMs(), own, views)
         {
             ExpectsSentinels = settings.Cluster.Enabled && (settings.Replication.Fencing || settings.Cluster.HasRoster || !settings.Has(RoleSet.Data)),
+            IsMachine = settings.Cluster.HasRoster,
             AwaitsCluster = settings.AwaitedCluster is not null,
             ShardName = settings.IsSpare || settings.AwaitedCluster is not null ? null : settings.Replication.MasterName is { Length: > 0 } name
                 ? name

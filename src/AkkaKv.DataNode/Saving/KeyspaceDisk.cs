@@ -59,6 +59,8 @@ internal sealed class KeyspaceDisk(IDisk disk, IClock clock) : IDisk
 
     public string? GetBirthTime(string directory) => Watch(() => disk.GetBirthTime(directory));
 
+    public DiskSpace? GetSpace(string directory) => Watch(() => disk.GetSpace(directory));
+
     public bool FileExists(string path) => Watch(() => disk.FileExists(path));
 
     public bool DirectoryExists(string path) => Watch(() => disk.DirectoryExists(path));

@@ -1,5 +1,6 @@
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Engine.Host;
 
@@ -29,6 +30,9 @@ public interface IServerControl
 
     /// <summary>The state of loading a data set; null when none is being loaded.</summary>
     LoadingProgressInfo? Loading { get; }
+
+    /// <summary>The space on the disk of a machine of <c>akkakv start</c>, as last measured; null if it is unknown.</summary>
+    DiskSpace? GetDiskSpace() => null;
 
     /// <summary>The state of RDB snapshot saving.</summary>
     RdbSaveInfo GetPersistence();

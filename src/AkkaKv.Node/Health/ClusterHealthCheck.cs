@@ -163,6 +163,7 @@ internal sealed class ClusterHealthCheck(HealthCheckInput facts, ObservedCluster
                 "Start it again (akkakv node FILE), or check the network and cluster.secret.")
             {
                 Subject = process.Name,
+                Process = process.Name,
                 Commands = [HealthFinding.Kubectl(process.Address, "describe pod")],
             };
         }
@@ -184,7 +185,7 @@ internal sealed class ClusterHealthCheck(HealthCheckInput facts, ObservedCluster
     private IEnumerable<HealthFinding> CheckCatalog() => cluster.CatalogLaggards.Select(address => new HealthFinding(
         "catalog_lagging", ProblemSeverity.Warning, "A data node has not applied or stored the newest users, settings and functions",
         "Check its disk and its log. It catches up by itself.")
-    { Subject = address });
+    { Subject = address, Process = address });
 
     private IEnumerable<HealthFinding> CheckSentinel(SentinelOutlook view)
     {

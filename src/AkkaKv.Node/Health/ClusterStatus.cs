@@ -63,9 +63,16 @@ public sealed record ClusterStatus(
     /// <summary>How many reachable data nodes lack that version.</summary>
     public int CatalogLaggingNodes { get; init; }
 
+    /// <summary>The machines of a cluster of <c>akkakv start</c>; empty in other clusters, and if no voter answers.</summary>
+    public MachineStatus[] Machines { get; init => field = value ?? []; } = [];
+
     /// <summary>The latest slot moves that the running data nodes have completed. They are for the page's history, and not part of the document.</summary>
     [JsonIgnore]
     public IReadOnlyList<CompletedMove> CompletedMoves { get; init; } = [];
+
+    /// <summary>Whether the cluster is one of <c>akkakv start</c>, also if the state of its machines is unknown.</summary>
+    [JsonIgnore]
+    internal bool HasRoster { get; init; }
 
     /// <summary>
     /// Returns a copy of the status for a client whose login cannot be checked: the health and its reasons, without addresses, names or figures.
@@ -74,8 +81,17 @@ public sealed record ClusterStatus(
     {
         var notice = new HealthProblem(
             "login_unchecked", ProblemSeverity.Warning, [], "Addresses and figures are left out, because no master can check your login.",
-            "Ask a sentinel or an HTTP port for them.", null);
-        HealthProblem[] problems = [.. Problems.Select(problem => problem with { Shards = [], Text = $"{problem.Headline}.", Command = null }), notice];
+            HasRoster ? "For them, give akkakv status the machine's port 26379, and the password." : "Ask a sentinel or an HTTP port for them.", null);
+        HealthProblem[] problems =
+        [
+            .. Problems.Select(problem => problem with
+            {
+                Shards = [],
+                Text = $"{problem.Headline}.",
+                Command = problem.Command == MachineCommands.Start ? problem.Command : null,
+            }),
+            notice,
+        ];
         return new(Health, Summary, "", "", TimeMs, problems, SizeAndLoadFigures.Unknown, [], [], [], [], [], [], [], null);
     }
 }
@@ -103,6 +119,11 @@ public sealed record ShardStatus(
 
 /// <summary>A data node, whose role is <c>master</c> or <c>replica</c>.</summary>
 public sealed record NodeSummary(string Address, string Zone, string Role, ProcessState State, long? LagBytes, long? MemoryBytes);
+
+/// <summary>A machine of <c>akkakv start</c>, whose role is <c>master</c>, <c>replica</c> or <c>spare</c>. Its zone is empty unless it was named.</summary>
+public sealed record MachineStatus(
+    string Address, string Zone, ProcessState State, string Role, string? Shard, bool Voter, bool Leaving, long? LagBytes, long? MemoryBytes,
+    long? DiskSizeBytes, long? DiskFreeBytes);
 
 /// <summary>A zone, and the shards that its loss would stop.</summary>
 public sealed record ZoneStatus(string Name, int Nodes, int NodesDown, int Masters, int Sentinels, string[] StopsShards);

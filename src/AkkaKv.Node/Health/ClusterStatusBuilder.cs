@@ -20,14 +20,17 @@ internal static class ClusterStatusBuilder
         findings.AddRange(PowerLossHealthCheck.Run(cluster, facts.NowUnixMs));
         findings = RosterHealthCheck.Adapt(findings, cluster);
 
-        var (problems, byShard) = (HealthFinding.Group(findings), findings.ToLookup(finding => finding.Shard));
+        // A shard's health comes from its own findings, before one problem of the machines stands for those of several shards.
+        var byShard = findings.ToLookup(finding => finding.Shard);
+        findings = MachineAdvice.Adapt(findings, cluster);
+        var problems = HealthFinding.Group(findings);
         ShardStatus[] shards = [.. cluster.Shards.Select(shard => shard.Describe(HealthOf(byShard[shard.Name]), zones))];
         var level = cluster.Views.Where(view => view.FeatureLevel > 0).MaxBy(view => (view.FeatureLevel, view.FeatureLevelObstacle is not null));
         return new ClusterStatus(
             HealthOf(findings), Summarize(problems, shards, zones.Zones.Length, cluster), facts.Name, Product.Version, facts.NowUnixMs, problems,
             cluster.Newest is null && facts.ExpectsSentinels
                 ? SizeAndLoadFigures.Unknown
-                : Sum([.. shards.Where((shard, index) => shard.Keys is not null || cluster.Shards[index].IsInUse)]),
+                : WithoutAskers(Sum([.. shards.Where((shard, index) => shard.Keys is not null || cluster.Shards[index].IsInUse)]), facts),
             zones.Zones,
             shards,
             [.. (cluster.Newest?.Spares ?? []).Select(spare => new SpareNodeStatus(spare.Address, zones.Of(spare)))],
@@ -42,6 +45,8 @@ internal static class ClusterStatusBuilder
             FeatureLevelObstacle = level?.FeatureLevelObstacle,
             CatalogVersion = cluster.Views.Where(view => view.CatalogVersion > 0).Max(view => (long?)view.CatalogVersion),
             CatalogLaggingNodes = cluster.CatalogLaggards.Count(),
+            HasRoster = cluster.HasRoster,
+            Machines = [.. cluster.Machines.Select(machine => machine.Describe())],
             CompletedMoves = [.. cluster.Shards.SelectMany(shard => shard.Nodes.SelectMany(node => node.CompletedMoves(shard.Name)))],
         };
     }
@@ -64,7 +69,12 @@ internal static class ClusterStatusBuilder
 
     private static string Summarize(HealthProblem[] problems, ShardStatus[] shards, int zones, ObservedCluster cluster)
     {
-        var serving = shards.Length switch { 1 => "The master serves", 2 => "Both shards serve", var count => $"All {count} shards serve" };
+        var serving = shards.Length switch
+        {
+            1 => cluster.HasRoster ? "The cluster serves" : "The master serves",
+            2 => "Both shards serve",
+            var count => $"All {count} shards serve",
+        };
         if (problems is not [{ Severity: not ProblemSeverity.Warning } worst, ..])
         {
             var part = cluster.Newest is { Machines: > 0 } ? "machine" : "process";
@@ -92,6 +102,10 @@ internal static class ClusterStatusBuilder
 
         long? Total(Func<ShardStatus, long?> figure) => shards.Length == 0 ? null : shards.Select(figure).Aggregate((sum, part) => sum + part);
     }
+
+    /// <summary>At a router, <c>akkakv status</c> is a client itself.</summary>
+    private static SizeAndLoadFigures WithoutAskers(SizeAndLoadFigures totals, HealthCheckInput facts) =>
+        totals.Clients is { } clients ? totals with { Clients = Math.Max(0, clients - (facts.Own.Router?.Statistics.StatusClients ?? 0)) } : totals;
 
     private static ProcessStatus Describe(ParsedInfoReply info)
     {

@@ -6,9 +6,6 @@ namespace AkkaKv.Node.Health;
 /// <summary>Runs the health checks on one data node, such as those for replication, disk and memory.</summary>
 internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard, ObservedCluster cluster)
 {
-    public const string Down = "A data node is down";
-    public const string OutsiderDown = "A replica outside the quorum is down";
-
     /// <summary>The share of maxmemory that counts as full. Client buffers fluctuate, so a node that refuses writes can appear just below its limit.</summary>
     private const double Full = 0.99;
 
@@ -23,7 +20,7 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
         {
             node.IsResponding ? FindBadReplication() : DescribeSilence(),
             FindLoginMismatch() ?? FindOtherPasswords(),
-            FindDiskError(),
+            FindDiskError() ?? FindLowDisk(),
             node.IsMaster ? FindFullMemory() : FindSmallReplica(),
             FindUnfinishedRestore(),
             FindClientLimit(),
@@ -31,7 +28,8 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
             FindStuckKeys(),
         }
             .OfType<HealthFinding>().Concat(CredentialHealthCheck.Run(Info))
-        select finding with { Shard = shard.Name, Subject = finding.Subject is { } detail ? $"{node.Address} ({detail})" : node.Address };
+        let subject = finding.Subject is { } detail ? $"{node.Address} ({detail})" : node.Address
+        select finding with { Shard = shard.Name, Process = node.Address, Subject = subject };
 
     private HealthFinding DescribeSilence()
     {
@@ -49,7 +47,7 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
 
         if (!node.IsMaster && !shard.IsMember(node))
         {
-            return new("node_down", ProblemSeverity.Warning, OutsiderDown,
+            return new("node_down", ProblemSeverity.Warning, "A replica outside the quorum is down",
                 "Unless it is just moving to another shard, start it or have the sentinels forget it.")
             {
                 Commands = [HealthFinding.RedisCli(cluster.SentinelAddress, "sentinel", "forget", shard.Name, node.Address)],
@@ -65,7 +63,7 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
         var replacement = cluster.Newest is { NodesPerShard: > 0 } ? " Or start a new node, which replaces it while the shard has a majority. "
             + "If you have scaled down, akkakv cluster drain NODE --shard frees the remaining nodes of a shard." : "";
         return new(
-            "node_down", ProblemSeverity.Degraded, Down,
+            "node_down", ProblemSeverity.Degraded, "A data node is down",
             $"Start it again with its files (akkakv node FILE), or check the network.{replacement}")
         {
             Commands = [HealthFinding.Kubectl(node.Address, "describe pod")],
@@ -170,6 +168,14 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
                 Commands = [retry],
             };
     }
+
+    /// <summary>A rewrite of the append-only file needs room for a second copy of the data before it frees any.</summary>
+    private HealthFinding? FindLowDisk() => Info.Integer("disk_size_bytes") is > 0 and var size && Info.Integer("disk_free_bytes") is { } free
+        && (size - free >= NearlyFull * size || free < Info.Number("aof_base_size"))
+        ? new("disk_low", ProblemSeverity.Warning, "A machine's disk is filling up",
+            "Free some space there, or enlarge the disk. Keep a tenth of it free, and at least as much as the data take.")
+        { Subject = $"{free / Megabyte} of {size / Megabyte} MB free" }
+        : null;
 
     private HealthFinding? FindFullMemory()
     {

@@ -13,6 +13,9 @@ internal sealed record HealthCheckInput(string Name, long NowUnixMs, NodeReport 
     /// <summary>Whether the process belongs to a cluster whose masters need sentinels.</summary>
     public bool ExpectsSentinels { get; init; }
 
+    /// <summary>Whether the process is a machine of <c>akkakv start</c>. It may not know the other machines yet.</summary>
+    public bool IsMachine { get; init; }
+
     /// <summary>Whether the process waits for <c>redis-cli --cluster create</c>.</summary>
     public bool AwaitsCluster { get; init; }
 

@@ -17,6 +17,9 @@ internal sealed record HealthFinding(string Kind, ProblemSeverity Severity, stri
     /// <summary>The process, shard or zone that the problem affects.</summary>
     public string? Subject { get; init; }
 
+    /// <summary>The address of the data node, or the name of the sentinel, that has the problem.</summary>
+    public string? Process { get; init; }
+
     /// <summary>Suggested shell commands. None of them may lose data.</summary>
     public IReadOnlyList<string?> Commands { get; init; } = [];
 

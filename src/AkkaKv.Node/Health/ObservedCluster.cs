@@ -22,6 +22,10 @@ internal sealed class ObservedCluster
             : [.. Views.SelectMany(view => view.Masters).GroupBy(master => master.Name).Select(Choose).OrderBy(shard => shard.Name.Length)
                 .ThenBy(shard => shard.Name, StringComparer.Ordinal)];
         Sentinels = FindSentinels();
+        var roster = Views.FirstOrDefault(view => view.Roster.Length > 0)?.Roster ?? facts.Own.Sentinel?.Process.Roster ?? [];
+        Roster = [.. roster.OrderBy(machine => machine.Host.Length).ThenBy(machine => machine.Host, StringComparer.Ordinal)];
+        HasRoster = facts.IsMachine || Roster.Count > 0;
+        Machines = Newest is null ? [] : [.. Roster.Select(machine => new ObservedMachine(machine, this))];
     }
 
     /// <summary>
@@ -35,6 +39,15 @@ internal sealed class ObservedCluster
     public IReadOnlyList<ObservedShard> Shards { get; }
 
     public IReadOnlyList<ObservedSentinel> Sentinels { get; }
+
+    /// <summary>Whether the cluster is one of <c>akkakv start</c>.</summary>
+    public bool HasRoster { get; }
+
+    /// <summary>The roster of a voter, or else of the machine that is asked; empty if neither has one.</summary>
+    public IReadOnlyList<MachineOutlook> Roster { get; }
+
+    /// <summary>The machines of the roster; empty if no voter has answered, because their state is then unknown.</summary>
+    public IReadOnlyList<ObservedMachine> Machines { get; }
 
     /// <summary>The addresses of the data nodes that a sentinel reaches, and that lack its version of the catalog.</summary>
     public IEnumerable<string> CatalogLaggards => Views.SelectMany(view => view.CatalogLaggards).Select(node => node.Address).Distinct();

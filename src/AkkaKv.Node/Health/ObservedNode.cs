@@ -24,7 +24,7 @@ internal sealed class ObservedNode
 
     private static readonly FrozenSet<string> Fields = (
         "availability_zone role loading connected_clients maxclients used_memory maxmemory maxmemory_policy mem_not_counted_for_evict rdb_last_bgsave_status "
-            + "password_marks aof_last_write_status slave_cannot_write restore_incomplete "
+            + "password_marks aof_last_write_status slave_cannot_write restore_incomplete internal_clients disk_size_bytes disk_free_bytes aof_base_size "
         + "aof_last_bgrewrite_status instantaneous_ops_per_sec instantaneous_eventloop_duration_usec acl_access_denied_auth master_link_status "
         + "master_sync_in_progress master_repl_offset "
         + "min_slaves_good_slaves min_replicas_to_write masterauth_mismatch write_lease errorstat_MISCONF cluster_stray_keys certificate_expires_soon "
@@ -105,7 +105,7 @@ internal sealed class ObservedNode
     /// <summary>Reads the size and load figures from an INFO.</summary>
     public static SizeAndLoadFigures FiguresOf(ParsedInfoReply info) => info["used_memory"].Length == 0 ? SizeAndLoadFigures.Unknown : new(
         info["loading"] == "1" ? null : Count(info, "keys"), info.Integer("used_memory"), info.Integer("maxmemory"), info.Integer("instantaneous_ops_per_sec"),
-        info.Integer("instantaneous_eventloop_duration_usec"), info.Integer("connected_clients"));
+        info.Integer("instantaneous_eventloop_duration_usec"), info.Integer("connected_clients") - (info.Integer("internal_clients") ?? 0));
 
     /// <summary>The sum of <c>keys</c> or <c>expires</c> over all databases.</summary>
     public static long Count(ParsedInfoReply info, string part) =>

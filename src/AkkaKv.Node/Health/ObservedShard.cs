@@ -117,7 +117,7 @@ internal sealed class ObservedShard
     /// Returns a replica's lag in bytes, from its master's INFO, which gives both nodes' offsets at the same instant. The offset in the replica's own INFO is
     /// used if it is larger, because without a quorum a replica reports its offset to the master only once a second.
     /// </summary>
-    private long? LagOf(ObservedNode node) =>
+    public long? LagOf(ObservedNode node) =>
         node.State == ProcessState.Down ? null
         : node.IsMaster ? 0
         : FindAttached(node) is { IsOnline: true } attached && Master.Info.Integer("master_repl_offset") is { } offset

@@ -5,6 +5,9 @@ namespace AkkaKv.Node.Health;
 /// <summary>Explains why a shard waits after a loss of power, and what may be missing once it has resumed.</summary>
 internal static class PowerLossHealthCheck
 {
+    public const string WaitsForDecision = "A majority has lost power and may lack its last writes, so the shard waits for your decision";
+    public const string WaitsForOthers = "A majority has lost power, and the shard waits for its other data nodes";
+
     /// <summary>Nothing can bring the writes back, so the warning ends by itself. The metric and the log remain.</summary>
     private const long WarningSeconds = 24 * 3600;
 
@@ -24,7 +27,7 @@ internal static class PowerLossHealthCheck
 
         if (!inDoubt.TrueForAll(node => node.Quorum is { MayResume: true }))
         {
-            return new("data_loss", ProblemSeverity.Down, "A majority has lost power and may lack its last writes, so the shard waits for your decision",
+            return new("data_loss", ProblemSeverity.Down, WaitsForDecision,
                 $"When all its nodes run, {AcceptLoss} "
                     + "With akkakv.replication.quorum.resume-after-power-loss = on at all of them, the shard goes on by itself.")
             {
@@ -36,7 +39,7 @@ internal static class PowerLossHealthCheck
         var back = running.Count(node => node.Quorum is { IsLoading: false });
         if (back < shard.Members.Count)
         {
-            return new("data_loss", ProblemSeverity.Down, "A majority has lost power, and the shard waits for its other data nodes",
+            return new("data_loss", ProblemSeverity.Down, WaitsForOthers,
                 "Start them with their files; the shard then goes on by itself. "
                     + $"If one is gone for good or its log is damaged, keep it stopped and {AcceptLoss}")
             {

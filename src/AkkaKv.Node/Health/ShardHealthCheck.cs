@@ -3,6 +3,8 @@ namespace AkkaKv.Node.Health;
 /// <summary>Whether a shard serves, and whether it would survive the loss of its master.</summary>
 internal sealed class ShardHealthCheck(ObservedShard shard, ObservedCluster cluster)
 {
+    public const string RepairDiskFirst = "First repair the disk of the data node that cannot write.";
+
     private const string LossAdvice = "Only if their data is gone for good, start empty nodes at their addresses and accept the loss. "
         + "SENTINEL ACCEPT-DATA-LOSS with the shard's name and DRYRUN prints the plan. "
         + "Without DRYRUN it LOSES the acknowledged writes that the remaining nodes lack. "
@@ -18,7 +20,7 @@ internal sealed class ShardHealthCheck(ObservedShard shard, ObservedCluster clus
     /// <summary>A member that cannot write confirms nothing, which looks to its master like a broken link.</summary>
     private string? DiskAdvice => shard.Nodes.Any(node => node.IsResponding && shard.IsMember(node)
         && (node.Info["slave_cannot_write"] == "1" || node.Info["quorum_problem"].Contains("quorum.json", StringComparison.Ordinal)))
-        ? "First repair the disk of the data node that cannot write."
+        ? RepairDiskFirst
         : null;
 
     public IEnumerable<HealthFinding> Run() =>

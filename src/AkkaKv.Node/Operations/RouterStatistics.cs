@@ -71,6 +71,9 @@ public sealed class RouterStatistics
     /// <summary>The bytes of requests and replies that the router holds.</summary>
     public long BufferedBytes { get; internal set; }
 
+    /// <summary>The connected clients that have asked for the cluster's status.</summary>
+    public int StatusClients { get; set; }
+
     /// <summary>The requests that were split, and so were not atomic, because they were too large for a transaction across shards.</summary>
     public long OversizedSplits { get; internal set; }
 

@@ -19,7 +19,7 @@ public sealed record SentinelOutlook(MasterOutlook[] Masters, EventOutlook[] Eve
     /// <summary>
     /// The version of the types in which a sentinel sends its view of the cluster. Increment it whenever a name, a field or the namespace in this file changes.
     /// </summary>
-    public const int Version = 6;
+    public const int Version = 7;
 
     private static readonly ProcessOutlook Nobody = new("", "", "", "");
 
@@ -76,6 +76,9 @@ public sealed record SentinelOutlook(MasterOutlook[] Masters, EventOutlook[] Eve
     /// <summary>The number of machines in the roster; 0 if the cluster has none.</summary>
     public int Machines { get; init; }
 
+    /// <summary>The machines in the roster; empty if the cluster has none, or the sentinel runs an earlier release.</summary>
+    public MachineOutlook[] Roster { get; init => field = value ?? []; } = [];
+
     /// <summary>Whether the sentinel belongs to a machine that does not vote, and so knows nothing about the shards.</summary>
     public bool IsStandingBy { get; init; }
 
@@ -91,6 +94,7 @@ public sealed record SentinelOutlook(MasterOutlook[] Masters, EventOutlook[] Eve
     {
         Voters = [new ProcessOutlook("id", "sentinel-1", "10.0.0.2:26379", "a")],
         Moves = [new MoveOutlook("shard1", "shard2", "0-9")],
+        Roster = [new MachineOutlook("kv1", "10.0.0.1", "10.0.0.1:6380", "a", true, false, true)],
     };
 
     /// <summary>Builds the view for the status page from a sentinel's report.</summary>
@@ -180,6 +184,9 @@ public sealed record PeerOutlook(string Address, bool IsDown, bool SeesMasterDow
 
 /// <summary>Describes a sentinel or a spare data node for the status page. Values that are unknown or not configured are empty strings.</summary>
 public sealed record ProcessOutlook(string Id, string Name, string Address, string Zone);
+
+/// <summary>A machine of <c>akkakv start</c>, and whether the sentinel has heard it in the last seconds. Only a voter listens.</summary>
+public sealed record MachineOutlook(string Name, string Host, string DataAddress, string Zone, bool IsVoter, bool IsLeaving, bool IsHeard);
 
 /// <summary>A running slot move between two shards.</summary>
 public sealed record MoveOutlook(string From, string To, string Slots);

@@ -66,6 +66,9 @@ internal abstract class ClientEndpoint : RouterEndpoint, IWaitingClient
     /// <summary>Whether the client needs all its replies to go on, because they belong to a bundle, or a request was refused or lost.</summary>
     public abstract bool AwaitsAllReplies { get; }
 
+    /// <summary>Whether the client has asked for the cluster's status, which does not count it as an application.</summary>
+    public bool HasAskedForStatus { get; set; }
+
     public OutputBuffer Output { get; } = new();
 
     /// <summary>Whether the requests most recently read from the client include a write. If so, the master keeps the replies to all of them.</summary>

@@ -29,6 +29,7 @@ internal static class StatusInfoResponder
             return;
         }
 
+        client.HasAskedForStatus = true;
         var text = client.Loop.Common.Status!.Describe(isRedacted: !isChecked && !client.Loop.Shards.AllowsUnauthenticated);
         client.Replies.Answer(request, Encoding.UTF8.GetBytes($"${Encoding.UTF8.GetByteCount(text)}\r\n{text}\r\n"));
     }

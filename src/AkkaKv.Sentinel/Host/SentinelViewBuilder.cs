@@ -34,6 +34,7 @@ internal sealed class SentinelViewBuilder(
         Voters = profile.Voters is null ? [] : [.. settings.Sentinel.Voters.Select(DescribeVoter)],
         Spares = [.. (shards?.Spares ?? []).Select(spare => new ProcessOutlook("", "", spare.Node.Address.ToString(), spare.Zone))],
         Machines = Roster?.Current?.Machines.Count ?? 0,
+        Roster = Roster?.Describe() ?? [],
         IsStandingBy = Roster is not null && shards is null,
         HasShards = settings.HasShards,
         NodesPerShard = settings.AutoShards?.NodesPerShard ?? 0,

@@ -1,6 +1,7 @@
 using AkkaKv.Cluster;
 using AkkaKv.Cluster.Machines;
 using AkkaKv.Network;
+using AkkaKv.Node.Operations;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel.Catalog;
@@ -103,6 +104,14 @@ internal sealed class SentinelRoster
             _catalog!.Propose(next!);
         }
     }
+
+    /// <summary>Describes the machines for the status.</summary>
+    public MachineOutlook[] Describe() =>
+    [
+        .. (Current?.Machines ?? []).Select(machine => new MachineOutlook(
+            machine.Name, machine.Host, machine.DataAddress().ToString(), _contacts.ZoneOf(machine), Current!.HasVoter(machine.Id), machine.IsLeaving,
+            _contacts.IsUp(machine.Id, Now))),
+    ];
 
     /// <summary>Writes the reply to SENTINEL MACHINES.</summary>
     public void List(ReplyWriter reply)

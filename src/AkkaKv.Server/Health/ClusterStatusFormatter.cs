@@ -22,6 +22,9 @@ internal sealed class ClusterStatusFormatter(ClusterStatus status, bool showsAll
     private readonly TerminalTextBuilder _page = new(width);
     private readonly List<(string Host, string Label)> _shortNames = showsAll ? [] : FindShortNames(status);
 
+    /// <summary>Whether the cluster is one of <c>akkakv start</c>. Its machines then stand for its zones, sentinels, spares and data nodes.</summary>
+    private bool HasMachines => status.Machines.Length > 0;
+
     public string Write()
     {
         Paragraph(status.Health.ToString().ToUpperInvariant(), status.Summary);
@@ -37,6 +40,11 @@ internal sealed class ClusterStatusFormatter(ClusterStatus status, bool showsAll
         }
 
         WriteOverview();
+        if (HasMachines)
+        {
+            WriteMachines();
+        }
+
         if (status.Shards.Length > 0)
         {
             WriteShards();
@@ -75,13 +83,19 @@ internal sealed class ClusterStatusFormatter(ClusterStatus status, bool showsAll
         _ => $"{ms / 3_600_000} h",
     };
 
-    private static string Describe(FailoverStatus failover) => failover.Outcome == "switched"
-        ? $"{failover.Shard} to {failover.To}{(failover.Manual ? " (planned)" : "")}, {Ago(failover.AgoMs)} ago"
-        : $"{failover.Shard} {Count(failover.Count, "failed attempt")}, {Ago(failover.AgoMs)} ago";
+    private static string Describe(SentinelStatus sentinel) => $"{(sentinel.Address.Length > 0 ? sentinel.Address : sentinel.Name)} {Word(sentinel.State)}";
 
     private static string Describe(ZoneStatus zone) =>
         $"{zone.Name}: {Count(zone.Nodes, "node")}{(zone.NodesDown > 0 ? $" ({zone.NodesDown} down)" : "")}, {Count(zone.Masters, "master")}, "
             + $"{Count(zone.Sentinels, "sentinel")}";
+
+    private string Describe(FailoverStatus failover)
+    {
+        var target = HasMachines && HostPort.TryParse(failover.To ?? "", out var node) ? node.Host : failover.To;
+        return failover.Outcome == "switched"
+            ? $"{failover.Shard} to {target}{(failover.Manual ? " (planned)" : "")}, {Ago(failover.AgoMs)} ago"
+            : $"{failover.Shard} {Count(failover.Count, "failed attempt")}, {Ago(failover.AgoMs)} ago";
+    }
 
     private void WriteProblem(HealthProblem problem)
     {
@@ -116,15 +130,43 @@ internal sealed class ClusterStatusFormatter(ClusterStatus status, bool showsAll
                 $"{Count(totals.Keys, "key")}, {Memory(totals)} of memory, {Number(totals.RequestsPerSecond)} requests/s, {Count(totals.Clients, "client")}");
         }
 
-        List("Zones", [.. status.Zones.OrderByDescending(zone => zone.NodesDown).Select(Describe)]);
-        List("Sentinels",
-            [.. status.Sentinels.OrderByDescending(one => one.State).Select(one => $"{(one.Address.Length > 0 ? one.Address : one.Name)} {Word(one.State)}")]);
+        if (!HasMachines)
+        {
+            List("Zones", [.. status.Zones.OrderByDescending(zone => zone.NodesDown).Select(Describe)]);
+            List("Sentinels", [.. status.Sentinels.OrderByDescending(one => one.State).Select(Describe)]);
+            List("Spares", [.. status.Spares.Select(spare => $"{spare.Address} in {spare.Zone}")]);
+        }
+
         List("Features", status.FeatureLevel is { } level ? [$"level {level}", .. new[] { status.FeatureLevelObstacle }.OfType<string>()] : []);
-        List("Spares", [.. status.Spares.Select(spare => $"{spare.Address} in {spare.Zone}")]);
         List("Moves", [.. status.Moves.Select(move => $"{Count(CountSlots(move.Slots), "slot")} from {move.From} to {move.To}")]);
         List("Failovers", [.. status.Failovers.Select(Describe)]);
         _page.Line();
     }
+
+    private void WriteMachines()
+    {
+        var room = showsAll ? int.MaxValue : Math.Max(ItemsMax, ScreenLines - _page.LineCount - status.Shards.Length - 4);
+        var machines = status.Machines.Length <= room ? status.Machines : [.. status.Machines.OrderByDescending(machine => machine.State)];
+        List<string[]> rows = [["MACHINE", "STATE", "ROLE", "SHARD", "VOTES", "ZONE", "LAG", "MEMORY", "DISK FREE"]];
+        foreach (var machine in machines.Take(room))
+        {
+            var hasData = machine.Shard is not null;
+            rows.Add([Shorten(machine.Address), Word(machine.State) + (machine.Leaving ? ", leaving" : ""), machine.Role, machine.Shard ?? "",
+                machine.Voter ? "yes" : "no", machine.Zone, machine.Role == "replica" ? Size(machine.LagBytes) : "", hasData ? Size(machine.MemoryBytes) : "",
+                hasData ? Size(machine.DiskFreeBytes) : ""]);
+        }
+
+        WriteFilledColumns(rows);
+        if (machines.Length > room)
+        {
+            _page.Line($"and {Count(machines.Length - room, "more machine")} (--all)");
+        }
+
+        _page.Line();
+    }
+
+    private void WriteFilledColumns(List<string[]> rows) =>
+        _page.Table(rows.ConvertAll(row => row.Where((_, column) => !HasMachines || rows.Skip(1).Any(other => other[column].Length > 0)).ToArray()));
 
     private void WriteShards()
     {
@@ -134,14 +176,14 @@ internal sealed class ClusterStatusFormatter(ClusterStatus status, bool showsAll
         var left = new Queue<ShardStatus>(status.Shards.OrderByDescending(shard => shard.Health));
         while (left.TryPeek(out var shard))
         {
-            var nodes = fitsAll || shard.Health != HealthLevel.Healthy ? shard.Nodes : [];
+            var nodes = !HasMachines && (fitsAll || shard.Health != HealthLevel.Healthy) ? shard.Nodes : [];
             if (rows.Count > 1 && rows.Count + 1 + nodes.Length > room)
             {
                 break;
             }
 
             left.Dequeue();
-            var lag = nodes.Length == 0 ? Size(shard.Nodes.Max(node => node.LagBytes)) : "";
+            var lag = nodes.Length == 0 && !HasMachines ? Size(shard.Nodes.Max(node => node.LagBytes)) : "";
             rows.Add([shard.Name, Word(shard.Health), "", "", lag, Memory(shard), shard.Slots.Length == 0 ? "-" : Number(CountSlots(shard.Slots)),
                 Number(shard.Keys), Number(shard.RequestsPerSecond)]);
             foreach (var node in nodes)
@@ -151,7 +193,7 @@ internal sealed class ClusterStatusFormatter(ClusterStatus status, bool showsAll
             }
         }
 
-        _page.Table(rows);
+        WriteFilledColumns(rows);
         if (left.Count > 0)
         {
             _page.Line($"and {Count(left.Count, "more shard")}: "

@@ -20,6 +20,12 @@ internal static class ClusterMetrics
                 "akkakv_shard_zone_risk", "Whether the loss of one zone would stop the shard", atRisk.Contains(shard.Name) ? 1 : 0, ("shard", shard.Name));
         }
 
+        foreach (var machine in status.Machines)
+        {
+            var isUp = machine.State != ProcessState.Down;
+            text.Gauge("akkakv_machine_up", "Whether a machine of akkakv start answers", isUp ? 1 : 0, ("machine", machine.Address));
+        }
+
         return text.ToString();
     }
 }

@@ -150,6 +150,12 @@ internal static class InfoMetrics
                 text.Counter("redis_" + counter, Help(name), ParsedInfoReply.NumberOf(value));
             }
         }
+        if (info.Integer("disk_size_bytes") is { } diskSize)
+        {
+            text.Gauge("akkakv_disk_size_bytes", "The size of the disk of a machine of akkakv start", diskSize);
+            text.Gauge("akkakv_disk_free_bytes", "The space that is left on that disk", info.Number("disk_free_bytes"));
+        }
+
         if (info["role"].Length > 0)
         {
             ReplicationMetrics.Write(info, text);

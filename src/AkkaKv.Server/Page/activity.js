@@ -57,7 +57,9 @@ export function clientsView(database) {
     view.focus.focus();
   }
 
-  const read = async () => (await database.call('CLIENT', 'LIST')).split('\n').filter(Boolean).map(line => {
+  // The other types are the links of replication, which are not an application's.
+  const list = type => database.call('CLIENT', 'LIST', 'TYPE', type);
+  const read = async () => `${await list('normal')}\n${await list('pubsub')}`.split('\n').filter(Boolean).map(line => {
     const client = Object.fromEntries(line.split(' ').map(part => part.split(/=(.*)/, 2)).map(([name, value]) => [name, value && label(value)]));
     return {
       text: Object.values(client).join(' '),

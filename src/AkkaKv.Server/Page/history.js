@@ -1,10 +1,11 @@
 // Recent history: failovers with their timelines, and the sentinels' events.
 import { make } from './dom.js';
 import { duration, milliseconds } from './format.js';
+import { nodeName } from './machines.js';
 import { address, card, foldedList, quiet } from './widgets.js';
 
 const failures = {
-  '-failover-abort-not-elected': 'No sentinel was elected',
+  '-failover-abort-not-elected': 'The election had no winner',
   '-failover-abort-no-good-slave': 'No replica could be promoted',
   '-failover-abort-slave-timeout': 'The replica did not take over in time',
   '-failover-abort-master-back': 'The master came back',
@@ -30,7 +31,7 @@ function failover(one, status) {
         make('b', {}, one.shard),
         make('span', {}, outcome, one.count > 1 && `, ${one.count} times`),
         quiet(one.manual ? 'planned' : 'automatic', one.epoch > 0 && ` · epoch ${one.epoch}`)),
-      isDone && [make('p', {}, address(one.from), ' → ', address(one.to)), timeline(one.steps)]));
+      isDone && [make('p', {}, address(nodeName(one.from, status)), ' → ', address(nodeName(one.to, status))), timeline(one.steps)]));
 }
 
 /** The steps' times count from the start of the failover. The timeline shows what each step added. */

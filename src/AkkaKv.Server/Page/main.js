@@ -4,6 +4,7 @@ import { make, patch } from './dom.js';
 import { graphs, recordSample } from './graphs.js';
 import { events, failovers } from './history.js';
 import { hour, momentMax } from './hour.js';
+import { machines } from './machines.js';
 import { members, thisNode } from './members.js';
 import { shards, worstShard } from './shards.js';
 import { isVerdict, masthead, showInTab, verdict } from './verdict.js';
@@ -23,7 +24,7 @@ let lastStatus = null;
 function render(status = lastStatus) {
   if (!status && !view.silence) return;
   if (status?.shards.length && !status.shards.some(shard => shard.name === view.shard)) view.shard = worstShard(status.shards).name;
-  const sections = status ? [verdict, graphs, hour, shards, members, thisNode, failovers, events] : [verdict];
+  const sections = status ? [verdict, machines, graphs, hour, shards, members, thisNode, failovers, events] : [verdict];
   const main = document.querySelector('main');
   patch(document.getElementById('masthead'), masthead(status, view));
   patch(main, make('main', { class: view.silence && 'stale', hidden: main.hidden && '' }, sections.map(section => section(status, view))));

@@ -1,9 +1,12 @@
 // The cluster's parts other than shards: zones, sentinels, spare nodes, and the node that serves the page.
 import { make } from './dom.js';
 import { count, duration, number, percent, some } from './format.js';
+import { hasMachines } from './machines.js';
 import { address, card, figures, foldedList, healthOfState, mark, memory, quiet } from './widgets.js';
 
-export function members({ zones, sentinels, spares }, view) {
+export function members(status, view) {
+  if (hasMachines(status)) return null;
+  const { zones, sentinels, spares } = status;
   const list = (id, title, rows, aside) => rows.length > 0 && card(id, title, quiet(aside), foldedList(id, rows, 6, view));
   const troubledFirst = [...zones].sort((a, b) => isTroubled(b) - isTroubled(a));
   const answering = sentinels.filter(sentinel => sentinel.state === 'ok').length;
@@ -32,7 +35,7 @@ const zoneRow = (zone, zones) => row(zoneHealth(zone, zones), zone.name || 'Unkn
 const sentinelRow = sentinel => row(healthOfState[sentinel.state], sentinel.address || sentinel.name,
   [sentinel.state, sentinel.address && sentinel.name, sentinel.zone]);
 
-export const thisNode = ({ node, process }) => process && card('process', 'This node', quiet(node), figures([
+export const thisNode = ({ node, process, machines }) => process && card('process', machines?.length ? 'This machine' : 'This node', quiet(node), figures([
   ['Keys', number(process.keys)],
   ['Memory', memory(process)],
   ['Requests/s', number(process.requests_per_second)],

@@ -1,6 +1,7 @@
 // The overview of the shards, and the details of the selected one.
 import { make } from './dom.js';
 import { bytes, count, number } from './format.js';
+import { hasMachines, nodeName } from './machines.js';
 import { describeSlots, slots } from './slots.js';
 import { address, card, figures, healthOfState, mark, measures, memory, quiet, table } from './widgets.js';
 
@@ -11,13 +12,14 @@ export const worstShard = list => worstFirst.map(health => list.find(shard => sh
 
 export function shards(status, view) {
   const list = status.shards;
+  const noun = hasMachines(status) ? 'machine' : 'node';
   const tally = worstFirst
     .map(health => [health, list.filter(shard => shard.health === health).length])
     .map(([health, found]) => found > 0 && make('span', { class: 'marked' }, mark(health), `${found} ${health}`));
   return list.length > 0 && card('shards', count(list.length, 'shard'), make('p', { class: 'tally' }, tally),
     slots(status, view),
-    list.length > 1 && (list.length > largeTilesMax ? smallTiles(list, view) : largeTiles(list, view)),
-    details(list.find(shard => shard.name === view.shard)));
+    list.length > 1 && (list.length > largeTilesMax ? smallTiles(list, view) : largeTiles(list, view, noun)),
+    details(list.find(shard => shard.name === view.shard), status));
 }
 
 // Radio buttons make a hundred tiles one stop of the Tab key, with the arrow keys between them.
@@ -29,8 +31,8 @@ const tiles = (size, list, view, contentOf) => make('div', { id: 'tiles', class:
 
 const measured = shard => Object.entries(measures).map(([field, { name, format }]) => [name, format(shard[field])]);
 
-const largeTiles = (list, view) => tiles('large', list, view, shard => [
-  quiet(`${shard.nodes.filter(node => node.state === 'ok').length} of ${count(shard.nodes.length, 'node')} ready`),
+const largeTiles = (list, view, noun) => tiles('large', list, view, shard => [
+  quiet(`${shard.nodes.filter(node => node.state === 'ok').length} of ${count(shard.nodes.length, noun)} ready`),
   figures(measured(shard)),
 ]);
 
@@ -48,27 +50,28 @@ function smallTiles(list, view) {
   ];
 }
 
-function details(shard) {
+function details(shard, status) {
+  const [member, voter, heading] = hasMachines(status) ? ['machine', 'voter', 'Machine'] : ['node', 'sentinel', 'Node'];
   const facts = [
     shard.slots?.length && describeSlots(shard.slots),
-    shard.quorum_nodes > 1 && `${Math.floor(shard.quorum_nodes / 2) + 1} of ${shard.quorum_nodes} nodes confirm each write`,
-    shard.sentinel_quorum && `${count(shard.sentinel_quorum, 'sentinel')} must agree on a failover`,
+    shard.quorum_nodes > 1 && `${Math.floor(shard.quorum_nodes / 2) + 1} of ${count(shard.quorum_nodes, member)} confirm each write`,
+    shard.sentinel_quorum && `${count(shard.sentinel_quorum, voter)} must agree on a failover`,
     Number.isFinite(shard.epoch) && `epoch ${shard.epoch}`,
   ];
   const numbers = { ...Object.fromEntries(measured(shard)), Memory: memory(shard), Clients: number(shard.clients) };
   return make('div', { id: 'details' },
     make('header', {}, make('h3', {}, shard.name), quiet(facts.filter(Boolean).join(' · '))),
     figures(Object.entries(numbers)),
-    table(['Node', 'Role', 'State', 'Zone', 'Lag', 'Memory'], shard.nodes.map(nodeRow)));
+    table([heading, 'Role', 'State', 'Zone', 'Lag', 'Memory'], shard.nodes.map(node => nodeRow(node, status))));
 }
 
-const nodeRow = node => ({
+const nodeRow = (node, status) => ({
   key: node.address,
   cells: [
-    [mark(healthOfState[node.state]), address(node.address)],
+    [mark(healthOfState[node.state]), address(nodeName(node.address, status))],
     node.role === 'master' ? make('b', {}, node.role) : node.role,
     node.state,
-    node.zone ? address(node.zone) : '–',
+    node.zone && node.zone !== nodeName(node.address, status) ? address(node.zone) : '–',
     bytes(node.role === 'master' ? null : node.lag_bytes),
     bytes(node.memory_bytes),
   ],

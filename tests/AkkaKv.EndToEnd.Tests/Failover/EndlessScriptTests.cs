@@ -45,7 +45,7 @@ public sealed class EndlessScriptTests
 
         var other = cluster.Members.First(member => member != master);
         await cluster.AwaitStatusAsync("an outage", status => status.Problems.Any(problem => problem.Kind == "master_down"), other);
-        Assert.DoesNotContain("The master serves", (await cluster.StatusAsync(other)).Summary, StringComparison.Ordinal);
+        Assert.DoesNotContain("The cluster serves", (await cluster.StatusAsync(other)).Summary, StringComparison.Ordinal);
         Assert.Equal("OK", (await master.CallAsync("SCRIPT", "KILL")).Text);
         await cluster.AwaitHealthyAsync();
     }

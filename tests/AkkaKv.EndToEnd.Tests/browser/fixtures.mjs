@@ -87,3 +87,26 @@ export function down() {
   });
   return status;
 }
+
+/** Seven machines of `akkakv start`: one of shard2 is down, and one is a spare. */
+export function machineDown() {
+  const status = { ...healthy(2), node: '10.0.0.11', health: 'degraded', summary: 'Both shards serve, but a machine is down.' };
+  const nodes = status.shards.flatMap(one => one.nodes.map(node => [node, one.name]));
+  Object.assign(nodes[5][0], { state: 'down', lag_bytes: null, memory_bytes: null });
+  status.shards[1].health = 'degraded';
+  status.machines = nodes.map(([node, name], index) => {
+    node.address = `10.0.0.${11 + index}:6380`;
+    const disk = node.state === 'ok' ? { disk_size_bytes: 100 * gigabyte, disk_free_bytes: 61 * gigabyte } : {};
+    return { ...node, ...disk, address: `10.0.0.${11 + index}`, shard: name, voter: index < 5, leaving: false };
+  });
+  status.machines.push({ address: '10.0.0.17', zone: zones[0], state: 'ok', role: 'spare', shard: null, voter: false, leaving: false });
+  status.problems.push({
+    kind: 'machine_down',
+    severity: 'degraded',
+    shards: ['shard2'],
+    text: 'A machine is down: 10.0.0.16.',
+    advice: 'Start it again, as a service or with the command, or check its network.',
+    command: 'akkakv start --data-dir DIR --no-new-cluster',
+  });
+  return status;
+}

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, test } from 'node:test';
 import { browser, newTab, pageUrl, screenshot, takesScreenshots } from './browser.mjs';
-import { degraded, down, healthy } from './fixtures.mjs';
+import { degraded, down, healthy, machineDown } from './fixtures.mjs';
 
 const { page, errors } = await newTab();
 let answer;
@@ -40,7 +40,7 @@ async function fillGraphs(status) {
   }
 }
 
-for (const [name, status] of Object.entries({ '1-shard': healthy(1), '3-shards': degraded(3), '100-shards': down() })) {
+for (const [name, status] of Object.entries({ '1-shard': healthy(1), '3-shards': degraded(3), '100-shards': down(), '7-machines': machineDown() })) {
   test(`the page of ${name} has the server's verdict, and fits a phone and a desktop`, async () => {
     await open(status);
     assert.equal((await text('h1')).toLowerCase(), status.health);
@@ -55,6 +55,13 @@ for (const [name, status] of Object.entries({ '1-shard': healthy(1), '3-shards':
     }
   });
 }
+
+test('a cluster of machines lists them, and neither sentinels nor the ports of data nodes', async () => {
+  await open(machineDown());
+  assert.equal(await count('#machines tbody tr'), 7);
+  assert.match(await text('#machines'), /6 of 7 answer[^]*10\.0\.0\.16\s+down\s+replica of shard2/);
+  assert.doesNotMatch(await text('main'), /sentinel|node|:6380/i);
+});
 
 test('a hundred shards fit on one screen, and the worst shard and problem come first', async () => {
   await open(down());
@@ -75,7 +82,7 @@ test('moves and timelines are shown, and repeated failed elections are one line'
   await show(down());
   assert.match(await text('#slots li'), /Moving from shard1 to shard3 · 34 slots: 129–162/);
   assert.equal(await count('.bar .moving'), 1);
-  assert.match(await text('#failovers li:first-child'), /No sentinel was elected, 37 times/);
+  assert.match(await text('#failovers li:first-child'), /The election had no winner, 37 times/);
   assert.match(await text('#failovers li:last-child'), /Writable after 304 ms.*detected 210 ms\s+agreed 12 ms\s+elected 29 ms/s);
 });
 

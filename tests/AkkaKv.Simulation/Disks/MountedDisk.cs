@@ -22,6 +22,8 @@ internal sealed class MountedDisk(SimulatedDisk disk, FileTree tree, int process
 
     public string GetMountId(string directory) => disk.ShowsMountId ? disk.MountId : "";
 
+    public DiskSpace? GetSpace(string directory) => disk.Capacity is { } size ? new DiskSpace(size, Math.Max(0, size - disk.Used)) : null;
+
     public string? GetDirectoryId(string path)
     {
         if (LookUp(path) is not DirectoryInode directory)

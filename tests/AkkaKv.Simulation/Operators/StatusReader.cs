@@ -24,9 +24,15 @@ internal sealed class StatusReader(ClusterSimulation world)
         ReadRouter(host);
         world.Run(RefreshMs);
         var views = ReadViews();
-        return ReadRouter(host) is { } router
-            ? ClusterStatusBuilder.Of(new(host.Name, NowAt(host).ToUnixTimeMilliseconds(), new() { Router = router }, views) { ExpectsSentinels = true })
-            : null;
+        if (ReadRouter(host) is not { } router)
+        {
+            return null;
+        }
+
+        var own = new NodeReport { Router = router, Sentinel = views.GetValueOrDefault(host) is { } view ? new("", [], []) { Process = view } : null };
+        List<SentinelOutlook> heard = [.. views.Where(one => !one.Value.IsStandingBy && Reaches(host, one.Key)).Select(one => one.Value)];
+        return ClusterStatusBuilder.Of(
+            new(host.Name, NowAt(host).ToUnixTimeMilliseconds(), own, heard) { ExpectsSentinels = true, IsMachine = world.Options.HasRoster });
     }
 
     private static NodeActors? ActorsOf(SimulatedHost host) => host.IsServing ? host.Process!.Running?.Actors : null;
@@ -35,7 +41,12 @@ internal sealed class StatusReader(ClusterSimulation world)
 
     private RouterReport? ReadRouter(SimulatedHost host) => Ask<RouterReport>(ActorsOf(host)?.Router, DescribeRouter.Instance);
 
-    private List<SentinelOutlook> ReadViews() => [.. world.SentinelHosts.Select(ReadView).OfType<SentinelOutlook>().Where(view => !view.IsStandingBy)];
+    private bool Reaches(SimulatedHost host, SimulatedHost other) =>
+        host == other || world.Fabric.IsOpenBothWays(host.Address, other.Address, SimulatedClusterTopology.ClusterPort);
+
+    private Dictionary<SimulatedHost, SentinelOutlook> ReadViews() =>
+        world.SentinelHosts.Select(host => (Host: host, View: ReadView(host))).Where(one => one.View is not null)
+            .ToDictionary(one => one.Host, one => one.View!);
 
     private SentinelOutlook? ReadView(SimulatedHost host)
     {

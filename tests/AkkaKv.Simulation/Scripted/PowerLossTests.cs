@@ -71,7 +71,7 @@ public sealed class PowerLossTests(ITestOutputHelper output) : ScriptedTestBase(
         World.Run(2_000);
         CutPower(Node(3));
         Restart(Node(1), Node(2));
-        Assert.Contains("waits for its other data nodes", AssertWaits().Text, StringComparison.Ordinal);
+        Assert.Contains("waits for the others", AssertWaits().Text, StringComparison.Ordinal);
 
         // The power fails again meanwhile.
         CutPower(Node(1), Node(2));

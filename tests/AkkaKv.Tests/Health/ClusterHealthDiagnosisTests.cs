@@ -12,9 +12,15 @@ public sealed class ClusterHealthDiagnosisTests
     private static readonly Dictionary<string, (string Verdict, Func<ObservedClusterBuilder, ObservedClusterBuilder> Damage)> Cases = new()
     {
         ["nothing is wrong"] = ("Healthy", c => c),
-        ["three machines run"] = ("Healthy", c => c.Views(view => view with { Machines = 3 })),
-        ["a fourth machine is dead"] = ("Healthy spare_down", c => c.Views(view => view with { Machines = 4 })),
-        ["there are two machines"] = ("Degraded too_few_machines", c => c.Views(view => view with { Machines = 2 })),
+        ["three machines run"] = ("Healthy", c => c.Machines(3)),
+        ["a fourth machine is dead"] = ("Healthy spare_down", c => c.Machines(4)),
+        ["a machine has just died"] = ("Degraded machine_down", c => c.Machines(3).Kill(1).KillSentinels(1)),
+        ["the master's machine has just died"] = ("Down machine_down", c => c.Machines(3).Kill(0).KillSentinels(0)),
+        ["two machines are dead"] = ("Down machine_down", c => c.Machines(3).Kill(1).Kill(2).KillSentinels(1, 2)),
+        ["a disk is at 96 %"] = ("Healthy disk_low", c => c.Machines(3).Info(1, "disk_size_bytes:100|disk_free_bytes:4")),
+        ["a disk is at 80 %"] = ("Healthy", c => c.Machines(3).Info(1, "disk_size_bytes:100|disk_free_bytes:20|aof_base_size:10")),
+        ["a disk has no room for a rewrite"] = ("Healthy disk_low", c => c.Machines(3).Info(1, "disk_size_bytes:100|disk_free_bytes:20|aof_base_size:30")),
+        ["there are two machines"] = ("Degraded too_few_machines", c => c.Machines(2)),
         ["a replica is dead"] = ("Degraded node_down no_failover", c => c.Kill(1)),
         ["a replica is dead for less than down-after"] = ("Degraded node_down no_failover", c => c.Node(1, node => node with { IsConnected = false })),
         ["a member has never run"] = ("Degraded node_down no_failover", c => c.Shard(shard => shard with { Nodes = shard.Nodes[..2] })),
@@ -123,7 +129,7 @@ public sealed class ClusterHealthDiagnosisTests
         var status = Cases[situation].Damage(new ObservedClusterBuilder()).Diagnose();
 
         Assert.Equal(Cases[situation].Verdict, VerdictOf(StatusJson.TryRead(StatusJson.Write(status))!));
-        Assert.DoesNotMatch(@"6379|shard1|\b[nsz]\d\b|asked", StatusJson.Write(status.Redact()));
+        Assert.DoesNotMatch(@":2?6379|-p \d|shard1|\b[nsz]\d\b|asked", StatusJson.Write(status.Redact()));
     }
 
     [Theory]
@@ -154,11 +160,11 @@ public sealed class ClusterHealthDiagnosisTests
     [Fact]
     public void The_advice_for_machines_names_commands_that_work_there()
     {
-        var problems = new ObservedClusterBuilder().Info(0, "maxmemory:1000").Kill(1).Views(view => view with { Machines = 3 }).Diagnose().Problems;
+        var problems = new ObservedClusterBuilder().Info(0, "maxmemory:1000").Kill(1).KillSentinels(1).Machines(3).Diagnose().Problems;
 
-        Assert.Contains("akkakv cluster remove", problems.Single(problem => problem.Kind == "node_down").Advice, StringComparison.Ordinal);
+        Assert.Contains("akkakv cluster remove", problems.Single(problem => problem.Kind == "machine_down").Advice, StringComparison.Ordinal);
         Assert.StartsWith(
-            "redis-cli -h n0 -p 6379 --tls --cacert ca.crt --cert node.crt --key node.key config set maxmemory",
+            "akkakv cli -h n0 -p 6379 --tls --cacert DIR/ca.crt --cert DIR/node.crt --key DIR/node.key config set maxmemory",
             problems.Single(problem => problem.Kind == "memory_full").Command, StringComparison.Ordinal);
     }
 

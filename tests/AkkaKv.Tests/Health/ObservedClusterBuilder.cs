@@ -57,6 +57,13 @@ internal sealed class ObservedClusterBuilder
     public ObservedClusterBuilder Shard(Func<MasterOutlook, MasterOutlook> change, string? at = null) =>
         Views(view => at is null || view.Self.Name == at ? view with { Masters = [change(view.Masters[0])] } : view);
 
+    /// <summary>Makes it a cluster of <c>akkakv start</c>. Machines beyond the third are spares that nobody hears.</summary>
+    public ObservedClusterBuilder Machines(int count) => Views(view => view with
+    {
+        Machines = count,
+        Roster = [.. Enumerable.Range(0, count).Select(i => new MachineOutlook($"s{i}", $"n{i}", $"n{i}:6379", $"z{i}", i < 3, false, IsHeard: i < 3))],
+    });
+
     public ObservedClusterBuilder AskedAt(NodeReport own) => Do(() => Own = own);
 
     /// <summary>

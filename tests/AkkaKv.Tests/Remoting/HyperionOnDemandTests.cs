@@ -35,7 +35,7 @@ public sealed class HyperionOnDemandTests : IDisposable
     [Fact]
     public void The_version_of_the_records_goes_up_when_their_bytes_change() =>
         Assert.Equal(
-            (6, "D06C6C742EF9B4BA"), (SentinelOutlook.Version, Convert.ToHexString(SHA256.HashData(_serializer.ToBinary(SentinelOutlook.Example)))[..16]));
+            (7, "3F68DD121132EA76"), (SentinelOutlook.Version, Convert.ToHexString(SHA256.HashData(_serializer.ToBinary(SentinelOutlook.Example)))[..16]));
 
     [Theory]
     [InlineData("")]

@@ -78,6 +78,11 @@ internal sealed class ServerInfoSections(
         (long maxInput, long maxOutput) = FindLargestBuffers(context.Session);
         text.Section("Clients");
         text.Field("connected_clients", getRunningSession().Router is null ? census.Normal : census.ListedForRouters);
+        if (getRunningSession().Router is null && census.Normal > census.ListedForRouters)
+        {
+            text.Field("internal_clients", census.Normal - census.ListedForRouters);
+        }
+
         text.Field("cluster_connections", 0);
         text.Field("maxclients", context.Settings.MaxClients);
         text.Field("client_recent_max_input_buffer", maxInput);
@@ -151,6 +156,12 @@ internal sealed class ServerInfoSections(
         text.Field("rdb_last_load_keys_expired", facts.ExpiredKeysAtLoad);
         text.Field("rdb_last_load_keys_loaded", facts.LoadedKeys);
         WriteAof(server.GetAof(), counted, text);
+        if (server.GetDiskSpace() is { } space)
+        {
+            text.Field("disk_size_bytes", space.SizeBytes);
+            text.Field("disk_free_bytes", space.FreeBytes);
+        }
+
         if (loading is null)
         {
             return;
