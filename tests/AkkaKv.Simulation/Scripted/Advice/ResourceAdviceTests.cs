@@ -1,0 +1,152 @@
+using System.Globalization;
+using AkkaKv.Node.Health;
+using AkkaKv.Simulation.Clusters;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Scripted.Advice;
+
+/// <summary>Follows the status's advice for machines that lack space, memory or processor time.</summary>
+public sealed class ResourceAdviceTests(ITestOutputHelper output) : MachineAdviceTestBase(output)
+{
+    private const int Megabyte = 1 << 20;
+
+    [Fact]
+    public void A_disk_warns_before_it_is_full_and_is_enlarged()
+    {
+        Form(3);
+        Assert.Equal("OK", Route("SET", "large", new string('x', 2 * Megabyte)));
+        var disk = Node(2).Disk;
+        disk.Capacity = disk.Used * 100 / 96;
+        Assert.Contains(Node(2).Address, Expect("disk_low", "enlarge the disk").Text, StringComparison.Ordinal);
+        Assert.Equal((HealthLevel.Healthy, disk.Capacity), (Status.Health, Status.Machines[1].DiskSizeBytes));
+        disk.Capacity *= 2;
+        AwaitHealthy();
+    }
+
+    [Fact]
+    public void A_full_disk_gets_space()
+    {
+        Form(3);
+        Node(2).Disk.Capacity = Node(2).Disk.Used;
+        Assert.Equal("OK", Route("SET", "more", "data"));
+        Assert.Equal("OK", Route("ACL", "SETUSER", "app", "on", ">secret"));
+        Expect("disk_error", "Free some space");
+        Expect("sentinel_cannot_write", "Free some space");
+        Expect("catalog_lagging", "Check its disk");
+        Node(2).Disk.Capacity = null;
+        AwaitHealthy();
+    }
+
+    [Theory]
+    [InlineData("Delete keys")]
+    [InlineData("more memory")]
+    [InlineData("join three more")]
+    [InlineData("the command raises the limit")]
+    public void Full_memory_gets_room(string advice)
+    {
+        Form(3, RosterWorld.Plain with { MaxMemoryBytes = 8 * Megabyte, DataTuning = ["replication.backlog-size=256K"] });
+        var count = 0;
+        while (Used() < 0.93 * 8 * Megabyte)
+        {
+            Assert.Equal("50000", Route("SETRANGE", $"fill {count++}", "49999", "x"));
+        }
+
+        Expect("memory_low", advice);
+        Await("a refusal", () => Route("SETRANGE", $"fill {count++}", "49999", "x").StartsWith("OOM", StringComparison.Ordinal));
+        var problem = Expect("memory_full", advice);
+        switch (advice)
+        {
+            case "Delete keys":
+                Route(["DEL", .. Enumerable.Range(0, count).Select(number => $"fill {number}")]);
+                break;
+            case "more memory":
+                RestartWith(All, "keyspace.max-memory=16M");
+                break;
+            case "join three more":
+                Join(Node(4), Node(5), Node(6));
+                break;
+            default:
+                Assert.Equal("OK", RunCli(problem.Command));
+                break;
+        }
+
+        AwaitHealthy();
+
+        long Used() => long.Parse(Info(Node(1), "memory", "used_memory"), CultureInfo.InvariantCulture);
+    }
+
+    [Fact]
+    public void A_small_machine_gets_as_much_memory_as_its_master()
+    {
+        Form(3);
+        Assert.Equal("8000000", Route("SETRANGE", "large", "7999999", "x"));
+        RestartWith([Node(3)], "keyspace.max-memory=6M");
+        Expect("memory_full", "as much memory as its master");
+        RestartWith([Node(3)]);
+        AwaitHealthy();
+    }
+
+    [Fact]
+    public void The_limit_of_clients_is_raised()
+    {
+        Form(3);
+        var clients = Enumerable.Range(0, 30).Select(_ => Connect(Node(1))).ToList();
+        clients.ForEach(client => Assert.Equal("PONG", Ask(client, "PING")));
+        var limit = int.Parse(Info(Node(1), "clients", "connected_clients"), CultureInfo.InvariantCulture) + 2;
+        Assert.Equal("OK", Ask(Node(1), "CONFIG", "SET", "maxclients", $"{limit}"));
+        Assert.Equal("OK", RunCli(Expect("client_limit", "The command raises the limit").Command));
+        AwaitHealthy();
+    }
+
+    [Fact]
+    public void A_stalled_machine_recovers_by_itself_and_dates_a_later_failover_truly()
+    {
+        Form(3);
+        foreach (var host in All)
+        {
+            Pause(host);
+            World.Run(3_500);
+            Resume(host);
+            Expect("sentinel_tilt", "This ends by itself");
+            AwaitHealthy();
+        }
+
+        var master = World.Monitoring.Masters.Single();
+        var killedAt = World.Queue.NowMs;
+        Kill(master);
+        World.Run(5_000);
+        Expect("machine_down", "Start it again");
+        Assert.Equal(master.Plan.DataAddress, Status.Failovers[0].From);
+        Assert.InRange(Status.Failovers[0].AgoMs - (World.Queue.NowMs - killedAt), -1_000, 1_500);
+    }
+
+    [Fact]
+    public void A_returning_machine_catches_up_by_itself()
+    {
+        Form(3);
+        Kill(Node(3));
+        Assert.Equal("OK", Route("SET", "large", new string('x', 4 * Megabyte)));
+        Node(3).Disk.Restore(new([], []), path => path.EndsWith("/quorum.json", StringComparison.Ordinal));
+        Node(3).Hardware.BackgroundDelayMaxUs = 300_000;
+        Restart(Node(3));
+        Expect("node_syncing", "ends by itself");
+        Node(3).Hardware.BackgroundDelayMaxUs = 500;
+        AwaitHealthy();
+    }
+
+    [Fact]
+    public void The_clusters_own_links_and_requests_are_not_counted()
+    {
+        // The simulator has one connection to each of the two masters, and asks them twice a second.
+        Form(6);
+        for (var reading = 0; reading < 20; reading++)
+        {
+            AwaitStatus("a status", _ => true, All[reading % All.Length]);
+            Assert.Equal(2, Status.Totals.Clients);
+            Assert.InRange(Status.Totals.RequestsPerSecond!.Value, 0, 4);
+        }
+
+        Assert.All(All, host => Assert.Equal("kept", Ask(World.Cli.Connect(host, SimulatedClusterTopology.RouterPort), "GET", "key 1")));
+        AwaitStatus("a client at each machine", status => status.Totals.Clients == 2 + All.Length);
+    }
+}
