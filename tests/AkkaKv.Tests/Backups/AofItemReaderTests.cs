@@ -60,7 +60,7 @@ public sealed class AofItemReaderTests
     /// <summary>The commands of the blocks that were read to their end without an error.</summary>
     private static List<string> ReadVerified(byte[] bytes, Random random)
     {
-        var reader = new AofItemReader(new ShortReadFile(bytes, random));
+        var reader = new AofItemReader(new ShortReadFile(bytes, random), start: 0);
         List<string> commands = [];
         var verifiedCount = 0;
         try

@@ -25,6 +25,10 @@ public sealed class MachineAdviceCoverageTests
         var followed = Find("tests/AkkaKv.Simulation/Scripted/Advice", """\bExpect\("([a-z_]+)",""");
         followed.UnionWith(Find("tests/AkkaKv.EndToEnd.Tests/Operations", """\bExpectAsync\(\w+, "([a-z_]+)","""));
 
+        // The backup's process runs only beside a real node.
+        kinds.UnionWith(Find("src/AkkaKv.Node/Health", "\"(backup_[a-z_]+)\""));
+        followed.UnionWith(Find("tests/AkkaKv.EndToEnd.Tests/Backups", "\"(backup_[a-z_]+)\""));
+
         Assert.Equal("", string.Join(' ', kinds.Except(followed).Except(NeverShown.Keys)));
         Assert.Equal("", string.Join(' ', followed.Union(NeverShown.Keys).Except(kinds)));
     }
