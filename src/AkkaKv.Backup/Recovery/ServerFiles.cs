@@ -35,11 +35,11 @@ internal sealed record ServerFiles(string Directory, IReadOnlyList<string> Paths
     private static ServerFiles? FindBelow(IDisk disk, string path)
     {
         List<ServerFiles> found = [.. FoldersOf(disk, path).Select(folder => FindIn(disk, folder)).OfType<ServerFiles>()];
-        return found is [var first, var second, ..]
-            ? throw new BackupException(
-                BackupFailureKind.Usage, $"{path} has the files of several servers, such as {first.Directory} and {second.Directory}. Name those that you want")
-            : found.FirstOrDefault();
+        return found is [var first, var second, ..] ? throw Several(path, first.Directory, second.Directory) : found.FirstOrDefault();
     }
+
+    private static BackupException Several(string path, string first, string second) =>
+        new(BackupFailureKind.Usage, $"{path} has the files of several servers, such as {first} and {second}. Name those that you want");
 
     /// <summary>Only root may read the folder that a file system has at its top.</summary>
     private static IEnumerable<string> FoldersOf(IDisk disk, string path) =>
@@ -64,19 +64,25 @@ internal sealed record ServerFiles(string Directory, IReadOnlyList<string> Paths
         }
 
         return FindOne(disk, directory, Names.Single, ".aof") is { } single ? new ServerFiles(directory, [single]) { UnusedRdb = rdb }
+            : FindAll(disk, directory, ".rdb") is [var first, var second, ..] ? throw Several(directory, first, second)
             : rdb is not null ? new ServerFiles(directory, [rdb])
             : disk.FileExists(Path.Combine(directory, RosterFile.Name)) ? new ServerFiles(directory, [])
             : null;
     }
 
-    /// <summary>The file with the usual name, or else the only one of its kind. Unfinished files, kept ones and parts of others do not count.</summary>
+    /// <summary>The file with the usual name, or else the only one of its kind.</summary>
     private static string? FindOne(IDisk disk, string directory, string usualName, string extension)
     {
-        var files = disk.DirectoryExists(directory) ? disk.ListFiles(directory) : [];
-        return Array.Find(files, file => Path.GetFileName(file) == usualName) ?? (Array.FindAll(files, IsWhole) is [var only] ? only : null);
-
-        bool IsWhole(string file) => Path.GetFileName(file) is var name && name.EndsWith(extension, StringComparison.Ordinal)
-            && !name.StartsWith(AofFileNames.TemporaryPrefix, StringComparison.Ordinal) && !name.StartsWith("before-flush-", StringComparison.Ordinal)
-            && Path.GetExtension(Path.GetFileNameWithoutExtension(name)) is not (".base" or ".incr");
+        var files = FindAll(disk, directory, extension);
+        return files is [var only] ? only : Array.Find(files, file => Path.GetFileName(file) == usualName);
     }
+
+    /// <summary>Unfinished files, kept ones and parts of others do not count.</summary>
+    private static string[] FindAll(IDisk disk, string directory, string extension) =>
+    [
+        .. disk.ListFiles(directory).Order(StringComparer.Ordinal).Where(file => Path.GetFileName(file) is var name
+            && name.EndsWith(extension, StringComparison.Ordinal)
+            && !name.StartsWith(AofFileNames.TemporaryPrefix, StringComparison.Ordinal) && !name.StartsWith("before-flush-", StringComparison.Ordinal)
+            && Path.GetExtension(Path.GetFileNameWithoutExtension(name)) is not (".base" or ".incr")),
+    ];
 }

@@ -67,6 +67,10 @@ public sealed class RecoverCommandTests
         byte[] push = "*3\r\n$5\r\nRPUSH\r\n$4\r\nlist\r\n$4\r\nlast\r\n*3\r\n$5\r\nRPU"u8.ToArray();
         File.WriteAllBytes(Path.Combine(single, "appendonly.aof"), [.. File.ReadAllBytes(Path.Combine(source, "dump.rdb")), .. push]);
 
+        string several = Directory.CreateDirectory(Path.Combine(directory.FullName, "several")).FullName;
+        Array.ForEach(["dump.rdb", "other.rdb"], name => File.Copy(Path.Combine(source, "dump.rdb"), Path.Combine(several, name)));
+        await ExpectAsync(2, "files of several servers", ["recover", "--data-dir", several]);
+
         string host = $"127.99.{Environment.ProcessId % 250}.1";
         string fresh = Path.Combine(directory.FullName, "machine");
         await ExpectAsync(2, "use akkakv recover", ["start", "--data-dir", source, "--advertise", host]);
