@@ -55,7 +55,13 @@ public sealed class SecretDirectory(IDisk disk, NodeSettings settings)
         if (record.HasUnwrittenToken)
         {
             var tokens = MachineTokens.Of(record, this);
-            new TokenFiles(this).Write(tokens);
+            var files = new TokenFiles(this);
+            if (settings.Tls.CaFile.Length > 0)
+            {
+                files.WriteCertificates(tokens);
+            }
+
+            files.WriteSecret(tokens);
             Write(TokenName, tokens.InUse.Text);
         }
 

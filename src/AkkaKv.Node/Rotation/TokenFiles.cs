@@ -21,12 +21,17 @@ internal sealed class TokenFiles(SecretDirectory directory)
         directory.IsPathOf(Secret, settings.SecretFileOf("akkakv.cluster.secret")?.Path) && directory.IsPathOf(Authorities, settings.Tls.CaFile)
         && directory.IsPathOf(Certificate, settings.Tls.CertFile) && directory.IsPathOf(Key, settings.Tls.KeyFile) && settings.Tls.ClientCertFile.Length == 0;
 
-    /// <summary>Makes the files those of the tokens. Throws what the disk throws.</summary>
-    public void Write(MachineTokens tokens)
+    /// <summary>Makes the cluster's secret that of the tokens. Throws what the disk throws.</summary>
+    public void WriteSecret(MachineTokens tokens)
     {
-        WriteAuthorities(tokens.Accepted);
         var other = tokens.Accepted.FirstOrDefault(token => token.Text != tokens.InUse.Text);
         directory.WriteWithPrevious(Secret, tokens.InUse.ClusterSecret, other?.ClusterSecret ?? "");
+    }
+
+    /// <summary>Makes the certificates those of the tokens. Throws what the disk throws.</summary>
+    public void WriteCertificates(MachineTokens tokens)
+    {
+        WriteAuthorities(tokens.Accepted);
         if (!HasKeyFrom(tokens.InUse))
         {
             var (_, certificate, key) = tokens.InUse.IssueCertificate();

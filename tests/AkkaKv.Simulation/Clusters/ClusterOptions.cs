@@ -99,8 +99,8 @@ internal sealed record ClusterOptions
     /// <summary>Data nodes and sentinels require <see cref="SimulatedClusterTopology.Password"/>.</summary>
     public bool HasPassword { get; init; }
 
-    /// <summary>Whether the machines have the password in a file, which a <see cref="Operators.PasswordRotator"/> changes.</summary>
-    public bool RotatesPassword { get; init; }
+    /// <summary>Whether the machines have the password and the token in files, which the operator rotates.</summary>
+    public bool RotatesSecrets { get; init; }
 
     /// <summary>Whether a simulated metrics exporter keeps polling the data nodes with CLUSTER and INFO commands.</summary>
     public bool HasExporter { get; init; }
@@ -137,7 +137,7 @@ internal sealed record ClusterOptions
         Eviction.ToString(),
         .. EvictsByModification ? (string[])["lrm"] : [],
         HasPassword ? "password" : "no-password",
-        .. RotatesPassword ? (string[])["rotation"] : [],
+        .. RotatesSecrets ? (string[])["rotation"] : [],
         .. HasRestore && Operators.BackupAndRestoreProcedure.Fits(this) ? (string[])["restore"] : [],
         .. HasExporter ? (string[])["exporter"] : [],
         .. HasCarelessRollback ? (string[])["careless-rollback"] : [],
@@ -206,7 +206,7 @@ internal sealed record ClusterOptions
         options = PinnedSeeds.WithoutSearch.Contains(seed) ? options : DrawSearch(options, random.Fork());
         options = PinnedSeeds.WithoutSharedTransactions.Contains(seed) ? options : DrawSharedTransactions(options, random.Fork());
         options = PinnedSeeds.WithoutPlacementRules.Contains(seed) ? options : DrawPlacementRules(options, random.Fork());
-        return RosterWorld.Has(seed) ? RosterWorld.Adapt(options, random.Fork()) with { RotatesPassword = RosterWorld.Rotates(seed) } : options;
+        return RosterWorld.Has(seed) ? RosterWorld.Adapt(options, random.Fork()) with { RotatesSecrets = RosterWorld.Rotates(seed) } : options;
     }
 
     public override string ToString() =>

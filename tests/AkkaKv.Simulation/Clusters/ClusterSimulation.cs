@@ -104,6 +104,9 @@ internal sealed class ClusterSimulation : IDisposable
     /// <summary>The password of new connections of clients and operators; null: they do not log in.</summary>
     public string? ClientPassword { get; set; }
 
+    /// <summary>The operator's tokens, in a world that rotates its secrets.</summary>
+    public Operators.MachineSecrets Secrets => field ??= new(this);
+
     public SimulatedRedisCli Cli { get; }
 
     public NodeInfoPoller Monitoring { get; }

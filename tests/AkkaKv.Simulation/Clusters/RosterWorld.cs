@@ -29,7 +29,7 @@ internal static class RosterWorld
     /// <summary>Whether a seed's world is one of machines.</summary>
     public static bool Has(ulong seed) => seed >= FirstSeed || (seed % 3 == 0 && !PinnedSeeds.WithoutMachines.Contains(seed));
 
-    /// <summary>Whether the operator of a seed's world rotates the password. Lower seeds keep their worlds, because some have found bugs.</summary>
+    /// <summary>Whether the operator of a seed's world rotates the secrets. Lower seeds keep their worlds, because some have found bugs.</summary>
     public static bool Rotates(ulong seed) => seed >= FirstSeed + 1_000 && seed % 2 == 0;
 
     /// <summary>The options of a scripted cluster with a roster.</summary>
@@ -71,14 +71,16 @@ internal static class RosterWorld
         var machines = new MachineOperator(world);
         var power = new PowerLossChecker(world);
         var recovery = new MachineRecoveryCheck(world, machines, faults.Budget, power);
-        var rotator = world.Options.RotatesPassword ? new PasswordRotator(world, machines) : null;
+        var password = world.Options.RotatesSecrets ? new PasswordRotator(world, machines) : null;
+        var token = world.Options.RotatesSecrets ? new TokenRotator(world, machines) : null;
         for (var rounds = world.Random.Between(3, 5); rounds > 0; rounds--)
         {
             while (!world.Random.Pick(Actions)(world, machines))
             {
             }
 
-            rotator?.TakeStep();
+            password?.TakeStep();
+            token?.TakeStep();
             faults.Begin();
             world.Run(world.Random.Between(5_000, 15_000));
             faults.Heal();
@@ -93,7 +95,8 @@ internal static class RosterWorld
             }
 
             recovery.Await();
-            rotator?.Check();
+            token?.Check();
+            password?.Check();
             power.Check();
             catalog?.Check();
         }

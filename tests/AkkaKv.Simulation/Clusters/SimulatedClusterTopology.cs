@@ -100,7 +100,7 @@ internal sealed class SimulatedClusterTopology
     private static string List(IEnumerable<string> items) => $"[{string.Join(", ", items.Select(item => $"\"{item}\""))}]";
 
     private IEnumerable<string> Passwords(params string[] paths) =>
-        _options.RotatesPassword ? paths.Select(path => $"{path}-file={Operators.PasswordRotator.PasswordFile}")
+        _options.RotatesSecrets ? paths.Select(path => $"{path}-file={Operators.MachineSecrets.PasswordFile}")
         : _options.HasPassword ? paths.Select(path => $"{path}={Password}")
         : [];
 
@@ -117,7 +117,7 @@ internal sealed class SimulatedClusterTopology
 
         yield return $"cluster.host={host.Address}";
         yield return $"cluster.port={ClusterPort}";
-        yield return $"cluster.secret={ClusterSecret}";
+        yield return _options.RotatesSecrets ? $"cluster.secret-file={Operators.MachineSecrets.ClusterSecretFile}" : $"cluster.secret={ClusterSecret}";
         yield return $"cluster.seeds={List(Sentinels.Select(sentinel => $"{sentinel.Address}:{ClusterPort}"))}";
         if (_options.Layout == DataNodeLayout.FoundShards)
         {

@@ -128,7 +128,7 @@ internal sealed class SimulatedHost
     {
         _world.Trace.Note(Name, "loses its disk");
         Disk.Wipe();
-        Operators.PasswordRotator.PrepareDirectory(this);
+        Operators.MachineSecrets.PrepareDirectory(this);
         (Disks, FailedStarts) = (Disks + 1, 0);
     }
 

@@ -21,6 +21,9 @@ internal sealed class MachineOperator(ClusterSimulation world)
     /// <summary>The machines that are to be in the cluster.</summary>
     public List<SimulatedHost> Machines => [.. world.Hosts.Where(host => host.IsWanted && !_removing.Contains(host))];
 
+    /// <summary>Whether a machine's removal has yet to end.</summary>
+    public bool IsRemoving => _removing.Count > 0;
+
     /// <summary>The roster on a machine's disk; null if it has none.</summary>
     public static Roster? RosterOf(SimulatedHost host) =>
         host.Disk.Snapshot().Files.FirstOrDefault(file => file.Path == $"{host.Directory}/{RosterFile.Name}") is { } found
@@ -30,7 +33,7 @@ internal sealed class MachineOperator(ClusterSimulation world)
     /// <summary>Prepares the directory of a new cluster's first machine.</summary>
     public static void Found(SimulatedHost host)
     {
-        PasswordRotator.PrepareDirectory(host);
+        MachineSecrets.PrepareDirectory(host);
         var disk = host.Disk.Mount();
         var settings = ConfigurationLoader.Load(disk, [], host.World.Topology.SettingsOf(host), new Hashtable()).Settings!;
         MachineDirectory.Found(disk, settings, new SeededRandomSource(host.World.Random.Fork()));

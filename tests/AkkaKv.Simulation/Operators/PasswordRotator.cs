@@ -1,11 +1,8 @@
-using System.Text;
 using AkkaKv.Cluster.Machines;
 using AkkaKv.Node.Rotation;
-using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Engine;
-using Google.Protobuf;
 
 namespace AkkaKv.Simulation.Operators;
 
@@ -14,11 +11,7 @@ namespace AkkaKv.Simulation.Operators;
 /// </summary>
 internal sealed class PasswordRotator(ClusterSimulation world, MachineOperator machines)
 {
-    /// <summary>The simulated <c>data-dir</c> is <c>/data</c>, so the root is the directory of <c>akkakv start</c>.</summary>
-    public const string PasswordFile = "/password";
-
     private const long RepeatMs = 700;
-    private const long TimeoutMs = 5_000;
     private const long SpreadMaxMs = 30_000;
 
     /// <summary>A machine loads a changed file within this time.</summary>
@@ -26,18 +19,6 @@ internal sealed class PasswordRotator(ClusterSimulation world, MachineOperator m
 
     private SharedSecret _password = new() { Name = SharedSecrets.Password, Value = SimulatedClusterTopology.Password };
     private string? _retired;
-
-    /// <summary>Writes the files of a new machine. A joining machine gets only the present password, without its version.</summary>
-    public static void PrepareDirectory(SimulatedHost host)
-    {
-        if (host.World.Options.RotatesPassword)
-        {
-            var disk = host.Disk.Mount();
-            DurableFiles.Write(disk, "/join-token", Encoding.UTF8.GetBytes("akkakv-" + new string('0', 64)));
-            DurableFiles.Write(disk, PasswordFile, Encoding.UTF8.GetBytes(host.World.ClientPassword!));
-            host.Disk.Unmount();
-        }
-    }
 
     /// <summary>Begins a rotation, or finishes the open one, at a random moment of the next seconds.</summary>
     public void TakeStep()
@@ -77,11 +58,8 @@ internal sealed class PasswordRotator(ClusterSimulation world, MachineOperator m
         world.ClientPassword = _password.Value;
     }
 
-    private static string Read(SimulatedHost host, string path) =>
-        Encoding.UTF8.GetString(host.Disk.Snapshot().Files.FirstOrDefault(file => file.Path == path)?.Bytes ?? []).TrimEnd('\n');
-
-    private bool HasPassword(SimulatedHost host) =>
-        Read(host, PasswordFile) == _password.Value && Read(host, PasswordFile + ".previous") == _password.Previous;
+    private bool HasPassword(SimulatedHost host) => MachineSecrets.Read(host, MachineSecrets.PasswordFile) == _password.Value
+        && MachineSecrets.Read(host, MachineSecrets.PasswordFile + ".previous") == _password.Previous;
 
     private void OfferUntilStored(long version)
     {
@@ -91,28 +69,8 @@ internal sealed class PasswordRotator(ClusterSimulation world, MachineOperator m
         }
 
         var host = world.Random.Pick([.. machines.Machines]);
-        var address = new HostPort(host.Address, SimulatedClusterTopology.DataPort);
-        var proof = new MemberProof(new CurrentAndPreviousSecret(SimulatedClusterTopology.ClusterSecret), address, HasPassword: true);
-        var request = Convert.ToBase64String(new SecretRequest { Secret = _password }.ToByteArray());
-        var link = world.Cli.Connect(host, address.Port);
         world.Trace.Note("operator", $"offers {host.Name} version {version} of the password");
-        link.Call(MemberProof.ChallengeRequest, TimeoutMs, challenge =>
-        {
-            if (challenge is not null && proof.Answer(challenge.Text, address.ToString()) is { } answer)
-            {
-                link.Send([answer, ["CLIENT", "ROUTED", "SECRETS", request]], TimeoutMs, (_, _) => Repeat());
-            }
-            else
-            {
-                Repeat();
-            }
-        });
-
-        void Repeat()
-        {
-            link.Close();
-            world.Queue.AfterMs(RepeatMs, () => OfferUntilStored(version));
-        }
+        world.Secrets.Ask(host, new SecretRequest { Secret = _password }, _ => world.Queue.AfterMs(RepeatMs, () => OfferUntilStored(version)));
     }
 
     private void ExpectLogin(SimulatedHost host, string password, bool isAccepted)

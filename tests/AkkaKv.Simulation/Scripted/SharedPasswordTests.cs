@@ -11,7 +11,7 @@ public sealed class SharedPasswordTests(ITestOutputHelper output) : ScriptedTest
     [Fact]
     public void Machines_that_were_down_or_join_later_fetch_both_steps_of_a_rotation()
     {
-        Start(RosterWorld.Plain with { HasPassword = true, RotatesPassword = true });
+        Start(RosterWorld.Plain with { HasPassword = true, RotatesSecrets = true });
         var machines = new MachineOperator(World);
         var rotator = new PasswordRotator(World, machines);
         machines.Join(Node(2));
@@ -39,5 +39,5 @@ public sealed class SharedPasswordTests(ITestOutputHelper output) : ScriptedTest
         Assert.StartsWith("NOPERM", Ask(Node(1), "CLIENT", "ROUTED", "SECRETS", ""));
     }
 
-    private static bool HasPrevious(SimulatedHost host) => ReadFile(host, PasswordRotator.PasswordFile + ".previous").Length > 0;
+    private static bool HasPrevious(SimulatedHost host) => ReadFile(host, MachineSecrets.PasswordFile + ".previous").Length > 0;
 }

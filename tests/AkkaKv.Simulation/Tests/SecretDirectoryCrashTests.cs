@@ -64,7 +64,7 @@ public sealed class SecretDirectoryCrashTests
             ("tls.pem", _old.IssueForApplications(["kv.example", "10.0.0.11"])),
         ];
         Array.ForEach(files, file => DurableFiles.Write(disk, "/" + file.Name, Encoding.UTF8.GetBytes(file.Text + "\n")));
-        return ConfigurationLoader.Load(disk, [], ["akkakv.data-dir=/node"], new Hashtable()).Settings!;
+        return ConfigurationLoader.Load(disk, [], ["akkakv.data-dir=/node", "akkakv.tls.ca-file=/ca.crt"], new Hashtable()).Settings!;
     }
 
     private void Rotate(SecretDirectory directory)
