@@ -16,6 +16,9 @@ public sealed class OperatorRequest(string node, string[] login)
     /// <summary>Asks, without any secret, whether a server takes such requests. A router that does then closes the connection.</summary>
     public static string[] Probe => ["CLIENT", "ROUTED", "CONNECT"];
 
+    /// <summary>Asks a machine's sentinel, without a login, where the other machines' routers are if they have the same port as its own.</summary>
+    public static string[] OtherRouters => ["CLIENT", "ROUTED", "ROUTERS"];
+
     /// <summary>The address of the data node or sentinel; empty for the data node of the router's own machine.</summary>
     public string Node => node;
 

@@ -124,6 +124,15 @@ public sealed class RouterLoop
         _context.WakeAll();
     }
 
+    /// <summary>As <see cref="Drain"/>, but only for the present clients.</summary>
+    public void SendClientsAway()
+    {
+        foreach (var client in Clients.ToArray())
+        {
+            client.SendAway();
+        }
+    }
+
     /// <summary>Closes all of the router loop's connections without waiting for replies.</summary>
     public void Close()
     {

@@ -92,6 +92,7 @@ internal sealed class SentinelActor : LightweightReceiveActor, IWithTimers
         {
             Status = StatusCollector.Of(Context),
             Router = _port.Router,
+            TryPort = (port, then) => _port.Try(port, isOpen => turns.Post(() => then(isOpen))),
         };
         _description = new SentinelViewBuilder(settings, _profile, _shards, _level, _catalog, _journal) { Roster = _roster };
         var reports = new NodeReportRouter(_masters, _peers, _shards, ownNode);

@@ -303,6 +303,13 @@ internal abstract class ClientEndpoint : RouterEndpoint, IWaitingClient
     /// <summary>Queues a push message behind all replies received so far.</summary>
     public abstract void PushLast(ReadOnlySpan<byte> message);
 
+    /// <summary>Reads no further request, and closes the connection when the earlier ones are answered.</summary>
+    public void SendAway()
+    {
+        Leave();
+        Review();
+    }
+
     /// <summary>Sends the requests that need not wait, and writes the replies that are ready.</summary>
     protected abstract void Forward();
 

@@ -34,6 +34,9 @@ internal sealed class RouterAvailability(HostPort address, RouterPorts ports, IC
         ReachesShard = ports.AreOpen && _reachesShard,
     };
 
+    /// <summary>For how long the router has been cut off; 0 while its ports are open.</summary>
+    public long CutOffForMs => ports.AreOpen ? 0 : clock.MonotonicMs - _cutOffSinceMs ?? 0;
+
     /// <summary>Takes the result of a check, and closes or opens the ports.</summary>
     public void Record(bool reachesShard, bool mayOthersServe)
     {

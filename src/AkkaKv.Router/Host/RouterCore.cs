@@ -152,6 +152,12 @@ internal sealed class RouterCore
         (_machine, _common.Machines) = (machine, check.Machines);
         _availability.Record(_loops[0].Ask(_loops[0].Loop.CheckMasters), check.MayOthersServe);
         machine.Post(_availability.State);
+
+        // By now requests fail instead of waiting, and most libraries look for another router only when their connection ends.
+        if (_availability.CutOffForMs > _settings.ParkTimeout.TotalMilliseconds)
+        {
+            OnEachLoop(loop => loop.SendClientsAway());
+        }
     }
 
     /// <summary>Handles a rise of the cluster's feature level.</summary>

@@ -24,6 +24,9 @@ internal sealed class SentinelClients(
 {
     private readonly Dictionary<SentinelClientConnection, ConnectedClient> _clients = [];
     private readonly Dictionary<long, PendingMonitorRequest> _tickets = [];
+
+    /// <summary>The requests that wait for <see cref="TryPort"/>.</summary>
+    private readonly Dictionary<ConnectedClient, SentinelArguments> _trying = [];
     private long _lastTicket;
 
     /// <summary>The status of the cluster, for operators.</summary>
@@ -31,6 +34,9 @@ internal sealed class SentinelClients(
 
     /// <summary>The router that clients are given.</summary>
     public required RouterAsMaster Router { get; init; }
+
+    /// <summary>Finds out whether a port takes a connection, and calls back inside the sentinel's actor.</summary>
+    public required Action<HostPort, Action<bool>> TryPort { get; init; }
 
     /// <summary>The number of connected clients.</summary>
     public int Count => _clients.Count;
@@ -59,6 +65,7 @@ internal sealed class SentinelClients(
         {
             SocketNumber = connection.SocketNumber,
             Member = connection.Member,
+            ListOtherRouters = connection.Member is null ? null : Router.ListOtherRouters,
         };
         _clients.Add(connection, new ConnectedClient(connection, session));
         connection.MustLogIn = session.MustLogIn;
@@ -88,6 +95,15 @@ internal sealed class SentinelClients(
 
             Continue(client);
         }
+
+        foreach (var (client, request) in former._trying.Where(waiting => _clients.ContainsKey(waiting.Key.Connection)))
+        {
+            client.IsAwaiting = false;
+            Route(client, request);
+            Continue(client);
+        }
+
+        former._trying.Clear();
     }
 
     /// <summary>Removes a client that has disconnected from the sentinel.</summary>
@@ -278,6 +294,13 @@ internal sealed class SentinelClients(
 
     private void Route(ConnectedClient client, SentinelArguments request)
     {
+        if (Router.IsShownBeside(masters.Masters) && Router.FindPortToTry(request) is { } port)
+        {
+            (client.IsAwaiting, _trying[client]) = (true, request);
+            TryPort(port, isOpen => AnswerAfterTry(client, isOpen ? null : port));
+            return;
+        }
+
         if ((Router.IsShownBeside(masters.Masters) && Router.TryAnswer(request, client.Session.Reply))
             || SentinelCommands.ExecuteOrRoute(directory, request, client.Session.Reply) is not { } route)
         {
@@ -297,6 +320,16 @@ internal sealed class SentinelClients(
             var monitor = masters.Find(name)!;
             ticket.Asked[monitor] = name;
             monitor.Post(new ExecuteSentinelCommand(number, request, client.Session.Reply.RespVersion));
+        }
+    }
+
+    private void AnswerAfterTry(ConnectedClient client, HostPort? silentPort)
+    {
+        if (_trying.Remove(client, out var request) && _clients.ContainsKey(client.Connection))
+        {
+            client.IsAwaiting = false;
+            Router.TryAnswer(request, client.Session.Reply, silentPort);
+            Continue(client);
         }
     }
 

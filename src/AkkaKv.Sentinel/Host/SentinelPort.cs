@@ -22,6 +22,8 @@ internal sealed class SentinelPort(NodeSettings settings, IMailbox sentinel, Tls
 
     private const int RunIdDigits = 40;
 
+    private static readonly TimeSpan TryTimeout = TimeSpan.FromMilliseconds(500);
+
     private IListener? _listener;
     private SentinelClients? _clients;
 
@@ -35,7 +37,7 @@ internal sealed class SentinelPort(NodeSettings settings, IMailbox sentinel, Tls
     public SentinelEvents Events { get; } = new(machine.Clock, log) { HasRoster = settings.Cluster.HasRoster };
 
     /// <summary>The router that clients are given. Only a machine of <c>akkakv start</c> names one.</summary>
-    public RouterAsMaster Router { get; } = new(settings.Router.MasterName);
+    public RouterAsMaster Router { get; } = new(settings.Router.MasterName, settings.Router.AdvertisedAddress?.Port ?? 0);
 
     /// <summary>The users that may log in.</summary>
     public LocalCommandAccessControl Users { get; } =
@@ -79,6 +81,14 @@ internal sealed class SentinelPort(NodeSettings settings, IMailbox sentinel, Tls
             Member = settings.Cluster.HasRoster ? new MemberChallenge(() => settings.Cluster.Secret.Value, addresses, machine.Random) : null,
         };
     }
+
+    /// <summary>Finds out whether another machine's port takes a connection. A client waits for that, so it gives up soon. Calls back on any thread.</summary>
+    public void Try(HostPort port, Action<bool> then) =>
+        machine.Network.Connect(new ConnectRequest(port.Host, port.Port) { Timeout = TryTimeout }, result =>
+        {
+            result.Socket?.Dispose();
+            then(result.IsConnected);
+        });
 
     /// <summary>Closes the sentinel's port and all its client connections.</summary>
     public void Close()

@@ -142,7 +142,7 @@ internal sealed class SentinelRoster
         }
         else if (!leaver.IsLeaving && FindObstacleToRemoving(leaver, roster) is { } obstacle)
         {
-            reply.Error($"ERR {_seat.Settings.Cluster.Addresses.Translate(obstacle)}");
+            reply.Error($"ERR {obstacle}");
         }
         else
         {
@@ -170,7 +170,7 @@ internal sealed class SentinelRoster
         var isUp = _contacts.IsUp(leaver.Id, Now);
         if (isUp && running.Find(machine => machine.IsLeaving) is { } earlier)
         {
-            return $"{earlier.Name} is still leaving. Remove one machine at a time";
+            return $"{AddressOf(earlier)} is still leaving. Remove one machine at a time";
         }
 
         if (isUp && running.Count < RosterPlanner.RedundantMin && (roster.HasVoter(leaver.Id) || HasData(leaver)))

@@ -77,6 +77,9 @@ public sealed class SentinelSession
     /// <summary>Lets the client prove that it is a member, which may then send the <see cref="MemberRequests"/>. Null except on a machine.</summary>
     public MemberChallenge? Member { get; init; }
 
+    /// <summary>Answers <see cref="OperatorRequest.OtherRouters"/>. Null except on a machine.</summary>
+    public Func<HostPort[]>? ListOtherRouters { get; init; }
+
     /// <summary>Whether the client must log in before anything else.</summary>
     public bool MustLogIn => !_login.IsAuthenticated;
 
@@ -100,7 +103,7 @@ public sealed class SentinelSession
             return SentinelRequestOutcome.Close;
         }
         var bytes = request.ToBytes();
-        if (Member?.TryAnswer(bytes, Reply) == true)
+        if (Member?.TryAnswer(bytes, Reply) == true || TryListOtherRouters(request))
         {
             return SentinelRequestOutcome.Replied;
         }
@@ -159,6 +162,20 @@ public sealed class SentinelSession
 
     /// <summary>The name of the logged-in user.</summary>
     public string User => _login.Name;
+
+    /// <summary>This port has neither TLS nor the cluster's users, so a command that looks for a router could not log in here.</summary>
+    private bool TryListOtherRouters(SentinelArguments request)
+    {
+        if (ListOtherRouters is null || request.Count != 3 || !request.Is(0, "client") || !request.Is(1, "routed") || !request.Is(2, "routers"))
+        {
+            return false;
+        }
+
+        var routers = ListOtherRouters();
+        Reply.Array(routers.Length);
+        Array.ForEach(routers, router => Reply.Bulk(router.ToString()));
+        return true;
+    }
 
     private SentinelRequestOutcome ExecuteForMember(CommandRow row, SentinelArguments request, long now)
     {

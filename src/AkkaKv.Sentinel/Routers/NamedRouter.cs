@@ -10,6 +10,9 @@ internal sealed record NamedRouter(HostPort Address, IReadOnlyList<NamedSentinel
     /// <summary>The router that was named until now, if its clients must leave it.</summary>
     public HostPort? Replaced { get; init; }
 
+    /// <summary>The data node beside the router, at a port that all machines reach; null if the router is this machine's.</summary>
+    public HostPort? DataNode { get; init; }
+
     /// <summary>Whether clients would get the same replies.</summary>
     public bool IsSameAs(NamedRouter? other) => Address == other?.Address && OtherSentinels.SequenceEqual(other.OtherSentinels);
 }

@@ -65,7 +65,11 @@ internal sealed class RouterChoice(string selfId)
         ];
 
         // The clients of a router that still serves need not move.
-        return new NamedRouter(address, others) { Replaced = former is null || former == _chosenId || serving.Contains(former) ? null : AddressOf(former) };
+        return new NamedRouter(address, others)
+        {
+            Replaced = former is null || former == _chosenId || serving.Contains(former) ? null : AddressOf(former),
+            DataNode = _chosenId == selfId ? null : roster.Find(_chosenId)?.DataAddress(),
+        };
     }
 
     /// <inheritdoc cref="RouterCheck.MayOthersServe"/>

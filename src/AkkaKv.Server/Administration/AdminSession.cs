@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text.RegularExpressions;
 using AkkaKv.Actors.Remoting;
 using AkkaKv.Definitions;
 using AkkaKv.Network;
@@ -33,7 +34,17 @@ internal sealed class AdminSession(TlsContext? tls, string[] login, bool isDryRu
     public IMachineEntrance? Entrance { get; init; }
 
     /// <summary>Prints a line for the operator.</summary>
-    public void Say(string line) => output.WriteLine(line);
+    public void Say(string line) => output.WriteLine(WithPresentAddresses(line));
+
+    /// <summary>Nodes know a machine that has moved by its first address, at which the operator may by now find another machine.</summary>
+    public string WithPresentAddresses(string text)
+    {
+        Dictionary<string, string> moved = (Entrance?.Machines ?? []).Where(machine => machine.Router.Host != machine.DataNode.Host)
+            .SelectMany(machine => new[] { machine.DataNode, machine.Sentinel }.Select(port => (First: port, machine.Router.Host)))
+            .DistinctBy(port => port.First).ToDictionary(port => port.First.ToString(), port => (port.First with { Host = port.Host }).ToString());
+        string pattern = $@"(?<![\w.-])({string.Join('|', moved.Keys.Select(Regex.Escape))})\b";
+        return moved.Count == 0 ? text : Regex.Replace(text, pattern, found => moved[found.Value]);
+    }
 
     /// <summary>
     /// Whether the command may change the cluster; in a dry run, prints a note and returns false. Call it between showing the plan and the first change.

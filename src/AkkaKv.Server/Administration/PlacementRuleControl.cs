@@ -34,8 +34,7 @@ internal sealed class PlacementRuleControl(AdminSession session, HostPort node)
         }
 
         List<ClusterNodesEntry> nodes = await ClusterNodesEntry.AskAsync(session, node).ConfigureAwait(false);
-        HostPort master = nodes.Find(one => one is { SlotCount: > 0, IsDown: false })?.Address
-            ?? throw new AdminException($"{node} knows no master that is up.");
+        HostPort master = FindMaster(nodes) ?? throw new AdminException($"{node} knows no master that is up.");
         session.Say(adds
             ? $"Keys that begin with '{prefix}' and have no hash tag will be {Describe(prefix, nodes)}. Cluster clients will compute wrong slots for them."
             : $"Keys that begin with '{prefix}' will be placed like any others.");
@@ -48,7 +47,18 @@ internal sealed class PlacementRuleControl(AdminSession session, HostPort node)
         RespValue? state = null;
         bool isOver = await session.FollowAsync(async () =>
         {
-            state = await ReadAsync(master).ConfigureAwait(false);
+            try
+            {
+                state = await ReadAsync(master).ConfigureAwait(false);
+            }
+            catch (AdminException failure) when (failure.IsTransient && session.Entrance is { } entrance)
+            {
+                // The rules are in the catalog, so the master's successor knows the outcome.
+                HostPort other = await new MachineChoice(session, entrance.Machines).FindDataNodeAsync().ConfigureAwait(false);
+                master = FindMaster(await ClusterNodesEntry.AskAsync(session, other).ConfigureAwait(false)) ?? master;
+                throw;
+            }
+
             return state.Field("changing") == prefix ? Progress(state) : null;
         }).ConfigureAwait(false);
         if (!isOver)
@@ -67,6 +77,8 @@ internal sealed class PlacementRuleControl(AdminSession session, HostPort node)
 
         session.Say($"The rule '{prefix}' is {done}.");
     }
+
+    private static HostPort? FindMaster(List<ClusterNodesEntry> nodes) => nodes.Find(one => one is { SlotCount: > 0, IsDown: false })?.Address;
 
     private static IReadOnlyList<string> RulesOf(RespValue state) => KeyPlacement.Parse(state.Field("rules")).Prefixes;
 

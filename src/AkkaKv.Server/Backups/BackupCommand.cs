@@ -60,8 +60,9 @@ internal sealed class BackupCommand
         Add(command, "Interrupted. No backup was added.", async run =>
         {
             var options = new ArchiveOptions { RetentionMs = CommandLineTimeFormat.ReadDuration(run.Arguments, retention) };
+            var source = await from.ReadAsync(run.Arguments);
             return BackupJobReportFormatter.Of(
-                await BackupJob.CreateAsync(run.Loop, from.Read(run.Arguments), OpenStore(run), ReadRecorderOptions(run), options, run.Progress, run.Stop));
+                await BackupJob.CreateAsync(run.Loop, source, OpenStore(run), ReadRecorderOptions(run), options, run.Progress, run.Stop));
         });
     }
 
@@ -79,8 +80,8 @@ internal sealed class BackupCommand
             using var port = metrics.Open(run);
             try
             {
-                await BackupJob.FollowAsync(
-                    run.Loop, run.WatchCertificates(from.Read(run.Arguments)), OpenStore(run), ReadRecorderOptions(run), options, run.Progress, run.Stop);
+                var source = run.WatchCertificates(await from.ReadAsync(run.Arguments));
+                await BackupJob.FollowAsync(run.Loop, source, OpenStore(run), ReadRecorderOptions(run), options, run.Progress, run.Stop);
             }
             catch (OperationCanceledException) when (run.Stop.IsCancellationRequested)
             {

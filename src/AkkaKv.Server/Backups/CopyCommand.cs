@@ -74,7 +74,7 @@ internal sealed class CopyCommand
             throw new BackupException(BackupFailureKind.Usage, "--data-dir stands for one side of the copy. Give either --from or --to for the other");
         }
 
-        var (from, to) = (run.WatchCertificates(_from.Read(parsed)), run.WatchCertificates(_to.Read(parsed)));
+        var (from, to) = (run.WatchCertificates(await _from.ReadAsync(parsed)), run.WatchCertificates(await _to.ReadAsync(parsed)));
         var options = new CopyOptions
         {
             WorkDirectory = Path.GetFullPath(parsed.GetValue(_workDirectory) is { Length: > 0 } directory ? directory : DefaultDirectory(to.Address)),
@@ -120,7 +120,8 @@ internal sealed class CopyCommand
             throw new BackupException(BackupFailureKind.Usage, "Give either --to or --data-dir");
         }
 
-        await CopyJob.PromoteAsync(run.Loop, _to.Read(run.Arguments), run.Arguments.GetValue(_force), run.Arguments.GetValue(_acceptDataLoss), run.Stop);
+        var target = await _to.ReadAsync(run.Arguments);
+        await CopyJob.PromoteAsync(run.Loop, target, run.Arguments.GetValue(_force), run.Arguments.GetValue(_acceptDataLoss), run.Stop);
         return new BackupJobReport(["Promoted. The target no longer follows, and expires and evicts keys again."], () => new() { ["is_promoted"] = true });
     }
 }

@@ -53,7 +53,7 @@ internal sealed class SourceOrTargetServerOptions
 
     public bool IsGiven(ParseResult parsed) => parsed.GetValue(_address) is not null;
 
-    public ServerConnectionOptions Read(ParseResult parsed)
+    public async Task<ServerConnectionOptions> ReadAsync(ParseResult parsed)
     {
         if (!IsGiven(parsed) && parsed.GetValue(_dataDir) is { } path)
         {
@@ -86,7 +86,7 @@ internal sealed class SourceOrTargetServerOptions
         var sentinelPassword = ReadSecret(parsed, _sentinelPasswordFile);
         return new ServerConnectionOptions
         {
-            Address = address.Endpoint,
+            Address = await ClosedRouter.AvoidAsync(address.Endpoint, tls),
             User = parsed.GetValue(_user) ?? address.User ?? "",
             Password = address.ChoosePassword(parsed.GetValue(_password) ?? fromFile),
             Tls = tls,

@@ -104,8 +104,15 @@ internal sealed class ClusterCommand
             return ExitCodes.WrongConfiguration;
         }
 
-        await run(new Invocation(parsed, session, await ChooseNodeAsync(parsed, session, address).ConfigureAwait(false), words)).ConfigureAwait(false);
-        return ExitCodes.Ok;
+        try
+        {
+            await run(new Invocation(parsed, session, await ChooseNodeAsync(parsed, session, address).ConfigureAwait(false), words)).ConfigureAwait(false);
+            return ExitCodes.Ok;
+        }
+        catch (AdminException failure)
+        {
+            throw new AdminException(session.WithPresentAddresses(failure.Message));
+        }
     }
 
     private async Task<HostPort> ChooseNodeAsync(ParseResult parsed, AdminSession session, ServerAddress? address)
@@ -121,7 +128,7 @@ internal sealed class ClusterCommand
         var choice = new MachineChoice(session, entrance.Machines);
         if (first == _subject)
         {
-            return choice.DataNodeOf(_entry.NamesEntry(parsed.CommandResult) ? address?.Endpoint.Host : null);
+            return choice.DataNodeOf(_entry.NamesEntry(parsed.CommandResult) || _entry.HasAvoidedRouter ? address?.Endpoint.Host : null);
         }
 
         return await (first == _anyNode ? choice.FindDataNodeAsync() : choice.FindVoterAsync()).ConfigureAwait(false);

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using AkkaKv.Network.Tls;
+using AkkaKv.Protocol;
 using AkkaKv.Server.Administration;
 
 namespace AkkaKv.Server.CommandLine;
@@ -26,6 +27,9 @@ internal sealed class ClusterEntryOptions
         Array.ForEach<Option>([_dryRun, _user, _dataDir, _at], command.Add);
         _tls = new TlsOptions(command);
     }
+
+    /// <summary>Whether the session has entered at another machine than the given one, which then is not the subject of the command.</summary>
+    public bool HasAvoidedRouter { get; private set; }
 
     /// <summary>Whether <c>--at</c> or <c>--data-dir</c> is given, so that no argument has to be an address.</summary>
     public bool NamesEntry(CommandResult result) => result.GetResult(_at) is not null || result.GetResult(_dataDir) is not null;
@@ -59,7 +63,9 @@ internal sealed class ClusterEntryOptions
         }
 
         string[] login = address.CreateLogin(parsed.GetValue(_user));
-        RouterEntrance? entrance = await RouterEntrance.TryOpenAsync(address.Endpoint, tls, login).ConfigureAwait(false);
+        HostPort router = await ClosedRouter.AvoidAsync(address.Endpoint, tls).ConfigureAwait(false);
+        HasAvoidedRouter = router != address.Endpoint;
+        RouterEntrance? entrance = await RouterEntrance.TryOpenAsync(router, tls, login).ConfigureAwait(false);
         return new AdminSession(tls, login, isDryRun, Console.Out) { Entrance = entrance };
     }
 

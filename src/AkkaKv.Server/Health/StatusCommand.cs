@@ -113,6 +113,7 @@ internal sealed class StatusCommand
         }
 
         var login = address.CreateLogin(parsed.GetValue(_user), SourceOrTargetServerOptions.ReadSecret(parsed, _passwordFile));
-        return await new StatusClient(tls, login).FetchAsync(address.Endpoint, url).ConfigureAwait(false);
+        var endpoint = url is null ? await ClosedRouter.AvoidAsync(address.Endpoint, tls).ConfigureAwait(false) : address.Endpoint;
+        return await new StatusClient(tls, login).FetchAsync(endpoint, url).ConfigureAwait(false);
     }
 }

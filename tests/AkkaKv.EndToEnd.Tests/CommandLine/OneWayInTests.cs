@@ -41,6 +41,7 @@ public sealed class OneWayInTests : IDisposable
         await SaysAsync(0, "The rule 'cart:' is added.", "cluster", "placement", "add", others[0].Host, "cart:", "--user", "admin");
         await SaysAsync(0, $"{master.DataAddress} is a replica now", "cluster", "drain", master.Host, "--at", others[0].Host, "--user", "admin");
         await AssertNoRightsAreGainedAsync(others[0], master);
+        await AssertClosedRouterIsAvoidedAsync(others[0], master);
 
         ClusterMember lost = others[0];
         using (TestProcess follower = Run("backup", "follow", Archive, "--from", lost.Host, "--from-user", "reader", "--json"))
@@ -176,6 +177,28 @@ public sealed class OneWayInTests : IDisposable
             RespConnection connection = await RespConnection.OpenAsync(entry.Host, ClusterMember.ClientPort, null);
             Assert.Equal(3, MachineAddresses.Read(await connection.CallAsync([.. OperatorRequest.Probe, node, "brief", Password])).Count);
             return connection;
+        }
+    }
+
+    /// <summary>Cutting a machine off needs a firewall. Here its address has no router, and leads to a real machine's sentinel.</summary>
+    private async Task AssertClosedRouterIsAvoidedAsync(ClusterMember behind, ClusterMember master)
+    {
+        string closed = master.Host + "01";
+        using var listener = new TcpListener(IPAddress.Parse(closed), ClusterMember.SentinelPort);
+        listener.Start();
+        string[][] commands =
+        [
+            ["status", closed, "--user", "admin"], ["cluster", "plan", closed, "--user", "admin"],
+            ["backup", "create", Archive + "-detour", "--from", closed, "--from-user", "admin"],
+        ];
+        foreach (string[] command in commands)
+        {
+            Task said = SaysAsync(0, $"{closed}:6379 takes no clients, because its machine is cut off or starting. Using ", command);
+            using TcpClient caller = await listener.AcceptTcpClientAsync().WaitAsync(StartedCluster.Patience);
+            using var sentinel = new TcpClient();
+            await sentinel.ConnectAsync(behind.Host, ClusterMember.SentinelPort);
+            await Task.WhenAny(caller.GetStream().CopyToAsync(sentinel.GetStream()), sentinel.GetStream().CopyToAsync(caller.GetStream()));
+            await said;
         }
     }
 

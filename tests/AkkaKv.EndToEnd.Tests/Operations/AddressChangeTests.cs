@@ -26,6 +26,9 @@ public sealed class AddressChangeTests
         Assert.Equal(present, (await cluster.StatusAsync()).Shards[0].Nodes.Select(node => node.Address.Split(':')[0]).Order());
         Assert.Contains((await third.CallAsync(ClusterMember.SentinelPort, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster"))[0].Text, present);
 
+        (exitCode, output) = await TestProcess.RunAsync(TestProcess.Program, "cluster", "drain", second.Host, "--data-dir", first.Directory, "--dry-run");
+        Assert.True(exitCode == 0 && output.StartsWith(second.DataAddress, StringComparison.Ordinal), output);
+
         await cluster.JoinAtAsync(first.FirstHost);
         await first.RestartAsync();
         await cluster.AwaitHealthyAsync();

@@ -24,7 +24,9 @@ public sealed class CutOffRouterTests(ITestOutputHelper output) : LiveRouterTest
         var others = Machines.Except([host]).ToArray();
         Assert.Contains(NamedBy(host), others.Select(RouterOf));
         Assert.Equal(number == 1 ? 1 : 0, heard.Count);
+        Assert.False(kept.WasClosedByServer);
         AssertFor(60_000, () => !Accepts(host) && others.All(Accepts));
+        Assert.True(kept.WasClosedByServer);
         Assert.All(others, other => Assert.Equal("value", Ask(ConnectRouter(other), "GET", "key")));
 
         World.Fabric.Remove(cut);

@@ -44,6 +44,24 @@ public sealed class RosterTests(ITestOutputHelper output) : ScriptedTestBase(out
     }
 
     [Fact]
+    public void A_master_is_removed_with_a_short_pause_while_a_voter_restarts()
+    {
+        Found();
+        Join(2, 3);
+        Join(4);
+        var client = new CountingClient(World.Queue, ConnectRouter(Node(3)), "counter");
+
+        Operator.Remove(Node(1));
+        AwaitLog(Node(3), "(leaving)");
+        Kill(Node(2));
+        World.Run(3_000);
+        Restart(Node(2));
+        AwaitMachines();
+
+        Assert.InRange(client.LongestWaitMs, 0, 5_000);
+    }
+
+    [Fact]
     public void A_client_of_the_founder_notices_nothing_while_two_machines_join()
     {
         Found();

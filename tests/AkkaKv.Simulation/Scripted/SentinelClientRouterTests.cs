@@ -26,6 +26,17 @@ public sealed class SentinelClientRouterTests(ITestOutputHelper output) : LiveRo
         Assert.StartsWith("ERR wrong number of arguments", Ask(sentinel, "SENTINEL", "MASTER", "mymaster", "more"));
     }
 
+    [Fact]
+    public void A_router_that_has_just_died_is_flagged_by_voters_and_spares()
+    {
+        Form(4);
+        Assert.All(Machines, host => Assert.Equal("master", AskSentinel(host, "MASTER", "mymaster").Field("flags")));
+
+        Kill(Node(1));
+
+        Assert.All(Machines[1..], host => Assert.Equal("master,disconnected", AskSentinel(host, "MASTER", "mymaster").Field("flags")));
+    }
+
     [Theory]
     [InlineData("dies", 4_000)]
     [InlineData("freezes", 4_000)]
