@@ -85,6 +85,8 @@ internal sealed class BackupElection(long planVersion, long intervalMs)
         _vacantSinceMs = mayStart ? _vacantSinceMs ?? nowMs : null;
         if (mayStart && nowMs - _vacantSinceMs >= FirstDelayMs + (place * DelayPerPlaceMs))
         {
+            // What has made the others give up, such as a slow start, is likely to hold here too.
+            _failures = Math.Max(_failures, peers.Count(peer => peer.Address != view.OwnAddress && peer.Report.Problem.Length > 0));
             Become(BackupRole.Running);
             Report = Report with { Term = Report.Term + 1 };
             (_progressedAtMs, _progress) = (nowMs, (null, 0));

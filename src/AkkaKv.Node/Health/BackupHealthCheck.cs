@@ -38,7 +38,7 @@ internal static class BackupHealthCheck
         var haveAllFailed = peers.Count > 0 && peers.Count == view.Peers.Count && peers.Except(unmounted).All(peer => peer.Report.Problem.Length > 0);
         if (haveAllFailed || ageMs > AgeMaxMs + (2 * own.IntervalMs))
         {
-            var headline = lastPointMs is null ? "The backup has no restorable point" : "The backup has fallen behind";
+            var headline = lastPointMs is null ? "No running machine knows a restorable point of the backup" : "The backup has fallen behind";
             findings.Add(new HealthFinding(Behind, ProblemSeverity.Warning, headline, BehindAdvice) { Subject = Explain(peers, view) });
         }
 

@@ -40,12 +40,23 @@ public sealed class BackupElectionTests
     public void The_backup_moves_on_until_a_machine_can_write()
     {
         (_machines[1].Stores, _machines[2].Stores) = (false, false);
-        Pass(3 * BackupElection.StallMs);
+        Pass(4 * BackupElection.StallMs);
         Assert.Equal("a", Runners);
 
         Pass(600_000);
         Assert.Equal("a", Runners);
         Assert.All(_machines, machine => Assert.Equal("", machine.Election.Report.Problem));
+    }
+
+    [Fact]
+    public void A_machine_that_takes_over_from_one_that_gave_up_has_more_patience()
+    {
+        Array.ForEach(_machines, machine => machine.Stores = false);
+        Pass(BackupElection.StallMs + 15_000);
+        Assert.Equal("c", Runners);
+
+        Pass(BackupElection.StallMs + 5_000);
+        Assert.Equal("c", Runners);
     }
 
     [Fact]
@@ -59,6 +70,9 @@ public sealed class BackupElectionTests
         Array.ForEach(_machines, machine => machine.Stores = true);
         Pass(10_000);
         Assert.Single(Runners);
+
+        // A machine that rests looks seldom, and the first point that it sees may be an old one.
+        Pass(30_000);
         Assert.All(_machines, machine => Assert.Equal("", machine.Election.Report.Problem));
     }
 

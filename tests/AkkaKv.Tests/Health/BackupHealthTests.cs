@@ -45,7 +45,7 @@ public sealed class BackupHealthTests
         var status = Diagnose(Standby, new(PlanVersion: 3, BackupRole.Running, LastPointMs: NowMs), Standby);
 
         Assert.Null(status.Backup!.AgeMs);
-        Assert.Equal("The backup has no restorable point: no machine runs it yet.", Assert.Single(status.Problems).Text);
+        Assert.Equal("No running machine knows a restorable point of the backup: no machine runs it yet.", Assert.Single(status.Problems).Text);
     }
 
     private static ClusterStatus Diagnose(params MachineBackupReport[] reports)
