@@ -59,6 +59,9 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
     /// <summary>The certificates of the router's port and of HTTPS; null before the start.</summary>
     public TlsContext? ApplicationTls { get; private set; }
 
+    /// <summary>The keeper of the secret files; null unless the node is a machine of <c>akkakv start</c>.</summary>
+    public SecretKeeper? Keeper => _keeper;
+
     /// <summary>Reloads the secrets that come from files, once the actors have started.</summary>
     public SecretReloader? Secrets { get; private set; }
 

@@ -82,6 +82,8 @@ internal sealed class StatusCollector(RunningNode node, IClock clock) : ICluster
             ExpectsSentinels = settings.Cluster.Enabled && (settings.Replication.Fencing || settings.Cluster.HasRoster || !settings.Has(RoleSet.Data)),
             Backup = ReadBackup(),
             IsMachine = settings.Cluster.HasRoster,
+            HasRotatedToken = node.Actors.Keeper is { HasRotatedToken: true },
+            IsRotatingToken = node.Actors.Keeper is { IsRotatingToken: true },
             AwaitsCluster = settings.AwaitedCluster is not null,
             ShardName = settings.IsSpare || settings.AwaitedCluster is not null ? null : settings.Replication.MasterName is { Length: > 0 } name
                 ? name

@@ -17,6 +17,9 @@ internal sealed class FileRestoreSource(JobEventLoop loop, IReadOnlyList<IShardD
 
     public IReadOnlyList<string> Settings { get; init; } = [];
 
+    /// <summary>Whether each file gives only its own shard's keys. Placement rules can still put keys that hash alike into several.</summary>
+    public bool AreOwnersKnown { get; init; }
+
     public async Task<(RestoreReport Report, FunctionLibrarySet Libraries, IndexDefinitionSet Indexes)> StageAsync(StagedKeys keys, CancellationToken stop)
     {
         foreach (var file in files)
@@ -61,7 +64,7 @@ internal sealed class FileRestoreSource(JobEventLoop loop, IReadOnlyList<IShardD
             SourceShards = files.Count,
             Bytes = bytes,
             BaseKeys = history.Counts.Keys - keys.ExpiredKeys,
-            Warnings = shared.IsEmpty ? [.. indexes.SkipErrors, .. indexes.Notices] : [warning, .. indexes.SkipErrors, .. indexes.Notices],
+            Warnings = shared.IsEmpty || AreOwnersKnown ? [.. indexes.SkipErrors, .. indexes.Notices] : [warning, .. indexes.SkipErrors, .. indexes.Notices],
         };
         return (report, libraries, indexes);
     }

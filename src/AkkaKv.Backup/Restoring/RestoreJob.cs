@@ -77,7 +77,12 @@ internal static class RestoreJob
     {
         using var cluster = await OpenAsync(loop, access, options, progress, stop);
         IShardData[] shards = [.. data.Shards.Select(shard => new AofShardData(loop, shard.Directory.Chain, shard.Slots, options, progress))];
-        using var source = new FileRestoreSource(loop, shards, progress) { Users = data.Catalog.Users, Settings = data.Settings };
+        using var source = new FileRestoreSource(loop, shards, progress)
+        {
+            Users = data.Catalog.Users,
+            Settings = data.Settings,
+            AreOwnersKnown = data.Shards.TrueForAll(shard => !shard.Slots.IsAll),
+        };
         return await RunAsync(loop, source, cluster, options, progress, stop);
     }
 

@@ -56,7 +56,8 @@ internal sealed class SpoolFile(JobEventLoop loop, string directory) : IDisposab
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             throw new BackupException(e is IOException ? BackupFailureKind.Unreachable : BackupFailureKind.Denied,
-                $"Cannot keep a local copy of the data in {directory}: {e.Message.TrimEnd('.')}. Free some space there, or choose another --work-dir");
+                $"Cannot keep a local copy of the data in {directory}: {e.Message.TrimEnd('.')}. "
+                    + "Free some space there. restore and copy can also take another --work-dir");
         }
     }
 

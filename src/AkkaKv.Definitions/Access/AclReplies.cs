@@ -120,7 +120,9 @@ internal static class AclReplies
 
         error = AclUserRules.ApplyAll(user, rules, out string invalid) is { } wrong
             ? wrong.StartsWith("Unmatched", StringComparison.Ordinal) ? $"ERR {wrong}" : $"ERR Error in ACL SETUSER modifier '{invalid}': {wrong}"
-            : access.Files.Forbids(user, rules) ? $"ERR The password of the user '{name}' comes from a password file; change that file" : "";
+            : !access.Files.Forbids(user, rules) ? ""
+            : $"ERR The password of the user '{name}' comes from a password file; change that file"
+                + (name == "default" ? ", or with akkakv start run akkakv rotate password" : "");
         return error.Length == 0 ? user : null;
     }
 

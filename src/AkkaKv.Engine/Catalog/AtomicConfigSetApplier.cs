@@ -137,7 +137,7 @@ internal sealed class AtomicConfigSetApplier(
 
             if (configuredPasswords.IsFromFile(parameter))
             {
-                return new ConfigSetError(name, "it comes from a password file; change that file");
+                return new ConfigSetError(name, "it comes from a password file; change that file, or with akkakv start run akkakv rotate password");
             }
 
             parameters.Add(parameter);

@@ -192,7 +192,7 @@ public sealed class TlsContext
 
         return new SslClientAuthenticationOptions
         {
-            TargetHost = host,
+            TargetHost = state.Settings.ServerName ?? host,
             EnabledSslProtocols = TlsProtocols.Versions(state.Settings.Protocols),
             CipherSuitesPolicy = state.Suites,
             ClientCertificateContext = state.Credentials.Client,

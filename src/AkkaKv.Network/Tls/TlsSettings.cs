@@ -84,6 +84,9 @@ public sealed record TlsSettings
     /// <summary>Whether the certificate of a server that this process connects to must name the host; its authority is always verified.</summary>
     public bool VerifyNames { get; init; }
 
+    /// <summary>The name that a server's certificate must have instead of the host; null for the host.</summary>
+    public string? ServerName { get; init; }
+
     /// <summary>How long a client may take for the handshake.</summary>
     public TimeSpan HandshakeTimeout { get; init; } = TimeSpan.FromSeconds(10);
 

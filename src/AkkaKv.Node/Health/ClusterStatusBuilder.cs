@@ -18,6 +18,7 @@ internal static class ClusterStatusBuilder
         findings = findings.ConvertAll(check.Reconcile);
         findings.AddRange(check.CheckOwn(isDown: HealthOf(findings) == HealthLevel.Down));
         findings.AddRange(PowerLossHealthCheck.Run(cluster, facts.NowUnixMs));
+        findings.AddRange(CredentialHealthCheck.FindOpenRotation(facts));
         findings = RosterHealthCheck.Adapt(findings, cluster);
         var backup = BackupHealthCheck.Run(facts, cluster, findings);
 

@@ -43,4 +43,16 @@ internal static class CredentialHealthCheck
                 "The process keeps the old ones. Correct the files before it restarts; its log has the reason.");
         }
     }
+
+    public static IEnumerable<HealthFinding> FindOpenRotation(HealthCheckInput facts)
+    {
+        if (facts.IsRotatingToken)
+        {
+            yield return new("rotation_open", ProblemSeverity.Warning, "The token's rotation is not finished, so the old token still has full access",
+                "Give the new ca.crt to all clients that trust the cluster's authority. Then run the command on any machine.")
+            {
+                Commands = ["akkakv rotate token --data-dir DIR --finish"],
+            };
+        }
+    }
 }

@@ -47,14 +47,20 @@ internal sealed class DownMachineHealthCheck(ObservedCluster cluster)
         var headline = isOne ? "A machine is down" : $"{Plural.Of(_down.Count, "machine")} are down";
         var start = isOne ? "Start it again, as a service or with the command, or check its network."
             : "Start them again, as services or with the command, or check their network.";
+        if (cluster.HasRotatedToken)
+        {
+            start += " A machine that has missed a rotation of the token stays out until it is started with --token-file and a copy of this one's join-token.";
+        }
+
         var severity = effects.Select(effect => effect.Severity).Append(ProblemSeverity.Degraded).Max();
         if (AreMostVotersDown || cluster.Shards.Any(shard => shard.IsInUse && CountRunning(shard) < shard.Majority))
         {
             var outcome = severity == ProblemSeverity.Down ? "too few are left to serve" : "too few are left for a failover";
 
-            // Only a majority of the voters can admit a machine.
-            var join = AreMostVotersDown ? "" : "If one of the shard's machines is left, you can join empty ones at the same addresses, and ask again. ";
-            return new("machine_down", severity, $"{headline}, and {outcome}", $"{start} {join}{MachineAdvice.Recover}");
+            // A machine that is cut off sees the same. Only a majority of the voters can admit a machine.
+            var remedy = AreMostVotersDown ? $"First ask the others for the status, because this machine may only be cut off from them. {start}"
+                : $"{start} If their disks are lost, you can join empty ones at the same addresses, and ask again.";
+            return new("machine_down", severity, $"{headline}, and {outcome}", $"{remedy} {MachineAdvice.Recover}");
         }
 
         if (!_down.Exists(machine => machine.IsMember || machine.Outlook.IsVoter))

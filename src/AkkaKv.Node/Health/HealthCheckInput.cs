@@ -17,6 +17,12 @@ internal sealed record HealthCheckInput(string Name, long NowUnixMs, NodeReport 
     /// <summary>Whether the process is a machine of <c>akkakv start</c>. It may not know the other machines yet.</summary>
     public bool IsMachine { get; init; }
 
+    /// <summary>Whether the cluster's join token has ever been rotated, which a machine that seems to be down may have missed.</summary>
+    public bool HasRotatedToken { get; init; }
+
+    /// <summary>Whether this machine still accepts the former join token.</summary>
+    public bool IsRotatingToken { get; init; }
+
     /// <summary>Whether the process waits for <c>redis-cli --cluster create</c>.</summary>
     public bool AwaitsCluster { get; init; }
 

@@ -5,7 +5,7 @@ namespace AkkaKv.Node.Health;
 internal static class MachineAdvice
 {
     /// <summary>The last resort when a majority is lost.</summary>
-    public const string Recover = "Only if too many are gone for good, stop the others, and run akkakv recover --data-dir DIR on one of them. "
+    public const string Recover = "Only if too many are gone for good, stop the others, and run akkakv recover --data-dir DIR on one that is no spare. "
         + "It first says what may be lost.";
 
     private const string Ports = "that the machines reach each other at the ports 6380 and 16379.";
@@ -30,7 +30,24 @@ internal static class MachineAdvice
     }
 
     private static HealthFinding Reword(HealthFinding finding, ObservedCluster cluster) =>
-        RewordShard(finding) ?? RewordMachine(finding) ?? RewordVoters(finding, cluster) ?? finding;
+        DescribeLostShard(finding, cluster) ?? RewordShard(finding) ?? RewordMachine(finding) ?? RewordVoters(finding, cluster) ?? finding;
+
+    /// <summary>An empty machine at the master's address answers, but no machine reports that it has ever been in the shard's quorum.</summary>
+    private static HealthFinding? DescribeLostShard(HealthFinding finding, ObservedCluster cluster)
+    {
+        if (finding is not { Kind: "master_down" }
+            || cluster.Shards.FirstOrDefault(one => one.Name == finding.Shard) is not { Master.IsResponding: true, Slots: [_, ..] slots } shard
+            || !shard.Outlook.HasPast || cluster.Shards.Count < 2 || shard.Nodes.Any(node => node.IsLoading || node.Quorum is { Epoch: > 0 }))
+        {
+            return null;
+        }
+
+        var ranges = string.Join(',', slots.Select(range => $"{range[0]}-{range[1]}"));
+        return Say(
+            finding with { Kind = "data_loss", Subject = $"{shard.Name} (slots {ranges})" }, "No machine that answers has the data of a shard",
+            "First start every machine that still has its directory. If all its disks are lost, give the shard up, at each machine that votes: "
+                + "akkakv cli -h MACHINE -p 26379 sentinel remove SHARD. Its slots are then empty, until akkakv restore with --slots and --at fills them.");
+    }
 
     private static HealthFinding? RewordShard(HealthFinding finding) => finding switch
     {
@@ -110,6 +127,7 @@ internal static class MachineAdvice
             Subject = string.Join(", ", cluster.Roster.Where(machine => machine.IsVoter).Select(machine => machine.Host)),
             Commands = [MachineCommands.Start],
         },
+        "balance_paused" => finding with { Commands = ["akkakv cluster resume --data-dir DIR"] },
         "sentinel_down" => Say(finding, "A machine runs, but its vote does not arrive", Wait),
         "no_sentinel_majority" => Say(finding, "Too few machines vote", Wait),
         "no_spare_sentinel" => Say(finding, "The loss of one more machine would leave too few voters", $"Stop no machine. {Wait}"),

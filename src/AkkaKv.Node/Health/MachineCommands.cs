@@ -15,7 +15,7 @@ internal static class MachineCommands
         return $"akkakv start --data-dir DIR --advertise ADDRESS --join {HealthFinding.Quote(member)} --token-file join-token";
     }
 
-    /// <summary>Makes a finding's commands those of <c>akkakv cli</c>, and says what they need. A data node admits only the cluster's certificates.</summary>
+    /// <summary>Makes a finding's commands those of <c>akkakv cli</c>, and says what they need. Only members reach a data node.</summary>
     public static HealthFinding Translate(HealthFinding finding, ObservedCluster cluster)
     {
         string[] commands = [.. finding.Commands.OfType<string>()];
@@ -28,14 +28,14 @@ internal static class MachineCommands
         return finding with
         {
             Advice = $"{finding.Advice} {need}",
-            Commands = [.. commands.Select(command => "akkakv cli" + AddCertificate(command)[RedisCli.Length..])],
+            Commands = [.. commands.Select(command => "akkakv cli" + AddDirectory(command)[RedisCli.Length..])],
         };
 
         string? FindDataNode(string command) => cluster.Roster.Select(machine => HealthFinding.RedisCli(machine.DataAddress))
             .FirstOrDefault(start => start is not null && command.StartsWith(start, StringComparison.Ordinal));
 
-        string AddCertificate(string command) => FindDataNode(command) is { } start
-            ? command.Insert(start.Length, "--tls --cacert DIR/ca.crt --cert DIR/node.crt --key DIR/node.key ")
+        string AddDirectory(string command) => FindDataNode(command) is { } start
+            ? command.Insert(start.Length, "--data-dir DIR ")
             : command;
     }
 }

@@ -25,6 +25,7 @@ internal sealed class ObservedCluster
         var roster = Views.FirstOrDefault(view => view.Roster.Length > 0)?.Roster ?? facts.Own.Sentinel?.Process.Roster ?? [];
         Roster = [.. roster.OrderBy(machine => machine.Host.Length).ThenBy(machine => machine.Host, StringComparer.Ordinal)];
         HasRoster = facts.IsMachine || Roster.Count > 0;
+        HasRotatedToken = facts.HasRotatedToken;
         Machines = Newest is null ? [] : [.. Roster.Select(machine => new ObservedMachine(machine, this))];
     }
 
@@ -42,6 +43,9 @@ internal sealed class ObservedCluster
 
     /// <summary>Whether the cluster is one of <c>akkakv start</c>.</summary>
     public bool HasRoster { get; }
+
+    /// <inheritdoc cref="HealthCheckInput.HasRotatedToken"/>
+    public bool HasRotatedToken { get; }
 
     /// <summary>The roster of a voter, or else of the machine that is asked; empty if neither has one.</summary>
     public IReadOnlyList<MachineOutlook> Roster { get; }

@@ -58,6 +58,12 @@ internal sealed class SecretKeeper : IMachineSecrets
         return keeper;
     }
 
+    /// <summary>Whether the cluster's token has ever been rotated. Only then does a machine record the hash seed.</summary>
+    public bool HasRotatedToken => _report.HasHashSeed;
+
+    /// <summary>Whether the machine accepts two tokens.</summary>
+    public bool IsRotatingToken => _report.Summary is { FormerFingerprint.Length: > 0 };
+
     /// <summary>Begins no further change.</summary>
     public void Stop() => _isStopped = true;
 

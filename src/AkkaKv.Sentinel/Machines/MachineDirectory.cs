@@ -57,7 +57,7 @@ public static class MachineDirectory
         }
 
         var self = roster.Find(record.Id)
-            ?? throw new FormatException($"This machine was removed from its cluster. To use it again, empty {settings.DataDir} and join.");
+            ?? throw new FormatException("This machine was removed from its cluster. To use it again, move its whole directory away, and join.");
         var now = Describe(settings, record.Id);
         if ((self.DataAddress(), self.ClusterPort, self.SentinelPort) != (now.DataAddress(), now.ClusterPort, now.SentinelPort))
         {

@@ -29,7 +29,7 @@ internal sealed class CliConnection : IDisposable
 
     public CliConnection(CliOptions options, CliOutput output)
     {
-        _directory = options.DataDirectory is { } path ? CliDirectory.Open(path) : null;
+        _directory = options.DataDirectory is { } path ? CliDirectory.Open(path, options.DataNode) : null;
         (Address, _isHostSettled, _output) = (_directory?.Router ?? options.Address.Endpoint, options.HasHost, output);
 
         // REDISCLI_AUTH alone does not replace the directory's login, because it may be left over from another server.

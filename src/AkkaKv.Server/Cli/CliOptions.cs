@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using AkkaKv.Network.Tls;
+using AkkaKv.Protocol;
 using AkkaKv.Server.CommandLine;
 
 namespace AkkaKv.Server.Cli;
@@ -64,6 +65,9 @@ internal sealed class CliOptions
     /// <summary>The directory of a machine; null if none is given.</summary>
     public string? DataDirectory { get; private set; }
 
+    /// <summary>The address, if it names the data node of a machine of <c>akkakv start</c>.</summary>
+    public HostPort? DataNode => HasHost && Address.Endpoint.Port == Start.StartDirectory.DataPort ? Address.Endpoint : null;
+
     /// <summary>The files that the TLS options name.</summary>
     public TlsSettings TlsFiles { get; private set; } = new();
 
@@ -109,7 +113,7 @@ internal sealed class CliOptions
             options.ReadOption(next[0] == '-' ? Encoding.UTF8.GetString(options._rest.Dequeue()) : "-u");
         }
 
-        if (options.DataDirectory is not null && (options.HasHost || options.Address.Endpoint != ServerAddress.Default.Endpoint))
+        if (options is { DataDirectory: not null, DataNode: null } && (options.HasHost || options.Address.Endpoint != ServerAddress.Default.Endpoint))
         {
             throw new CliException("--data-dir gives the address. Leave -h, -p and -u out");
         }

@@ -20,7 +20,8 @@ internal sealed class ClusterStatusFormatter(ClusterStatus status, bool showsAll
     private const int LabelWidth = 11;
 
     private readonly TerminalTextBuilder _page = new(width);
-    private readonly List<(string Host, string Label)> _shortNames = showsAll ? [] : FindShortNames(status);
+    /// <summary>A machine keeps its whole name, because the advice has the operator give it to other commands.</summary>
+    private readonly List<(string Host, string Label)> _shortNames = showsAll || status.Machines.Length > 0 ? [] : FindShortNames(status);
 
     /// <summary>Whether the cluster is one of <c>akkakv start</c>. Its machines then stand for its zones, sentinels, spares and data nodes.</summary>
     private bool HasMachines => status.Machines.Length > 0;

@@ -97,7 +97,8 @@ internal sealed class PasswordRotation(MemberAccess access, TextWriter output) :
         {
             output.WriteLine(contact.HasOtherToken
                 ? $"{contact.Host} has an old join token. {TokenCatchUp.Advice} It then fetches the password."
-                : $"{contact.Host} is down. It fetches the change by itself when it is back.");
+                : $"{contact.Host} is down. It fetches the change by itself when it is back."
+                    + (_survey.Own.Report.HasHashSeed ? $" If it has missed a rotation of the token too: {TokenCatchUp.Advice}" : ""));
         }
     }
 }

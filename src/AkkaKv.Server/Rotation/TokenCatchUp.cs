@@ -43,37 +43,25 @@ internal sealed class TokenCatchUp(StartDirectory directory, NodeSettings settin
         new SecretRecordFile(SystemDisk.Instance, settings.StateDirectory).Write(new SecretRecord { HashSeed = report.HashSeed });
     }
 
-    /// <summary>Checks <c>--token-file</c>. A token that the machine never had must open another machine that knows this one. Writes nothing.</summary>
-    /// <exception cref="AdminException">The token is another cluster's.</exception>
-    /// <exception cref="IOException">No other machine answers.</exception>
+    /// <summary>Finds out whether the machine must take a newer token. Writes nothing.</summary>
+    /// <exception cref="AdminException">The token of <c>--token-file</c> is another cluster's.</exception>
+    /// <exception cref="IOException">No other machine answers for that token.</exception>
     public async Task CheckAsync(string? tokenFile)
     {
-        if (tokenFile is null || !File.Exists(tokenFile))
+        await CheckGivenAsync(tokenFile).ConfigureAwait(false);
+        SecretRecord record = _files.ReadRecord();
+        if (_caughtUp is not null || record.Phase != TokenPhase.Trusting)
         {
             return;
         }
 
-        var (given, record) = (StartDirectory.ReadToken(tokenFile), _files.ReadRecord());
+        // The machine stopped in the middle of a rotation, and so has the new token. The others may have gone on to it since.
         var own = MachineTokens.Of(record, _files);
-
-        // An operator may have copied the new token over join-token. Then ca.crt shows that the machine has not taken it yet.
-        bool isInUse = given.Text == own.InUse.Text && (!given.IsFromRotation || given.IsAuthorityIn(File.ReadAllText(directory.Authority)));
-        if (isInUse || record.RetiredFingerprints.Contains(given.Fingerprint))
+        SecretReport[] reports = ReportsOf(await AskOthersAsync(own.Newest).ConfigureAwait(false));
+        if (reports.Any(report => report.Summary.TokenFingerprint == own.Newest.Fingerprint && report.Summary.Phase != TokenPhase.Trusting))
         {
-            return;
+            Take(own.Newest, own, record, reports);
         }
-
-        SecretReport[] reports = await AskOthersAsync(given).ConfigureAwait(false);
-        if (reports.FirstOrDefault(report => report.HasHashSeed) is { } seeded)
-        {
-            record.HashSeed = seeded.HashSeed;
-        }
-
-        // Until the rotation is finished, applications may trust only the former authority.
-        bool isOpen = reports.Any(report => report.Summary is { Phase: TokenPhase.Using } one && one.FormerFingerprint == own.InUse.Fingerprint)
-            && reports.All(report => report.Summary.Phase != TokenPhase.Finished);
-        new MachineTokens(isOpen ? TokenPhase.Using : TokenPhase.Settled, given, isOpen ? own.InUse : null).Replace(own, record);
-        _caughtUp = record;
     }
 
     /// <summary>Writes the files. Call it when no other process can be using the directory.</summary>
@@ -126,13 +114,52 @@ internal sealed class TokenCatchUp(StartDirectory directory, NodeSettings settin
         }
     }
 
-    private async Task<SecretReport[]> AskOthersAsync(JoinToken token)
+    private static SecretReport[] ReportsOf((SecretReport? Report, Exception? Failure)[] answers) =>
+        [.. answers.Select(answer => answer.Report).OfType<SecretReport>().Where(report => report is { Summary: not null, RosterVersion: > 0 })];
+
+    /// <summary>A token that the machine never had must open another machine that knows this one.</summary>
+    private async Task CheckGivenAsync(string? tokenFile)
+    {
+        if (tokenFile is null || !File.Exists(tokenFile))
+        {
+            return;
+        }
+
+        var (given, record) = (StartDirectory.ReadToken(tokenFile), _files.ReadRecord());
+        var own = MachineTokens.Of(record, _files);
+
+        // An operator may have copied the new token over join-token. Then ca.crt shows that the machine has not taken it yet.
+        bool isInUse = given.Text == own.InUse.Text && (!given.IsFromRotation || given.IsAuthorityIn(File.ReadAllText(directory.Authority)));
+        if (!isInUse && !record.RetiredFingerprints.Contains(given.Fingerprint))
+        {
+            Take(given, own, record, await RequireReportsAsync(given).ConfigureAwait(false));
+        }
+    }
+
+    private void Take(JoinToken token, MachineTokens own, SecretRecord record, SecretReport[] reports)
+    {
+        if (reports.FirstOrDefault(report => report.HasHashSeed) is { } seeded)
+        {
+            record.HashSeed = seeded.HashSeed;
+        }
+
+        // Until the rotation is finished, applications may trust only the former authority.
+        bool isOpen = reports.Any(report => report.Summary is { Phase: TokenPhase.Using } one && one.FormerFingerprint == own.InUse.Fingerprint)
+            && reports.All(report => report.Summary.Phase != TokenPhase.Finished);
+        new MachineTokens(isOpen ? TokenPhase.Using : TokenPhase.Settled, token, isOpen ? own.InUse : null).Replace(own, record);
+        _caughtUp = record;
+    }
+
+    private Task<(SecretReport? Report, Exception? Failure)[]> AskOthersAsync(JoinToken token)
     {
         var identity = MemberIdentity.Of(token) with { Addresses = settings.Cluster.Addresses };
-        var answers = await Task.WhenAll(
-            Others.Where(_ => token.IsFromRotation).Select(other => TryAskAsync(identity, other, CancellationToken.None))).ConfigureAwait(false);
-        SecretReport[] reports =
-            [.. answers.Select(answer => answer.Report).OfType<SecretReport>().Where(report => report is { Summary: not null, RosterVersion: > 0 })];
+        return Task.WhenAll(Others.Where(_ => token.IsFromRotation).Select(other => TryAskAsync(identity, other, CancellationToken.None)));
+    }
+
+    private async Task<SecretReport[]> RequireReportsAsync(JoinToken token)
+    {
+        var answers = await AskOthersAsync(token).ConfigureAwait(false);
+        SecretReport[] reports = ReportsOf(answers);
         if (reports.Any(report => report.MachineIds.Contains(_machine!.Id)))
         {
             return reports;

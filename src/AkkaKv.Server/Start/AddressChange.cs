@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using AkkaKv.Cluster;
 using AkkaKv.Cluster.Machines;
 using AkkaKv.Network;
@@ -21,11 +22,15 @@ internal static class AddressChange
     {
         var (name, former, book) = (settings.Cluster.ReachableHost, settings.Cluster.PresentHost, settings.Cluster.Addresses);
         bool isMove = advertise != StartAddressOptions.Normalize(former);
-        listen ??= new ListenAddress(settings.Cluster.Host).IsWildcard ? settings.Cluster.Host : advertise;
+        listen ??= ChooseListenHost(settings.Cluster.Host, advertise);
         string[] sets = [.. StartAddressOptions.ToSets(listen, name).Where(set => !KeepsOwnAddress(set, settings))];
         if (isMove)
         {
             await CheckMoveAsync(directory, settings, sets).ConfigureAwait(false);
+            if (listen != advertise)
+            {
+                await StartChecks.CheckForwardedAsync(directory.Load(sets).Settings ?? settings, advertise).ConfigureAwait(false);
+            }
         }
 
         if (join is not null)
@@ -78,6 +83,11 @@ internal static class AddressChange
 
         return (name, sets);
     }
+
+    /// <summary>A machine that listens on all addresses goes on doing so. 0.0.0.0 stands only for those of IPv4, and :: for both kinds.</summary>
+    private static string ChooseListenHost(string former, string advertise) => !new ListenAddress(former).IsWildcard ? advertise
+        : StartChecks.Resolve("--advertise", advertise).AddressFamily == AddressFamily.InterNetworkV6 ? "::"
+        : former;
 
     /// <summary>The router and the page may have been given addresses of their own.</summary>
     private static bool KeepsOwnAddress(string set, NodeSettings settings) =>

@@ -120,7 +120,7 @@ internal static class StartChecks
     /// Checks that the advertised address leads to the ports of the data node, the cluster and the sentinel. A machine's roles call each other there, and a
     /// founder that cannot do so never forms its first shard.
     /// </summary>
-    public static async Task CheckForwardedAsync(NodeSettings settings)
+    public static async Task CheckForwardedAsync(NodeSettings settings, string advertise)
     {
         (int Advertised, int Listening)[] ports =
         [
@@ -129,8 +129,7 @@ internal static class StartChecks
         ];
         foreach (var (advertised, listening) in ports.Where(port => port.Listening != 0))
         {
-            await CheckForwardedAsync(new(settings.Cluster.ReachableHost, advertised), new(settings.Cluster.Host, listening), ForwardingTimeout)
-                .ConfigureAwait(false);
+            await CheckForwardedAsync(new(advertise, advertised), new(settings.Cluster.Host, listening), ForwardingTimeout).ConfigureAwait(false);
         }
     }
 

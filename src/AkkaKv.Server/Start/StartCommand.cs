@@ -153,7 +153,7 @@ internal sealed class StartCommand
             StartChecks.CheckPorts(settings);
             if (!listening.Equals(own))
             {
-                await StartChecks.CheckForwardedAsync(settings).ConfigureAwait(false);
+                await StartChecks.CheckForwardedAsync(settings, settings.Cluster.ReachableHost).ConfigureAwait(false);
             }
 
             PrepareTls(parsed, directory, settings);

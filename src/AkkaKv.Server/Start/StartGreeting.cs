@@ -57,7 +57,7 @@ internal sealed class StartGreeting(StartDirectory directory, NodeSettings setti
             AkkaKv takes clients at {router}{tls}. The password is in {directory.Password}.
             {DescribePage()}{Describe(roster.Machines.Count)}
             To add a machine, copy {directory.Token} to it, and run there:
-              akkakv start --data-dir DIR --advertise ITS_ADDRESS --join {Host} --token-file join-token{tlsOptions}
+              akkakv start --data-dir DIR --advertise ITS_ADDRESS --join {Host} --token-file join-token{tlsOptions}{DescribeLoopback()}
             """);
     }
 
@@ -81,6 +81,9 @@ internal sealed class StartGreeting(StartDirectory directory, NodeSettings setti
         2 => "The cluster has two machines, so there is no redundancy yet. Three survive the loss of any one.",
         _ => $"The cluster has {machines} machines. akkakv status shows whether it would survive the loss of any one.",
     };
+
+    private string DescribeLoopback() =>
+        Host == OperationsPort.LoopbackHost ? $"\nOther computers cannot reach {Host}. For them, first start this machine again with --advertise." : "";
 
     /// <summary>A line about the page's loopback port; empty if none is configured.</summary>
     private string DescribePage() => settings.Http.LoopbackPort switch

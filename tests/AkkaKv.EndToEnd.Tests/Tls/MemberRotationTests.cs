@@ -124,6 +124,30 @@ public sealed class MemberRotationTests : IDisposable
         await AssertLoginsAsync(cluster, (password, false), (cluster.Password, true));
     }
 
+    [LinuxFact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
+    public async Task A_machine_that_crashes_in_the_middle_of_a_rotation_needs_only_a_start()
+    {
+        using var cluster = await StartedCluster.StartAsync();
+        var (first, crashed) = (cluster.Members[0], cluster.Members[2]);
+        var (old, next) = (StartDirectory.ReadToken(first.PathOf("join-token")), JoinToken.CreateForRotation());
+        foreach (ClusterMember member in (ClusterMember[])[first, crashed])
+        {
+            await OfferAsync(member, old, next);
+            await Eventually.TrueAsync("two authorities", () => Task.FromResult(next.IsAuthorityIn(File.ReadAllText(member.PathOf("ca.crt")))));
+        }
+
+        await crashed.KillAsync();
+        await RotateAsync(0, first, "token");
+        await RotateAsync(0, first, "token", "--finish");
+        await cluster.AwaitStatusAsync(
+            "advice about the token", status => status.Problems.Any(problem => problem.Advice.Contains("--token-file", StringComparison.Ordinal)));
+
+        await crashed.RestartAsync();
+        await cluster.AwaitHealthyAsync();
+        Assert.Equal(next.Text, StartDirectory.ReadToken(crashed.PathOf("join-token")).Text);
+    }
+
     private static HostPort DataNodeOf(ClusterMember member) => new(member.Host, ClusterMember.DataPort);
 
     private static ulong HashSeedOf(ClusterMember member) => SharedHashSeed.Of(SystemDisk.Instance, MemberAccess.Open(member.Directory).Settings);

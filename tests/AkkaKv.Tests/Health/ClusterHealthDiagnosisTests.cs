@@ -164,7 +164,7 @@ public sealed class ClusterHealthDiagnosisTests
 
         Assert.Contains("akkakv cluster remove", problems.Single(problem => problem.Kind == "machine_down").Advice, StringComparison.Ordinal);
         Assert.StartsWith(
-            "akkakv cli -h n0 -p 6379 --tls --cacert DIR/ca.crt --cert DIR/node.crt --key DIR/node.key config set maxmemory",
+            "akkakv cli -h n0 -p 6379 --data-dir DIR config set maxmemory",
             problems.Single(problem => problem.Kind == "memory_full").Command, StringComparison.Ordinal);
     }
 

@@ -176,6 +176,30 @@ public sealed class DownMachineAdviceTests(ITestOutputHelper output) : MachineAd
     }
 
     [Fact]
+    public void A_shard_that_has_lost_all_its_disks_is_given_up()
+    {
+        Form(6);
+        AwaitStatus("a status", _ => true);
+        var name = Status.Machines.Single(machine => !machine.Voter).Shard!;
+        SimulatedHost[] lost = [.. Status.Machines.Where(machine => machine.Shard == name).Select(machine => HostAt(machine.Address))];
+        Array.ForEach(lost, Operator.Destroy);
+        World.Run(30_000);
+        Expect("machine_down", "join empty ones at the same addresses");
+        Array.ForEach(lost, Operator.Join);
+        World.Run(40_000);
+
+        Assert.Contains($"{name} (slots ", Expect("data_loss", "sentinel remove SHARD").Text, StringComparison.Ordinal);
+        foreach (var voter in Status.Machines.Where(machine => machine.Voter).Select(machine => HostAt(machine.Address)))
+        {
+            Assert.Equal("OK", Send(voter, SimulatedClusterTopology.SentinelPort, "SENTINEL", "REMOVE", name));
+        }
+
+        AwaitStatus("a healthy cluster", status => status.Health == HealthLevel.Healthy);
+        WriteKeys();
+        AwaitHealthy();
+    }
+
+    [Fact]
     public void A_shard_whose_machines_have_lost_a_file_goes_on_when_the_loss_is_accepted()
     {
         Form(3);

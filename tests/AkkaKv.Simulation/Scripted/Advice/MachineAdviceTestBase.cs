@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 using AkkaKv.Node.Health;
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Links;
@@ -92,7 +93,7 @@ public abstract class MachineAdviceTestBase(ITestOutputHelper output) : Scripted
         var reply = "";
         foreach (var line in commands!.Split('\n'))
         {
-            reply = line.Replace("--tls --cacert DIR/ca.crt --cert DIR/node.crt --key DIR/node.key ", "", StringComparison.Ordinal).Split(' ') switch
+            reply = line.Replace($"-p {DataPort} --data-dir DIR ", $"-p {DataPort} ", StringComparison.Ordinal).Split(' ') switch
             {
                 ["akkakv", "cli", "--data-dir", "DIR", .. var words] => Route(words),
                 ["akkakv", "cli", "-h", var host, "-p", var port, .. var words] => Send(HostAt(host), int.Parse(port, CultureInfo.InvariantCulture), words),
@@ -167,7 +168,7 @@ public abstract class MachineAdviceTestBase(ITestOutputHelper output) : Scripted
 
         Status = status;
         var texts = status.Problems.SelectMany(problem => (string[])[problem.Text, problem.Advice, problem.Command ?? ""]).Append(status.Summary);
-        var prose = string.Join('\n', texts).Replace("sentinel accept-data-loss", "", StringComparison.Ordinal);
+        var prose = Regex.Replace(string.Join('\n', texts), "sentinel (accept-data-loss|remove)", "");
         Assert.DoesNotMatch($"(?i)sentinel|data node|router|redis-cli|akkakv node|:{DataPort}", prose);
         return true;
     }

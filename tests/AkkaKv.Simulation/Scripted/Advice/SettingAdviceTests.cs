@@ -48,7 +48,7 @@ public sealed class SettingAdviceTests(ITestOutputHelper output) : MachineAdvice
     {
         Form(3);
         SetBalance("no");
-        Assert.Equal($"akkakv cluster resume {Node(1).Address}:{SimulatedClusterTopology.SentinelPort}", Expect("balance_paused", "Resume it").Command);
+        Assert.Equal("akkakv cluster resume --data-dir DIR", Expect("balance_paused", "Resume it").Command);
         SetBalance("yes");
         AwaitHealthy();
 
@@ -56,7 +56,7 @@ public sealed class SettingAdviceTests(ITestOutputHelper output) : MachineAdvice
             Assert.All(All, host => Assert.Equal("OK", Send(host, SimulatedClusterTopology.SentinelPort, "SENTINEL", "CONFIG", "SET", "balance", value)));
     }
 
-    /// <remarks>The command is a process of its own, which the simulator does not run. This test only gives all machines one password.</remarks>
+    /// <remarks>The simulator does not run the command, which FollowedAdviceTests does. This test only gives all machines one password.</remarks>
     [Fact]
     public void Different_passwords_are_replaced_by_one()
     {
