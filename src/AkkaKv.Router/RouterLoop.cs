@@ -124,12 +124,12 @@ public sealed class RouterLoop
         _context.WakeAll();
     }
 
-    /// <summary>As <see cref="Drain"/>, but only for the present clients.</summary>
+    /// <summary>Closes the clients' connections. It does not wait for their requests, each of which would take another <c>park-timeout</c>.</summary>
     public void SendClientsAway()
     {
         foreach (var client in Clients.ToArray())
         {
-            client.SendAway();
+            client.Dismiss(reason: null);
         }
     }
 

@@ -272,7 +272,7 @@ internal abstract class ClientEndpoint : RouterEndpoint, IWaitingClient
     }
 
     /// <summary>Stops forwarding requests, and closes the connection after the outstanding replies.</summary>
-    /// <param name="reason">The error kind for the statistics; null if an operator's command is the reason.</param>
+    /// <param name="reason">The error kind for the statistics; null if the client is not at fault.</param>
     public void Dismiss(RouterErrorKind? reason)
     {
         if (IsDismissed)
@@ -302,13 +302,6 @@ internal abstract class ClientEndpoint : RouterEndpoint, IWaitingClient
 
     /// <summary>Queues a push message behind all replies received so far.</summary>
     public abstract void PushLast(ReadOnlySpan<byte> message);
-
-    /// <summary>Reads no further request, and closes the connection when the earlier ones are answered.</summary>
-    public void SendAway()
-    {
-        Leave();
-        Review();
-    }
 
     /// <summary>Sends the requests that need not wait, and writes the replies that are ready.</summary>
     protected abstract void Forward();

@@ -34,6 +34,27 @@ public sealed class CutOffRouterTests(ITestOutputHelper output) : LiveRouterTest
         Assert.Equal("value", Ask(ConnectRouter(host), "GET", "key"));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void A_router_that_is_cut_off_closes_waiting_clients_as_soon_as_idle_ones(int number)
+    {
+        Form(3);
+        var host = Node(number);
+        var (idle, blocked, writing) = (ConnectRouter(host), ConnectRouter(host), ConnectRouter(host));
+        Assert.Equal("PONG", Ask(idle, "PING"));
+        blocked.Call(["BLPOP", "queue", "0"], PatienceMs, _ => { });
+        World.Run(1_000);
+
+        CutOff(host);
+        Await("the end of the idle connection", () =>
+        {
+            writing.Call(["SET", "key", "value"], PatienceMs, _ => { });
+            return idle.WasClosedByServer;
+        }, timeoutMs: 20_000);
+        Await("the end of the others", () => !blocked.IsOpen && !writing.IsOpen, timeoutMs: 1_000);
+    }
+
     [Fact]
     public void All_routers_stay_open_while_no_shard_serves_but_the_machines_hear_each_other()
     {
