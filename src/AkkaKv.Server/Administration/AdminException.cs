@@ -7,8 +7,8 @@ namespace AkkaKv.Server.Administration;
 /// <summary>An operator's command has failed; the message is for the operator.</summary>
 internal sealed class AdminException(string message) : Exception(message)
 {
-    /// <summary>Whether a node or a router could not be reached, which may pass.</summary>
-    public bool IsTransient { get; private init; }
+    /// <summary>Whether a node, a router or a master could not be reached, which may pass.</summary>
+    public bool IsTransient { get; init; }
 
     /// <summary>Describes an error reply.</summary>
     public static AdminException OfReply(HostPort server, string error) => error.Split(' ')[0] switch
@@ -16,7 +16,7 @@ internal sealed class AdminException(string message) : Exception(message)
         "NOAUTH" => new($"{server}: {error} Put the password into the variable {ServerAddress.PasswordVariable}."),
         _ when error.EndsWith("cluster support disabled", StringComparison.Ordinal) =>
             new($"{server}: {error}. Give the address of a data node of a cluster with shards."),
-        var code => new($"{server}: {error}") { IsTransient = code == "TRYAGAIN" },
+        var code => new($"{server}: {error}") { IsTransient = code is "TRYAGAIN" or "READONLY" or "UNKNOWNOUTCOME" },
     };
 
     /// <summary>Describes an exception for which <see cref="TcpConnector.IsFailure"/> holds.</summary>

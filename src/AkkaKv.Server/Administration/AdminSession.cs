@@ -19,6 +19,8 @@ internal sealed class AdminSession(TlsContext? tls, string[] login, bool isDryRu
 {
     private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan RepeatInterval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan FailoverMax = TimeSpan.FromSeconds(30);
 
     /// <summary>
     /// How long an <c>akkakv cluster</c> command waits without seeing progress. This is longer than a master takes to give up a stalled slot move.
@@ -118,6 +120,24 @@ internal sealed class AdminSession(TlsContext? tls, string[] login, bool isDryRu
         if (_clients.Remove(address, out RespClient? client))
         {
             client.Dispose();
+        }
+    }
+
+    /// <summary>Runs a command that may be repeated, and begins it again while a lost machine is being replaced.</summary>
+    /// <exception cref="AdminException">It has failed for another reason, or for longer than a failover takes.</exception>
+    public async Task RepeatThroughFailoverAsync(Func<Task> command)
+    {
+        for (var waited = Stopwatch.StartNew(); ; await Task.Delay(RepeatInterval).ConfigureAwait(false))
+        {
+            try
+            {
+                await command().ConfigureAwait(false);
+                return;
+            }
+            catch (AdminException failure) when (failure.IsTransient && Entrance is not null && waited.Elapsed < FailoverMax)
+            {
+                Say($"  trying again after: {failure.Message}");
+            }
         }
     }
 

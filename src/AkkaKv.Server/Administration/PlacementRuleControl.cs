@@ -34,7 +34,7 @@ internal sealed class PlacementRuleControl(AdminSession session, HostPort node)
         }
 
         List<ClusterNodesEntry> nodes = await ClusterNodesEntry.AskAsync(session, node).ConfigureAwait(false);
-        HostPort master = FindMaster(nodes) ?? throw new AdminException($"{node} knows no master that is up.");
+        HostPort master = FindMaster(nodes) ?? throw new AdminException($"{node} knows no master that is up.") { IsTransient = true };
         session.Say(adds
             ? $"Keys that begin with '{prefix}' and have no hash tag will be {Describe(prefix, nodes)}. Cluster clients will compute wrong slots for them."
             : $"Keys that begin with '{prefix}' will be placed like any others.");

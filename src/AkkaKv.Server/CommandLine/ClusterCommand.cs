@@ -104,9 +104,14 @@ internal sealed class ClusterCommand
             return ExitCodes.WrongConfiguration;
         }
 
+        async Task RunOnceAsync() =>
+            await run(new Invocation(parsed, session, await ChooseNodeAsync(parsed, session, address).ConfigureAwait(false), words)).ConfigureAwait(false);
+
         try
         {
-            await run(new Invocation(parsed, session, await ChooseNodeAsync(parsed, session, address).ConfigureAwait(false), words)).ConfigureAwait(false);
+            // A command about one machine says at once that this machine does not answer. The others can use any.
+            Argument first = parsed.CommandResult.Command.Arguments[0];
+            await (first == _anyNode || first == _anySentinel ? session.RepeatThroughFailoverAsync(RunOnceAsync) : RunOnceAsync()).ConfigureAwait(false);
             return ExitCodes.Ok;
         }
         catch (AdminException failure)

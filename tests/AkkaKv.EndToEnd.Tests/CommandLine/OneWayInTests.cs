@@ -64,6 +64,24 @@ public sealed class OneWayInTests : IDisposable
 
     [LinuxFact]
     [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
+    public async Task A_rule_is_added_whenever_the_master_is_killed()
+    {
+        using StartedCluster cluster = await StartedCluster.StartAsync();
+        foreach (int delayMs in (int[])[0, 150, 300, 450, 700])
+        {
+            ClusterMember master = await cluster.MasterAsync();
+            string directory = cluster.Members.First(member => member != master).Directory;
+            Task adding = SaysAsync(0, $"The rule 'p{delayMs}:' is added.", "cluster", "placement", "add", $"p{delayMs}:", "--data-dir", directory);
+            await Task.Delay(delayMs);
+            await master.KillAsync();
+            await adding;
+            await master.RestartAsync();
+            await cluster.AwaitHealthyAsync();
+        }
+    }
+
+    [LinuxFact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task A_move_and_a_removal_go_on_through_another_machine()
     {
         using StartedCluster cluster = await StartedCluster.StartAsync(members: 6);
