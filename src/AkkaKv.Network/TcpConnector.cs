@@ -37,7 +37,7 @@ public static class TcpConnector
     }
 
     /// <summary>Connects with the caller's timeout, which applies to lookup and connecting together, and again to the TLS handshake.</summary>
-    internal static async Task<SystemSocket> ConnectAsync(string host, int port, TlsContext? tls, IPAddress? source, TimeSpan timeout)
+    public static async Task<SystemSocket> ConnectAsync(string host, int port, TlsContext? tls, IPAddress? source, TimeSpan timeout)
     {
         using var deadline = new CancellationTokenSource(timeout);
         var socket = await ConnectAsync(host, port, deadline.Token, source).ConfigureAwait(false);

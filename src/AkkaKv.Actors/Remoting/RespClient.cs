@@ -31,7 +31,8 @@ public sealed class RespClient : RespClientConnection, IDisposable
     {
         try
         {
-            Task<SystemSocket> connecting = TcpConnector.ConnectAsync(address.Host, address.Port, tls);
+            // A node gives up after a second, and tries again. A command does not, so it must outlast a lost packet and its own slow start.
+            Task<SystemSocket> connecting = TcpConnector.ConnectAsync(address.Host, address.Port, tls, source: null, TcpConnector.HandshakeTimeout);
             return new RespClient(await connecting.WaitAsync(cancel).ConfigureAwait(false));
         }
         catch (AuthenticationException e)

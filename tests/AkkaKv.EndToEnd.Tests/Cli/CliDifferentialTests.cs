@@ -148,6 +148,7 @@ public sealed class CliDifferentialTests(TlsNode server) : IClassFixture<TlsNode
         foreach (var reference in references)
         {
             var theirs = await CliProcess.RunAsync(reference, arguments, input);
+            Assert.True(ours.Output.Length > 0 || theirs.Output.Length == 0, ours.Errors);
             Assert.Equal(theirs.Output, ours.Output);
             Assert.Equal(theirs.ExitCode, ours.ExitCode);
         }
