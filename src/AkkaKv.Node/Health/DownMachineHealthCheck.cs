@@ -47,7 +47,12 @@ internal sealed class DownMachineHealthCheck(ObservedCluster cluster)
         var headline = isOne ? "A machine is down" : $"{Plural.Of(_down.Count, "machine")} are down";
         var start = isOne ? "Start it again, as a service or with the command, or check its network."
             : "Start them again, as services or with the command, or check their network.";
-        if (cluster.HasRotatedToken)
+        if (AreMostVotersDown)
+        {
+            // This machine would not know of a rotation that it has missed itself.
+            start += " If the token was rotated, start each machine that missed that, perhaps this one, with --token-file and a copy of the new join-token.";
+        }
+        else if (cluster.HasRotatedToken)
         {
             start += " A machine that has missed a rotation of the token stays out until it is started with --token-file and a copy of this one's join-token.";
         }

@@ -22,15 +22,17 @@ internal static class ClosedRouter
             return given;
         }
 
-        RespValue? listed = await TryAskAsync(given with { Port = StartDirectory.SentinelPort }, tls: null, OperatorRequest.OtherRouters).ConfigureAwait(false);
+        var (listed, _) = await TryAskAsync(given with { Port = StartDirectory.SentinelPort }, tls: null, OperatorRequest.OtherRouters).ConfigureAwait(false);
         HostPort[] others = [.. (listed?.Items ?? []).Select(Parse).OfType<HostPort>().Where(other => other.Port == given.Port)];
-        RespValue?[] replies = await Task.WhenAll(others.Select(other => TryAskAsync(other, tls, OperatorRequest.Probe))).ConfigureAwait(false);
-        int index = Array.FindIndex(replies, reply => reply?.Text == OperatorRequest.ProbeReply);
+        var answers = await Task.WhenAll(others.Select(other => TryAskAsync(other, tls, OperatorRequest.Probe))).ConfigureAwait(false);
+        int index = Array.FindIndex(answers, answer => answer.Reply?.Text == OperatorRequest.ProbeReply);
         HostPort? found = index < 0 ? null : others[index];
         if (others.Length > 0)
         {
-            await Console.Error.WriteLineAsync($"{given} takes no clients, because its machine is cut off or starting. "
-                + (found is null ? "No other machine answers either." : $"Using {found} instead.")).ConfigureAwait(false);
+            string outcome = found is null
+                ? $"No other machine can be used either. {others[0]}: {answers[0].Failure ?? answers[0].Reply?.Text}"
+                : $"Using {found} instead.";
+            await Console.Error.WriteLineAsync($"{given} takes no clients, because its machine is cut off or starting. {outcome}").ConfigureAwait(false);
         }
 
         return found ?? given;
@@ -52,17 +54,17 @@ internal static class ClosedRouter
         }
     }
 
-    private static async Task<RespValue?> TryAskAsync(HostPort address, TlsContext? tls, string[] request)
+    private static async Task<(RespValue? Reply, string? Failure)> TryAskAsync(HostPort address, TlsContext? tls, string[] request)
     {
         using var deadline = new CancellationTokenSource(AnswerMax);
         try
         {
             using RespClient client = await RespClient.ConnectAsync(address, tls, deadline.Token).ConfigureAwait(false);
-            return await client.CallAsync(deadline.Token, request).ConfigureAwait(false);
+            return (await client.CallAsync(deadline.Token, request).ConfigureAwait(false), null);
         }
         catch (Exception e) when (TcpConnector.IsFailure(e))
         {
-            return null;
+            return (null, e is OperationCanceledException ? "no answer" : e.Message);
         }
     }
 }

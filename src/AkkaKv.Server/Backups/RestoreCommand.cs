@@ -55,17 +55,17 @@ internal static class RestoreCommand
                 WorkDirectory = Path.GetFullPath(parsed.GetValue(work) is { Length: > 0 } directory ? directory : Path.GetTempPath()),
                 Description = sources[0],
             };
-            var target = await to.ReadAsync(parsed);
             if (AreOfServers(sources))
             {
                 using var data = await OpenDirectoriesAsync(run, sources, options, parsed.GetValue(acceptLoss));
-                return BackupJobReportFormatter.Of(await RestoreJob.FromDirectoriesAsync(run.Loop, data, target, options, run.Progress, run.Stop));
+                return BackupJobReportFormatter.Of(
+                    await RestoreJob.FromDirectoriesAsync(run.Loop, data, await to.ReadAsync(parsed), options, run.Progress, run.Stop));
             }
 
             var files = FindFiles(sources);
             return BackupJobReportFormatter.Of(files.Count > 0
-                ? await RestoreJob.FromFilesAsync(run.Loop, files, target, options, run.Progress, run.Stop)
-                : await RestoreJob.FromArchiveAsync(run.Loop, store.Open(run, sources[0]), target, options, run.Progress, run.Stop));
+                ? await RestoreJob.FromFilesAsync(run.Loop, files, await to.ReadAsync(parsed), options, run.Progress, run.Stop)
+                : await RestoreJob.FromArchiveAsync(run.Loop, store.Open(run, sources[0]), await to.ReadAsync(parsed), options, run.Progress, run.Stop));
         });
     }
 

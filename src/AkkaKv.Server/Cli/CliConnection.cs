@@ -154,6 +154,8 @@ internal sealed class CliConnection : IDisposable
             {
                 ConnectException => e.Message,
                 OperationCanceledException => cancel.IsCancellationRequested ? "Interrupted" : $"{Address}: no answer within {SetUpTimeout.TotalSeconds:0} s",
+                _ when e.Message.Contains("is not trusted", StringComparison.Ordinal) =>
+                    $"{Address}: {e.Message.TrimEnd('.')}. Name its authority with --cacert",
                 _ => $"{Address}: {e.Message}",
             };
         }

@@ -39,7 +39,7 @@ public sealed class StartCommandTests : IDisposable
         string stranger = _directory.Write("stranger", JoinToken.Create().Text);
         Assert.StartsWith("The token is not that of the cluster", await RunAsync(2, Arguments(2, "--join", Host(1), "--token-file", stranger)));
         Assert.False(Directory.Exists(In(2, "")));
-        Assert.Contains("belongs to another cluster", await RunAsync(2, Arguments(1, "--join", Host(2), "--token-file", stranger)), StringComparison.Ordinal);
+        Assert.Contains("belongs to another cluster", await RunAsync(2, Arguments(1, "--token-file", stranger)), StringComparison.Ordinal);
         Assert.Contains("a cluster of its own", await RunAsync(2, Arguments(1, "--join", Host(2), "--token-file", In(1, "join-token"))));
         Assert.Contains("bull:", await RunAsync(0, "cluster", "placement", "list", Host(1)), StringComparison.Ordinal);
 
