@@ -41,6 +41,9 @@ public sealed class OneWayInTests : IDisposable
         await SaysAsync(0, "The rule 'cart:' is added.", "cluster", "placement", "add", others[0].Host, "cart:", "--user", "admin");
         await SaysAsync(0, $"{master.DataAddress} is a replica now", "cluster", "drain", master.Host, "--at", others[0].Host, "--user", "admin");
         await AssertNoRightsAreGainedAsync(others[0], master);
+
+        // The exit code of status is 0 only once the voters have seen the handover.
+        await cluster.AwaitHealthyAsync();
         await AssertClosedRouterIsAvoidedAsync(others[0], master);
 
         ClusterMember lost = others[0];
