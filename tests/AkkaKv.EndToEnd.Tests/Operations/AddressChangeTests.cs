@@ -24,7 +24,7 @@ public sealed class AddressChangeTests
         await AssertServedAsync(cluster);
         string[] present = [.. cluster.Members.Select(member => member.Host).Order()];
         Assert.Equal(present, (await cluster.StatusAsync()).Shards[0].Nodes.Select(node => node.Address.Split(':')[0]).Order());
-        Assert.Contains((await third.CallAsync(ClusterMember.SentinelPort, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster"))[0].Text, present);
+        Assert.Contains((await AskSentinelAsync(third, "GET-MASTER-ADDR-BY-NAME", "mymaster"))[0].Text, present);
 
         (exitCode, output) = await TestProcess.RunAsync(TestProcess.Program, "cluster", "drain", second.Host, "--data-dir", first.Directory, "--dry-run");
         Assert.True(exitCode == 0 && output.StartsWith(second.DataAddress, StringComparison.Ordinal), output);
@@ -33,11 +33,16 @@ public sealed class AddressChangeTests
         await first.RestartAsync();
         await cluster.AwaitHealthyAsync();
         await AssertServedAsync(cluster);
-        Assert.Equal(4, (await first.CallAsync(ClusterMember.SentinelPort, "SENTINEL", "MACHINES")).Items.Count);
+        Assert.Equal(4, (await AskSentinelAsync(first, "MACHINES")).Items.Count);
         (exitCode, output) = await TestProcess.RunAsync(TestProcess.Program, "rotate", "password", "--data-dir", second.Directory);
         Assert.True(exitCode == 0, output);
         Assert.All(cluster.Members, member => Assert.Equal(cluster.Password, File.ReadAllText(member.PathOf("password")).Trim()));
     }
+
+    /// <summary>Machines that start together may each begin a membership. When those merge, a sentinel restarts, and its port is closed for a moment.</summary>
+    private static Task<Protocol.RespValue> AskSentinelAsync(ClusterMember member, params string[] request) => Eventually.ResultAsync(
+        $"the sentinel of {member}",
+        async () => await member.CallAsync(ClusterMember.SentinelPort, ["SENTINEL", .. request]) is { Items.Count: > 0 } reply ? reply : null);
 
     private static async Task AssertServedAsync(StartedCluster cluster)
     {

@@ -19,7 +19,9 @@ public sealed class MachineStatusTests
         using StartedCluster cluster = await StartedCluster.StartAsync(options: new() { Settings = [$"akkakv.http.port={HttpPort}"] });
         ClusterMember master = await cluster.MasterAsync();
         ClusterMember[] others = [.. cluster.Members.Except([master])];
-        string text = await AwaitTextAsync(others[0].Host, master, " 0 requests/s, 0 clients");
+
+        // The command's own login is a request, and stays in the rate for 1.6 s.
+        string text = await AwaitTextAsync(others[0].Host, master, " 0 requests/s, 0 clients", interval: TimeSpan.FromSeconds(3));
         Assert.All(cluster.Members, member => Assert.Matches($@"\n{member.Host} +ok +(master|replica) +shard1 +yes ", text));
         Assert.DoesNotMatch("(?i)sentinel|node|:6380", text);
 
@@ -62,7 +64,7 @@ public sealed class MachineStatusTests
         await RunAsync(["copy", "--promote", "--force", .. master.ToolOptions("--to")]);
         await cluster.AwaitHealthyAsync();
 
-        // The router soon closes its port, but keeps this client.
+        // The router soon closes its port, but keeps this client until its park-timeout.
         using RespConnection client = await RespConnection.OpenAsync(others[0].Host, ClusterMember.ClientPort, null);
         await Task.WhenAll(master.KillAsync(), others[1].KillAsync());
         await ExpectAsync(client, "login_unchecked", "port 26379");
@@ -99,11 +101,12 @@ public sealed class MachineStatusTests
             .FirstOrDefault(problem => problem.Kind == kind && problem.Advice.Contains(advice, StringComparison.Ordinal));
     }, StartedCluster.Patience);
 
-    private static Task<string> AwaitTextAsync(string address, ClusterMember owner, string part) => Eventually.ResultAsync(part, async () =>
-    {
-        var (_, text) = await TestProcess.RunAsync(TestProcess.Program, "status", address, "--password-file", owner.PathOf("password"));
-        return text.Contains(part, StringComparison.Ordinal) ? text : throw new IOException(text);
-    }, StartedCluster.Patience);
+    private static Task<string> AwaitTextAsync(string address, ClusterMember owner, string part, TimeSpan? interval = null) =>
+        Eventually.ResultAsync(part, async () =>
+        {
+            var (_, text) = await TestProcess.RunAsync(TestProcess.Program, "status", address, "--password-file", owner.PathOf("password"));
+            return text.Contains(part, StringComparison.Ordinal) ? text : throw new IOException(text);
+        }, StartedCluster.Patience, interval);
 
     /// <summary>A machine does not load a certificate that has expired already.</summary>
     private static Task WriteShortLivedCertificateAsync(string certFile, string keyFile)
