@@ -113,6 +113,10 @@ public sealed record ShardLoadReport(ShardLoad Load) : NodeMessage;
 /// <param name="Version">The version of the slot map on which the decision was based.</param>
 public sealed record RebalanceRequest(RebalanceMove Share, long Version) : NodeMessage;
 
+/// <summary>A sentinel tells a shard that slots would move away if it filled up. Its master then slows a bulk load instead of refusing it.</summary>
+/// <param name="ShardName">The shard for which the cluster can make room.</param>
+public sealed record RoomOffer(string ShardName) : NodeMessage;
+
 /// <summary>A PUBLISH message, forwarded to subscribers on other nodes.</summary>
 /// <param name="Channel">The pub/sub channel that the message was published to.</param>
 /// <param name="Payload">The content of the published message.</param>
@@ -155,6 +159,9 @@ public sealed record DataNodeStatus(
 
     /// <summary>The node's zone; empty if not set.</summary>
     public string Zone { get; init; } = "";
+
+    /// <summary>The node's <c>maxmemory</c>; 0 for none, and from the last release.</summary>
+    public long MaxMemory { get; init; }
 }
 
 /// <summary>

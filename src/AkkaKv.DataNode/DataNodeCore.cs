@@ -214,6 +214,13 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
             case RebalanceRequest asked:
                 _parts.Mover?.Rebalance(asked.Share, asked.Version);
                 break;
+            case RoomOffer offer:
+                if (offer.ShardName == _context.ShardName)
+                {
+                    _parts.Backpressure.OnRoomOffer();
+                }
+
+                break;
             case ReleaseShardAssignment request:
                 _context.Shell.Sender.Post(new ReleaseAssignmentResult(TryReleaseAssignment(request)));
                 break;

@@ -76,6 +76,7 @@ internal sealed class StatusReporter(DataNodeContext context, CommandEngine engi
             Hostname = engine.Settings.Get(Setting.ClusterAnnounceHostname),
             NodeTimeoutMs = NodeTimeoutMs,
             Zone = engine.Settings.Get(Setting.AvailabilityZone),
+            MaxMemory = engine.Settings.MaxMemory,
         };
     }
 }

@@ -7,7 +7,8 @@ namespace AkkaKv.DataNode;
 
 /// <summary>
 /// Bounds the writes that wait for the disk or for a majority: a master holds its writers back, and a replica stops reading from its master. Only the
-/// majority's offset counts, so a dead or slow replica that is not needed slows nobody. Used only inside the keyspace actor.
+/// majority's offset counts, so a dead or slow replica that is not needed slows nobody. The <see cref="GrowthPacer"/> holds writers back in the same way.
+/// Used only inside the keyspace actor.
 /// </summary>
 internal sealed class WriteBackpressure(DataNodeContext context, CommandEngine engine, ReplicationController replication, NodeAof aof) : IKeyspaceWorkItem
 {
@@ -17,16 +18,24 @@ internal sealed class WriteBackpressure(DataNodeContext context, CommandEngine e
     /// <summary>The same while the replicas commit without this node's disk, which costs only redundancy.</summary>
     private const long StallMaxMs = 10_000;
 
+    /// <summary>Every writer of the shard waits for a slowed bulk load, so the ceiling rises in smaller steps than <see cref="Cron"/> would take.</summary>
+    private const long PacedWaitMs = 5;
+
     private static readonly byte[] MajorityIsBehind = "NOREPLICAS No majority of the data nodes is confirming writes. Nothing was executed."u8.ToArray();
     private static readonly byte[] DiskIsBehind = "MISCONF Too many writes are waiting for the AOF file. Nothing was executed."u8.ToArray();
 
     private readonly UnconfirmedWindow _window = new();
+    private readonly GrowthPacer _growth = new();
     private bool _isPosted;
+    private bool _isRaiseDue;
 
     private long FileRoom => aof.Stream?.Room ?? long.MaxValue;
 
     /// <summary>Further writes would most likely end with an unknown outcome, which is worse for a client than a refusal.</summary>
     private bool IsMajoritySilent => replication.Quorum.IsOn && _window.SilentMs >= replication.Quorum.ReplyTimeout.TotalMilliseconds;
+
+    /// <inheritdoc cref="GrowthPacer.OnOffer"/>
+    public void OnRoomOffer() => _growth.OnOffer(context.MonotonicMs);
 
     /// <summary>Updates the room for writes after each keyspace message.</summary>
     public void EndTurn()
@@ -49,12 +58,18 @@ internal sealed class WriteBackpressure(DataNodeContext context, CommandEngine e
             _isPosted = true;
             context.Shell.Keyspace.Post(this);
         }
+
+        if (engine.Throttle.IsOn && !_isRaiseDue && _growth.CountRoom(engine.Store.UsedMemory) <= 0)
+        {
+            RaiseCeilingSoon();
+        }
     }
 
     /// <summary>Checks the deadlines of writers and of the disk; call several times a second.</summary>
     public void Cron()
     {
         _window.Tick(context.MonotonicMs);
+        RaiseCeiling();
         engine.Throttle.Refusal = !engine.Throttle.IsOn ? null
             : FileRoom <= 0 && aof.Stream?.Writer.Error is not null ? DiskIsBehind
             : IsMajoritySilent ? MajorityIsBehind
@@ -78,8 +93,21 @@ internal sealed class WriteBackpressure(DataNodeContext context, CommandEngine e
         engine.Events.WritePermissionChanged(turn.NowMs);
     }
 
-    private long CountRoom() => replication.IsReplica ? long.MaxValue
-        : !replication.Quorum.IsOn ? FileRoom
+    private void RaiseCeiling() => _growth.Tick(engine.Store.UsedMemory, engine.Settings.MaxMemory - engine.OverheadBytes, context.MonotonicMs);
+
+    private void RaiseCeilingSoon()
+    {
+        _isRaiseDue = true;
+        context.Later(PacedWaitMs, () =>
+        {
+            _isRaiseDue = false;
+            RaiseCeiling();
+        });
+    }
+
+    private long CountRoom() => replication.IsReplica ? long.MaxValue : Math.Min(CountDurableRoom(), _growth.CountRoom(engine.Store.UsedMemory));
+
+    private long CountDurableRoom() => !replication.Quorum.IsOn ? FileRoom
         : IsMajoritySilent ? 0
         : Math.Min(FileRoom, _window.CountRoom(replication.LinkSettings));
 }

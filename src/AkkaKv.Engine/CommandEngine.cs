@@ -218,7 +218,7 @@ public sealed class CommandEngine : IDisposable
         var collector = new PartCollector(server, _scope, roundSteps, roundRecords, lockAdmission);
         var crossShardDispatcher = new CrossShardDispatcher(
             store, replication, _running, _scope, _otherShards, locks, WatchedKeys, Waiting, keyCheck, _runner, attempt, rejections, roundStatistics,
-            createPlanner, new BundleAdmission(Access, _scope, _otherShards, CatalogGate, createPlanner), coordinator, rules);
+            createPlanner, new BundleAdmission(Access, _scope, _otherShards, Throttle, CatalogGate, createPlanner), coordinator, rules);
         CrossShard = new CrossShardTransactions(
             replication, _running, _scope, _otherShards, Turns, locks, Tracking, Waiting, blockedCommands, roundStatistics, roundSteps, roundRecords,
             changeTimes, fence, lockAdmission, pops, coordinator, participant, collector);
@@ -336,6 +336,9 @@ public sealed class CommandEngine : IDisposable
 
     /// <summary>Applies changes of slot ownership to sessions and keys.</summary>
     public SlotOwnership Slots { get; }
+
+    /// <summary>The bytes that count towards <c>maxmemory</c> and are not keys or values.</summary>
+    public long OverheadBytes => _memory.CountedBytes - Store.UsedMemory;
 
     /// <summary>The placement rules of this shard's keys.</summary>
     public ShardPlacement Placement { get; }

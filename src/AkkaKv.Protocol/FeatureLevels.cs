@@ -63,6 +63,9 @@ public static class FeatureLevels
     /// <summary>Machines look each other up in an <see cref="AddressBook"/>.</summary>
     public const int ChangedAddresses = 3;
 
+    /// <summary>Sentinels tell a master that they can make room for it, and the roster has a least number of shards.</summary>
+    public const int RoomOffers = 3;
+
     /// <summary>The level that a program must support to join this one in a cluster.</summary>
     public const int OldestPeer = 2;
 

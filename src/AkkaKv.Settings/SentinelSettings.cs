@@ -1,3 +1,4 @@
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Network;
 using AkkaKv.Platform;
@@ -58,6 +59,9 @@ public sealed record SentinelSettings
     /// <summary>The shards that balancing neither takes slots from nor gives slots to.</summary>
     public IReadOnlyList<string> BalanceExcept { get; init; } = [];
 
+    /// <summary>With <see cref="AutoShardSettings"/>: whether spares form a further shard only when the cluster needs one.</summary>
+    public bool SplitsOnNeed { get; init; }
+
     /// <summary>With <see cref="AutoShardSettings"/>: how long a data node may be down before another one replaces it.</summary>
     public TimeSpan ReplaceAfter { get; init; } = TimeSpan.FromSeconds(30);
 
@@ -117,6 +121,7 @@ public sealed record SentinelSettings
             DenyScriptsReconfig = reader.Switch($"{At}.deny-scripts-reconfig"),
             Balances = reader.Switch($"{At}.balance"),
             BalanceExcept = reader.List($"{At}.balance-except"),
+            SplitsOnNeed = reader.Get(Setting.SplitOnNeed),
             ReplaceAfter = reader.Duration($"{At}.replace-after", TimeSpan.Zero, TimeSpan.FromDays(1)),
             Voters = reader.List($"{At}.voters"),
             Id = ReadId(reader, $"{At}.id"),

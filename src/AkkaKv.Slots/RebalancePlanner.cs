@@ -11,11 +11,15 @@ public sealed record RebalanceMove(string From, string To, double Fraction)
     /// shard's slots.
     /// </summary>
     public ShardLoadWeights? Weights { get; init; }
+
+    /// <summary>Whether the source is filling up, so that the move must not wait. Only the sentinel that planned it knows this.</summary>
+    public bool IsForRoom { get; init; }
 }
 
 /// <summary>
 /// Plans the slot moves that rebalance a cluster. It first empties shards that are leaving, then gives new shards their share, and then evens out memory use
 /// and command rates if the load is high enough to justify a move. At low load it leaves slot counts to the operator, so a shard that was emptied stays empty.
+/// Every move is cut to what its target can take (<see cref="RoomPlanner"/>).
 /// </summary>
 public static class RebalancePlanner
 {
@@ -32,7 +36,8 @@ public static class RebalancePlanner
     /// <param name="map">The cluster's current slot map.</param>
     /// <param name="loads">The loads of all shards that can have slots.</param>
     /// <param name="newcomers">The new shards that have not received their share of the slots yet.</param>
-    public static RebalanceMove? Plan(SlotMap map, IReadOnlyList<ShardLoad> loads, IReadOnlySet<string> newcomers)
+    /// <param name="makesRoom">Whether room comes before balance: a filling shard is relieved first, and no cache evicts for the sake of balance.</param>
+    public static RebalanceMove? Plan(SlotMap map, IReadOnlyList<ShardLoad> loads, IReadOnlySet<string> newcomers, bool makesRoom = false)
     {
         var staying = loads.Where(load => !load.Leaves).ToList();
         if (map.Moves.Count > 0 || staying.Count == 0)
@@ -42,25 +47,46 @@ public static class RebalancePlanner
 
         if (loads.FirstOrDefault(load => load.Leaves && SlotsOf(map, load) > 0) is { } leaving)
         {
-            return PlanLeaving(map, leaving, staying);
+            return RoomPlanner.FitDrain(PlanLeaving(map, leaving, staying), leaving, staying);
         }
 
-        var all = new ShardLoad("", loads.Sum(load => load.Bytes), loads.Sum(load => load.CommandsPerSecond));
-        var hasLoad = all.Bytes >= BytesMin || all.CommandsPerSecond >= CommandsPerSecondMin;
-        staying.RemoveAll(load => load.IsIndivisible);
-        if (staying.Exists(load => newcomers.Contains(load.ShardName)))
+        if (makesRoom && RoomPlanner.PlanRelief(staying.FindAll(load => MayTakeSlots(map, load, newcomers))) is { } relief)
         {
-            return PlanEven([.. staying.Select(load => ShareOf(load, map, all, withSlots: true))], newcomers);
+            return relief with { IsForRoom = true };
         }
 
-        return hasLoad
-            ? PlanEven([.. staying.Where(load => SlotsOf(map, load) > 0).Select(load => ShareOf(load, map, all, withSlots: false))], newcomers)
-            : null;
+        if (PlanBalance(map, loads, staying.FindAll(load => !load.IsIndivisible), newcomers) is not { } move)
+        {
+            return null;
+        }
+
+        var target = staying.First(load => load.ShardName == move.To);
+        return target.Evicts && !makesRoom ? move : RoomPlanner.Fit(move, staying.First(load => load.ShardName == move.From), target);
     }
+
+    /// <summary>Whether a shard has slots or awaits its first. One that an operator has emptied stays empty.</summary>
+    public static bool MayTakeSlots(SlotMap map, ShardLoad load, IReadOnlySet<string> newcomers) =>
+        SlotsOf(map, load) > 0 || newcomers.Contains(load.ShardName);
 
     /// <summary>Whether a new shard has received its share of the slots.</summary>
     public static bool HasItsShare(SlotMap map, string shardName, int shardCount) =>
         map.RangesOf(shardName).Sum(range => range.Count) >= (1 - Tolerance) * KeySlot.Count / shardCount;
+
+    private static RebalanceMove? PlanBalance(SlotMap map, IReadOnlyList<ShardLoad> loads, List<ShardLoad> divisible, IReadOnlySet<string> newcomers)
+    {
+        var all = new ShardLoad("", loads.Sum(load => load.Bytes), loads.Sum(load => load.CommandsPerSecond)) { BusyShare = loads.Max(load => load.BusyShare) };
+        if (divisible.Exists(load => newcomers.Contains(load.ShardName)))
+        {
+            return PlanEven([.. divisible.Select(load => ShareOf(load, map, all, withSlots: true))], newcomers);
+        }
+
+        return all.Bytes >= BytesMin || HasManyCommands(all)
+            ? PlanEven([.. divisible.Where(load => SlotsOf(map, load) > 0).Select(load => ShareOf(load, map, all, withSlots: false))], newcomers)
+            : null;
+    }
+
+    /// <summary>A few slow commands can keep a master as busy as many quick ones.</summary>
+    private static bool HasManyCommands(ShardLoad all) => all.CommandsPerSecond >= CommandsPerSecondMin || all is { IsBusy: true, CommandsPerSecond: > 0 };
 
     /// <summary>
     /// Plans a slot move from a shard that is leaving the cluster to the shard with the fewest slots, bringing the target up to about the average. All
@@ -102,7 +128,7 @@ public static class RebalancePlanner
     /// </summary>
     private static (ShardLoad Load, double Share, ShardLoadWeights? Weights) ShareOf(ShardLoad load, SlotMap map, ShardLoad all, bool withSlots)
     {
-        var (withBytes, withCommands) = (all.Bytes >= BytesMin, all.CommandsPerSecond >= CommandsPerSecondMin);
+        var (withBytes, withCommands) = (all.Bytes >= BytesMin, HasManyCommands(all));
         var slots = withSlots ? (double)SlotsOf(map, load) / KeySlot.Count : 0;
         var bytes = withBytes ? (double)load.Bytes / all.Bytes : 0;
         var commands = withCommands ? (double)load.CommandsPerSecond / all.CommandsPerSecond : 0;

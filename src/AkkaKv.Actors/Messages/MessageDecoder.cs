@@ -45,6 +45,7 @@ internal static class MessageDecoder
                 Hostname = m.Hostname,
                 NodeTimeoutMs = m.NodeTimeoutMs,
                 Zone = m.Zone,
+                MaxMemory = m.MaxMemory,
             },
         { Busy: { Address: { } at } m } => new BusyNodeHeartbeat(at.Host, at.Port, m.RunId, m.ForMs),
         { StuckRequest: { } m } => new StuckRequestNotice(m.Link, m.Number),
@@ -88,7 +89,18 @@ internal static class MessageDecoder
         { Layout: { Shards.Count: <= SlotMap.ShardsMax } m } =>
             new ShardLayoutUpdate(m.Map is null ? null : Decode(m.Map), [.. m.Shards.Select(Decode)]) { IsWhole = m.IsWhole, ClusterId = m.ClusterId },
         { SlotChange: { Move: { } move } m } => new SlotChangeRequest(new(m.Version, Defined((SlotChangeKind)m.Kind), Decode(move)), m.Attempt),
-        { Load: { } m } => new ShardLoadReport(new(m.ShardName, m.Bytes, m.CommandsPerSecond) { Leaves = m.Leaves, IsIndivisible = m.IsIndivisible }),
+        { Load: { } m } => new ShardLoadReport(new(m.ShardName, m.Bytes, m.CommandsPerSecond)
+        {
+            Leaves = m.Leaves,
+            IsIndivisible = m.IsIndivisible,
+            MaxMemory = m.MaxMemory,
+            OverheadBytes = m.OverheadBytes,
+            Evicts = m.Evicts,
+            HasMovedKeys = m.HasMovedKeys,
+            BusyShare = m.BusyShare,
+            WorkAfterSplit = m.WorkAfterSplit,
+        }),
+        { HasRoomOffer: true } => new RoomOffer(envelope.RoomOffer),
         { Rebalance: { } m } =>
             new RebalanceRequest(new(m.From, m.To, m.Fraction) { Weights = m.Weights is { } w ? new(w.Slots, w.Bytes, w.Commands) : null }, m.Version),
         { Assignment: { Nodes.Count: <= NodesMax } m } =>

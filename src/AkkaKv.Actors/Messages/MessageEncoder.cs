@@ -61,6 +61,7 @@ internal static class MessageEncoder
         {
             Rebalance = new() { From = m.From, To = m.To, Fraction = m.Fraction, Weights = Encode(m.Weights), Version = version },
         },
+        RoomOffer m => new() { RoomOffer = m.ShardName },
         ShardAssignmentNotice m => new()
         {
             Assignment = new() { ShardName = m.ShardName, Nodes = { m.Nodes.Select(node => Address(node.Address)) }, ClusterId = m.ClusterId },
@@ -124,6 +125,7 @@ internal static class MessageEncoder
         Hostname = m.Hostname,
         NodeTimeoutMs = m.NodeTimeoutMs,
         Zone = m.Zone,
+        MaxMemory = m.MaxMemory,
     };
 
     private static Wire.LeaseRequest Encode(LeaseRequest m) => new()
@@ -201,8 +203,20 @@ internal static class MessageEncoder
 
     private static Wire.ShardNode Encode(ShardNode m) => new() { Address = Address(m.Address), IsDown = m.IsDown };
 
-    private static Wire.ShardLoad Encode(ShardLoad m) =>
-        new() { ShardName = m.ShardName, Bytes = m.Bytes, CommandsPerSecond = m.CommandsPerSecond, Leaves = m.Leaves, IsIndivisible = m.IsIndivisible };
+    private static Wire.ShardLoad Encode(ShardLoad m) => new()
+    {
+        ShardName = m.ShardName,
+        Bytes = m.Bytes,
+        CommandsPerSecond = m.CommandsPerSecond,
+        Leaves = m.Leaves,
+        IsIndivisible = m.IsIndivisible,
+        MaxMemory = m.MaxMemory,
+        OverheadBytes = m.OverheadBytes,
+        Evicts = m.Evicts,
+        HasMovedKeys = m.HasMovedKeys,
+        BusyShare = m.BusyShare,
+        WorkAfterSplit = m.WorkAfterSplit,
+    };
 
     private static Wire.ShardLoadWeights? Encode(ShardLoadWeights? m) => m is null ? null : new() { Slots = m.Slots, Bytes = m.Bytes, Commands = m.Commands };
 

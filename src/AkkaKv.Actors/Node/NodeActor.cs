@@ -90,7 +90,8 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
         Receive<ShardLayoutUpdate>(OnShards);
         Receive<SlotChangeRequest>(OnSlotChangeAsked);
         Receive<ShardLoadReport>(OnLoad);
-        Receive<RebalanceRequest>(OnRebalanceRequest);
+        Receive<RebalanceRequest>(asked => TellMaster(asked.Share.From, asked));
+        Receive<RoomOffer>(offer => TellMaster(offer.ShardName, offer));
         Receive<QuorumNodesUpdate>(told => _keyspace.Tell(told, Sender));
         Receive<ShardAssignmentNotice>(told => Context.ActorSelection($"../{ActorNames.Assignment}").Tell(new VerifiedShardAssignment(told), Self));
         Receive<CollectSentinelViews>(_ => OnAskSentinels());
@@ -296,13 +297,13 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
         }
     }
 
-    /// <summary>Sends a rebalance request to all nodes of the shard; each node knows whether it is the master.</summary>
-    private void OnRebalanceRequest(RebalanceRequest asked)
+    /// <summary>Sends a sentinel's message to all nodes of a shard; each node knows whether it is the master.</summary>
+    private void TellMaster(string shardName, NodeMessage message)
     {
-        _keyspace.Tell(asked, Sender);
+        _keyspace.Tell(message, Sender);
         if (IsFromThisNode)
         {
-            _messenger.TellShard(asked.Share.From, asked);
+            _messenger.TellShard(shardName, message);
         }
     }
 

@@ -20,7 +20,7 @@ internal sealed class HeartbeatLinks(ExtendedActorSystem system) : IExtension
     /// </summary>
     public static bool Carries(object message) =>
         message is PeerMessage or LeaseMessage or DataNodeStatus or NodeAnnouncement or MasterChanged or UpcomingHandoverAnnouncement or BusyNodeHeartbeat
-            or ShardLoadReport or MembershipRequest or MachineMessage { Body.Hello: not null }
+            or ShardLoadReport or RoomOffer or MembershipRequest or MachineMessage { Body.Hello: not null }
             or CatalogMessage { Body: { Report: not null } or { CheckReply: not null } }
             or CatalogMessage { Body.Vote: { Step: CatalogVote.Types.Step.Chosen, Value: { BaseId: not 0, Entries.Count: 0 } } };
 

@@ -15,6 +15,9 @@ public static class Rosters
     /// <summary>The limit of a roster's machines, each of which talks to all others every second.</summary>
     public const int MachinesMax = 48;
 
+    /// <summary>The most shards that those machines can form.</summary>
+    public const int ShardsMax = MachinesMax / 3;
+
     /// <summary>The machine with this id; null if the roster lacks it.</summary>
     public static Machine? Find(this Roster roster, string id) => roster.Machines.FirstOrDefault(machine => machine.Id == id);
 

@@ -12,6 +12,7 @@ internal sealed class SlotMover
     private const long LoadReportIntervalMs = 2_000;
 
     private readonly SlotMoveServices _host;
+    private readonly ShardLoadMeter _load;
     private readonly SourceShardRebalancer _rebalancer;
     private readonly SlotMoveTargetBackOff _backOff = new();
     private readonly List<PendingSlotMove> _waiting = [];
@@ -24,6 +25,7 @@ internal sealed class SlotMover
     public SlotMover(SlotMoveServices host)
     {
         _host = host;
+        _load = new ShardLoadMeter(host.Engine);
         _rebalancer = new SourceShardRebalancer(host, (slots, shardName) => Move([(slots, shardName)]));
         Tasks = new SlotMigrationTaskList(host, this);
     }
@@ -186,6 +188,7 @@ internal sealed class SlotMover
         {
             _waiting.Clear();
             _isLeaving = false;
+            _load.Stop();
             Current?.RoleLost();
             return;
         }
@@ -193,9 +196,7 @@ internal sealed class SlotMover
         if (Now >= _loadAt)
         {
             _loadAt = Now + LoadReportIntervalMs;
-            _host.ReportLoad(new ShardLoad(Cluster.ShardName, _host.Engine.Store.UsedMemory,
-                _host.Engine.Statistics.Commands.PerSecond)
-            { Leaves = _isLeaving, IsIndivisible = _rebalancer.IsIndivisible });
+            _host.ReportLoad(_load.Measure(Cluster.ShardName, Now) with { Leaves = _isLeaving, IsIndivisible = _rebalancer.IsIndivisible });
         }
 
         Current?.Tick();

@@ -284,6 +284,7 @@ public static class Setting
         Row("quorum-reply-timeout", Milliseconds(100, 3_600_000), TimeSpan.FromSeconds(10), "akkakv.replication.quorum.reply-timeout");
     public static readonly Setting<bool> QuorumResumeAfterPowerLoss =
         Row("quorum-resume-after-power-loss", YesNo, false, "akkakv.replication.quorum.resume-after-power-loss", Fixed);
+    public static readonly Setting<bool> SplitOnNeed = Row("split-on-need", YesNo, false, "akkakv.sentinel.split-on-need", Fixed);
 
     // Settings for logging and monitoring.
     public static readonly Setting<string> LogLevel = Row("loglevel", LogLevels, "notice", "akkakv.log.level");

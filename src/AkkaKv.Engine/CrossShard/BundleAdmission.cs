@@ -4,6 +4,7 @@ using AkkaKv.Engine.Catalog;
 using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.CrossShard.Plans;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.State;
 using AkkaKv.Protocol;
 using Google.Protobuf;
 
@@ -15,7 +16,7 @@ namespace AkkaKv.Engine.CrossShard;
 /// </summary>
 /// <remarks>These are the checks that depend on the client. Each shard makes the others when it locks the keys (<see cref="LockAdmission"/>).</remarks>
 internal sealed class BundleAdmission(
-    AccessControl access, ShardScope scope, OtherShards otherShards, CatalogGate catalogGate, CrossShardPlanner.Factory createPlanner)
+    AccessControl access, ShardScope scope, OtherShards otherShards, WriteThrottle throttle, CatalogGate catalogGate, CrossShardPlanner.Factory createPlanner)
 {
     private const int RunsMax = 12;
 
@@ -34,6 +35,12 @@ internal sealed class BundleAdmission(
     {
         if (!otherShards.Coordinates(session) || !otherShards.TakeCalls || catalogGate.NeedsAttention || session.MustAuthenticate(access)
             || session.Transaction is not null || scope.Cluster is not { IsKnown: true, AwaitsUsers: false, HasUncoveredSlots: false, Bootstrap: null })
+        {
+            return null;
+        }
+
+        // The writes of a bundle would pass those that are held back.
+        if (throttle.IsOn && former is null)
         {
             return null;
         }

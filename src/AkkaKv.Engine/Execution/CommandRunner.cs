@@ -260,6 +260,11 @@ internal sealed class CommandRunner(
             slotUsage.Count(context, row, request, nanoseconds, reply.Output.Length - replied);
         }
 
+        if (statistics.Sample is { } sample && (row.IsDataCommand || row == KnownCommands.Exec))
+        {
+            sample.Add(row, request, nanoseconds, isPart: context.IsInScript || (context.IsInTransaction && row != KnownCommands.Exec));
+        }
+
         if (session.Tracking is { } tracking)
         {
             TrackReads(session, tracking, row, request);

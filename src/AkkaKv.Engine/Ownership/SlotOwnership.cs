@@ -6,6 +6,7 @@ using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Observers;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.Statistics;
 using AkkaKv.Engine.Storage;
 using AkkaKv.Keyspace;
 using AkkaKv.Slots;
@@ -52,6 +53,12 @@ public sealed class SlotOwnership
         Usage = slotUsage;
         Notices = moveNotices;
     }
+
+    /// <inheritdoc cref="ShardLoad.HasMovedKeys"/>
+    public bool HasMovedKeys => _foreignKeys.IsRemoving;
+
+    /// <summary>Creates an empty sample of requests, with the present placement rules.</summary>
+    public RequestSample CreateSample() => new(_scope.Rules);
 
     /// <summary>The command time and network traffic of each slot.</summary>
     internal SlotUsageStatistics Usage { get; }

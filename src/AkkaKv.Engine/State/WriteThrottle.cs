@@ -1,6 +1,9 @@
 namespace AkkaKv.Engine.State;
 
-/// <summary>Holds writers back while the disk or the replicas are too far behind. Unlike a pause, it stops neither expiry nor eviction.</summary>
+/// <summary>
+/// Holds writers back while the disk or the replicas are too far behind, or the cluster needs time to make room. Unlike a pause, it stops neither expiry nor
+/// eviction.
+/// </summary>
 public sealed class WriteThrottle
 {
     /// <summary>The bytes that clients may still write. The host sets it, and subtracts each propagated command.</summary>

@@ -106,6 +106,9 @@ public sealed class ServerStatistics
     /// <summary>Microseconds per second that the keyspace thread spent in event loop cycles.</summary>
     public RateMeter TurnMicroseconds { get; } = new();
 
+    /// <summary>The sample to which requests are added; null while none is taken.</summary>
+    public RequestSample? Sample { get; set; }
+
     /// <summary>Executed commands per second over the last seconds.</summary>
     public RateMeter Commands { get; } = new();
 

@@ -63,6 +63,9 @@ public sealed record ClusterStatus(
     /// <summary>How many reachable data nodes lack that version.</summary>
     public int CatalogLaggingNodes { get; init; }
 
+    /// <inheritdoc cref="Operations.SentinelOutlook.Room"/>
+    public string[] Room { get; init => field = value ?? []; } = [];
+
     /// <summary>The backup that the cluster takes itself; null unless the process is <c>akkakv start</c>.</summary>
     public BackupStatus? Backup { get; init; }
 

@@ -192,7 +192,8 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
         var raised = (long)Math.Ceiling(1.25 * Math.Max(used, limit) / Megabyte);
         var smaller = shard.Nodes.Where(one => one.Info.Number("maxmemory") is > 0 and var own && own < raised * Megabyte);
         return new(kind, severity, headline,
-            "Add a shard, or raise max-memory if the machines or containers have room for twice as much. The command raises it until the next start.")
+            "Add machines for a shard, or raise max-memory if the machines or containers have room for twice the new limit. "
+                + "The command raises it until the next start.")
         {
             Commands = [.. smaller.Select(one => HealthFinding.RedisCli(one.Address, "config", "set", "maxmemory", $"{raised}mb"))],
         };

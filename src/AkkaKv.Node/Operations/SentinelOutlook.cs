@@ -19,7 +19,7 @@ public sealed record SentinelOutlook(MasterOutlook[] Masters, EventOutlook[] Eve
     /// <summary>
     /// The version of the types in which a sentinel sends its view of the cluster. Increment it whenever a name, a field or the namespace in this file changes.
     /// </summary>
-    public const int Version = 7;
+    public const int Version = 8;
 
     private static readonly ProcessOutlook Nobody = new("", "", "", "");
 
@@ -36,6 +36,9 @@ public sealed record SentinelOutlook(MasterOutlook[] Masters, EventOutlook[] Eve
 
     /// <summary>The data nodes that wait for a shard assignment.</summary>
     public ProcessOutlook[] Spares { get; init => field = value ?? []; } = [];
+
+    /// <summary>Sentences about the free memory, the last and the next split, and a further machine; none without <c>split-on-need</c>.</summary>
+    public string[] Room { get; init => field = value ?? []; } = [];
 
     /// <summary>The slots that are moving.</summary>
     public MoveOutlook[] Moves { get; init => field = value ?? []; } = [];

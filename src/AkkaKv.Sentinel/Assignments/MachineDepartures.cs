@@ -6,7 +6,7 @@ namespace AkkaKv.Sentinel.Assignments;
 /// The shards' side of a cluster with a roster. A shard grows from its founder, and is completed at once. A removed machine is replaced by a spare; if there
 /// are too few machines for that, one shard first gives its slots away.
 /// </summary>
-internal sealed class MachineDepartures(NodeRoster roster, NodeStopPolicy leaving, ShardAssignmentTimeouts times, IShardAssignerHost effects)
+internal sealed class MachineDepartures(NodeRoster roster, NodeStopPolicy leaving, ShardLoads loads, ShardAssignmentTimeouts times, IShardAssignerHost effects)
 {
     /// <summary>The time for one attempt to hand a master's role over.</summary>
     private const long HandoverMs = 5_000;
@@ -62,7 +62,7 @@ internal sealed class MachineDepartures(NodeRoster roster, NodeStopPolicy leavin
     public bool MayDependOn(string node, ClusterView view, long now) => !times.IsWarm(now) || view.Map is not { } map || map.Shards.Any(name =>
         view.HasOrAwaitsSlots(name) && (roster.QuorumMembers.GetValueOrDefault(name)?.Contains(node) != false || view.Find(name)?.Master.ToString() == node));
 
-    /// <summary>Why acknowledged writes could be lost without a data node; null if none could.</summary>
+    /// <summary>Why acknowledged writes could be lost without a data node, or would find no room; null if neither.</summary>
     public string? FindObstacle(string node, bool isUp, ClusterView view, long now)
     {
         foreach (var name in view.Map!.Shards.Where(view.HasOrAwaitsSlots))
@@ -77,6 +77,12 @@ internal sealed class MachineDepartures(NodeRoster roster, NodeStopPolicy leavin
             {
                 return $"Acknowledged writes of {name} could be lost, because too few of {string.Join(", ", members)} run and have them all. "
                     + "Start the missing machines with their directories";
+            }
+
+            var endsShard = isUp && members.Contains(node) && roster.Wanted?.Count <= view.Map.Shards.Count(view.HasOrAwaitsSlots) * roster.NodesPerShard;
+            if (endsShard && loads.FindLackOfRoom(name, view, now) is { } lack)
+            {
+                return lack;
             }
         }
 

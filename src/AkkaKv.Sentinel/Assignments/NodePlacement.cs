@@ -20,11 +20,13 @@ public static class NodePlacement
     /// <param name="nodesPerShard">The number of nodes per shard.</param>
     /// <param name="names">The names of all current and former shards.</param>
     /// <param name="zoneOf">Gives the zone of a node.</param>
+    /// <param name="memoryOf">Gives the memory of a node. Within the best zone, the largest spare is taken.</param>
     public static SpareNodePlacement? Plan(
-        IReadOnlyList<Shard> incomplete, IReadOnlyList<ShardNode> spares, int nodesPerShard, IEnumerable<string> names, Func<ShardNode, string> zoneOf)
+        IReadOnlyList<Shard> incomplete, IReadOnlyList<ShardNode> spares, int nodesPerShard, IEnumerable<string> names, Func<ShardNode, string> zoneOf,
+        Func<ShardNode, long>? memoryOf = null)
     {
         // Sort the spares, so that all sentinels use the same order.
-        var waiting = spares.OrderBy(node => node.Host, StringComparer.Ordinal).ThenBy(node => node.Port).ToList();
+        var waiting = spares.OrderByDescending(memoryOf ?? (_ => 0)).ThenBy(node => node.Host, StringComparer.Ordinal).ThenBy(node => node.Port).ToList();
         if (waiting.Count > 0 && incomplete.OrderBy(shard => shard.Nodes.Count()).ThenBy(shard => shard.Name, StringComparer.Ordinal)
             .FirstOrDefault() is { } neediest)
         {

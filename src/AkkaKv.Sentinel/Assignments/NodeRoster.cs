@@ -100,6 +100,9 @@ internal sealed class NodeRoster(int nodesPerShard)
     /// <summary>A node's last reported zone and replication state; null if there is no report yet.</summary>
     public NodeReplicationStatus? ConditionOf(ShardNode node) => _conditions.GetValueOrDefault(node);
 
+    /// <summary>A node's <c>maxmemory</c>; <see cref="long.MaxValue"/> if it has none, or has not reported it.</summary>
+    public long MaxMemoryOf(ShardNode node) => ConditionOf(node with { IsDown = false }) is { MaxMemory: > 0 } condition ? condition.MaxMemory : long.MaxValue;
+
     /// <summary>Pairs a data node with its zone.</summary>
     public NodeWithZone Locate(ShardNode node) => new(node, FailureZoneRules.Of(ConditionOf(node)?.Zone, node.Host));
 

@@ -9,8 +9,8 @@ namespace AkkaKv.Sentinel.Assignments;
 /// <param name="canServe">Whether a shard has enough nodes to serve slots at a given time.</param>
 public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<string, bool> isWatched, Func<Shard, long, bool> canServe)
 {
-    /// <summary>A shard's load report is ignored for rebalancing once it is older than this.</summary>
-    private const long LoadAgeMaxMs = 15_000;
+    /// <summary>A shard's load report is ignored once it is older than this.</summary>
+    internal const long LoadAgeMaxMs = 15_000;
 
     /// <summary>The pause in rebalancing after a move, and after a shard is added.</summary>
     private const long CooldownMs = 5_000;
@@ -34,6 +34,9 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
     /// <summary>Whether automatic rebalancing is on. Leaving shards are drained regardless.</summary>
     public bool IsOn { get; set; } = true;
 
+    /// <summary>Whether a shard that is filling up gives slots to an emptier one at once.</summary>
+    public bool MakesRoom { get; init; }
+
     /// <summary>The shards that rebalancing neither takes slots from nor gives slots to. Leaving shards are drained regardless.</summary>
     public IReadOnlyCollection<string> Except { get; set; } = [];
 
@@ -51,7 +54,8 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
             (_mapVersion, _cooldownUntil) = (map.Version, now + CooldownMs);
         }
 
-        var isRoutine = _unevenSince is null && _withoutShare.Count == 0 && !load.Leaves && map.IndexOf(load.ShardName) >= 0;
+        var isRoutine = _unevenSince is null && _withoutShare.Count == 0 && !load.Leaves && map.IndexOf(load.ShardName) >= 0
+            && !(MakesRoom && load.Fill >= ShardThresholds.Filling);
         if (isRoutine && ++_unplannedReports < _loads.Count / PlansPerRound)
         {
             return null;
@@ -77,13 +81,29 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
 
         // If a shard is leaving the cluster, its slots are moved without delay; only ordinary rebalancing has to wait.
         _unevenSince ??= now;
-        if (!IsLeaving(share, known) && (!IsOn || now < _cooldownUntil || (_withoutShare.Count == 0 && now - _unevenSince < UnevenMs)))
+        if (!IsLeaving(share, known) && (!IsOn || now < _cooldownUntil || (!IsUrgent(share) && now - _unevenSince < UnevenMs)))
         {
             return null;
         }
 
         _cooldownUntil = now + CooldownMs;
         return share;
+    }
+
+    /// <summary>Whether a shard would give slots away before it is full.</summary>
+    /// <param name="load">The shard's load.</param>
+    /// <param name="canSplit">Whether a further shard can be formed, or is being formed.</param>
+    /// <param name="view">The sentinel's view of the cluster.</param>
+    /// <param name="now">The current time in milliseconds.</param>
+    public bool CanRelieve(ShardLoad load, bool canSplit, ClusterView view, long now)
+    {
+        if (!MakesRoom || !IsOn || load.LimitBytes is null || load.IsIndivisible || Except.Contains(load.ShardName) || view.Map is not { } map)
+        {
+            return false;
+        }
+
+        var targets = KnownLoads(view, now).Where(one => !one.Leaves && !Except.Contains(one.ShardName));
+        return canSplit || RoomPlanner.HasTargetFor(load, targets.Where(one => RebalancePlanner.MayTakeSlots(map, one, _withoutShare)));
     }
 
     /// <summary>Describes the running and planned moves for an operator.</summary>
@@ -106,20 +126,32 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
             yield return $"{load.ShardName} keeps more than its share: a single slot has nearly all of its load";
         }
 
-        if (map.Moves.Count > 0 || FindShare(map, view, known, now) is not { } share)
+        if (map.Moves.Count > 0)
         {
+            yield break;
+        }
+
+        if (FindShare(map, view, known, now) is not { } share)
+        {
+            if (KnowsAll(view, known) && known.Exists(one => !one.Leaves) && known.Find(one => one.Leaves && view.HasOrAwaitsSlots(one.ShardName)) is { } stuck)
+            {
+                yield return $"{stuck.ShardName} cannot give its slots away, because no shard has room: delete keys, or raise maxmemory";
+            }
+
             yield break;
         }
 
         var when = IsLeaving(share, known) ? "now"
             : !IsOn ? "when the balance is resumed"
-            : _withoutShare.Count > 0 ? "in a few seconds"
+            : IsUrgent(share) ? "in a few seconds"
             : $"if nothing changes within {Math.Max(1, (UnevenMs - (now - (_unevenSince ?? now))) / 1000)} s";
         yield return string.Create(CultureInfo.InvariantCulture,
             $"{share.From} gives {share.Fraction * 100:0} % of its {(share.Weights is null ? "slots" : "load")} to {share.To}: {when}");
     }
 
     private static bool IsLeaving(RebalanceMove share, List<ShardLoad> known) => known.Exists(one => one.Leaves && one.ShardName == share.From);
+
+    private bool IsUrgent(RebalanceMove share) => _withoutShare.Count > 0 || share.IsForRoom;
 
     private List<ShardLoad> KnownLoads(ClusterView view, long now) =>
     [
@@ -136,7 +168,7 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
             ? null
             : RebalancePlanner.Plan(
                 map, [.. known.Where(one => one.Leaves || (!Except.Contains(one.ShardName) && CanOwnSlots(map, view.Find(one.ShardName)!, now)))],
-                _withoutShare);
+                _withoutShare, MakesRoom);
 
     /// <summary>Whether a shard is able to serve slots: it either owns some already, or has enough nodes to take some.</summary>
     private bool CanOwnSlots(SlotMap map, Shard shard, long now) => map.RangesOf(shard.Name).Count > 0 || canServe(shard, now);

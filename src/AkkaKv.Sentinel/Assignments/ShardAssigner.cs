@@ -25,6 +25,8 @@ public sealed class ShardAssigner
     private readonly SpareNodeAssigner _spares;
     private readonly ZoneRepairCoordinator _repair;
     private readonly MachineDepartures _departures;
+    private readonly ShardLoads _loads;
+    private readonly SplitPolicy _splits;
     private bool _isNew;
     private long _checkAt;
     private long? _readySince;
@@ -42,8 +44,10 @@ public sealed class ShardAssigner
         _repair = new ZoneRepairCoordinator(_roster, _times, effects);
         _leaving = new NodeStopPolicy(_roster, _repair, _times, effects);
         _release = new UnneededNodeReleaser(_roster, _repair, _times, effects);
-        _departures = new MachineDepartures(_roster, _leaving, _times, effects);
-        _spares = new SpareNodeAssigner(_roster, _leaving, _release, _repair, _times, effects);
+        _loads = new ShardLoads(_roster);
+        _splits = new SplitPolicy(_roster, _loads, _times);
+        _departures = new MachineDepartures(_roster, _leaving, _loads, _times, effects);
+        _spares = new SpareNodeAssigner(_roster, _leaving, _release, _repair, _splits, _times, effects);
     }
 
     /// <summary>Whether replicas may be moved between shards in order to spread each shard over the availability zones.</summary>
@@ -52,6 +56,36 @@ public sealed class ShardAssigner
         get => _repair.IsOn;
         set => _repair.IsOn = value;
     }
+
+    /// <inheritdoc cref="SplitPolicy.IsOn"/>
+    public bool SplitsOnNeed
+    {
+        get => _splits.IsOn;
+        init => _splits.IsOn = value;
+    }
+
+    /// <inheritdoc cref="SplitPolicy.IsPaused"/>
+    public bool IsBalancePaused
+    {
+        get => _splits.IsPaused;
+        set => _splits.IsPaused = value;
+    }
+
+    /// <inheritdoc cref="SplitPolicy.MinShards"/>
+    public int MinShards
+    {
+        get => _splits.MinShards;
+        set => _splits.MinShards = value;
+    }
+
+    /// <inheritdoc cref="ShardLoads.Record"/>
+    public ShardLoad RecordLoad(ShardLoad load, ClusterView view, long now) => _loads.Record(load, view, now);
+
+    /// <inheritdoc cref="SplitPolicy.CanSplit"/>
+    public bool CanSplit(ClusterView view, long now) => _splits.CanSplit(view, now);
+
+    /// <inheritdoc cref="SplitPolicy.Explain"/>
+    public IEnumerable<string> ExplainRoom(ClusterView view, long now) => _splits.Explain(view, now);
 
     /// <summary>Names the data nodes of the roster's staying machines. All others get no shard, and are replaced in theirs.</summary>
     public void WantOnly(IEnumerable<HostPort> nodes) => _roster.Wanted = nodes.Select(node => node.ToString()).ToHashSet(StringComparer.Ordinal);
@@ -236,6 +270,7 @@ public sealed class ShardAssigner
         _repair.Tick(view, now);
         _departures.Tick(view, now);
         _release.Tick(view, now);
+        _splits.Tick(view, now);
         _spares.Tick(view, now);
     }
 
@@ -265,7 +300,8 @@ public sealed class ShardAssigner
             yield break;
         }
 
-        yield return $"{string.Join(", ", waiting)} {(waiting.Count == 1 ? "is a spare" : "are spares")}; {_roster.NodesPerShard} make a shard";
+        yield return $"{string.Join(", ", waiting)} {(waiting.Count == 1 ? "is a spare" : "are spares")}; {_roster.NodesPerShard} make a shard"
+            + (SplitsOnNeed ? " when one is needed" : "");
         foreach (var lost in _spares.FindLost(view, now))
         {
             yield return $"the spares at the addresses of {lost} wait for one of its nodes to return with its files. "

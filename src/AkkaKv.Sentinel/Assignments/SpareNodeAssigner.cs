@@ -8,8 +8,8 @@ namespace AkkaKv.Sentinel.Assignments;
 /// as the master or the shard lacks a majority, and otherwise after replace-after.
 /// </remarks>
 internal sealed class SpareNodeAssigner(
-    NodeRoster roster, NodeStopPolicy leaving, UnneededNodeReleaser release, ZoneRepairCoordinator repair, ShardAssignmentTimeouts times,
-    IShardAssignerHost effects)
+    NodeRoster roster, NodeStopPolicy leaving, UnneededNodeReleaser release, ZoneRepairCoordinator repair, SplitPolicy splits,
+    ShardAssignmentTimeouts times, IShardAssignerHost effects)
 {
     /// <summary>How long spare nodes wait for spares from other availability zones before they form a shard that has several nodes in one zone.</summary>
     private const long OtherZonesMs = 5_000;
@@ -143,7 +143,7 @@ internal sealed class SpareNodeAssigner(
 
         var names = _names.Concat(effects.RememberedNames).Concat(view.Map?.Shards ?? []).Concat(view.Shards.Select(shard => shard.Name));
         var free = spares.Where(spare => FindShardOfMember(spare, view) is null && !IsNamedAsMaster(spare, view) && !MayBeMember(spare, view));
-        if (NodePlacement.Plan(incomplete, [.. free], roster.NodesPerShard, names, node => roster.Locate(node).Zone) is not { } placement)
+        if (NodePlacement.Plan(incomplete, [.. free], roster.NodesPerShard, names, node => roster.Locate(node).Zone, roster.MaxMemoryOf) is not { } placement)
         {
             return null;
         }
@@ -158,7 +158,9 @@ internal sealed class SpareNodeAssigner(
             return null;
         }
 
-        return FindRemovedShard(view) is { } givenUp ? placement with { ShardName = givenUp } : LacksMachinesForNewShard(view) ? null : placement;
+        return FindRemovedShard(view) is { } givenUp ? placement with { ShardName = givenUp }
+            : LacksMachinesForNewShard(view) || !splits.Allows(view, now) ? null
+            : placement;
     }
 
     /// <summary>Whether the present shards need some of the spares. A sentinel that has just started has not found their vacancies yet.</summary>

@@ -32,7 +32,10 @@ internal sealed class ClusterScaleOutCoordinator(
     private readonly HashSet<string> _joined = new(StringComparer.Ordinal);
     private readonly LogThrottle _logThrottle = new();
     private readonly RebalanceScheduler _rebalancer = new((name, now) => assignments?.IsDraining(name, now) == true, name => masters.Find(name) is not null,
-        (shard, now) => assignments?.CanServe(shard, now) != false);
+        (shard, now) => assignments?.CanServe(shard, now) != false)
+    {
+        MakesRoom = settings.Sentinel.SplitsOnNeed,
+    };
 
     /// <summary>Whether this sentinel knows the given master name as the name of a shard.</summary>
     public bool HasShard(string masterName) => _joined.Contains(masterName) || _declared.Contains(masterName);
@@ -115,6 +118,13 @@ internal sealed class ClusterScaleOutCoordinator(
 
         return new RebalanceRequest(share, view.Map.Version);
     }
+
+    /// <summary>The offer for a master whose load was just handled; null if the cluster could make no room for it.</summary>
+    public RoomOffer? FindOffer(ShardLoad load, ClusterView view, long now) =>
+        _rebalancer.MakesRoom && profile.FeatureLevel >= FeatureLevels.RoomOffers
+            && _rebalancer.CanRelieve(load, assignments?.Assigner.CanSplit(view, now) == true, view, now)
+            ? new RoomOffer(load.ShardName)
+            : null;
 
     /// <summary>Describes the running and planned moves for an operator.</summary>
     public IEnumerable<string> Explain(ClusterView view, long now)

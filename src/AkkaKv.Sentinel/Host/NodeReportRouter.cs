@@ -71,9 +71,9 @@ internal sealed class NodeReportRouter(WatchedMasters masters, SentinelPeers pee
     /// <summary>Handles a master's load report.</summary>
     public void OnLoad(ShardLoadReport told)
     {
-        if (shards?.Handle(told) is { } share)
+        foreach (var message in shards?.Handle(told) ?? [])
         {
-            ownNode.Post(share);
+            ownNode.Post(message);
         }
     }
 

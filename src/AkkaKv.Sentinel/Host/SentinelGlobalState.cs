@@ -57,6 +57,13 @@ internal sealed class SentinelGlobalState(
     }
 
     /// <inheritdoc/>
+    public bool TrySetMinShards(long count, ReplyWriter reply)
+    {
+        Roster?.SetMinShards(count, reply);
+        return Roster is not null;
+    }
+
+    /// <inheritdoc/>
     public void Watch(MasterSettings settings) => masters.Watch(settings);
 
     /// <inheritdoc/>

@@ -47,6 +47,9 @@ internal sealed class SentinelShardCoordinator
     /// <summary>The data nodes that have no shard.</summary>
     public IReadOnlyList<NodeWithZone> Spares => _assignments?.GetSpares(Now) ?? [];
 
+    /// <inheritdoc cref="ShardAssigner.ExplainRoom"/>
+    public IEnumerable<string> Room => _assignments?.Assigner.ExplainRoom(Slots.View, Now) ?? [];
+
     private long Now => _clock.SentinelMs();
 
     /// <summary>Describes the planned moves and assignments for an operator.</summary>
@@ -109,8 +112,13 @@ internal sealed class SentinelShardCoordinator
         }
     }
 
-    /// <summary>Handles a master's load report. Returns the move to request now, if any.</summary>
-    public RebalanceRequest? Handle(ShardLoadReport told) => _scaleOut.Handle(told.Load, Slots.View, Now);
+    /// <summary>Handles a master's load report. Returns the messages for the masters: a move to begin now, and an offer of room.</summary>
+    public IEnumerable<NodeMessage> Handle(ShardLoadReport told)
+    {
+        var load = _assignments?.Assigner.RecordLoad(told.Load, Slots.View, Now) ?? told.Load;
+        NodeMessage?[] messages = [_scaleOut.Handle(load, Slots.View, Now), _scaleOut.FindOffer(load, Slots.View, Now)];
+        return messages.OfType<NodeMessage>();
+    }
 
     /// <summary>
     /// Answers a data node's request for permission to shut down. Returns null if the configuration lists the shards, or if this sentinel cannot decide.

@@ -27,7 +27,10 @@ internal sealed class ShardAssignerHost(
     /// <summary>The core that this class hosts.</summary>
     public ShardAssigner Assigner => field ??= new ShardAssigner(
         this, wanted.NodesPerShard, (long)settings.Sentinel.ReplaceAfter.TotalMilliseconds,
-        Math.Max(0, settings.Sentinel.Voters.ToList().IndexOf(settings.Name)));
+        Math.Max(0, settings.Sentinel.Voters.ToList().IndexOf(settings.Name)))
+    {
+        SplitsOnNeed = settings.Sentinel.SplitsOnNeed,
+    };
 
     /// <summary>Whether a shard is being drained of its slots because its nodes are stopping.</summary>
     public bool IsDraining(string shardName, long now) => Assigner.IsEmptied(shardName, now);
@@ -51,6 +54,7 @@ internal sealed class ShardAssignerHost(
 
         // Do not move replicas between zones in a cluster that was created with redis-cli, because there the operator chose each shard's replicas.
         Assigner.RepairsZones = profile.Options.Balance != false && settings.Membership is null;
+        Assigner.IsBalancePaused = profile.Options.Balance == false;
         Assigner.Tick(slots.View, slots.HasNoMap, now);
     }
 
@@ -60,7 +64,7 @@ internal sealed class ShardAssignerHost(
         var node = new ShardNode(status.Host, status.Port);
         var quorum = QuorumReport.TryRead(status.Quorum);
         var source = status.IsMaster ? node : status is { LinkUp: true, MayDiffer: false } ? new ShardNode(status.MasterHost, status.MasterPort) : null;
-        Assigner.RecordCondition(node, new NodeReplicationStatus(status.Zone, source, quorum?.Members ?? []));
+        Assigner.RecordCondition(node, new NodeReplicationStatus(status.Zone, source, quorum?.Members ?? []) { MaxMemory = status.MaxMemory });
         if (quorum is null)
         {
             return;

@@ -16,12 +16,12 @@ public static class MachineDirectory
     private const int IdDigits = 32;
 
     /// <summary>Makes an empty directory that of a new cluster's only machine, which is its voter and its shard.</summary>
-    public static void Found(IDisk disk, NodeSettings settings, IRandomSource random)
+    public static void Found(IDisk disk, NodeSettings settings, IRandomSource random, int minShards = 0)
     {
         var self = Describe(settings, random.NextHex(IdDigits));
         new SentinelStateFile(disk, VoterSeat.VotesDirectory(settings)).Write(SentinelState.New(""));
         new ShardAssignmentFile(disk, settings.StateDirectory).Change(new DeclaredShard(FirstShard, [self.DataAddress()]), settings.Values);
-        var roster = new Roster { Version = 1, Generation = 1, Machines = { self }, Voters = { self } };
+        var roster = new Roster { Version = 1, Generation = 1, Machines = { self }, Voters = { self }, MinShards = minShards };
         new RosterFile(disk, settings.StateDirectory).Write(new MachineRecord { Id = self.Id, Roster = roster, VotingGeneration = 1 });
     }
 

@@ -32,6 +32,9 @@ internal static class RosterPlanner
     public static Roster Dismiss(Roster roster, Machine leaver) =>
         With(roster, [.. roster.Machines.Select(machine => machine.Id == leaver.Id ? new Machine(machine) { IsLeaving = true } : machine)]);
 
+    /// <summary>Changes the least number of shards.</summary>
+    public static Roster WithMinShards(Roster roster, int count) => new(roster) { Version = roster.Version + 1, MinShards = count };
+
     /// <summary>Changes the voters, or drops a leaving machine that has handed everything over; null if neither is due.</summary>
     /// <param name="roster">The agreed roster.</param>
     /// <param name="contacts">Which machines run.</param>
@@ -49,6 +52,7 @@ internal static class RosterPlanner
                 Generation = roster.Generation + 1,
                 Machines = { roster.Machines },
                 Voters = { voters },
+                MinShards = roster.MinShards,
                 FormerVoters = { roster.Voters.Select(voter => voter.Id) },
             };
         }

@@ -74,6 +74,7 @@ internal sealed class SentinelRoster
         {
             (Current, _dueSince) = (roster, null);
             _shards?.Assignments?.Assigner.WantOnly(roster.Machines.Where(machine => !machine.IsLeaving).Select(Rosters.DataAddress));
+            _shards?.Assignments?.Assigner.MinShards = roster.MinShards;
         }
     }
 
@@ -152,6 +153,31 @@ internal sealed class SentinelRoster
             if (!isDryRun && !leaver.IsLeaving)
             {
                 _catalog!.Propose(RosterPlanner.Dismiss(roster, leaver));
+            }
+        }
+    }
+
+    /// <summary>Answers SENTINEL MIN-SHARDS with the agreed number. A change is only proposed, so the caller repeats it until it gets its own.</summary>
+    public void SetMinShards(long count, ReplyWriter reply)
+    {
+        if (count is < 1 or > Rosters.ShardsMax)
+        {
+            reply.Error($"ERR Expected a number of shards from 1 to {Rosters.ShardsMax}");
+        }
+        else if (Changeable is not { } roster)
+        {
+            reply.Error("TRYAGAIN This sentinel does not vote, or has not heard from a majority of the voters since its start");
+        }
+        else if (!_seat.Settings.Sentinel.SplitsOnNeed || _catalog!.Chosen!.FeatureLevel < FeatureLevels.RoomOffers)
+        {
+            reply.Error($"ERR This cluster has a shard for every three machines. It needs feature level {FeatureLevels.RoomOffers} and sentinel.split-on-need");
+        }
+        else
+        {
+            reply.Integer(Math.Max(1, roster.MinShards));
+            if (Math.Max(1, roster.MinShards) != count)
+            {
+                _catalog.Propose(RosterPlanner.WithMinShards(roster, (int)count));
             }
         }
     }

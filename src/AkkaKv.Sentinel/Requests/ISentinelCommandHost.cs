@@ -46,6 +46,9 @@ public interface ISentinelCommandHost
     /// <summary>Answers SENTINEL REMOVE-MACHINE. Returns false if the cluster has no roster.</summary>
     bool TryRemoveMachine(string host, bool isDryRun, ReplyWriter reply) => false;
 
+    /// <summary>Answers SENTINEL MIN-SHARDS. Returns false if the cluster has no roster.</summary>
+    bool TrySetMinShards(long count, ReplyWriter reply) => false;
+
     /// <summary>Resets the monitor of a master.</summary>
     void Reset(string masterName);
 

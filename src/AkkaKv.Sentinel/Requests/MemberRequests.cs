@@ -9,6 +9,6 @@ internal static class MemberRequests
     /// <summary>Whether a member may send the request without a login.</summary>
     public static bool Has(SentinelArguments request) => Array.ConvertAll(request.From(0).ToArray(), word => word.ToLowerInvariant()) is
         ["ping"] or ["role"] or ["info", ..]
-        or ["sentinel", "machines" or "plan"] or ["sentinel", "sentinels" or "remove-machine", _, ..]
+        or ["sentinel", "machines" or "plan"] or ["sentinel", "sentinels" or "remove-machine" or "min-shards", _, ..]
         or ["sentinel", "config", "get", "balance*"] or ["sentinel", "config", "set", "balance" or "balance-except", _];
 }

@@ -108,8 +108,8 @@ public static class SentinelCommands
             case "flushconfig":
                 AnswerWhenSaved(directory, reply);
                 break;
-            case "machines" or "remove-machine":
-                if (!(row.Name == "machines" ? directory.TryListMachines(reply) : directory.TryRemoveMachine(request[2], request.Count > 3, reply)))
+            case "machines" or "remove-machine" or "min-shards":
+                if (!TryAnswerFromRoster(directory, row.Name, request, reply))
                 {
                     reply.Error("ERR This cluster was not made by akkakv start");
                 }
@@ -131,6 +131,13 @@ public static class SentinelCommands
                 throw new InvalidOperationException($"SENTINEL {row.Name} has no handler.");
         }
     }
+
+    private static bool TryAnswerFromRoster(ISentinelCommandHost directory, string name, SentinelArguments request, ReplyWriter reply) => name switch
+    {
+        "machines" => directory.TryListMachines(reply),
+        "remove-machine" => directory.TryRemoveMachine(request[2], request.Count > 3, reply),
+        _ => directory.TrySetMinShards(SentinelArguments.TryParse(request[2], out var count) ? count : 0, reply),
+    };
 
     private static void WriteAddress(ISentinelCommandHost directory, string name, ReplyWriter reply)
     {

@@ -1,5 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using System.Globalization;
+using AkkaKv.Cluster.Machines;
 using AkkaKv.Protocol;
 using AkkaKv.Server.Administration;
 using AkkaKv.Server.Start;
@@ -21,6 +23,7 @@ internal sealed class ClusterCommand
     private readonly Argument<string?> _anyNode = Address("NODE", "Any machine of akkakv start or any data node", "Not with --data-dir or --at.");
     private readonly Argument<string?> _anySentinel = Address("SENTINEL", "Any machine of akkakv start or any sentinel", "Not with --data-dir or --at.");
     private readonly Argument<string[]> _slots = new("SLOTS") { Description = "Slots and ranges, as in 0-999 5061.", Arity = ArgumentArity.ZeroOrMore };
+    private readonly Argument<string?> _count = new("COUNT") { Description = "The least number of shards.", Arity = ArgumentArity.ZeroOrOne };
     private readonly ClusterEntryOptions _entry;
 
     private ClusterCommand()
@@ -43,6 +46,9 @@ internal sealed class ClusterCommand
         var yes = new Option<bool>("--yes") { Description = "Remove the machine. Without it, only say what would happen." };
         Add(new("remove", "Drain a running machine of akkakv start, or forget a dead one. It needs --data-dir or --at.") { machine, yes },
             run => new MachineRemoval(run.Session, run.Node, run.Words[0]).RunAsync(run.Parsed.GetValue(yes)));
+
+        Add(new("min-shards", "Have a cluster of akkakv start form this many shards, even if fewer would do.") { _anySentinel, _count },
+            run => new MinShardsChange(run.Session, run.Node).RunAsync(int.Parse(run.Words[0], CultureInfo.InvariantCulture)));
 
         var prefix = new Argument<string?>("PREFIX") { Description = "The beginning of keys, as in bull:.", Arity = ArgumentArity.ZeroOrOne };
         var placement = new Command("placement", "Keep all keys with a prefix on one shard, as if the prefix were their hash tag.");
@@ -174,6 +180,11 @@ internal sealed class ClusterCommand
         if (words.Length == 0 && !IsAddress(last))
         {
             return $"{last.Name} is required";
+        }
+
+        if (last == _count && !(int.TryParse(words[0], CultureInfo.InvariantCulture, out int count) && count is >= 1 and <= Rosters.ShardsMax))
+        {
+            return $"COUNT: expected a number from 1 to {Rosters.ShardsMax}, found '{words[0]}'";
         }
 
         return last == _slots && SplitSlots(words).FirstOrDefault(text => !SlotRange.TryParse(text, out _)) is { } wrong

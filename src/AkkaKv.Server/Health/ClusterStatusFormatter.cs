@@ -131,6 +131,7 @@ internal sealed class ClusterStatusFormatter(ClusterStatus status, bool showsAll
                 $"{Count(totals.Keys, "key")}, {Memory(totals)} of memory, {Number(totals.RequestsPerSecond)} requests/s, {Count(totals.Clients, "client")}");
         }
 
+        List("Room", status.Room.Length > 0 ? [string.Join(' ', status.Room)] : []);
         if (!HasMachines)
         {
             List("Zones", [.. status.Zones.OrderByDescending(zone => zone.NodesDown).Select(Describe)]);

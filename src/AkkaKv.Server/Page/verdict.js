@@ -28,7 +28,8 @@ export function verdict(status, view) {
     : [status.health, titles[status.health], status.summary];
   const problems = [...status?.problems ?? []].sort((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity));
   return make('section', { id: 'verdict', class: `card ${health}`, 'data-health': health },
-    make('div', { class: 'banner', role: 'status' }, mark(health), make('div', {}, make('h1', {}, title), make('p', {}, summary))),
+    make('div', { class: 'banner', role: 'status' }, mark(health), make('div', {}, make('h1', {}, title), make('p', {}, summary),
+      !view.silence && status.room?.length > 0 && make('p', { id: 'room', class: 'quiet' }, status.room.join(' ')))),
     problems.length > 0 && make('div', { id: 'problems' }, foldedList('problems', problems.map(one => problem(one, status, view)), 4, view)));
 }
 

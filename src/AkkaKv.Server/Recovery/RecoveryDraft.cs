@@ -50,7 +50,7 @@ internal sealed class RecoveryDraft(StartDirectory old) : IDisposable
         MachineDirectory.Found(SystemDisk.Instance, settings, MachineServices.Real.Random);
         if (old.LacksConfiguration)
         {
-            Directory.AddDefaults(loaded, resumes: !settings.Sentinel.HoldsFeatureLevel);
+            Directory.AddDefaults(loaded, ClusterDefaults.OfFounder(settings));
         }
 
         Directory.Commit();

@@ -157,9 +157,9 @@ internal static class StartChecks
         throw new IOException($"This machine does not reach itself at {advertised}. Forward that port to {listening}, also for its own connections.");
     }
 
-    /// <summary>Proves the token to a machine of the cluster, and returns its present password and whether it resumes after a loss of power.</summary>
+    /// <summary>Proves the token to a machine of the cluster, and returns its present password and the defaults that it was founded with.</summary>
     /// <exception cref="IOException">The machine does not answer yet.</exception>
-    public static async Task<(string Password, bool Resumes)> FetchSettingsAsync(HostPort member, NodeSettings settings)
+    public static async Task<(string Password, ClusterDefaults Defaults)> FetchSettingsAsync(HostPort member, NodeSettings settings)
     {
         var tls = new TlsContext(settings.Tls);
         using var deadline = new CancellationTokenSource(JoinTimeout);
@@ -174,7 +174,8 @@ internal static class StartChecks
                 if (reply is { IsError: false, Items: [_, { Text.Length: > 0 } password] })
                 {
                     RespValue resumes = await client.CallAsync(deadline.Token, "CONFIG", "GET", "quorum-resume-after-power-loss").ConfigureAwait(false);
-                    return (password.Text, resumes.Items is [_, { Text: "yes" }]);
+                    RespValue splits = await client.CallAsync(deadline.Token, "CONFIG", "GET", "split-on-need").ConfigureAwait(false);
+                    return (password.Text, new ClusterDefaults(resumes.Items is [_, { Text: "yes" }], splits.Items is [_, { Text: "yes" }]));
                 }
 
                 problem = $"{member.Host} does not give out the cluster's password: {(reply.IsError ? reply.Text : "it has none")}";

@@ -35,6 +35,12 @@ internal sealed class StartCommand
         Description = "Fail instead of founding a cluster if the directory is empty. For services, whose disk may be missing.",
     };
 
+    private readonly Option<int?> _minShards = new("--min-shards")
+    {
+        Description = "When founding: form this many shards as machines join, even if one would do. For rehearsals and tests.",
+        HelpName = "count",
+    };
+
     private readonly StartAddressOptions _addresses = new();
     private readonly Option<string?> _tokenFile = Text("--token-file", "file", "A copy of any machine's join-token: to join, or after a missed rotation.");
     private readonly Option<string?> _zone = Text("--zone", "name", "This machine's data center, rack or other failure domain.");
@@ -50,7 +56,7 @@ internal sealed class StartCommand
         var start = new StartCommand();
         var command = new Command(Name, "Run one machine of a cluster. Later starts need only --data-dir.") { start._dataDir };
         start._addresses.AddTo(command);
-        Array.ForEach<Option>([start._tokenFile, start._noNewCluster, start._zone, start._sets], command.Add);
+        Array.ForEach<Option>([start._tokenFile, start._noNewCluster, start._zone, start._minShards, start._sets], command.Add);
         start._tls.AddTo(command);
         command.SetAction(async (parsed, _) =>
         {
@@ -122,6 +128,13 @@ internal sealed class StartCommand
             throw new AdminException("To join a cluster, give both --join and --token-file.");
         }
 
+        if (parsed.GetValue(_minShards) is { } minShards && (join is not null || minShards is < 1 or > Rosters.ShardsMax))
+        {
+            throw new AdminException(join is null
+                ? $"--min-shards: expected a number from 1 to {Rosters.ShardsMax}."
+                : "--min-shards is for the machine that founds a cluster. For a running cluster, use akkakv cluster min-shards.");
+        }
+
         if (join is null && parsed.GetValue(_noNewCluster))
         {
             throw new AdminException($"{directory.FullPath} belongs to no cluster, and --no-new-cluster forbids founding one. "
@@ -158,17 +171,16 @@ internal sealed class StartCommand
 
             PrepareTls(parsed, directory, settings);
 
-            // A founder that holds the feature level must remain able to run the last release.
-            bool resumes = !settings.Sentinel.HoldsFeatureLevel;
+            var defaults = ClusterDefaults.OfFounder(settings);
             if (join is null)
             {
-                MachineDirectory.Found(SystemDisk.Instance, settings, Network.MachineServices.Real.Random);
+                MachineDirectory.Found(SystemDisk.Instance, settings, Network.MachineServices.Real.Random, parsed.GetValue(_minShards) ?? 0);
                 StartDirectory.Write(directory.FoundingMark, "The cluster has yet to get its first placement rules.");
             }
             else
             {
                 var member = new HostPort(join, settings.Gateway.ReachablePort);
-                (string password, resumes) = await StartChecks.FetchSettingsAsync(member, settings).ConfigureAwait(false);
+                (string password, defaults) = await StartChecks.FetchSettingsAsync(member, settings).ConfigureAwait(false);
                 StartDirectory.Write(directory.Password, password);
                 var (name, named) = await AddressChange.JoinAsync(directory, settings, join).ConfigureAwait(false);
                 directory.AddToDraft([.. StartOptions.ToHocon(directory.Load(named), named)], "the join");
@@ -176,7 +188,7 @@ internal sealed class StartCommand
                 await TokenCatchUp.FetchHashSeedAsync(member, token, Require(Load(parsed, directory))).ConfigureAwait(false);
             }
 
-            directory.AddDefaults(loaded, resumes);
+            directory.AddDefaults(loaded, defaults);
         }
         catch
         {
@@ -193,7 +205,13 @@ internal sealed class StartCommand
         directory.FollowMove();
         _addressSets = _addresses.ToSets(parsed, Require(Load(parsed, directory)).Cluster.ReachableHost);
         NodeSettings settings = Require(Load(parsed, directory));
-        CheckSameCluster(parsed, directory, settings, new RosterFile(SystemDisk.Instance, settings.StateDirectory).Read()?.Roster);
+        Roster? roster = new RosterFile(SystemDisk.Instance, settings.StateDirectory).Read()?.Roster;
+        CheckSameCluster(parsed, directory, settings, roster);
+        if (parsed.GetValue(_minShards) is { } minShards && minShards != Math.Max(1, roster?.MinShards ?? 0))
+        {
+            Console.WriteLine("--min-shards counts only when a cluster is founded. To change the number, use akkakv cluster min-shards.");
+        }
+
         settings = await FollowAddressesAsync(parsed, directory, settings).ConfigureAwait(false);
         var token = new TokenCatchUp(directory, settings);
         await token.CheckAsync(parsed.GetValue(_tokenFile)).ConfigureAwait(false);

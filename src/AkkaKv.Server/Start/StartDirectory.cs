@@ -190,10 +190,15 @@ internal sealed class StartDirectory(string path) : IDisposable
 
     /// <summary>Adds the settings that depend on others to the draft, before any option that overrides them.</summary>
     /// <param name="loaded">The draft with the options.</param>
-    /// <param name="resumes">Whether to resume after a loss of power. The last release refuses that setting, so not every new directory gets it.</param>
-    public void AddDefaults(LoadedConfiguration loaded, bool resumes)
+    /// <param name="defaults">The settings that not every new directory gets.</param>
+    public void AddDefaults(LoadedConfiguration loaded, ClusterDefaults defaults)
     {
-        if (resumes)
+        if (defaults.SplitsOnNeed)
+        {
+            InsertAfterPersistence("  sentinel.split-on-need = on");
+        }
+
+        if (defaults.ResumesAfterPowerLoss)
         {
             InsertAfterPersistence("  replication.quorum.resume-after-power-loss = on");
         }

@@ -59,7 +59,7 @@ public sealed class JobFrameworkTests(ITestOutputHelper output)
     {
         const string Program = "node-clients/bullmq-jobs.mjs";
         var bullMq = new JobFramework("BullMQ", ["node", Program, "produce", "shop"], ["node", Program, "work", "shop"]);
-        using StartedCluster cluster = await StartedCluster.StartAsync();
+        using StartedCluster cluster = await StartedCluster.StartAsync(options: new() { MinShards = 2 });
         using var frameworks = new JobFrameworkGroup([bullMq], cluster, cluster.Running);
 
         // The sixth machine completes the second shard.

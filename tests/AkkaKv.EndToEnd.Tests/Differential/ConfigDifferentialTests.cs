@@ -30,7 +30,10 @@ public sealed class ConfigDifferentialTests
     {
         using TestNode node = new();
         HashSet<string> listed =
-            ["acl-categories", "quorum-nodes", "quorum-reply-timeout", "quorum-resume-after-power-loss", "redis-version", "repl-assume-newest-redis"];
+        [
+            "acl-categories", "quorum-nodes", "quorum-reply-timeout", "quorum-resume-after-power-loss", "redis-version", "repl-assume-newest-redis",
+            "split-on-need",
+        ];
 
         // Add the module parameters that the installed Redis servers lack.
         listed.UnionWith([

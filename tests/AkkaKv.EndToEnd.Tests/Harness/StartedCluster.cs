@@ -64,12 +64,16 @@ public sealed class StartedCluster : IDisposable
     /// <summary>The request with which clients log in.</summary>
     public string[] LoginRequest => User is { } user ? ["AUTH", user.Name, user.Password] : ["AUTH", Password];
 
-    /// <summary>Founds a cluster, joins the other members, and waits until it has formed. Every three members are a shard.</summary>
+    /// <summary>Founds a cluster, joins the other members, and waits until it has formed. Every three members are a shard, unless the options differ.</summary>
     public static Task<StartedCluster> StartAsync(int members = MembersPerShard, StartedClusterOptions? options = null) =>
         FormAsync(options ?? new(), async cluster =>
         {
             ClusterMember founder = cluster.AddMember();
-            await founder.StartAsync(["--advertise", founder.Host], []);
+            int shards = cluster.Options.MinShards ?? members / MembersPerShard;
+
+            // The last release has no such option, and needs none.
+            string[] minShards = shards > 1 && cluster.Options.Program == TestProcess.Program ? ["--min-shards", $"{shards}"] : [];
+            await founder.StartAsync(["--advertise", founder.Host, .. minShards], []);
             await Task.WhenAll(Enumerable.Range(1, members - 1).Select(_ => cluster.JoinAsync()));
         });
 
@@ -270,7 +274,7 @@ public sealed class StartedCluster : IDisposable
             return status.Health != HealthLevel.Down;
         }
 
-        int shards = Members.Count / MembersPerShard;
+        int shards = Math.Min(Options.MinShards ?? int.MaxValue, Members.Count / MembersPerShard);
         int voters = Members.Count < 5 ? 3 : 5;
         int slotsMin = 16_000 / shards;
         return status is { Health: HealthLevel.Healthy, Moves: [], CatalogLaggingNodes: 0 } && status.Sentinels.Length >= voters

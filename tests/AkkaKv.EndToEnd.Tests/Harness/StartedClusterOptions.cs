@@ -9,6 +9,9 @@ public sealed record StartedClusterOptions
     /// <summary>Values of <c>--set</c> for every start of every member.</summary>
     public string[] Settings { get; init; } = [];
 
+    /// <summary>The founder's <c>--min-shards</c>; null for a shard for every three of the first members.</summary>
+    public int? MinShards { get; init; }
+
     /// <summary>The first three numbers of the members' addresses; null for a part of loopback that no other cluster has.</summary>
     public string? Network { get; init; }
 

@@ -95,7 +95,7 @@ internal sealed class ConvergenceChecker(ClusterSimulation world)
             }
         }
 
-        if (spares >= world.Options.NodesPerShard)
+        if (spares >= world.Options.NodesPerShard && !world.Options.SplitsOnNeed)
         {
             return $"{spares} data nodes have no shard";
         }

@@ -27,6 +27,9 @@ internal sealed record ClusterOptions
     /// <summary>Whether the cluster is one of <c>akkakv start</c>. Each host then has all roles, and only the first one runs at the start.</summary>
     public bool HasRoster { get; init; }
 
+    /// <summary>Whether the cluster has <c>split-on-need</c>, as a new one of <c>akkakv start</c> does.</summary>
+    public bool SplitsOnNeed { get; init; }
+
     public int Shards { get; init; } = 1;
 
     public int NodesPerShard { get; init; } = 3;
@@ -138,6 +141,7 @@ internal sealed record ClusterOptions
         .. EvictsByModification ? (string[])["lrm"] : [],
         HasPassword ? "password" : "no-password",
         .. RotatesSecrets ? (string[])["rotation"] : [],
+        .. SplitsOnNeed ? (string[])["split-on-need"] : [],
         .. HasRestore && Operators.BackupAndRestoreProcedure.Fits(this) ? (string[])["restore"] : [],
         .. HasExporter ? (string[])["exporter"] : [],
         .. HasCarelessRollback ? (string[])["careless-rollback"] : [],
@@ -145,7 +149,11 @@ internal sealed record ClusterOptions
         .. Workload.Features,
     ];
 
-    public IEnumerable<string> CommonSettings => Workload.RedisVersion == RedisVersion.Redis88 ? ["redis-version=8.8"] : [];
+    public IEnumerable<string> CommonSettings =>
+    [
+        .. Workload.RedisVersion == RedisVersion.Redis88 ? (string[])["redis-version=8.8"] : [],
+        .. SplitsOnNeed ? (string[])["sentinel.split-on-need=on"] : [],
+    ];
 
     public IEnumerable<string> DataSettings =>
     [
@@ -206,7 +214,9 @@ internal sealed record ClusterOptions
         options = PinnedSeeds.WithoutSearch.Contains(seed) ? options : DrawSearch(options, random.Fork());
         options = PinnedSeeds.WithoutSharedTransactions.Contains(seed) ? options : DrawSharedTransactions(options, random.Fork());
         options = PinnedSeeds.WithoutPlacementRules.Contains(seed) ? options : DrawPlacementRules(options, random.Fork());
-        return RosterWorld.Has(seed) ? RosterWorld.Adapt(options, random.Fork()) with { RotatesSecrets = RosterWorld.Rotates(seed) } : options;
+        return RosterWorld.Has(seed)
+            ? RosterWorld.Adapt(options, random.Fork()) with { RotatesSecrets = RosterWorld.Rotates(seed), SplitsOnNeed = RosterWorld.SplitsOnNeed(seed) }
+            : options;
     }
 
     public override string ToString() =>

@@ -32,6 +32,9 @@ internal static class RosterWorld
     /// <summary>Whether the operator of a seed's world rotates the secrets. Lower seeds keep their worlds, because some have found bugs.</summary>
     public static bool Rotates(ulong seed) => seed >= FirstSeed + 1_000 && seed % 2 == 0;
 
+    /// <summary>Whether a seed's world splits on need. The others have a shard for every three machines, as clusters of the last release do.</summary>
+    public static bool SplitsOnNeed(ulong seed) => seed >= FirstSeed + 20_000_000 && seed % 3 != 0;
+
     /// <summary>The options of a scripted cluster with a roster.</summary>
     public static ClusterOptions Plain => new() { HasRoster = true, Layout = DataNodeLayout.FoundShards, SentinelsShareHosts = true };
 
@@ -77,6 +80,12 @@ internal static class RosterWorld
         {
             while (!world.Random.Pick(Actions)(world, machines))
             {
+            }
+
+            // Only a cache has enough data to need a second shard.
+            if (world.Options.SplitsOnNeed && world.Random.Chance(0.3))
+            {
+                machines.SetMinShards(world.Random.Pick(1, 2, 2));
             }
 
             password?.TakeStep();

@@ -17,6 +17,7 @@ internal sealed class MachineOperator(ClusterSimulation world)
 
     private readonly HashSet<SimulatedHost> _removing = [];
     private readonly ConvergenceChecker _convergence = new(world);
+    private int _minShards = 1;
 
     /// <summary>The machines that are to be in the cluster.</summary>
     public List<SimulatedHost> Machines => [.. world.Hosts.Where(host => host.IsWanted && !_removing.Contains(host))];
@@ -102,6 +103,23 @@ internal sealed class MachineOperator(ClusterSimulation world)
         }
     }
 
+    /// <summary>Asks the machines in turn for a least number of shards, until the voters have agreed on it or another number is asked for.</summary>
+    public void SetMinShards(int count)
+    {
+        world.Trace.Note("operator", $"asks for {count} shards");
+        world.Count("changes of min-shards");
+        _minShards = count;
+        Repeat();
+
+        void Repeat() => world.Cli.Ask(world.Random.Pick([.. Machines]), SimulatedClusterTopology.SentinelPort, ["SENTINEL", "MIN-SHARDS", $"{count}"], reply =>
+        {
+            if (reply?.Text != $"{count}" && _minShards == count)
+            {
+                world.Queue.AfterMs(RepeatMs, Repeat);
+            }
+        });
+    }
+
     /// <summary>Ends a machine for good.</summary>
     public void Destroy(SimulatedHost host)
     {
@@ -154,11 +172,18 @@ internal sealed class MachineOperator(ClusterSimulation world)
                 return $"{host} does not answer";
             }
 
-            if (machines.Count % 3 == 0 && (info.Quorum?.Members is not { Count: 3 } members || !members.Contains(host.Plan.DataAddress)
+            if (machines.Count % 3 == 0 && !(world.Options.SplitsOnNeed && world.Monitoring.IsSpare(host))
+                && (info.Quorum?.Members is not { Count: 3 } members || !members.Contains(host.Plan.DataAddress)
                 || !members.All(member => machines.Exists(other => other.Plan.DataAddress == member))))
             {
                 return $"{host} is in no complete quorum: {info.Quorum}";
             }
+        }
+
+        var shards = Math.Min(machines.Max(host => RosterOf(host)?.MinShards) ?? 0, machines.Count / 3);
+        if (world.Monitoring.Masters.Count() < shards)
+        {
+            return $"the cluster has fewer than {shards} shards";
         }
 
         var expected = machines.Select(host => host.Name).Order();

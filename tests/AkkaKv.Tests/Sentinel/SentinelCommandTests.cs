@@ -108,6 +108,7 @@ public class SentinelCommandTests
             ["forget"] = 4,
             ["forget-process"] = 3,
             ["machines"] = 2,
+            ["min-shards"] = 3,
             ["remove-machine"] = 3,
             ["accept-data-loss"] = 3,
             ["timeline"] = 3,

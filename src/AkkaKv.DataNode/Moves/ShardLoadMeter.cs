@@ -1,0 +1,62 @@
+using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine;
+using AkkaKv.Slots;
+
+namespace AkkaKv.DataNode.Moves;
+
+/// <summary>Measures a master's memory and work for its load reports.</summary>
+internal sealed class ShardLoadMeter(CommandEngine engine)
+{
+    /// <summary>The weight of the newest report in <see cref="ShardLoad.BusyShare"/>. A short lull must not hide minutes of work.</summary>
+    private const double NewestWeight = 0.2;
+
+    private const long SampleEveryMs = 30_000;
+
+    private long _lastOverhead;
+    private double _busyShare;
+    private double _workAfterSplit;
+    private long _sampleAt;
+
+    /// <summary>Describes the load since the last call.</summary>
+    public ShardLoad Measure(string shardName, long now)
+    {
+        _busyShare += NewestWeight * ((engine.Statistics.TurnMicroseconds.PerSecond / 1e6) - _busyShare);
+        Sample(now);
+        return new ShardLoad(shardName, engine.Store.UsedMemory, engine.Statistics.Commands.PerSecond)
+        {
+            MaxMemory = engine.Settings.MaxMemory,
+            OverheadBytes = MeasureOverhead(),
+            Evicts = engine.Settings.MaxMemoryPolicy.Order != EvictionOrder.None,
+            HasMovedKeys = engine.Slots.HasMovedKeys,
+            BusyShare = _busyShare,
+            WorkAfterSplit = _workAfterSplit,
+        };
+    }
+
+    /// <summary>Ends the measurements, because the node is a replica.</summary>
+    public void Stop() => (engine.Statistics.Sample, _busyShare, _workAfterSplit) = (null, 0, 0);
+
+    /// <summary>Counts the backlog that a move to this shard would fill, and leaves out a large request or reply that lasts for only one report.</summary>
+    private long MeasureOverhead()
+    {
+        var backlogToCome = Math.Min(engine.Settings.Get(Setting.ReplBacklogSize), engine.Settings.MaxMemory / 2) - engine.Replication.BacklogMemory;
+        (var former, _lastOverhead) = (_lastOverhead, engine.OverheadBytes + Math.Max(0, backlogToCome));
+        return former == 0 ? _lastOverhead : Math.Min(former, _lastOverhead);
+    }
+
+    private void Sample(long now)
+    {
+        if (engine.Statistics.Sample is { } sample)
+        {
+            (_workAfterSplit, engine.Statistics.Sample) = (sample.WorkAfterSplit, null);
+        }
+        else if (_busyShare < ShardThresholds.Busy)
+        {
+            _workAfterSplit = 0;
+        }
+        else if ((now >= _sampleAt || _workAfterSplit == 0) && engine.Settings.Get(Setting.SplitOnNeed))
+        {
+            (_sampleAt, engine.Statistics.Sample) = (now + SampleEveryMs, engine.Slots.CreateSample());
+        }
+    }
+}

@@ -1,0 +1,183 @@
+using System.Globalization;
+using AkkaKv.Protocol;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Sentinel.Assignments;
+
+/// <summary>Decides whether spares form a further shard. Requests across shards cost several times more, so a cluster splits only when that helps.</summary>
+/// <remarks>
+/// Memory is judged by the sum of all shards, because <see cref="RoomPlanner"/> evens out their fills. So a split always lowers the figure that caused it.
+/// </remarks>
+internal sealed class SplitPolicy(NodeRoster roster, ShardLoads loads, ShardAssignmentTimeouts times)
+{
+    /// <summary>A larger shard takes too long to start, and to copy to a new member.</summary>
+    private const long ShardBytesMax = 25L << 30;
+
+    private const long BusyMinMs = 300_000;
+
+    /// <summary>A split must be predicted to leave at most this fraction of the work on either shard.</summary>
+    private const double WorkAfterSplitMax = 0.8;
+
+    private long? _neededSince;
+    private (int Shards, string Need)? _lastSplit;
+
+    /// <summary>Whether a further shard needs a reason. Otherwise any spares form one.</summary>
+    public bool IsOn { get; set; }
+
+    /// <summary>Whether balancing is paused, so that a further shard would get no slots.</summary>
+    public bool IsPaused { get; set; }
+
+    /// <summary>The number of shards that the cluster forms without a need.</summary>
+    public int MinShards { get; set; }
+
+    /// <summary>Notes since when a further shard is needed and possible.</summary>
+    public void Tick(ClusterView view, long now)
+    {
+        var need = IsOn && !IsForming(view, now) && FindObstacle(view, now) is null ? FindNeed(view, now) : null;
+        _neededSince = need is null ? null : _neededSince ?? now;
+        _lastSplit = need is null ? _lastSplit : (CountShards(view) + 1, need);
+    }
+
+    /// <summary>Whether this sentinel may form a further shard now.</summary>
+    public bool Allows(ClusterView view, long now) =>
+        !IsOn || now - _neededSince >= times.StaggerMs || (!HasAssignedSpare(now) && CountShards(view) + CountForming(view, now) < Math.Max(1, MinShards));
+
+    /// <summary>Whether a further shard is being formed, or would be if the cluster filled up.</summary>
+    public bool CanSplit(ClusterView view, long now) => IsOn && (IsForming(view, now) || FindObstacle(view, now) is null);
+
+    /// <summary>Says how much room is left, why the cluster split or did not, and what one more machine would add.</summary>
+    public IEnumerable<string> Explain(ClusterView view, long now)
+    {
+        if (!IsOn || loads.FindAll(view, now) is not { } all)
+        {
+            yield break;
+        }
+
+        if (FindLimit(all) is { } limit)
+        {
+            var free = Math.Max(0, limit - all.Sum(load => load.Bytes));
+            yield return $"{Size(free)} of {Size(limit)} is free for keys.";
+        }
+
+        if (_lastSplit is var (shards, reason) && shards == all.Count)
+        {
+            yield return $"The cluster split when {reason}.";
+        }
+        else if (MinShards > 1)
+        {
+            yield return $"An operator has asked for at least {MinShards} shards.";
+        }
+
+        yield return ExplainNextSplit(all, view, now);
+        yield return ExplainNextMachine(all, view, now);
+    }
+
+    private static string Size(long bytes) => ByteSizeFormatter.Format(bytes);
+
+    private static string Percent(double fraction) => string.Create(CultureInfo.InvariantCulture, $"{100 * fraction:0} %");
+
+    private static long? FindLimit(List<ShardLoad> all) => all.TrueForAll(load => load.LimitBytes is not null) ? all.Sum(load => load.LimitBytes) : null;
+
+    private static int CountShards(ClusterView view) => view.Map?.Shards.Count(view.HasOrAwaitsSlots) ?? 0;
+
+    private static bool HasGain(ShardLoad load) => load.WorkAfterSplit is > 0 and <= WorkAfterSplitMax;
+
+    private int CountForming(ClusterView view, long now) => roster.Nodes.Values
+        .Where(node => node.IsAlive(now) && node.ShardName.Length > 0 && !view.HasOrAwaitsSlots(node.ShardName)).DistinctBy(node => node.ShardName).Count();
+
+    private bool HasAssignedSpare(long now) => roster.Nodes.Values.Any(node => node.ShardName.Length == 0 && node.IsRestarting(now));
+
+    private bool IsForming(ClusterView view, long now) => CountForming(view, now) > 0 || HasAssignedSpare(now);
+
+    private List<ShardNode> FindSpares(long now) => roster.PresentIn("", now).FindAll(node => !roster.IsLeaving(node, now));
+
+    /// <summary>The reason for a further shard, in the past tense; null if there is none.</summary>
+    private string? FindNeed(ClusterView view, long now)
+    {
+        if (loads.FindAll(view, now) is not { } all || !loads.AreExact(all, view))
+        {
+            return null;
+        }
+
+        var bytes = all.Sum(load => load.Bytes);
+        if ((double)bytes / FindLimit(all) is >= ShardThresholds.Filling and var fill)
+        {
+            return $"keys filled {Percent(fill)} of its memory";
+        }
+
+        if (bytes >= ShardBytesMax * all.Count)
+        {
+            return $"its shards held {Size(bytes / all.Count)} each, which takes long to repair";
+        }
+
+        // While another shard has time, balancing helps without a split.
+        var busy = all.Find(load => HasGain(load) && loads.BusyForMs(load.ShardName, now) >= BusyMinMs);
+        return busy is not null && all.TrueForAll(load => load.BusyShare >= ShardThresholds.Busy / 2)
+            ? $"{busy.ShardName} had been busy for five minutes, and its requests could be divided"
+            : null;
+    }
+
+    /// <summary>What keeps the cluster from forming a further shard; null if nothing does.</summary>
+    private string? FindObstacle(ClusterView view, long now) =>
+        IsPaused ? "balancing is paused"
+        : CountMissingMachines(view, now) is > 0 and var missing ? $"that takes {Plural.Of(missing, "more running machine")}"
+        : FindShortZone(view, now) is { } zone ? $"zone {zone} has too few machines, so a shard would not survive the loss of another zone"
+        : null;
+
+    /// <summary>The present shards get their missing nodes first.</summary>
+    private int CountMissingMachines(ClusterView view, long now) => Math.Max(
+        roster.NodesPerShard - FindSpares(now).Count, ((CountShards(view) + 1) * roster.NodesPerShard) - FindStaying(now).Count);
+
+    private List<ShardNode> FindStaying(long now) =>
+        [.. roster.Nodes.Where(node => node.Value.IsAlive(now) && !roster.IsLeaving(node.Key, now)).Select(node => node.Key)];
+
+    /// <summary>The smallest zone, if the shards can have each node in another zone now, and could not after a split.</summary>
+    private string? FindShortZone(ClusterView view, long now)
+    {
+        var zones = FindStaying(now).CountBy(node => roster.Locate(node).Zone).OrderBy(zone => zone.Key, StringComparer.Ordinal).ToList();
+        var shards = CountShards(view);
+        return Spreads(shards) && !Spreads(shards + 1) ? zones.MinBy(zone => zone.Value).Key : null;
+
+        bool Spreads(int count) => count > 0 && zones.Sum(zone => Math.Min(zone.Value, count)) >= count * roster.NodesPerShard;
+    }
+
+    private string ExplainNextSplit(List<ShardLoad> all, ClusterView view, long now)
+    {
+        if (CountForming(view, now) > 0 || !loads.AreExact(all, view))
+        {
+            return "The shards are changing.";
+        }
+
+        if (FindNeed(view, now) is not null || all.Count < MinShards)
+        {
+            return FindObstacle(view, now) is { } obstacle ? $"A further shard is needed, but {obstacle}." : "A further shard is about to be formed.";
+        }
+
+        if (all.Find(load => load is { IsBusy: true, WorkAfterSplit: > WorkAfterSplitMax }) is { } busy)
+        {
+            return $"{busy.ShardName} is busy, but a split would not help: its requests share one slot, span several or name no key.";
+        }
+
+        var threshold = Math.Min(ShardBytesMax * all.Count, (long?)(ShardThresholds.Filling * FindLimit(all)) ?? long.MaxValue);
+        return $"No further shard is needed below {Size(threshold)} of keys, unless a master stays busy.";
+    }
+
+    private string ExplainNextMachine(List<ShardLoad> all, ClusterView view, long now)
+    {
+        var missing = CountMissingMachines(view, now);
+        if (missing > 1)
+        {
+            return $"One more machine would be a spare; {missing} would add room.";
+        }
+
+        if (missing <= 0 && FindShortZone(view, now) is { } zone)
+        {
+            return $"Only a machine in zone {zone} would add room.";
+        }
+
+        // The smallest of the largest spares limits the next shard.
+        var memory = FindSpares(now).Select(roster.MaxMemoryOf).OrderDescending().Take(roster.NodesPerShard).DefaultIfEmpty(long.MaxValue).Min();
+        var room = memory == long.MaxValue ? "a shard" : $"about {Size(memory - Math.Min(all.Min(load => load.OverheadBytes), memory / 2))}";
+        return missing == 1 ? $"One more machine would add {room}." : $"The spares can add {room}, so another machine is not needed yet.";
+    }
+}

@@ -1,0 +1,20 @@
+namespace AkkaKv.Slots;
+
+/// <summary>The fractions of a shard's memory and time at which the cluster acts. They must fit together, or slots would move back and forth.</summary>
+public static class ShardThresholds
+{
+    /// <summary>From this fill on, a shard gives keys to an emptier one, and the cluster splits if it is as full on average.</summary>
+    public const double Filling = 0.7;
+
+    /// <summary>How much emptier a shard must be to get keys from one that is <see cref="Filling"/>.</summary>
+    public const double FillGap = 0.1;
+
+    /// <summary>A move for any other reason fills its target no further, unless the source stays fuller.</summary>
+    public const double Comfortable = Filling - FillGap;
+
+    /// <summary>The fill that a drain and a slowed bulk load stay below. The rest is for the writes during a move.</summary>
+    public const double Full = 0.95;
+
+    /// <summary>The fraction of its time from which a keyspace thread counts as busy.</summary>
+    public const double Busy = 0.7;
+}
