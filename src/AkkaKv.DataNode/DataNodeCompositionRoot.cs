@@ -150,6 +150,7 @@ internal sealed class DataNodeCompositionRoot : ISaveAndLoadHost, IReplicationLi
         Startup.Abandon();
         Aof.Dispose();
         Replication.DropWaitingSnapshot();
+        Replication.DropDiskBacklog();
 
         // The directory may be moved aside or reopened next.
         DiskQueue.Close();

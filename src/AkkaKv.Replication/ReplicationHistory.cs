@@ -71,7 +71,10 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
     /// Decides between partial and full resynchronisation for a replica that has <paramref name="offset"/> bytes of <paramref name="history"/> (its PSYNC has
     /// that id and offset + 1).
     /// </summary>
-    public PsyncDecision Decide(ReplicationId history, long offset)
+    /// <param name="history">The replica's replication id.</param>
+    /// <param name="offset">The replica's offset.</param>
+    /// <param name="isKept">Whether the stream from that offset to the backlog is kept elsewhere.</param>
+    public PsyncDecision Decide(ReplicationId history, long offset, bool isKept = false)
     {
         if (history.IsNone)
         {
@@ -89,7 +92,7 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
             return PsyncDecision.Full(FullSyncReason.BeyondSecondOffset);
         }
 
-        return Buffer.Covers(offset) ? PsyncDecision.Continue(offset) : PsyncDecision.Full(FullSyncReason.OutsideBacklog);
+        return isKept || Buffer.Covers(offset) ? PsyncDecision.Continue(offset) : PsyncDecision.Full(FullSyncReason.OutsideBacklog);
     }
 
     /// <summary>Records that another node has received this node's replication id.</summary>

@@ -25,6 +25,18 @@ internal sealed class AttachedReplica(SharedReplicaLinkState feed, IReplicaMailb
     /// <summary>The host under which the replica is listed.</summary>
     public required string Host { get; init; }
 
+    /// <summary>The record by which the <see cref="DiskBacklog"/> follows a member of the quorum; null for other replicas.</summary>
+    public MemberProgress? Progress { get; init; }
+
+    /// <summary>Records the offset that the replica has.</summary>
+    public void NoteProgress(long offset, long nowMs)
+    {
+        if (Progress is { } progress)
+        {
+            (progress.Offset, progress.ConfirmedAtMs) = (offset, nowMs);
+        }
+    }
+
     /// <summary>Wakes the replica's actor to send the new bytes of the replication stream. Safe from any thread.</summary>
     public void Wake()
     {

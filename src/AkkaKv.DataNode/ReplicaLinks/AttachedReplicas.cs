@@ -52,10 +52,14 @@ internal sealed class AttachedReplicas
         FullSyncs = new FullSyncCoordinator(context, this, history, fullSync, streamDatabase);
         ObserverSyncs = new FullSyncCoordinator(context, this, history, fullSync with { DelayMs = 0 }, streamDatabase);
         Refusals = new IncompatibleReplicas(context, history);
+        DiskBacklog = new DiskBacklog(context, history, quorum, directory);
     }
 
     /// <summary>The settings for this node's connections to other servers; if null, TLS is not used.</summary>
     public MasterConnectOptions? Access { get; init; }
+
+    /// <summary>The older part of the backlog, for members that are away.</summary>
+    public DiskBacklog DiskBacklog { get; }
 
     /// <summary>Tracks the replicas whose server version cannot store some key.</summary>
     public IncompatibleReplicas Refusals { get; }
@@ -165,7 +169,8 @@ internal sealed class AttachedReplicas
         };
         var actor = _context.Actors.StartReplica(
             ActorName(connection.RemoteEndPoint, session.Id), shell => new ReplicationStreamSender(feed, this, _directory, _context, shell));
-        var replica = new AttachedReplica(feed, actor) { Handshake = handshake, Host = Address(handshake, connection) };
+        var progress = handshake.Member is { } member ? DiskBacklog.ProgressOf(member.Name) : null;
+        var replica = new AttachedReplica(feed, actor) { Handshake = handshake, Host = Address(handshake, connection), Progress = progress };
         _replicas.Add(session.Id, replica);
         WasObserved |= handshake.IsObserver;
         if (!handshake.IsObserver)
@@ -221,8 +226,9 @@ internal sealed class AttachedReplicas
     /// <summary>Opens the replica's cursor on the stream after <paramref name="offset"/>, and lets its actor start sending.</summary>
     public void BeginFeed(AttachedReplica replica, ReplicaSessionInput.PsyncDecided decided, long offset)
     {
-        replica.Feed.Cursor = _history.Buffer.OpenCursor(offset, Settings.LagHardMax);
-        replica.Actor.Post(new ReplicaActorMessage.BeginReplicaSync(decided, replica.Feed.Cursor));
+        var fromDisk = _history.Buffer.Covers(offset) ? null : DiskBacklog.FindRemainder(offset);
+        replica.Feed.Cursor = _history.Buffer.OpenCursor(fromDisk?.File.End ?? offset, Settings.LagHardMax);
+        replica.Actor.Post(new ReplicaActorMessage.BeginReplicaSync(decided, replica.Feed.Cursor, fromDisk));
     }
 
     /// <summary>The attached replica with the given session number, or null.</summary>
@@ -245,6 +251,7 @@ internal sealed class AttachedReplicas
         var now = Now;
         ListedReplicas.Acknowledge(session.Id, offset, now, cannotWrite);
         _quorum?.Acknowledged(session.Id, offset);
+        replica.NoteProgress(offset, now);
         if (replica.Feed.Streamer is null)
         {
             replica.Actor.Post(new ReplicaActorMessage.OffsetAcknowledged(offset));
@@ -287,6 +294,7 @@ internal sealed class AttachedReplicas
         ObserverSyncs.Leave(session.Id);
         if (_replicas.Remove(session.Id, out var replica))
         {
+            replica.Progress?.ConfirmedAtMs = null;
             replica.Actor.Stop();
         }
     }
@@ -325,6 +333,7 @@ internal sealed class AttachedReplicas
 
         _wokenAt = _history.Offset;
         Wake(observers: false);
+        DiskBacklog.OnAppended();
     }
 
     /// <summary>
@@ -372,7 +381,11 @@ internal sealed class AttachedReplicas
 
     private PsyncDecision Decide(string name, ReplicaHandshake handshake, ReceiverFormatSupport dialect, ReplicationId asked, long offset) =>
         _context.Engine.LostWrites.Lines.Count > 0 ? PsyncDecision.Full(FullSyncReason.LostWrites)
-        : Refusals.Decide(name, dialect, handshake.Decide(_history.Decide(asked, offset), SeedFingerprint));
+        : Refusals.Decide(name, dialect, handshake.Decide(_history.Decide(asked, offset, IsOnDisk(handshake, dialect, offset)), SeedFingerprint));
+
+    /// <summary>The file lasts only while a member needs it, and is not scanned for commands that an older replica lacks.</summary>
+    private bool IsOnDisk(ReplicaHandshake handshake, ReceiverFormatSupport dialect, long offset) =>
+        handshake.Member is not null && dialect == ReceiverFormatSupport.Current && DiskBacklog.Covers(offset);
 
     private void AskForDialect(SharedReplicaLinkState feed, ReplicationId asked, long offset, bool isTakeover)
     {
@@ -402,6 +415,7 @@ internal sealed class AttachedReplicas
         _history.MarkIdShared();
         Count(decision, asked);
         Log(feed, decision);
+        replica.NoteProgress(decision.IsContinue ? decision.Offset : MemberProgress.NeedsSnapshot, Now);
         if (decision.IsContinue)
         {
             BeginFeed(replica, new ReplicaSessionInput.PsyncDecided(decision, _history.Id, _history.Offset), decision.Offset);

@@ -14,7 +14,8 @@ internal abstract record ReplicaActorMessage
     /// Tells the actor that feeds a replica how the replica's PSYNC was decided and where to start reading the replication stream. Sent immediately for a
     /// partial resynchronisation, otherwise when the snapshot begins.
     /// </summary>
-    internal sealed record BeginReplicaSync(ReplicaSessionInput.PsyncDecided Decided, ReplicationCursor Cursor) : ReplicaActorMessage;
+    internal sealed record BeginReplicaSync(ReplicaSessionInput.PsyncDecided Decided, ReplicationCursor Cursor, BacklogRemainder? FromDisk)
+        : ReplicaActorMessage;
 
     /// <summary>Refuses the replica's PSYNC with the given error.</summary>
     internal sealed record RefuseReplicaSync(string Error) : ReplicaActorMessage;
@@ -39,6 +40,9 @@ internal abstract record ReplicaActorMessage
 
     /// <summary>An operation on the snapshot's temporary file has ended.</summary>
     internal sealed record SpoolOperationEnded(Action Next) : ReplicaActorMessage;
+
+    /// <summary>The next piece of a <see cref="BacklogRemainder"/> was read; null if it could not be.</summary>
+    internal sealed record BacklogPieceRead(ReadOnlyMemory<byte>? Bytes) : ReplicaActorMessage;
 
     /// <summary>The periodic timer message of the replica's actor.</summary>
     internal sealed record ReplicaTimerTick : ReplicaActorMessage

@@ -319,6 +319,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     {
         _replicas.FullSyncs.Cron();
         _replicas.ObserverSyncs.Cron();
+        _replicas.DiskBacklog.Review();
         Quorum.Cron();
         _smallMaster.Cron();
 
@@ -328,6 +329,9 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
             _stream.Cron();
         }
     }
+
+    /// <inheritdoc cref="DiskBacklog.Stop"/>
+    public void DropDiskBacklog() => _replicas.DiskBacklog.Stop();
 
     /// <inheritdoc cref="OutgoingReplicationStream.End"/>
     public void EndStream() => _stream.End();

@@ -32,6 +32,7 @@ internal sealed class ReplicationStreamSender
     private readonly OutputBuffer _output = new();
     private readonly List<ReadOnlyMemory<byte>> _segments = [];
     private ReplicationCursor? _cursor;
+    private BacklogRemainder? _fromDisk;
     private ReplicaCommandCompatibilityScanner? _compatibilityScanner;
     private int _awaitsDrain;
     private SnapshotSpool? _spool;
@@ -93,7 +94,7 @@ internal sealed class ReplicationStreamSender
         try
         {
             if (!_streams || _compatibilityScanner is not null || _cursor is not { IsOverrun: false } cursor || _feed.Connection.UnsentBytes > 0
-                || cursor.CountUnread() > bytesMax)
+                || _fromDisk is not null || cursor.CountUnread() > bytesMax)
             {
                 return false;
             }
@@ -132,6 +133,9 @@ internal sealed class ReplicationStreamSender
             case ReplicaActorMessage.SpoolOperationEnded ended:
                 ended.Next();
                 break;
+            case ReplicaActorMessage.BacklogPieceRead read:
+                OnBacklogPiece(read.Bytes);
+                break;
             case ReplicaActorMessage.SendQueueDrained:
                 OnDrained();
                 break;
@@ -152,7 +156,7 @@ internal sealed class ReplicationStreamSender
 
     private void OnBegin(ReplicaActorMessage.BeginReplicaSync begin)
     {
-        _cursor = begin.Cursor;
+        (_cursor, _fromDisk) = (begin.Cursor, begin.FromDisk);
         _compatibilityScanner =
             _feed.Dialect == ReceiverFormatSupport.Current ? null : new ReplicaCommandCompatibilityScanner(_feed.Dialect, _feed.BackLengths);
         Step(begin.Decided);
@@ -373,8 +377,41 @@ internal sealed class ReplicationStreamSender
         }
     }
 
+    private void ReadBacklogPiece(BacklogRemainder remainder)
+    {
+        var piece = remainder.Pieces.Dequeue();
+        var skipped = (int)Math.Max(0, remainder.Offset - piece.Start);
+        _awaitsPiece = true;
+        remainder.File.Read(piece, bytes => _actor.Mailbox.Post(new ReplicaActorMessage.BacklogPieceRead(bytes?.AsMemory(skipped))));
+    }
+
+    private void OnBacklogPiece(ReadOnlyMemory<byte>? bytes)
+    {
+        _awaitsPiece = false;
+        if (bytes is not { } read)
+        {
+            Close(new ReplicaSessionEffect.CloseReplicaLink("the backlog on disk is lost", AfterSending: false));
+            return;
+        }
+
+        _output.Write(read.Span);
+        _feed.Send(_output);
+        _fromDisk = _fromDisk!.Pieces.Count > 0 ? _fromDisk : null;
+        Pump();
+    }
+
     private void Pump()
     {
+        if (_fromDisk is { } remainder)
+        {
+            if (_streams && !_awaitsPiece && CanSendMore())
+            {
+                ReadBacklogPiece(remainder);
+            }
+
+            return;
+        }
+
         while (_streams && _cursor is { } cursor && !WaitsForNetwork())
         {
             if (cursor.IsOverrun)

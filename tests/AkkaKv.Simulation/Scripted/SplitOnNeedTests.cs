@@ -23,7 +23,8 @@ public sealed class SplitOnNeedTests(ITestOutputHelper output) : LiveRouterTestB
     {
         Grow(megabytes: [20, 20, 20, 20, 20, 20]);
         Assert.Null(Load(megabytes: 1));
-        AssertFor(30_000, () => World.Monitoring.Masters.Count() == 1);
+        World.Run(30_000);
+        Assert.Single(World.Monitoring.Masters);
         Assert.Contains("No further shard is needed below", Room(), StringComparison.Ordinal);
         Assert.Contains("The spares can add about", Room(), StringComparison.Ordinal);
 
