@@ -20,7 +20,7 @@ internal sealed class BlockedSessions(
     private readonly LinkedList<ClientSession> _waiting = [];
     private readonly SortedSet<(long DeadlineMs, long SessionId)> _deadlines = [];
     private readonly Queue<(ClientSession Session, bool IsConfirmed)> _ready = new();
-    private readonly Queue<ClientSession> _throttled = new();
+    private readonly ThrottledSessionQueue _throttled = new();
     private readonly Queue<QueuedForResume> _prepared = new();
 
     /// <summary>The waiting sessions that INFO leaves out: other masters, and clients that wait only because there are shards.</summary>
@@ -79,9 +79,9 @@ internal sealed class BlockedSessions(
             _uncounted.Add(session);
         }
 
-        if (blocked is BlockedByPause { IsThrottled: true })
+        if (blocked is BlockedByPause { IsThrottled: true } held)
         {
-            _throttled.Enqueue(session);
+            _throttled.Enqueue(session, CommandCallCost.SizeOf(held.Request.View));
         }
 
         _heldBack += IsPolled(blocked) ? 1 : 0;
@@ -397,7 +397,7 @@ internal sealed class BlockedSessions(
         Run(heldBack, nowMs);
     }
 
-    /// <summary>Yields the throttled sessions in their order of arrival, until their writes have used up the room.</summary>
+    /// <summary>Yields the throttled sessions in turn, until their writes have used up the room.</summary>
     private IEnumerable<ClientSession> TakeThrottled()
     {
         for (int left = _throttled.Count; left > 0 && MayRunThrottled; left--)

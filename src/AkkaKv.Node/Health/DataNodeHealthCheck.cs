@@ -181,7 +181,8 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
     {
         var (used, limit, policy) = (ReplicaMemory.CountedBytes(Info), Info.Number("maxmemory"), Info["maxmemory_policy"]);
         var canEvict = policy.StartsWith("volatile", StringComparison.Ordinal) ? ObservedNode.Count(Info, "expires") > 0 : policy != "noeviction";
-        if (limit == 0 || canEvict || used < NearlyFull * limit)
+        var isBeingRelieved = used < Full * limit && cluster.Newest?.Moves.Any(move => move.From == shard.Name) == true;
+        if (limit == 0 || canEvict || used < NearlyFull * limit || isBeingRelieved)
         {
             return null;
         }

@@ -82,7 +82,7 @@ internal static class MachineAdvice
         { Kind: "memory_full", Severity: ProblemSeverity.Down } or { Kind: "memory_low" } => finding with
         {
             Advice = "Delete keys, give the machines more memory, or join three more, which add a shard. "
-                + "If they have room for twice as much, the command raises the limit until their next start.",
+                + "The command raises the limit until their next start, and they need memory for twice the new one.",
         },
         { Kind: "single_zone" or "zone_risk" } => Say(finding, finding.Headline, ThreeZones),
         _ => null,

@@ -38,7 +38,7 @@ public sealed class MachineStatusTests
         cluster.ExpectFaults();
         await master.CallAsync("SETRANGE", "large", "20000000", "x");
         await master.CallAsync(ClusterMember.DataPort, "CONFIG", "SET", "maxmemory", "10mb");
-        HealthProblem full = await ExpectAsync(master, "memory_full", "the command raises the limit");
+        HealthProblem full = await ExpectAsync(master, "memory_full", "command raises the limit");
         await RunAsync(full.Command!.Replace("DIR", others[0].Directory, StringComparison.Ordinal).Split(' ')[1..]);
         await cluster.AwaitHealthyAsync();
 

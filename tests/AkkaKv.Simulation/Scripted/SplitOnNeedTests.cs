@@ -54,6 +54,26 @@ public sealed class SplitOnNeedTests(ITestOutputHelper output) : LiveRouterTestB
     }
 
     [Fact]
+    public void A_small_write_does_not_wait_for_every_client_of_a_slowed_load()
+    {
+        Grow(megabytes: [24, 24, 24, 24, 24, 24]);
+        Assert.Null(Load(megabytes: 15));
+        var client = new CountingClient(World.Queue, ConnectRouter(Node(2)), "counter");
+        var (replies, large) = (new List<string?>(), new string('x', 50_000));
+
+        foreach (var number in Enumerable.Range(0, 80))
+        {
+            ConnectRouter(Node(1)).Call(["SET", $"large:{number}", large], PatienceMs, reply => replies.Add(reply?.Text));
+        }
+
+        var begunAt = World.Queue.NowMs;
+        Await("the load", () => replies.Count == 80);
+        Assert.All(replies, reply => Assert.Equal("OK", reply));
+        Assert.InRange(World.Queue.NowMs - begunAt, 2_000, PatienceMs);
+        Assert.InRange(client.LongestWaitMs, 0, 1_000);
+    }
+
+    [Fact]
     public void Without_spares_a_load_is_refused_as_quickly_as_ever_and_the_status_says_what_is_missing()
     {
         Grow(megabytes: [12, 12, 12, 12, 12]);

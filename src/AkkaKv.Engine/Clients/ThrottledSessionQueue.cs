@@ -1,0 +1,25 @@
+using AkkaKv.Engine.Sessions;
+
+namespace AkkaKv.Engine.Clients;
+
+/// <summary>Orders the sessions that the write throttle holds, so that each gets the same share of the bytes (self-clocked fair queuing).</summary>
+/// <remarks>In their order of arrival, a small write would wait for one large write of each client of a bulk load.</remarks>
+internal sealed class ThrottledSessionQueue
+{
+    private readonly PriorityQueue<ClientSession, (long EndsAt, long Number)> _sessions = new();
+
+    /// <summary>The bytes that a session would have written by now if it had always been waiting.</summary>
+    private long _servedBytes;
+    private long _added;
+
+    public int Count => _sessions.Count;
+
+    public void Enqueue(ClientSession session, long requestBytes) => _sessions.Enqueue(session, (_servedBytes + requestBytes, _added++));
+
+    public ClientSession Dequeue()
+    {
+        _sessions.TryPeek(out _, out var place);
+        _servedBytes = place.EndsAt;
+        return _sessions.Dequeue();
+    }
+}
