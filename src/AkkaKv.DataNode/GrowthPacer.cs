@@ -32,6 +32,9 @@ internal sealed class GrowthPacer
     private long _hadRoomAt;
     private double? _ceiling;
 
+    /// <summary>Whether there is an offer, and the keys have not reached the limit.</summary>
+    public bool IsOn => _ceiling is not null;
+
     /// <summary>Takes a sentinel's offer.</summary>
     public void OnOffer(long now) => _offeredUntil = now + OfferLastsMs;
 

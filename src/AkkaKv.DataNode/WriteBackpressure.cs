@@ -93,7 +93,11 @@ internal sealed class WriteBackpressure(DataNodeContext context, CommandEngine e
         engine.Events.WritePermissionChanged(turn.NowMs);
     }
 
-    private void RaiseCeiling() => _growth.Tick(engine.Store.UsedMemory, engine.Settings.MaxMemory - engine.OverheadBytes, context.MonotonicMs);
+    private void RaiseCeiling()
+    {
+        _growth.Tick(engine.Store.UsedMemory, engine.Settings.MaxMemory - engine.OverheadBytes + engine.ClientBytes, context.MonotonicMs);
+        engine.Throttle.AwaitsRoom = _growth.IsOn && !replication.IsReplica;
+    }
 
     private void RaiseCeilingSoon()
     {

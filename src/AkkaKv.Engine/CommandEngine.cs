@@ -168,7 +168,7 @@ public sealed class CommandEngine : IDisposable
         var victims = new EvictionVictimSearch(store, settings, _random, Authority);
         MemoryLimit = new MaxMemoryEnforcer(
             store, settings, server, replication, Pause, Turns, Statistics, Effects, _memory, LazyFree, Expiry, foreignKeyRemover, _runner, scriptCache,
-            imports, victims);
+            imports, victims, Throttle);
         var clientEviction = new ClientEviction(settings, server, Sessions, Statistics, Closing, _memory);
         ConfigApplier = new AtomicConfigSetApplier(settings, server, replication, Access, DiskRequests, configuredPasswords, MemoryLimit);
         var catalogValues = new CatalogValues(settings, Access, Routers, Logins, catalogStatus, configuredPasswords, earlyAccess, ConfigApplier);
@@ -339,6 +339,9 @@ public sealed class CommandEngine : IDisposable
 
     /// <summary>The bytes that count towards <c>maxmemory</c> and are not keys or values.</summary>
     public long OverheadBytes => _memory.CountedBytes - Store.UsedMemory;
+
+    /// <summary>The part of <see cref="OverheadBytes"/> that belongs to clients.</summary>
+    public long ClientBytes => _memory.ClientBytes;
 
     /// <summary>The placement rules of this shard's keys.</summary>
     public ShardPlacement Placement { get; }

@@ -11,9 +11,6 @@ public sealed record RebalanceMove(string From, string To, double Fraction)
     /// shard's slots.
     /// </summary>
     public ShardLoadWeights? Weights { get; init; }
-
-    /// <summary>Whether the source is filling up, so that the move must not wait. Only the sentinel that planned it knows this.</summary>
-    public bool IsForRoom { get; init; }
 }
 
 /// <summary>
@@ -52,7 +49,7 @@ public static class RebalancePlanner
 
         if (makesRoom && RoomPlanner.PlanRelief(staying.FindAll(load => MayTakeSlots(map, load, newcomers))) is { } relief)
         {
-            return relief with { IsForRoom = true };
+            return relief;
         }
 
         if (PlanBalance(map, loads, staying.FindAll(load => !load.IsIndivisible), newcomers) is not { } move)

@@ -12,7 +12,7 @@ internal sealed class ShardLoadMeter(CommandEngine engine)
 
     private const long SampleEveryMs = 30_000;
 
-    private long _lastOverhead;
+    private long _clientBytes;
     private double _busyShare;
     private double _workAfterSplit;
     private long _sampleAt;
@@ -40,8 +40,11 @@ internal sealed class ShardLoadMeter(CommandEngine engine)
     private long MeasureOverhead()
     {
         var backlogToCome = Math.Min(engine.Settings.Get(Setting.ReplBacklogSize), engine.Settings.MaxMemory / 2) - engine.Replication.BacklogMemory;
-        (var former, _lastOverhead) = (_lastOverhead, engine.OverheadBytes + Math.Max(0, backlogToCome));
-        return former == 0 ? _lastOverhead : Math.Min(former, _lastOverhead);
+
+        // Requests that are held back need their memory only until there is room.
+        var lastingBytes = Math.Min(_clientBytes, engine.ClientBytes);
+        _clientBytes = engine.Throttle.IsOn ? lastingBytes : engine.ClientBytes;
+        return engine.OverheadBytes - engine.ClientBytes + lastingBytes + Math.Max(0, backlogToCome);
     }
 
     private void Sample(long now)

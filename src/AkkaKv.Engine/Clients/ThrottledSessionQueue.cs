@@ -2,11 +2,11 @@ using AkkaKv.Engine.Sessions;
 
 namespace AkkaKv.Engine.Clients;
 
-/// <summary>Orders the sessions that the write throttle holds, so that each gets the same share of the bytes (self-clocked fair queuing).</summary>
+/// <summary>Orders the sessions that the write throttle holds, so that each gets the same share of the bytes (fair queuing).</summary>
 /// <remarks>In their order of arrival, a small write would wait for one large write of each client of a bulk load.</remarks>
 internal sealed class ThrottledSessionQueue
 {
-    private readonly PriorityQueue<ClientSession, (long EndsAt, long Number)> _sessions = new();
+    private readonly PriorityQueue<(ClientSession Session, long Bytes), (long EndsAt, long Number)> _sessions = new();
 
     /// <summary>The bytes that a session would have written by now if it had always been waiting.</summary>
     private long _servedBytes;
@@ -14,12 +14,12 @@ internal sealed class ThrottledSessionQueue
 
     public int Count => _sessions.Count;
 
-    public void Enqueue(ClientSession session, long requestBytes) => _sessions.Enqueue(session, (_servedBytes + requestBytes, _added++));
+    public void Enqueue(ClientSession session, long requestBytes) => _sessions.Enqueue((session, requestBytes), (_servedBytes + requestBytes, _added++));
 
     public ClientSession Dequeue()
     {
-        _sessions.TryPeek(out _, out var place);
-        _servedBytes = place.EndsAt;
-        return _sessions.Dequeue();
+        (ClientSession session, long bytes) = _sessions.Dequeue();
+        _servedBytes += bytes / (_sessions.Count + 1);
+        return session;
     }
 }

@@ -19,7 +19,8 @@ namespace AkkaKv.Engine.Eviction;
 internal sealed class MaxMemoryEnforcer(
     KeyValueStore store, ServerSettings settings, IServerControl server, IReplicationControl replication, CommandPauseState pause, TurnRequests turns,
     ServerStatistics statistics, CommandEffects effects, MaxMemoryAccounting memory, LazyFree lazyFree, ExpiredKeyRemover expiry,
-    ForeignKeyRemover foreignKeyRemover, CommandRunner runner, ScriptCache scriptCache, SlotImportCoordinator imports, EvictionVictimSearch victims)
+    ForeignKeyRemover foreignKeyRemover, CommandRunner runner, ScriptCache scriptCache, SlotImportCoordinator imports, EvictionVictimSearch victims,
+    WriteThrottle throttle)
 {
     private const int KeysBetweenChecks = 16;
     private const int LinearTenacity = 10;
@@ -105,8 +106,15 @@ internal sealed class MaxMemoryEnforcer(
     private long Excess(long replyBytes)
     {
         long excess = settings.MaxMemory == 0 ? 0 : CountedBytes + replyBytes - settings.MaxMemory;
-        return excess > 0 ? excess - store.ReclaimBytes - replication.ToleratedMemoryExcess - memory.AddedReplies.CountExemptBytes() : excess;
+        return excess > 0 ? excess - store.ReclaimBytes - replication.ToleratedMemoryExcess - CountExemptClientBytes() : excess;
     }
+
+    /// <summary>
+    /// The requests of a slowed bulk load wait in the clients' buffers, and would cause the refusals and evictions that their wait is to prevent. The bound
+    /// keeps a process whose limit is 60 % of its machine within that machine.
+    /// </summary>
+    private long CountExemptClientBytes() =>
+        Math.Max(memory.AddedReplies.CountExemptBytes(), throttle.AwaitsRoom ? Math.Min(memory.ClientBytes, settings.MaxMemory / 2) : 0);
 
     /// <summary>Whether keys may be evicted now: not on a replica that leaves eviction to its master, while loading, or during a pause.</summary>
     private bool MayEvict(long nowMs) =>

@@ -12,6 +12,9 @@ public sealed class WriteThrottle
     /// <summary>Whether writes are held back or refused.</summary>
     public bool IsOn => RoomBytes <= 0;
 
+    /// <summary>Whether the cluster would make room for more keys, so that writers may be held back instead of being refused.</summary>
+    public bool AwaitsRoom { get; set; }
+
     /// <summary>The error for writes when waiting for room has timed out; otherwise null.</summary>
     public byte[]? Refusal { get; set; }
 

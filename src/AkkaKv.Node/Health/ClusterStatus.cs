@@ -64,7 +64,7 @@ public sealed record ClusterStatus(
     public int CatalogLaggingNodes { get; init; }
 
     /// <inheritdoc cref="Operations.SentinelOutlook.Room"/>
-    public string[] Room { get; init => field = value ?? []; } = [];
+    public string? Room { get; init; }
 
     /// <summary>The backup that the cluster takes itself; null unless the process is <c>akkakv start</c>.</summary>
     public BackupStatus? Backup { get; init; }

@@ -46,7 +46,7 @@ internal static class ClusterStatusBuilder
             FeatureLevel = level?.FeatureLevel,
             FeatureLevelObstacle = level?.FeatureLevelObstacle,
             CatalogVersion = cluster.Views.Where(view => view.CatalogVersion > 0).Max(view => (long?)view.CatalogVersion),
-            Room = cluster.Newest?.Room ?? [],
+            Room = cluster.Newest?.Room,
             Backup = backup,
             CatalogLaggingNodes = cluster.CatalogLaggards.Count(),
             HasRoster = cluster.HasRoster,

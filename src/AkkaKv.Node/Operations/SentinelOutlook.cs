@@ -37,8 +37,8 @@ public sealed record SentinelOutlook(MasterOutlook[] Masters, EventOutlook[] Eve
     /// <summary>The data nodes that wait for a shard assignment.</summary>
     public ProcessOutlook[] Spares { get; init => field = value ?? []; } = [];
 
-    /// <summary>Sentences about the free memory, the last and the next split, and a further machine; none without <c>split-on-need</c>.</summary>
-    public string[] Room { get; init => field = value ?? []; } = [];
+    /// <summary>Sentences about the free memory, the last and the next split, and a further machine; null without <c>split-on-need</c>.</summary>
+    public string? Room { get; init; }
 
     /// <summary>The slots that are moving.</summary>
     public MoveOutlook[] Moves { get; init => field = value ?? []; } = [];

@@ -151,7 +151,7 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
 
     private static bool IsLeaving(RebalanceMove share, List<ShardLoad> known) => known.Exists(one => one.Leaves && one.ShardName == share.From);
 
-    private bool IsUrgent(RebalanceMove share) => _withoutShare.Count > 0 || share.IsForRoom;
+    private bool IsUrgent(RebalanceMove share) => _withoutShare.Count > 0 || (MakesRoom && _loads[share.From].Load.Fill >= ShardThresholds.Filling);
 
     private List<ShardLoad> KnownLoads(ClusterView view, long now) =>
     [

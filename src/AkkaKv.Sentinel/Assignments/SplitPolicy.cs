@@ -165,6 +165,11 @@ internal sealed class SplitPolicy(NodeRoster roster, ShardLoads loads, ShardAssi
     private string ExplainNextMachine(List<ShardLoad> all, ClusterView view, long now)
     {
         var missing = CountMissingMachines(view, now);
+        if (missing > roster.NodesPerShard)
+        {
+            return "One more machine would replace one that is missing.";
+        }
+
         if (missing > 1)
         {
             return $"One more machine would be a spare; {missing} would add room.";

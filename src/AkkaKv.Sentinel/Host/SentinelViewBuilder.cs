@@ -33,7 +33,7 @@ internal sealed class SentinelViewBuilder(
         Self = new ProcessOutlook(profile.MyId, settings.Name, profile.Identity.Address.ToString(), settings.Zone),
         Voters = profile.Voters is null ? [] : [.. settings.Sentinel.Voters.Select(DescribeVoter)],
         Spares = [.. (shards?.Spares ?? []).Select(spare => new ProcessOutlook("", "", spare.Node.Address.ToString(), spare.Zone))],
-        Room = [.. shards?.Room ?? []],
+        Room = string.Join(' ', shards?.Room ?? []) is { Length: > 0 } room ? room : null,
         Machines = Roster?.Current?.Machines.Count ?? 0,
         Roster = Roster?.Describe() ?? [],
         IsStandingBy = Roster is not null && shards is null,

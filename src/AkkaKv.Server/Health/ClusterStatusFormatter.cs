@@ -131,7 +131,7 @@ internal sealed class ClusterStatusFormatter(ClusterStatus status, bool showsAll
                 $"{Count(totals.Keys, "key")}, {Memory(totals)} of memory, {Number(totals.RequestsPerSecond)} requests/s, {Count(totals.Clients, "client")}");
         }
 
-        List("Room", status.Room.Length > 0 ? [string.Join(' ', status.Room)] : []);
+        List("Room", status.Room is { } room ? [room] : []);
         if (!HasMachines)
         {
             List("Zones", [.. status.Zones.OrderByDescending(zone => zone.NodesDown).Select(Describe)]);

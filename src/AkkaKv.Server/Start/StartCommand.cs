@@ -35,7 +35,7 @@ internal sealed class StartCommand
         Description = "Fail instead of founding a cluster if the directory is empty. For services, whose disk may be missing.",
     };
 
-    private readonly Option<int?> _minShards = new("--min-shards")
+    private readonly Option<int> _minShards = new("--min-shards")
     {
         Description = "When founding: form this many shards as machines join, even if one would do. For rehearsals and tests.",
         HelpName = "count",
@@ -128,7 +128,7 @@ internal sealed class StartCommand
             throw new AdminException("To join a cluster, give both --join and --token-file.");
         }
 
-        if (parsed.GetValue(_minShards) is { } minShards && (join is not null || minShards is < 1 or > Rosters.ShardsMax))
+        if (ReadMinShards(parsed) is { } minShards && (join is not null || minShards is < 1 or > Rosters.ShardsMax))
         {
             throw new AdminException(join is null
                 ? $"--min-shards: expected a number from 1 to {Rosters.ShardsMax}."
@@ -174,7 +174,7 @@ internal sealed class StartCommand
             var defaults = ClusterDefaults.OfFounder(settings);
             if (join is null)
             {
-                MachineDirectory.Found(SystemDisk.Instance, settings, Network.MachineServices.Real.Random, parsed.GetValue(_minShards) ?? 0);
+                MachineDirectory.Found(SystemDisk.Instance, settings, Network.MachineServices.Real.Random, ReadMinShards(parsed) ?? 0);
                 StartDirectory.Write(directory.FoundingMark, "The cluster has yet to get its first placement rules.");
             }
             else
@@ -207,7 +207,7 @@ internal sealed class StartCommand
         NodeSettings settings = Require(Load(parsed, directory));
         Roster? roster = new RosterFile(SystemDisk.Instance, settings.StateDirectory).Read()?.Roster;
         CheckSameCluster(parsed, directory, settings, roster);
-        if (parsed.GetValue(_minShards) is { } minShards && minShards != Math.Max(1, roster?.MinShards ?? 0))
+        if (ReadMinShards(parsed) is { } minShards && minShards != Math.Max(1, roster?.MinShards ?? 0))
         {
             Console.WriteLine("--min-shards counts only when a cluster is founded. To change the number, use akkakv cluster min-shards.");
         }
@@ -287,6 +287,8 @@ internal sealed class StartCommand
             Console.WriteLine($"These options hold only for this run: {string.Join(", ", paths)}. To keep them, add them to {directory.Configuration}.");
         }
     }
+
+    private int? ReadMinShards(ParseResult parsed) => parsed.GetResult(_minShards) is null ? null : parsed.GetValue(_minShards);
 
     private string[] SetsOf(ParseResult parsed)
     {

@@ -18,7 +18,7 @@ public sealed class SplitOnNeedTests
         await LoadAsync(client, first: 0, count: 1_000);
         ClusterStatus before = await cluster.AwaitStatusAsync("ten megabytes", status => status.Totals.Keys == 1_000);
         Assert.Single(before.Shards);
-        Assert.Contains(before.Room, line => line.StartsWith("No further shard is needed", StringComparison.Ordinal));
+        await cluster.AwaitStatusAsync("the reason", status => status.Room?.Contains("No further shard is needed", StringComparison.Ordinal) == true);
 
         cluster.ExpectFaults();
         await LoadAsync(client, first: 1_000, count: 11_000);

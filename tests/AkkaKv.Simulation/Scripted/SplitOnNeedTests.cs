@@ -54,20 +54,20 @@ public sealed class SplitOnNeedTests(ITestOutputHelper output) : LiveRouterTestB
     }
 
     [Fact]
-    public void A_small_write_does_not_wait_for_every_client_of_a_slowed_load()
+    public void Waiting_requests_of_many_clients_neither_fill_the_shard_nor_delay_a_small_write()
     {
         Grow(megabytes: [24, 24, 24, 24, 24, 24]);
         Assert.Null(Load(megabytes: 15));
         var client = new CountingClient(World.Queue, ConnectRouter(Node(2)), "counter");
         var (replies, large) = (new List<string?>(), new string('x', 50_000));
 
-        foreach (var number in Enumerable.Range(0, 80))
+        foreach (var number in Enumerable.Range(0, 180))
         {
             ConnectRouter(Node(1)).Call(["SET", $"large:{number}", large], PatienceMs, reply => replies.Add(reply?.Text));
         }
 
         var begunAt = World.Queue.NowMs;
-        Await("the load", () => replies.Count == 80);
+        Await("the load", () => replies.Count == 180);
         Assert.All(replies, reply => Assert.Equal("OK", reply));
         Assert.InRange(World.Queue.NowMs - begunAt, 2_000, PatienceMs);
         Assert.InRange(client.LongestWaitMs, 0, 1_000);
@@ -201,5 +201,5 @@ public sealed class SplitOnNeedTests(ITestOutputHelper output) : LiveRouterTestB
     private string SlotsOfShards() =>
         string.Join(';', new StatusReader(World).Read(Node(1))!.Shards.Select(shard => string.Join(',', shard.Slots.SelectMany(range => range))));
 
-    private string Room() => string.Join(' ', new StatusReader(World).Read(Node(1))!.Room);
+    private string Room() => new StatusReader(World).Read(Node(1))!.Room ?? "";
 }

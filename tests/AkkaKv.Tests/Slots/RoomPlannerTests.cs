@@ -13,7 +13,7 @@ public sealed class RoomPlannerTests
     public void A_filling_shard_gives_away_until_both_are_equally_full()
     {
         RebalanceMove move = RebalancePlanner.Plan(Two, [Load("a", 90, of: 100), Load("b", 0, of: 50)], NoNewcomers, makesRoom: true)!;
-        Assert.Equal(("a", "b", true), (move.From, move.To, move.IsForRoom));
+        Assert.Equal(("a", "b"), (move.From, move.To));
         Assert.Equal(1 / 3.0, move.Fraction, 3);
     }
 

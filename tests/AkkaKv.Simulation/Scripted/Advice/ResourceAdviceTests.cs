@@ -41,7 +41,7 @@ public sealed class ResourceAdviceTests(ITestOutputHelper output) : MachineAdvic
     [InlineData("Delete keys")]
     [InlineData("more memory")]
     [InlineData("join three more")]
-    [InlineData("the command raises the limit")]
+    [InlineData("command raises the limit")]
     public void Full_memory_gets_room(string advice)
     {
         Form(3, RosterWorld.Plain with { MaxMemoryBytes = 8 * Megabyte, DataTuning = ["replication.backlog-size=256K"] });
