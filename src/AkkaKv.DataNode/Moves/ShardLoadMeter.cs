@@ -41,10 +41,9 @@ internal sealed class ShardLoadMeter(CommandEngine engine)
     {
         var backlogToCome = Math.Min(engine.Settings.Get(Setting.ReplBacklogSize), engine.Settings.MaxMemory / 2) - engine.Replication.BacklogMemory;
 
-        // Requests that are held back need their memory only until there is room.
-        var lastingBytes = Math.Min(_clientBytes, engine.ClientBytes);
-        _clientBytes = engine.Throttle.IsOn ? lastingBytes : engine.ClientBytes;
-        return engine.OverheadBytes - engine.ClientBytes + lastingBytes + Math.Max(0, backlogToCome);
+        // Requests that are held back need their memory only until there is room. If they counted, a move would take too many slots.
+        (var former, _clientBytes) = (_clientBytes, engine.Throttle.AwaitsRoom ? 0 : engine.ClientBytes);
+        return engine.OverheadBytes - engine.ClientBytes + Math.Min(former, _clientBytes) + Math.Max(0, backlogToCome);
     }
 
     private void Sample(long now)

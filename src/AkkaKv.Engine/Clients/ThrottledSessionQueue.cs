@@ -18,8 +18,11 @@ internal sealed class ThrottledSessionQueue
 
     public ClientSession Dequeue()
     {
+        _sessions.TryPeek(out _, out var place);
         (ClientSession session, long bytes) = _sessions.Dequeue();
-        _servedBytes += bytes / (_sessions.Count + 1);
+
+        // Stay short of this write's end, so that a small newcomer still passes the large writes that came with it.
+        _servedBytes = Math.Max(_servedBytes, Math.Min(_servedBytes + (bytes / (_sessions.Count + 1)), place.EndsAt - (bytes / 2)));
         return session;
     }
 }
