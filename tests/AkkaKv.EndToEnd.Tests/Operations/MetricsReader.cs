@@ -26,11 +26,11 @@ internal static class MetricsReader
                 Assert.True(declared.Add(family), $"{family} is declared twice");
                 continue;
             }
-            Assert.Matches("^[a-z_:][a-z0-9_:]*(\\{([a-z_]+=\"([^\"\\\\]|\\\\.)*\",?)*\\})? [0-9.E+-]+$", line);
+            Assert.Matches("^[a-z_:][a-z0-9_:]*(\\{([a-z_]+=\"([^\"\\\\]|\\\\.)*\",?)*\\})? ([0-9.E+-]+|\\+Inf)$", line);
             Assert.StartsWith(family, line);
             int space = line.LastIndexOf(' ');
-            Assert.True(
-                samples.TryAdd(line[..space], double.Parse(line[space..], System.Globalization.CultureInfo.InvariantCulture)), $"{line[..space]} comes twice");
+            double value = line[space..] == " +Inf" ? double.PositiveInfinity : double.Parse(line[space..], System.Globalization.CultureInfo.InvariantCulture);
+            Assert.True(samples.TryAdd(line[..space], value), $"{line[..space]} comes twice");
         }
         return samples;
     }
