@@ -8,6 +8,12 @@ namespace AkkaKv.Node.Rotation;
 /// <param name="Goal">The phase that all machines are to reach.</param>
 public sealed record TokenRotationPlan(string NewFingerprint, string FormerFingerprint, TokenPhase Goal)
 {
+    /// <summary>
+    /// Whether these machines can end a rotation for those that do not answer. One that has joined since the rotation began knows nothing of it, and so
+    /// cannot tell them later.
+    /// </summary>
+    public static bool CanFinishForOthers(IEnumerable<SecretReport> machines) => machines.Any(machine => machine.Summary.Phase != TokenPhase.Settled);
+
     /// <summary>How far a machine has come; null if it uses a token that is neither of the two.</summary>
     public TokenPhase? PhaseOf(SecretSummary machine)
     {

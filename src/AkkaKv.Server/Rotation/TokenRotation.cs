@@ -51,6 +51,12 @@ internal sealed class TokenRotation(MemberAccess access, TextWriter output)
             throw new AdminException($"The first step was interrupted, so clients may lack the new authority. First run: {BeginCommand}");
         }
 
+        if (own.Newest.IsFromRotation && survey.Down is [_, ..] down && !TokenRotationPlan.CanFinishForOthers(survey.Running.Select(contact => contact.Report)))
+        {
+            throw new AdminException($"A rotation may still be open on {RosterSurvey.NamesOf(down)}, and no machine that took part in it answers. "
+                + "Run this command again when one is back.");
+        }
+
         if (!machines.Any(machine => machine.AdmitsFormerToken))
         {
             output.WriteLine("No rotation of the token is open.");

@@ -80,7 +80,8 @@ internal sealed class TokenRotator(ClusterSimulation world, MachineOperator mach
                 [.. hosts.Zip(reports).Where(one => one.Second?.Summary is not null).Select(one => (one.First, one.Second!))];
 
             // The command refuses to give the token to a machine that leaves.
-            var mayGoOn = _plan!.Goal == TokenPhase.Using ? running.Count == hosts.Count && !machines.IsRemoving : running.Count > hosts.Count / 2;
+            var mayGoOn = _plan!.Goal == TokenPhase.Using ? running.Count == hosts.Count && !machines.IsRemoving
+                : running.Count == hosts.Count || (running.Count > hosts.Count / 2 && TokenRotationPlan.CanFinishForOthers(running.Select(one => one.Report)));
             if (!mayGoOn)
             {
                 world.Queue.AfterMs(RepeatMs, Survey);

@@ -266,6 +266,7 @@ public sealed class RosterTests(ITestOutputHelper output) : ScriptedTestBase(out
     [InlineData(2)]
     [InlineData(44)]
     [InlineData(207)]
+    [InlineData(21_000_088)]
     public void Machines_change_under_random_faults(ulong number)
     {
         var outcome = ClusterSimulationRun.Run(RosterWorld.FirstSeed + number, TraceLevel.None);
