@@ -52,7 +52,7 @@ internal sealed class DiskBacklog(ReplicationContext context, ReplicationHistory
     private long _reviewAtOffset;
 
     /// <summary>The bytes in the file.</summary>
-    public long Length => _file is null ? 0 : _file.End - _file.Start;
+    private long Length => _file is null ? 0 : _file.End - _file.Start;
 
     private ReplicationBuffer Buffer => history.Buffer;
 

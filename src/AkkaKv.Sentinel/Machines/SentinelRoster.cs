@@ -18,6 +18,8 @@ internal sealed class SentinelRoster
     /// <summary>A machine that has just started, or is busy, can miss a probe.</summary>
     private const int FailedProbesMax = 5;
 
+    private const string CannotPropose = "TRYAGAIN This sentinel does not vote, or has not heard from a majority of the voters since its start";
+
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(5);
 
     private readonly VoterSeat _seat;
@@ -135,7 +137,7 @@ internal sealed class SentinelRoster
     {
         if (Changeable is not { } roster || !_contacts.AreKnown(Now) || !_shards!.Assignments!.Assigner.IsWarm(Now))
         {
-            reply.Error("TRYAGAIN This sentinel does not vote, or has not heard from a majority of the voters since its start");
+            reply.Error(CannotPropose);
         }
         else if (Find(roster, host) is not { } leaver)
         {
@@ -166,7 +168,7 @@ internal sealed class SentinelRoster
         }
         else if (Changeable is not { } roster)
         {
-            reply.Error("TRYAGAIN This sentinel does not vote, or has not heard from a majority of the voters since its start");
+            reply.Error(CannotPropose);
         }
         else if (!_seat.Settings.Sentinel.SplitsOnNeed || _catalog!.Chosen!.FeatureLevel < FeatureLevels.RoomOffers)
         {
@@ -174,8 +176,9 @@ internal sealed class SentinelRoster
         }
         else
         {
-            reply.Integer(Math.Max(1, roster.MinShards));
-            if (Math.Max(1, roster.MinShards) != count)
+            var agreed = Math.Max(1, roster.MinShards);
+            reply.Integer(agreed);
+            if (agreed != count)
             {
                 _catalog.Propose(RosterPlanner.WithMinShards(roster, (int)count));
             }
