@@ -13,7 +13,7 @@ const prepare = async (...commands) => assert.doesNotMatch(await server(...comma
 const fill = (prefix, thousands) => prepare(...times(2 * thousands, batch => `MSET ${times(500, index => `${prefix}{${batch}}${index} x`).join(' ')}`));
 
 async function chooseDatabase(number) {
-  await page.getByLabel('Database').fill(`${number}`);
+  await page.getByRole('spinbutton', { name: 'Database', exact: true }).fill(`${number}`);
   await page.keyboard.press('Enter');
 }
 

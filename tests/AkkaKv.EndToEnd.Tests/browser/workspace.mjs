@@ -25,7 +25,8 @@ export const times = (length, item) => Array.from({ length }, (_, index) => item
 export const button = (name, scope = page) => scope.getByRole('button', { name, exact: true });
 export const tab = name => page.getByRole('link', { name, exact: true }).click();
 export const see = (text, scope = page) => scope.getByText(text).filter({ visible: true }).first().waitFor();
-export const [keys, value, dialog, log] = ['#workspace [aria-label=Keys]', '#value', 'dialog', '#log'].map(selector => page.locator(selector));
+// A closed dialog stays in the document until the browser delivers its close event, so the tests look only at open ones.
+export const [keys, value, dialog, log] = ['#workspace [aria-label=Keys]', '#value', 'dialog[open]', '#log'].map(selector => page.locator(selector));
 
 export async function logIn(user, password) {
   await page.getByLabel('User').fill(user);
