@@ -173,14 +173,14 @@ public sealed class CommandEngine : IDisposable
         ConfigApplier = new AtomicConfigSetApplier(settings, server, replication, Access, DiskRequests, configuredPasswords, MemoryLimit);
         var catalogValues = new CatalogValues(settings, Access, Routers, Logins, catalogStatus, configuredPasswords, earlyAccess, ConfigApplier);
         CatalogGate = createCatalogGate(this, catalogStatus, catalogValues);
-        Placement = new ShardPlacement(store, server, _scope, locks, Waiting, Effects, Results, Slots, CatalogGate);
+        Placement = new ShardPlacement(store, server, _scope, locks, Waiting, Effects, Results, Slots, CatalogGate, replication, ForeignKeys);
 
         // The checks before a command, and transactions across shards.
         var rejections = new RequestRejections(settings, _scope, Statistics, WatchedKeys);
         var preconditions = new CommandPreconditions(
             store, settings, server, replication, Access, MigratingKeys, _running, _scope, _otherShards, Pause, Throttle, Shard, locks, forwarder, Effects,
             Logins, keyCheck, slotCheck, sharedScripts, Scripts, catalogStatus, MemoryLimit);
-        var roundStatistics = new CrossShardStatistics();
+        var roundStatistics = new CrossShardStatistics(Statistics);
         var roundSteps = new RoundSteps(replication, _otherShards, Recorder, Waiting, Effects);
         var roundRecords = new RoundRecords(server, locks, Effects, _memory);
         var changeTimes = new KeyChangeTimes(store, server, _scope, Observers);
@@ -534,7 +534,10 @@ public sealed class CommandEngine : IDisposable
     public SlotMoveStream CreateSlotMoveStream(SlotMove move) => new(Store, _modules, _scope, move);
 
     /// <summary>Creates this shard's check of a change of the placement rules.</summary>
-    public PlacementCheck CreatePlacementCheck() => new(Store, Replication, _scope, _otherShards, ForeignKeys, Results, Placement, BackgroundWork);
+    public PlacementCheck CreatePlacementCheck() => new(Store, Settings, _scope, _otherShards, ForeignKeys, Results, Placement, BackgroundWork);
+
+    /// <summary>Creates this master's learner of placement rules.</summary>
+    public PlacementLearner CreatePlacementLearner() => new(Store, Settings, _scope, Statistics, Placement);
 
     /// <summary>Creates a context for running commands, or for calling a handler outside of any request.</summary>
     internal CommandContext CreateContext(long nowMs) => new(

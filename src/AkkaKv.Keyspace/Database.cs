@@ -48,6 +48,9 @@ public sealed class Database
     /// <summary>The number of keys in one group (hash slot) of the store's <see cref="KeyValueStore.Grouping"/>; 0 if the store has no grouping.</summary>
     public long CountOfGroup(int group) => Contents.Groups?[group] ?? 0;
 
+    /// <summary>Whether a group may have keys. Unlike its count, this can be relied on while the store <see cref="KeyValueStore.IsRecounting"/>.</summary>
+    public bool MayHaveKeysOf(int group) => Contents.Groups is { IsRecounting: true } || CountOfGroup(group) > 0;
+
     /// <summary>Number of keys that have an expiry.</summary>
     public long ExpiringCount => Contents.Expiry.Count;
 

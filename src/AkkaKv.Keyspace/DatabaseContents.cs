@@ -77,7 +77,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
     /// <summary>Starts counting the database's keys per hash slot, including the existing keys. A null argument stops the counting.</summary>
     public void Group(KeySlotGrouping? grouping)
     {
-        if (Groups?.Grouping == grouping)
+        if (Groups?.FinalGrouping == grouping)
         {
             return;
         }
@@ -93,7 +93,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
     public HashTablePosition Insert(ulong hash, KeyValueMemoryBlock entry)
     {
         var slot = Table.Insert(hash, entry);
-        Groups?.Add(entry.Key);
+        Groups?.Add(entry.Key, hash);
         return slot;
     }
 
@@ -130,7 +130,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
         }
 
         RemoveFromIndexes(entry);
-        Groups?.Remove(entry.Key);
+        Groups?.Remove(entry.Key, hash);
         Table.Remove(hash, slot);
     }
 

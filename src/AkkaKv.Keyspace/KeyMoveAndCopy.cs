@@ -58,7 +58,7 @@ public static class KeyMoveAndCopy
             contents.Expiry.Replace(source, entry);
         }
 
-        contents.Groups?.Remove(source.Key);
+        contents.Groups?.Remove(source.Key, fromHash);
         contents.Table.Remove(fromHash, contents.Table.Find(source.Key, fromHash));
         contents.RemoveFromIndexes(source);
         source.FreeHead(contents.Heap);

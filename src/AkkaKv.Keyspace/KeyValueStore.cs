@@ -84,6 +84,9 @@ public sealed class KeyValueStore : IDisposable
         }
     }
 
+    /// <summary>Whether <see cref="Database.CountOfGroup"/> may still go by a former <see cref="Grouping"/>.</summary>
+    public bool IsRecounting { get; private set; }
+
     /// <summary>Takes changes back. It costs nothing while it is closed.</summary>
     public UndoLog Undo { get; }
 
@@ -310,15 +313,36 @@ public sealed class KeyValueStore : IDisposable
         (first.Contents, second.Contents) = (second.Contents, first.Contents);
     }
 
-    /// <summary>Replaces <see cref="Grouping"/>. The keys are counted again, unless the caller knows that none of them changes its group.</summary>
-    public void Regroup(KeySlotGrouping grouping, bool keepsCounts)
+    /// <summary>Replaces <see cref="Grouping"/>.</summary>
+    public void Regroup(KeySlotGrouping grouping, KeyRecount recount)
     {
-        foreach (var database in keepsCounts ? _databases : [])
+        foreach (var database in _databases)
         {
-            database.Contents.Groups?.Grouping = grouping;
+            if (recount == KeyRecount.None && database.Contents.Groups is { IsRecounting: false } kept)
+            {
+                kept.Grouping = grouping;
+            }
+            else if (recount == KeyRecount.InSlices && database.Count > 0)
+            {
+                database.Contents.Groups?.BeginRecount(grouping);
+                IsRecounting = true;
+            }
         }
 
         Grouping = grouping;
+    }
+
+    /// <summary>Counts some more keys after <see cref="Regroup"/>. Returns false if none were left.</summary>
+    public bool RecountSome()
+    {
+        const int BucketsPerCall = 128;
+        var contents = IsRecounting ? Array.Find(_databases, static database => database.Contents.Groups is { IsRecounting: true })?.Contents : null;
+        for (var buckets = 0; buckets < BucketsPerCall && contents?.Groups is { IsRecounting: true } groups; buckets++)
+        {
+            groups.RecountBucket(contents.Table);
+        }
+
+        return IsRecounting = contents is not null;
     }
 
     /// <summary>

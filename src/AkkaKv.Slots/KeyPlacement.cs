@@ -1,10 +1,8 @@
-using System.Text;
-
 namespace AkkaKv.Slots;
 
 /// <summary>
 /// A cluster's placement rules, and the slots that they give. A rule is a prefix that acts as the hash tag of the keys that begin with it and have no tag of
-/// their own. The longest matching prefix counts. Immutable.
+/// their own; see <see cref="PlacementRule"/>. The longest matching prefix counts. Immutable.
 /// </summary>
 public sealed class KeyPlacement : IEquatable<KeyPlacement>
 {
@@ -15,17 +13,28 @@ public sealed class KeyPlacement : IEquatable<KeyPlacement>
     public const int PrefixLengthMax = 64;
 
     /// <summary>No rules: every key has the slot that Redis Cluster gives it.</summary>
-    public static readonly KeyPlacement None = new([]);
+    public static readonly KeyPlacement None = new(Array.Empty<string>());
 
     /// <summary>The longest prefix comes first.</summary>
-    private readonly (byte[] Prefix, int Slot)[] _rules;
+    private readonly PlacementRule[] _rules;
+    private readonly string _text;
 
-    /// <summary>Makes the placement with these prefixes, which must be valid.</summary>
-    public KeyPlacement(IEnumerable<string> prefixes)
+    /// <summary>Makes the placement with the rules of these texts, which must be valid.</summary>
+    public KeyPlacement(IEnumerable<string> rules)
+        : this(rules.Select(PlacementRule.Parse))
     {
-        Prefixes = [.. prefixes.Distinct().Order(StringComparer.Ordinal)];
-        _rules = [.. Prefixes.OrderByDescending(prefix => prefix.Length).Select(Encoding.ASCII.GetBytes).Select(prefix => (prefix, KeySlot.Of(prefix)))];
     }
+
+    /// <summary>Makes the placement with these rules. Of several for one prefix, the first counts.</summary>
+    public KeyPlacement(IEnumerable<PlacementRule> rules)
+    {
+        Rules = [.. rules.DistinctBy(rule => rule.Prefix).OrderBy(rule => rule.Prefix, StringComparer.Ordinal)];
+        Prefixes = [.. Rules.Select(rule => rule.Prefix)];
+        (_rules, _text) = ([.. Rules.OrderByDescending(rule => rule.Prefix.Length)], string.Join(' ', Rules));
+    }
+
+    /// <summary>The rules in the order of their prefixes.</summary>
+    public IReadOnlyList<PlacementRule> Rules { get; }
 
     /// <summary>The prefixes in ascending order.</summary>
     public IReadOnlyList<string> Prefixes { get; }
@@ -43,8 +52,11 @@ public sealed class KeyPlacement : IEquatable<KeyPlacement>
     /// <summary>Computes the hash slot of a key.</summary>
     public int SlotOf(ReadOnlySpan<byte> key) => _rules.Length == 0 ? KeySlot.Of(key) : SlotByRules(key);
 
+    /// <summary>The rule with the longest prefix that a text begins with; null if there is none.</summary>
+    public PlacementRule? FindRuleFor(string text) => Array.Find(_rules, rule => text.StartsWith(rule.Prefix, StringComparison.Ordinal));
+
     /// <inheritdoc/>
-    public bool Equals(KeyPlacement? other) => other is not null && Prefixes.SequenceEqual(other.Prefixes);
+    public bool Equals(KeyPlacement? other) => other is not null && _text == other._text;
 
     /// <inheritdoc/>
     public override bool Equals(object? obj) => Equals(obj as KeyPlacement);
@@ -52,16 +64,16 @@ public sealed class KeyPlacement : IEquatable<KeyPlacement>
     /// <inheritdoc/>
     public override int GetHashCode() => _rules.Length;
 
-    /// <summary>The prefixes, separated by spaces.</summary>
-    public override string ToString() => string.Join(' ', Prefixes);
+    /// <summary>The rules' texts, separated by spaces.</summary>
+    public override string ToString() => _text;
 
     private int SlotByRules(ReadOnlySpan<byte> key)
     {
-        foreach (var (prefix, slot) in _rules)
+        foreach (var rule in _rules)
         {
-            if (Matches(prefix, key))
+            if (rule.Matches(key))
             {
-                return slot;
+                return rule.SlotOf(key);
             }
         }
 

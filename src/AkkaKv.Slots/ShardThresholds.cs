@@ -17,4 +17,13 @@ public static class ShardThresholds
 
     /// <summary>The fraction of its time from which a keyspace thread counts as busy.</summary>
     public const double Busy = 0.7;
+
+    /// <summary>What a shard without a lower <c>maxmemory</c> counts as holding, when a group of keys is compared with it.</summary>
+    private const long CapacityBytesMax = 25L << 30;
+
+    /// <summary>The size above which a learned group is dissolved, because one slot cannot be divided between shards.</summary>
+    public static long GroupBytesMax(long maxMemory) => (maxMemory > 0 ? Math.Min(maxMemory, CapacityBytesMax) : CapacityBytesMax) / 2;
+
+    /// <summary>The size up to which a group is formed. It is far below <see cref="GroupBytesMax"/>, so that none is formed and dissolved in turn.</summary>
+    public static long NewGroupBytesMax(long maxMemory) => GroupBytesMax(maxMemory) / 2;
 }

@@ -1,5 +1,6 @@
 using AkkaKv.Cluster.Catalog;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Placement;
 using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
 using AkkaKv.Slots;
@@ -23,10 +24,13 @@ internal sealed class SurvivingCatalog(ClusterCatalog? catalog)
     ];
 
     /// <summary>The rules by which keys belonged to slots; null if they are unknown.</summary>
-    public KeyPlacement? Placement => catalog is null
-        ? null
-        : new KeyPlacement(
-            ValuesOf(CatalogKind.Placement).SelectMany(rules => PlacementState.Parser.ParseFrom(Convert.FromBase64String(rules.Value)).Prefixes));
+    public KeyPlacement? Placement => catalog is null ? null : new KeyPlacement(PlacementState.Rules);
+
+    /// <summary>The prefixes for which an operator has asked. The new cluster learns the others again.</summary>
+    public IReadOnlyList<string> OperatorPrefixes =>
+        [.. PlacementChange.SettledRules(PlacementState).Rules.Where(rule => !rule.IsLearned).Select(rule => rule.Prefix)];
+
+    private PlacementState PlacementState => PlacementChange.Read(ValuesOf(CatalogKind.Placement).Select(entry => entry.Value).FirstOrDefault());
 
     private IEnumerable<(GroupKey Key, string Value)> ValuesOf(CatalogKind kind) =>
         catalog?.Entries.Where(entry => entry.Key.Key.Kind == kind && entry.Value.Value is not null).Select(entry => (entry.Key, entry.Value.Value!)) ?? [];

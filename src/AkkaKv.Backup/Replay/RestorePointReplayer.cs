@@ -2,6 +2,7 @@ using AkkaKv.Backup.Archives;
 using AkkaKv.Backup.Targets;
 using AkkaKv.Commands.Search;
 using AkkaKv.Protocol;
+using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Replay;
 
@@ -27,7 +28,7 @@ internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader arc
     public async Task AdvanceAsync(RestorePoint? from, RestorePoint to, CancellationToken stop)
     {
         var stale = SlotSet.All.In(to.Placement);
-        if (from is not null && !from.Placement.Equals(to.Placement))
+        if (from is not null && !from.Placement.Equals(to.Placement) && !HaveSameOwners(from, to))
         {
             // One shard's log may delete a key that another's creates again, and the logs have no common order.
             loop.Log.Warning("The source's placement rules have changed. Writing all keys again");
@@ -83,6 +84,14 @@ internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader arc
         {
             _states.Remove(passed);
         }
+    }
+
+    /// <summary>Whether each key belongs to the same shard in two points with different rules.</summary>
+    private static bool HaveSameOwners(RestorePoint from, RestorePoint to)
+    {
+        List<SlotSet> owned = [.. to.Shards.Select(shard => shard.Slots)];
+        return from.Shards.Select(shard => shard.Slots).SequenceEqual(owned)
+            && PlacementPlanner.KeepsOwners(from.Placement, to.Placement, slot => owned.FindIndex(slots => slots.Has(slot)));
     }
 
     private static SlotSet SlotsOf(RestorePoint point) => new(point.Shards.SelectMany(shard => shard.Slots.Ranges));

@@ -104,8 +104,8 @@ internal sealed class CatalogChangePlanner(CommandEngine engine, ClientSession s
                 && ShardedIndexDefinitionCommands.FindRefusal(engine.Cluster, hasCatalog: true, session, row, request, isQueued) is null:
                 AddIndexChange(row, request);
                 break;
-            case "cluster|placement" when new PlacementCommand(engine.Placement, engine.Catalog, engine.CrossShard).Plan(request, out var next) is null
-                && next is not null:
+            case "cluster|placement" when new PlacementCommand(engine.Placement, engine.Catalog, engine.CrossShard, engine.Replication)
+                .Plan(request, out var next) is null && next is not null:
                 Write(PlacementChange.WriteOf(next));
                 break;
             case "config|set" when session.IsRouted:

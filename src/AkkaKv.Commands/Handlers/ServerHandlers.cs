@@ -262,7 +262,7 @@ internal static class ServerHandlers
             ("cluster|getslotmigrations", slotMove.Show),
             ("cluster|help", ClusterCommands.Help),
             ("cluster|importslots", slotMove.Import),
-            ("cluster|placement", new PlacementCommand(engine.Placement, engine.Catalog, engine.CrossShard).Run),
+            ("cluster|placement", new PlacementCommand(engine.Placement, engine.Catalog, engine.CrossShard, engine.Replication).Run),
             ("cluster|info", cluster.Info),
             ("cluster|keyslot", ClusterCommands.GetKeySlot),
             ("cluster|leave", slotMove.Leave),

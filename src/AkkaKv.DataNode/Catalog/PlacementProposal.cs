@@ -5,18 +5,24 @@ using AkkaKv.Engine.Catalog;
 using AkkaKv.Engine.Maintenance;
 using AkkaKv.Engine.Placement;
 using AkkaKv.Platform;
+using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
 
 namespace AkkaKv.DataNode.Catalog;
 
-/// <summary>Proposes the result of a master's <see cref="PlacementCheck"/>.</summary>
+/// <summary>Proposes the result of a master's <see cref="PlacementCheck"/> or <see cref="PlacementLearner"/>.</summary>
 internal sealed class PlacementProposal(DataNodeContext context, CommandEngine engine, ShardQuorum quorum) : ICatalogChangeSource
 {
     /// <summary>The pause after a failure, which may come at once and for good, as from a full catalog.</summary>
     private const long PauseMs = 1_000;
 
     private readonly PlacementCheck _check = engine.CreatePlacementCheck();
+    private readonly PlacementLearner _learner = engine.CreatePlacementLearner();
+
+    /// <summary>Only machines keep applications from their data nodes. Elsewhere a cluster client may compute slots, and it knows no rules.</summary>
+    private readonly bool _learns = context.Settings is { Cluster.HasRoster: true, Sentinel: { SplitsOnNeed: true, Balances: true } };
     private long _pausedUntil;
+    private PlacementState? _planned;
 
     /// <inheritdoc/>
     public bool IsWanted => !engine.Replication.IsReplica;
@@ -25,14 +31,24 @@ internal sealed class PlacementProposal(DataNodeContext context, CommandEngine e
     public bool IsDue => context.MonotonicMs >= _pausedUntil && FindNext() is not null;
 
     /// <inheritdoc/>
-    public List<(CatalogWrite Write, CatalogOrigin Origin)> Plan() => FindNext() is { } next ? [(PlacementChange.WriteOf(next), CatalogOrigin.Command)] : [];
+    public List<(CatalogWrite Write, CatalogOrigin Origin)> Plan() =>
+        (_planned = FindNext()) is { } next ? [(PlacementChange.WriteOf(next), CatalogOrigin.Command)] : [];
 
     /// <inheritdoc/>
     public bool Finish(bool isAgreed, string? error)
     {
+        if (isAgreed && _planned is not null)
+        {
+            _learner.NoteAgreed(_planned, context.MonotonicMs);
+        }
+
         _pausedUntil = error is null ? 0 : context.MonotonicMs + PauseMs;
         return false;
     }
 
-    private PlacementState? FindNext() => _check.Advance(quorum.AnswerableOffset, context.Machine.Clock.UnixMs());
+    private PlacementState? FindNext()
+    {
+        var learned = _learner.Advance(_learns && IsWanted && engine.Replication.FeatureLevel >= FeatureLevels.LivePlacement, context.MonotonicMs);
+        return _check.Advance(quorum.AnswerableOffset, context.Machine.Clock.UnixMs(), context.MonotonicMs) ?? learned;
+    }
 }

@@ -199,10 +199,23 @@ internal sealed class SlotMover
             _host.ReportLoad(_load.Measure(Cluster.ShardName, Now) with { Leaves = _isLeaving, IsIndivisible = _rebalancer.IsIndivisible });
         }
 
+        MoveCarrier();
         Current?.Tick();
         if (Now >= _askAt)
         {
             EndMovesLeftBehind();
+        }
+    }
+
+    /// <summary>Sends one of this shard's slots to the shard where changed placement rules want its keys.</summary>
+    private void MoveCarrier()
+    {
+        foreach (var (carrier, to) in _host.Engine.Placement.CarrierMoves)
+        {
+            if (IdleMapVersion is not null && _waiting.Count == 0 && Cluster.Owns(carrier) && _backOff.Allows(to, Now))
+            {
+                Move([([new SlotRange(carrier, carrier)], to)]);
+            }
         }
     }
 

@@ -38,6 +38,9 @@ internal sealed class SlotTransfer
     /// </summary>
     private const long NoticeMs = 400;
 
+    /// <summary>How long a cluster's first move waits for learned placement rules. Those that come later must move their keys.</summary>
+    private const long LearningWaitMaxMs = 10_000;
+
     private readonly SlotMoveServices _host;
     private readonly Action<SlotTransfer> _ended;
     private readonly long _createdAtMs;
@@ -159,7 +162,7 @@ internal sealed class SlotTransfer
         }
         else if (Stage == Starting)
         {
-            Announce();
+            AnnounceIfRulesAllow();
         }
         else if (Stage < Deciding && _state.Progress.IsStalled(Now))
         {
@@ -239,8 +242,15 @@ internal sealed class SlotTransfer
         return false;
     }
 
-    private void Announce()
+    private void AnnounceIfRulesAllow()
     {
+        var placement = _host.Engine.Placement;
+        if (!placement.AllowsMove(_host.Quorum.AnswerableOffset) || (placement.IsLearningFirst && Now - _startedAt < LearningWaitMaxMs))
+        {
+            _state.Progress.NoteActivity(Now);
+            return;
+        }
+
         _state.Enter(Announcing, Now);
         _host.Engine.Slots.SetOwnMove(Move, _host.NowMs);
         _host.Log.Info("Slots {0} begin to move", Move);

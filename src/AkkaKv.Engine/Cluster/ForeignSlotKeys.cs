@@ -16,12 +16,16 @@ internal sealed class ForeignSlotKeys(KeyValueStore store, IServerControl server
     private bool _isRemoving;
     private bool _needsRecheck = true;
     private long _strayKeysReported;
+    private bool _hadAnyAtRulesChange;
 
     /// <summary>Tracks which keys of other shards' slots may be deleted.</summary>
     public ForeignSlotDeletionTracker DeletionTracker { get; } = new();
 
     /// <summary>Whether obsolete keys of other shards' slots are still being removed.</summary>
     public bool IsRemoving => _isRemoving;
+
+    /// <inheritdoc cref="KeyValueStore.IsRecounting"/>
+    public bool IsRecounting => store.IsRecounting;
 
     /// <summary>Whether <see cref="Recheck"/> is due.</summary>
     public bool NeedsRecheck => _needsRecheck;
@@ -45,6 +49,19 @@ internal sealed class ForeignSlotKeys(KeyValueStore store, IServerControl server
     /// deleted.
     /// </summary>
     public void RequestRecheck() => _needsRecheck = true;
+
+    /// <summary>Called before keys get other slots. A stray key could get one whose keys may be deleted.</summary>
+    public void BeforeRulesChange()
+    {
+        _hadAnyAtRulesChange = CountAll() > 0 || (_hadAnyAtRulesChange && IsRecounting);
+        if (_hadAnyAtRulesChange)
+        {
+            DeletionTracker.Forget();
+        }
+    }
+
+    /// <summary>Whether another shard's slot certainly has no keys here. New rules give it none of this shard's own.</summary>
+    public bool IsEmpty(int slot) => CountOf(slot) == 0 && !(_hadAnyAtRulesChange && IsRecounting);
 
     /// <summary>Schedules the removal of the keys of the given slots.</summary>
     public void Discard(IEnumerable<int> slots)

@@ -101,7 +101,7 @@ public sealed class CrossShardTransactions
     /// <summary>Whether a round still needs some of the slots here, which therefore cannot be handed over.</summary>
     public bool Uses(SlotMove move) =>
         Locks.All.Any(held => held.Part.LocksAll || KeyLocks.KeysOf(held.Part).Any(key => move.Has(_scope.Cluster!.SlotOf(key.Key.Span))))
-        || Records.Decided.Values.Any(round => round.Slots.Any(move.Has));
+        || Records.Decided.Values.Any(round => round.Slots.Any(move.Has) || round.RulesSince != _scope.Placement.RulesSince);
 
     /// <inheritdoc cref="OtherShards.Coordinates"/>
     internal bool Coordinates(ClientSession session) => _otherShards.Coordinates(session);

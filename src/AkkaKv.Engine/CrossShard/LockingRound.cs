@@ -179,6 +179,7 @@ internal sealed class LockingRound
         _locks.Release(_local);
         var decision = _createDecision(_id, _kind, _clock);
         decision.Record.Slots.AddRange(KeyLocks.KeysOf(_wanted[_self].Part).Select(key => _scope.Cluster!.SlotOf(key.Key.Span)).Distinct());
+        decision.Record.RulesSince = _scope.Placement.RulesSince;
         bool isFinished = decision.Make(_requests);
         Repeated = decision.Repeated;
         _granted.FindAll(shard => Repeated.Count == 0 && decision.Record.Parts.All(part => part.Shard != shard)).ForEach(Unlock);

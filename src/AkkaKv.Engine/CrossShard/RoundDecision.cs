@@ -85,8 +85,7 @@ internal sealed class RoundDecision(
             DismissRepeated(requests[0].Plan);
         }
 
-        roundStatistics.Rounds++;
-        roundStatistics.Requests += Clients.Count;
+        roundStatistics.CountRound(Clients);
         return Record.Parts.Count == 1;
     }
 

@@ -265,6 +265,11 @@ internal sealed class CommandRunner(
             sample.Add(row, request, nanoseconds, isPart: context.IsInScript || (context.IsInTransaction && row != KnownCommands.Exec));
         }
 
+        if (statistics.KeyUses is { } uses && !running.IsInRound)
+        {
+            SampleKeys(uses, session, row, request);
+        }
+
         if (session.Tracking is { } tracking)
         {
             TrackReads(session, tracking, row, request);
@@ -312,6 +317,21 @@ internal sealed class CommandRunner(
 
     public void ObserveLatency(CommandRow row, long nanoseconds) =>
         latency.Observe(row.Has(CommandFlags.Fast) ? LatencyMonitor.FastCommand : LatencyMonitor.Command, nanoseconds, context.NowMs);
+
+    /// <summary>The commands of a script or a transaction end before the request that they are part of.</summary>
+    private void SampleKeys(KeyUseSample sample, ClientSession session, CommandRow row, in RequestArguments request)
+    {
+        bool isPart = context.IsInScript || (context.IsInTransaction && row != KnownCommands.Exec);
+        if (isPart || row.Has(CommandFlags.RunsScript))
+        {
+            sample.AddKeys(row, request);
+        }
+
+        if (!isPart)
+        {
+            sample.EndRequest(session is { IsRouted: true, IsBackupTool: false });
+        }
+    }
 
     /// <summary>Records the keys read, for client-side caching. CLIENT CACHING applies to one command, or to the enclosing transaction.</summary>
     private void TrackReads(ClientSession session, SessionKeyTrackingState tracking, CommandRow row, in RequestArguments request)

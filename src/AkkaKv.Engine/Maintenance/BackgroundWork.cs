@@ -195,7 +195,7 @@ internal sealed class BackgroundWork(
             case BackgroundJobKind.RemoveForeignKeys:
                 return foreignKeyRemover.RemoveSome(nowMs);
             case BackgroundJobKind.SurveySlots:
-                return placement.Scan?.Continue() == true || scope.Cluster?.LoadScan?.MeasureSome() == true;
+                return placement.ContinueScans() || scope.Cluster?.LoadScan?.MeasureSome() == true;
             case BackgroundJobKind.MeasureSlots:
                 return slotMemory.MeasureSome(nowMs);
             default:

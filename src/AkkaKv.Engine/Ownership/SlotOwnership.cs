@@ -144,7 +144,7 @@ public sealed class SlotOwnership
         // not in the store yet and their origin is unknown.
         if (view.Map is { } map && _server.Loading is null)
         {
-            _foreignKeys.DeletionTracker.Learn(cluster.ShardName, before.Map, map, slot => _foreignKeys.CountOf(slot) == 0);
+            _foreignKeys.DeletionTracker.Learn(cluster.ShardName, before.Map, map, _foreignKeys.IsEmpty);
         }
         else
         {
@@ -240,6 +240,7 @@ public sealed class SlotOwnership
         _isGivenUp ? "TRYAGAIN This node is about to belong to no shard"
         : _strayKeys.IsKeepingFiles ? StrayKeyDisposal.KeepingFiles
         : _scope.Placement.Generation < placementGeneration ? "TRYAGAIN This node does not have the latest placement rules yet"
+        : _store.IsRecounting ? StrayKeyDisposal.Recounting
         : Imports.Begin(session, moveId);
 
     /// <inheritdoc cref="StrayKeyDisposal.DiscardKeys"/>

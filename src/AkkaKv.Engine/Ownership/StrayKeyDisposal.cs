@@ -10,6 +10,8 @@ internal sealed class StrayKeyDisposal(IServerControl server, ShardScope scope, 
 {
     public const string KeepingFiles = "TRYAGAIN This node is keeping its files aside before it removes stray keys";
 
+    public const string Recounting = "TRYAGAIN This node is counting its keys by new placement rules";
+
     private bool _isKeepingFiles;
     private int _roleChanges;
 
@@ -17,7 +19,7 @@ internal sealed class StrayKeyDisposal(IServerControl server, ShardScope scope, 
     public bool IsKeepingFiles => _isKeepingFiles;
 
     /// <summary>Changes whenever stray keys may have become keys that this node needs.</summary>
-    private (long? Map, int Role) OwnershipVersion => (scope.Cluster?.View.Map?.Version, _roleChanges);
+    private (long? Map, int Role, long Rules) OwnershipVersion => (scope.Cluster?.View.Map?.Version, _roleChanges, scope.Placement.RulesSince);
 
     public void RoleChanged() => _roleChanges++;
 
@@ -27,6 +29,11 @@ internal sealed class StrayKeyDisposal(IServerControl server, ShardScope scope, 
     /// </summary>
     public string? DiscardKeys(IReadOnlyList<int> slots)
     {
+        if (foreignKeys.IsRecounting)
+        {
+            return Recounting;
+        }
+
         long unproven = slots.Where(foreignKeys.DeletionTracker.MayBeOnlyCopy).Sum(foreignKeys.CountOf);
         if (unproven == 0)
         {

@@ -6,15 +6,15 @@ using Google.Protobuf;
 
 namespace AkkaKv.Engine.Placement;
 
-/// <summary>The steps by which the catalog's <see cref="PlacementState"/> adds or removes a rule. Each returns the next state.</summary>
+/// <summary>The steps by which the catalog's <see cref="PlacementState"/> gets other rules while their keys are in use. Each returns the next state.</summary>
 /// <remarks>
 /// <code>
-/// settled --Begin--> surveying --Confirm by all shards--> closed --Confirm by all shards--> settled, with the new rules
-///                        `------------- Cancel --------------`---------------------------> settled, with the old rules
+/// settled --Begin--> Surveying --Report by all--> Moving --Fence--> Fenced --Confirm by all--> settled, if the new rules are the goal
+///                                                   ^-- Unfence, or Confirm by all --'
 /// </code>
-/// A shard confirms that it has no matching key. While the prefix is closed it refuses requests for such keys, so that stays true until it gets the outcome.
-/// Two shards therefore never accept the same key, however late one of them hears. The survey proves nothing: it only keeps a mistaken command, or a shard that
-/// is down, from closing a prefix that applications use. No process leads a change, so it goes on through any failover.
+/// Only the last Confirm changes the rules, to the next step of the <see cref="PlacementPlanner"/>, which keeps every key's owner under one slot map. Each
+/// shard has confirmed that map, and gives no slot away until it has the outcome. A shard takes slots only when it has its source's rules. So a key has one
+/// owner at every moment, however late a shard hears. No process leads a change, so it goes on through any failover.
 /// </remarks>
 public static class PlacementChange
 {
@@ -27,43 +27,123 @@ public static class PlacementChange
     /// <summary>Reads the value of the catalog's entry; null stands for no entry.</summary>
     public static PlacementState Read(string? value) => PlacementState.Parser.ParseFrom(Convert.FromBase64String(value ?? ""));
 
-    /// <summary>Begins to add the rule for a prefix, or to remove it if it exists.</summary>
-    public static PlacementState Begin(PlacementState state, string prefix) => Next(state, state.Prefixes, next => next.Changing = prefix);
+    /// <summary>The rules without the effects of a running change.</summary>
+    public static KeyPlacement SettledRules(PlacementState state) => new(state.Change?.Origin ?? state.Rules);
 
-    /// <summary>Ends the running change without effect.</summary>
-    public static PlacementState Cancel(PlacementState state, string reason) => Next(state, state.Prefixes, next => next.Refusal = reason);
+    /// <summary>The prefixes whose rules are being changed, separated by spaces; empty if none is.</summary>
+    public static string ChangingPrefixes(PlacementState state) => state.Change?.Prefixes ?? state.Changing;
 
-    /// <summary>Whether the change still needs the word of a shard that has this map.</summary>
-    public static bool Awaits(PlacementState state, string shard, SlotMap map) =>
-        state.Changing.Length > 0 && (map.Version > state.MapVersion || (map.Version == state.MapVersion && !state.EmptyShards.Contains(shard)));
+    /// <summary>Begins a change.</summary>
+    /// <param name="state">A settled state.</param>
+    /// <param name="goal">The wanted rules.</param>
+    /// <param name="isLearned">Whether no operator has asked for it.</param>
+    public static PlacementState Begin(PlacementState state, KeyPlacement goal, bool isLearned)
+    {
+        string[] texts = [.. goal.Rules.Select(rule => rule.Text)];
+        var changed = new KeyPlacement(texts.Except(state.Rules).Concat(state.Rules.Except(texts)));
+        PlacementState next = Next(state);
+        next.Refusal = "";
+        next.Change = new RuleChange { Origin = { state.Rules }, Goal = { texts }, Prefixes = string.Join(' ', changed.Prefixes), IsLearned = isLearned };
+        return next;
+    }
 
-    /// <summary>Records that a shard has no matching key. The map must have no moves.</summary>
+    /// <summary>Gives the change up. Keys that have already left their slots go back by the same steps.</summary>
+    public static PlacementState Cancel(PlacementState state, string reason)
+    {
+        PlacementState next = Enter(state, RuleChangeStage.Moving);
+        next.Refusal = reason;
+        next.Change.Goal.Clear();
+        next.Change.Goal.AddRange(state.Change.Origin);
+        return SettleIfDone(next);
+    }
+
+    /// <summary>Adds a shard's survey, which has found no obstacle.</summary>
+    /// <param name="state">A state that is being surveyed.</param>
+    /// <param name="shard">The shard's name.</param>
+    /// <param name="map">Its slot map.</param>
+    /// <param name="bytes">The memory of its keys that would be in the learned group.</param>
+    /// <param name="bytesMax">How large it lets a new group be.</param>
+    public static PlacementState Report(PlacementState state, string shard, SlotMap map, long bytes, long bytesMax)
+    {
+        PlacementState same = state.Clone();
+        RuleChange change = same.Change;
+        (change.Bytes, change.BytesMax) = (change.Bytes + bytes, change.Shards.Count == 0 ? bytesMax : Math.Min(change.BytesMax, bytesMax));
+        change.Shards.Add(shard);
+        return change.Bytes > change.BytesMax
+            ? Cancel(state, $"the keys of '{change.Prefixes}' are too large for one slot")
+            : EndSurveyIfComplete(same, map) ?? same;
+    }
+
+    /// <summary>Returns null while a shard with slots has yet to report.</summary>
+    public static PlacementState? EndSurveyIfComplete(PlacementState state, SlotMap map) =>
+        HasAll(state.Change, map) ? Enter(state, RuleChangeStage.Moving) : null;
+
+    /// <summary>Asks all shards to begin no slot move.</summary>
+    public static PlacementState Fence(PlacementState state) => Enter(state, RuleChangeStage.Fenced);
+
+    /// <summary>Lets slots move again, because not all shards have confirmed in time.</summary>
+    public static PlacementState Unfence(PlacementState state)
+    {
+        PlacementState next = Enter(state, RuleChangeStage.Moving);
+        next.Change.HasTimedOut = true;
+        return next;
+    }
+
+    /// <summary>Whether a fenced change still needs the word of a shard that has this map.</summary>
+    public static bool Awaits(RuleChange change, string shard, SlotMap map) =>
+        map.Version > change.MapVersion || (map.Version == change.MapVersion && !change.Shards.Contains(shard));
+
+    /// <summary>Records that a shard keeps its slots of a map, which has no moves, until it has the next state.</summary>
     public static PlacementState Confirm(PlacementState state, string shard, SlotMap map)
     {
-        // Under a later map, a key may have moved from a shard that had not been checked to one that had.
-        string[] empty = [.. map.Version == state.MapVersion ? state.EmptyShards : [], shard];
-        if (map.Shards.Where((_, index) => map.HasSlots(index)).Except(empty).Any())
+        PlacementState same = state.Clone();
+        if (map.Version != same.Change.MapVersion)
         {
-            PlacementState same = state.Clone();
-            same.MapVersion = map.Version;
-            same.EmptyShards.Clear();
-            same.EmptyShards.AddRange(empty);
+            same.Change.Shards.Clear();
+        }
+
+        same.Change.MapVersion = map.Version;
+        same.Change.Shards.Add(shard);
+        if (!HasAll(same.Change, map))
+        {
             return same;
         }
 
-        if (!state.IsClosed)
+        if (PlacementPlanner.FindNext(new KeyPlacement(state.Rules), new KeyPlacement(state.Change.Goal), map) is not { } rules)
         {
-            return Next(state, state.Prefixes, next => (next.Changing, next.IsClosed) = (state.Changing, true));
+            PlacementState cancelled = Cancel(state, "a slot has no owner, or a shard has too few slots to hand keys over in one");
+            cancelled.Change?.HasTimedOut = true;
+            return cancelled;
         }
 
-        IEnumerable<string> prefixes = state.Prefixes.Contains(state.Changing) ? state.Prefixes.Except([state.Changing]) : [.. state.Prefixes, state.Changing];
-        return Next(state, prefixes, next => next.EmptyShards.AddRange(empty));
+        PlacementState next = Enter(state, RuleChangeStage.Moving);
+        next.RulesSince = next.Generation;
+        next.Rules.Clear();
+        next.Rules.AddRange(rules.Rules.Select(rule => rule.Text));
+        return SettleIfDone(next);
     }
 
-    private static PlacementState Next(PlacementState state, IEnumerable<string> prefixes, Action<PlacementState> complete)
+    private static bool HasAll(RuleChange change, SlotMap map) => !map.Shards.Where((_, index) => map.HasSlots(index)).Except(change.Shards).Any();
+
+    private static PlacementState SettleIfDone(PlacementState state)
     {
-        var next = new PlacementState { Generation = state.Generation + 1, Prefixes = { prefixes.Order(StringComparer.Ordinal) } };
-        complete(next);
+        state.Change = state.Rules.Equals(state.Change.Goal) ? null : state.Change;
+        return state;
+    }
+
+    private static PlacementState Enter(PlacementState state, RuleChangeStage stage)
+    {
+        PlacementState next = Next(state);
+        (next.Change.Stage, next.Change.MapVersion, next.Change.HasTimedOut) = (stage, 0, false);
+        next.Change.Shards.Clear();
+        return next;
+    }
+
+    private static PlacementState Next(PlacementState state)
+    {
+        PlacementState next = state.Clone();
+        next.Generation++;
+        next.EmptyShards.Clear();
         return next;
     }
 }

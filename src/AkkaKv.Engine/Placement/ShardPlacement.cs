@@ -9,6 +9,7 @@ using AkkaKv.Engine.Ownership;
 using AkkaKv.Engine.Results;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Engine.State;
+using AkkaKv.Engine.Upgrade;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol.Records;
 using AkkaKv.Slots;
@@ -18,7 +19,7 @@ namespace AkkaKv.Engine.Placement;
 /// <summary>The placement rules by which this shard's keys lie. A master takes them from the catalog, and writes them into its stream as a record.</summary>
 /// <remarks>
 /// Replicas and files get the rules only from that record, so they always have those that match their keys. A successor that has not heard of a change from
-/// the sentinels still keeps a prefix closed that its shard has confirmed to be empty.
+/// the sentinels still keeps to what its shard has confirmed.
 /// </remarks>
 public sealed class ShardPlacement : IKeyObserver
 {
@@ -35,10 +36,19 @@ public sealed class ShardPlacement : IKeyObserver
     private readonly RouterResults _results;
     private readonly SlotOwnership _ownership;
     private readonly CatalogGate _catalogGate;
+    private readonly IReplicationControl _replication;
+    private readonly ForeignSlotKeys _foreignKeys;
+
+    /// <summary>An offset of the stream behind the record of <see cref="State"/>; null until it is needed.</summary>
+    private long? _stateOffset;
+
+    /// <summary>The locks from before the rules last changed. Their rounds may count on two keys sharing a slot.</summary>
+    private List<HeldLocks> _formerLocks = [];
+    private (PlacementState? State, SlotMap? Map, List<(int Carrier, string To)> Moves) _planned = (null, null, []);
 
     internal ShardPlacement(
         KeyValueStore store, IServerControl server, ShardScope scope, KeyLocks locks, BlockedSessions waiting, CommandEffects effects, RouterResults results,
-        SlotOwnership ownership, CatalogGate catalogGate)
+        SlotOwnership ownership, CatalogGate catalogGate, IReplicationControl replication, ForeignSlotKeys foreignKeys)
     {
         _store = store;
         _server = server;
@@ -49,6 +59,8 @@ public sealed class ShardPlacement : IKeyObserver
         _results = results;
         _ownership = ownership;
         _catalogGate = catalogGate;
+        _replication = replication;
+        _foreignKeys = foreignKeys;
     }
 
     /// <summary>The state that this shard uses.</summary>
@@ -66,13 +78,57 @@ public sealed class ShardPlacement : IKeyObserver
     /// </summary>
     public long GenerationForImport => State.Generation + (State.IsClosed ? 1 : 0);
 
+    /// <summary>Whether this is the only shard with slots, and has yet to learn or to place the keys that are used together.</summary>
+    public bool IsLearningFirst { get; internal set; }
+
+    /// <summary>The carrier slots of the running change that are not at their destinations yet, in all shards.</summary>
+    public IReadOnlyList<(int Carrier, string To)> CarrierMoves
+    {
+        get
+        {
+            SlotMap? map = _scope.Cluster?.NewestMap;
+            if (!ReferenceEquals(_planned.State, State) || !ReferenceEquals(_planned.Map, map))
+            {
+                bool areDue = State.Change?.Stage == RuleChangeStage.Moving && map is not null;
+                _planned = (State, map, areDue ? PlacementPlanner.FindMoves(Rules, new KeyPlacement(State.Change!.Goal), map!) : []);
+            }
+
+            return _planned.Moves;
+        }
+    }
+
     /// <summary>Whether the catalog has a state that this shard has yet to take.</summary>
     internal bool IsStale => Agreed.Generation > State.Generation;
 
-    /// <summary>The running check of a change; usually null.</summary>
+    /// <summary>The running check of an <see cref="EmptyPrefixChange"/>; usually null.</summary>
     internal MatchingKeyScan? Scan { get; set; }
 
+    /// <summary>The running survey of a <see cref="PlacementChange"/>; usually null.</summary>
+    internal PlacementSurvey? Survey { get; set; }
+
+    /// <summary>The running measurement of the learned groups; usually null.</summary>
+    internal SlotLoadScanner? GroupScan { get; set; }
+
+    /// <summary>The end of this node's stream.</summary>
+    internal long StreamOffset => _replication.Offset;
+
     bool IKeyObserver.IsWatching => false;
+
+    /// <summary>Whether this master may begin a slot move: its rules hold until the move has ended, also at a successor. Call it between requests.</summary>
+    /// <param name="confirmedOffset">How much of the stream a majority has.</param>
+    public bool AllowsMove(long confirmedOffset)
+    {
+        _formerLocks.RemoveAll(held => !_locks.All.Contains(held));
+        bool isFenced = State.Change?.Stage == RuleChangeStage.Fenced || (IsStale && Agreed.Change?.Stage == RuleChangeStage.Fenced);
+        return !isFenced && Agreed.RulesSince <= State.RulesSince && !_store.IsRecounting && _formerLocks.Count == 0
+            && (State.RulesSince == 0 || IsStateConfirmed(confirmedOffset));
+    }
+
+    /// <summary>Whether a majority has the record of <see cref="State"/>. Call it between requests.</summary>
+    internal bool IsStateConfirmed(long confirmedOffset) => confirmedOffset >= (_stateOffset ??= StreamOffset);
+
+    /// <summary>Does a little of the work that visits all keys; false if there is none.</summary>
+    internal bool ContinueScans() => _store.RecountSome() || Scan?.Continue() == true || Survey?.Continue() == true || GroupScan?.MeasureSome() == true;
 
     /// <summary>At a master that may write, takes the catalog's state.</summary>
     internal void CatchUp(long nowMs)
@@ -94,9 +150,10 @@ public sealed class ShardPlacement : IKeyObserver
     /// <summary>Applies the state of a record.</summary>
     internal void Apply(PlacementState state)
     {
-        (PlacementState before, KeyPlacement rules) = (State, new KeyPlacement(state.Prefixes));
+        (PlacementState before, KeyPlacement rules) = (State, new KeyPlacement(state.Rules));
         bool areRulesNew = !rules.Equals(Rules);
-        (_scope.Placement, _scope.Rules, Scan) = (state, areRulesNew ? rules : Rules, null);
+        (_scope.Placement, _scope.Rules) = (state, areRulesNew ? rules : Rules);
+        (Scan, Survey, _stateOffset) = (null, null, null);
         _catalogGate.Refresh();
         if (_scope.Cluster is not { } cluster)
         {
@@ -106,9 +163,11 @@ public sealed class ShardPlacement : IKeyObserver
         (cluster.Placement, cluster.ClosedPrefix) = (Rules, state.IsClosed ? Encoding.ASCII.GetBytes(state.Changing) : null);
         if (areRulesNew)
         {
-            // No key changes its slot if this shard has taken part in the change. Otherwise it has loaded a snapshot, or had no slots.
-            bool hasConfirmed = before.IsClosed && before.Generation + 1 == state.Generation && state.EmptyShards.Contains(cluster.ShardName);
-            _store.Regroup(GetGrouping(), keepsCounts: hasConfirmed);
+            // A shard that has not taken part in the change has loaded a snapshot, or had no slots.
+            bool hadNoKeys = before.IsClosed && before.Generation + 1 == state.Generation && state.EmptyShards.Contains(cluster.ShardName);
+            _foreignKeys.BeforeRulesChange();
+            _store.Regroup(GetGrouping(), hadNoKeys ? KeyRecount.None : before.Change is null ? KeyRecount.AtOnce : KeyRecount.InSlices);
+            _formerLocks = state.RulesSince > 0 ? [.. _locks.All] : [];
             _ownership.PlacementChanged(cluster);
             _server.Log(NoticeLevel, $"The placement rules are now: {(Rules.Prefixes.Count > 0 ? Rules : "none")}");
         }
@@ -128,8 +187,8 @@ public sealed class ShardPlacement : IKeyObserver
     {
     }
 
-    /// <summary>A SWAPDB could carry keys past the scan, which therefore begins again.</summary>
-    void IKeyObserver.AllKeysChanged(Database database) => Scan = null;
+    /// <summary>A SWAPDB could carry keys past a scan, which therefore begins again.</summary>
+    void IKeyObserver.AllKeysChanged(Database database) => (Scan, Survey) = (null, null);
 
     private bool IsLocked(byte[] prefix) =>
         _locks.All.Any(held => KeyLocks.KeysOf(held.Part).Any(key => KeyPlacement.Matches(prefix, key.Key.Span)));

@@ -109,6 +109,9 @@ public sealed class ServerStatistics
     /// <summary>The sample to which requests are added; null while none is taken.</summary>
     public RequestSample? Sample { get; set; }
 
+    /// <summary>The sample to which the keys of scripts and transactions are added; null while none is taken.</summary>
+    internal KeyUseSample? KeyUses { get; set; }
+
     /// <summary>Executed commands per second over the last seconds.</summary>
     public RateMeter Commands { get; } = new();
 

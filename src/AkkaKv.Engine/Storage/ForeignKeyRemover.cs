@@ -22,7 +22,7 @@ internal sealed class ForeignKeyRemover(
     {
         // Do not delete keys of other shards' slots while this master has no lease, because its slot map may then be stale.
         if (!(foreignKeys.NeedsRecheck || foreignKeys.IsRemoving) || scope.Cluster is not { View.Map: not null, IsMapDurable: true } cluster
-            || !authority.ExpiresKeys(nowMs))
+            || !authority.ExpiresKeys(nowMs) || store.IsRecounting)
         {
             return false;
         }

@@ -60,6 +60,9 @@ internal static unsafe class TableIteration
         return cursor;
     }
 
+    /// <summary>Whether a scan that has reached a cursor is past the place of a hash, whatever sizes the table has had.</summary>
+    public static bool HasPassed(ulong cursor, ulong hash) => ReverseBits(hash) < ReverseBits(cursor);
+
     /// <summary>Picks a random entry of a hash table, each about equally likely; the table must not be empty.</summary>
     public static HashTablePosition Random(HashTable table, ulong random)
     {

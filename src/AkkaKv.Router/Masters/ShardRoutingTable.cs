@@ -107,6 +107,12 @@ internal sealed class ShardRoutingTable(LoopContext loop, bool hasSlots)
         if (Map is { } former && former.Version != map.Version)
         {
             RecordMovedSlots(former, map);
+
+            // New placement rules may have put keys into the moving slots, and the handover leaves time to hear of them.
+            if (map.Moves.Count > 0)
+            {
+                AskForSettings();
+            }
         }
 
         Version += map.Version == Map?.Version ? 0 : 1;

@@ -13,14 +13,19 @@ internal sealed class PlacementRuleControl(AdminSession session, HostPort node)
     {
         List<ClusterNodesEntry> nodes = await ClusterNodesEntry.AskAsync(session, node).ConfigureAwait(false);
         RespValue state = await ReadAsync(node).ConfigureAwait(false);
-        foreach (string line in RulesOf(state).Select(prefix => $"{prefix} {Describe(prefix, nodes)}").DefaultIfEmpty("There are no placement rules."))
+        var rules = KeyPlacement.Parse($"{state.Field("learned")} {state.Field("rules")}");
+        foreach (string line in rules.Rules.Select(rule => $"{rule.Prefix} {Describe(rule, nodes)}").DefaultIfEmpty("There are no placement rules."))
         {
             session.Say(line);
         }
 
         if (state.Field("changing") is { Length: > 0 } changing)
         {
-            session.Say($"The rule '{changing}' is being {(RulesOf(state).Contains(changing) ? "removed" : "added")}: {Progress(state)}.");
+            session.Say($"The rule '{changing}' is being changed: {Progress(state)}.");
+        }
+        else if (state.Field("refusal") is { Length: > 0 } refusal)
+        {
+            session.Say($"The last change was not made: {refusal}.");
         }
     }
 
@@ -36,7 +41,8 @@ internal sealed class PlacementRuleControl(AdminSession session, HostPort node)
         List<ClusterNodesEntry> nodes = await ClusterNodesEntry.AskAsync(session, node).ConfigureAwait(false);
         HostPort master = FindMaster(nodes) ?? throw new AdminException($"{node} knows no master that is up.") { IsTransient = true };
         session.Say(adds
-            ? $"Keys that begin with '{prefix}' and have no hash tag will be {Describe(prefix, nodes)}. Cluster clients will compute wrong slots for them."
+            ? $"Keys that begin with '{prefix}' and have no hash tag will be {Describe(PlacementRule.Parse(prefix), nodes)}. "
+                + "Cluster clients will compute wrong slots for them."
             : $"Keys that begin with '{prefix}' will be placed like any others.");
         if (!session.MayChange())
         {
@@ -61,6 +67,12 @@ internal sealed class PlacementRuleControl(AdminSession session, HostPort node)
 
             return state.Field("changing") == prefix ? Progress(state) : null;
         }).ConfigureAwait(false);
+        if (!isOver && state?.Field("stage") is "moving" or "fenced")
+        {
+            throw new AdminException($"The rule '{prefix}' is still being changed, and the cluster goes on by itself. akkakv status shows the moves. "
+                + "CLUSTER PLACEMENT CANCEL takes the keys back.");
+        }
+
         if (!isOver)
         {
             await session.CallAsync(master, "CLUSTER", "PLACEMENT", "CANCEL").ConfigureAwait(false);
@@ -82,14 +94,18 @@ internal sealed class PlacementRuleControl(AdminSession session, HostPort node)
 
     private static IReadOnlyList<string> RulesOf(RespValue state) => KeyPlacement.Parse(state.Field("rules")).Prefixes;
 
-    private static string Progress(RespValue state) =>
-        $"{(state.Field("stage") == "closed" ? "refusing matching keys and looking again" : "looking for matching keys")}; "
-        + $"shards without any: {(state.Field("empty_shards") is { Length: > 0 } shards ? shards : "none yet")}";
-
-    private static string Describe(string prefix, List<ClusterNodesEntry> nodes)
+    private static string Progress(RespValue state) => state.Field("stage") switch
     {
-        int slot = KeySlot.Of(System.Text.Encoding.ASCII.GetBytes(prefix));
-        return $"in slot {slot}" + (nodes.Find(one => one.Owned([new SlotRange(slot, slot)]).Count > 0) is { } owner ? $", at {owner.Address}" : "");
+        "moving" => "moving matching keys",
+        var stage => $"{stage switch { "fenced" => "switching the rules", "closed" => "refusing matching keys", _ => "looking at matching keys" }}; "
+            + $"shards that are ready: {(state.Field("empty_shards") is { Length: > 0 } shards ? shards : "none yet")}",
+    };
+
+    private static string Describe(PlacementRule rule, List<ClusterNodesEntry> nodes)
+    {
+        int slot = rule.Slot.GetValueOrDefault();
+        return $"in slot {slot}" + (nodes.Find(one => one.Owned([new SlotRange(slot, slot)]).Count > 0) is { } owner ? $", at {owner.Address}" : "")
+            + (rule.IsLearned ? " (learned)" : "");
     }
 
     private Task<RespValue> ReadAsync(HostPort address) => session.CallAsync(address, "CLUSTER", "PLACEMENT", "LIST");

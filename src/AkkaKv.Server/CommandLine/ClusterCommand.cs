@@ -54,8 +54,8 @@ internal sealed class ClusterCommand
         var placement = new Command("placement", "Keep all keys with a prefix on one shard, as if the prefix were their hash tag.");
         _command.Add(placement);
         Add(new("list", "Show the placement rules.") { _anyNode }, run => Rules(run).ListAsync(), placement);
-        Add(new("add", "Add a rule. No key may match it yet.") { _anyNode, prefix }, run => Rules(run).ChangeAsync(run.Words[0], adds: true), placement);
-        Add(new("remove", "Remove a rule. No key may match it any more.") { _anyNode, prefix },
+        Add(new("add", "Add a rule, and move its keys.") { _anyNode, prefix }, run => Rules(run).ChangeAsync(run.Words[0], adds: true), placement);
+        Add(new("remove", "Remove a rule, and spread its keys over the shards.") { _anyNode, prefix },
             run => Rules(run).ChangeAsync(run.Words[0], adds: false), placement);
 
         static PlacementRuleControl Rules(Invocation run) => new(run.Session, run.Node);

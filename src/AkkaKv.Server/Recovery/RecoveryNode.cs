@@ -32,7 +32,7 @@ internal sealed class RecoveryNode(BackupJobContext run, StartDirectory director
         try
         {
             NodeSettings settings = directory.Load(Private).Settings!;
-            await AddRulesAsync(node, settings, data.Catalog.Placement?.Prefixes ?? FirstPlacementRules.Default);
+            await AddRulesAsync(node, settings, data.Catalog.OperatorPrefixes);
             ServerConnectionOptions target = DirectoryEntrance.Open(directory.FullPath).CreateJobAccess();
             var options = new RestoreOptions { WithSettings = data.Settings.Count > 0, WorkDirectory = directory.FullPath, Description = "akkakv recover" };
             report = await RestoreJob.FromDirectoriesAsync(run.Loop, data, target, options, run.Progress, run.Stop);
@@ -48,11 +48,11 @@ internal sealed class RecoveryNode(BackupJobContext run, StartDirectory director
 
     private static BackupException Failure(string what) => new(BackupFailureKind.Other, $"The new cluster's first node {what}, so nothing was changed");
 
-    /// <summary>A rule can be added only while no key matches it. Asking for the rules also shows when the node takes changes.</summary>
+    /// <summary>The rules come before the keys, because a change would end the restore. Asking for the rules also shows when the node takes changes.</summary>
     private async Task AddRulesAsync(Task<int> node, NodeSettings settings, IReadOnlyList<string> prefixes)
     {
         run.Progress.Begin("starting");
-        for (long endMs = run.Loop.NowMs + StartMaxMs; !await FirstPlacementRules.TryAddAsync(settings, prefixes);)
+        for (long endMs = run.Loop.NowMs + StartMaxMs; !await RecoveredPlacementRules.TryAddAsync(settings, prefixes);)
         {
             await run.Loop.DelayAsync(PollIntervalMs, run.Stop);
             if (node.IsCompleted || run.Loop.NowMs > endMs)

@@ -8,7 +8,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Server.Start;
 
-/// <summary>Runs beside a node until it is part of its cluster, gives a new cluster its placement rules, and tells the user what to do next.</summary>
+/// <summary>Runs beside a node until it is part of its cluster, and tells the user what to do next.</summary>
 internal sealed class StartGreeting(StartDirectory directory, NodeSettings settings)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
@@ -30,10 +30,10 @@ internal sealed class StartGreeting(StartDirectory directory, NodeSettings setti
     public async Task RunAsync(CancellationToken cancel)
     {
         var (waited, roster) = (TimeSpan.Zero, ReadRoster());
-        for (; roster is null || (File.Exists(directory.FoundingMark) && !await TryAddRulesAsync().ConfigureAwait(false)); roster ??= ReadRoster())
+        for (; roster is null; roster = ReadRoster())
         {
             await Task.Delay(PollInterval, cancel).ConfigureAwait(false);
-            if ((waited += PollInterval) == ExplainAfter && roster is null)
+            if ((waited += PollInterval) == ExplainAfter)
             {
                 Console.WriteLine("This machine is not admitted yet. A majority of the voters must run, "
                     + $"and all machines must reach each other's port {settings.Cluster.Port}.");
@@ -92,15 +92,4 @@ internal sealed class StartGreeting(StartDirectory directory, NodeSettings setti
         var port when _hasPage => $"Its page is at http://{OperationsPort.LoopbackHost}:{port}/, for a browser on this machine.\n",
         var port => $"Its page is off, because port {port} of {OperationsPort.LoopbackHost} is not free. akkakv.http.loopback-port chooses another.\n",
     };
-
-    private async Task<bool> TryAddRulesAsync()
-    {
-        bool isDone = await FirstPlacementRules.TryAddAsync(settings, FirstPlacementRules.Default).ConfigureAwait(false);
-        if (isDone)
-        {
-            File.Delete(directory.FoundingMark);
-        }
-
-        return isDone;
-    }
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text;
 using AkkaKv.EndToEnd.Tests.Failover;
 using AkkaKv.EndToEnd.Tests.Harness;
@@ -14,8 +15,8 @@ namespace AkkaKv.EndToEnd.Tests.AtWork;
 [Trait(TestSuiteTraits.Name, TestSuiteTraits.Members)]
 public sealed class JobFrameworkTests(ITestOutputHelper output)
 {
-    /// <summary>The frameworks' queues and registries.</summary>
-    private static readonly string[] HotKeys = ["bull:", "celery", "unacked", "queue:default", "rq:"];
+    /// <summary>The frameworks' queues and registries, or the prefixes that the cluster learns for them.</summary>
+    private static readonly string[] HotKeys = ["bull:jobs:", "celery", "unacked", "queue:default", "rq:"];
 
     /// <summary>Each move delays the requests for its queue, so the jobs need time in between.</summary>
     private static readonly TimeSpan MovePause = TimeSpan.FromSeconds(2);
@@ -55,7 +56,7 @@ public sealed class JobFrameworkTests(ITestOutputHelper output)
     [JobFrameworkTheory]
     [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     [InlineData(1_000)]
-    public async Task BullMQ_without_a_placement_rule_works_while_three_machines_become_six(int jobs)
+    public async Task BullMQ_with_any_prefix_stays_on_one_shard_when_three_machines_become_six(int jobs)
     {
         const string Program = "node-clients/bullmq-jobs.mjs";
         var bullMq = new JobFramework("BullMQ", ["node", Program, "produce", "shop"], ["node", Program, "work", "shop"]);
@@ -73,8 +74,53 @@ public sealed class JobFrameworkTests(ITestOutputHelper output)
         });
         await frameworks.AwaitProgressAsync();
         await frameworks.RunUntilAsync(jobs);
+        await AssertFewScriptsCrossAsync(cluster, frameworks);
+    }
+
+    [JobFrameworkTheory]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
+    [InlineData("immich_bull")]
+    public async Task BullMQ_that_begins_on_two_shards_is_gathered_on_one(string prefix)
+    {
+        const string Program = "node-clients/bullmq-jobs.mjs";
+        var bullMq = new JobFramework("BullMQ", ["node", Program, "produce", prefix], ["node", Program, "work", prefix]);
+        using StartedCluster cluster = await StartedCluster.StartAsync(members: 6);
+        using var frameworks = new JobFrameworkGroup([bullMq], cluster, cluster.Running);
+        await AssertFewScriptsCrossAsync(cluster, frameworks);
+    }
+
+    /// <summary>Runs jobs until the cluster has a rule, and counts the scripts of some more.</summary>
+    private async Task AssertFewScriptsCrossAsync(StartedCluster cluster, JobFrameworkGroup frameworks)
+    {
+        const int ScriptsMin = 1_000;
+        var watch = Stopwatch.StartNew();
+        await frameworks.RunThroughAsync(() => Eventually.TrueAsync(
+            "a learned rule", async () => (await cluster.Members[0].CallAsync("CLUSTER", "PLACEMENT", "LIST")).Field("learned").Length > 0,
+            TimeSpan.FromMinutes(3)));
+        (TimeSpan learning, (long Scripts, long Crossing) before) = (watch.Elapsed, await CountScriptsAsync(cluster));
+        (long Scripts, long Crossing) after = before;
+        for (; after.Scripts - before.Scripts < ScriptsMin; after = await CountScriptsAsync(cluster))
+        {
+            await frameworks.AwaitProgressAsync();
+        }
 
         await frameworks.FinishAsync();
-        output.WriteLine($"Ran once: {frameworks}");
+        (long scripts, long crossing) = (after.Scripts - before.Scripts, after.Crossing - before.Crossing);
+        output.WriteLine($"Ran once: {frameworks}. Until the rule, {before.Crossing} requests crossed shards, and the test waited {learning.TotalSeconds:0.0} s. "
+            + $"Then {crossing} of {scripts} scripts did.");
+        Assert.InRange(100 * crossing, 0, scripts - 1);
+    }
+
+    private static async Task<(long Scripts, long Crossing)> CountScriptsAsync(StartedCluster cluster)
+    {
+        (long scripts, long crossing) = (0, 0);
+        foreach (ClusterMember member in cluster.Members)
+        {
+            string calls = await member.InfoAsync("commandstats", "cmdstat_evalsha") ?? "calls=0";
+            scripts += long.Parse(calls.Split('=', ',')[1], null);
+            crossing += long.Parse(await member.InfoAsync("replication", "cross_shard_requests") ?? "0", null);
+        }
+
+        return (scripts, crossing);
     }
 }

@@ -13,6 +13,8 @@ public sealed class RecoverCommandTests
         using var old = await StartedCluster.StartAsync();
         ClusterMember survivor = old.Members[2];
         await survivor.CallAsync("ACL", "SETUSER", "app", "on", ">secret", "~*", "+@all");
+        await survivor.CallAsync("CLUSTER", "PLACEMENT", "ADD", "cart:");
+        await Eventually.TrueAsync("the rule", async () => await survivor.InfoAsync("replication", "placement_rules") == "cart:");
         await survivor.CallAsync("SET", "key", "kept", "EX", "100000");
         await survivor.CallAsync("WAIT", "2", "30000");
         string[] secrets = ["password", "join-token", "ca.crt"];
@@ -42,7 +44,7 @@ public sealed class RecoverCommandTests
         cluster.User = ("app", "secret");
         Assert.Equal("kept", (await cluster.Members[2].CallAsync("GET", "key")).Text);
         Assert.InRange((await cluster.Members[1].CallAsync("TTL", "key")).Integer, 90_000, 100_000);
-        Assert.Equal("bull: rq:", (await cluster.Members[0].CallAsync(ClusterMember.DataPort, "CLUSTER", "PLACEMENT", "LIST")).Field("rules"));
+        Assert.Equal("cart:", (await cluster.Members[0].CallAsync(ClusterMember.DataPort, "CLUSTER", "PLACEMENT", "LIST")).Field("rules"));
     }
 
     [RequiresProgram("redis-server")]

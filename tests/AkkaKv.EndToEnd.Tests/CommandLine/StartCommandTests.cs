@@ -41,7 +41,7 @@ public sealed class StartCommandTests : IDisposable
         Assert.False(Directory.Exists(In(2, "")));
         Assert.Contains("belongs to another cluster", await RunAsync(2, Arguments(1, "--token-file", stranger)), StringComparison.Ordinal);
         Assert.Contains("a cluster of its own", await RunAsync(2, Arguments(1, "--join", Host(2), "--token-file", In(1, "join-token"))));
-        Assert.Contains("bull:", await RunAsync(0, "cluster", "placement", "list", Host(1)), StringComparison.Ordinal);
+        Assert.Contains("no placement rules", await RunAsync(0, "cluster", "placement", "list", Host(1)), StringComparison.Ordinal);
 
         await Start(2, "--join", Host(1), "--token-file", In(1, "join-token")).LineAsync("The cluster has two machines", Patience);
         Start(3, "--join", Host(2), "--token-file", In(2, "join-token"));

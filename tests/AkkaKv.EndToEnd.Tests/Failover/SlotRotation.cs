@@ -67,7 +67,10 @@ internal sealed class SlotRotation : IDisposable
         using RespConnection source = await (await _cluster.MasterAsync(from)).ConnectAsync(ClusterMember.DataPort);
         if (await source.CallAsync("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", $"{slot}", $"{slot}", "NODE", target.Text) is { IsError: true } refusal)
         {
-            throw new InvalidOperationException(refusal.Text);
+            // A learned placement rule may be moving its keys in this slot.
+            return refusal.Text.Contains("is moving already", StringComparison.Ordinal) || refusal.Text.Contains("not served", StringComparison.Ordinal)
+                ? false
+                : throw new InvalidOperationException(refusal.Text);
         }
 
         _current = new Move(from, to);

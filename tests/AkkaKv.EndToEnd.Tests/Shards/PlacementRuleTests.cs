@@ -9,7 +9,7 @@ public sealed class PlacementRuleTests
 
     [Fact]
     [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
-    public async Task A_rule_is_added_and_removed_only_while_no_key_matches()
+    public async Task A_rule_is_added_and_removed_while_its_keys_exist()
     {
         using LocalCluster cluster = await LocalCluster.StartShardsAsync(shards: 2, replicas: 2, "--set", "akkakv.sentinel.master-defaults.down-after=10s");
         await AwaitCatalogAsync(cluster);
@@ -18,15 +18,12 @@ public sealed class PlacementRuleTests
         await SaysAsync(0, "Nothing was changed", "add", cluster, "bull:", "--dry-run");
 
         await RespConnection.OnceAsync(cluster.RouterPort, "SET", "bull:old", "1");
-        await SaysAsync(1, "has the key 'bull:old' in database 0. Delete or rename", "add", cluster, "bull:");
-        await RespConnection.OnceAsync(cluster.RouterPort, "DEL", "bull:old");
         await SaysAsync(0, "The rule 'bull:' is added.", "add", cluster, "bull:");
         await SaysAsync(0, $"bull: in slot {Slots.KeySlot.Of("bull:"u8)}, at 127.0.0.1:", "list", cluster);
         Assert.Equal("20", (await RespConnection.OnceAsync(cluster.RouterPort, "EVAL", UsesUndeclaredKeys, "1", "bull:1")).Text);
 
-        await SaysAsync(1, "The rule 'bull:' was not removed", "remove", cluster, "bull:");
-        await RespConnection.OnceAsync(cluster.RouterPort, "FLUSHALL");
         await SaysAsync(0, "The rule 'bull:' is removed.", "remove", cluster, "bull:");
+        Assert.Equal("1", (await RespConnection.OnceAsync(cluster.RouterPort, "GET", "bull:old")).Text);
         Assert.Equal("20", (await RespConnection.OnceAsync(cluster.RouterPort, "EVAL", UsesUndeclaredKeys, "1", "bull:1")).Text);
         await Eventually.TrueAsync(
             "only some of the keys at the first shard", async () => (await RespConnection.OnceAsync(cluster.BasePort + 2, "DBSIZE")).Integer is > 0 and < 20);

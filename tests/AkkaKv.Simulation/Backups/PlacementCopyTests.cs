@@ -27,6 +27,24 @@ public sealed class PlacementCopyTests(ITestOutputHelper output) : ClusterCopyTe
         AwaitToolLog("differ in 2 slots");
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void A_copy_stays_equal_while_a_rule_moves_existing_keys(int shards)
+    {
+        StartBoth(Sharded(2) with { Shards = shards }, Sharded(3));
+        var copy = Follow();
+        Write(PlacementRestoreTests.Writes);
+        AwaitPoint(Progress);
+        AddRule(From, "bull:");
+        Write(PlacementRestoreTests.Writes);
+        AwaitPoint(Progress);
+
+        Assert.Equal(DataOf(World), DataOf(Target).Where(pair => !pair.Key.Contains("akkakv:", StringComparison.Ordinal)));
+        Assert.True(shards > 1 || !World.Trace.Lines.Any(line => line.Contains("Writing all keys again", StringComparison.Ordinal)));
+        CutOver(copy);
+    }
+
     [Fact]
     public void A_copy_ends_when_the_rules_of_its_target_change()
     {

@@ -214,9 +214,10 @@ internal sealed record ClusterOptions
         options = PinnedSeeds.WithoutSearch.Contains(seed) ? options : DrawSearch(options, random.Fork());
         options = PinnedSeeds.WithoutSharedTransactions.Contains(seed) ? options : DrawSharedTransactions(options, random.Fork());
         options = PinnedSeeds.WithoutPlacementRules.Contains(seed) ? options : DrawPlacementRules(options, random.Fork());
-        return RosterWorld.Has(seed)
+        options = RosterWorld.Has(seed)
             ? RosterWorld.Adapt(options, random.Fork()) with { RotatesSecrets = RosterWorld.Rotates(seed), SplitsOnNeed = RosterWorld.SplitsOnNeed(seed) }
             : options;
+        return LiveRuleWorlds.Has(seed) ? LiveRuleWorlds.Adapt(options) : options;
     }
 
     public override string ToString() =>

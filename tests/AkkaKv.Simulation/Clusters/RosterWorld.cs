@@ -10,7 +10,7 @@ namespace AkkaKv.Simulation.Clusters;
 /// </summary>
 internal static class RosterWorld
 {
-    /// <summary>From this seed on, all worlds are of machines. Below it, every third is.</summary>
+    /// <summary>From this seed on, all worlds are of machines, apart from <see cref="LiveRuleWorlds"/>. Below it, every third is.</summary>
     public const ulong FirstSeed = 1_000_000_000_000_000;
 
     private const int MachinesMax = 6;
@@ -27,13 +27,13 @@ internal static class RosterWorld
     private static readonly Func<ClusterSimulation, MachineOperator, bool>[] Actions = [Grow, Grow, Remove, Remove, LoseMachine, LoseDisk, ChangeAddresses];
 
     /// <summary>Whether a seed's world is one of machines.</summary>
-    public static bool Has(ulong seed) => seed >= FirstSeed || (seed % 3 == 0 && !PinnedSeeds.WithoutMachines.Contains(seed));
+    public static bool Has(ulong seed) => (seed >= FirstSeed && !LiveRuleWorlds.Has(seed)) || (seed % 3 == 0 && !PinnedSeeds.WithoutMachines.Contains(seed));
 
     /// <summary>Whether the operator of a seed's world rotates the secrets. Lower seeds keep their worlds, because some have found bugs.</summary>
     public static bool Rotates(ulong seed) => seed >= FirstSeed + 1_000 && seed % 2 == 0;
 
     /// <summary>Whether a seed's world splits on need. The others have a shard for every three machines, as clusters of the last release do.</summary>
-    public static bool SplitsOnNeed(ulong seed) => seed >= FirstSeed + 20_000_000 && seed % 3 != 0;
+    public static bool SplitsOnNeed(ulong seed) => LiveRuleWorlds.Has(seed) || (seed >= FirstSeed + 20_000_000 && seed % 3 != 0);
 
     /// <summary>The options of a scripted cluster with a roster.</summary>
     public static ClusterOptions Plain => new() { HasRoster = true, Layout = DataNodeLayout.FoundShards, SentinelsShareHosts = true };

@@ -85,6 +85,9 @@ internal sealed record WorkloadOptions
     /// <summary>Whether an operator adds and removes placement rules for the keys of those transactions.</summary>
     public bool HasPlacementRules { get; init; }
 
+    /// <summary>Whether those rules also match keys that exist, among them the backups' ledger.</summary>
+    public bool ChangesRulesOfUsedKeys { get; init; }
+
     /// <summary>The approximate total rate of all clients while the cluster answers.</summary>
     public int RequestsPerSecond { get; init; } = 60;
 
@@ -121,6 +124,7 @@ internal sealed record WorkloadOptions
         .. HasSearch ? (string[])["search"] : [],
         .. HasSharedTransactions ? (string[])["serializability"] : [],
         .. HasPlacementRules ? (string[])["placement-rules"] : [],
+        .. ChangesRulesOfUsedKeys ? (string[])["live-rules"] : [],
         HasNewerCommands ? "newer-commands" : "older-commands",
         RedisVersion.ToString(),
         .. DirectShare > 0 ? (string[])["direct-clients"] : [],

@@ -21,7 +21,7 @@ internal sealed class RestorePointsJsonConverter : JsonConverter<RestorePoint[]>
         var points = new List<RestorePoint>();
         foreach (var group in JsonSerializer.Deserialize(ref reader, ManifestJsonContext.Default.ListRestorePointGroup)!)
         {
-            var placement = group.Placement?.All(prefix => prefix is not null && KeyPlacement.IsValidPrefix(prefix)) == false
+            var placement = group.Placement?.All(rule => rule is not null && KeyPlacement.IsValidPrefix(PlacementRule.Parse(rule).Prefix)) == false
                 ? throw new JsonException()
                 : new KeyPlacement(group.Placement ?? []);
             var slots = Array.ConvertAll(group.Slots, text => SlotSet.TryParse(text, out var set) ? set.In(placement) : throw new JsonException());
@@ -53,7 +53,8 @@ internal sealed class RestorePointsJsonConverter : JsonConverter<RestorePoint[]>
             {
                 groups.Add(new RestorePointGroup(
                     [.. point.Shards.Select(shard => shard.ChainId)], [.. point.Shards.Select(shard => shard.Slots.ToString())], [.. point.Users], [],
-                    point.Settings.Count > 0 ? [.. point.Settings] : null, point.Placement.Prefixes.Count > 0 ? [.. point.Placement.Prefixes] : null));
+                    point.Settings.Count > 0 ? [.. point.Settings] : null,
+                    point.Placement.Rules.Count > 0 ? [.. point.Placement.Rules.Select(rule => rule.Text)] : null));
             }
 
             groups[^1].Rows.Add([point.TimeMs, point.IsOrdered ? 1 : 0, .. point.Shards.Select(shard => shard.Offset)]);

@@ -206,7 +206,7 @@ internal sealed class ClusterCommands(IServerControl server, IReplicationControl
         var found = new List<byte[]>();
         var keys = new SlotKeyCollector { Placement = context.Cluster!.Placement, Slot = slot, NowMs = context.NowMs, CountMax = max, Found = found };
         // Keys of a slot that is being moved are not listed, so that tools do not also migrate them key by key.
-        if (max > 0 && context.Cluster!.Owns(slot) && context.Database.CountOfGroup(slot) > 0 && !server.IsMoving(slot))
+        if (max > 0 && context.Cluster!.Owns(slot) && context.Database.MayHaveKeysOf(slot) && !server.IsMoving(slot))
         {
             keys.Walk(context.Database);
         }

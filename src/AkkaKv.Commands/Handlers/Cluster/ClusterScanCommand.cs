@@ -148,7 +148,7 @@ internal static class ClusterScanCommand
         /// <summary>Scans more keys for CLUSTERSCAN. Returns the next hash table cursor, or 0 when the scan of the table is complete.</summary>
         public ulong Continue(Database database, ClusterScanCursor cursor)
         {
-            if (OnlySlot is { } slot && database.CountOfGroup(slot) == 0)
+            if (OnlySlot is { } slot && !database.MayHaveKeysOf(slot))
             {
                 return 0;
             }

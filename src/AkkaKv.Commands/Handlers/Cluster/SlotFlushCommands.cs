@@ -137,7 +137,7 @@ internal sealed class SlotFlushCommands(ForeignSlotKeys foreignKeys)
         for (int index = 0; index < context.Store.DatabaseCount; index++)
         {
             Database database = context.Store[index];
-            if (database.Count == 0 || (context.Cluster is not null && SlotArguments.Each(ranges).All(slot => database.CountOfGroup(slot) == 0)))
+            if (database.Count == 0 || (context.Cluster is not null && !SlotArguments.Each(ranges).Any(database.MayHaveKeysOf)))
             {
                 continue;
             }

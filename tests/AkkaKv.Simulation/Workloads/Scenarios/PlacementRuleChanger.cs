@@ -5,7 +5,8 @@ namespace AkkaKv.Simulation.Workloads.Scenarios;
 
 /// <summary>
 /// An operator who adds and removes placement rules for the keys that the clients of <see cref="TransactionWorkload"/> are about to create. So each change
-/// races with a first write, which the history would show as lost if the key ended up at the wrong shard.
+/// races with a first write, which the history would show as lost if the key ended up at the wrong shard. In some worlds the rules also match keys
+/// that are in use, and lie within each other.
 /// </summary>
 internal sealed class PlacementRuleChanger(WorkloadContext context, SimulationRandom random, Func<TransactionPlanner> planner)
 {
@@ -20,7 +21,8 @@ internal sealed class PlacementRuleChanger(WorkloadContext context, SimulationRa
     public void Start() => context.Repeat(random, MeanPauseMs, next =>
     {
         var link = context.NewLink(random.Pick([.. context.Target.Routers]));
-        string[] change = _rules.Length > 0 && random.Chance(0.4) ? ["REMOVE", _rules[^1]]
+        string[] change = context.Options.ChangesRulesOfUsedKeys ? DrawLiveChange()
+            : _rules.Length > 0 && random.Chance(0.4) ? ["REMOVE", _rules[^1]]
             : random.Chance(0.1) ? ["CANCEL"]
             : ["ADD", planner().PrefixOfFutureKey((int)random.Between(0, 6))];
         context.Trace.Note("operator", $"sends CLUSTER PLACEMENT {string.Join(' ', change)}");
@@ -33,4 +35,13 @@ internal sealed class PlacementRuleChanger(WorkloadContext context, SimulationRa
                 next();
             }));
     });
+
+    private string[] DrawLiveChange()
+    {
+        var newest = planner().PrefixOfFutureKey(0);
+        var prefix = random.Pick("ruled", "ledger:", "ledger:1", newest[..(newest.IndexOf(':') + 1)], newest[..^1], planner().PrefixOfFutureKey(-1));
+        return random.Chance(0.1) ? ["CANCEL"]
+            : _rules.Length > 0 && random.Chance(0.4) ? ["REMOVE", random.Pick(_rules)]
+            : [_rules.Contains(prefix) ? "REMOVE" : "ADD", prefix];
+    }
 }

@@ -2,7 +2,7 @@ using AkkaKv.Definitions;
 using AkkaKv.Keyspace;
 using AkkaKv.Slots;
 
-namespace AkkaKv.Engine.Placement;
+namespace AkkaKv.Engine.Upgrade;
 
 /// <summary>Looks between requests for a key that a rule would match. Hidden and expired keys count too, because they are counted in their slots.</summary>
 internal sealed class MatchingKeyScan(KeyValueStore store, byte[] prefix)

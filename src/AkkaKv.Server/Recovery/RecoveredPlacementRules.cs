@@ -3,14 +3,11 @@ using AkkaKv.Protocol;
 using AkkaKv.Server.Administration;
 using AkkaKv.Settings;
 
-namespace AkkaKv.Server.Start;
+namespace AkkaKv.Server.Recovery;
 
-/// <summary>Gives a new cluster its placement rules, through the data node of its founder.</summary>
-internal static class FirstPlacementRules
+/// <summary>Gives a recovered cluster its operator's placement rules, through the data node of its founder.</summary>
+internal static class RecoveredPlacementRules
 {
-    /// <summary>The prefixes of BullMQ and RQ, whose scripts and transactions are quicker on one shard.</summary>
-    public static readonly IReadOnlyList<string> Default = ["bull:", "rq:"];
-
     /// <summary>Takes one step, and returns false while more are needed. A rule that the cluster refuses is not tried again.</summary>
     public static async Task<bool> TryAddAsync(NodeSettings settings, IReadOnlyList<string> prefixes)
     {
@@ -43,6 +40,9 @@ internal static class FirstPlacementRules
                 await session.CallAsync(node, "CLUSTER", "PLACEMENT", "ADD", prefix).ConfigureAwait(false);
                 return false;
             }
+
+            // No change is running, so this only fails while the cluster has no catalog.
+            await session.CallAsync(node, "CLUSTER", "PLACEMENT", "CANCEL").ConfigureAwait(false);
         }
         catch (AdminException)
         {
