@@ -294,7 +294,7 @@ internal static class ServerHandlers
     /// <summary>Creates the handler of INFO, which reads most parts of the engine.</summary>
     public static InfoCommand CreateInfo(CommandEngine engine)
     {
-        var replicationInfoSection = new ReplicationInfoSection(engine.Server, engine.Replication, engine.Definitions, engine.CrossShard);
+        var replicationInfoSection = new ReplicationInfoSection(engine.Server, engine.Replication, engine.Definitions, engine.CrossShard, engine.Placement);
         var portAndTlsInfoFields = new PortAndTlsInfoFields(engine.Server);
         var counterReader = new NonResettableCounterReader(engine.Server, engine.Replication, engine.Defragmentation);
         var serverInfoSections = new ServerInfoSections(

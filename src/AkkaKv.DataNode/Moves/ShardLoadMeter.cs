@@ -21,6 +21,7 @@ internal sealed class ShardLoadMeter(CommandEngine engine)
     public ShardLoad Measure(string shardName, long now)
     {
         _busyShare += NewestWeight * ((engine.Statistics.TurnMicroseconds.PerSecond / 1e6) - _busyShare);
+        engine.Statistics.IsBusy = _busyShare >= ShardThresholds.Busy;
         Sample(now);
         return new ShardLoad(shardName, engine.Store.UsedMemory, engine.Statistics.Commands.PerSecond)
         {
@@ -34,7 +35,7 @@ internal sealed class ShardLoadMeter(CommandEngine engine)
     }
 
     /// <summary>Ends the measurements, because the node is a replica.</summary>
-    public void Stop() => (engine.Statistics.Sample, _busyShare, _workAfterSplit) = (null, 0, 0);
+    public void Stop() => (engine.Statistics.Sample, engine.Statistics.IsBusy, _busyShare, _workAfterSplit) = (null, false, 0, 0);
 
     /// <summary>Counts the backlog that a move to this shard would fill, and leaves out a large request or reply that lasts for only one report.</summary>
     private long MeasureOverhead()

@@ -10,8 +10,8 @@ namespace AkkaKv.Engine.Maintenance;
 
 /// <summary>Decides when a master asks for placement rules for the keys that its requests use together, and when it dissolves a group that has grown.</summary>
 /// <remarks>
-/// It works only while a second shard exists, so a cluster that never splits pays nothing. The first slot move waits for it, because until then a rule moves
-/// no data. Time is monotonic milliseconds.
+/// It works only while a second shard exists, or while the only one is busy and the gain of a split depends on the rules. The first slot move waits for it,
+/// because until then a rule moves no data. Time is monotonic milliseconds.
 /// </remarks>
 public sealed class PlacementLearner
 {
@@ -61,7 +61,7 @@ public sealed class PlacementLearner
     public PlacementState? Advance(bool isOn, long now)
     {
         _placement.IsLearningFirst = isOn && _scope.Cluster is { OwnsAll: true };
-        if (!isOn || _scope.Cluster is not { HasSlots: true, View.Shards.Count: > 1 } cluster)
+        if (!isOn || _scope.Cluster is not { HasSlots: true } cluster || (cluster.View.Shards.Count < 2 && !_statistics.IsBusy))
         {
             (_statistics.KeyUses, _placement.GroupScan, _startedAt, _groups, _oversized) = (null, null, null, [], []);
             return null;

@@ -106,6 +106,9 @@ public sealed class ServerStatistics
     /// <summary>Microseconds per second that the keyspace thread spent in event loop cycles.</summary>
     public RateMeter TurnMicroseconds { get; } = new();
 
+    /// <summary>Whether this master has lately had little time left, by the measure of its load reports.</summary>
+    public bool IsBusy { get; set; }
+
     /// <summary>The sample to which requests are added; null while none is taken.</summary>
     public RequestSample? Sample { get; set; }
 

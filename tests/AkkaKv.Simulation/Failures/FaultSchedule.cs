@@ -60,7 +60,7 @@ internal sealed class FaultSchedule
 
     public void Begin()
     {
-        _isOn = true;
+        _isOn = _world.Workload.ChangesRules = true;
         foreach (var kind in _kinds.Where(kind => kind.LastsAllRound && kind.Happen(_scene, PickFocus())))
         {
             _world.Count(kind.Name);
@@ -72,7 +72,7 @@ internal sealed class FaultSchedule
     /// <summary>Ends all faults.</summary>
     public void Heal()
     {
-        _isOn = false;
+        _isOn = _world.Workload.ChangesRules = false;
         _world.Trace.Note("world", "is healed");
         _scene.RepairAll();
     }

@@ -92,6 +92,16 @@ public sealed class LearnedPlacementTests(ITestOutputHelper output) : LiveRouter
     }
 
     [Fact]
+    public void A_busy_master_learns_without_a_second_shard_so_that_it_can_judge_a_split()
+    {
+        Start(RosterWorld.Plain with { SplitsOnNeed = true, ClockReadingNs = 200_000 });
+        AwaitFeatureLevel();
+        CountingClient[] workers = [.. Enumerable.Range(0, 8).Select(number => Work($"a:id{number} a:wait a:active", "a:", Node(1), pauseMs: 0))];
+        Await("the rule", () => Rules() == "a:");
+        Assert.All(workers, worker => Assert.InRange(worker.Count, 10, long.MaxValue));
+    }
+
+    [Fact]
     public void A_cluster_that_does_not_split_on_need_learns_nothing()
     {
         Start(RosterWorld.Plain);
@@ -127,8 +137,8 @@ public sealed class LearnedPlacementTests(ITestOutputHelper output) : LiveRouter
     private void AwaitTwoShards() => Await("two shards", () =>
         new StatusReader(World).Read(Node(1)) is { Moves: [], Shards: [{ Slots.Length: > 0 }, { Slots.Length: > 0 }] });
 
-    private CountingClient Work(string keys, string jobPrefix, SimulatedHost? machine = null) =>
-        new(World.Queue, ConnectRouter(machine ?? Node(2)), keys, ["EVAL", Job, "3", .. keys.Split(' '), jobPrefix]) { PauseMs = 25 };
+    private CountingClient Work(string keys, string jobPrefix, SimulatedHost? machine = null, long pauseMs = 25) =>
+        new(World.Queue, ConnectRouter(machine ?? Node(2)), keys, ["EVAL", Job, "3", .. keys.Split(' '), jobPrefix]) { PauseMs = pauseMs };
 
     private string Rules() => Call(World.Monitoring.Masters.First(), "CLUSTER", "PLACEMENT", "LIST").Field("rules");
 

@@ -47,6 +47,9 @@ internal sealed class Workload(
     /// <inheritdoc cref="PlacementRuleChanger.Added"/>
     public int AddedRules => _transactions?.Rules?.Added ?? 0;
 
+    /// <inheritdoc cref="WorkloadContext.ChangesRules"/>
+    public bool ChangesRules { get => _context.ChangesRules; set => _context.ChangesRules = value; }
+
     public UnknownOutcomeChecker Outcomes => _context.Outcomes;
 
     /// <summary>The simulation time of the last acknowledged write.</summary>

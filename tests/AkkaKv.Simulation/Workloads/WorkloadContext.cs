@@ -36,6 +36,9 @@ internal sealed class WorkloadContext(
 
     public bool IsStopped { get; set; }
 
+    /// <summary>Whether the operator may begin a change of the placement rules. Each moves slots, so a cluster would otherwise never come to rest.</summary>
+    public bool ChangesRules { get; set; }
+
     public bool IsIdle => _turnsRunning == 0;
 
     public long Acknowledged { get; private set; }

@@ -124,7 +124,6 @@ internal sealed record WorkloadOptions
         .. HasSearch ? (string[])["search"] : [],
         .. HasSharedTransactions ? (string[])["serializability"] : [],
         .. HasPlacementRules ? (string[])["placement-rules"] : [],
-        .. ChangesRulesOfUsedKeys ? (string[])["live-rules"] : [],
         HasNewerCommands ? "newer-commands" : "older-commands",
         RedisVersion.ToString(),
         .. DirectShare > 0 ? (string[])["direct-clients"] : [],

@@ -4,13 +4,14 @@ using AkkaKv.Definitions.Parameters;
 using AkkaKv.Engine.CrossShard;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Maintenance;
+using AkkaKv.Engine.Placement;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Information;
 
 /// <summary>INFO's replication section, with the fields of Redis 7.0, because both our sentinels and Redis's parse it.</summary>
 internal sealed class ReplicationInfoSection(
-    IServerControl server, IReplicationControl replication, NonKeyStateTransfer definitions, CrossShardTransactions crossShard)
+    IServerControl server, IReplicationControl replication, NonKeyStateTransfer definitions, CrossShardTransactions crossShard, ShardPlacement rules)
 {
     private const int StuckNamesMax = 10;
     private const int NameBytesMax = 64;
@@ -91,6 +92,11 @@ internal sealed class ReplicationInfoSection(
         if (context.Cluster?.Placement is { Prefixes.Count: > 0 } placement)
         {
             text.Field("placement_rules", placement.ToString());
+        }
+
+        if (PlacementChange.ChangingPrefixes(rules.State) is { Length: > 0 } changing)
+        {
+            text.Field("placement_changing", changing);
         }
 
         text.Field("master_replid", facts.ReplicationId);

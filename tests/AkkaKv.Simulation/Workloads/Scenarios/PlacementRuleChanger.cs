@@ -20,6 +20,12 @@ internal sealed class PlacementRuleChanger(WorkloadContext context, SimulationRa
 
     public void Start() => context.Repeat(random, MeanPauseMs, next =>
     {
+        if (!context.ChangesRules)
+        {
+            next();
+            return;
+        }
+
         var link = context.NewLink(random.Pick([.. context.Target.Routers]));
         string[] change = context.Options.ChangesRulesOfUsedKeys ? DrawLiveChange()
             : _rules.Length > 0 && random.Chance(0.4) ? ["REMOVE", _rules[^1]]
