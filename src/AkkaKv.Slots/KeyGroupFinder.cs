@@ -13,7 +13,7 @@ public static class KeyGroupFinder
     /// <summary>How many requests must join two stems. A rare script must not tie two busy groups together.</summary>
     private const int PairUsesMin = 4;
 
-    /// <summary>Returns the prefixes of each group, the busiest first. A group comes with few short prefixes, and then with its stems if those differ.</summary>
+    /// <summary>Returns the prefixes of each group, the busiest first. A group comes with few short prefixes, and then with its stems.</summary>
     /// <param name="requests">For each request, one key of each of its slots. Keys with a hash tag are left out.</param>
     /// <param name="rules">The present rules. The stem of a key that one matches is that rule's prefix.</param>
     public static List<string[]> Find(IReadOnlyList<string[]> requests, KeyPlacement rules)

@@ -41,9 +41,6 @@ public sealed class ShardPlacement : IKeyObserver
 
     /// <summary>An offset of the stream behind the record of <see cref="State"/>; null until it is needed.</summary>
     private long? _stateOffset;
-
-    /// <summary>The locks from before the rules last changed. Their rounds may count on two keys sharing a slot.</summary>
-    private List<HeldLocks> _formerLocks = [];
     private (PlacementState? State, SlotMap? Map, List<(int Carrier, string To)> Moves) _planned = (null, null, []);
 
     internal ShardPlacement(
@@ -118,10 +115,8 @@ public sealed class ShardPlacement : IKeyObserver
     /// <param name="confirmedOffset">How much of the stream a majority has.</param>
     public bool AllowsMove(long confirmedOffset)
     {
-        _formerLocks.RemoveAll(held => !_locks.All.Contains(held));
         bool isFenced = State.Change?.Stage == RuleChangeStage.Fenced || (IsStale && Agreed.Change?.Stage == RuleChangeStage.Fenced);
-        return !isFenced && Agreed.RulesSince <= State.RulesSince && !_store.IsRecounting && _formerLocks.Count == 0
-            && (State.RulesSince == 0 || IsStateConfirmed(confirmedOffset));
+        return !isFenced && Agreed.RulesSince <= State.RulesSince && !_store.IsRecounting && (State.RulesSince == 0 || IsStateConfirmed(confirmedOffset));
     }
 
     /// <summary>Whether a majority has the record of <see cref="State"/>. Call it between requests.</summary>
@@ -167,7 +162,6 @@ public sealed class ShardPlacement : IKeyObserver
             bool hadNoKeys = before.IsClosed && before.Generation + 1 == state.Generation && state.EmptyShards.Contains(cluster.ShardName);
             _foreignKeys.BeforeRulesChange();
             _store.Regroup(GetGrouping(), hadNoKeys ? KeyRecount.None : before.Change is null ? KeyRecount.AtOnce : KeyRecount.InSlices);
-            _formerLocks = state.RulesSince > 0 ? [.. _locks.All] : [];
             _ownership.PlacementChanged(cluster);
             _server.Log(NoticeLevel, $"The placement rules are now: {(Rules.Prefixes.Count > 0 ? Rules : "none")}");
         }

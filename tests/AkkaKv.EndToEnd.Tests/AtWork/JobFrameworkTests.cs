@@ -70,7 +70,7 @@ public sealed class JobFrameworkTests(ITestOutputHelper output)
         await frameworks.RunThroughAsync(async () =>
         {
             await cluster.JoinAsync();
-            await cluster.AwaitStatusAsync("keys at two shards", status => status.Shards is [{ Keys: > 0 }, { Keys: > 0 }]);
+            await cluster.AwaitStatusAsync("slots at two shards", status => status.Shards is [{ Slots.Length: > 0 }, { Slots.Length: > 0 }]);
         });
         await frameworks.AwaitProgressAsync();
         await frameworks.RunUntilAsync(jobs);
@@ -104,9 +104,10 @@ public sealed class JobFrameworkTests(ITestOutputHelper output)
             await frameworks.AwaitProgressAsync();
         }
 
+        await frameworks.RunUntilAsync(jobs: 0);
         await frameworks.FinishAsync();
         (long scripts, long crossing) = (after.Scripts - before.Scripts, after.Crossing - before.Crossing);
-        output.WriteLine($"Ran once: {frameworks}. Until the rule, {before.Crossing} requests crossed shards, and the test waited {learning.TotalSeconds:0.0} s. "
+        output.WriteLine($"Ran once: {frameworks}. Until the rule, {before.Crossing} requests crossed shards in {learning.TotalSeconds:0.0} s. "
             + $"Then {crossing} of {scripts} scripts did.");
         Assert.InRange(100 * crossing, 0, scripts - 1);
     }

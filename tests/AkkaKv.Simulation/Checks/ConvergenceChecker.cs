@@ -93,10 +93,6 @@ internal sealed class ConvergenceChecker(ClusterSimulation world)
             {
                 return $"{node.Name} follows {info.MasterHost}, which is no master";
             }
-            else if (info.IsMaster && info["placement_changing"] is { Length: > 0 } prefixes)
-            {
-                return $"{node.Name} is still changing the placement rules for {prefixes}";
-            }
         }
 
         if (spares >= world.Options.NodesPerShard && !world.Options.SplitsOnNeed)

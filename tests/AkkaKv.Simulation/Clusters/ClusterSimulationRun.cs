@@ -220,6 +220,7 @@ internal sealed class ClusterSimulationRun
         _tool?.Heal();
         _recovery.Await();
         _world.MoveChecker.AwaitEnd();
+        RuleChangeCheck.AwaitEnd(_world);
         _tool?.Recover();
         _catalog?.Check();
         if (backup is null)

@@ -104,6 +104,7 @@ internal static class RosterWorld
             }
 
             recovery.Await();
+            RuleChangeCheck.AwaitEnd(world);
             token?.Check();
             password?.Check();
             power.Check();
