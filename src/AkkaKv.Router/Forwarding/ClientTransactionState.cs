@@ -250,7 +250,7 @@ internal sealed class ClientTransactionState(RoutedClient client)
 
         var slots = request.Slot == RoutedRequest.SeveralSlots ? client.Loop.Requests.SlotsOf(request) : [request.Slot];
         var keys = client.Loop.Requests.Parse(request).ToList().Skip(1).Select(Encoding.Latin1.GetString);
-        (Watch ??= new RoutedWatch(slots[0])).Add(connection, slots, keys);
+        (Watch ??= new RoutedWatch(slots[0], client.Loop.Shards.Placement)).Add(connection, slots, keys);
     }
 
     /// <summary>Checks whether the client's WATCH is still valid.</summary>

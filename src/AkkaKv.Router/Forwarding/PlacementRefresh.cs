@@ -25,12 +25,12 @@ internal static class PlacementRefresh
             pool.AssignSlots(request);
         }
 
-        // A watched key may now be written at a shard that does not watch it.
-        transactions.Watch?.Lose();
+        transactions.Review();
         foreach (var transaction in concerned)
         {
-            transaction.Watch?.Lose();
-            transaction.Slot = RoutedRequest.NoSlot;
+            transaction.Watch?.Review(client.Loop.Shards);
+            transaction.Slot = transaction.Watch?.Slot ?? RoutedRequest.NoSlot;
+            transaction.Watch?.Slots.Keys.ToList().ForEach(transaction.AddSlot);
             pool.SlotsOf(transaction.Log).ForEach(transaction.AddSlot);
         }
     }

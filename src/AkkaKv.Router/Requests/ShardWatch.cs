@@ -32,6 +32,9 @@ internal sealed class ShardWatch(DedicatedConnection connection)
 
     public long Bytes { get; private set; }
 
+    /// <summary>The keys' names, with one character for a byte.</summary>
+    public IEnumerable<string> Keys => _keys.Select(static watched => watched.Key);
+
     private ClientEndpoint Client => Connection.ShardRoute.Client;
 
     public void Add(DedicatedConnection watching, IEnumerable<string> keys)

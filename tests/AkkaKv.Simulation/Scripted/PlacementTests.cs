@@ -31,7 +31,7 @@ public sealed class PlacementTests(ITestOutputHelper output) : PlacementTestBase
     }
 
     [Fact]
-    public void A_watch_does_not_outlast_a_change()
+    public void A_watch_ends_when_a_rule_takes_its_key_to_another_shard()
     {
         StartWithPatientRouter(TwoShards);
         var client = Connect(Router);
@@ -144,6 +144,22 @@ public sealed class PlacementTests(ITestOutputHelper output) : PlacementTestBase
         Assert.Equal("", AwaitOutcome());
         Rejoin(victim);
         AssertAllAt(Home, Keys.Length);
+    }
+
+    [Theory]
+    [InlineData(false, "OK")]
+    [InlineData(true, "")]
+    public void A_watch_goes_on_if_its_key_stays_at_its_shard(bool isChanged, string reply)
+    {
+        StartWithKeys();
+        var (key, early, late) = (Keys.First(one => !IsAway(one)), Connect(Router), Connect(Router));
+        Assert.Equal(("OK OK QUEUED", "OK"), (Send(early, $"WATCH {key} | MULTI | SET {AwayTag}early 1"), Ask(late, "WATCH", key)));
+        Assert.Equal("", Change("ADD"));
+        World.Run(2_000);
+        Assert.Equal("1", isChanged ? Ask(Router, "DEL", key) : Ask(Router, "EXISTS", key));
+
+        Assert.Equal(reply, Send(early, "EXEC"));
+        Assert.Equal($"OK QUEUED {reply}", Send(late, $"MULTI | SET {key} 2 | EXEC"));
     }
 
     [Fact]
