@@ -1,9 +1,11 @@
+using System.Globalization;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Cluster;
 
 /// <summary>Lets a node's state machines reach the actors of other nodes. A node is identified by the address of its cluster port.</summary>
+/// <remarks>A machine's further shard copies count as nodes, with the <see cref="CopyPorts"/> of that port. They are no members of the cluster.</remarks>
 internal interface IClusterLinks
 {
     /// <summary>This node's cluster address.</summary>
@@ -30,4 +32,13 @@ internal static class ActorNames
 
     /// <summary>The shard assignment actor, on data nodes whose shard the sentinels assign.</summary>
     public const string Assignment = "place";
+
+    private const char CopySeparator = '.';
+
+    /// <summary>The name of a shard copy's actor.</summary>
+    public static string Of(string name, int copy) => copy == 0 ? name : string.Create(CultureInfo.InvariantCulture, $"{name}{CopySeparator}{copy}");
+
+    /// <summary>The number of the shard copy that an actor serves; 0 also for the actors of the whole machine.</summary>
+    public static int CopyOf(string name) => name.LastIndexOf(CopySeparator) is > 0 and var separator
+        && int.TryParse(name.AsSpan(separator + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var copy) && copy < CopyPorts.CopiesMax ? copy : 0;
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AkkaKv.Cluster.Catalog;
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 
@@ -83,6 +84,10 @@ public sealed record ShardLayoutUpdate(SlotMap? Map, IReadOnlyList<Shard> Shards
 /// </param>
 public sealed record ShardAssignmentNotice(string ShardName, IReadOnlyList<ShardNode> Nodes) : SentinelPushMessage;
 
+/// <summary>A sentinel asks a machine to run a shard copy, which is a spare until it gets a shard. It ends again unless the request is repeated.</summary>
+/// <param name="Copy">The copy's number.</param>
+public sealed record CopyRequest(int Copy) : NodeMessage;
+
 /// <summary>A sentinel sends a master the new member list of its quorum.</summary>
 /// <param name="ShardName">The name of the receiving master's shard.</param>
 /// <param name="Nodes">The quorum members, as a space-separated list of <c>host:port</c>.</param>
@@ -162,6 +167,12 @@ public sealed record DataNodeStatus(
 
     /// <summary>The node's <c>maxmemory</c>; 0 for none, and from the last release.</summary>
     public long MaxMemory { get; init; }
+
+    /// <summary>What a replica's machine allows its keys; null unless it shares that machine with other shard copies.</summary>
+    public MemoryAllowance? Allowance { get; init; }
+
+    /// <summary>The node's socket threads, which are half its processors; 0 from the last release.</summary>
+    public int SocketThreads { get; init; }
 }
 
 /// <summary>

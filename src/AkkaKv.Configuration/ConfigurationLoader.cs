@@ -19,6 +19,9 @@ internal sealed record LoadedConfiguration
     /// <summary>The node's settings in typed form.</summary>
     public required NodeSettings? Settings { get; init; }
 
+    /// <summary>A machine's settings without its shard assignment, from which those of its further shard copies derive; null for other nodes.</summary>
+    public NodeSettings? Unassigned { get; init; }
+
     /// <summary>The Akka.NET settings from the user's configuration, to be passed to <c>ActorSystem.Create</c>.</summary>
     public required Config Akka { get; init; }
 
@@ -94,6 +97,31 @@ internal static partial class ConfigurationLoader
         return Complete(disk, effective, new HoconObject(), problems);
     }
 
+    /// <summary>The settings of a machine's further shard copy: the machine's own, with the copy's assignment and what its CONFIG REWRITE saved.</summary>
+    public static NodeSettings LoadCopy(IDisk disk, LoadedConfiguration machine, int copy, List<string> problems)
+    {
+        NodeSettings settings = machine.Unassigned!;
+        var effective = new SettingsLayer();
+        effective.Override(machine.Effective);
+        IReadOnlySet<string> rewritten = ConfigRewriteLayer.Apply(disk, settings.ForCopy(copy).StateDirectory, effective, problems).Standing;
+        if (rewritten.Count > 0)
+        {
+            NodeSettings read = ReadSettings(disk, effective, problems);
+            settings = settings with
+            {
+                Gateway = read.Gateway,
+                Replication = read.Replication,
+                Values = read.Values,
+                Parameters = read.Parameters,
+                Log = read.Log,
+                SecretFiles = read.SecretFiles,
+                IsMaxMemoryRelative = read.IsMaxMemoryRelative,
+            };
+        }
+
+        return WithShardAssignment(disk, settings.ForCopy(copy) with { Rewritten = rewritten }, problems);
+    }
+
     private static LoadedConfiguration Complete(IDisk disk, SettingsLayer effective, HoconObject akka, List<string> problems)
     {
         (ManualClusterMembership? member, PendingManualClusterMembership? awaited) = ClusterMembershipSettingsLayer.Apply(disk, effective, problems);
@@ -102,6 +130,7 @@ internal static partial class ConfigurationLoader
         NodeSettings settings = ReadSettings(disk, effective, problems);
         settings = WithMembership(settings, member, awaited);
         IReadOnlyList<string> overruled = [];
+        NodeSettings? unassigned = null;
         if (problems.Count == 0)
         {
             settings = WithStateFolder(disk, settings, problems);
@@ -123,7 +152,8 @@ internal static partial class ConfigurationLoader
             settings = settings with { Declared = declared, DeclaredUserLines = declaredUsers, Rewritten = rewritten };
             if (settings.AutoShards is not null && problems.Count == 0)
             {
-                settings = WithShardAssignment(disk, settings, problems);
+                unassigned = settings.Cluster.HasRoster ? WithRoster(disk, settings, problems) : null;
+                settings = WithShardAssignment(disk, unassigned ?? settings, problems);
             }
             else if (awaited is not null)
             {
@@ -134,6 +164,7 @@ internal static partial class ConfigurationLoader
         {
             Problems = problems,
             Settings = problems.Count == 0 ? settings : null,
+            Unassigned = unassigned,
             Akka = ForActorSystem(akka),
             Effective = effective,
             Overruled = overruled,
@@ -182,6 +213,19 @@ internal static partial class ConfigurationLoader
     private static NodeSettings WithMembership(NodeSettings settings, ManualClusterMembership? member, PendingManualClusterMembership? awaited) =>
         awaited is null ? settings with { Membership = member } : settings.Awaiting(awaited);
 
+    private static NodeSettings WithRoster(IDisk disk, NodeSettings settings, List<string> problems)
+    {
+        try
+        {
+            return MachineDirectory.Complete(disk, settings);
+        }
+        catch (Exception e) when (e is FormatException or IOException or UnauthorizedAccessException)
+        {
+            problems.Add(e.Message);
+            return settings;
+        }
+    }
+
     private static NodeSettings WithShardAssignment(IDisk disk, NodeSettings settings, List<string> problems)
     {
         try
@@ -194,7 +238,7 @@ internal static partial class ConfigurationLoader
                     + $"akkakv.shards = [\"*\"] is for new nodes. Start it without that and copy its keys, or move the files away");
             }
 
-            return (settings.Cluster.HasRoster ? MachineDirectory.Complete(disk, settings) : settings).WithShard(assigned);
+            return settings.WithShard(assigned);
         }
         catch (Exception e) when (e is FormatException or IOException or UnauthorizedAccessException)
         {

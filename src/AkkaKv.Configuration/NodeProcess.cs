@@ -40,6 +40,8 @@ internal sealed class NodeProcess : INodeLifeCycleListener
     /// <summary>Ends the process, even if data cannot be saved.</summary>
     public void Stop() => AskToStop(node => node.Stop());
 
+    ICopyDirectories? INodeLifeCycleListener.Copies => _run?.Copies;
+
     void INodeLifeCycleListener.OnStarted() => Post(life =>
     {
         _environment.OnServing();
@@ -139,6 +141,7 @@ internal sealed class NodeProcess : INodeLifeCycleListener
         }
 
         life.Node = new RunningNode(settings, _machine, _environment.CreateActorSystems(configuration, life.Loggers), this);
+        life.Copies = configuration.Unassigned is null ? null : new MachineCopyDirectories(life.Node.Disk, configuration, life.Log);
         life.OperationsPort = _environment.OpenOperationsPort(settings, life.Node);
         life.Node.Start();
         return true;
@@ -198,7 +201,7 @@ internal sealed class NodeProcess : INodeLifeCycleListener
         else
         {
             NodeLog.Stopped(life.Log, life.Settings.Name);
-            Exit(outcome.Unsaved is null ? NodeExitKind.Stopped : NodeExitKind.DataLost);
+            Exit(outcome.Unsaved is null && life.Copies?.HasLostData != true ? NodeExitKind.Stopped : NodeExitKind.DataLost);
         }
     }
 
@@ -249,6 +252,8 @@ internal sealed class NodeProcess : INodeLifeCycleListener
         public StateDirectory? Directory { get; set; }
 
         public RunningNode? Node { get; set; }
+
+        public MachineCopyDirectories? Copies { get; set; }
 
         public IDisposable? OperationsPort { get; set; }
 

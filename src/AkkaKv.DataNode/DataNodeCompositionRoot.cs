@@ -65,7 +65,8 @@ internal sealed class DataNodeCompositionRoot : ISaveAndLoadHost, IReplicationLi
         Checkpoints = new CheckpointCommand(context, Engine, Replication, Aof.Commits);
         Startup = new StartupDataLoader(saving, Persistence, Aof, settings, Replication, OnLoaded);
         Role = new RoleChangeHandler(context, Replication, Startup, server);
-        Status = new StatusReporter(context, Engine, Replication);
+        MemoryLimit = new CopyMemoryLimit(context, Engine, Replication);
+        Status = new StatusReporter(context, Engine, Replication, MemoryLimit);
         Publishing = new ClusterPublishForwarder(context, Engine);
         Passwords = new NodePasswords(context, Engine);
         Settings = new SettingChangeHandler(context, Passwords, Turn, new TlsParameters(setup.Tls), Replication, Persistence, Aof, Status);
@@ -102,6 +103,8 @@ internal sealed class DataNodeCompositionRoot : ISaveAndLoadHost, IReplicationLi
     public StartupDataLoader Startup { get; }
 
     public RoleChangeHandler Role { get; }
+
+    public CopyMemoryLimit MemoryLimit { get; }
 
     public StatusReporter Status { get; }
 
@@ -155,6 +158,7 @@ internal sealed class DataNodeCompositionRoot : ISaveAndLoadHost, IReplicationLi
         // The directory may be moved aside or reopened next.
         DiskQueue.Close();
         DiskQueue.Drain();
+        MemoryLimit.Dispose();
         Engine.Dispose();
         Engine.Store.Dispose();
     }

@@ -156,6 +156,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
                 _aof.FsyncSoon();
             }
 
+            _parts.MemoryLimit.EndTurn();
             _parts.Backpressure.EndTurn();
             _turn.End();
         }
@@ -259,6 +260,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
             _parts.Persistence.Cron();
         }
 
+        _parts.MemoryLimit.Cron();
         _parts.Role.Cron();
         _parts.Status.Report();
     }

@@ -27,16 +27,29 @@ internal sealed class GrowthPacer
     /// <summary>After a large write has passed the ceiling, the other writers wait no longer than this.</summary>
     private const long WaitMaxMs = 1_000;
 
+    /// <summary>The time after which the limit that the shard's machines report allows for imported keys.</summary>
+    private const long ImportLagMs = 2_000;
+
     private long _offeredUntil = long.MinValue;
     private long _tickedAt;
     private long _hadRoomAt;
     private double? _ceiling;
+    private long _limitBytes;
+    private long _importedUntil = long.MinValue;
 
     /// <summary>Whether there is an offer, and the keys have not reached the limit.</summary>
     public bool IsOn => _ceiling is not null;
 
     /// <summary>Takes a sentinel's offer.</summary>
     public void OnOffer(long now) => _offeredUntil = now + OfferLastsMs;
+
+    /// <summary>Notes keys that a slot move has brought. They are no growth, and take no room from the shard's clients.</summary>
+    public void OnImported(long bytes, long now)
+    {
+        _ceiling += bytes;
+        _limitBytes += bytes;
+        _importedUntil = now + ImportLagMs;
+    }
 
     /// <summary>The bytes by which the keys may grow now.</summary>
     public long CountRoom(long usedBytes) => _ceiling is { } ceiling ? (long)ceiling - usedBytes : long.MaxValue;
@@ -48,6 +61,7 @@ internal sealed class GrowthPacer
     public void Tick(long usedBytes, long limitBytes, long now)
     {
         (var elapsedMs, _tickedAt) = (now - _tickedAt, now);
+        _limitBytes = limitBytes = now < _importedUntil ? _limitBytes : limitBytes;
         if (now >= _offeredUntil || usedBytes >= limitBytes)
         {
             (_ceiling, _hadRoomAt) = (null, now);

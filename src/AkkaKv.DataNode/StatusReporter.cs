@@ -10,7 +10,7 @@ namespace AkkaKv.DataNode;
 /// Reports the node's status to the sentinels on every change, including the offset, so that they choose a master by current offsets. The report is also
 /// repeated periodically, because messages may be lost.
 /// </summary>
-internal sealed class StatusReporter(DataNodeContext context, CommandEngine engine, ReplicationController replication)
+internal sealed class StatusReporter(DataNodeContext context, CommandEngine engine, ReplicationController replication, CopyMemoryLimit memory)
 {
     private DataNodeStatus? _reported;
     private long _reportedAt;
@@ -77,6 +77,8 @@ internal sealed class StatusReporter(DataNodeContext context, CommandEngine engi
             NodeTimeoutMs = NodeTimeoutMs,
             Zone = engine.Settings.Get(Setting.AvailabilityZone),
             MaxMemory = engine.Settings.MaxMemory,
+            Allowance = replication.IsMasterLinkUp ? memory.Allowance : null,
+            SocketThreads = context.Machine.Network.SocketThreads,
         };
     }
 }

@@ -26,6 +26,7 @@ internal sealed class WriteBackpressure(DataNodeContext context, CommandEngine e
 
     private readonly UnconfirmedWindow _window = new();
     private readonly GrowthPacer _growth = new();
+    private (long ImportedWrites, long UsedBytes) _lastTurn;
     private bool _isPosted;
     private bool _isRaiseDue;
 
@@ -48,6 +49,7 @@ internal sealed class WriteBackpressure(DataNodeContext context, CommandEngine e
         }
 
         replication.PauseMasterStream(FileRoom <= 0);
+        ExemptImport();
         if (!engine.Throttle.IsOn)
         {
             engine.Throttle.RoomBytes = CountRoom();
@@ -93,9 +95,28 @@ internal sealed class WriteBackpressure(DataNodeContext context, CommandEngine e
         engine.Events.WritePermissionChanged(turn.NowMs);
     }
 
+    /// <summary>Where shards share machines, the target of a move that makes room looks as full as its source. It slows only its clients.</summary>
+    private void ExemptImport()
+    {
+        if (engine.Settings.SharedMemoryLimit == long.MaxValue)
+        {
+            engine.Throttle.AdmitsImport = false;
+            return;
+        }
+
+        var (writes, usedBytes) = (engine.Cluster?.ImportedWrites ?? 0, engine.Store.UsedMemory);
+        if (writes > _lastTurn.ImportedWrites)
+        {
+            _growth.OnImported(usedBytes - _lastTurn.UsedBytes, context.MonotonicMs);
+        }
+
+        _lastTurn = (writes, usedBytes);
+        engine.Throttle.AdmitsImport = CountDurableRoom() > 0;
+    }
+
     private void RaiseCeiling()
     {
-        _growth.Tick(engine.Store.UsedMemory, engine.Settings.MaxMemory - engine.OverheadBytes + engine.ClientBytes, context.MonotonicMs);
+        _growth.Tick(engine.Store.UsedMemory, engine.Settings.ExpectedMemoryLimit - engine.OverheadBytes + engine.ClientBytes, context.MonotonicMs);
         engine.Throttle.AwaitsRoom = _growth.IsOn && !replication.IsReplica;
     }
 

@@ -463,6 +463,9 @@ public sealed class CommandEngine : IDisposable
         Array.ForEach(_modules.All, module => module.Dispose());
     }
 
+    /// <inheritdoc cref="MaxMemoryEnforcer.LimitChanged"/>
+    public void OnMemoryLimitChanged() => MemoryLimit.LimitChanged();
+
     /// <summary>Adds a module, before the first request.</summary>
     internal void Register(EngineModule module)
     {

@@ -29,6 +29,9 @@ public sealed record ConnectRequest(string Host, int Port, TlsContext? Tls = nul
     /// <summary>The socket's <see cref="ConnectedSocket.ServesKeyspace"/>.</summary>
     public bool ServesKeyspace { get; init; }
 
+    /// <summary>The socket's <see cref="ConnectedSocket.Copy"/>.</summary>
+    public int Copy { get; init; }
+
     /// <summary>Whether a port of the same process may be reached without TCP and TLS. The listener then sees no certificate.</summary>
     public bool MayStayInProcess { get; init; }
 }

@@ -40,6 +40,9 @@ public abstract class ConnectedSocket : IDisposable
     /// </summary>
     public bool ServesKeyspace { get; set; }
 
+    /// <summary>The shard copy whose threads serve the socket, if it <see cref="ServesKeyspace"/>.</summary>
+    public int Copy { get; set; }
+
     /// <summary>The system's descriptor or handle, for display only.</summary>
     internal abstract long Number { get; }
 

@@ -8,17 +8,17 @@ namespace AkkaKv.Network;
 /// </summary>
 public interface INetwork
 {
-    /// <summary>
-    /// The longest time, in milliseconds, for which a socket thread has currently been busy without polling its sockets. It is 0 for a network without such
-    /// threads.
-    /// </summary>
-    long LongestStallMs => 0;
-
     /// <summary>How many threads serve accepted sockets.</summary>
     int SocketThreads => 1;
 
     /// <summary>Whether the calling socket thread still has polled events to deliver to other sockets.</summary>
     bool HasEventsLeft => false;
+
+    /// <summary>
+    /// The longest time, in milliseconds, for which a socket thread has currently been busy without polling its sockets. The threads of other shard copies do
+    /// not count. It is 0 for a network without such threads.
+    /// </summary>
+    long GetLongestStallMs(int copy) => 0;
 
     /// <summary>
     /// Opens an outgoing connection and calls the callback exactly once with the result. The callback then owns the socket, and must dispose of it if it is no
@@ -35,6 +35,11 @@ public interface INetwork
     /// <param name="accepted">Receives each accepted socket, after <see cref="IListener.Start"/>.</param>
     /// <exception cref="PortOpenFailedException">A port cannot be opened; all ports then stay closed.</exception>
     IListener Listen(string hosts, int port, int tlsPort, int backlog, TlsContext tls, Action<ConnectedSocket> accepted);
+
+    /// <summary>As <see cref="Listen"/>, with the <see cref="Protocol.CopyPorts"/> of one shard copy. All copies of a machine share its sockets.</summary>
+    /// <exception cref="PortOpenFailedException">A port cannot be opened.</exception>
+    IListener ListenAsCopy(string hosts, int port, int tlsPort, int backlog, TlsContext tls, Action<ConnectedSocket> accepted) =>
+        Listen(hosts, port, tlsPort, backlog, tls, accepted);
 
     /// <summary>Opens a Unix socket.</summary>
     /// <param name="path">The path of the Unix socket's file.</param>

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using AkkaKv.Network.Io;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Network;
 
@@ -33,7 +34,7 @@ internal static class InProcessPorts
         List<OpenPort> candidates;
         lock (Gate)
         {
-            candidates = Ports.FindAll(port => port.EndPoint.Port == request.Port && port.IsTls == (request.Tls is not null));
+            candidates = Ports.FindAll(port => CopyPorts.Of(port.EndPoint.Port, port.Copy) == request.Port && port.IsTls == (request.Tls is not null));
         }
 
         if (!OperatingSystem.IsLinux() || candidates.Count == 0)
@@ -43,7 +44,7 @@ internal static class InProcessPorts
 
         // TCP would try the first address first, too.
         var addresses = await DnsFallbackCache.Shared.FindAsync(request.Host, CancellationToken.None).ConfigureAwait(false);
-        var target = new IPEndPoint(addresses[0], request.Port);
+        var target = new IPEndPoint(addresses[0], CopyPorts.MachinePortOf(request.Port));
         return candidates.Find(port => Receives(port.EndPoint.Address, target)) is { } own ? Connect(own, target, request) : null;
     }
 
@@ -77,7 +78,7 @@ internal static class InProcessPorts
 
         var source = new IPEndPoint(target.Address, 0);
         var outgoing = SystemSocket.OfPair(pair[0], source, target);
-        (outgoing.ServesKeyspace, outgoing.PreferredThread) = (request.ServesKeyspace, request.PreferredThread);
+        (outgoing.ServesKeyspace, outgoing.Copy, outgoing.PreferredThread) = (request.ServesKeyspace, request.Copy, request.PreferredThread);
         var incoming = SystemSocket.OfPair(pair[1], target, source);
 
         // A port that has been closed meanwhile would neither answer nor end the connection.
@@ -95,5 +96,5 @@ internal static class InProcessPorts
         return null;
     }
 
-    internal sealed record OpenPort(IPEndPoint EndPoint, bool IsTls, Action<ConnectedSocket> Accept);
+    internal sealed record OpenPort(IPEndPoint EndPoint, bool IsTls, Action<ConnectedSocket> Accept, int Copy = 0);
 }

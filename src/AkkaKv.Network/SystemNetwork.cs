@@ -17,7 +17,7 @@ public sealed class SystemNetwork : INetwork
     public static SystemNetwork Instance { get; } = new();
 
     /// <inheritdoc/>
-    public long LongestStallMs => EpollLoop.LongestRoundMs;
+    public long GetLongestStallMs(int copy) => EpollLoop.GetLongestRoundMs(copy);
 
     /// <inheritdoc/>
     public void Connect(ConnectRequest request, Action<ConnectResult> done) => Report(() => ConnectAsync(request), done);
@@ -25,6 +25,10 @@ public sealed class SystemNetwork : INetwork
     /// <inheritdoc/>
     public IListener Listen(string hosts, int port, int tlsPort, int backlog, TlsContext tls, Action<ConnectedSocket> accepted) =>
         PlainAndTlsListeners.Open(hosts, port, tlsPort, backlog, tls, accepted);
+
+    /// <inheritdoc/>
+    public IListener ListenAsCopy(string hosts, int port, int tlsPort, int backlog, TlsContext tls, Action<ConnectedSocket> accepted) =>
+        CopyListener.Open(hosts, port, tlsPort, backlog, tls, accepted);
 
     /// <inheritdoc/>
     public IListener ListenUnix(string path, UnixFileMode permissions, string group, int backlog, Action<ConnectedSocket> accepted) =>
@@ -104,7 +108,7 @@ public sealed class SystemNetwork : INetwork
 
     private static Task<SystemSocket> OnOwnThreadsAsync(Socket socket, ConnectRequest request) => TcpConnector.SecureAsync(
         socket, request.Host, request.Port, request.Tls, TcpConnector.HandshakeTimeout,
-        new LoopChoice(request.ServesKeyspace, request.PreferredThread));
+        new LoopChoice(request.ServesKeyspace, request.PreferredThread, request.Copy));
 
     private static async Task<bool> IsOwnHostAsync(string host)
     {

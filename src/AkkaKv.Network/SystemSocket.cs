@@ -82,7 +82,7 @@ public sealed class SystemSocket : ConnectedSocket
     /// Wraps an outgoing socket that was connected by a blocking call. Such a socket can be served by the same I/O threads as accepted sockets.
     /// </summary>
     internal static SystemSocket Unwatched(Socket socket, TlsSession? tls, LoopChoice loop) =>
-        new(socket, tls, null, isWatched: false) { ServesKeyspace = loop.ServesKeyspace, PreferredThread = loop.Number };
+        new(socket, tls, null, isWatched: false) { ServesKeyspace = loop.ServesKeyspace, Copy = loop.Copy, PreferredThread = loop.Number };
 
     /// <summary>Takes ownership of one end of a connection to <see cref="InProcessPorts"/>.</summary>
     internal static SystemSocket OfPair(int descriptor, IPEndPoint local, IPEndPoint remote) =>
@@ -107,7 +107,7 @@ public sealed class SystemSocket : ConnectedSocket
     internal override SocketIo CreateIo(ISocketIoOwner owner)
     {
         SocketOptions.SetNoDelay(_socket);
-        LoopChoice? loop = _isWatched ? null : new LoopChoice(ServesKeyspace, PreferredThread);
+        LoopChoice? loop = _isWatched ? null : new LoopChoice(ServesKeyspace, PreferredThread, Copy);
         var tls = _serverTls is null ? _clientTls : TlsSession.Accept(_socket, _serverTls, loop);
         return tls is null ? SocketIo.Over(_socket, owner, loop) : new TlsIo(tls, owner);
     }

@@ -4,6 +4,7 @@ using System.Security.Authentication;
 using AkkaKv.Network.Io;
 using AkkaKv.Network.Tls;
 using AkkaKv.Platform;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Network;
 
@@ -48,12 +49,16 @@ public static class TcpConnector
     public static async Task<Socket> ConnectAsync(string host, int port, CancellationToken deadline, IPAddress? source = null, bool isUnwatched = false)
     {
         var addresses = await DnsFallbackCache.Shared.FindAsync(host, deadline).ConfigureAwait(false);
+        Socket? socket = null;
         try
         {
-            return await ConnectToAnyAsync(addresses, port, deadline, source, isUnwatched).ConfigureAwait(false);
+            socket = await ConnectToAnyAsync(addresses, CopyPorts.MachinePortOf(port), deadline, source, isUnwatched).ConfigureAwait(false);
+            SharedPort.NameCopy(socket, port);
+            return socket;
         }
         catch (SocketException e)
         {
+            socket?.Dispose();
             DnsFallbackCache.Shared.OnConnectFailed(host, e.SocketErrorCode);
             var tried = IPAddress.TryParse(host, out _) ? "" : $" ({string.Join(", ", addresses.Select(address => address.ToString()))})";
             throw new ConnectException(e.SocketErrorCode, $"{Reason(e)}: {FormatAddress(host, port)}{tried}");

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace AkkaKv.Platform;
 
 /// <summary>Divides the memory of a process among its data, its router, its queries and its scripts. All threads may use it.</summary>
@@ -15,7 +17,11 @@ public sealed class MemoryBudget(long limitBytes = long.MaxValue)
     private const long QueryBytesMin = 32 * 1024 * 1024;
     private const long ScriptBytesMin = 64 * 1024 * 1024;
 
+    private readonly ConcurrentDictionary<int, long> _bytesOfCopies = [];
     private long _dataBytes;
+
+    /// <summary>Divides the data's own limit among the shard copies of the process.</summary>
+    public SharedMaxMemory MaxMemory { get; } = new();
 
     /// <summary>The most bytes of requests and replies that the router may hold now.</summary>
     public long RouterBytesMax => Math.Max(SpareBytes / 2, RouterBytesMin);
@@ -25,8 +31,12 @@ public sealed class MemoryBudget(long limitBytes = long.MaxValue)
 
     private long SpareBytes => limitBytes - RuntimeBytes - Volatile.Read(ref _dataBytes);
 
-    /// <summary>Records how much memory the data node uses, including what Lua holds between scripts.</summary>
-    public void ReportData(long bytes) => Volatile.Write(ref _dataBytes, bytes);
+    /// <summary>Records how much memory a data node uses, including what Lua holds between scripts. Each copy reports from one thread at a time.</summary>
+    public void ReportData(long bytes, int copy = 0)
+    {
+        Interlocked.Add(ref _dataBytes, bytes - _bytesOfCopies.GetValueOrDefault(copy));
+        _bytesOfCopies[copy] = bytes;
+    }
 
     /// <summary>The limit of a Lua state for its next script. A script runs alone and briefly, so it may take all that is left.</summary>
     public long LimitScript(long usedBytes, long configuredBytes) => usedBytes + Math.Min(configuredBytes - usedBytes, Math.Max(SpareBytes, ScriptBytesMin));

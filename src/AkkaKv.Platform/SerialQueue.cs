@@ -11,9 +11,20 @@ public sealed class SerialQueue(IBackgroundWorkRunner workers, Action<Exception>
     private readonly Lock _gate = new();
     private bool _isRunning;
 
+    private SerialQueue? Parent { get; init; }
+
+    /// <summary>Returns a queue whose actions run in order with this one's, and whose exceptions go to another handler.</summary>
+    public SerialQueue Share(Action<Exception> ownFailed) => new(workers, ownFailed) { Parent = this };
+
     /// <summary>Queues an action to run after all actions that were queued before it.</summary>
     public void Post(Action step)
     {
+        if (Parent is not null)
+        {
+            Parent.Post(() => Run(step));
+            return;
+        }
+
         lock (_gate)
         {
             _steps.Enqueue(step);
@@ -34,14 +45,19 @@ public sealed class SerialQueue(IBackgroundWorkRunner workers, Action<Exception>
     {
         while (TakeStep() is { } step)
         {
-            try
-            {
-                step();
-            }
-            catch (Exception e)
-            {
-                failed(e);
-            }
+            Run(step);
+        }
+    }
+
+    private void Run(Action step)
+    {
+        try
+        {
+            step();
+        }
+        catch (Exception e)
+        {
+            failed(e);
         }
     }
 

@@ -66,6 +66,9 @@ public static class FeatureLevels
     /// <summary>Sentinels tell a master that they can make room for it, and the roster has a least number of shards.</summary>
     public const int RoomOffers = 3;
 
+    /// <summary>A machine may have copies of several shards.</summary>
+    public const int ShardCopies = 3;
+
     /// <summary>Placement rules name their slots, and change while their keys exist.</summary>
     public const int LivePlacement = 3;
 

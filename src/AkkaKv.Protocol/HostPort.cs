@@ -5,7 +5,7 @@ namespace AkkaKv.Protocol;
 
 /// <summary>A host name or address with a TCP port: <c>10.0.0.5:6379</c>, <c>db1:6379</c>, <c>[::1]:6379</c>.</summary>
 /// <param name="Host">The host name or IP address, without brackets.</param>
-/// <param name="Port">The TCP port, 1 to 65535.</param>
+/// <param name="Port">The TCP port, 1 to 65535, or one of the <see cref="CopyPorts"/>.</param>
 public readonly record struct HostPort(string Host, int Port)
 {
     /// <summary>Reads <c>host:port</c>. Redis writes the two with a space between them in REPLICAOF, which is accepted too.</summary>
@@ -48,7 +48,8 @@ public readonly record struct HostPort(string Host, int Port)
     {
         var separator = Math.Max(text.LastIndexOf(' '), text.LastIndexOf(':'));
         value = default;
-        if (separator < 0 || !ushort.TryParse(text.AsSpan(separator + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var port))
+        if (separator < 0 || !int.TryParse(text.AsSpan(separator + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var port)
+            || !(port == 0 || CopyPorts.IsValid(port)))
         {
             return false;
         }
@@ -57,9 +58,12 @@ public readonly record struct HostPort(string Host, int Port)
         return text[separator] == ' ' || !value.Host.Contains(':');
     }
 
+    /// <summary>The address of another shard copy of the same machine.</summary>
+    public HostPort WithCopy(int copy) => this with { Port = CopyPorts.Of(CopyPorts.MachinePortOf(Port), copy) };
+
     /// <summary>Formats the address as host:port, which <see cref="TryParse"/> reads.</summary>
     public override string ToString() => Host.Contains(':') ? $"[{Host}]:{Port}" : $"{Host}:{Port}";
 
     private static bool TryParsePort(ReadOnlySpan<char> text, out int port) =>
-        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out port) && port is >= 1 and <= 65535;
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out port) && CopyPorts.IsValid(port);
 }

@@ -161,7 +161,7 @@ public sealed class ReplicaHandshake
     {
         if (Ascii.EqualsIgnoreCase(option, "listening-port"u8))
         {
-            if (!TryInteger(value, 0, 65535, out var port))
+            if (!TryInteger(value, 0, int.MaxValue, out var port) || !(port == 0 || CopyPorts.IsValid(port)))
             {
                 return NotAnInteger;
             }

@@ -275,6 +275,9 @@ public sealed class MasterMonitor
                     Failover.Start(manual: true, coordinated: !handover.LacksData, askedByMaster: true);
                 }
                 break;
+            case FailoverRequested { Successor: { } successor } when !Failover.IsRunning && MayVote:
+                Failover.Start(manual: true, coordinated: true, successor: successor);
+                break;
             case FailoverRequested requested when !Failover.IsRunning && MayVote:
                 State.Outbox.Add(new WriteLog(SentinelEventSeverity.Warning, $"Executing user requested FAILOVER of '{Name}'"));
                 // In a shard with a write quorum, a lagging replica could not serve as master. So use a coordinated handover, in which the master waits for the

@@ -2,6 +2,7 @@ using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Network;
 using AkkaKv.Platform;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Settings;
 
@@ -41,6 +42,9 @@ public sealed record GatewaySettings
     /// <summary>The port at which other nodes and clients reach the data node; 0 while the system's choice is not known.</summary>
     public int ReachablePort => AnnouncePort != 0 ? AnnouncePort : TlsPort != 0 && (AnnouncesTlsPort || Port == 0) ? TlsPort : Port;
 
+    /// <summary>The number of the data node among the shard copies of its machine; 0 for the first, and for any other kind of node.</summary>
+    public int Copy => CopyPorts.CopyOf(ReachablePort);
+
     /// <summary>The default user's password as it is configured. CONFIG SET does not change it.</summary>
     public required RotatingSecret Password { get; init; }
 
@@ -61,6 +65,15 @@ public sealed record GatewaySettings
 
     /// <summary>The output buffer limit for subscribers (client-output-buffer-limit pubsub).</summary>
     public required OutputBufferLimit PubSubOutput { get; init; }
+
+    /// <summary>The settings of another shard copy behind the same ports.</summary>
+    internal GatewaySettings ForCopy(int copy) => this with
+    {
+        Port = Port == 0 ? 0 : CopyPorts.Of(Port, copy),
+        TlsPort = TlsPort == 0 ? 0 : CopyPorts.Of(TlsPort, copy),
+        AnnouncePort = AnnouncePort == 0 ? 0 : CopyPorts.Of(AnnouncePort, copy),
+        UnixSocket = null,
+    };
 
     internal static GatewaySettings Read(SettingsReader reader)
     {

@@ -164,6 +164,16 @@ public sealed record NodeSettings
         return WithoutData() with { IsSpare = true };
     }
 
+    /// <summary>Turns a machine's settings, before <see cref="WithShard"/>, into those of a further shard copy in its process.</summary>
+    public NodeSettings ForCopy(int copy) => this with
+    {
+        Roles = RoleSet.Data,
+        StateFolder = CopyDirectories.PathOf(StateFolder, copy),
+        OwnsDataDir = false,
+        Gateway = Gateway.ForCopy(copy),
+        Cluster = Cluster with { IsFounder = false },
+    };
+
     /// <summary>Returns a copy of the node settings for a data node that waits to be added to a cluster.</summary>
     public NodeSettings Awaiting(PendingManualClusterMembership cluster) => WithoutData() with { AwaitedCluster = cluster };
 

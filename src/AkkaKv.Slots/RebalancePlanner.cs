@@ -34,8 +34,11 @@ public static class RebalancePlanner
     /// <param name="loads">The loads of all shards that can have slots.</param>
     /// <param name="newcomers">The new shards that have not received their share of the slots yet.</param>
     /// <param name="makesRoom">Whether room comes before balance: a filling shard is relieved first, and no cache evicts for the sake of balance.</param>
-    public static RebalanceMove? Plan(SlotMap map, IReadOnlyList<ShardLoad> loads, IReadOnlySet<string> newcomers, bool makesRoom = false)
+    /// <param name="fills">The machines of those shards; null if they share none.</param>
+    public static RebalanceMove? Plan(
+        SlotMap map, IReadOnlyList<ShardLoad> loads, IReadOnlySet<string> newcomers, bool makesRoom = false, MachineFills? fills = null)
     {
+        var room = new RoomPlanner(fills ?? new MachineFills(loads));
         var staying = loads.Where(load => !load.Leaves).ToList();
         if (map.Moves.Count > 0 || staying.Count == 0)
         {
@@ -44,10 +47,10 @@ public static class RebalancePlanner
 
         if (loads.FirstOrDefault(load => load.Leaves && SlotsOf(map, load) > 0) is { } leaving)
         {
-            return RoomPlanner.FitDrain(PlanLeaving(map, leaving, staying), leaving, staying);
+            return room.FitDrain(PlanLeaving(map, leaving, staying), leaving, staying);
         }
 
-        if (makesRoom && RoomPlanner.PlanRelief(staying.FindAll(load => MayTakeSlots(map, load, newcomers))) is { } relief)
+        if (makesRoom && room.PlanRelief(staying.FindAll(load => MayTakeSlots(map, load, newcomers))) is { } relief)
         {
             return relief;
         }
@@ -58,7 +61,7 @@ public static class RebalancePlanner
         }
 
         var target = staying.First(load => load.ShardName == move.To);
-        return target.Evicts && !makesRoom ? move : RoomPlanner.Fit(move, staying.First(load => load.ShardName == move.From), target);
+        return target.Evicts && !makesRoom ? move : room.Fit(move, staying.First(load => load.ShardName == move.From), target);
     }
 
     /// <summary>Whether a shard has slots or awaits its first. One that an operator has emptied stays empty.</summary>

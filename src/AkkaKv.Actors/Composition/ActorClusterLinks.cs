@@ -14,9 +14,10 @@ internal sealed class ActorClusterLinks(IActorContext context, IActorRef? sender
 {
     private readonly IMembership _membership = context.GetMembership();
     private readonly Address _local = context.Self.Path.Address;
+    private readonly int _copy = ActorNames.CopyOf(context.Self.Path.Name);
 
     /// <inheritdoc/>
-    public HostPort Self => _membership.SelfAddress.ToHostPort();
+    public HostPort Self => _membership.SelfAddress.ToHostPort().WithCopy(_copy);
 
     /// <inheritdoc/>
     public IEnumerable<HostPort> Seeds => _membership.Seeds.Select(seed => seed.ToHostPort());
@@ -26,7 +27,11 @@ internal sealed class ActorClusterLinks(IActorContext context, IActorRef? sender
         _membership.Members.Where(member => member.Roles.Contains(role)).Select(member => member.Address.ToHostPort()).Where(node => node != Self);
 
     /// <inheritdoc/>
-    public IMailbox At(HostPort node, string actorName) => _membership.At(AddressOf(node), actorName).AsMailbox(sender);
+    public IMailbox At(HostPort node, string actorName) =>
+        _membership.At(AddressOf(node.WithCopy(0)), ActorNames.Of(actorName, CopyPorts.CopyOf(node.Port))).AsMailbox(sender);
+
+    /// <summary>As <see cref="NodeAddresses.GetNode"/>, but an actor of this process has the address by which the members know it.</summary>
+    public HostPort NodeOf(IActorRef actor) => actor.Path.Address.HasLocalScope ? Self.WithCopy(ActorNames.CopyOf(actor.Path.Name)) : actor.GetNode();
 
     /// <summary>Converts a node's host and cluster port to its Akka address; the reverse of <see cref="NodeAddresses.ToHostPort"/>.</summary>
     public Address AddressOf(HostPort node) =>
@@ -48,6 +53,10 @@ internal static class NodeAddresses
         return new Address(protocol, system, needsBrackets ? $"[{node.Host}]" : node.Host, node.Port);
     }
 
-    /// <summary>Returns the host and cluster port of the node on which an actor runs.</summary>
-    public static HostPort GetNode(this IActorRef actor) => actor.Path.Address.ToHostPort();
+    /// <summary>Returns the host and cluster port of the node or shard copy that an actor belongs to.</summary>
+    public static HostPort GetNode(this IActorRef actor) => actor.Path.Address.ToHostPort().WithCopy(ActorNames.CopyOf(actor.Path.Name));
+
+    /// <summary>Selects another top-level actor of the calling actor's shard copy.</summary>
+    public static ActorSelection SelectSibling(this IActorContext context, string name) =>
+        context.ActorSelection($"../{ActorNames.Of(name, ActorNames.CopyOf(context.Self.Path.Name))}");
 }

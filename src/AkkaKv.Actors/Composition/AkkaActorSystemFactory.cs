@@ -24,8 +24,13 @@ public sealed class AkkaActorSystemFactory(Config akka, ILoggerFactory loggers) 
     /// <inheritdoc/>
     public ActorSystem CreateLocal(NodeSettings settings)
     {
-        _disk = PinnedDirectoryDisk.Pin(SystemDisk.Instance, settings.StateDirectory);
-        return ForwardLog(ActorSystem.Create(settings.Cluster.Name, ActorSystemConfiguration.Local(settings, akka)));
+        var copy = settings.Gateway.Copy;
+        if (copy == 0)
+        {
+            _disk = PinnedDirectoryDisk.Pin(SystemDisk.Instance, settings.StateDirectory);
+        }
+
+        return ForwardLog(ActorSystem.Create(settings.Cluster.Name, ActorSystemConfiguration.Local(settings, akka)), copy == 0 ? "" : $"Copy {copy}: ");
     }
 
     /// <inheritdoc/>
@@ -73,9 +78,9 @@ public sealed class AkkaActorSystemFactory(Config akka, ILoggerFactory loggers) 
     private LastKnownMembersFile? FormerMembersOf(NodeSettings settings) =>
         settings.Cluster.Seeds.Contains(settings.Cluster.Reachable) ? new LastKnownMembersFile(_disk, settings.StateDirectory) : null;
 
-    private ActorSystem ForwardLog(ActorSystem system)
+    private ActorSystem ForwardLog(ActorSystem system, string prefix = "")
     {
-        system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new LogForwarder(loggers)), "log"), typeof(LogEvent));
+        system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new LogForwarder(loggers, prefix)), "log"), typeof(LogEvent));
         return system;
     }
 }

@@ -36,6 +36,9 @@ internal static class AkkaInterfaceAdapters
     /// <inheritdoc cref="INodeControl.RestartDataNode"/>
     public static void RestartDataNode(this IActorContext context) => context.System.GetExtension<MachineServicesExtension>()?.Node?.RestartDataNode();
 
+    /// <inheritdoc cref="INodeControl.RunCopy"/>
+    public static void RunCopy(this IActorContext context, int copy) => context.System.GetExtension<MachineServicesExtension>()?.Node?.RunCopy(copy);
+
     /// <summary>Wraps an actor as a mailbox that forwards all messages to the actor.</summary>
     /// <param name="actor">The actor that receives the mailbox's messages.</param>
     /// <param name="sender">The actor named as the sender of the mailbox's messages; null for no sender.</param>

@@ -11,9 +11,11 @@ namespace AkkaKv.Actors.Composition;
 internal sealed class LogForwarder : LightweightReceiveActor
 {
     /// <summary>Creates the log forwarding actor. The caller must subscribe the actor to the log events.</summary>
-    public LogForwarder(ILoggerFactory loggers) => Receive<LogEvent>(e => Forward(loggers, e));
+    /// <param name="loggers">The process's log.</param>
+    /// <param name="prefix">Begins each line, so that those of a machine's shard copies can be told apart.</param>
+    public LogForwarder(ILoggerFactory loggers, string prefix) => Receive<LogEvent>(e => Forward(loggers, prefix, e));
 
-    private static void Forward(ILoggerFactory loggers, LogEvent e)
+    private static void Forward(ILoggerFactory loggers, string prefix, LogEvent e)
     {
         if (IsAboutConnections(e) || (IsOfAkkaItself(e) && Context.System.EventStream.LogLevel > Akka.Event.LogLevel.DebugLevel))
         {
@@ -30,7 +32,7 @@ internal sealed class LogForwarder : LightweightReceiveActor
         var logger = loggers.CreateLogger(e.LogClass.Name);
         if (logger.IsEnabled(level))
         {
-            logger.Log(level, e.Cause, "{Message}", e.Message);
+            logger.Log(level, e.Cause, "{Message}", prefix + e.Message);
         }
     }
 

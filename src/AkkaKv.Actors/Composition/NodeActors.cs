@@ -24,12 +24,18 @@ namespace AkkaKv.Actors.Composition;
 /// Builds a node's actors from its settings: a local actor system for the data and router roles and, if the node is in a cluster, the separate
 /// <see cref="ClusterActors"/>.
 /// </summary>
-internal sealed class NodeActors(NodeContext context) : INodeActors
+/// <param name="context">The node's dependencies.</param>
+/// <param name="machine">For a further shard copy: the actors of its machine, whose certificates, secrets and membership it uses.</param>
+internal sealed class NodeActors(NodeContext context, NodeActors? machine = null) : INodeActors
 {
+    /// <summary>The name of the keyspace actor.</summary>
+    public const string KeyspaceName = "keyspace";
+
     private readonly NodeSettings _settings = context.Settings;
     private ActorSystem? _system;
     private IActorRef? _gateway;
     private volatile ClusterActors? _cluster;
+    private volatile MemberActors? _member;
     private IActorRef _sentinel = ActorRefs.Nobody;
     private WriteFence? _fence;
     private SecretKeeper? _keeper;
@@ -65,6 +71,9 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
     /// <summary>Reloads the secrets that come from files, once the actors have started.</summary>
     public SecretReloader? Secrets { get; private set; }
 
+    /// <summary>The further shard copies of a machine; null for other nodes.</summary>
+    public ShardCopies? Copies { get; set; }
+
     /// <summary>The keyspace actor, while a data node runs.</summary>
     public IActorRef Keyspace { get; private set; } = ActorRefs.Nobody;
 
@@ -75,7 +84,7 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
     public IActorRef Sentinel => _cluster?.Sentinel ?? _sentinel;
 
     /// <summary>The current node actor, if the node is in a cluster.</summary>
-    public IActorRef Node => _cluster?.Node ?? ActorRefs.Nobody;
+    public IActorRef Node => _member?.Node ?? ActorRefs.Nobody;
 
     /// <inheritdoc/>
     public ILog Log => new ActorLog(Local.EventStream, nameof(NodeHost), typeof(NodeHost)).AsLog();
@@ -84,7 +93,7 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
     public bool HasData => !Keyspace.IsNobody();
 
     /// <inheritdoc/>
-    public bool HasLease => _cluster is { HasLease: true };
+    public bool HasLease => _member is { HasLease: true };
 
     /// <inheritdoc/>
     public TimeSpan? DrainTimeout => Router.IsNobody() ? null : _settings.Router.DrainTimeout;
@@ -96,29 +105,34 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
     /// <inheritdoc/>
     public void Start(Action listening, Action<Exception> failed)
     {
+        if (machine is not null)
+        {
+            StartAsCopy(machine, listening, failed);
+            return;
+        }
+
         (Tls, ApplicationTls) = LoadTls();
         var tls = Tls;
-        _system = context.Systems.CreateLocal(_settings);
-        _system.RunOn(context.Machine, context.Control);
-        context.Status.Register(_system);
-        context.Systems.Watch(_system, context.Control.OnActorsEnded);
+        CreateLocalSystem();
         tls.HandshakeFailed += reason => Log.Debug("A TLS handshake failed: {0}", reason);
         _keeper = SecretKeeper.Start(_settings, tls, ApplicationTls, context.Machine, Log);
         if (_settings.Cluster.Enabled)
         {
-            _cluster = new ClusterActors(context, tls, _system) { Secrets = _keeper };
+            _member = new MemberActors(context, Local);
+            _cluster = new ClusterActors(context, tls, Local, _member) { Secrets = _keeper };
         }
 
         StartData(tls, () => StartRouter(tls, () => StartClusterOrSentinel(tls, Finish, failed), failed), failed);
 
         void Finish()
         {
-            Secrets = new SecretReloader(_settings.SecretFiles, context.Files, Log);
+            WatchSecrets();
             var own = new CertificateReloader(
                 tls, [.. _settings.SecretFiles.Where(file => file is { IsKeyPassword: true, IsPipe: false })], context.Files, context.Machine, Log);
             _certificates = ApplicationTls == tls ? [own] : [own, new CertificateReloader(ApplicationTls, [], context.Files, context.Machine, Log)];
             Array.ForEach(_certificates, reloader => reloader.Start());
             AreStarted = true;
+            Copies?.Start();
             listening();
         }
     }
@@ -131,20 +145,19 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
     {
         IActorRef[] local = [_gateway!, Keyspace];
         Keyspace = ActorRefs.Nobody;
-        _cluster!.DetachDataNode(() => Requests.Stop(local, stopped));
+        _member!.DetachDataNode(() => Requests.Stop(local, stopped));
     }
 
     /// <inheritdoc/>
     public void StartDataNode(NodeSettings settings, Action listening, Action<Exception> failed)
     {
         (Settings, BusyScripts) = (settings, new BusyScriptResponder(context.Machine.Clock));
-        Secrets!.Stop();
-        Secrets = new SecretReloader([.. _settings.SecretFiles, .. settings.SecretFiles], context.Files, Log);
+        WatchSecrets();
         StartData(Tls!, Attach, failed);
 
         void Attach()
         {
-            _cluster!.AttachDataNode(settings, new LocalActors(Keyspace, _fence, Router));
+            _member!.AttachDataNode(settings, new LocalActors(Keyspace, _fence, Router));
             listening();
         }
     }
@@ -172,14 +185,20 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
     }
 
     /// <inheritdoc/>
-    public void WarmUp() => context.Systems.WarmUp(Local, _settings);
+    public void WarmUp()
+    {
+        if (machine is null)
+        {
+            context.Systems.WarmUp(Local, _settings);
+        }
+    }
 
     /// <inheritdoc/>
     public void AskToLeave(Action<NodeStopDecision> answered)
     {
-        if (_cluster is { } cluster)
+        if (_member is { } member)
         {
-            cluster.AskToLeave(answered);
+            member.AskToLeave(answered);
         }
         else
         {
@@ -191,7 +210,7 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
     public void FindSuccessor(Action<bool> answered) => Requests.Send(Keyspace, CanHandOverQuery.Instance, answered);
 
     /// <inheritdoc/>
-    public void HandOver(Action done) => _cluster?.HandOver(done);
+    public void HandOver(Action done) => _member?.HandOver(done);
 
     /// <inheritdoc/>
     public void Save(PrepareStop how, Action<PrepareStopResult> answered) => Requests.Send(Keyspace, how, answered);
@@ -201,6 +220,69 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
 
     /// <inheritdoc/>
     public void Terminate(Action terminated)
+    {
+        if (machine is not null)
+        {
+            TerminateCopy(machine, terminated);
+        }
+        else if (Copies is { } copies)
+        {
+            // They need the membership for their handovers, and have served the router while it drained.
+            copies.Stop(() => TerminateNode(terminated));
+        }
+        else
+        {
+            TerminateNode(terminated);
+        }
+    }
+
+    private void CreateLocalSystem()
+    {
+        _system = context.Systems.CreateLocal(_settings);
+        _system.RunOn(context.Machine, context.Control);
+        context.Status.Register(_system);
+        context.Systems.Watch(_system, context.Control.OnActorsEnded);
+    }
+
+    private void StartAsCopy(NodeActors host, Action listening, Action<Exception> failed)
+    {
+        (Tls, _keeper) = (host.Tls, host._keeper);
+        CreateLocalSystem();
+        var member = _member = new MemberActors(context, Local);
+        WatchSecrets();
+        StartData(Tls!, Join, failed);
+
+        void Join()
+        {
+            member.Use(new LocalActors(Keyspace, _fence, Router));
+            host._cluster!.Add(member);
+            AreStarted = true;
+            listening();
+        }
+    }
+
+    /// <summary>A copy shares its machine's secrets, unless it has read them again.</summary>
+    private void WatchSecrets()
+    {
+        Secrets?.Stop();
+        var files = _settings.SecretFiles.Union(Settings.SecretFiles).Except(machine?._settings.SecretFiles ?? []);
+        Secrets = new SecretReloader(files, context.Files, Log);
+    }
+
+    private void TerminateCopy(NodeActors host, Action terminated)
+    {
+        Secrets?.Stop();
+        if (_member is { } member)
+        {
+            host._cluster!.Remove(member, () => TerminateLocal(Local, terminated));
+        }
+        else
+        {
+            terminated();
+        }
+    }
+
+    private void TerminateNode(Action terminated)
     {
         Array.ForEach(_certificates, reloader => reloader.Dispose());
         context.Files.Dispose();
@@ -230,6 +312,7 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
         }
 
         _fence = Settings.Cluster.Enabled && Settings.Replication.Fencing ? new WriteFence(context.Machine.Clock) : null;
+        context.Claims.Set(Settings.Gateway.Copy, Settings.Replication.MasterName);
         var traffic = new TrafficCounters();
         var inForce = EngineConfiguration.Of(Settings);
         inForce.MachineSecrets = _keeper;
@@ -237,7 +320,7 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
         inForce.ReservedConnections = OpenFileLimit.FitReserve(context.Machine.Process, inForce.MaxClients);
         Keyspace = Local.ActorOf(
             KeyspaceActor.Props(Settings, inForce, tls, traffic, BusyScripts, _fence, context.Control.Stop, context.Control.Join)
-                .WithDispatcher(ActorSystemConfiguration.KeyspaceDispatcher), "keyspace");
+                .WithDispatcher(ActorSystemConfiguration.KeyspaceDispatcher), KeyspaceName);
         var gateway = _gateway = Local.ActorOf(GatewayActor.Props(Settings.Gateway, inForce, tls, Keyspace, traffic, BusyScripts), "gateway");
         Requests.OpenPort(gateway, "akkakv.gateway", NoteEndPoint(next), failed);
     }
@@ -264,7 +347,8 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
     {
         if (_cluster is { } cluster)
         {
-            cluster.Start(new LocalActors(Keyspace, _fence, Router), NoteEndPoint(next), failed);
+            _member!.Use(new LocalActors(Keyspace, _fence, Router));
+            cluster.Start(NoteEndPoint(next), failed);
         }
         else if (_settings.Has(RoleSet.Sentinel))
         {

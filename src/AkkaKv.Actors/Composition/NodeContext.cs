@@ -1,4 +1,5 @@
 using AkkaKv.Actors.Operations;
+using AkkaKv.DataNode.Placement;
 using AkkaKv.Network;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Node.Secrets;
@@ -19,4 +20,7 @@ internal sealed record NodeContext(
 {
     /// <summary>Polls the node's secret and certificate files until its actors end.</summary>
     public FileWatcher Files { get; } = new(Machine.Disk, Machine.Workers);
+
+    /// <summary>The shards of all copies in the process.</summary>
+    public ShardClaims Claims { get; } = new();
 }

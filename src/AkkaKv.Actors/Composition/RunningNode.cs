@@ -15,20 +15,31 @@ namespace AkkaKv.Actors.Composition;
 public sealed class RunningNode : INodeControl
 {
     private readonly SerialQueue _queue;
+    private readonly NodeContext _context;
     private readonly NodeLifeCycle _lifeCycle;
 
     /// <summary>Creates a node that has not started yet.</summary>
     public RunningNode(NodeSettings settings, MachineServices machine, IActorSystemFactory systems, INodeLifeCycleListener listener)
     {
         Disk = PinnedDirectoryDisk.Pin(settings.OwnsDataDir ? PinnedDirectoryDisk.Pin(machine.Disk, settings.DataDir) : machine.Disk, settings.StateDirectory);
-        machine = machine with
-        {
-            Disk = Disk,
-            Network = settings.Cluster.HasRoster ? new AddressBookNetwork(machine.Network, settings, machine.Workers) : machine.Network,
-        };
         _queue = new SerialQueue(machine.Workers, Fail);
         Status = new StatusCollector(this, machine.Clock);
-        Actors = new NodeActors(new NodeContext(settings, machine, systems, _queue, this, Status));
+        _context = new NodeContext(settings, Adapt(machine, settings), systems, _queue, this, Status);
+        Actors = new NodeActors(_context);
+        _lifeCycle = new NodeLifeCycle(Actors, _queue, listener);
+        if (settings.Cluster.HasRoster)
+        {
+            Actors.Copies = new ShardCopies(_context, listener, (own, heard) => new RunningNode(this, own, machine, heard), () => Actors.Log, Fail);
+        }
+    }
+
+    /// <summary>Creates a further shard copy of a machine. It shares the machine's queue, so that neither needs a lock for the other's actors.</summary>
+    private RunningNode(RunningNode host, NodeSettings settings, MachineServices machine, INodeLifeCycleListener listener)
+    {
+        Disk = PinnedDirectoryDisk.Pin(host.Disk, settings.StateDirectory);
+        (_queue, Status) = (host._queue.Share(Fail), host.Status);
+        _context = host._context with { Settings = settings, Machine = Adapt(machine, settings), Queue = _queue, Control = this };
+        Actors = new NodeActors(_context, host.Actors);
         _lifeCycle = new NodeLifeCycle(Actors, _queue, listener);
     }
 
@@ -66,6 +77,8 @@ public sealed class RunningNode : INodeControl
 
     void INodeControl.RestartDataNode() => _queue.Post(_lifeCycle.RestartDataNode);
 
+    void INodeControl.RunCopy(int copy) => _queue.Post(() => Actors.Copies?.Run(copy));
+
     void INodeControl.Join(ManualClusterMembership membership) => _queue.Post(() => _lifeCycle.Join(membership));
 
     void INodeControl.OnMachineReady() => _queue.Post(_lifeCycle.OnMachineReady);
@@ -73,6 +86,12 @@ public sealed class RunningNode : INodeControl
     void INodeControl.OnActorsEnded() => _queue.Post(_lifeCycle.OnActorsEnded);
 
     void INodeControl.Abort(Exception defect) => _queue.Post(() => _lifeCycle.Abort(defect));
+
+    private MachineServices Adapt(MachineServices machine, NodeSettings settings) => machine with
+    {
+        Disk = Disk,
+        Network = settings.Cluster.HasRoster ? new MachineNetwork(machine.Network, settings, machine.Workers) : machine.Network,
+    };
 
     private void Fail(Exception error) => _lifeCycle.Fail(error);
 }

@@ -46,6 +46,8 @@ internal static class MessageDecoder
                 NodeTimeoutMs = m.NodeTimeoutMs,
                 Zone = m.Zone,
                 MaxMemory = m.MaxMemory,
+                Allowance = m.Allowance is { } allowance ? new(allowance.LimitBytes, allowance.ShareBytes) : null,
+                SocketThreads = m.SocketThreads,
             },
         { Busy: { Address: { } at } m } => new BusyNodeHeartbeat(at.Host, at.Port, m.RunId, m.ForMs),
         { StuckRequest: { } m } => new StuckRequestNotice(m.Link, m.Number),
@@ -100,6 +102,7 @@ internal static class MessageDecoder
             BusyShare = m.BusyShare,
             WorkAfterSplit = m.WorkAfterSplit,
         }),
+        { HasCopyRequest: true } => new CopyRequest(envelope.CopyRequest),
         { HasRoomOffer: true } => new RoomOffer(envelope.RoomOffer),
         { Rebalance: { } m } =>
             new RebalanceRequest(new(m.From, m.To, m.Fraction) { Weights = m.Weights is { } w ? new(w.Slots, w.Bytes, w.Commands) : null }, m.Version),

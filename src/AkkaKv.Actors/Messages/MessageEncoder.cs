@@ -62,6 +62,7 @@ internal static class MessageEncoder
             Rebalance = new() { From = m.From, To = m.To, Fraction = m.Fraction, Weights = Encode(m.Weights), Version = version },
         },
         RoomOffer m => new() { RoomOffer = m.ShardName },
+        CopyRequest m => new() { CopyRequest = m.Copy },
         ShardAssignmentNotice m => new()
         {
             Assignment = new() { ShardName = m.ShardName, Nodes = { m.Nodes.Select(node => Address(node.Address)) }, ClusterId = m.ClusterId },
@@ -126,6 +127,8 @@ internal static class MessageEncoder
         NodeTimeoutMs = m.NodeTimeoutMs,
         Zone = m.Zone,
         MaxMemory = m.MaxMemory,
+        Allowance = m.Allowance is var (limit, share) ? new() { LimitBytes = limit, ShareBytes = share } : null,
+        SocketThreads = m.SocketThreads,
     };
 
     private static Wire.LeaseRequest Encode(LeaseRequest m) => new()

@@ -35,7 +35,7 @@ internal sealed class BusyNodeHeartbeatActor : LightweightReceiveActor
         (_gateway, _intervalMs) = (settings.Gateway, (long)settings.Cluster.PulseInterval.TotalMilliseconds);
         _probe = new KeyspaceQueueDelayMeter(keyspace.AsMailbox(), _machine.Workers);
         _stuckRequests = new StuckRequestDetector((long)settings.Sentinel.MasterDefaults.StuckAfter.TotalMilliseconds, _intervalMs);
-        Receive<StuckRequestNotice>(notice => Context.ActorSelection($"../{ActorNames.Node}").Tell(notice, Self));
+        Receive<StuckRequestNotice>(notice => Context.SelectSibling(ActorNames.Node).Tell(notice, Self));
         Receive<ClusterMember>(member => _sentinels.Observe(member.Address.ToHostPort(), member.Roles, member.Status));
         Receive<BusyNodeHeartbeat>(_sentinels.TellAll);
     }
@@ -65,7 +65,7 @@ internal sealed class BusyNodeHeartbeatActor : LightweightReceiveActor
             return;
         }
 
-        var forMs = Math.Max(_probe.Check(_machine.Clock.MonotonicMs, lateMs), _machine.Network.LongestStallMs);
+        var forMs = Math.Max(_probe.Check(_machine.Clock.MonotonicMs, lateMs), _machine.Network.GetLongestStallMs(_gateway.Copy));
         if (_stuckRequests.Check(_probe.RunningRequest) is { } notice)
         {
             _self.Tell(notice, ActorRefs.NoSender);

@@ -30,6 +30,8 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
     private readonly IMembership _membership = Context.GetMembership();
     private readonly ClusterNodes _members = new();
     private readonly HyperionWarmUp _hyperion = new(Context.System, Context.GetMachine().Workers, Context.GetActorLog().AsLog());
+    private readonly int _copy = ActorNames.CopyOf(Context.Self.Path.Name);
+    private readonly CopyRelay _copies;
     private readonly RejoinState _rejoin;
     private readonly IActorRef _sentinel;
     private readonly IActorRef _router;
@@ -59,6 +61,7 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
         var machine = Context.GetMachine();
         var local = new LocalRoleMailboxes(MailboxOf(keyspace), MailboxOf(sentinel), MailboxOf(router));
         (_self, _keyspace, _sentinel, _router, _rejoin) = (self, keyspace, sentinel, router, rejoin);
+        _copies = new CopyRelay(new HostPort(self.Host, self.Port), settings?.MemoryBudget.MaxMemory, machine.Clock);
         _workScheduler = new ActorWorkScheduler(Self, Timers);
         _links = new ActorClusterLinks(Context, Self);
         _memory = PersistedClusterState.IsKeptBy(settings) ? new PersistedClusterState(settings, _workScheduler, machine, _log) : null;
@@ -93,7 +96,8 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
         Receive<RebalanceRequest>(asked => TellMaster(asked.Share.From, asked));
         Receive<RoomOffer>(offer => TellMaster(offer.ShardName, offer));
         Receive<QuorumNodesUpdate>(told => _keyspace.Tell(told, Sender));
-        Receive<ShardAssignmentNotice>(told => Context.ActorSelection($"../{ActorNames.Assignment}").Tell(new VerifiedShardAssignment(told), Self));
+        Receive<ShardAssignmentNotice>(told => Context.SelectSibling(ActorNames.Assignment).Tell(new VerifiedShardAssignment(told), Self));
+        Receive<CopyRequest>(asked => Context.RunCopy(asked.Copy));
         Receive<CollectSentinelViews>(_ => OnAskSentinels());
         Receive<SentinelViewRequest>(OnViewAsked);
     }
@@ -103,7 +107,11 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
 
     private IMailbox ReplyTo => _membership.At(Sender).AsMailbox(Self);
 
-    private bool IsFromThisNode => Sender.Path.Address.HasLocalScope;
+    /// <summary>A machine and its further shard copies treat each other as other nodes. A keyspace reaches only its own node actor.</summary>
+    private bool IsFromThisNode =>
+        Sender.Path is { Address.HasLocalScope: true } path && (ActorNames.CopyOf(path.Name) == _copy || path.Name == NodeActors.KeyspaceName);
+
+    private HostPort SenderNode => IsFromThisNode ? _links.Self : _links.NodeOf(Sender);
 
     /// <summary>The Akka props that create a <see cref="NodeActor"/>; see its constructor.</summary>
     /// <exception cref="NodeStartException">The node's cluster record cannot be read.</exception>
@@ -152,7 +160,7 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
 
     /// <summary>Drops all messages from nodes of another cluster, except their announcements.</summary>
     protected override bool AroundReceive(Receive receive, object message) =>
-        (message is NodeMessage other and not NodeAnnouncement && _messenger.IsForeign(other, Sender.GetNode())) || base.AroundReceive(receive, message);
+        (message is NodeMessage other and not NodeAnnouncement && _messenger.IsForeign(other, SenderNode)) || base.AroundReceive(receive, message);
 
     private IMailbox? MailboxOf(IActorRef actor) => actor.IsNobody() ? null : actor.AsMailbox(Self);
 
@@ -203,25 +211,30 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
             _memory?.Forget(node);
 
             // A leaving node gets a removal event for every peer; do not log those.
-            if (_members.Remove(node, member.Uid) && !_announcer.IsLeaving)
+            if (_members.Remove(node, member.Uid) && !_announcer.IsLeaving && _copy == 0)
             {
                 _log.Info("Node {0} has left the cluster: it has stopped, is restarting or cannot be reached", member.Address);
             }
         }
         else if (member.Status is not (ClusterMemberStatus.Down or ClusterMemberStatus.Exiting) && _members.Add(node, member.Uid, member.Roles))
         {
-            _log.Info("Node {0} with roles {1} is in the cluster", member.Address, string.Join(", ", member.Roles.Select(RoleNames.ForDisplay)));
+            if (_copy == 0)
+            {
+                _log.Info("Node {0} with roles {1} is in the cluster", member.Address, string.Join(", ", member.Roles.Select(RoleNames.ForDisplay)));
+            }
+
             _announcer.OnJoined(node, member.Roles.Contains(RoleNames.Sentinel));
         }
     }
 
     private void OnAnnouncement(NodeAnnouncement announcement)
     {
-        if (!_announcer.HandleAnnouncement(announcement, Sender.GetNode(), ReplyTo))
+        if (!_announcer.HandleAnnouncement(announcement, SenderNode, ReplyTo))
         {
             return;
         }
 
+        _copies.OnAnnouncement(announcement, Sender);
         _sentinel.Tell(announcement, Sender);
     }
 
@@ -251,7 +264,8 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
 
     private void OnShards(ShardLayoutUpdate told)
     {
-        _topology.OnShards(told, IsFromThisNode ? _links.Self : Sender.GetNode(), ReplyTo);
+        _topology.OnShards(told, SenderNode, ReplyTo);
+        _copies.TellAll(told, Sender);
         if (!IsFromThisNode)
         {
             return;
@@ -301,6 +315,7 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
     private void TellMaster(string shardName, NodeMessage message)
     {
         _keyspace.Tell(message, Sender);
+        _copies.TellShard(shardName, message, Sender);
         if (IsFromThisNode)
         {
             _messenger.TellShard(shardName, message);
@@ -331,7 +346,7 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
     {
         if (answer is { MessageId: long position, Subject: { } actor })
         {
-            _published.Confirm(actor.GetNode(), position);
+            _published.Confirm(_links.NodeOf(actor), position);
         }
     }
 
@@ -347,6 +362,7 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
         }
         else
         {
+            _copies.OnStatus(status);
             _sentinel.Tell(status, Sender);
         }
     }
@@ -355,6 +371,7 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
     {
         _topology.OnMasterChanged(change);
         _router.Tell(change, Sender);
+        _copies.TellShard(change.MasterName, change, Sender);
         if (!IsFromThisNode)
         {
             return;

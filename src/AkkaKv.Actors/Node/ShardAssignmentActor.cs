@@ -18,20 +18,20 @@ internal sealed class ShardAssignmentActor : LightweightReceiveActor, IWithTimer
     private readonly LeavePermissionRequester _departure;
     private IDisposable? _subscription;
 
-    public ShardAssignmentActor(NodeSettings settings, AutoShardSettings shards, IActorRef keyspace, Action<ShardAssignmentChange> changed)
+    public ShardAssignmentActor(NodeSettings settings, AutoShardSettings shards, IActorRef keyspace, ShardClaims claims, Action<ShardAssignmentChange> changed)
     {
         var turns = new ActorWorkScheduler(Self, Timers);
         var links = new ActorClusterLinks(Context, Self);
         var sentinels = new SentinelMailboxes(links);
         _departure = new LeavePermissionRequester(
             settings, shards.LeaveTimeout, sentinels, links, keyspace.AsMailbox(Self), turns, Context.GetMachine(), Context.GetActorLog().AsLog());
-        var assignment = new ShardAssignment(settings, _departure, keyspace.AsMailbox(Self), turns, changed);
+        var assignment = new ShardAssignment(settings, _departure, keyspace.AsMailbox(Self), claims, turns, changed);
         Receive<ActorWorkScheduler.ScheduledActorWork>(turns.Run);
         Receive<ClusterMember>(member => sentinels.Observe(member.Address.ToHostPort(), member.Roles, member.Status));
 
         // Pass the shard assignment to NodeActor, because only it knows the cluster id. It drops an assignment from another cluster, and sends a valid one back
         // as VerifiedShardAssignment.
-        Receive<ShardAssignmentNotice>(told => Context.ActorSelection($"../{ActorNames.Node}").Tell(told, Sender));
+        Receive<ShardAssignmentNotice>(told => Context.SelectSibling(ActorNames.Node).Tell(told, Sender));
         Receive<VerifiedShardAssignment>(told => assignment.OnNotice(told.Assignment));
         Receive<ManualShardAssignment>(assignment.OnManualAssignment);
         Receive<ReleaseAssignmentResult>(assignment.OnReleased);
@@ -47,9 +47,10 @@ internal sealed class ShardAssignmentActor : LightweightReceiveActor, IWithTimer
     /// <param name="settings">The node's settings.</param>
     /// <param name="shards">The settings for automatically assigned shards.</param>
     /// <param name="keyspace">The node's keyspace.</param>
+    /// <param name="claims">The shards of the machine's copies.</param>
     /// <param name="changed">Restarts the data node with its new shard assignment.</param>
-    public static Props Props(NodeSettings settings, AutoShardSettings shards, IActorRef keyspace, Action<ShardAssignmentChange> changed) =>
-        Akka.Actor.Props.Create(() => new ShardAssignmentActor(settings, shards, keyspace, changed));
+    public static Props Props(NodeSettings settings, AutoShardSettings shards, IActorRef keyspace, ShardClaims claims, Action<ShardAssignmentChange> changed) =>
+        Akka.Actor.Props.Create(() => new ShardAssignmentActor(settings, shards, keyspace, claims, changed));
 
     /// <inheritdoc/>
     protected override void PreStart() => _subscription = Context.GetMembership().Subscribe(Self);

@@ -16,7 +16,7 @@ namespace AkkaKv.Actors.Remoting;
 /// </remarks>
 internal sealed class HeartbeatFrames(ExtendedActorSystem system, Address node)
 {
-    private const int RoutesMax = 32;
+    private const int RoutesMax = 128;
     private const int HeaderLengthMax = 256;
 
     private volatile OutboundFrameHeader[] _outbound = [];

@@ -213,10 +213,9 @@ internal sealed class MachineActor : LightweightReceiveActor, IWithTimers, IMach
 
     private void PassOn(object message)
     {
-        var isLocal = Sender.Path.Address.HasLocalScope;
         if (_core.Seat is { Generation: > 0 } seat)
         {
-            if (seat.Admit(message, isLocal ? _links.Self : Sender.GetNode()) is { } admitted)
+            if (seat.Admit(message, _links.NodeOf(Sender)) is { } admitted)
             {
                 _sentinel.Forward(admitted);
             }

@@ -56,11 +56,29 @@ internal sealed class ServerDirectory : IDisposable
     {
         var files = await SourceFile.AccessAsync(loop, path, () => ServerFiles.Find(loop.Machine.Disk, path))
             ?? throw new BackupException(BackupFailureKind.Usage, $"{path} has no data: it has neither an append-only file nor an RDB file");
-        var directory = new ServerDirectory(loop, path, files);
+        return await OpenAsync(loop, new ServerDirectory(loop, path, files), stop);
+    }
+
+    /// <summary>Finds and verifies the files of a machine's further shard copies, and passes each on as soon as it is open.</summary>
+    /// <exception cref="BackupException">They cannot be read.</exception>
+    public async Task OpenCopiesAsync(JobEventLoop loop, Action<ServerDirectory> opened, CancellationToken stop)
+    {
+        foreach (var files in await SourceFile.AccessAsync(loop, Path, () => Files.FindCopies(loop.Machine.Disk)))
+        {
+            var copy = await OpenAsync(loop, new ServerDirectory(loop, files.Directory, files), stop);
+            (copy.Roster, copy.Addresses) = (Roster, Addresses);
+            opened(copy);
+        }
+    }
+
+    public void Dispose() => Chain.Dispose();
+
+    private static async Task<ServerDirectory> OpenAsync(JobEventLoop loop, ServerDirectory directory, CancellationToken stop)
+    {
         try
         {
-            await directory.Chain.OpenAsync(files.Paths, stop);
-            return await SourceFile.AccessAsync(loop, path, () => directory.ReadState(loop.Machine.Disk, loop.Log));
+            await directory.Chain.OpenAsync(directory.Files.Paths, stop);
+            return await SourceFile.AccessAsync(loop, directory.Path, () => directory.ReadState(loop.Machine.Disk, loop.Log));
         }
         catch
         {
@@ -68,8 +86,6 @@ internal sealed class ServerDirectory : IDisposable
             throw;
         }
     }
-
-    public void Dispose() => Chain.Dispose();
 
     private static T? UnlessDamaged<T>(Func<T?> read)
         where T : class

@@ -1,6 +1,7 @@
 using AkkaKv.Cluster.Machines;
 using AkkaKv.Persistence.Aof;
 using AkkaKv.Platform;
+using AkkaKv.Settings;
 
 namespace AkkaKv.Backup.Recovery;
 
@@ -31,6 +32,10 @@ internal sealed record ServerFiles(string Directory, IReadOnlyList<string> Paths
             ? new ServerFiles(path, [path])
             : FindIn(disk, nodes) ?? FindBelow(disk, nodes) ?? FindIn(disk, path) ?? FindBelow(disk, path);
     }
+
+    /// <summary>Finds the files of the further shard copies in a machine's directory. It blocks, and throws what the disk throws.</summary>
+    public List<ServerFiles> FindCopies(IDisk disk) => !disk.DirectoryExists(Directory) ? []
+        : [.. CopyDirectories.List(disk, Directory).Select(copy => FindIn(disk, CopyDirectories.PathOf(Directory, copy))).OfType<ServerFiles>()];
 
     private static ServerFiles? FindBelow(IDisk disk, string path)
     {

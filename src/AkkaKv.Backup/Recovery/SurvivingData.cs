@@ -45,6 +45,7 @@ internal sealed class SurvivingData : IDisposable
             foreach (var path in paths.Distinct())
             {
                 data._directories.Add(await ServerDirectory.OpenAsync(loop, path, stop));
+                await data._directories[^1].OpenCopiesAsync(loop, data._directories.Add, stop);
             }
 
             data.Plan();

@@ -160,7 +160,7 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
 
     private void Add(HostPort address, bool isSentinel)
     {
-        if (address.Port is <= 0 or > ushort.MaxValue || address.Host.Length == 0)
+        if (!CopyPorts.IsValid(address.Port) || address.Host.Length == 0)
         {
             return;
         }

@@ -25,7 +25,7 @@ internal static class LargeAllocationCheck
         }
 
         bool countsOnlyValue = settings.MaxMemoryPolicy.Order != EvictionOrder.None || context.IsInTransaction || context.IsInScript;
-        long room = settings.MaxMemory + ToleratedExcessBytes - addedBytes;
+        long room = settings.MemoryLimit + ToleratedExcessBytes - addedBytes;
         if (countsOnlyValue || room < 0)
         {
             return bytes <= room;

@@ -85,7 +85,7 @@ internal sealed class ClientPorts(
             return;
         }
 
-        socket.ServesKeyspace = true;
+        (socket.ServesKeyspace, socket.Copy) = (true, settings.Copy);
         socket.SetKeepalive(inForce.TcpKeepaliveSeconds);
         if (IsRefusedByProtectedMode(socket))
         {

@@ -26,7 +26,10 @@ internal sealed record MoveTargetInfo(long? RoomBytes, bool HasQuorum)
         // Count evictable keys as free memory: a slot move's target that is used as a cache is normally full, but can make room by evicting its own keys.
         var evictable = (long)(Number("used_memory_dataset") * EvictableShare(fields));
         var used = Math.Max(0, Number("used_memory") - Number("mem_not_counted_for_evict") - evictable);
-        return new MoveTargetInfo(Number("maxmemory") is var limit and > 0 ? Math.Max(0, limit - used) : null, fields.ContainsKey("quorum_standing"));
+
+        // A shard copy's share says little, because it grows when the source on the same machine shrinks.
+        var limit = Math.Max(Number("maxmemory"), Number("machine_maxmemory"));
+        return new MoveTargetInfo(limit > 0 ? Math.Max(0, limit - used) : null, fields.ContainsKey("quorum_standing"));
 
         long Number(string name) => long.TryParse(fields.GetValueOrDefault(name), CultureInfo.InvariantCulture, out var number) ? number : 0;
     }

@@ -11,10 +11,12 @@ namespace AkkaKv.DataNode.Placement;
 /// <param name="keyspace">
 /// The keyspace actor's mailbox. Only the keyspace can confirm that leaving the shard loses no data, because a slot import may be in progress.
 /// </param>
+/// <param name="claims">The shards of the machine's copies.</param>
 /// <param name="turns">Schedules timers that run inside the owning actor.</param>
 /// <param name="changed">Called when the node's shard assignment has changed, to restart the data node with the new one.</param>
 internal sealed class ShardAssignment(
-    NodeSettings settings, LeavePermissionRequester departure, IMailbox keyspace, IActorWorkScheduler turns, Action<ShardAssignmentChange> changed)
+    NodeSettings settings, LeavePermissionRequester departure, IMailbox keyspace, ShardClaims claims, IActorWorkScheduler turns,
+    Action<ShardAssignmentChange> changed)
 {
     /// <summary>The delay before a data node restarts with a manually chosen shard assignment, so that the operator first gets the command's reply.</summary>
     private static readonly TimeSpan ReplyTime = TimeSpan.FromMilliseconds(200);
@@ -25,7 +27,8 @@ internal sealed class ShardAssignment(
     /// <summary>Handles a sentinel's notice that gives a spare node a shard, or releases a node from its shard.</summary>
     public void OnNotice(ShardAssignmentNotice told)
     {
-        if (!departure.IsWaiting && (told.ShardName.Length > 0) == settings.IsSpare)
+        if (!departure.IsWaiting && _assignment is null && (told.ShardName.Length > 0) == settings.IsSpare
+            && (!settings.IsSpare || claims.TryClaim(settings.Gateway.Copy, told.ShardName)))
         {
             Take(told, isWanted: false);
         }

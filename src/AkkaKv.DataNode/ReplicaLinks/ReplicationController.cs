@@ -330,6 +330,9 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
         }
     }
 
+    /// <summary>Makes the backlog one of so many equal parts of its setting, so that splitting a machine's keys among shards costs no room.</summary>
+    public void ShareBacklog(int parts) => _history.Buffer.SizeMax = Math.Max(1, _context.Engine.Settings.Get(Setting.ReplBacklogSize) / parts);
+
     /// <inheritdoc cref="DiskBacklog.Stop"/>
     public void DropDiskBacklog() => _replicas.DiskBacklog.Stop();
 

@@ -82,6 +82,18 @@ public sealed class ServerSettings : ISettingValues
     /// <summary><c>maxmemory</c> in bytes; 0: no limit.</summary>
     public long MaxMemory { get; set; }
 
+    /// <summary>What other shard copies leave of <see cref="MaxMemory"/>, here and at the replicas; <see cref="long.MaxValue"/> if there are none.</summary>
+    public long SharedMemoryLimit { get; set; } = long.MaxValue;
+
+    /// <summary>As <see cref="SharedMemoryLimit"/>, with only an equal part of the free memory.</summary>
+    public long MemoryShare { get; set; } = long.MaxValue;
+
+    /// <summary>The memory beyond which keys are evicted or writes are refused; 0: no limit.</summary>
+    public long MemoryLimit => Math.Min(MaxMemory, SharedMemoryLimit);
+
+    /// <summary>The limit that INFO shows, so that those of all shards add up to what the cluster can hold.</summary>
+    public long ExpectedMemoryLimit => Math.Min(MaxMemory, MemoryShare);
+
     /// <summary><c>maxmemory-clients</c>: the memory limit for all clients together. The largest client is disconnected first.</summary>
     public ClientMemoryLimit MaxMemoryClients { get; set; }
 

@@ -289,7 +289,7 @@ internal sealed class CommandPreconditions(
     /// <summary>Whether the <see cref="WriteThrottle"/> applies. A sentinel's hello passes, because its PINGs would wait behind it.</summary>
     public bool IsThrottled(ClientSession session, CommandRow row, in RequestArguments request) =>
         session.Kind == SessionKind.Normal && (session.Transaction is null || row == KnownCommands.Exec) && MayChange(session, row, request)
-        && !(row.Name == "publish" && IsSentinel(session));
+        && !(row.Name == "publish" && IsSentinel(session)) && !(throttle.AdmitsImport && session.Import is not null);
 
     /// <summary>Whether the command may change a key that MIGRATE is sending to another server.</summary>
     public bool IsHeldBackByMigration(ClientSession session, CommandRow row, in RequestArguments request) =>

@@ -79,6 +79,12 @@ public sealed class ClusterState(string shardName, ShardNode self)
     /// <summary>The incoming slot import; null if there is none.</summary>
     internal SlotImport? Import { get; private set; }
 
+    /// <summary>Whether this node is receiving slots.</summary>
+    public bool IsImporting => Import is not null;
+
+    /// <summary>How many commands of that import have changed keys.</summary>
+    public long ImportedWrites => Import?.Writes ?? 0;
+
     /// <summary>The running measurement of each slot's load; usually null.</summary>
     internal SlotLoadScanner? LoadScan { get; set; }
 

@@ -105,7 +105,7 @@ internal sealed class MaxMemoryEnforcer(
     /// <summary>The bytes by which memory exceeds maxmemory. Large removed values that are still being freed do not count, nor do added replies.</summary>
     private long Excess(long replyBytes)
     {
-        long excess = settings.MaxMemory == 0 ? 0 : CountedBytes + replyBytes - settings.MaxMemory;
+        long excess = settings.MaxMemory == 0 ? 0 : CountedBytes + replyBytes - settings.MemoryLimit;
         return excess > 0 ? excess - store.ReclaimBytes - replication.ToleratedMemoryExcess - CountExemptClientBytes() : excess;
     }
 

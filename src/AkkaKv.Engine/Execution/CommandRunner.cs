@@ -247,6 +247,7 @@ internal sealed class CommandRunner(
 
         if (session.Import is not null && changes > 0)
         {
+            session.Import.Writes++;
             moveMarks.Send();
         }
 

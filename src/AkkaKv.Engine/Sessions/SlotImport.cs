@@ -21,6 +21,9 @@ internal sealed class SlotImport(SlotMove move, ClientSession session)
     /// <summary>Null unless the source has found that the two clocks differ.</summary>
     public ImportedDeadlines? Deadlines { get; set; }
 
+    /// <summary>How many commands of the source have changed keys.</summary>
+    public long Writes { get; set; }
+
     /// <summary>Whether all keys of the import have arrived. From then on this shard may become the slots' owner at any moment.</summary>
     public bool IsComplete { get; set; }
 

@@ -15,6 +15,9 @@ public sealed class WriteThrottle
     /// <summary>Whether the cluster would make room for more keys, so that writers may be held back instead of being refused.</summary>
     public bool AwaitsRoom { get; set; }
 
+    /// <summary>Whether the source of a slot move may write although clients are held back.</summary>
+    public bool AdmitsImport { get; set; }
+
     /// <summary>The error for writes when waiting for room has timed out; otherwise null.</summary>
     public byte[]? Refusal { get; set; }
 

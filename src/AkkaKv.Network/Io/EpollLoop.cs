@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using AkkaKv.Platform;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Network.Io;
 
@@ -18,10 +19,12 @@ public sealed unsafe class EpollLoop
     private const int EventsMax = 512;
     private const uint ReadEvents = LinuxCalls.CanRead | LinuxCalls.PeerHasShutDown | LinuxCalls.EdgeTriggered;
 
-    // Each set starts with its first socket, so only a process with several roles has both.
-    private static readonly Lazy<EpollLoop[]> KeyspaceLoops = new(() => StartAll(servesKeyspace: true));
+    // Each set starts with its first socket, so only a process with several roles has both. Each shard copy has its own, which its slow commands stall.
+    private static readonly Lazy<EpollLoop[]>[] KeyspaceLoops =
+        [.. Enumerable.Range(0, CopyPorts.CopiesMax).Select(_ => new Lazy<EpollLoop[]>(() => StartAll(servesKeyspace: true)))];
+
     private static readonly Lazy<EpollLoop[]> OtherLoops = new(() => StartAll(servesKeyspace: false));
-    private static uint _lastOfKeyspace;
+    private static readonly uint[] LastOfKeyspace = new uint[CopyPorts.CopiesMax];
     private static uint _lastOfOthers;
 
     /// <summary>The epoll events that the current thread has fetched and is delivering; null on threads that run no loop.</summary>
@@ -68,15 +71,13 @@ public sealed unsafe class EpollLoop
     /// <summary>Chooses the loop for a new connection: the preferred one, or else round-robin.</summary>
     internal static EpollLoop Choose(LoopChoice choice)
     {
-        var loops = (choice.ServesKeyspace ? KeyspaceLoops : OtherLoops).Value;
-        var number = (uint?)choice.Number ?? Interlocked.Increment(ref choice.ServesKeyspace ? ref _lastOfKeyspace : ref _lastOfOthers);
+        var loops = (choice.ServesKeyspace ? KeyspaceLoops[choice.Copy] : OtherLoops).Value;
+        var number = (uint?)choice.Number ?? Interlocked.Increment(ref choice.ServesKeyspace ? ref LastOfKeyspace[choice.Copy] : ref _lastOfOthers);
         return loops[number % (uint)loops.Length];
     }
 
-    /// <summary>
-    /// The longest time, in milliseconds, that any epoll loop has currently been busy without polling its sockets. Safe to read from any thread.
-    /// </summary>
-    public static long LongestRoundMs => Math.Max(LongestRoundOf(KeyspaceLoops), LongestRoundOf(OtherLoops));
+    /// <inheritdoc cref="INetwork.GetLongestStallMs"/>
+    public static long GetLongestRoundMs(int copy) => Math.Max(LongestRoundOf(KeyspaceLoops[copy]), LongestRoundOf(OtherLoops));
 
     /// <summary>Whether the calling thread runs a loop that has only sockets of the keyspace, so that a slow command stalls nothing else.</summary>
     public static bool IsKeyspaceThread => _round is { IsHandedOff: false, Loop._servesKeyspace: true };

@@ -65,10 +65,12 @@ internal static class BackupHealthCheck
 
     private static BackupView Observe(HealthCheckInput facts, ObservedCluster cluster)
     {
+        // All copies of a machine give its report, and must not count as its rivals.
         var peers = from node in cluster.Shards.SelectMany(shard => shard.Nodes)
                     where node.IsResponding
-                    let report = MachineBackupReport.TryRead(node.Info[IClusterStatusSource.BackupField])
-                    select new BackupPeer(node.Address, node.IsMaster, report ?? new(0, BackupRole.Off));
+                    group node by CopyPorts.MachineOf(node.Address) into machine
+                    let report = MachineBackupReport.TryRead(machine.First().Info[IClusterStatusSource.BackupField])
+                    select new BackupPeer(machine.Key, machine.Any(node => node.IsMaster), report ?? new(0, BackupRole.Off));
 
         // Without a sentinel's view a node sees only itself, and would take the backup from a runner.
         var hasAllMasters = cluster.Newest is not null

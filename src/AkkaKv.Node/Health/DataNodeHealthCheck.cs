@@ -190,14 +190,16 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
         var (kind, severity, headline) = used >= Full * limit
             ? ("memory_full", ProblemSeverity.Down, "Memory is full and nothing can be evicted, so writes are refused")
             : ("memory_low", ProblemSeverity.Warning, "Memory is nearly full and nothing can be evicted");
-        var raised = (long)Math.Ceiling(1.25 * Math.Max(used, limit) / Megabyte);
-        var smaller = shard.Nodes.Where(one => one.Info.Number("maxmemory") is > 0 and var own && own < raised * Megabyte);
+        var raised = (long)Math.Ceiling(1.25 * Math.Max(used, LimitOf(node)) / Megabyte);
+        var smaller = shard.Nodes.Where(one => LimitOf(one) is > 0 and var own && own < raised * Megabyte);
         return new(kind, severity, headline,
             "Add machines for a shard, or raise max-memory if the machines or containers have room for twice the new limit. "
                 + "The command raises it until the next start.")
         {
-            Commands = [.. smaller.Select(one => HealthFinding.RedisCli(one.Address, "config", "set", "maxmemory", $"{raised}mb"))],
+            Commands = [.. smaller.Select(one => HealthFinding.RedisCli(CopyPorts.MachineOf(one.Address), "config", "set", "maxmemory", $"{raised}mb"))],
         };
+
+        static double LimitOf(ObservedNode one) => Math.Max(one.Info.Number("maxmemory"), one.Info.Number("machine_maxmemory"));
     }
 
     private HealthFinding? FindSmallReplica() =>

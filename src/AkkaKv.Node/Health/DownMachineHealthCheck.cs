@@ -30,7 +30,7 @@ internal sealed class DownMachineHealthCheck(ObservedCluster cluster)
 
     private bool IsEffect(HealthFinding finding)
     {
-        var isMemberDown = _down.Exists(machine => machine.IsMember && machine.Shard!.Name == finding.Shard);
+        var isMemberDown = _down.Exists(machine => machine.IsMemberOf(finding.Shard));
         return _down.Exists(machine => machine.Has(finding)) || finding.Kind switch
         {
             "no_spare_sentinel" or "no_sentinel_majority" or "sentinel_zone_risk" or "no_slot_map" => IsVoterDown,
@@ -86,5 +86,5 @@ internal sealed class DownMachineHealthCheck(ObservedCluster cluster)
     }
 
     private int CountRunning(ObservedShard shard) =>
-        (shard.HasQuorum ? shard.Members.Count : shard.Nodes.Count) - _down.Count(machine => machine.IsMember && machine.Shard == shard);
+        (shard.HasQuorum ? shard.Members.Count : shard.Nodes.Count) - _down.Count(machine => machine.IsMemberOf(shard.Name));
 }

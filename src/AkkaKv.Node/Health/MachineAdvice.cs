@@ -1,3 +1,5 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Node.Health;
 
 /// <summary>Words findings for a cluster of <c>akkakv start</c>, whose operator knows machines, and neither sentinels nor data nodes.</summary>
@@ -81,7 +83,7 @@ internal static class MachineAdvice
         },
         { Kind: "memory_full", Severity: ProblemSeverity.Down } or { Kind: "memory_low" } => finding with
         {
-            Advice = "Delete keys, give the machines more memory, or join three more, which add a shard. "
+            Advice = "Delete keys, give the machines more memory, or join more machines. "
                 + "The command raises the limit until their next start, and they need memory for twice the new one.",
         },
         { Kind: "single_zone" or "zone_risk" } => Say(finding, finding.Headline, ThreeZones),
@@ -150,6 +152,7 @@ internal static class MachineAdvice
     {
         return finding.Subject is { } subject ? finding with { Subject = string.Join(' ', subject.Split(' ').Select(HostOrWord)) } : finding;
 
-        string HostOrWord(string word) => cluster.Roster.FirstOrDefault(machine => machine.DataAddress == word || machine.Name == word)?.Host ?? word;
+        string HostOrWord(string word) =>
+            cluster.Roster.FirstOrDefault(machine => machine.DataAddress == CopyPorts.MachineOf(word) || machine.Name == word)?.Host ?? word;
     }
 }

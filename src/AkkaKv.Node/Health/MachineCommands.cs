@@ -31,7 +31,8 @@ internal static class MachineCommands
             Commands = [.. commands.Select(command => "akkakv cli" + AddDirectory(command)[RedisCli.Length..])],
         };
 
-        string? FindDataNode(string command) => cluster.Roster.Select(machine => HealthFinding.RedisCli(machine.DataAddress))
+        string? FindDataNode(string command) => cluster.Roster.Select(machine => machine.DataAddress)
+            .Concat(cluster.Shards.SelectMany(shard => shard.Nodes).Select(node => node.Address)).Select(address => HealthFinding.RedisCli(address))
             .FirstOrDefault(start => start is not null && command.StartsWith(start, StringComparison.Ordinal));
 
         string AddDirectory(string command) => FindDataNode(command) is { } start

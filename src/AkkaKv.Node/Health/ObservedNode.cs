@@ -29,7 +29,8 @@ internal sealed class ObservedNode
         + "aof_last_bgrewrite_status instantaneous_ops_per_sec instantaneous_eventloop_duration_usec acl_access_denied_auth master_link_status "
         + "master_sync_in_progress master_repl_offset "
         + "min_slaves_good_slaves min_replicas_to_write masterauth_mismatch write_lease errorstat_MISCONF cluster_stray_keys certificate_expires_soon "
-        + "certificate_expires_in_seconds credential_reload_failed cross_shard_stuck_keys cluster_recent_moves").Split(' ').ToFrozenSet(StringComparer.Ordinal);
+        + "certificate_expires_in_seconds credential_reload_failed cross_shard_stuck_keys cluster_recent_moves "
+        + "machine_maxmemory").Split(' ').ToFrozenSet(StringComparer.Ordinal);
 
     private static readonly string[] FieldPrefixes = [IClusterStatusSource.BackupField, "slave", "quorum_", "tls_", "db"];
 

@@ -17,6 +17,9 @@ internal static class ReplicaMemory
         var limit = replica.Number("maxmemory");
         var masterLimit = master.Number("maxmemory");
         var isSmaller = limit > 0 && (masterLimit == 0 || limit < (1 - Tolerance) * masterLimit);
-        return isSmaller && CountedBytes(replica) >= (1 - Tolerance) * limit;
+
+        // A master keeps to the limit of a replica that shares its machine, whose share may differ from its own at any moment.
+        return isSmaller && replica["machine_maxmemory"].Length == 0 && master["machine_maxmemory"].Length == 0
+            && CountedBytes(replica) >= (1 - Tolerance) * limit;
     }
 }

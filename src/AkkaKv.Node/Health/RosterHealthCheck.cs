@@ -29,9 +29,9 @@ internal static class RosterHealthCheck
         ];
     }
 
-    /// <summary>A sentence about what the spare machines give; empty if there are none.</summary>
+    /// <summary>A sentence about what the spare machines give; empty if there are none, or the lines about room say it.</summary>
     public static string DescribeSpares(ObservedCluster cluster) => cluster.Newest is { Machines: > 0, Spares.Length: > 0 and var spares } view
-        && spares < view.NodesPerShard
+        && view.Room is null && spares < view.NodesPerShard
         ? $" {(spares == 1 ? "One machine is a spare" : $"{spares} machines are spares")}; {view.NodesPerShard - spares} more would add a shard."
         : "";
 }

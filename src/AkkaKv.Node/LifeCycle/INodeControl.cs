@@ -14,6 +14,9 @@ internal interface INodeControl
     /// <inheritdoc cref="NodeLifeCycle.RestartDataNode"/>
     void RestartDataNode();
 
+    /// <summary>Starts a further shard copy in a machine, or keeps one without a shard running for a while longer.</summary>
+    void RunCopy(int copy);
+
     /// <inheritdoc cref="NodeLifeCycle.Join"/>
     void Join(ManualClusterMembership membership);
 

@@ -22,6 +22,9 @@ public interface INodeLifeCycleListener
     /// <remarks>An exception ends the node.</remarks>
     NodeSettings OnDataNodeRestart() => throw new NotSupportedException("This host cannot restart a data node.");
 
+    /// <summary>The directories of a machine's further shard copies; null if the host has none.</summary>
+    ICopyDirectories? Copies => null;
+
     /// <summary>A signal asked the node to stop, but it keeps serving because data would be lost.</summary>
     void OnStopRefused(string reason);
 

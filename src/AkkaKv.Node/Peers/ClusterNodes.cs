@@ -1,3 +1,4 @@
+using AkkaKv.Cluster;
 using AkkaKv.Protocol;
 using AkkaKv.Settings;
 
@@ -21,6 +22,13 @@ internal sealed class ClusterNodes
 
     /// <summary>The name of the shard that a node has announced it belongs to; null if it has announced none.</summary>
     public string? ShardOf(HostPort node) => _shards.GetValueOrDefault(node);
+
+    /// <summary>The data nodes that have a copy of a shard, or have not said which they have.</summary>
+    public IEnumerable<HostPort> MayHave(string shardName)
+    {
+        var holders = _shards.Where(node => node.Value == shardName).Select(node => node.Key.WithCopy(0)).ToHashSet();
+        return With(RoleNames.Data).Where(node => holders.Contains(node) || !_shards.ContainsKey(node));
+    }
 
     /// <summary>Records the shard that a node has announced.</summary>
     public void SetShard(HostPort node, string shardName) => _shards[node] = shardName;

@@ -41,12 +41,9 @@ internal sealed class NodeMessenger(IClusterLinks links, ClusterNodes members, P
     /// <summary>Sends a message to the data nodes, except those known to belong to another shard.</summary>
     public void TellShard(string shardName, NodeMessage message)
     {
-        foreach (var node in members.With(RoleNames.Data))
+        foreach (var node in members.MayHave(shardName))
         {
-            if ((members.ShardOf(node) ?? shardName) == shardName)
-            {
-                Tell(node, message);
-            }
+            Tell(node, message);
         }
     }
 

@@ -49,7 +49,9 @@ internal sealed class OperatorConnection(RouterLoopHost host, RouterContext cont
 
         // The requested address is only compared, so no caller chooses where the router connects.
         _node = request.Node;
-        if (common.Machines.FirstOrDefault(one => _node.Length == 0 || _node == one.DataNode.ToString() || _node == one.Sentinel.ToString()) is not { } machine)
+        var copy = HostPort.TryParse(_node, out var named) ? CopyPorts.CopyOf(named.Port) : 0;
+        if (common.Machines.FirstOrDefault(one => _node.Length == 0 || _node == one.DataNode.WithCopy(copy).ToString() || _node == one.Sentinel.ToString())
+            is not { } machine)
         {
             End(reply => reply.Error("TRYAGAIN The router knows no such data node or sentinel"u8));
             return;
@@ -62,7 +64,8 @@ internal sealed class OperatorConnection(RouterLoopHost host, RouterContext cont
         }
 
         var isSentinel = _node == machine.Sentinel.ToString();
-        _node = isSentinel ? _node : machine.DataNode.ToString();
+        var dataNode = machine.DataNode.WithCopy(copy);
+        _node = isSentinel ? _node : dataNode.ToString();
         host.Operators.Add(this);
         _deadline = context.Machine.Workers.RunAfter(SetUpTimeout, () => host.Run(EndUnlessOpen));
         List<string[]> setUp = [["CLIENT", "ROUTED", "OPERATOR", clientAddress]];
@@ -72,7 +75,7 @@ internal sealed class OperatorConnection(RouterLoopHost host, RouterContext cont
         }
 
         setUp.AddRange((isSentinel ? SentinelRights : DataNodeRights).Select(right => (string[])["CLIENT", "ROUTED", "CHECK", .. right]));
-        Connect(new ConnectRequest(machine.DataNode.Host, machine.DataNode.Port, context.LinkTls), [.. setUp], isSentinel ? ConnectToSentinel : Open);
+        Connect(new ConnectRequest(dataNode.Host, dataNode.Port, context.LinkTls), [.. setUp], isSentinel ? ConnectToSentinel : Open);
 
         void ConnectToSentinel(OperatorLink _) => Connect(new ConnectRequest(machine.Sentinel.Host, machine.Sentinel.Port), [["PING"]], Open);
     }

@@ -41,6 +41,12 @@ public interface IShardAssignerHost
     /// <summary>With a roster: begins a planned failover of a shard whose master is leaving.</summary>
     void HandOver(string shardName);
 
+    /// <summary>With shared machines: begins a planned failover to a replica.</summary>
+    void HandOver(string shardName, ShardNode successor) => HandOver(shardName);
+
+    /// <summary>With shared machines: asks a machine to run a shard copy, as a spare unless it has a shard.</summary>
+    void RequestCopy(ShardNode copy) => throw new NotSupportedException("Only machines of a roster have several copies.");
+
     /// <summary>Logs a message for the operator.</summary>
     void Log(string text);
 }

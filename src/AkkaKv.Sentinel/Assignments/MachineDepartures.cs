@@ -1,12 +1,14 @@
+using AkkaKv.Protocol;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Sentinel.Assignments;
 
 /// <summary>
 /// The shards' side of a cluster with a roster. A shard grows from its founder, and is completed at once. A removed machine is replaced by a spare; if there
-/// are too few machines for that, one shard first gives its slots away.
+/// are too few machines for that, and they take only one copy each, one shard first gives its slots away.
 /// </summary>
-internal sealed class MachineDepartures(NodeRoster roster, NodeStopPolicy leaving, ShardLoads loads, ShardAssignmentTimeouts times, IShardAssignerHost effects)
+internal sealed class MachineDepartures(
+    NodeRoster roster, NodeStopPolicy leaving, ShardLoads loads, CopyLayoutReader layouts, ShardAssignmentTimeouts times, IShardAssignerHost effects)
 {
     /// <summary>The time for one attempt to hand a master's role over.</summary>
     private const long HandoverMs = 5_000;
@@ -25,10 +27,11 @@ internal sealed class MachineDepartures(NodeRoster roster, NodeStopPolicy leavin
         shards.ForEach(shard => Complete(shard, now));
 
         // A shard without slots is about to get some, or to release its nodes.
-        if (shards.Count > 1 && wanted.Count < shards.Count * roster.NodesPerShard && shards.Exists(HasRunningLeaver)
+        if (!roster.SharesMachines && shards.Count > 1 && wanted.Count < shards.Count * roster.NodesPerShard && shards.Exists(HasRunningLeaver)
             && shards.Count == view.Shards.Count(shard => effects.IsWatched(shard.Name)))
         {
-            leaving.Empty(shards.OrderBy(shard => (roster.QuorumMembers[shard.Name].Count, !HasRunningLeaver(shard))).First().Name, now);
+            var ending = shards.OrderBy(shard => (roster.QuorumMembers[shard.Name].Count, !HasRunningLeaver(shard))).First();
+            leaving.Empty(ending.Name, "Too few machines are left for all shards", now);
         }
     }
 
@@ -39,7 +42,7 @@ internal sealed class MachineDepartures(NodeRoster roster, NodeStopPolicy leavin
     /// <param name="now">The current time.</param>
     public IReadOnlyList<string>? Adapt(IReadOnlyList<string> members, IReadOnlyList<string>? next, Shard shard, long now)
     {
-        if (roster.Wanted is not { } wanted)
+        if (roster.Wanted is null)
         {
             return next;
         }
@@ -53,16 +56,17 @@ internal sealed class MachineDepartures(NodeRoster roster, NodeStopPolicy leavin
 
         // The master has just reported these members, so it runs even if it counts as down here. Without it the others might be no majority.
         List<string> running = [.. shard.Replicas.Where(node => !node.IsDown).Append(shard.Master).Select(node => node.ToString())];
-        var dead = members.FirstOrDefault(member => !wanted.Contains(member) && !running.Contains(member));
+        var dead = members.FirstOrDefault(member => roster.IsUnwanted(member) && !running.Contains(member));
         var keepsMajority = 2 * members.Count(running.Contains) > members.Count - 1;
         return next is null && dead is not null && members.Count > 2 && keepsMajority ? [.. members.Where(member => member != dead)] : next;
     }
 
-    /// <summary>Whether a shard with slots depends on a data node, or may do so.</summary>
+    /// <summary>Whether a shard with slots depends on the machine with this first data node, or may do so.</summary>
     public bool MayDependOn(string node, ClusterView view, long now) => !times.IsWarm(now) || view.Map is not { } map || map.Shards.Any(name =>
-        view.HasOrAwaitsSlots(name) && (roster.QuorumMembers.GetValueOrDefault(name)?.Contains(node) != false || view.Find(name)?.Master.ToString() == node));
+        view.HasOrAwaitsSlots(name) && (roster.QuorumMembers.GetValueOrDefault(name)?.Select(CopyPorts.MachineOf).Contains(node) != false
+            || view.Find(name)?.Master.Address.WithCopy(0).ToString() == node));
 
-    /// <summary>Why acknowledged writes could be lost without a data node, or would find no room; null if neither.</summary>
+    /// <summary>Why acknowledged writes could be lost without the machine with this first data node, or would find no room; null if neither.</summary>
     public string? FindObstacle(string node, bool isUp, ClusterView view, long now)
     {
         foreach (var name in view.Map!.Shards.Where(view.HasOrAwaitsSlots))
@@ -72,21 +76,31 @@ internal sealed class MachineDepartures(NodeRoster roster, NodeStopPolicy leavin
                 return $"No machine of {name} answers, so {node} may have its only copy. Start them with their directories";
             }
 
-            var complete = shard.Nodes.Where(one => !one.IsDown && (isUp || one.ToString() != node) && !roster.MayLackWrites(one, shard, now));
-            if (members.Contains(node) && !roster.IsMajority(shard, complete))
+            var complete = shard.Nodes.Where(
+                one => !one.IsDown && (isUp || CopyPorts.MachineOf(one.ToString()) != node) && !roster.MayLackWrites(one, shard, now));
+            if (members.Select(CopyPorts.MachineOf).Contains(node) && !roster.IsMajority(shard, complete))
             {
                 return $"Acknowledged writes of {name} could be lost, because too few of {string.Join(", ", members)} run and have them all. "
                     + "Start the missing machines with their directories";
             }
 
             var endsShard = isUp && members.Contains(node) && roster.Wanted?.Count <= view.Map.Shards.Count(view.HasOrAwaitsSlots) * roster.NodesPerShard;
-            if (endsShard && loads.FindLackOfRoom(name, view, now) is { } lack)
+            if (endsShard && !roster.SharesMachines && loads.FindLackOfRoom(name, view, now) is { } lack)
             {
                 return lack;
             }
         }
 
-        return null;
+        return isUp && roster.SharesMachines ? FindLackOfRoom(node, view, now) : null;
+    }
+
+    private string? FindLackOfRoom(string node, ClusterView view, long now)
+    {
+        var layout = layouts.Read(view, now);
+        return layout.Machines.FirstOrDefault(machine => machine.Name == node) is { } leaver && new CopyPlanner(layout).FindHomeless(leaver) is { } shard
+            ? $"No other machine has room for a copy of {shard.Name}, which has {ByteSizeFormatter.Format(shard.Load.Bytes)}. "
+                + "Join another machine first, or delete keys"
+            : null;
     }
 
     private bool HasRunningLeaver(Shard shard) =>
@@ -95,7 +109,7 @@ internal sealed class MachineDepartures(NodeRoster roster, NodeStopPolicy leavin
     private void Complete(Shard shard, long now)
     {
         var members = roster.QuorumMembers[shard.Name];
-        if (members.Count < roster.NodesPerShard || !members.All(roster.Wanted!.Contains)
+        if (members.Count < roster.NodesPerShard || members.Any(roster.IsUnwanted)
             || roster.PresentIn("", now).Exists(spare => members.Contains(spare.ToString())))
         {
             leaving.RequestReplacement(shard.Name, now);

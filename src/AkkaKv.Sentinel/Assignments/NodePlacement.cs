@@ -78,6 +78,9 @@ public static class NodePlacement
         return counting.Count < nodesPerShard ? [.. counting, newcomer] : null;
     }
 
+    /// <summary>Generates the next shard name. Names are never reused, so that an old shard's state cannot be mistaken for a new shard's.</summary>
+    public static string NextName(IEnumerable<string> names) => string.Create(CultureInfo.InvariantCulture, $"{NamePrefix}{(names.Max(NumberOf) ?? 0) + 1}");
+
     /// <summary>Whether a name has the form of a generated shard name.</summary>
     public static bool IsGeneratedName(string name) => NumberOf(name) is not null;
 
@@ -86,9 +89,6 @@ public static class NodePlacement
     /// </summary>
     private static ShardNode Choose(IEnumerable<ShardNode> spares, IEnumerable<ShardNode> members, Func<ShardNode, string> zoneOf) =>
         spares.GroupBy(zoneOf).MinBy(zone => (members.Count(member => zoneOf(member) == zone.Key), -zone.Count()))!.First();
-
-    /// <summary>Generates the next shard name. Names are never reused, so that an old shard's state cannot be mistaken for a new shard's.</summary>
-    private static string NextName(IEnumerable<string> names) => string.Create(CultureInfo.InvariantCulture, $"{NamePrefix}{(names.Max(NumberOf) ?? 0) + 1}");
 
     private static int? NumberOf(string name) =>
         name.StartsWith(NamePrefix, StringComparison.Ordinal)

@@ -10,4 +10,7 @@ public sealed record NodeReplicationStatus(string Zone, ShardNode? Source, IRead
 {
     /// <summary>The node's <c>maxmemory</c>; 0 for none.</summary>
     public long MaxMemory { get; init; }
+
+    /// <summary>The node's socket threads, which are half its processors.</summary>
+    public int SocketThreads { get; init; }
 }

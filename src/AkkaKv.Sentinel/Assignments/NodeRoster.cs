@@ -1,3 +1,4 @@
+using AkkaKv.Protocol;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Sentinel.Assignments;
@@ -27,17 +28,24 @@ internal sealed class NodeRoster(int nodesPerShard)
     /// <summary>The members of each shard's quorum. A shard is missing if it has no quorum, or no node has reported its members.</summary>
     public IReadOnlyDictionary<string, IReadOnlyList<string>> QuorumMembers => _quorumMembers;
 
-    /// <summary>The data nodes of the machines that stay in the cluster, as <c>host:port</c>; null if the cluster takes every node.</summary>
+    /// <summary>The first data nodes of the machines that stay in the cluster, as <c>host:port</c>; null if the cluster takes every node.</summary>
     public IReadOnlySet<string>? Wanted { get; set; }
 
+    /// <summary>Whether a machine may get copies of several shards. Otherwise each data node stands for itself.</summary>
+    public bool SharesMachines { get; set; }
+
     /// <summary>Whether a node's machine is leaving, has left or is not admitted yet.</summary>
-    public bool IsUnwanted(ShardNode node) => Wanted?.Contains(node.ToString()) == false;
+    public bool IsUnwanted(ShardNode node) => Wanted?.Contains(node.Address.WithCopy(0).ToString()) == false;
+
+    /// <inheritdoc cref="IsUnwanted(ShardNode)"/>
+    public bool IsUnwanted(string node) => Wanted?.Contains(CopyPorts.MachineOf(node)) == false;
 
     /// <summary>Records that a node was silent before the voters changed, so that the wait for its replacement does not begin anew.</summary>
     public void InheritSilence(string node, long since) => _silentSince[node] = since;
 
     /// <summary>The earliest time from which one of the nodes has been silent, if that was before the voters changed; otherwise null.</summary>
-    public long? FindInheritedSilence(IEnumerable<string> nodes) => nodes.Where(_silentSince.ContainsKey).Min(node => (long?)_silentSince[node]);
+    public long? FindInheritedSilence(IEnumerable<string> nodes) =>
+        nodes.Select(CopyPorts.MachineOf).Where(_silentSince.ContainsKey).Min(node => (long?)_silentSince[node]);
 
     /// <inheritdoc cref="ShardAssigner.RecordReport(ShardNode, string, long)"/>
     public void RecordAnnouncement(ShardNode node, string shardName, long now)
@@ -119,6 +127,9 @@ internal sealed class NodeRoster(int nodesPerShard)
 
     /// <summary>Records that a node was sent its shard assignment.</summary>
     public void NoteAssigned(ShardNode node, long now) => _nodes[node] = _nodes[node] with { AssignedAt = now };
+
+    /// <summary>Whether a spare was sent a shard assignment, and has yet to announce that shard.</summary>
+    public bool HasAssignedSpare(long now) => _nodes.Values.Any(node => node.ShardName.Length == 0 && node.IsRestarting(now));
 
     /// <summary>Forgets the nodes that have fallen silent, and returns them.</summary>
     public List<ShardNode> ForgetSilent(long now)

@@ -22,11 +22,11 @@ internal sealed class NodeStopPolicy(NodeRoster roster, ZoneRepairCoordinator re
     public void RequestReplacement(string shardName, long now) => _replacementRequestedAt[shardName] = now;
 
     /// <summary>Has a shard give its slots away, for the next few seconds.</summary>
-    public void Empty(string shardName, long now)
+    public void Empty(string shardName, string reason, long now)
     {
         if (!IsEmptied(shardName, now))
         {
-            effects.Log($"Too few machines are left for all shards: the slots of {shardName} go to the others");
+            effects.Log($"{reason}: the slots of {shardName} go to the others");
         }
 
         _emptied[shardName] = now;

@@ -37,6 +37,9 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
     /// <summary>Whether a shard that is filling up gives slots to an emptier one at once.</summary>
     public bool MakesRoom { get; init; }
 
+    /// <summary>Gives the machines of a shard at a time; null while shards share none.</summary>
+    public Func<string, long, IReadOnlyList<MachineSize>>? MachinesOf { get; set; }
+
     /// <summary>The shards that rebalancing neither takes slots from nor gives slots to. Leaving shards are drained regardless.</summary>
     public IReadOnlyCollection<string> Except { get; set; } = [];
 
@@ -81,7 +84,7 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
 
         // If a shard is leaving the cluster, its slots are moved without delay; only ordinary rebalancing has to wait.
         _unevenSince ??= now;
-        if (!IsLeaving(share, known) && (!IsOn || now < _cooldownUntil || (!IsUrgent(share) && now - _unevenSince < UnevenMs)))
+        if (!IsLeaving(share, known) && (!IsOn || now < _cooldownUntil || (!IsUrgent(share, view, now) && now - _unevenSince < UnevenMs)))
         {
             return null;
         }
@@ -102,8 +105,8 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
             return false;
         }
 
-        var targets = KnownLoads(view, now).Where(one => !one.Leaves && !Except.Contains(one.ShardName));
-        return canSplit || RoomPlanner.HasTargetFor(load, targets.Where(one => RebalancePlanner.MayTakeSlots(map, one, _withoutShare)));
+        return canSplit || new RoomPlanner(FillsOf(view, now)).HasTargetFor(load, KnownLoads(view, now).FindAll(
+            one => !one.Leaves && !Except.Contains(one.ShardName) && RebalancePlanner.MayTakeSlots(map, one, _withoutShare)));
     }
 
     /// <summary>Describes the running and planned moves for an operator.</summary>
@@ -143,7 +146,7 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
 
         var when = IsLeaving(share, known) ? "now"
             : !IsOn ? "when the balance is resumed"
-            : IsUrgent(share) ? "in a few seconds"
+            : IsUrgent(share, view, now) ? "in a few seconds"
             : $"if nothing changes within {Math.Max(1, (UnevenMs - (now - (_unevenSince ?? now))) / 1000)} s";
         yield return string.Create(CultureInfo.InvariantCulture,
             $"{share.From} gives {share.Fraction * 100:0} % of its {(share.Weights is null ? "slots" : "load")} to {share.To}: {when}");
@@ -151,7 +154,13 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
 
     private static bool IsLeaving(RebalanceMove share, List<ShardLoad> known) => known.Exists(one => one.Leaves && one.ShardName == share.From);
 
-    private bool IsUrgent(RebalanceMove share) => _withoutShare.Count > 0 || (MakesRoom && _loads[share.From].Load.Fill >= ShardThresholds.Filling);
+    private bool IsUrgent(RebalanceMove share, ClusterView view, long now) =>
+        _withoutShare.Count > 0 || (MakesRoom && FillsOf(view, now).FillOf(_loads[share.From].Load) >= ShardThresholds.Filling);
+
+    /// <summary>A shard whose master is down or silent still takes the memory of its machines.</summary>
+    private MachineFills FillsOf(ClusterView view, long now) => new(
+        _loads.Values.Where(told => now - told.At < LoadAgeMaxMs || view.HasOrAwaitsSlots(told.Load.ShardName)).Select(told => told.Load),
+        MachinesOf is { } machinesOf ? name => machinesOf(name, now) : null);
 
     private List<ShardLoad> KnownLoads(ClusterView view, long now) =>
     [
@@ -168,7 +177,7 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
             ? null
             : RebalancePlanner.Plan(
                 map, [.. known.Where(one => one.Leaves || (!Except.Contains(one.ShardName) && CanOwnSlots(map, view.Find(one.ShardName)!, now)))],
-                _withoutShare, MakesRoom);
+                _withoutShare, MakesRoom, FillsOf(view, now));
 
     /// <summary>Whether a shard is able to serve slots: it either owns some already, or has enough nodes to take some.</summary>
     private bool CanOwnSlots(SlotMap map, Shard shard, long now) => map.RangesOf(shard.Name).Count > 0 || canServe(shard, now);

@@ -27,6 +27,9 @@ public sealed class ShardAssigner
     private readonly MachineDepartures _departures;
     private readonly ShardLoads _loads;
     private readonly SplitPolicy _splits;
+    private readonly CopyLayoutReader _layouts;
+    private readonly IdleNodes _idle;
+    private readonly CopyMover _mover;
     private bool _isNew;
     private long _checkAt;
     private long? _readySince;
@@ -43,18 +46,29 @@ public sealed class ShardAssigner
         _roster = new NodeRoster(nodesPerShard);
         _repair = new ZoneRepairCoordinator(_roster, _times, effects);
         _leaving = new NodeStopPolicy(_roster, _repair, _times, effects);
-        _release = new UnneededNodeReleaser(_roster, _repair, _times, effects);
         _loads = new ShardLoads(_roster);
-        _splits = new SplitPolicy(_roster, _loads, _times);
-        _departures = new MachineDepartures(_roster, _leaving, _loads, _times, effects);
-        _spares = new SpareNodeAssigner(_roster, _leaving, _release, _repair, _splits, _times, effects);
+        _layouts = new CopyLayoutReader(_roster, _loads, effects);
+        _idle = new IdleNodes(_roster, _layouts, _times, effects);
+        _mover = new CopyMover(_roster, _layouts, _idle, _loads, _times, effects);
+        _release = new UnneededNodeReleaser(_roster, _repair, _mover, _times, effects);
+        _splits = new SplitPolicy(_roster, _loads, _layouts, _mover, _leaving, _times);
+        _departures = new MachineDepartures(_roster, _leaving, _loads, _layouts, _times, effects);
+        var copies = new CopyAssigner(_roster, _layouts, _idle, _loads);
+        _spares = new SpareNodeAssigner(_roster, _leaving, _release, _repair, _splits, _idle, copies, _times, effects);
     }
 
     /// <summary>Whether replicas may be moved between shards in order to spread each shard over the availability zones.</summary>
     public bool RepairsZones
     {
         get => _repair.IsOn;
-        set => _repair.IsOn = value;
+        set => _repair.IsOn = _mover.IsOn = value;
+    }
+
+    /// <inheritdoc cref="NodeRoster.SharesMachines"/>
+    public bool SharesMachines
+    {
+        get => _roster.SharesMachines;
+        set => _roster.SharesMachines = value;
     }
 
     /// <inheritdoc cref="SplitPolicy.IsOn"/>
@@ -80,6 +94,9 @@ public sealed class ShardAssigner
 
     /// <inheritdoc cref="ShardLoads.Record"/>
     public ShardLoad RecordLoad(ShardLoad load, ClusterView view, long now) => _loads.Record(load, view, now);
+
+    /// <inheritdoc cref="CopyLayoutReader.FindMachinesOf"/>
+    public IReadOnlyList<MachineSize> FindMachinesOf(string shardName, long now) => _layouts.FindMachinesOf(shardName, now);
 
     /// <inheritdoc cref="SplitPolicy.CanSplit"/>
     public bool CanSplit(ClusterView view, long now) => _splits.CanSplit(view, now);
@@ -139,9 +156,13 @@ public sealed class ShardAssigner
     /// <summary>Records the zone and replication state that a data node reports.</summary>
     public void RecordCondition(ShardNode node, NodeReplicationStatus condition) => _roster.RecordCondition(node, condition);
 
-    /// <summary>The nodes that have no shard.</summary>
-    public IReadOnlyList<NodeWithZone> GetSpares(long now) =>
-        [.. _roster.PresentIn("", now).OrderBy(node => node.ToString(), StringComparer.Ordinal).Select(_roster.Locate)];
+    /// <summary>The nodes that have no shard. A machine with several copies is listed once, and only if none of them has one.</summary>
+    public IReadOnlyList<NodeWithZone> GetSpares(long now)
+    {
+        var used = _roster.Nodes.Where(node => node.Value.ShardName.Length > 0).Select(node => node.Key.Address.WithCopy(0)).ToHashSet();
+        var spares = _roster.PresentIn("", now).Where(node => CopyPorts.CopyOf(node.Port) == 0 && !used.Contains(node.Address));
+        return [.. spares.OrderBy(node => node.ToString(), StringComparer.Ordinal).Select(_roster.Locate)];
+    }
 
     /// <summary>Records the quorum members that a master reports, and sends it a new member list if one is needed.</summary>
     public void RecordReport(ShardNode master, IReadOnlyList<string> members, ClusterView view, long now)
@@ -171,7 +192,7 @@ public sealed class ShardAssigner
         var isRelieved = _leaving.IsBeingReplaced(shard.Name, now);
         foreach (var member in members)
         {
-            if (_roster.Wanted?.Contains(member) == false || (isRelieved && shard.Nodes.Any(one => one.ToString() == member && _roster.IsLeaving(one, now))))
+            if (_roster.IsUnwanted(member) || (isRelieved && shard.Nodes.Any(one => one.ToString() == member && _roster.IsLeaving(one, now))))
             {
                 gone.Add(member);
             }
@@ -207,7 +228,7 @@ public sealed class ShardAssigner
         }
 
         var present = _roster.PresentIn(node.ShardName, now).Select(one => one.ToString()).Order(StringComparer.Ordinal).ToList();
-        var mayReturn = members.Where(member => _roster.Wanted?.Contains(member) != false);
+        var mayReturn = members.Where(member => !_roster.IsUnwanted(member));
         List<string> next = [.. members.Intersect(present).Prepend(master.ToString()).Union(present).Union(mayReturn).Take(_roster.NodesPerShard)];
 
         // A founder stays alone until its shard is complete.
@@ -268,6 +289,8 @@ public sealed class ShardAssigner
         }
 
         _repair.Tick(view, now);
+        _mover.Tick(view, now);
+        _idle.RequestLostCopies(view, now);
         _departures.Tick(view, now);
         _release.Tick(view, now);
         _splits.Tick(view, now);
@@ -281,7 +304,8 @@ public sealed class ShardAssigner
         {
             if (IsEmptied(shard.Name, now))
             {
-                yield return $"{shard.Name} gives its slots away, because its nodes are told to stop";
+                var reason = SharesMachines ? "another shard has the same machines" : "its nodes are told to stop";
+                yield return $"{shard.Name} gives its slots away, because {reason}";
             }
             else if (_times.ReplaceAfterMs - _spares.IncompleteForMs(shard.Name, now) is { } leftMs)
             {
@@ -289,19 +313,19 @@ public sealed class ShardAssigner
             }
         }
 
-        if (_repair.Explain() is { } step)
+        if ((_repair.Explain() ?? _mover.Step) is { } step)
         {
             yield return step;
         }
 
-        var waiting = _roster.PresentIn("", now).Select(node => node.ToString()).Order(StringComparer.Ordinal).ToList();
+        var waiting = GetSpares(now).Select(spare => spare.Node.ToString()).ToList();
         if (waiting.Count == 0)
         {
             yield break;
         }
 
-        yield return $"{string.Join(", ", waiting)} {(waiting.Count == 1 ? "is a spare" : "are spares")}; {_roster.NodesPerShard} make a shard"
-            + (SplitsOnNeed ? " when one is needed" : "");
+        yield return $"{string.Join(", ", waiting)} {(waiting.Count == 1 ? "is a spare" : "are spares")}"
+            + (SharesMachines ? "" : $"; {_roster.NodesPerShard} make a shard{(SplitsOnNeed ? " when one is needed" : "")}");
         foreach (var lost in _spares.FindLost(view, now))
         {
             yield return $"the spares at the addresses of {lost} wait for one of its nodes to return with its files. "

@@ -9,9 +9,19 @@ internal sealed class ShardLoads(NodeRoster roster)
     /// <summary>A master may hear of a new slot map this much later than a sentinel.</summary>
     private const long MapDelayMs = 1_000;
 
+    private const long DayMs = 24 * 3_600_000;
+
     private readonly Dictionary<string, (ShardLoad Load, long At, long? BusySince)> _reports = new(StringComparer.Ordinal);
     private long _mapVersion;
     private long _changedAt;
+    private long? _workingSince;
+    private long? _workedLongAt;
+
+    /// <summary>Whether the shards together have little work, and have had no long spell of more for a day. Such a spell may come back daily.</summary>
+    public bool IsQuiet(long now) => _workingSince is null && !(now - _workedLongAt < DayMs);
+
+    /// <summary>A shard's last load, however old; null if it has reported none.</summary>
+    public ShardLoad? Find(string shardName) => _reports.TryGetValue(shardName, out var report) ? report.Load : null;
 
     /// <summary>Records a report, and returns it with the limit of the whole shard.</summary>
     public ShardLoad Record(ShardLoad load, ClusterView view, long now)
@@ -28,6 +38,9 @@ internal sealed class ShardLoads(NodeRoster roster)
         }
 
         _reports[load.ShardName] = (load, now, load.IsBusy ? _reports.GetValueOrDefault(load.ShardName).BusySince ?? now : null);
+        var work = _reports.Values.Where(report => now - report.At < RebalanceScheduler.LoadAgeMaxMs).Sum(report => report.Load.BusyShare);
+        _workingSince = work >= ShardThresholds.Busy / 2 ? _workingSince ?? now : null;
+        _workedLongAt = now - _workingSince >= SplitPolicy.BusyMinMs ? now : _workedLongAt;
         return load;
     }
 

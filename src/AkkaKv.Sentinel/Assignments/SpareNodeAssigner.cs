@@ -8,8 +8,8 @@ namespace AkkaKv.Sentinel.Assignments;
 /// as the master or the shard lacks a majority, and otherwise after replace-after.
 /// </remarks>
 internal sealed class SpareNodeAssigner(
-    NodeRoster roster, NodeStopPolicy leaving, UnneededNodeReleaser release, ZoneRepairCoordinator repair, SplitPolicy splits,
-    ShardAssignmentTimeouts times, IShardAssignerHost effects)
+    NodeRoster roster, NodeStopPolicy leaving, UnneededNodeReleaser release, ZoneRepairCoordinator repair, SplitPolicy splits, IdleNodes idle,
+    CopyAssigner copies, ShardAssignmentTimeouts times, IShardAssignerHost effects)
 {
     /// <summary>How long spare nodes wait for spares from other availability zones before they form a shard that has several nodes in one zone.</summary>
     private const long OtherZonesMs = 5_000;
@@ -35,7 +35,7 @@ internal sealed class SpareNodeAssigner(
     public void Tick(ClusterView view, long now)
     {
         var incomplete = FindIncomplete(view, now);
-        var spares = roster.Nodes.Where(node => IsWaiting(node.Value, now) && !roster.IsLeaving(node.Key, now) && repair.DestinationOf(node.Key) is null)
+        var spares = roster.Nodes.Where(node => idle.IsWaiting(node.Key, now) && !roster.IsLeaving(node.Key, now) && repair.DestinationOf(node.Key) is null)
             .Select(node => node.Key).ToList();
         if ((PlanReturn(incomplete, spares, view, now) ?? PlanNewMembers(incomplete, spares, view, now)) is not { } placement)
         {
@@ -136,13 +136,18 @@ internal sealed class SpareNodeAssigner(
 
     private SpareNodePlacement? PlanNewMembers(List<Shard> incomplete, List<ShardNode> spares, ClusterView view, long now)
     {
-        if (spares.Count == 0 || FindUnknown(view, now) is not null)
+        if ((spares.Count == 0 && !roster.SharesMachines) || FindUnknown(view, now) is not null)
         {
             return null;
         }
 
         var names = _names.Concat(effects.RememberedNames).Concat(view.Map?.Shards ?? []).Concat(view.Shards.Select(shard => shard.Name));
-        var free = spares.Where(spare => FindShardOfMember(spare, view) is null && !IsNamedAsMaster(spare, view) && !MayBeMember(spare, view));
+        if (roster.SharesMachines)
+        {
+            return PlanNewCopies(incomplete, names, view, now);
+        }
+
+        var free = spares.Where(spare => idle.IsFree(spare, view));
         if (NodePlacement.Plan(incomplete, [.. free], roster.NodesPerShard, names, node => roster.Locate(node).Zone, roster.MaxMemoryOf) is not { } placement)
         {
             return null;
@@ -163,6 +168,27 @@ internal sealed class SpareNodeAssigner(
             : placement;
     }
 
+    private SpareNodePlacement? PlanNewCopies(List<Shard> incomplete, IEnumerable<string> names, ClusterView view, long now)
+    {
+        // A copy that is on its way does not show in the machines' loads yet.
+        if (roster.HasAssignedSpare(now))
+        {
+            return null;
+        }
+
+        if (incomplete.Count > 0 && copies.PlanReplacement(incomplete, view, now) is { } placement)
+        {
+            return placement with { Nodes = NodesForNewMember(placement) };
+        }
+
+        var givenUp = FindRemovedShard(view);
+        var founders = givenUp is null ? splits.ChooseFounders(view, now) : copies.ChooseFounders(view, now);
+        return founders is not null && copies.PlanShard(givenUp ?? NodePlacement.NextName(names), founders, view, now) is { } shard
+            && (givenUp is not null || splits.Allows(view, now)) && !AwaitsOtherZones(shard.Nodes, now)
+            ? shard
+            : null;
+    }
+
     /// <summary>Whether the present shards need some of the spares. A sentinel that has just started has not found their vacancies yet.</summary>
     private bool LacksMachinesForNewShard(ClusterView view) =>
         roster.Wanted?.Count < (view.Shards.Count(shard => view.HasOrAwaitsSlots(shard.Name)) + 1) * roster.NodesPerShard;
@@ -178,21 +204,6 @@ internal sealed class SpareNodeAssigner(
     private int CountZones(IEnumerable<ShardNode> nodes) => nodes.DistinctBy(node => roster.Locate(node).Zone).Count();
 
     private Shard? FindShardOfMember(ShardNode spare, ClusterView view) => roster.FindShardOfMember(spare, view, effects);
-
-    /// <summary>
-    /// Whether a spare might belong to some shard's quorum: a node of that shard lists it as a member, and this sentinel has not learned the actual members
-    /// since it started.
-    /// </summary>
-    private bool MayBeMember(ShardNode spare, ClusterView view) => roster.Nodes.Values.Any(node =>
-        node.ConfiguredMembers.Contains(spare.ToString()) && !roster.QuorumMembers.ContainsKey(node.ShardName) && view.HasOrAwaitsSlots(node.ShardName)
-            && effects.IsWatched(node.ShardName));
-
-    /// <summary>
-    /// Whether a spare is still listed as a shard's master, as happens when a master loses its disk. It must not join another shard until it is replaced,
-    /// because the old shard's clients and replicas are still sent to its address.
-    /// </summary>
-    private bool IsNamedAsMaster(ShardNode spare, ClusterView view) =>
-        view.Shards.Any(shard => shard.Master.Id == spare.Id && view.HasOrAwaitsSlots(shard.Name) && effects.IsWatched(shard.Name));
 
     /// <summary>
     /// Builds the shard's node list for a node that joins the shard: the master, then other nodes up to the shard size (quorum members first), then the joining
@@ -212,7 +223,4 @@ internal sealed class SpareNodeAssigner(
     /// </summary>
     private string? FindRemovedShard(ClusterView view) => view.Map?.Shards.FirstOrDefault(name =>
         effects.IsRemoved(name) && view.Map.RangesOf(name).Count > 0 && !roster.Nodes.Values.Any(node => node.ShardName == name));
-
-    private bool IsWaiting(LastShardAnnouncement node, long now) =>
-        node.ShardName.Length == 0 && node.IsAlive(now) && now - node.Since >= ShardAssignmentTimeouts.GatherMs + times.StaggerMs && !node.IsRestarting(now);
 }

@@ -7,18 +7,26 @@ namespace AkkaKv.Sentinel.Assignments;
 /// <summary>Decides whether spares form a further shard. Requests across shards cost several times more, so a cluster splits only when that helps.</summary>
 /// <remarks>
 /// Memory is judged by the sum of all shards, because <see cref="RoomPlanner"/> evens out their fills. So a split always lowers the figure that caused it.
+/// Where machines have several copies, <see cref="CopyPlanner"/> judges it by the fullest machine instead.
 /// </remarks>
-internal sealed class SplitPolicy(NodeRoster roster, ShardLoads loads, ShardAssignmentTimeouts times)
+internal sealed class SplitPolicy(
+    NodeRoster roster, ShardLoads loads, CopyLayoutReader layouts, CopyMover mover, NodeStopPolicy leaving, ShardAssignmentTimeouts times)
 {
+    /// <summary>How long work must last to count as the cluster's load.</summary>
+    public const long BusyMinMs = 300_000;
+
     /// <summary>A larger shard takes too long to start, and to copy to a new member.</summary>
     private const long ShardBytesMax = 25L << 30;
-
-    private const long BusyMinMs = 300_000;
 
     /// <summary>A split must be predicted to leave at most this fraction of the work on either shard.</summary>
     private const double WorkAfterSplitMax = 0.8;
 
+    /// <summary>Shards are merged only if the others then stay this far below <see cref="ShardBytesMax"/>.</summary>
+    private const double MergedShareMax = 0.8;
+
     private long? _neededSince;
+    private IReadOnlyList<CopyMachine>? _founders;
+    private (IReadOnlySet<string>? Wanted, long Since) _machines;
     private (int Shards, string Need)? _lastSplit;
 
     /// <summary>Whether a further shard needs a reason. Otherwise any spares form one.</summary>
@@ -33,17 +41,35 @@ internal sealed class SplitPolicy(NodeRoster roster, ShardLoads loads, ShardAssi
     /// <summary>Notes since when a further shard is needed and possible.</summary>
     public void Tick(ClusterView view, long now)
     {
+        _machines = roster.Wanted is { } wanted && _machines.Wanted?.SetEquals(wanted) != true ? (wanted, now) : _machines;
         var need = IsOn && !IsForming(view, now) && FindObstacle(view, now) is null ? FindNeed(view, now) : null;
-        _neededSince = need is null ? null : _neededSince ?? now;
-        _lastSplit = need is null ? _lastSplit : (CountShards(view) + 1, need);
+        (_neededSince, _founders) = (need is null ? null : _neededSince ?? now, need?.Founders);
+        _lastSplit = need is { } found ? (CountShards(view) + 1, found.Reason) : _lastSplit;
+        MergeTwins(view, now);
+    }
+
+    /// <summary>Where machines have several copies: those of the next shard, if one is due; otherwise null.</summary>
+    public IReadOnlyList<CopyMachine>? ChooseFounders(ClusterView view, long now)
+    {
+        if (_founders is not null || !LacksShards(view, now))
+        {
+            return _founders;
+        }
+
+        // While machines keep joining, the shard waits for some of its own.
+        var layout = layouts.Read(view, now);
+        var mayShare = mover.Settled is not null && now - _machines.Since >= times.ReplaceAfterMs;
+        return layout.Shards.All(shard => shard.Machines.Count >= roster.NodesPerShard)
+            ? new CopyPlanner(layout).ChooseFounders(machine => mayShare || layout.CountCopies(machine) == 0)
+            : null;
     }
 
     /// <summary>Whether this sentinel may form a further shard now.</summary>
-    public bool Allows(ClusterView view, long now) =>
-        !IsOn || now - _neededSince >= times.StaggerMs || (!HasAssignedSpare(now) && CountShards(view) + CountForming(view, now) < Math.Max(1, MinShards));
+    public bool Allows(ClusterView view, long now) => !IsOn || now - _neededSince >= times.StaggerMs || LacksShards(view, now);
 
     /// <summary>Whether a further shard is being formed, or would be if the cluster filled up.</summary>
-    public bool CanSplit(ClusterView view, long now) => IsOn && (IsForming(view, now) || FindObstacle(view, now) is null);
+    public bool CanSplit(ClusterView view, long now) => IsOn && (IsForming(view, now)
+        || (FindObstacle(view, now) is null && (!roster.SharesMachines || new CopyPlanner(layouts.Read(view, now)).HasUnusedRoom)));
 
     /// <summary>Says how much room is left, why the cluster split or did not, and what one more machine would add.</summary>
     public IEnumerable<string> Explain(ClusterView view, long now)
@@ -53,7 +79,8 @@ internal sealed class SplitPolicy(NodeRoster roster, ShardLoads loads, ShardAssi
             yield break;
         }
 
-        if (FindLimit(all) is { } limit)
+        var layout = roster.SharesMachines ? layouts.Read(view, now) : null;
+        if ((layout is null ? FindLimit(all) : RoomReport.FindLimit(layout)) is { } limit)
         {
             var free = Math.Max(0, limit - all.Sum(load => load.Bytes));
             yield return $"{Size(free)} of {Size(limit)} is free for keys.";
@@ -68,8 +95,8 @@ internal sealed class SplitPolicy(NodeRoster roster, ShardLoads loads, ShardAssi
             yield return $"An operator has asked for at least {MinShards} shards.";
         }
 
-        yield return ExplainNextSplit(all, view, now);
-        yield return ExplainNextMachine(all, view, now);
+        yield return ExplainNextSplit(all, layout, view, now);
+        yield return layout is null ? ExplainNextMachine(all, view, now) : RoomReport.ExplainNextMachine(layout);
     }
 
     private static string Size(long bytes) => ByteSizeFormatter.Format(bytes);
@@ -85,44 +112,89 @@ internal sealed class SplitPolicy(NodeRoster roster, ShardLoads loads, ShardAssi
     private int CountForming(ClusterView view, long now) => roster.Nodes.Values
         .Where(node => node.IsAlive(now) && node.ShardName.Length > 0 && !view.HasOrAwaitsSlots(node.ShardName)).DistinctBy(node => node.ShardName).Count();
 
-    private bool HasAssignedSpare(long now) => roster.Nodes.Values.Any(node => node.ShardName.Length == 0 && node.IsRestarting(now));
+    private bool LacksShards(ClusterView view, long now) =>
+        !roster.HasAssignedSpare(now) && CountShards(view) + CountForming(view, now) < Math.Max(1, MinShards);
 
-    private bool IsForming(ClusterView view, long now) => CountForming(view, now) > 0 || HasAssignedSpare(now);
+    private bool IsForming(ClusterView view, long now) => CountForming(view, now) > 0 || roster.HasAssignedSpare(now);
 
     private List<ShardNode> FindSpares(long now) => roster.PresentIn("", now).FindAll(node => !roster.IsLeaving(node, now));
 
-    /// <summary>The reason for a further shard, in the past tense; null if there is none.</summary>
-    private string? FindNeed(ClusterView view, long now)
+    /// <summary>The reason for a further shard, in the past tense, and its machines where they have several copies; null if there is no reason.</summary>
+    private (string Reason, IReadOnlyList<CopyMachine>? Founders)? FindNeed(ClusterView view, long now)
     {
         if (loads.FindAll(view, now) is not { } all || !loads.AreExact(all, view))
         {
             return null;
         }
 
-        var bytes = all.Sum(load => load.Bytes);
-        if ((double)bytes / FindLimit(all) is >= ShardThresholds.Filling and var fill)
+        if (!roster.SharesMachines)
         {
-            return $"keys filled {Percent(fill)} of its memory";
+            var reason = (double)all.Sum(load => load.Bytes) / FindLimit(all) is >= ShardThresholds.Filling and var fill
+                ? $"keys filled {Percent(fill)} of its memory"
+                : FindLargeShards(all) ?? FindBusyShard(all, now);
+            return reason is null ? null : (reason, null);
         }
 
-        if (bytes >= ShardBytesMax * all.Count)
+        if (mover.Settled is not { } layout)
         {
-            return $"its shards held {Size(bytes / all.Count)} each, which takes long to repair";
+            return null;
         }
 
-        // While another shard has time, balancing helps without a split.
-        var busy = all.Find(load => HasGain(load) && loads.BusyForMs(load.ShardName, now) >= BusyMinMs);
-        return busy is not null && all.TrueForAll(load => load.BusyShare >= ShardThresholds.Busy / 2)
-            ? $"{busy.ShardName} had been busy for five minutes, and its requests could be divided"
+        var planner = new CopyPlanner(layout);
+        if (planner.PlanShardForRoom() is { } roomy)
+        {
+            return ($"keys filled {Percent(Math.Min(1, all.Max(layout.Fills.FillOf)))} of a machine's memory", roomy);
+        }
+
+        if (FindLargeShards(all) is { } large && planner.ChooseFounders(_ => true) is { } any)
+        {
+            return (large, any);
+        }
+
+        // Each copy applies all writes of its shard, and needs a processor for that.
+        return FindBusyShard(all, now) is { } busy
+            && planner.ChooseFounders(machine => layout.CountCopies(machine) < Math.Max(1, machine.SocketThreads)) is { } unoccupied
+            ? (busy, unoccupied)
             : null;
     }
+
+    private static string? FindLargeShards(List<ShardLoad> all) => all.Sum(load => load.Bytes) / all.Count is >= ShardBytesMax and var bytes
+        ? $"its shards held {Size(bytes)} each, which takes long to repair"
+        : null;
+
+    /// <summary>While another shard has time, balancing helps without a split.</summary>
+    private string? FindBusyShard(List<ShardLoad> all, long now) =>
+        all.Find(load => HasGain(load) && loads.BusyForMs(load.ShardName, now) >= BusyMinMs) is { } busy
+            && all.TrueForAll(load => load.BusyShare >= ShardThresholds.Busy / 2)
+            ? $"{busy.ShardName} had been busy for five minutes, and its requests could be divided"
+            : null;
+
+    /// <summary>Removing machines leaves shards on the same machines. They add no room, and make requests dearer.</summary>
+    private void MergeTwins(ClusterView view, long now)
+    {
+        if (mover.Settled is { } layout && !IsPaused && layout.Shards.Count > Math.Max(1, MinShards) && now - _machines.Since >= times.ReplaceAfterMs
+            && layout.Shards.All(shard => view.HasOrAwaitsSlots(shard.Name)) && (loads.IsQuiet(now) || IsMerging(layout, now))
+            && layout.Bytes <= MergedShareMax * ShardBytesMax * (layout.Shards.Count - 1) && new CopyPlanner(layout).FindTwin() is { } twin)
+        {
+            leaving.Empty(twin.Name, "Two shards have the same machines", now);
+        }
+    }
+
+    /// <summary>The move itself is work.</summary>
+    private bool IsMerging(CopyLayout layout, long now) => layout.Shards.Any(shard => leaving.IsEmptied(shard.Name, now));
 
     /// <summary>What keeps the cluster from forming a further shard; null if nothing does.</summary>
     private string? FindObstacle(ClusterView view, long now) =>
         IsPaused ? "balancing is paused"
+        : roster.SharesMachines ? FindMissingCopy(view, now)
         : CountMissingMachines(view, now) is > 0 and var missing ? $"that takes {Plural.Of(missing, "more running machine")}"
         : FindShortZone(view, now) is { } zone ? $"zone {zone} has too few machines, so a shard would not survive the loss of another zone"
         : null;
+
+    private string? FindMissingCopy(ClusterView view, long now) =>
+        view.Shards.FirstOrDefault(shard => view.HasOrAwaitsSlots(shard.Name) && roster.Staying(shard, now).Count() < roster.NodesPerShard) is { } lacking
+            ? $"{lacking.Name} first needs {roster.NodesPerShard} running machines"
+            : null;
 
     /// <summary>The present shards get their missing nodes first.</summary>
     private int CountMissingMachines(ClusterView view, long now) => Math.Max(
@@ -141,9 +213,9 @@ internal sealed class SplitPolicy(NodeRoster roster, ShardLoads loads, ShardAssi
         bool Spreads(int count) => count > 0 && zones.Sum(zone => Math.Min(zone.Value, count)) >= count * roster.NodesPerShard;
     }
 
-    private string ExplainNextSplit(List<ShardLoad> all, ClusterView view, long now)
+    private string ExplainNextSplit(List<ShardLoad> all, CopyLayout? layout, ClusterView view, long now)
     {
-        if (CountForming(view, now) > 0 || !loads.AreExact(all, view))
+        if (CountForming(view, now) > 0 || !loads.AreExact(all, view) || mover.Step is not null)
         {
             return "The shards are changing.";
         }
@@ -158,7 +230,18 @@ internal sealed class SplitPolicy(NodeRoster roster, ShardLoads loads, ShardAssi
             return $"{busy.ShardName} is busy, but a split would not help: its requests share one slot, span several or name no key.";
         }
 
-        var threshold = Math.Min(ShardBytesMax * all.Count, (long?)(ShardThresholds.Filling * FindLimit(all)) ?? long.MaxValue);
+        if (layout is not null && FindBusyShard(all, now) is not null)
+        {
+            return "A master is busy, but too few machines have processors for a further shard.";
+        }
+
+        if (layout is not null && RoomReport.FindLimit(layout) is not null && !new CopyPlanner(layout).HasUnusedRoom)
+        {
+            return "A further shard would add no room.";
+        }
+
+        var limit = layout is null ? FindLimit(all) : RoomReport.FindLimit(layout) is null ? null : (long?)layout.PresentCapacity;
+        var threshold = Math.Min(ShardBytesMax * all.Count, (long?)(ShardThresholds.Filling * limit) ?? long.MaxValue);
         return $"No further shard is needed below {Size(threshold)} of keys, unless a master stays busy.";
     }
 

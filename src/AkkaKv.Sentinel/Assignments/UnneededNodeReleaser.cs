@@ -3,10 +3,14 @@ using AkkaKv.Slots;
 namespace AkkaKv.Sentinel.Assignments;
 
 /// <summary>Dissolves shards that have no slots and will get none, and releases nodes that no shard needs, so that they can be reassigned.</summary>
-internal sealed class UnneededNodeReleaser(NodeRoster roster, ZoneRepairCoordinator repair, ShardAssignmentTimeouts times, IShardAssignerHost effects)
+internal sealed class UnneededNodeReleaser(
+    NodeRoster roster, ZoneRepairCoordinator repair, CopyMover mover, ShardAssignmentTimeouts times, IShardAssignerHost effects)
 {
     /// <summary>A shard that has had no slots for this long is dissolved, and its nodes are released.</summary>
     private const long EmptyMaxMs = 15_000;
+
+    /// <summary>A copy that has moved away takes the room for which it was moved, so it is released soon.</summary>
+    private const long UnneededCopyMs = 4_000;
 
     private readonly Dictionary<ShardNode, long> _surplusSince = [];
     private readonly Dictionary<string, long> _emptySince = new(StringComparer.Ordinal);
@@ -72,13 +76,15 @@ internal sealed class UnneededNodeReleaser(NodeRoster roster, ZoneRepairCoordina
     {
         foreach (var (node, heard) in roster.Nodes)
         {
-            var isSurplus = view.Find(heard.ShardName) is { } shard && roster.IsSurplus(node, shard, now) && repair.DestinationOf(node) != shard.Name;
+            var isSurplus = view.Find(heard.ShardName) is { } shard && roster.IsSurplus(node, shard, now)
+                && (repair.DestinationOf(node) ?? mover.DestinationOf(node)) != shard.Name;
             if (!isSurplus)
             {
                 _surplusSince.Remove(node);
             }
 
-            var isLate = isSurplus && !_surplusSince.TryAdd(node, now) && now - _surplusSince[node] >= times.ReplaceAfterMs + times.StaggerMs;
+            var waitMs = mover.IsUnneeded(node) ? UnneededCopyMs : times.ReplaceAfterMs;
+            var isLate = isSurplus && !_surplusSince.TryAdd(node, now) && now - _surplusSince[node] >= waitMs + times.StaggerMs;
 
             // Release a node only if it has reported recently. A silent node may have been assigned to another shard meanwhile, and must not lose that
             // assignment.

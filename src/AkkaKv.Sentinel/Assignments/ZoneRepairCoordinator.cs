@@ -11,7 +11,7 @@ namespace AkkaKv.Sentinel.Assignments;
 /// safely whatever it is told, and a quorum member refuses to leave.
 /// <para>
 /// A repair begins after 5 quiet seconds with a spare, and after 30 without one; lending needs nodes-per-shard of 3 or more. A step that takes 30 minutes is
-/// postponed. Clusters that redis-cli --cluster create made keep their placement.
+/// postponed. Clusters that redis-cli --cluster create made keep their placement. Where machines have several copies, <see cref="CopyMover"/> does this work.
 /// </para>
 /// </remarks>
 internal sealed class ZoneRepairCoordinator(NodeRoster roster, ShardAssignmentTimeouts times, IShardAssignerHost effects)
@@ -81,7 +81,7 @@ internal sealed class ZoneRepairCoordinator(NodeRoster roster, ShardAssignmentTi
     /// </summary>
     public void Tick(ClusterView view, long now)
     {
-        var layout = _layoutReader.Read(view, now);
+        var layout = roster.SharesMachines ? null : _layoutReader.Read(view, now);
         if (layout != _plan.Layout)
         {
             _plan = (layout, layout is null ? null : _planner.Next(layout));

@@ -1,3 +1,4 @@
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel.Election;
 using AkkaKv.Sentinel.Instances;
 using AkkaKv.Sentinel.Messages;
@@ -54,6 +55,9 @@ internal sealed class FailoverStateMachine
     /// </summary>
     public bool IsCoordinated { get; private set; }
 
+    /// <summary>The only replica that may be promoted; null for the best.</summary>
+    public HostPort? Successor { get; private set; }
+
     /// <summary>Whether the master itself, not a user, requested the failover. Such a failover must not proceed without a majority.</summary>
     public bool IsAskedByMaster { get; private set; }
 
@@ -69,7 +73,7 @@ internal sealed class FailoverStateMachine
     };
 
     /// <summary>Starts a failover by making this sentinel a candidate in a new election.</summary>
-    public void Start(bool manual, bool coordinated = false, bool askedByMaster = false)
+    public void Start(bool manual, bool coordinated = false, bool askedByMaster = false, HostPort? successor = null)
     {
         if (IsRunning)
         {
@@ -79,6 +83,7 @@ internal sealed class FailoverStateMachine
         IsManual = manual;
         IsCoordinated = coordinated;
         IsAskedByMaster = askedByMaster;
+        Successor = successor;
         StartedAt = _monitor.Now;
         Promoted = null;
         var master = _monitor.Master;

@@ -43,6 +43,7 @@ internal sealed class ReplicaPromotion(MasterMonitorState monitor, FailoverState
     public void Select()
     {
         var ranked = ReplicaSelection.Rank(monitor);
+        ranked.RemoveAll(replica => (failover.Successor ?? replica.Address) != replica.Address);
         var fresh = ranked.FindAll(replica => ReplicaSelection.IsFresh(replica, failover.StartedAt));
         var isWaiting = monitor.Now - failover.StateSince < monitor.Timings.SelectionWaitMs;
         var unheard = monitor.Instances.Where(IsInfoPending).ToList();

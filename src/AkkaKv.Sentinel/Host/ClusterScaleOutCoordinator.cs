@@ -146,6 +146,7 @@ internal sealed class ClusterScaleOutCoordinator(
 
     private void TakeOptions()
     {
+        _rebalancer.MachinesOf = assignments?.Assigner is { SharesMachines: true } assigner ? assigner.FindMachinesOf : null;
         _rebalancer.IsOn = profile.Options.Balance != false;
         _rebalancer.Except = profile.Options.BalanceExcept.Split(' ', StringSplitOptions.RemoveEmptyEntries);
     }

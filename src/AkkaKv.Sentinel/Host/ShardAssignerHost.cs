@@ -55,6 +55,7 @@ internal sealed class ShardAssignerHost(
         // Do not move replicas between zones in a cluster that was created with redis-cli, because there the operator chose each shard's replicas.
         Assigner.RepairsZones = profile.Options.Balance != false && settings.Membership is null;
         Assigner.IsBalancePaused = profile.Options.Balance == false;
+        Assigner.SharesMachines = settings is { Cluster.HasRoster: true, Sentinel.SplitsOnNeed: true } && profile.FeatureLevel >= FeatureLevels.ShardCopies;
         Assigner.Tick(slots.View, slots.HasNoMap, now);
     }
 
@@ -64,7 +65,11 @@ internal sealed class ShardAssignerHost(
         var node = new ShardNode(status.Host, status.Port);
         var quorum = QuorumReport.TryRead(status.Quorum);
         var source = status.IsMaster ? node : status is { LinkUp: true, MayDiffer: false } ? new ShardNode(status.MasterHost, status.MasterPort) : null;
-        Assigner.RecordCondition(node, new NodeReplicationStatus(status.Zone, source, quorum?.Members ?? []) { MaxMemory = status.MaxMemory });
+        Assigner.RecordCondition(node, new NodeReplicationStatus(status.Zone, source, quorum?.Members ?? [])
+        {
+            MaxMemory = status.MaxMemory,
+            SocketThreads = status.SocketThreads,
+        });
         if (quorum is null)
         {
             return;
@@ -133,6 +138,12 @@ internal sealed class ShardAssignerHost(
         masters.Find(shardName)?.Post(new ReplicaRemoved(replica.Address, IsElsewhere: false));
 
     void IShardAssignerHost.HandOver(string shardName) => masters.Find(shardName)?.Post(new FailoverRequested(IsCoordinated: true));
+
+    void IShardAssignerHost.HandOver(string shardName, ShardNode successor) =>
+        masters.Find(shardName)?.Post(new FailoverRequested(IsCoordinated: true) { Successor = successor.Address });
+
+    void IShardAssignerHost.RequestCopy(ShardNode copy) =>
+        Tell(new ShardNode(copy.Address.WithCopy(0)), ActorNames.Node, new CopyRequest(CopyPorts.CopyOf(copy.Port)));
 
     void IShardAssignerHost.Log(string text) => log.Info("{0}", text);
 

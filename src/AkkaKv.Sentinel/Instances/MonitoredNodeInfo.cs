@@ -174,7 +174,7 @@ internal sealed class MonitoredNodeInfo
 
             position++;
         }
-        if (!string.IsNullOrEmpty(host) && port is > 0 and <= 65535)
+        if (!string.IsNullOrEmpty(host) && CopyPorts.IsValid(port))
         {
             Replicas.Add(new HostPort(host, port));
         }

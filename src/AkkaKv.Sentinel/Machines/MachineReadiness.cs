@@ -40,21 +40,23 @@ internal sealed class MachineReadiness(Machine self, MachineContacts contacts, G
     /// <summary>Returns whether the machine is ready. Call it every second until then.</summary>
     public bool Check(Roster? roster, long now)
     {
-        if (_reports.GetValueOrDefault(self.DataAddress().ToString()) is not { } own || own.Quorum is { IsLoading: true })
+        List<NodeReport> running = [.. _reports.Values.Where(report => now - report.At < MachineContacts.SilenceMaxMs)];
+        var copies = running.FindAll(report => CopyPorts.MachineOf(report.Address) == self.DataAddress().ToString());
+        if (!_reports.ContainsKey(self.DataAddress().ToString()) || copies.Exists(copy => copy.Quorum is { IsLoading: true }))
         {
             (Missing, _backSince, _stuckSince) = ("it is loading its data", null, null);
             return false;
         }
 
-        List<NodeReport> running = [.. _reports.Values.Where(report => now - report.At < MachineContacts.SilenceMaxMs)];
         var masters = running.FindAll(report => Serves(report, running));
-        var master = masters.Find(one => one.Quorum!.Members.Contains(own.Address) || one.Address == own.Upstream);
-        var hasMajority = roster is not null && HasMajority(roster, (master ?? own).Quorum, now);
-        var isBehind = master is not null && master != own && !HasCaughtUp(own, master);
+        var shards = copies.Union([_reports[self.DataAddress().ToString()]])
+            .Select(own => (Own: own, Master: masters.Find(one => one.Quorum!.Members.Contains(own.Address) || one.Address == own.Upstream))).ToList();
+        var hasMajority = roster is not null && shards.TrueForAll(shard => HasMajority(roster, (shard.Master ?? shard.Own).Quorum, now));
+        var isBehind = shards.Exists(shard => shard.Master is { } master && master != shard.Own && !HasCaughtUp(shard.Own, master));
         Missing = roster is null ? "it is not part of a cluster"
             : !hasMajority ? "too few of the other machines run"
             : isBehind ? "it is catching up with its master"
-            : master is null && (own.Quorum is not null || masters.Count == 0) ? "it knows of no master that serves"
+            : shards.Exists(shard => shard.Master is null && (shard.Own.Quorum is not null || masters.Count == 0)) ? "it knows of no master that serves"
             : roster.HasVoter(self.Id) && !masters.TrueForAll(one => leases.WasGrantedTo(one.Status.RunId)) ? "its sentinel does not vote yet"
             : null;
         running.ForEach(report => report.CheckedOffset = report.Status.Offset);
@@ -74,11 +76,14 @@ internal sealed class MachineReadiness(Machine self, MachineContacts contacts, G
     private static bool HasCaughtUp(NodeReport own, NodeReport master) => own.Follows(master) && own.Status.Offset >= master.CheckedOffset
         && (own.Quorum is { IsWhole: true } || !master.Quorum!.Members.Contains(own.Address));
 
+    private static bool HasMember(QuorumReport quorum, Machine machine) =>
+        quorum.Members.Select(CopyPorts.MachineOf).Contains(machine.DataAddress().ToString());
+
     private bool HasMajority(Roster roster, QuorumReport? quorum, long now)
     {
         List<Machine> up = [.. roster.Machines.Where(machine => contacts.IsUp(machine.Id, now))];
         return up.Count(machine => roster.HasVoter(machine.Id)) > roster.Voters.Count / 2
-            && (quorum is null || up.Count(machine => quorum.Members.Contains(machine.DataAddress().ToString())) >= quorum.Majority);
+            && (quorum is null || up.Count(machine => HasMember(quorum, machine)) >= quorum.Majority);
     }
 
     private sealed record NodeReport(string Address, DataNodeStatus Status, QuorumReport? Quorum, long At)

@@ -117,7 +117,11 @@ public sealed record LeaseMessageArrived(LeaseMessage Message) : SentinelInput;
 
 /// <summary>SENTINEL FAILOVER was accepted.</summary>
 /// <param name="IsCoordinated">Whether the failover is a planned handover, in which the master gives up its role once the replica has caught up.</param>
-public sealed record FailoverRequested(bool IsCoordinated = false) : SentinelInput;
+public sealed record FailoverRequested(bool IsCoordinated = false) : SentinelInput
+{
+    /// <summary>The replica to which the cluster itself moves the master; null if an operator has asked.</summary>
+    public HostPort? Successor { get; init; }
+}
 
 /// <summary>The name of the monitored master matched the pattern of a SENTINEL RESET command.</summary>
 public sealed record SentinelResetRequested : SentinelInput;

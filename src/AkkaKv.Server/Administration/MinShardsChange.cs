@@ -16,8 +16,8 @@ internal sealed class MinShardsChange(AdminSession session, HostPort member)
     {
         var voters = new VoterRequests(session, member);
         await voters.ListAsync().ConfigureAwait(false);
-        session.Say($"The cluster will form at least {Plural.Of(count, "shard")}, for which it needs {3 * count} machines and has {voters.Machines.Count}. "
-            + "No shards are merged.");
+        session.Say($"The cluster will form at least {Plural.Of(count, "shard")} on its {Plural.Of(voters.Machines.Count, "machine")}. "
+            + "Further shards are merged if they have the same machines.");
         if (!session.MayChange())
         {
             return;

@@ -66,7 +66,7 @@ internal sealed class CliOptions
     public string? DataDirectory { get; private set; }
 
     /// <summary>The address, if it names the data node of a machine of <c>akkakv start</c>.</summary>
-    public HostPort? DataNode => HasHost && Address.Endpoint.Port == Start.StartDirectory.DataPort ? Address.Endpoint : null;
+    public HostPort? DataNode => HasHost && CopyPorts.MachinePortOf(Address.Endpoint.Port) == Start.StartDirectory.DataPort ? Address.Endpoint : null;
 
     /// <summary>The files that the TLS options name.</summary>
     public TlsSettings TlsFiles { get; private set; } = new();
@@ -137,7 +137,7 @@ internal sealed class CliOptions
                 HasHost = true;
                 break;
             case "-p":
-                Address = Address with { Endpoint = Address.Endpoint with { Port = ReadNumber(name, 1, ushort.MaxValue) } };
+                Address = Address with { Endpoint = Address.Endpoint with { Port = ReadPort(name) } };
                 break;
             case "-u":
                 ReadUrl();
@@ -234,6 +234,11 @@ internal sealed class CliOptions
         && seconds is >= 0 and <= IntervalSecondsMax
             ? TimeSpan.FromSeconds(seconds)
             : throw new CliException($"-i needs seconds from 0 to {IntervalSecondsMax}, such as 0.5");
+
+    private int ReadPort(string name) =>
+        int.TryParse(ReadText(name), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var port) && CopyPorts.IsValid(port)
+            ? port
+            : throw new CliException($"{name} needs a whole number from 1 to {ushort.MaxValue}");
 
     private int ReadNumber(string name, int min, int max) =>
         int.TryParse(ReadText(name), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) && number >= min && number <= max

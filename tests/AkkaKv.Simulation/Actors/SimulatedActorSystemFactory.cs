@@ -14,8 +14,8 @@ namespace AkkaKv.Simulation.Actors;
 /// <param name="cluster">The simulated cluster membership that the systems join.</param>
 /// <param name="threads">Runs the actor systems' mailboxes and timers.</param>
 /// <param name="uid">Generates the uid of each cluster actor system.</param>
-/// <param name="log">Receives the actor systems' log events.</param>
-internal sealed class SimulatedActorSystemFactory(SimulatedCluster cluster, SimulatedActorThreads threads, Func<long> uid, Action<LogEvent> log)
+/// <param name="log">Receives the actor systems' log events, each with the number of its shard copy.</param>
+internal sealed class SimulatedActorSystemFactory(SimulatedCluster cluster, SimulatedActorThreads threads, Func<long> uid, Action<LogEvent, int> log)
     : IActorSystemFactory
 {
     private const long TerminationLookUs = 1_000;
@@ -110,7 +110,7 @@ internal sealed class SimulatedActorSystemFactory(SimulatedCluster cluster, Simu
     private RunningActorSystem Create(NodeSettings settings)
     {
         var system = SimulatedScheduler.CreateSystem(settings.Cluster.Name, Configuration, threads);
-        system.EventStream.Subscribe(new LogEventReceiverRef(system.Provider, log), typeof(LogEvent));
+        system.EventStream.Subscribe(new LogEventReceiverRef(system.Provider, logged => log(logged, settings.Gateway.Copy)), typeof(LogEvent));
         _running.Add(new RunningActorSystem(system));
         return _running[^1];
     }

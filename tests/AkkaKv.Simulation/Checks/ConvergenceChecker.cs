@@ -36,12 +36,12 @@ internal sealed class ConvergenceChecker(ClusterSimulation world)
         string? difference = null;
         for (var tries = 0; tries < DigestTriesMax; tries++)
         {
-            var digests = AskAll("DEBUG", "DIGEST");
+            var digests = AskCopies("DEBUG", "DIGEST");
             difference = digests.Keys
                 .Select(node => (Node: node, Master: MasterOf(node)))
-                .Where(pair => pair.Master is not null && digests[pair.Node]?.Text != digests.GetValueOrDefault(pair.Master)?.Text)
+                .Where(pair => pair.Master is not null && digests[pair.Node]?.Text != digests.GetValueOrDefault(pair.Master.Value)?.Text)
                 .Select(pair =>
-                    $"{pair.Node.Name} has digest {digests[pair.Node]}, and its master {pair.Master!.Name} has {digests.GetValueOrDefault(pair.Master)}")
+                    $"{pair.Node} has digest {digests[pair.Node]}, and its master {pair.Master} has {digests.GetValueOrDefault(pair.Master!.Value)}")
                 .FirstOrDefault();
             if (difference is null)
             {
@@ -63,8 +63,17 @@ internal sealed class ConvergenceChecker(ClusterSimulation world)
         return replies;
     }
 
-    private SimulatedHost? MasterOf(SimulatedHost node) =>
-        world.Monitoring.InfoOf(node) is { IsMaster: false } info ? world.Hosts.FirstOrDefault(host => host.Address == info.MasterHost) : null;
+    private Dictionary<HostPort, RespValue?> AskCopies(params string[] command)
+    {
+        var copies = world.DataHosts.SelectMany(host => host.Copies.Select(copy => (Host: host, Copy: copy))).ToList();
+        var replies = new Dictionary<HostPort, RespValue?>();
+        copies.ForEach(one => world.Cli.Ask(one.Host, one.Copy.Port, command, reply => replies[one.Copy] = reply));
+        world.RunUntil(() => replies.Count == copies.Count, timeoutMs: 10_000);
+        return replies;
+    }
+
+    private HostPort? MasterOf(HostPort node) =>
+        world.Monitoring.InfoAt(node) is { IsMaster: false } info && world.Hosts.Any(host => host.Address == info.MasterHost) ? info.Master : null;
 
     private string? WhatIsMissing()
     {
@@ -74,11 +83,11 @@ internal sealed class ConvergenceChecker(ClusterSimulation world)
         }
 
         var spares = 0;
-        foreach (var node in world.DataHosts)
+        foreach (var node in world.DataHosts.SelectMany(host => host.Copies))
         {
-            if (world.Monitoring.InfoOf(node) is not { } info)
+            if (world.Monitoring.InfoAt(node) is not { } info)
             {
-                return $"{node.Name} does not answer";
+                return $"{node} does not answer";
             }
 
             if (world.Monitoring.IsSpare(node))
@@ -87,11 +96,11 @@ internal sealed class ConvergenceChecker(ClusterSimulation world)
             }
             else if (!info.IsAtWork || info["quorum_problem"] != "" || (info.Quorum is { IsWhole: false } quorum && quorum.Members.Contains(quorum.Name)))
             {
-                return $"{node.Name} is not at work: {info}";
+                return $"{node} is not at work: {info}";
             }
-            else if (!info.IsMaster && (MasterOf(node) is not { } master || world.Monitoring.InfoOf(master) is not { IsMaster: true }))
+            else if (!info.IsMaster && (MasterOf(node) is not { } master || world.Monitoring.InfoAt(master) is not { IsMaster: true }))
             {
-                return $"{node.Name} follows {info.MasterHost}, which is no master";
+                return $"{node} follows {info.MasterHost}, which is no master";
             }
         }
 

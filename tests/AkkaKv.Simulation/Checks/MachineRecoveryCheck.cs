@@ -34,8 +34,7 @@ internal sealed class MachineRecoveryCheck(ClusterSimulation world, MachineOpera
     }
 
     private bool MissesFilesOrMembers(SimulatedHost host) =>
-        !host.IsServing || (world.Monitoring.InfoOf(host)?.Quorum is { } quorum && !quorum.Members.All(HasItsLog));
+        !host.IsServing || host.Copies.Any(copy => world.Monitoring.InfoAt(copy)?.Quorum is { } quorum && !quorum.Members.All(HasItsLog));
 
-    private bool HasItsLog(string member) =>
-        world.Monitoring.InfoOf(world.Hosts.Single(host => host.Plan.DataAddress == member))?.Quorum is { IsWhole: true } or { HasLostPower: true };
+    private bool HasItsLog(string member) => world.Monitoring.InfoAt(member)?.Quorum is { IsWhole: true } or { HasLostPower: true };
 }

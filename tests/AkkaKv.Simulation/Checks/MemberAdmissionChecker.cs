@@ -19,7 +19,7 @@ internal sealed class MemberAdmissionChecker(ClusterSimulation world)
     /// <summary>Longer than any lease that a sentinel has granted before its successors were chosen.</summary>
     private const long SuccessionMs = 5_000;
 
-    private readonly Dictionary<string, string> _runIds = [];
+    private readonly Dictionary<(string Host, int Port), string> _runIds = [];
     private readonly Dictionary<(string RunId, string Sentinel, long Generation), long> _grantEndsMs = [];
     private readonly Dictionary<long, (string[] Voters, long SinceMs)> _generations = [];
     private readonly ConditionalWeakTable<SimulatedTcpEndpoint, StrongBox<long>> _openedMs = [];
@@ -36,7 +36,7 @@ internal sealed class MemberAdmissionChecker(ClusterSimulation world)
     {
         if (message is LeaseRequest request)
         {
-            _runIds[sender.Host] = request.RunId;
+            _runIds[(sender.Host, request.Address.Port)] = request.RunId;
         }
         else if (message is LeaseGrant { LengthMs: > 0 } grant)
         {
@@ -50,7 +50,8 @@ internal sealed class MemberAdmissionChecker(ClusterSimulation world)
 
     private void OnBytes(SimulatedTcpEndpoint end, ReadOnlySpan<byte> bytes)
     {
-        if (bytes.IndexOf("+OK quorum-epoch "u8) < 0 || !_runIds.TryGetValue(end.Host, out var runId) || !_openedMs.TryGetValue(end, out var openedMs))
+        if (bytes.IndexOf("+OK quorum-epoch "u8) < 0 || !_runIds.TryGetValue((end.Host, end.Port), out var runId)
+            || !_openedMs.TryGetValue(end, out var openedMs))
         {
             return;
         }

@@ -55,7 +55,7 @@ internal sealed class OverlappingLeaseChecker
     private void OnLogged(SimulatedHost leader, string line)
     {
         var start = line.IndexOf(Leads, StringComparison.Ordinal);
-        if (start < 0 || !long.TryParse(line.AsSpan(start + Leads.Length), out var epoch))
+        if (start < 0 || line.StartsWith("Copy ", StringComparison.Ordinal) || !long.TryParse(line.AsSpan(start + Leads.Length), out var epoch))
         {
             return;
         }

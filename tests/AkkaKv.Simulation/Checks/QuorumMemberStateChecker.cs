@@ -2,7 +2,9 @@ using System.Buffers.Text;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using AkkaKv.DataNode.Durability;
+using AkkaKv.Protocol;
 using AkkaKv.Replication;
+using AkkaKv.Settings;
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Failures;
 using AkkaKv.Simulation.Links;
@@ -24,13 +26,16 @@ internal sealed partial class QuorumMemberStateChecker
 
     private readonly ClusterSimulation _world;
     private readonly DataLossBudget _budget;
-    private readonly Dictionary<string, TrackedQuorumMember> _byAddress;
+    private readonly Dictionary<(string Host, int Copy), TrackedQuorumMember> _byAddress;
 
     private QuorumMemberStateChecker(ClusterSimulation world, DataLossBudget budget)
     {
         (_world, _budget) = (world, budget);
-        _byAddress = world.Hosts.Where(host => host.HasData).ToDictionary(host => host.Address, host => new TrackedQuorumMember(host.Name));
+        _byAddress = world.Hosts.Where(host => host.HasData).SelectMany(host => CopyNumbers.Select(copy => (Host: host, Copy: copy)))
+            .ToDictionary(one => (one.Host.Address, one.Copy), one => new TrackedQuorumMember(one.Copy == 0 ? one.Host.Name : $"{one.Host.Name}/{one.Copy}"));
     }
+
+    private IEnumerable<int> CopyNumbers => Enumerable.Range(0, _world.Options.SplitsOnNeed ? CopyPorts.CopiesMax : 1);
 
     public static void Watch(ClusterSimulation world, DataLossBudget budget)
     {
@@ -41,27 +46,27 @@ internal sealed partial class QuorumMemberStateChecker
 
         var checker = new QuorumMemberStateChecker(world, budget);
         world.Starting += checker.OnStarting;
-        world.Damaged += host => checker._byAddress[host.Address].DamagedInMount = host.Disk.MountId;
-        world.RolledBack += host => checker._byAddress[host.Address].Confirmed = 0;
+        world.Damaged += host => checker._byAddress[(host.Address, 0)].DamagedInMount = host.Disk.MountId;
+        world.RolledBack += host => checker._byAddress[(host.Address, 0)].Confirmed = 0;
         world.Logged += checker.OnLogged;
         world.Fabric.Sent += checker.OnSent;
     }
 
     private void OnStarting(SimulatedHost host)
     {
-        if (!_byAddress.TryGetValue(host.Address, out var member))
+        foreach (var copy in host.HasData ? CopyNumbers : [])
         {
-            return;
+            var (member, directory) = (_byAddress[(host.Address, copy)], copy == 0 ? host.Directory : CopyDirectories.PathOf(host.Directory, copy));
+            member.ConfirmedBeforeStart = member.Confirmed;
+            member.HasItsLastFiles = !_budget.IsSuspect(host) && new QuorumFile(host.Disk.Mount(), directory).Read() is { IsWhole: true } record
+                && (record.KeptBy == DurabilityLevel.Disk || (record.KeptBy == DurabilityLevel.System && record.Mount == host.Disk.MountId));
         }
-
-        member.ConfirmedBeforeStart = member.Confirmed;
-        member.HasItsLastFiles = !_budget.IsSuspect(host) && new QuorumFile(host.Disk.Mount(), host.Directory).Read() is { IsWhole: true } record
-            && (record.KeptBy == DurabilityLevel.Disk || (record.KeptBy == DurabilityLevel.System && record.Mount == host.Disk.MountId));
     }
 
     private void OnLogged(SimulatedHost host, string line)
     {
-        if (!_byAddress.TryGetValue(host.Address, out var member) || StartLine().Match(line) is not { Success: true, Groups: var start })
+        if (StartLine().Match(line) is not { Success: true, Groups: var start }
+            || !_byAddress.TryGetValue((host.Address, int.Parse($"0{start["copy"].Value}", CultureInfo.InvariantCulture)), out var member))
         {
             return;
         }
@@ -92,16 +97,17 @@ internal sealed partial class QuorumMemberStateChecker
 
     private void OnSent(SimulatedTcpEndpoint end, ReadOnlySpan<byte> bytes)
     {
-        if (end.Port == SimulatedClusterTopology.DataPort)
+        if (CopyPorts.MachinePortOf(end.Port) == SimulatedClusterTopology.DataPort)
         {
             // Reset the replica's confirmed offset at a full resynchronisation, because the new master's snapshot may end at a lower offset than the replica
             // had confirmed to the previous master.
-            if (bytes.TrimStart((byte)'\n').StartsWith("+FULLRESYNC"u8) && _byAddress.TryGetValue(end.Peer.Host, out var replica))
+            if (bytes.TrimStart((byte)'\n').StartsWith("+FULLRESYNC"u8) && _byAddress.TryGetValue((end.Peer.Host, end.Peer.Copy), out var replica))
             {
                 replica.Confirmed = 0;
             }
         }
-        else if (end.Peer.Port == SimulatedClusterTopology.DataPort && bytes.Length <= MessageLengthMax && _byAddress.TryGetValue(end.Host, out var member))
+        else if (CopyPorts.MachinePortOf(end.Peer.Port) == SimulatedClusterTopology.DataPort && bytes.Length <= MessageLengthMax
+            && _byAddress.TryGetValue((end.Host, end.Copy), out var member))
         {
             OnSentToMaster(member, bytes);
         }
@@ -134,7 +140,7 @@ internal sealed partial class QuorumMemberStateChecker
     }
 
     [GeneratedRegex(
-        @"^This node (has every write that it ever confirmed \(epoch \d+, offset (?<offset>\d+)|starts without data|has data but|"
+        @"^(Copy (?<copy>\d+): )?This node (has every write that it ever confirmed \(epoch \d+, offset (?<offset>\d+)|starts without data|has data but|"
             + @"may not have every write(?<otherFiles>.*are not the last ones)?)")]
     private static partial Regex StartLine();
 

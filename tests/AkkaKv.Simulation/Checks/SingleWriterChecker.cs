@@ -1,5 +1,6 @@
 using System.Globalization;
 using AkkaKv.Cluster;
+using AkkaKv.Protocol;
 using AkkaKv.Simulation.Actors;
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Operators;
@@ -19,23 +20,24 @@ internal sealed class SingleWriterChecker
     private const long MarginMs = 50;
 
     private readonly ClusterSimulation _world;
-    private readonly Dictionary<SimulatedHost, LeaseInterval> _leases = [];
-    private readonly Dictionary<SimulatedHost, long> _returnedAtMs = [];
-    private readonly HashSet<SimulatedHost> _takenForDead = [];
-    private readonly Dictionary<(string Shard, long Epoch), SimulatedHost> _masters = [];
+    private readonly Dictionary<HostPort, LeaseInterval> _leases = [];
+    private readonly Dictionary<HostPort, long> _returnedAtMs = [];
+    private readonly Dictionary<string, HostPort> _byRunId = [];
+    private readonly HashSet<string> _takenForDead = [];
+    private readonly Dictionary<(string Shard, long Epoch), HostPort> _masters = [];
 
     private SingleWriterChecker(ClusterSimulation world) => _world = world;
 
     public static void Watch(ClusterSimulation world)
     {
         var checker = new SingleWriterChecker(world);
-        world.Monitoring.Heard += checker.OnInfo;
+        world.Monitoring.HeardCopy += checker.OnInfo;
         world.Membership.Sent += checker.OnSent;
         world.Fabric.Refused += checker.OnRefused;
         world.Ended += checker.OnEnded;
     }
 
-    private void OnInfo(SimulatedHost host, DataNodeInfoReply info)
+    private void OnInfo(HostPort host, DataNodeInfoReply info)
     {
         if (info.ServesWithoutLease)
         {
@@ -49,7 +51,7 @@ internal sealed class SingleWriterChecker
         }
 
         // Without a quorum INFO names no shard, but then the shards are declared.
-        var shard = _world.Options.HasQuorum ? info["quorum_shard"] : $"{host.Plan.Shard}";
+        var shard = _world.Options.HasQuorum ? info["quorum_shard"] : $"{_world.Hosts.First(one => one.Address == host.Host).Plan.Shard}";
         if (holdsLease)
         {
             CheckLease(host, shard, info);
@@ -60,7 +62,7 @@ internal sealed class SingleWriterChecker
         if (info["quorum_serving"] == "1" && info.Quorum is { Epoch: var epoch } && !_masters.TryAdd((shard, epoch), host)
             && _masters[(shard, epoch)] is var first && first != host)
         {
-            _world.Fail("writers", $"{first.Name} and {host.Name} have both served in epoch {epoch}");
+            _world.Fail("writers", $"{first} and {host} have both served in epoch {epoch}");
         }
     }
 
@@ -68,15 +70,15 @@ internal sealed class SingleWriterChecker
     /// Checks that two nodes of a shard never hold the write lease at once. This node held the lease at some moment between its INFO request and now, so the
     /// check fails if another node is known to have held it for that whole period. A paused node counts too, because it may resume at any moment.
     /// </summary>
-    private void CheckLease(SimulatedHost host, string shard, DataNodeInfoReply info)
+    private void CheckLease(HostPort host, string shard, DataNodeInfoReply info)
     {
         var nowMs = _world.Queue.NowMs;
         foreach (var (other, lease) in _leases)
         {
-            var isExcused = _takenForDead.Contains(host) || _takenForDead.Contains(other);
+            var isExcused = _takenForDead.Contains(host.Host) || _takenForDead.Contains(other.Host);
             if (other != host && lease.Shard == shard && lease.FromMs < info.AskedAtMs && nowMs < lease.UntilMs && !isExcused)
             {
-                _world.Fail("writers", $"{host.Name} holds a lease, and so does {other.Name} for at least {lease.UntilMs - nowMs} ms more");
+                _world.Fail("writers", $"{host} holds a lease, and so does {other} for at least {lease.UntilMs - nowMs} ms more");
             }
         }
 
@@ -90,14 +92,16 @@ internal sealed class SingleWriterChecker
 
     private void OnSent(SimulatedMember sender, object message)
     {
-        if (message is not LeaseReturned)
+        if (message is LeaseRequest request)
         {
-            return;
+            _byRunId[request.RunId] = request.Address;
         }
-
-        var host = _world.Hosts.First(one => one.Address == sender.Host);
-        _leases.Remove(host);
-        _returnedAtMs[host] = _world.Queue.NowMs;
+        else if (message is LeaseReturned returned)
+        {
+            var host = _byRunId.GetValueOrDefault(returned.RunId, new HostPort(sender.Host, SimulatedClusterTopology.DataPort));
+            _leases.Remove(host);
+            _returnedAtMs[host] = _world.Queue.NowMs;
+        }
     }
 
     /// <summary>
@@ -108,14 +112,14 @@ internal sealed class SingleWriterChecker
         if (!_world.Options.HasQuorum && port == SimulatedClusterTopology.DataPort
             && _world.Hosts.FirstOrDefault(one => one.Address == address) is { Process.IsServing: true } host)
         {
-            _takenForDead.Add(host);
+            _takenForDead.Add(host.Address);
         }
     }
 
     private void OnEnded(SimulatedHost host)
     {
-        _leases.Remove(host);
-        _takenForDead.Remove(host);
+        _leases.Keys.Where(copy => copy.Host == host.Address).ToList().ForEach(copy => _leases.Remove(copy));
+        _takenForDead.Remove(host.Address);
     }
 
     /// <summary>A period of simulation time in which a node certainly holds its write lease.</summary>

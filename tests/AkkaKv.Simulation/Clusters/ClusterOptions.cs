@@ -30,6 +30,9 @@ internal sealed record ClusterOptions
     /// <summary>Whether the cluster has <c>split-on-need</c>, as a new one of <c>akkakv start</c> does.</summary>
     public bool SplitsOnNeed { get; init; }
 
+    /// <summary>With a roster: how many machines there are to join.</summary>
+    public int RosterHosts { get; init; } = 7;
+
     public int Shards { get; init; } = 1;
 
     public int NodesPerShard { get; init; } = 3;

@@ -54,6 +54,7 @@ internal sealed class ClusterSimulationRun
 
         QuorumMemberStateChecker.Watch(world, _faults.Budget);
         SingleWriterChecker.Watch(world);
+        ShardCopyChecker.Watch(world);
         MemberAdmissionChecker.Watch(world);
         PublishBacklogChecker.Watch(world);
         MoveMemoryChecker.Watch(world);

@@ -83,9 +83,9 @@ internal static class RosterWorld
             }
 
             // Only a cache has enough data to need a second shard.
-            if (world.Options.SplitsOnNeed && world.Random.Chance(0.3))
+            if (world.Options.SplitsOnNeed && world.Random.Chance(0.5))
             {
-                machines.SetMinShards(world.Random.Pick(1, 2, 2));
+                machines.SetMinShards(world.Random.Pick(1, 2, 3, 4));
             }
 
             password?.TakeStep();

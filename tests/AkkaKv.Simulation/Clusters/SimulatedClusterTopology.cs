@@ -22,8 +22,6 @@ internal sealed class SimulatedClusterTopology
     public const string Password = "simulated-password";
     public const string ClusterSecret = "only-for-the-simulation";
 
-    private const int RosterHosts = 7;
-
     private readonly ClusterOptions _options;
     private readonly List<SimulatedNodeSpec> _hosts = [];
     private IReadOnlyList<SimulatedNodeSpec> _formerQuorumNodes = [];
@@ -36,7 +34,7 @@ internal sealed class SimulatedClusterTopology
         var prefix = site == 0 ? "" : $"c{site + 1}-";
         var dataNodes = options.Shards * options.NodesPerShard;
         var spares = options.Layout == DataNodeLayout.OneMaster ? (options.HasQuorum ? 1 : 0) : options.NodesPerShard;
-        for (var index = 0; options.HasRoster && index < RosterHosts; index++)
+        for (var index = 0; options.HasRoster && index < options.RosterHosts; index++)
         {
             _hosts.Add(new SimulatedNodeSpec($"m{index + 1}", $"10.{site}.1.{index + 1}", RoleSet.Data | RoleSet.Sentinel | RoleSet.Gateway, 0, index > 0));
         }

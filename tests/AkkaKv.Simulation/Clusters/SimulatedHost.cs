@@ -1,4 +1,5 @@
 using AkkaKv.Configuration;
+using AkkaKv.Protocol;
 using AkkaKv.Settings;
 using AkkaKv.Simulation.Disks;
 using AkkaKv.Simulation.Machines;
@@ -88,6 +89,10 @@ internal sealed class SimulatedHost
     public bool IsHeldDown => _holds > 0;
 
     public bool IsServing => Process is { IsServing: true, Life.IsPaused: false };
+
+    /// <summary>The addresses of the host's first data node, and of the further shard copies that its process runs now.</summary>
+    public IEnumerable<HostPort> Copies => (Process?.Running?.Actors.Copies?.Nodes ?? []).Select(copy => copy.Settings.Gateway.ReachablePort)
+        .Prepend(SimulatedClusterTopology.DataPort).Select(port => new HostPort(Address, port));
 
     /// <summary>Starts the host's process, unless it is already running, is not meant to run, or is kept down by a simulated fault.</summary>
     public void Start()

@@ -220,9 +220,9 @@ internal sealed class SimulatedNodeProcess : INodeProcessEnvironment
         }
     }
 
-    private void OnActorLog(LogEvent logged)
+    private void OnActorLog(LogEvent logged, int copy)
     {
-        var text = logged.Message?.ToString() ?? "";
+        var text = (copy == 0 ? "" : $"Copy {copy}: ") + logged.Message;
         if (logged is Warning or Error)
         {
             Warnings.Add(text);

@@ -30,6 +30,9 @@ internal sealed class EventQueue
         return this;
     }
 
+    /// <summary>Allows for a cluster that is this many times as large as usual.</summary>
+    public void ScaleEventLimit(int factor) => _eventsMax *= factor;
+
     public void After(long delayUs, Action action) => _events.Enqueue(action, (NowUs + Math.Max(0, delayUs), _order++));
 
     public void AfterMs(long delayMs, Action action) => After(delayMs * 1000, action);

@@ -102,7 +102,12 @@ internal sealed class DataLossBudget
 
     private bool HasSuspectPeer(SimulatedHost node) =>
         _suspectUntilMs.Keys.Any(other => other != node && other.Plan.Shard == node.Plan.Shard) || LacksMember(node) || AwaitsMember(node)
-            || IsLending(MembersAround(node)) || (_world.Options.HasRoster && MembersAround(node).Count is 1 or 2);
+            || IsLending(MembersAround(node)) || (_world.Options.HasRoster && MembersAround(node).Count is 1 or 2) || HasWeakQuorum(node);
+
+    /// <summary>Where machines have several copies: whether a shard has a member on another machine that may not have its data, or too few.</summary>
+    private bool HasWeakQuorum(SimulatedHost node) => _world.Options.SplitsOnNeed && _world.DataHosts.SelectMany(host => host.Copies)
+        .Select(copy => _world.Monitoring.InfoAt(copy)?.Quorum).OfType<Cluster.QuorumReport>().Any(quorum => quorum.Members.Count != 3 || quorum.Members.Any(
+            member => Protocol.CopyPorts.MachineOf(member) != node.Plan.DataAddress && _world.Monitoring.InfoAt(member)?.Quorum is not { IsWhole: true }));
 
     /// <summary>
     /// Whether a shard is one node short because the sentinels are moving replicas to spread each shard across zones. The shard then needs all its remaining
@@ -156,7 +161,9 @@ internal sealed class DataLossBudget
             _members.Remove(host);
         }
 
-        if (_world.Options.AppendFsync is null || new QuorumFile(host.Disk.Mount(), host.Directory).Read() is { KeptBy: DurabilityLevel.Memory, EndedAt: null })
+        var copies = _world.Options.SplitsOnNeed ? Settings.CopyDirectories.List(host.Disk.Mount(), host.Directory) : [];
+        if (_world.Options.AppendFsync is null || copies.Select(copy => Settings.CopyDirectories.PathOf(host.Directory, copy)).Prepend(host.Directory)
+            .Any(directory => new QuorumFile(host.Disk.Mount(), directory).Read() is { KeptBy: DurabilityLevel.Memory, EndedAt: null }))
         {
             Suspect(host, 0);
         }
@@ -190,7 +197,8 @@ internal sealed class DataLossBudget
         }
 
         if (_suspectUntilMs.TryGetValue(node, out var untilMs) && info.AskedAtMs > untilMs && info is { IsAtWork: true, Quorum: { IsWhole: true, Epoch: > 0 } }
-            && info["quorum_problem"] == "")
+            && info["quorum_problem"] == ""
+            && node.Copies.Skip(1).All(copy => _world.Monitoring.InfoAt(copy) is { IsAtWork: true, Quorum.IsWhole: true } other && other.AskedAtMs > untilMs))
         {
             _suspectUntilMs.Remove(node);
         }

@@ -1,3 +1,4 @@
+using AkkaKv.Protocol;
 using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Links;
@@ -66,7 +67,7 @@ internal sealed class NetworkFabric(EventQueue queue, SimulationRandom random, N
 
         foreach (var rule in _rules)
         {
-            if (rule.From == from && rule.To == to && (rule.Port ?? port) == port)
+            if (rule.From == from && rule.To == to && (rule.Port is null || rule.Port == CopyPorts.MachinePortOf(port)))
             {
                 return rule.Effect;
             }
@@ -151,6 +152,12 @@ internal sealed class NetworkFabric(EventQueue queue, SimulationRandom random, N
             if (passage == PacketDeliveryOutcome.Dropped || (passage == PacketDeliveryOutcome.Open && Check(to, from, port) != PacketDeliveryOutcome.Open))
             {
                 queue.After(Math.Min(RepeatUs, deadlineUs - queue.NowUs), Attempt);
+            }
+            else if (passage == PacketDeliveryOutcome.Open && !_listeners.ContainsKey((to, port))
+                && _listeners.Keys.Any(open => open.Host == to && CopyPorts.MachinePortOf(open.Port) == CopyPorts.MachinePortOf(port)))
+            {
+                // The machine's other shard copies keep the port open, so the handshake fails instead.
+                queue.After(backUs, () => done(null, false));
             }
             else if (passage == PacketDeliveryOutcome.Rejected || !_listeners.TryGetValue((to, port), out var accepted))
             {

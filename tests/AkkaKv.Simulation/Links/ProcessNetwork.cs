@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Platform;
+using AkkaKv.Protocol;
 using AkkaKv.Simulation.Machines;
 
 namespace AkkaKv.Simulation.Links;
@@ -39,6 +40,7 @@ internal sealed class ProcessNetwork(NetworkFabric fabric, string host, ProcessL
                 end?.Close();
                 return;
             }
+            end?.Copy = request.Copy;
             var result = end is not null ? new ConnectResult(SocketOf(end))
                 : isRefused ? new ConnectResult(new ConnectException(SocketError.ConnectionRefused, $"Connection refused: {request.Host}:{request.Port}"))
                 : new ConnectResult(new ConnectException(SocketError.TimedOut, $"No answer in time: {request.Host}:{request.Port}"));
@@ -114,13 +116,15 @@ internal sealed class ProcessNetwork(NetworkFabric fabric, string host, ProcessL
     {
         private readonly NetworkFabric _fabric;
         private readonly string _host;
+        private readonly int _port;
         private readonly Action<SimulatedTcpEndpoint> _accepted;
         private List<SimulatedTcpEndpoint>? _backlog = [];
         private bool _isClosed;
 
         public SimulatedListener(NetworkFabric fabric, string host, int port, Action<SimulatedTcpEndpoint> accepted)
         {
-            (_fabric, _host, _accepted, EndPoints) = (fabric, host, accepted, [new IPEndPoint(IPAddress.Parse(host), port)]);
+            (_fabric, _host, _port, _accepted) = (fabric, host, port, accepted);
+            EndPoints = [new IPEndPoint(IPAddress.Parse(host), CopyPorts.MachinePortOf(port))];
             fabric.Listen(host, port, end => (_backlog is null ? accepted : _backlog.Add)(end));
         }
 
@@ -140,7 +144,7 @@ internal sealed class ProcessNetwork(NetworkFabric fabric, string host, ProcessL
             }
 
             _isClosed = true;
-            _fabric.StopListening(_host, EndPoints[0].Port);
+            _fabric.StopListening(_host, _port);
             _backlog?.ForEach(end => end.Close());
         }
     }

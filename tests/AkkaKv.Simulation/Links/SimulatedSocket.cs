@@ -13,9 +13,10 @@ internal sealed class SimulatedSocket(SimulatedTcpEndpoint end, ProcessLifetime 
     /// <summary>The exception that the socket throws when a connection takes it over; null for none.</summary>
     public Exception? Defect { get; init; }
 
-    public override IPEndPoint RemoteEndPoint => Defect is not null ? throw Defect : new(IPAddress.Parse(end.Peer.Host), end.Peer.Port);
+    public override IPEndPoint RemoteEndPoint =>
+        Defect is not null ? throw Defect : new(IPAddress.Parse(end.Peer.Host), CopyPorts.MachinePortOf(end.Peer.Port));
 
-    public override IPEndPoint LocalEndPoint => new(IPAddress.Parse(end.Host), end.Port);
+    public override IPEndPoint LocalEndPoint => new(IPAddress.Parse(end.Host), CopyPorts.MachinePortOf(end.Port));
 
     public override bool IsUnix => false;
 

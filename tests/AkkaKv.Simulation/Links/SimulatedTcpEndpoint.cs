@@ -28,6 +28,9 @@ internal sealed class SimulatedTcpEndpoint
 
     public int Port { get; }
 
+    /// <summary>The shard copy that has opened this end; 0 for any other part of a process.</summary>
+    public int Copy { get; set; }
+
     public SimulatedTcpEndpoint Peer => _peer!;
 
     public bool IsClosed { get; private set; }

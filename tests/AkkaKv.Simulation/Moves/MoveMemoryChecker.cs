@@ -37,7 +37,7 @@ internal sealed class MoveMemoryChecker(ClusterSimulation world)
     private static bool IsFull(DataNodeInfoReply info)
     {
         long Number(string field) => long.Parse(info[field], CultureInfo.InvariantCulture);
-        return info["maxmemory_policy"] == "noeviction" && Number("maxmemory") is > 0 and var limit
+        return info["maxmemory_policy"] == "noeviction" && info["machine_maxmemory"] == "" && Number("maxmemory") is > 0 and var limit
             && Number("used_memory") - Number("mem_not_counted_for_evict") >= limit;
     }
 

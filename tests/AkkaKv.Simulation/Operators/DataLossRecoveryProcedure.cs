@@ -1,4 +1,5 @@
 using AkkaKv.Cluster;
+using AkkaKv.Protocol;
 using AkkaKv.Simulation.Checks;
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Disks;
@@ -75,12 +76,12 @@ internal sealed class DataLossRecoveryProcedure(ClusterSimulation world, Converg
             // A machine's sentinel lists a router too.
             foreach (var master in (masters?.Items ?? []).Where(master => master.Field("port") != $"{SimulatedClusterTopology.RouterPort}"))
             {
-                if (!world.Hosts.Any(host => host.Address == master[3].Text && world.Monitoring.InfoOf(host) is { IsMaster: true, IsAtWork: true }))
+                if (world.Monitoring.InfoAt(AddressOf(master)) is not { IsMaster: true, IsAtWork: true })
                 {
                     world.Cli.Order(sentinel, SimulatedClusterTopology.SentinelPort, ["SENTINEL", "ACCEPT-DATA-LOSS", master[1].Text]);
                 }
 
-                if (world.Options.Layout == DataNodeLayout.FoundShards && HasNoShard(master[3].Text))
+                if (world.Options.Layout == DataNodeLayout.FoundShards && HasNoShard(AddressOf(master)))
                 {
                     RemoveIfEmpty(sentinel, master[1].Text);
                 }
@@ -107,20 +108,20 @@ internal sealed class DataLossRecoveryProcedure(ClusterSimulation world, Converg
     /// </summary>
     private void ReplaceMissingMembers()
     {
-        foreach (var quorum in world.Hosts.Where(host => host is { HasData: true, Process: not null }).Select(node => world.Monitoring.InfoOf(node)?.Quorum)
-            .OfType<QuorumReport>().ToList())
+        foreach (var quorum in world.Hosts.Where(host => host is { HasData: true, Process: not null }).SelectMany(host => host.Copies)
+            .Select(node => world.Monitoring.InfoAt(node)?.Quorum).OfType<QuorumReport>().ToList())
         {
-            var removed = world.Hosts.Where(host => IsRemoved(host) && quorum.Members.Contains(host.Plan.DataAddress)).ToList();
+            var removed = world.Hosts.Where(host => IsRemoved(host) && quorum.Members.Select(CopyPorts.MachineOf).Contains(host.Plan.DataAddress)).ToList();
             if (world.Options.Layout == DataNodeLayout.FoundShards && quorum.Members.Count - removed.Count < quorum.Majority
-                && !world.Monitoring.Masters.Any(master => ServesWith(master, quorum.Name)))
+                && !world.Monitoring.MasterCopies.Any(master => ServesWith(master, quorum.Name)))
             {
                 removed.ForEach(StartEmpty);
             }
         }
     }
 
-    private bool ServesWith(SimulatedHost master, string member) =>
-        world.Monitoring.InfoOf(master) is { IsAtWork: true, Quorum: { } quorum } && quorum.Members.Contains(member);
+    private bool ServesWith(HostPort master, string member) =>
+        world.Monitoring.InfoAt(master) is { IsAtWork: true, Quorum: { } quorum } && quorum.Members.Contains(member);
 
     private static bool IsRemoved(SimulatedHost host) => host is { HasData: true, IsWanted: false, Process: null };
 
@@ -131,8 +132,11 @@ internal sealed class DataLossRecoveryProcedure(ClusterSimulation world, Converg
         node.Start();
     }
 
-    private bool HasNoShard(string address) =>
-        world.Hosts.Any(host => host.Address == address && (host is { IsWanted: false, Process: null } || world.Monitoring.IsSpare(host)));
+    private static HostPort AddressOf(RespValue node) =>
+        new(node.Field("ip"), int.Parse(node.Field("port"), System.Globalization.CultureInfo.InvariantCulture));
+
+    private bool HasNoShard(HostPort node) =>
+        world.Hosts.Any(host => host.Address == node.Host && (host is { IsWanted: false, Process: null } || world.Monitoring.IsSpare(node)));
 
     /// <summary>
     /// If no node of a shard still has its files, empty nodes can take over its hash slots only after the shard has been removed at every sentinel.
@@ -140,7 +144,7 @@ internal sealed class DataLossRecoveryProcedure(ClusterSimulation world, Converg
     private void RemoveIfEmpty(SimulatedHost sentinel, string shard) =>
         world.Cli.Ask(sentinel, SimulatedClusterTopology.SentinelPort, ["SENTINEL", "REPLICAS", shard], replicas =>
     {
-        if (replicas is not { IsError: false } || !replicas.Items.All(replica => HasNoShard(replica[3].Text)))
+        if (replicas is not { IsError: false } || !replicas.Items.All(replica => HasNoShard(AddressOf(replica))))
         {
             return;
         }

@@ -157,6 +157,22 @@ internal sealed class MachineOperator(ClusterSimulation world)
         }
     }
 
+    private string? FindMissingCopies(List<SimulatedHost> machines)
+    {
+        var masters = world.Monitoring.MasterCopies.ToList();
+        foreach (var quorum in masters.Select(master => world.Monitoring.InfoAt(master)!.Quorum))
+        {
+            if (quorum?.Members is not { Count: 3 } members || !members.All(member => world.Monitoring.InfoAt(member)?.Quorum is { IsWhole: true }
+                && machines.Exists(other => other.Plan.DataAddress == CopyPorts.MachineOf(member))))
+            {
+                return $"a quorum is not complete: {quorum}";
+            }
+        }
+
+        var shards = Math.Max(1, RosterOf(machines[0])?.MinShards ?? 0);
+        return masters.Count < shards ? $"the cluster has fewer than {shards} shards" : null;
+    }
+
     private string? FindMissing()
     {
         if (_removing.Count > 0)
@@ -172,7 +188,7 @@ internal sealed class MachineOperator(ClusterSimulation world)
                 return $"{host} does not answer";
             }
 
-            if (machines.Count % 3 == 0 && !(world.Options.SplitsOnNeed && world.Monitoring.IsSpare(host))
+            if (machines.Count % 3 == 0 && !world.Options.SplitsOnNeed
                 && (info.Quorum?.Members is not { Count: 3 } members || !members.Contains(host.Plan.DataAddress)
                 || !members.All(member => machines.Exists(other => other.Plan.DataAddress == member))))
             {
@@ -180,10 +196,9 @@ internal sealed class MachineOperator(ClusterSimulation world)
             }
         }
 
-        var shards = Math.Min(machines.Max(host => RosterOf(host)?.MinShards) ?? 0, machines.Count / 3);
-        if (world.Monitoring.Masters.Count() < shards)
+        if (world.Options.SplitsOnNeed && machines.Count >= 3 && FindMissingCopies(machines) is { } missing)
         {
-            return $"the cluster has fewer than {shards} shards";
+            return missing;
         }
 
         var expected = machines.Select(host => host.Name).Order();

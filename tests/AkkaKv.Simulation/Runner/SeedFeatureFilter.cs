@@ -9,14 +9,17 @@ internal sealed class SeedFeatureFilter(string text)
     private const ulong SkippedMax = 200_000;
 
     /// <summary>The number of seeds sampled for their features. A feature name that none of them has is taken as misspelt.</summary>
-    private const ulong SampleSize = 2_000;
+    private const int SampleSize = 2_000;
 
     private readonly string[][] _terms = [.. text.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(term => term.Split('/'))];
+
+    /// <summary>Some features exist only from a high seed on, so that the lower seeds keep their worlds.</summary>
+    private static IEnumerable<ulong> Sample => Enumerable.Range(0, SampleSize).Select(seed => (ulong)seed).Append(Clusters.LiveRuleWorlds.FirstSeed);
 
     public static SortedSet<string> KnownWords()
     {
         var words = new SortedSet<string>(StringComparer.OrdinalIgnoreCase);
-        for (var seed = 0UL; seed < SampleSize; seed++)
+        foreach (var seed in Sample)
         {
             words.UnionWith(ClusterSimulationRun.FeaturesOf(seed));
         }
@@ -28,7 +31,7 @@ internal sealed class SeedFeatureFilter(string text)
     public string? FindUnknownWord()
     {
         var unseen = _terms.SelectMany(term => term).ToList();
-        for (var seed = 0UL; seed < SampleSize && unseen.Count > 0; seed++)
+        foreach (var seed in Sample.TakeWhile(_ => unseen.Count > 0))
         {
             unseen.RemoveAll(ClusterSimulationRun.FeaturesOf(seed).Contains);
         }

@@ -1,22 +1,11 @@
-using AkkaKv.Simulation.Clusters;
-using AkkaKv.Simulation.Operators;
 using AkkaKv.Simulation.Workloads;
 using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
 /// <summary>Machines of <c>akkakv start</c> form a further shard only when the cluster needs one, and a bulk load waits for it.</summary>
-public sealed class SplitOnNeedTests(ITestOutputHelper output) : LiveRouterTestBase(output)
+public sealed class SplitOnNeedTests(ITestOutputHelper output) : GrowthTestBase(output)
 {
-    private const int Megabyte = 1 << 20;
-    private const int ValueBytes = 4_000;
-
-    private static readonly string Value = new('x', ValueBytes);
-
-    private int _keys;
-
-    private MachineOperator Operator => field ??= new MachineOperator(World);
-
     [Fact]
     [Trait("Suite", "Core")]
     public void Six_machines_with_few_keys_keep_one_shard_until_an_operator_asks_for_two()
@@ -26,7 +15,7 @@ public sealed class SplitOnNeedTests(ITestOutputHelper output) : LiveRouterTestB
         World.Run(30_000);
         Assert.Single(World.Monitoring.Masters);
         Assert.Contains("No further shard is needed below", Room(), StringComparison.Ordinal);
-        Assert.Contains("The spares can add about", Room(), StringComparison.Ordinal);
+        Assert.Contains("One more machine with a maxmemory of 20.00M would add about", Room(), StringComparison.Ordinal);
 
         Operator.SetMinShards(2);
         AwaitShards(2);
@@ -74,15 +63,15 @@ public sealed class SplitOnNeedTests(ITestOutputHelper output) : LiveRouterTestB
     }
 
     [Fact]
-    public void Without_spares_a_load_is_refused_as_quickly_as_ever_and_the_status_says_what_is_missing()
+    public void Without_a_further_machine_a_load_is_refused_as_quickly_as_ever_and_the_status_says_what_is_missing()
     {
-        Grow(megabytes: [12, 12, 12, 12, 12]);
+        Grow(megabytes: [12, 12, 12]);
         var begunAt = World.Queue.NowMs;
         Assert.StartsWith("OOM", Load(megabytes: 14), StringComparison.Ordinal);
         Assert.InRange(World.Queue.NowMs - begunAt, 0, 3_000);
 
         World.Run(5_000);
-        Assert.Contains("A further shard is needed, but that takes 1 more running machine. One more machine would add about", Room(), StringComparison.Ordinal);
+        Assert.Contains("A further shard would add no room. One more machine with a maxmemory of 12.00M would add about 3.", Room(), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -102,18 +91,19 @@ public sealed class SplitOnNeedTests(ITestOutputHelper output) : LiveRouterTestB
     }
 
     [Fact]
-    public void A_shard_counts_as_small_as_its_smallest_machine()
+    public void A_copy_leaves_a_small_machine_for_a_larger_one_instead_of_a_split()
     {
         Grow(megabytes: [40, 40, 8]);
         Join(megabytes: [40, 40, 40]);
         Assert.Null(Load(megabytes: 6));
-        AwaitShards(2);
         AssertSettled();
+        AwaitShards(1);
+        AssertLoaded();
         Assert.InRange(long.Parse(Info(Node(3), "memory", "used_memory_dataset"), null), 0, 3 * Megabyte);
     }
 
     [Fact]
-    public void A_machine_is_removed_only_once_the_other_shard_has_room()
+    public void A_machine_is_removed_only_once_the_others_have_room()
     {
         Grow(megabytes: [12, 12, 12, 12, 12, 12]);
         Assert.Null(Load(megabytes: 13));
@@ -123,83 +113,11 @@ public sealed class SplitOnNeedTests(ITestOutputHelper output) : LiveRouterTestB
         Assert.Contains("Join another machine first, or delete keys", refusal, StringComparison.Ordinal);
 
         Assert.Equal("OK", Ask(ConnectRouter(Node(1)), "FLUSHALL"));
-        _keys = 0;
+        Keys = 0;
         Assert.Null(Load(megabytes: 2));
         Operator.Remove(Node(6));
         Assert.Null(Operator.Await(PatienceMs));
-        AwaitShards(1);
+        AwaitShards(2);
         AssertLoaded();
     }
-
-    private void Grow(int[] megabytes, EvictionPolicy eviction = EvictionPolicy.NoEviction, bool splitsOnNeed = true)
-    {
-        Start(RosterWorld.Plain with
-        {
-            SplitsOnNeed = splitsOnNeed,
-            MaxMemoryBytes = megabytes[0] * Megabyte,
-            Eviction = eviction,
-            DataTuning = ["replication.backlog-size=1m"],
-        });
-        Join(megabytes[1..3]);
-        Join(megabytes[3..]);
-        AwaitFeatureLevel();
-        World.Run(5_000);
-    }
-
-    private void Join(int[] megabytes)
-    {
-        foreach (var size in megabytes)
-        {
-            var host = World.Hosts.First(one => !one.IsWanted);
-            host.Tuning = [$"keyspace.max-memory={size * Megabyte}"];
-            Operator.Join(host);
-        }
-
-        Assert.Null(Operator.Await(PatienceMs));
-    }
-
-    /// <summary>Writes new keys in pipelines as fast as the cluster answers, and returns the first error.</summary>
-    private string? Load(int megabytes, int keysPerCommand = 1)
-    {
-        const int KeysPerPipeline = 50;
-        var link = ConnectRouter(Node(1));
-        for (var end = _keys + (megabytes * Megabyte / ValueBytes); _keys < end; _keys += KeysPerPipeline)
-        {
-            var commands = Enumerable.Range(_keys, KeysPerPipeline).Chunk(keysPerCommand)
-                .Select(chunk => (string[])[keysPerCommand == 1 ? "SET" : "MSET", .. chunk.SelectMany(number => (string[])[$"key:{number}", Value])]);
-            string[]? replies = null;
-            link.Send([.. commands], PatienceMs, (all, _) => replies = [.. all.Select(reply => reply?.Text ?? NoAnswer)]);
-            while (replies is null)
-            {
-                World.Run(1);
-            }
-
-            if (replies.FirstOrDefault(reply => reply != "OK") is { } error)
-            {
-                return error;
-            }
-        }
-
-        return null;
-    }
-
-    private void AwaitShards(int count) => Await($"{count} shards with keys", () =>
-        World.Monitoring.Masters.Count() == count && World.Monitoring.Masters.All(master => Ask(master, "DBSIZE") != "0")
-        && new StatusReader(World).Read(Node(1)) is { Moves: [] } status && status.Shards.All(shard => shard.Slots.Length > 0));
-
-    private void AssertLoaded(int otherKeys = 0) => Assert.Equal($"{_keys + otherKeys}", Ask(ConnectRouter(Node(1)), "DBSIZE"));
-
-    /// <summary>After a last correction, no slot moves for longer than the balancer's patience.</summary>
-    private void AssertSettled()
-    {
-        World.Run(15_000);
-        var slots = SlotsOfShards();
-        World.Run(70_000);
-        Assert.Equal(slots, SlotsOfShards());
-    }
-
-    private string SlotsOfShards() =>
-        string.Join(';', new StatusReader(World).Read(Node(1))!.Shards.Select(shard => string.Join(',', shard.Slots.SelectMany(range => range))));
-
-    private string Room() => new StatusReader(World).Read(Node(1))!.Room ?? "";
 }

@@ -33,7 +33,12 @@ internal sealed class MemoryInfoSection(IServerControl server, ScriptEngine scri
         text.Field("used_memory_managed_held", counters.ManagedHeldBytes);
         text.Field("used_memory_snapshots", memory.Snapshots);
         WriteScripts(scripts, text);
-        text.Memory("maxmemory", context.Settings.MaxMemory);
+        text.Memory("maxmemory", context.Settings.ExpectedMemoryLimit);
+        if (context.Settings.SharedMemoryLimit != long.MaxValue)
+        {
+            text.Field("machine_maxmemory", context.Settings.MaxMemory);
+        }
+
         text.Field("maxmemory_policy", context.Settings.MaxMemoryPolicy.Name);
         text.Fraction("allocator_frag_ratio", memory.Fragmentation);
         text.Field("allocator_frag_bytes", store.Active - store.Used);

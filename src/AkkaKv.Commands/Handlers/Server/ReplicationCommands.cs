@@ -71,7 +71,8 @@ internal sealed class ReplicationCommands(
         }
         else
         {
-            if (!DecimalNumber.TryParse(context.Args[2], out long port) || port is < 0 or > 65535)
+            if (!DecimalNumber.TryParse(context.Args[2], out long port)
+                || !(port is >= 0 and <= 65535 || (context.Settings.ClusterSecret.Value.IsSet && CopyPorts.IsValid(port))))
             {
                 context.Reply.Error("ERR Invalid master port"u8);
                 return;

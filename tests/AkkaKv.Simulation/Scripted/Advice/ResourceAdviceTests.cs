@@ -40,7 +40,7 @@ public sealed class ResourceAdviceTests(ITestOutputHelper output) : MachineAdvic
     [Theory]
     [InlineData("Delete keys")]
     [InlineData("more memory")]
-    [InlineData("join three more")]
+    [InlineData("join more machines")]
     [InlineData("command raises the limit")]
     public void Full_memory_gets_room(string advice)
     {
@@ -62,7 +62,7 @@ public sealed class ResourceAdviceTests(ITestOutputHelper output) : MachineAdvic
             case "more memory":
                 RestartWith(All, "keyspace.max-memory=16M");
                 break;
-            case "join three more":
+            case "join more machines":
                 Join(Node(4), Node(5), Node(6));
                 break;
             default:

@@ -6,13 +6,17 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.Routes;
 
-/// <summary>A machine's network, on which the members are reached at the addresses that the <see cref="AddressBook"/> has for them.</summary>
-public sealed class AddressBookNetwork(INetwork network, NodeSettings settings, IBackgroundWorkRunner workers) : INetwork
+/// <summary>
+/// The network of a machine, or of one of its shard copies. The members are reached at the addresses that the <see cref="AddressBook"/> has for them, and the
+/// copies share the data port.
+/// </summary>
+public sealed class MachineNetwork(INetwork network, NodeSettings settings, IBackgroundWorkRunner workers) : INetwork
 {
     private readonly AddressBook _book = settings.Cluster.Addresses;
+    private readonly GatewaySettings _gateway = settings.Gateway;
 
     /// <inheritdoc/>
-    public long LongestStallMs => network.LongestStallMs;
+    public long GetLongestStallMs(int copy) => network.GetLongestStallMs(copy);
 
     /// <inheritdoc/>
     public int SocketThreads => network.SocketThreads;
@@ -22,15 +26,18 @@ public sealed class AddressBookNetwork(INetwork network, NodeSettings settings, 
 
     /// <inheritdoc/>
     /// <remarks>Another port, such as that of a MIGRATE, belongs to whatever has the address now.</remarks>
-    public void Connect(ConnectRequest request, Action<ConnectResult> done) => network.Connect(
-        !_book.IsEmpty && (request.Port == settings.Gateway.ReachablePort || request.Port == settings.Sentinel.ReachablePort)
-            ? request with { Host = _book.Resolve(request.Host) }
-            : request,
-        done);
+    public void Connect(ConnectRequest request, Action<ConnectResult> done)
+    {
+        var isDataPort = CopyPorts.MachinePortOf(request.Port) == CopyPorts.MachinePortOf(_gateway.ReachablePort);
+        var host = isDataPort || request.Port == settings.Sentinel.ReachablePort ? _book.Resolve(request.Host) : request.Host;
+        network.Connect(request with { Host = host, Copy = _gateway.Copy }, done);
+    }
 
     /// <inheritdoc/>
     public IListener Listen(string hosts, int port, int tlsPort, int backlog, TlsContext tls, Action<ConnectedSocket> accepted) =>
-        network.Listen(hosts, port, tlsPort, backlog, tls, accepted);
+        (port, tlsPort) == (_gateway.Port, _gateway.TlsPort) && (port, tlsPort) != (0, 0)
+            ? network.ListenAsCopy(hosts, port, tlsPort, backlog, tls, accepted)
+            : network.Listen(hosts, port, tlsPort, backlog, tls, accepted);
 
     /// <inheritdoc/>
     public IListener ListenUnix(string path, UnixFileMode permissions, string group, int backlog, Action<ConnectedSocket> accepted) =>
