@@ -60,16 +60,17 @@ public sealed class JobFrameworkTests(ITestOutputHelper output)
     {
         const string Program = "node-clients/bullmq-jobs.mjs";
         var bullMq = new JobFramework("BullMQ", ["node", Program, "produce", "shop"], ["node", Program, "work", "shop"]);
-        using StartedCluster cluster = await StartedCluster.StartAsync(options: new() { MinShards = 2 });
+        using StartedCluster cluster = await StartedCluster.StartAsync();
         using var frameworks = new JobFrameworkGroup([bullMq], cluster, cluster.Running);
 
-        // The sixth machine completes the second shard.
         await frameworks.RunUntilAsync(jobs / 4);
+        await cluster.JoinAsync();
         await cluster.JoinAsync();
         await cluster.JoinAsync();
         await frameworks.RunThroughAsync(async () =>
         {
-            await cluster.JoinAsync();
+            await cluster.AwaitHealthyAsync();
+            using var command = TestProcess.Start(TestProcess.Program, ["cluster", "min-shards", "2", "--data-dir", cluster.Members[0].Directory]);
             await cluster.AwaitStatusAsync("slots at two shards", status => status.Shards is [{ Slots.Length: > 0 }, { Slots.Length: > 0 }]);
         });
         await frameworks.AwaitProgressAsync();
