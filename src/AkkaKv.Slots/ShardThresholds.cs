@@ -18,16 +18,16 @@ public static class ShardThresholds
     /// <summary>The fraction of its time from which a keyspace thread counts as busy.</summary>
     public const double Busy = 0.7;
 
-    private const double FillGapMin = 0.04;
+    /// <summary>A larger shard takes too long to start, and to copy to a new member.</summary>
+    public const long BytesMax = 25L << 30;
 
-    /// <summary>What a shard without a lower <c>maxmemory</c> counts as holding, when a group of keys is compared with it.</summary>
-    private const long CapacityBytesMax = 25L << 30;
+    private const double FillGapMin = 0.04;
 
     /// <summary>The <see cref="FillGap"/> for a fuller machine. It narrows, so that the others have little left when that one is full.</summary>
     public static double GapAt(double fill) => Math.Clamp(FillGap * (1 - fill) / (1 - Filling), FillGapMin, FillGap);
 
     /// <summary>The size above which a learned group is dissolved, because one slot cannot be divided between shards.</summary>
-    public static long GroupBytesMax(long maxMemory) => (maxMemory > 0 ? Math.Min(maxMemory, CapacityBytesMax) : CapacityBytesMax) / 2;
+    public static long GroupBytesMax(long maxMemory) => (maxMemory > 0 ? Math.Min(maxMemory, BytesMax) : BytesMax) / 2;
 
     /// <summary>The size up to which a group is formed. It is far below <see cref="GroupBytesMax"/>, so that none is formed and dissolved in turn.</summary>
     public static long NewGroupBytesMax(long maxMemory) => GroupBytesMax(maxMemory) / 2;

@@ -15,13 +15,10 @@ internal sealed class SplitPolicy(
     /// <summary>How long work must last to count as the cluster's load.</summary>
     public const long BusyMinMs = 300_000;
 
-    /// <summary>A larger shard takes too long to start, and to copy to a new member.</summary>
-    private const long ShardBytesMax = 25L << 30;
-
     /// <summary>A split must be predicted to leave at most this fraction of the work on either shard.</summary>
     private const double WorkAfterSplitMax = 0.8;
 
-    /// <summary>Shards are merged only if the others then stay this far below <see cref="ShardBytesMax"/>.</summary>
+    /// <summary>Shards are merged only if the others then stay this far below <see cref="ShardThresholds.BytesMax"/>.</summary>
     private const double MergedShareMax = 0.8;
 
     private long? _neededSince;
@@ -158,7 +155,7 @@ internal sealed class SplitPolicy(
             : null;
     }
 
-    private static string? FindLargeShards(List<ShardLoad> all) => all.Sum(load => load.Bytes) / all.Count is >= ShardBytesMax and var bytes
+    private static string? FindLargeShards(List<ShardLoad> all) => all.Sum(load => load.Bytes) / all.Count is >= ShardThresholds.BytesMax and var bytes
         ? $"its shards held {Size(bytes)} each, which takes long to repair"
         : null;
 
@@ -174,7 +171,8 @@ internal sealed class SplitPolicy(
     {
         if (mover.Settled is { } layout && !IsPaused && layout.Shards.Count > Math.Max(1, MinShards) && now - _machines.Since >= times.ReplaceAfterMs
             && layout.Shards.All(shard => view.HasOrAwaitsSlots(shard.Name)) && (loads.IsQuiet(now) || IsMerging(layout, now))
-            && layout.Bytes <= MergedShareMax * ShardBytesMax * (layout.Shards.Count - 1) && new CopyPlanner(layout).FindTwin() is { } twin)
+            && layout.Bytes <= MergedShareMax * ShardThresholds.BytesMax * (layout.Shards.Count - 1)
+            && new CopyPlanner(layout).FindTwin() is { } twin)
         {
             leaving.Empty(twin.Name, "Two shards have the same machines", now);
         }
@@ -241,7 +239,7 @@ internal sealed class SplitPolicy(
         }
 
         var limit = layout is null ? FindLimit(all) : RoomReport.FindLimit(layout) is null ? null : (long?)layout.PresentCapacity;
-        var threshold = Math.Min(ShardBytesMax * all.Count, (long?)(ShardThresholds.Filling * limit) ?? long.MaxValue);
+        var threshold = Math.Min(ShardThresholds.BytesMax * all.Count, (long?)(ShardThresholds.Filling * limit) ?? long.MaxValue);
         return $"No further shard is needed below {Size(threshold)} of keys, unless a master stays busy.";
     }
 
