@@ -36,6 +36,8 @@ internal sealed class GrowthPacer
     private double? _ceiling;
     private long _limitBytes;
     private long _importedUntil = long.MinValue;
+    private double _bytesPerMs = double.PositiveInfinity;
+    private double _roundsWaitUntil;
 
     /// <summary>Whether there is an offer, and the keys have not reached the limit.</summary>
     public bool IsOn => _ceiling is not null;
@@ -50,6 +52,12 @@ internal sealed class GrowthPacer
         _limitBytes += bytes;
         _importedUntil = now + ImportLagMs;
     }
+
+    /// <summary>Notes the growth by rounds that other shards coordinate.</summary>
+    public void OnRoundGrowth(long bytes, long now) => _roundsWaitUntil = Math.Min(now + WaitMaxMs, Math.Max(now, _roundsWaitUntil) + (bytes / _bytesPerMs));
+
+    /// <summary>Whether such rounds must wait. The shard's own writers take all room as it appears, so rounds may pass the ceiling as fast as it rises.</summary>
+    public bool DefersRounds(long usedBytes, long now) => now < _roundsWaitUntil && CountRoom(usedBytes) <= 0;
 
     /// <summary>The bytes by which the keys may grow now.</summary>
     public long CountRoom(long usedBytes) => _ceiling is { } ceiling ? (long)ceiling - usedBytes : long.MaxValue;
@@ -69,7 +77,8 @@ internal sealed class GrowthPacer
         }
 
         var left = Math.Max((ShardThresholds.Full * limitBytes) - usedBytes, LeftMin * limitBytes);
-        var step = left * elapsedMs / (SplitMs + (usedBytes / MovedBytesPerMs));
+        _bytesPerMs = left / (SplitMs + (usedBytes / MovedBytesPerMs));
+        var step = _bytesPerMs * elapsedMs;
         var ceiling = Math.Min((_ceiling ?? usedBytes) + step, usedBytes + (Burst * left));
 
         // A little beyond the threshold, so that the sentinels soon see the need.

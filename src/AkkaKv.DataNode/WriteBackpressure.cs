@@ -50,6 +50,7 @@ internal sealed class WriteBackpressure(DataNodeContext context, CommandEngine e
 
         replication.PauseMasterStream(FileRoom <= 0);
         ExemptImport();
+        PaceRounds();
         if (!engine.Throttle.IsOn)
         {
             engine.Throttle.RoomBytes = CountRoom();
@@ -112,6 +113,17 @@ internal sealed class WriteBackpressure(DataNodeContext context, CommandEngine e
 
         _lastTurn = (writes, usedBytes);
         engine.Throttle.AdmitsImport = CountDurableRoom() > 0;
+    }
+
+    private void PaceRounds()
+    {
+        if (engine.Throttle.RoundGrowthBytes > 0)
+        {
+            _growth.OnRoundGrowth(engine.Throttle.RoundGrowthBytes, context.MonotonicMs);
+        }
+
+        engine.Throttle.RoundGrowthBytes = 0;
+        engine.Throttle.DefersRounds = _growth.IsOn && _growth.DefersRounds(engine.Store.UsedMemory, context.MonotonicMs);
     }
 
     private void RaiseCeiling()

@@ -214,7 +214,7 @@ public sealed class CommandEngine : IDisposable
             server, _otherShards, roundStatistics, roundSteps, roundRecords, lockAdmission, pops, createLockingRound, createCommittingRound);
         var participant = new RoundParticipant(
             store, server, _scope, locks, Effects, keyCheck, Results, roundStatistics, roundSteps, roundRecords, partRunner, lockAdmission, coordinator,
-            scoutProbes);
+            scoutProbes, Throttle);
         var collector = new PartCollector(server, _scope, roundSteps, roundRecords, lockAdmission);
         var crossShardDispatcher = new CrossShardDispatcher(
             store, replication, _running, _scope, _otherShards, locks, WatchedKeys, Waiting, keyCheck, _runner, attempt, rejections, roundStatistics,

@@ -30,12 +30,13 @@ public sealed class RoomPlanner(MachineFills fills)
     public IEnumerable<MachineSize> FindFilling(IEnumerable<ShardLoad> shards) => shards.SelectMany(fills.MachinesOf).Distinct()
         .Where(machine => fills.FillOf(machine) >= ShardThresholds.Filling).OrderByDescending(machine => fills.FillOf(machine));
 
-    /// <summary>Plans the largest move off a machine, after which the machines that gain are as full as those that give; null if there is none.</summary>
+    /// <summary>Plans the largest move off a machine, after which the machines that gain are no fuller than those that give; null if there is none.</summary>
     public RebalanceMove? PlanRelief(MachineSize machine, IReadOnlyList<ShardLoad> shards)
     {
         var targetFillMax = fills.FillOf(machine) - ShardThresholds.GapAt(fills.FillOf(machine));
+        var surplus = CountSurplus(machine, shards);
         return FindPairs(machine, shards).Where(pair => pair.TargetFill <= targetFillMax)
-            .Select(pair => (pair.Source, pair.Target, Bytes: Math.Min(pair.Source.Bytes, ToEqualFill(pair.Source, pair.Target))))
+            .Select(pair => (pair.Source, pair.Target, Bytes: Math.Min(Math.Min(pair.Source.Bytes, surplus), ToEqualFill(pair.Source, pair.Target))))
             .OrderByDescending(move => move.Bytes).Select(move => MoveOf(move.Source, move.Target, move.Bytes)).FirstOrDefault();
     }
 
@@ -84,6 +85,14 @@ public sealed class RoomPlanner(MachineFills fills)
         let gaining = fills.Only(target, source)
         where gaining.Count > 0
         select (source, target, gaining.Max(other => fills.FillOf(other)));
+
+    /// <summary>The bytes by which a machine is fuller than the average. If it gave many more, it would take the room that other full machines need.</summary>
+    private double CountSurplus(MachineSize machine, IReadOnlyList<ShardLoad> shards)
+    {
+        var all = shards.SelectMany(fills.MachinesOf).Distinct().ToList();
+        var (fill, average) = (fills.FillOf(machine), all.Sum(fills.BytesOf) / all.Sum(fills.LimitOf));
+        return Math.Max(fill - average, ShardThresholds.GapAt(fill) / 2) * fills.LimitOf(machine);
+    }
 
     /// <summary>The bytes that can move before a machine that gains them has the given fill.</summary>
     private double RoomBelow(double fill, ShardLoad source, ShardLoad target) => fills.Only(target, source)

@@ -38,7 +38,7 @@ internal sealed class SourceShardRebalancer(SlotMoveServices host, Action<IReadO
         }
         else if (_pendingMove is null && host.Engine.Slots.TryBeginLoadScan())
         {
-            _pendingMove = (share, weights, mapVersion, Now + LoadSampleMs);
+            _pendingMove = (share, weights, mapVersion, weights.Commands > 0 ? Now + LoadSampleMs : Now);
         }
     }
 

@@ -39,8 +39,8 @@ internal sealed class BundleAdmission(
             return null;
         }
 
-        // The writes of a bundle would pass those that are held back.
-        if (throttle.IsOn && former is null)
+        // The writes of a bundle would pass those that are held back, or take more than a filling shard may grow by.
+        if ((throttle.IsOn || (throttle.AwaitsRoom && bundle[3].Length > throttle.RoomBytes)) && former is null)
         {
             return null;
         }

@@ -73,7 +73,7 @@ internal sealed class LockAdmission(
         cluster.Owns(slot) && !cluster.Holds(slot) && !(cluster.IsDraining && cluster.OwnMove!.Has(slot));
 
     /// <summary>Applies the checks of a command with the same flags: for memory, disks, replicas and pauses.</summary>
-    /// <remarks>Rounds need no throttle, because each waits for the quorum, and few run at once.</remarks>
+    /// <remarks>Rounds need not wait for slow disks or replicas, because each waits for the quorum, and few run at once.</remarks>
     private TypedError? CheckAsCommand(LockKind kind, byte[] key, long nowMs)
     {
         ReadOnlySpan<byte> name = kind switch

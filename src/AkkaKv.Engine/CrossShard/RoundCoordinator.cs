@@ -102,6 +102,11 @@ internal sealed class RoundCoordinator(
         {
             (wait.Error, pauseMs) = (error, 0);
         }
+        else if (error.Code is "SLOWED")
+        {
+            // Like a write that is held back at its own shard, it waits without a deadline.
+            wait.FailingSinceMs = null;
+        }
         else if (error.Code is "LINKED" && wait.Plan.RuleUse != RuleUse.None)
         {
             (wait.Plan.Undeclared ??= new UndeclaredKeys()).FollowsRules = true;

@@ -24,6 +24,9 @@ internal static class RoundErrors
     /// <summary>The reply to a request for locks that <see cref="RuleAdmission"/> refuses.</summary>
     public static TypedError Linked { get; } = new(ErrorKind.NotExecuted, "LINKED A time series has a rule that needs a key in another slot");
 
+    /// <summary>The reply to a request for locks while the cluster makes room for the shard's keys.</summary>
+    public static TypedError Slowed { get; } = new(ErrorKind.NotExecuted, "SLOWED One of the shards is filling up");
+
     public static TypedError Stuck { get; } = OfCheck(LockedKeyCheck.Stuck);
 
     public static TypedError OfCheck(ReadOnlySpan<byte> refusal) => new(RefusalKinds.Of(refusal), Encoding.UTF8.GetString(refusal));

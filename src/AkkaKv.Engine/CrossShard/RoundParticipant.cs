@@ -20,7 +20,7 @@ namespace AkkaKv.Engine.CrossShard;
 internal sealed class RoundParticipant(
     KeyValueStore store, IServerControl server, ShardScope scope, KeyLocks locks, CommandEffects effects, LockedKeyCheck keyCheck, RouterResults results,
     CrossShardStatistics roundStatistics, RoundSteps roundSteps, RoundRecords roundRecords, PartRunner partRunner, LockAdmission lockAdmission,
-    RoundCoordinator coordinator, ScoutProbes scoutProbes)
+    RoundCoordinator coordinator, ScoutProbes scoutProbes, WriteThrottle throttle)
 {
     /// <summary>The locks of a round that only reads end by themselves. Its coordinator notices that, and begins again.</summary>
     private const long ReadLockMaxMs = 1_000;
@@ -68,6 +68,12 @@ internal sealed class RoundParticipant(
             return;
         }
 
+        if (throttle.DefersRounds && request.Kind == LockKind.Grow && !isExtension)
+        {
+            context.Reply.Error(RoundErrors.Slowed);
+            return;
+        }
+
         switch (locks.StateOf(part, isExtension))
         {
             case LockState.Stuck:
@@ -103,6 +109,7 @@ internal sealed class RoundParticipant(
         if (roundRecords.Parts.GetValueOrDefault(request.Round) is { Locks: { } held, State: var locked })
         {
             var executed = new PartState { Round = locked.Round, Coordinator = locked.Coordinator, MapVersion = locked.MapVersion, IsExecuted = true };
+            long usedBefore = store.UsedMemory;
             locks.Release(held);
             roundSteps.RunAtomically(() =>
             {
@@ -111,6 +118,7 @@ internal sealed class RoundParticipant(
                 executed.Replies.AddRange(partRunner.RunCommitted(request.Part.Commands, nowMs));
                 roundRecords.Propagate(new() { Part = executed });
             });
+            throttle.RoundGrowthBytes += store.UsedMemory - usedBefore;
         }
 
         ReplyWith(ReplyAfterQuorum(context), roundRecords.Parts.GetValueOrDefault(request.Round)?.State.Replies);

@@ -15,6 +15,12 @@ public sealed class WriteThrottle
     /// <summary>Whether the cluster would make room for more keys, so that writers may be held back instead of being refused.</summary>
     public bool AwaitsRoom { get; set; }
 
+    /// <summary>The memory that other shards' rounds have taken since the host last reset this.</summary>
+    public long RoundGrowthBytes { get; set; }
+
+    /// <summary>Whether other shards' rounds that may take memory must try again later. They cannot wait here, because they hold locks elsewhere.</summary>
+    public bool DefersRounds { get; set; }
+
     /// <summary>Whether the source of a slot move may write although clients are held back.</summary>
     public bool AdmitsImport { get; set; }
 

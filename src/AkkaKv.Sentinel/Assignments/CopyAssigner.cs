@@ -31,11 +31,19 @@ internal sealed class CopyAssigner(NodeRoster roster, CopyLayoutReader layouts, 
         return null;
     }
 
-    /// <summary>Plans a new shard on these machines; null while one of their copies is still starting.</summary>
-    public SpareNodePlacement? PlanShard(string name, IReadOnlyList<CopyMachine> founders, ClusterView view, long now)
+    /// <summary>Plans new shards, each on its machines; none while one of their copies is still starting.</summary>
+    public List<SpareNodePlacement> PlanShards(IEnumerable<(string Name, IReadOnlyList<CopyMachine> Founders)> shards, ClusterView view, long now)
     {
-        List<ShardNode> copies = [.. founders.Select(machine => idle.Prepare(machine, view, now)).OfType<ShardNode>()];
-        return copies.Count == founders.Count ? new SpareNodePlacement(name, copies, copies) : null;
+        List<SpareNodePlacement> planned = [];
+        List<CopyMachine> used = [];
+        foreach (var (name, founders) in shards)
+        {
+            List<ShardNode> copies = [.. founders.Select(machine => idle.Prepare(machine, view, now, used.Count(machine.Equals))).OfType<ShardNode>()];
+            planned.Add(new SpareNodePlacement(name, copies, copies));
+            used.AddRange(founders);
+        }
+
+        return planned.Sum(shard => shard.Nodes.Count) == used.Count ? planned : [];
     }
 
     /// <summary>Chooses the machines of a shard that must exist, whatever their load; null if there are too few.</summary>

@@ -79,6 +79,16 @@ public sealed class CopyLayout
     /// <summary>The same cluster with a further shard, or with other machines for one.</summary>
     public CopyLayout With(PlacedShard shard) => new(Machines, [.. Shards.Where(other => other.Name != shard.Name), shard], CopiesPerShard);
 
+    /// <summary>The same cluster after a move of slots.</summary>
+    public CopyLayout After(RebalanceMove move)
+    {
+        var (source, target) = (Shards.First(shard => shard.Name == move.From), Shards.First(shard => shard.Name == move.To));
+        var moved = (long)(move.Fraction * source.Load.Bytes);
+        return With(Add(source, -moved)).With(Add(target, moved));
+
+        static PlacedShard Add(PlacedShard shard, long bytes) => shard with { Load = shard.Load with { Bytes = shard.Load.Bytes + bytes } };
+    }
+
     /// <summary>The machines that could take a copy of a shard, the best first: by zone, and then by how loaded they would be.</summary>
     /// <param name="partners">The machines of the shard's other copies.</param>
     /// <param name="bytes">The shard's size.</param>

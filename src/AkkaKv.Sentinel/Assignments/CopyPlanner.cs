@@ -55,24 +55,25 @@ public sealed class CopyPlanner(CopyLayout layout)
     /// <summary>Finds the move for which a shard has got a further copy; null if there is no reason for one any more.</summary>
     public CopyMove? FindMove(PlacedShard shard, CopyMachine to) => Best(FindMoves(shard, [to]));
 
-    /// <summary>Chooses the machines of a further shard that makes room where no move of slots can; null if none would.</summary>
-    public IReadOnlyList<CopyMachine>? PlanShardForRoom()
+    /// <summary>Chooses the machines of the further shards that make room where no move of slots can; none if no shard would.</summary>
+    /// <remarks>
+    /// A fourth machine relieves each of three full ones through another shard, and writes gain nothing before the last. So they are formed together.
+    /// </remarks>
+    public List<IReadOnlyList<CopyMachine>> PlanShardsForRoom()
     {
-        if (FindNeedy().ToList() is not [_, ..] needy || ChooseFounders(_ => true) is not { } emptiest)
+        List<IReadOnlyList<CopyMachine>> planned = [];
+        var planner = this;
+        while (planned.Count < layout.CopiesPerShard && planner.PlanShardForRoom() is var (founders, relieved))
         {
-            return null;
+            planned.Add(founders);
+            planner = new CopyPlanner(relieved);
+            if (planner.PlanMove() is not null)
+            {
+                break;
+            }
         }
 
-        // If only one machine has room, the new shard must otherwise have the machines of a present one, or the move would overfill them.
-        var similar =
-            from machine in needy
-            from shard in layout.Shards
-            where shard.Machines.Contains(machine)
-            let partners = shard.Machines.Except([machine]).Intersect(layout.Machines.Where(layout.HasFreeCopy)).ToList()
-            from next in layout.RankFor(partners, bytes: 0).Except([machine]).Take(1)
-            select partners.Append(next).OrderBy(layout.CountMasters).ToList();
-        return similar.Prepend<IReadOnlyList<CopyMachine>>(emptiest).FirstOrDefault(founders =>
-            founders.Count == layout.CopiesPerShard && CopyLayout.CountCrowded(founders) <= CopyLayout.CountCrowded(emptiest) && Relieves(founders, needy));
+        return planned;
     }
 
     /// <summary>Chooses the machines of a further shard, the master's first; null if too few qualify, or they are in fewer zones than need be.</summary>
@@ -165,11 +166,42 @@ public sealed class CopyPlanner(CopyLayout layout)
         return room.FindFilling(_loads).Cast<CopyMachine>().Where(machine => IsNeedlesslyFull(machine) && room.PlanRelief(machine, _loads) is null);
     }
 
-    private bool Relieves(IReadOnlyList<CopyMachine> founders, List<CopyMachine> needy)
+    /// <summary>Chooses the machines of one further shard for room, and gives the cluster after the first move to it; null if no shard would make room.</summary>
+    private (IReadOnlyList<CopyMachine> Founders, CopyLayout Relieved)? PlanShardForRoom()
     {
-        var next = new PlacedShard(new ShardLoad("", Bytes: 0, CommandsPerSecond: 0) { OverheadBytes = _loads.Min(load => load.OverheadBytes) }, founders);
-        var room = new RoomPlanner(layout.With(next).Fills);
-        return needy.Exists(machine => room.PlanRelief(machine, [.. _loads, next.Load]) is not null);
+        if (FindNeedy().ToList() is not [_, ..] needy || ChooseFounders(_ => true) is not { } emptiest)
+        {
+            return null;
+        }
+
+        // If only one machine has room, the new shard must otherwise have the machines of a present one, or the move would overfill them.
+        var similar =
+            from machine in needy
+            from shard in layout.Shards
+            where shard.Machines.Contains(machine)
+            let partners = shard.Machines.Except([machine]).Intersect(layout.Machines.Where(layout.HasFreeCopy)).ToList()
+            from next in layout.RankFor(partners, bytes: 0).Except([machine]).Take(1)
+            select partners.Append(next).OrderBy(layout.CountMasters).ToList();
+        foreach (var founders in similar.Prepend<IReadOnlyList<CopyMachine>>(emptiest))
+        {
+            if (founders.Count == layout.CopiesPerShard && CopyLayout.CountCrowded(founders) <= CopyLayout.CountCrowded(emptiest)
+                && Relieve(founders, needy) is { } relieved)
+            {
+                return (founders, relieved);
+            }
+        }
+
+        return null;
+    }
+
+    private CopyLayout? Relieve(IReadOnlyList<CopyMachine> founders, List<CopyMachine> needy)
+    {
+        var empty = new ShardLoad($"planned {_loads.Count}", Bytes: 0, CommandsPerSecond: 0) { OverheadBytes = _loads.Min(load => load.OverheadBytes) };
+        var split = layout.With(new PlacedShard(empty, founders));
+        var room = new RoomPlanner(split.Fills);
+        return needy.Select(machine => room.PlanRelief(machine, [.. _loads, empty])).FirstOrDefault(move => move is not null) is { } relief
+            ? split.After(relief)
+            : null;
     }
 
     private bool IsNeedlesslyFull(CopyMachine machine) => _fills.FillOf(machine) >= Math.Max(ShardThresholds.Filling, GainMin * layout.Bytes / layout.Capacity);

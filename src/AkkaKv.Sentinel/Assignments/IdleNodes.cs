@@ -15,10 +15,15 @@ internal sealed class IdleNodes(NodeRoster roster, CopyLayoutReader layouts, Sha
         roster.FindShardOfMember(spare, view, effects) is null && !IsNamedAsMaster(spare, view) && !MayBeMember(spare, view);
 
     /// <summary>Returns a free copy of a machine; null until it is ready. All sentinels ask for the same one.</summary>
-    public ShardNode? Prepare(CopyMachine machine, ClusterView view, long now)
+    /// <param name="machine">The machine.</param>
+    /// <param name="view">The sentinel's view of the cluster.</param>
+    /// <param name="now">The current time in milliseconds.</param>
+    /// <param name="skipped">How many of its free copies are meant for other shards.</param>
+    public ShardNode? Prepare(CopyMachine machine, ClusterView view, long now, int skipped = 0)
     {
-        var copy = Enumerable.Range(0, CopyPorts.CopiesMax).Select(number => new ShardNode(machine.Address.WithCopy(number))).FirstOrDefault(
-            node => (!roster.Nodes.TryGetValue(node, out var heard) || (heard.ShardName.Length == 0 && !heard.IsRestarting(now))) && IsFree(node, view));
+        var copy = Enumerable.Range(0, CopyPorts.CopiesMax).Select(number => new ShardNode(machine.Address.WithCopy(number)))
+            .Where(node => !roster.Nodes.TryGetValue(node, out var heard) || (heard.ShardName.Length == 0 && !heard.IsRestarting(now)))
+            .Where(node => IsFree(node, view)).ElementAtOrDefault(skipped);
         if (copy is not null && copy.Address != machine.Address)
         {
             effects.RequestCopy(copy);

@@ -12,7 +12,7 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
     /// <summary>A shard's load report is ignored once it is older than this.</summary>
     internal const long LoadAgeMaxMs = 15_000;
 
-    /// <summary>The pause in rebalancing after a move, and after a shard is added.</summary>
+    /// <summary>The pause in rebalancing after a move, and after a shard is added. A move for room waits only for the loads that the last one left.</summary>
     private const long CooldownMs = 5_000;
 
     /// <summary>How long an imbalance must last before slots move, so that a bulk load does not trigger a move.</summary>
@@ -29,6 +29,9 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
     private long _mapVersion;
     private int _unplannedReports;
     private long _cooldownUntil;
+
+    /// <summary>When the slot map changed; null if a move has been requested since.</summary>
+    private long? _changedAt;
     private long? _unevenSince;
 
     /// <summary>Whether automatic rebalancing is on. Leaving shards are drained regardless.</summary>
@@ -54,7 +57,7 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
 
         if (map.Version != _mapVersion)
         {
-            (_mapVersion, _cooldownUntil) = (map.Version, now + CooldownMs);
+            (_mapVersion, _changedAt, _cooldownUntil) = (map.Version, now, now + CooldownMs);
         }
 
         var isRoutine = _unevenSince is null && _withoutShare.Count == 0 && !load.Leaves && map.IndexOf(load.ShardName) >= 0
@@ -84,12 +87,13 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
 
         // If a shard is leaving the cluster, its slots are moved without delay; only ordinary rebalancing has to wait.
         _unevenSince ??= now;
-        if (!IsLeaving(share, known) && (!IsOn || now < _cooldownUntil || (!IsUrgent(share, view, now) && now - _unevenSince < UnevenMs)))
+        var isCooling = now < _cooldownUntil && !(IsForRoom(share, view, now) && known.TrueForAll(IsExact));
+        if (!IsLeaving(share, known) && (!IsOn || isCooling || (!IsUrgent(share, view, now) && now - _unevenSince < UnevenMs)))
         {
             return null;
         }
 
-        _cooldownUntil = now + CooldownMs;
+        (_changedAt, _cooldownUntil) = (null, now + CooldownMs);
         return share;
     }
 
@@ -154,8 +158,13 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
 
     private static bool IsLeaving(RebalanceMove share, List<ShardLoad> known) => known.Exists(one => one.Leaves && one.ShardName == share.From);
 
-    private bool IsUrgent(RebalanceMove share, ClusterView view, long now) =>
-        _withoutShare.Count > 0 || (MakesRoom && FillsOf(view, now).FillOf(_loads[share.From].Load) >= ShardThresholds.Filling);
+    private bool IsUrgent(RebalanceMove share, ClusterView view, long now) => _withoutShare.Count > 0 || IsForRoom(share, view, now);
+
+    private bool IsForRoom(RebalanceMove share, ClusterView view, long now) =>
+        MakesRoom && FillsOf(view, now).FillOf(_loads[share.From].Load) >= ShardThresholds.Filling;
+
+    /// <summary>Whether a load was measured after the last move, and without the keys that it took.</summary>
+    private bool IsExact(ShardLoad load) => !load.HasMovedKeys && _loads[load.ShardName].At >= _changedAt + ShardLoads.MapDelayMs;
 
     /// <summary>A shard whose master is down or silent still takes the memory of its machines.</summary>
     private MachineFills FillsOf(ClusterView view, long now) => new(

@@ -7,7 +7,7 @@ namespace AkkaKv.Sentinel.Assignments;
 internal sealed class ShardLoads(NodeRoster roster)
 {
     /// <summary>A master may hear of a new slot map this much later than a sentinel.</summary>
-    private const long MapDelayMs = 1_000;
+    public const long MapDelayMs = 1_000;
 
     private const long DayMs = 24 * 3_600_000;
 

@@ -31,28 +31,19 @@ internal sealed class SpareNodeAssigner(
         return _incompleteSince.TryGetValue(shardName, out var since) ? now - (inherited ?? since) : null;
     }
 
-    /// <summary>Assigns waiting spare nodes to at most one shard, if an existing shard needs them or they can form a new one.</summary>
+    /// <summary>Assigns waiting spare nodes to one shard that needs them, or else to new shards.</summary>
     public void Tick(ClusterView view, long now)
     {
         var incomplete = FindIncomplete(view, now);
         var spares = roster.Nodes.Where(node => idle.IsWaiting(node.Key, now) && !roster.IsLeaving(node.Key, now) && repair.DestinationOf(node.Key) is null)
             .Select(node => node.Key).ToList();
-        if ((PlanReturn(incomplete, spares, view, now) ?? PlanNewMembers(incomplete, spares, view, now)) is not { } placement)
+        if ((PlanReturn(incomplete, spares, view, now) ?? PlanNewMembers(incomplete, spares, view, now)) is { } placement)
         {
-            return;
+            Assign(placement, now);
         }
-
-        effects.Log($"{string.Join(", ", placement.Newcomers)} {(placement.Newcomers.Count == 1 ? "is" : "are")} assigned to {placement.ShardName}");
-        Reserve(placement.ShardName);
-        _incompleteSince.Remove(placement.ShardName);
-        foreach (var newcomer in placement.Newcomers)
+        else if (roster.SharesMachines)
         {
-            effects.Assign(newcomer, placement.ShardName, placement.Nodes);
-            roster.NoteAssigned(newcomer, now);
-            if (roster.Wanted is not null)
-            {
-                _arriving[newcomer] = placement.ShardName;
-            }
+            PlanNewCopies(incomplete, view, now).ForEach(copy => Assign(copy, now));
         }
     }
 
@@ -67,6 +58,22 @@ internal sealed class SpareNodeAssigner(
     /// <summary>Finds the shards that have spares among their members but no running node with their files. Those spares wait for an operator.</summary>
     public IEnumerable<string> FindLost(ClusterView view, long now) => roster.PresentIn("", now)
         .Select(spare => FindShardOfMember(spare, view)?.Name).OfType<string>().Distinct().Where(name => roster.PresentIn(name, now).Count == 0);
+
+    private void Assign(SpareNodePlacement placement, long now)
+    {
+        effects.Log($"{string.Join(", ", placement.Newcomers)} {(placement.Newcomers.Count == 1 ? "is" : "are")} assigned to {placement.ShardName}");
+        Reserve(placement.ShardName);
+        _incompleteSince.Remove(placement.ShardName);
+        foreach (var newcomer in placement.Newcomers)
+        {
+            effects.Assign(newcomer, placement.ShardName, placement.Nodes);
+            roster.NoteAssigned(newcomer, now);
+            if (roster.Wanted is not null)
+            {
+                _arriving[newcomer] = placement.ShardName;
+            }
+        }
+    }
 
     /// <summary>Returns the shards that have lacked a node long enough to be given a spare, each with its remaining replicas.</summary>
     private List<Shard> FindIncomplete(ClusterView view, long now)
@@ -136,17 +143,12 @@ internal sealed class SpareNodeAssigner(
 
     private SpareNodePlacement? PlanNewMembers(List<Shard> incomplete, List<ShardNode> spares, ClusterView view, long now)
     {
-        if ((spares.Count == 0 && !roster.SharesMachines) || FindUnknown(view, now) is not null)
+        if (spares.Count == 0 || roster.SharesMachines || FindUnknown(view, now) is not null)
         {
             return null;
         }
 
-        var names = _names.Concat(effects.RememberedNames).Concat(view.Map?.Shards ?? []).Concat(view.Shards.Select(shard => shard.Name));
-        if (roster.SharesMachines)
-        {
-            return PlanNewCopies(incomplete, names, view, now);
-        }
-
+        var names = FindUsedNames(view);
         var free = spares.Where(spare => idle.IsFree(spare, view));
         if (NodePlacement.Plan(incomplete, [.. free], roster.NodesPerShard, names, node => roster.Locate(node).Zone, roster.MaxMemoryOf) is not { } placement)
         {
@@ -168,26 +170,39 @@ internal sealed class SpareNodeAssigner(
             : placement;
     }
 
-    private SpareNodePlacement? PlanNewCopies(List<Shard> incomplete, IEnumerable<string> names, ClusterView view, long now)
+    private List<SpareNodePlacement> PlanNewCopies(List<Shard> incomplete, ClusterView view, long now)
     {
         // A copy that is on its way does not show in the machines' loads yet.
-        if (roster.HasAssignedSpare(now))
+        if (roster.HasAssignedSpare(now) || FindUnknown(view, now) is not null)
         {
-            return null;
+            return [];
         }
 
         if (incomplete.Count > 0 && copies.PlanReplacement(incomplete, view, now) is { } placement)
         {
-            return placement with { Nodes = NodesForNewMember(placement) };
+            return [placement with { Nodes = NodesForNewMember(placement) }];
         }
 
         var givenUp = FindRemovedShard(view);
-        var founders = givenUp is null ? splits.ChooseFounders(view, now) : copies.ChooseFounders(view, now);
-        return founders is not null && copies.PlanShard(givenUp ?? NodePlacement.NextName(names), founders, view, now) is { } shard
-            && (givenUp is not null || splits.Allows(view, now)) && !AwaitsOtherZones(shard.Nodes, now)
-            ? shard
-            : null;
+        List<(string Name, IReadOnlyList<CopyMachine> Founders)> wanted = [];
+        if (givenUp is null)
+        {
+            foreach (var founders in splits.ChooseFounders(view, now))
+            {
+                wanted.Add((NodePlacement.NextName(FindUsedNames(view).Concat(wanted.Select(shard => shard.Name))), founders));
+            }
+        }
+        else if (copies.ChooseFounders(view, now) is { } founders)
+        {
+            wanted.Add((givenUp, founders));
+        }
+
+        var shards = copies.PlanShards(wanted, view, now);
+        return (givenUp is not null || splits.Allows(view, now)) && !shards.Exists(shard => AwaitsOtherZones(shard.Nodes, now)) ? shards : [];
     }
+
+    private IEnumerable<string> FindUsedNames(ClusterView view) =>
+        _names.Concat(effects.RememberedNames).Concat(view.Map?.Shards ?? []).Concat(view.Shards.Select(shard => shard.Name));
 
     /// <summary>Whether the present shards need some of the spares. A sentinel that has just started has not found their vacancies yet.</summary>
     private bool LacksMachinesForNewShard(ClusterView view) =>

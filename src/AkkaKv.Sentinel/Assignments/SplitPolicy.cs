@@ -22,7 +22,7 @@ internal sealed class SplitPolicy(
     private const double MergedShareMax = 0.8;
 
     private long? _neededSince;
-    private IReadOnlyList<CopyMachine>? _founders;
+    private List<IReadOnlyList<CopyMachine>> _founders = [];
     private (IReadOnlySet<string>? Wanted, long Since) _machines;
     private (int Shards, string Need)? _lastSplit;
 
@@ -40,15 +40,15 @@ internal sealed class SplitPolicy(
     {
         _machines = roster.Wanted is { } wanted && _machines.Wanted?.SetEquals(wanted) != true ? (wanted, now) : _machines;
         var need = IsOn && !IsForming(view, now) && FindObstacle(view, now) is null ? FindNeed(view, now) : null;
-        (_neededSince, _founders) = (need is null ? null : _neededSince ?? now, need?.Founders);
-        _lastSplit = need is { } found ? (CountShards(view) + 1, found.Reason) : _lastSplit;
+        (_neededSince, _founders) = (need is null ? null : _neededSince ?? now, need?.Founders ?? []);
+        _lastSplit = need is { } found ? (CountShards(view) + Math.Max(1, _founders.Count), found.Reason) : _lastSplit;
         MergeTwins(view, now);
     }
 
-    /// <summary>Where machines have several copies: those of the next shard, if one is due; otherwise null.</summary>
-    public IReadOnlyList<CopyMachine>? ChooseFounders(ClusterView view, long now)
+    /// <summary>Where machines have several copies: those of each shard that is due.</summary>
+    public IReadOnlyList<IReadOnlyList<CopyMachine>> ChooseFounders(ClusterView view, long now)
     {
-        if (_founders is not null || !LacksShards(view, now))
+        if (_founders.Count > 0 || !LacksShards(view, now))
         {
             return _founders;
         }
@@ -57,8 +57,9 @@ internal sealed class SplitPolicy(
         var layout = layouts.Read(view, now);
         var mayShare = mover.Settled is not null && now - _machines.Since >= times.ReplaceAfterMs;
         return layout.Shards.All(shard => shard.Machines.Count >= roster.NodesPerShard)
-            ? new CopyPlanner(layout).ChooseFounders(machine => mayShare || layout.CountCopies(machine) == 0)
-            : null;
+            && new CopyPlanner(layout).ChooseFounders(machine => mayShare || layout.CountCopies(machine) == 0) is { } founders
+            ? [founders]
+            : [];
     }
 
     /// <summary>Whether this sentinel may form a further shard now.</summary>
@@ -116,8 +117,8 @@ internal sealed class SplitPolicy(
 
     private List<ShardNode> FindSpares(long now) => roster.PresentIn("", now).FindAll(node => !roster.IsLeaving(node, now));
 
-    /// <summary>The reason for a further shard, in the past tense, and its machines where they have several copies; null if there is no reason.</summary>
-    private (string Reason, IReadOnlyList<CopyMachine>? Founders)? FindNeed(ClusterView view, long now)
+    /// <summary>The reason for further shards, in the past tense, and their machines where they have several copies; null if there is no reason.</summary>
+    private (string Reason, List<IReadOnlyList<CopyMachine>> Founders)? FindNeed(ClusterView view, long now)
     {
         if (loads.FindAll(view, now) is not { } all || !loads.AreExact(all, view))
         {
@@ -129,7 +130,7 @@ internal sealed class SplitPolicy(
             var reason = (double)all.Sum(load => load.Bytes) / FindLimit(all) is >= ShardThresholds.Filling and var fill
                 ? $"keys filled {Percent(fill)} of its memory"
                 : FindLargeShards(all) ?? FindBusyShard(all, now);
-            return reason is null ? null : (reason, null);
+            return reason is null ? null : (reason, []);
         }
 
         if (mover.Settled is not { } layout)
@@ -138,20 +139,20 @@ internal sealed class SplitPolicy(
         }
 
         var planner = new CopyPlanner(layout);
-        if (planner.PlanShardForRoom() is { } roomy)
+        if (planner.PlanShardsForRoom() is [_, ..] roomy)
         {
             return ($"keys filled {Percent(Math.Min(1, all.Max(layout.Fills.FillOf)))} of a machine's memory", roomy);
         }
 
         if (FindLargeShards(all) is { } large && planner.ChooseFounders(_ => true) is { } any)
         {
-            return (large, any);
+            return (large, [any]);
         }
 
         // Each copy applies all writes of its shard, and needs a processor for that.
         return FindBusyShard(all, now) is { } busy
             && planner.ChooseFounders(machine => layout.CountCopies(machine) < Math.Max(1, machine.SocketThreads)) is { } unoccupied
-            ? (busy, unoccupied)
+            ? (busy, [unoccupied])
             : null;
     }
 
@@ -213,7 +214,7 @@ internal sealed class SplitPolicy(
 
     private string ExplainNextSplit(List<ShardLoad> all, CopyLayout? layout, ClusterView view, long now)
     {
-        if (CountForming(view, now) > 0 || !loads.AreExact(all, view) || mover.Step is not null)
+        if (CountForming(view, now) > 0 || !loads.AreExact(all, view) || mover is { Step: not null, Settled: null })
         {
             return "The shards are changing.";
         }
@@ -240,7 +241,9 @@ internal sealed class SplitPolicy(
 
         var limit = layout is null ? FindLimit(all) : RoomReport.FindLimit(layout) is null ? null : (long?)layout.PresentCapacity;
         var threshold = Math.Min(ShardThresholds.BytesMax * all.Count, (long?)(ShardThresholds.Filling * limit) ?? long.MaxValue);
-        return $"No further shard is needed below {Size(threshold)} of keys, unless a master stays busy.";
+        return all.Sum(load => load.Bytes) < threshold
+            ? $"No further shard is needed below {Size(threshold)} of keys, unless a master stays busy."
+            : "No further shard is needed yet: it would add little to the room that the present ones can use.";
     }
 
     private string ExplainNextMachine(List<ShardLoad> all, ClusterView view, long now)

@@ -13,14 +13,12 @@ public abstract class GrowthTestBase(ITestOutputHelper output) : LiveRouterTestB
     private protected const int Megabyte = 1 << 20;
 
     private const int ValueBytes = 4_000;
+    private const int KeysPerPipeline = 50;
 
     private static readonly string Value = new('x', ValueBytes);
 
     /// <summary>How many keys <see cref="Load"/> has written.</summary>
     private protected int Keys { get; set; }
-
-    /// <summary>A slowed master still admits a pipeline each second, so one must be small beside a machine if room takes several moves to make.</summary>
-    private protected int KeysPerPipeline { get; set; } = 50;
 
     private protected MachineOperator Operator => field ??= new MachineOperator(World);
 
@@ -59,15 +57,19 @@ public abstract class GrowthTestBase(ITestOutputHelper output) : LiveRouterTestB
     }
 
     /// <summary>Writes new keys in pipelines as fast as the cluster answers, and returns the first error.</summary>
-    private protected string? Load(double megabytes, int keysPerCommand = 1)
+    /// <param name="megabytes">The size of all values.</param>
+    /// <param name="keysPerCommand">How many keys one command writes.</param>
+    /// <param name="firstKey">A key that each <c>MSET</c> writes first, so that its shard coordinates them all.</param>
+    private protected string? Load(double megabytes, int keysPerCommand = 1, string? firstKey = null)
     {
         var count = (int)(megabytes * Megabyte / ValueBytes);
         var keysPerPipeline = Math.Min(count, KeysPerPipeline);
         var link = ConnectRouter(Operator.Machines[0]);
+        string[] head = firstKey is not null ? ["MSET", firstKey, "1"] : [keysPerCommand == 1 ? "SET" : "MSET"];
         for (var end = Keys + count; Keys < end; Keys += keysPerPipeline)
         {
             var commands = Enumerable.Range(Keys, keysPerPipeline).Chunk(keysPerCommand)
-                .Select(chunk => (string[])[keysPerCommand == 1 ? "SET" : "MSET", .. chunk.SelectMany(number => (string[])[$"key:{number}", Value])]);
+                .Select(chunk => (string[])[.. head, .. chunk.SelectMany(number => (string[])[$"key:{number}", Value])]);
             string[]? replies = null;
             link.Send([.. commands], PatienceMs, (all, _) => replies = [.. all.Select(reply => reply?.Text ?? NoAnswer)]);
             while (replies is null)

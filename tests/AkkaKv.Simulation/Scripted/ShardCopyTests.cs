@@ -39,7 +39,6 @@ public sealed class ShardCopyTests(ITestOutputHelper output) : GrowthTestBase(ou
     internal void A_bulk_load_that_only_four_machines_can_hold_is_neither_refused_nor_evicted(EvictionPolicy eviction)
     {
         Grow(megabytes: [16, 16, 16, 16], eviction);
-        KeysPerPipeline = 10;
         var client = new CountingClient(World.Queue, ConnectRouter(Node(2)), "counter") { PauseMs = 100 };
 
         Assert.Null(Load(megabytes: 16));
@@ -47,6 +46,36 @@ public sealed class ShardCopyTests(ITestOutputHelper output) : GrowthTestBase(ou
         Assert.InRange(client.Count, 20, long.MaxValue);
         AssertLoaded(otherKeys: 1);
         AssertSettled();
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(10)]
+    public void A_bulk_load_is_not_refused_when_a_fourth_machine_joins_three_that_are_nearly_full(int keysPerCommand)
+    {
+        Grow(megabytes: [16, 16, 16]);
+        Assert.Null(Load(megabytes: 13.2));
+        Join(megabytes: [16]);
+
+        Assert.Null(Load(megabytes: 3, keysPerCommand));
+
+        AssertLoaded();
+        AssertSettled();
+    }
+
+    [Theory]
+    [InlineData("a")]
+    [InlineData("b")]
+    public void A_filling_shard_also_slows_the_transactions_that_another_shard_coordinates(string firstKey)
+    {
+        Grow(megabytes: [10, 10, 10]);
+        Join(megabytes: [60, 60, 60]);
+        Operator.SetMinShards(2);
+        AwaitShards(2, LongPatienceMs);
+
+        Assert.Null(Load(megabytes: 24, keysPerCommand: 10, firstKey));
+
+        AssertLoaded(otherKeys: 1);
     }
 
     [Fact]

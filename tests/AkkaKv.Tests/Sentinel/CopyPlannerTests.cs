@@ -40,6 +40,23 @@ public sealed class CopyPlannerTests
         Assert.Null(new CopyPlanner(new CopyLayout(machines, [new PlacedShard(load, machines[..3])], Copies)).PlanMove());
     }
 
+    [Theory]
+    [InlineData(10)]
+    [InlineData(2)]
+    public void A_fourth_machine_relieves_all_three_others_with_one_split_and_three_moves(int gigabytes)
+    {
+        CopyMachine[] machines = [Machine(0, 10), Machine(1, 10), Machine(2, 10), Machine(3, gigabytes)];
+        var layout = new CopyLayout(machines, [Shard(0, 9.1, machines[..3])], Copies);
+
+        for (int steps = 0; steps < 4; steps++)
+        {
+            layout = Step(layout)!;
+        }
+
+        Assert.Equal(4, layout.Shards.Count);
+        Assert.All(machines, machine => Assert.InRange(layout.Fills.FillOf(machine), 0.4, 0.86));
+    }
+
     [Fact]
     public void Random_clusters_settle_without_overfilling_a_machine_or_crowding_a_zone()
     {
@@ -87,7 +104,7 @@ public sealed class CopyPlannerTests
         var planner = new CopyPlanner(layout);
         if (PlanRelief(layout) is { } relief)
         {
-            return Apply(relief, layout);
+            return layout.After(relief);
         }
 
         if (planner.PlanMove() is { } move)
@@ -95,9 +112,9 @@ public sealed class CopyPlannerTests
             return layout.With(move.Result);
         }
 
-        if (planner.PlanShardForRoom() is { } founders)
+        if (planner.PlanShardsForRoom() is [_, ..] planned)
         {
-            return layout.With(Shard(layout.Shards.Count, 0, founders));
+            return planned.Aggregate(layout, (split, founders) => split.With(Shard(split.Shards.Count, 0, founders)));
         }
 
         return planner.PlanHandover() is var (shard, successor)
@@ -106,14 +123,4 @@ public sealed class CopyPlannerTests
     }
 
     private static RebalanceMove? PlanRelief(CopyLayout layout) => new RoomPlanner(layout.Fills).PlanRelief([.. layout.Shards.Select(shard => shard.Load)]);
-
-    private static CopyLayout Apply(RebalanceMove move, CopyLayout layout)
-    {
-        PlacedShard source = layout.Shards.Single(shard => shard.Name == move.From);
-        PlacedShard target = layout.Shards.Single(shard => shard.Name == move.To);
-        long bytes = (long)(move.Fraction * source.Load.Bytes);
-        return layout.With(Add(source, -bytes)).With(Add(target, bytes));
-
-        static PlacedShard Add(PlacedShard shard, long bytes) => shard with { Load = shard.Load with { Bytes = shard.Load.Bytes + bytes } };
-    }
 }
