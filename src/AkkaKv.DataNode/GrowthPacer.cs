@@ -42,6 +42,9 @@ internal sealed class GrowthPacer
     /// <summary>Whether there is an offer, and the keys have not reached the limit.</summary>
     public bool IsOn => _ceiling is not null;
 
+    /// <summary>The growth that the time between the last two ticks allows.</summary>
+    public double StepBytes { get; private set; }
+
     /// <summary>Takes a sentinel's offer.</summary>
     public void OnOffer(long now) => _offeredUntil = now + OfferLastsMs;
 
@@ -78,7 +81,7 @@ internal sealed class GrowthPacer
 
         var left = Math.Max((ShardThresholds.Full * limitBytes) - usedBytes, LeftMin * limitBytes);
         _bytesPerMs = left / (SplitMs + (usedBytes / MovedBytesPerMs));
-        var step = _bytesPerMs * elapsedMs;
+        var step = StepBytes = _bytesPerMs * elapsedMs;
         var ceiling = Math.Min((_ceiling ?? usedBytes) + step, usedBytes + (Burst * left));
 
         // A little beyond the threshold, so that the sentinels soon see the need.

@@ -130,6 +130,7 @@ internal sealed class WriteBackpressure(DataNodeContext context, CommandEngine e
     {
         _growth.Tick(engine.Store.UsedMemory, engine.Settings.ExpectedMemoryLimit - engine.OverheadBytes + engine.ClientBytes, context.MonotonicMs);
         engine.Throttle.AwaitsRoom = _growth.IsOn && !replication.IsReplica;
+        engine.Throttle.LargeWrites.Update(_growth.CountRoom(engine.Store.UsedMemory), _growth.StepBytes);
     }
 
     private void RaiseCeilingSoon()

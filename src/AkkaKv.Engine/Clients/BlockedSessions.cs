@@ -21,6 +21,7 @@ internal sealed class BlockedSessions(
     private readonly SortedSet<(long DeadlineMs, long SessionId)> _deadlines = [];
     private readonly Queue<(ClientSession Session, bool IsConfirmed)> _ready = new();
     private readonly ThrottledSessionQueue _throttled = new();
+    private readonly Queue<(ClientSession Session, long Bytes)> _large = new();
     private readonly Queue<QueuedForResume> _prepared = new();
 
     /// <summary>The waiting sessions that INFO leaves out: other masters, and clients that wait only because there are shards.</summary>
@@ -40,6 +41,8 @@ internal sealed class BlockedSessions(
     public int TimedCount => _deadlines.Count - _uncounted.Count(session => session.Blocked is { DeadlineMs: not long.MaxValue });
 
     private bool MayRunThrottled => throttle is not { IsOn: true, Refusal: null };
+
+    private bool MayRunLarge => _large.TryPeek(out var next) && MayRunThrottled && (!throttle.AwaitsRoom || throttle.LargeWrites.IsOpenFor(next.Bytes));
 
     /// <summary>The earliest timeout in Unix milliseconds, or <see cref="long.MaxValue"/>.</summary>
     public long NextDeadlineMs { get; private set; } = long.MaxValue;
@@ -69,6 +72,9 @@ internal sealed class BlockedSessions(
         return ExecutionResult.Blocked;
     }
 
+    /// <summary>The size of a write for the throttle. An EXEC counts with its transaction.</summary>
+    public static long SizeOf(ClientSession session, in RequestArguments request) => CommandCallCost.SizeOf(request) + (session.Transaction?.QueuedBytes ?? 0);
+
     /// <summary>Registers a session whose <see cref="ClientSession.Blocked"/> state is set.</summary>
     public void Add(ClientSession session)
     {
@@ -79,9 +85,13 @@ internal sealed class BlockedSessions(
             _uncounted.Add(session);
         }
 
-        if (blocked is BlockedByPause { IsThrottled: true } held)
+        if (blocked is BlockedByPause { IsLarge: true } large)
         {
-            _throttled.Enqueue(session, CommandCallCost.SizeOf(held.Request.View));
+            _large.Enqueue((session, SizeOf(session, large.Request.View)));
+        }
+        else if (blocked is BlockedByPause { IsThrottled: true } held)
+        {
+            _throttled.Enqueue(session, SizeOf(session, held.Request.View));
         }
 
         _heldBack += IsPolled(blocked) ? 1 : 0;
@@ -333,7 +343,7 @@ internal sealed class BlockedSessions(
     public void ResumeReady(long nowMs)
     {
         // The check runs after every command, and is inlined only without the rest.
-        if (!_resuming && (_ready.Count | _heldBack | _throttled.Count | _prepared.Count) != 0)
+        if (!_resuming && (_ready.Count | _heldBack | _throttled.Count | _large.Count | _prepared.Count) != 0)
         {
             Resume(nowMs);
         }
@@ -347,6 +357,11 @@ internal sealed class BlockedSessions(
             if (_heldBack > 0 && (!pause.IsActive(nowMs) || _migrationEnded || _slotsDecided))
             {
                 RunHeldBack(nowMs);
+            }
+
+            if (MayRunLarge)
+            {
+                Run(TakeLarge(), nowMs);
             }
 
             if (_throttled.Count > 0 && MayRunThrottled)
@@ -403,6 +418,14 @@ internal sealed class BlockedSessions(
         for (int left = _throttled.Count; left > 0 && MayRunThrottled; left--)
         {
             yield return _throttled.Dequeue();
+        }
+    }
+
+    private IEnumerable<ClientSession> TakeLarge()
+    {
+        while (MayRunLarge)
+        {
+            yield return _large.Dequeue().Session;
         }
     }
 

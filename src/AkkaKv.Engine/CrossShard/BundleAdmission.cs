@@ -40,7 +40,7 @@ internal sealed class BundleAdmission(
         }
 
         // The writes of a bundle would pass those that are held back, or take more than a filling shard may grow by.
-        if ((throttle.IsOn || (throttle.AwaitsRoom && bundle[3].Length > throttle.RoomBytes)) && former is null)
+        if (former is null && (throttle.IsOn || (throttle.AwaitsRoom && !throttle.LargeWrites.TryFit(bundle[3].Length))))
         {
             return null;
         }

@@ -104,6 +104,12 @@ internal sealed class RequestDispatcher(
                 : waiting.Postpone(session, new BlockedByPause(new OwnedRequestArguments(request)) { DeadlineMs = long.MaxValue, IsThrottled = true });
         }
 
+        if (throttle.AwaitsRoom && IsHeldBackAsLarge(session, row, request))
+        {
+            var held = new BlockedByPause(new OwnedRequestArguments(request)) { DeadlineMs = long.MaxValue, IsThrottled = true, IsLarge = true };
+            return waiting.Postpone(session, held);
+        }
+
         if (migratingKeys.Any && preconditions.IsHeldBackByMigration(session, row, request))
         {
             return waiting.Postpone(session, new BlockedByMigration(new OwnedRequestArguments(request)) { DeadlineMs = long.MaxValue });
@@ -153,6 +159,14 @@ internal sealed class RequestDispatcher(
     }
 
     /// <summary>Halts a link at a write behind a large read. A router's own commands and the queueing of a transaction go on during a halt.</summary>
+    /// <summary>A round that begins again has passed the gate before, and an import is what makes room.</summary>
+    private bool IsHeldBackAsLarge(ClientSession session, CommandRow row, in RequestArguments request)
+    {
+        long bytes = BlockedSessions.SizeOf(session, request);
+        return LargeWriteGate.IsLarge(bytes) && preconditions.IsThrottled(session, row, request) && session.Import is null
+            && crossShardDispatcher.Resumed?.Session != session && !throttle.LargeWrites.TryPass(bytes);
+    }
+
     private static bool MustRunLater(RouterLink link, CommandRow row)
     {
         bool isInTransaction = link.Session.Transaction is not null;

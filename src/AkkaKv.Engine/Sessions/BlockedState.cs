@@ -35,6 +35,9 @@ public sealed record BlockedByPause(OwnedRequestArguments Request) : HeldBackReq
 {
     /// <summary>Whether the request waits for the <c>WriteThrottle</c> instead.</summary>
     public bool IsThrottled { get; init; }
+
+    /// <summary>Whether it is the throttle's <c>LargeWriteGate</c> that holds the request.</summary>
+    public bool IsLarge { get; init; }
 }
 
 /// <summary>The state of a session whose SHUTDOWN waits for the replicas.</summary>

@@ -51,6 +51,7 @@ public sealed class ShardCopyTests(ITestOutputHelper output) : GrowthTestBase(ou
     [Theory]
     [InlineData(1)]
     [InlineData(10)]
+    [InlineData(50)]
     public void A_bulk_load_is_not_refused_when_a_fourth_machine_joins_three_that_are_nearly_full(int keysPerCommand)
     {
         Grow(megabytes: [16, 16, 16]);
