@@ -48,9 +48,7 @@ internal sealed class SlotMover
     private SlotTransfer? Current => _transfers.Count > 0 && _transfers[^1].Outcome is null ? _transfers[^1] : null;
 
     /// <summary>The current slot map version if this node is serving as master and has no slot move in progress; otherwise null.</summary>
-    /// <remarks>Also null while clients are paused, as after a copy's cutover: their keys would take writes again at a shard that is not paused.</remarks>
-    private long? IdleMapVersion =>
-        _host.ServingTerm is null || Current is not null || _host.Engine.Pause.IsActive(_host.NowMs) ? null : Cluster.View.Map?.Version;
+    private long? IdleMapVersion => _host.ServingTerm is null || Current is not null ? null : Cluster.View.Map?.Version;
 
     /// <summary>
     /// The error reply for a request to move slots while this master is fenced; null if it may move slots, or if the move can wait for a lease that is about to

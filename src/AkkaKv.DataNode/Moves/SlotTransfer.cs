@@ -31,6 +31,7 @@ namespace AkkaKv.DataNode.Moves;
 internal sealed class SlotTransfer
 {
     private const long FindTargetAgainAfterMs = 100;
+    private const string PausedProblem = "the move waits for the end of a CLIENT PAUSE";
 
     /// <summary>
     /// How many milliseconds in advance the routers are warned that slots will change owner. Once warned, they keep a copy of each request until it is
@@ -82,8 +83,8 @@ internal sealed class SlotTransfer
 
     /// <summary>The slot move's status, for operators.</summary>
     public SlotMoveReport Report => new(
-        Move, _createdAtMs, _createdAtMs + _state.Progress.ActiveAt - _startedAt, _state.Name, _state.Outcome?.Reason ?? _state.Problem, _history.KeysSent,
-        _attempt?.UnsentBytes ?? 0, _pauseMs)
+        Move, _createdAtMs, _createdAtMs + _state.Progress.ActiveAt - _startedAt, _state.Name,
+        _state.Outcome?.Reason ?? (AwaitsUnpause ? PausedProblem : _state.Problem), _history.KeysSent, _attempt?.UnsentBytes ?? 0, _pauseMs)
     {
         IsBeingChecked = !_history.HasPassedChecks && Stage != Over,
         TaskId = TaskId,
@@ -92,6 +93,10 @@ internal sealed class SlotTransfer
     private SlotExportStage Stage => _state.Stage;
 
     private long Now => _host.Now;
+
+    /// <summary>Whether the move rests, because its keys would take writes again at a shard that is not paused.</summary>
+    /// <remarks>A copy's cutover relies on this. It cannot overlook a move that is being decided, because a checkpoint leaves those slots out.</remarks>
+    private bool AwaitsUnpause => Stage < Deciding && _host.Engine.Pause.IsByClient(_host.NowMs);
 
     /// <summary>
     /// Cancels the slot move for an operator. Returns false if it is too late, because the sentinels are deciding or the move is ending already.
@@ -225,9 +230,16 @@ internal sealed class SlotTransfer
             return false;
         }
 
-        if (_term.Allows(_host.ServingTerm, Now))
+        var isServing = _term.Allows(_host.ServingTerm, Now);
+        if (isServing && !AwaitsUnpause)
         {
             return true;
+        }
+
+        // A pause of any length is no lack of progress.
+        if (isServing)
+        {
+            _state.Progress.NoteActivity(Now);
         }
 
         if (_term.Failure is { } failure)
@@ -236,7 +248,7 @@ internal sealed class SlotTransfer
         }
         else if (_attempt?.Pause() is TransferAttemptResult.RetryableTransferFailure retry)
         {
-            Retry(retry.Reason);
+            Retry(isServing ? "a CLIENT PAUSE has interrupted the handover" : retry.Reason);
         }
 
         return false;

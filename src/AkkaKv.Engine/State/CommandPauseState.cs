@@ -21,6 +21,9 @@ public sealed class CommandPauseState
     /// <summary>Whether any commands are paused at <paramref name="nowMs"/>.</summary>
     public bool IsActive(long nowMs) => IsForFailover || AwaitsLease || IsForShutdown || IsByClient(nowMs);
 
+    /// <summary>Whether a pause by CLIENT PAUSE lasts at <paramref name="nowMs"/>.</summary>
+    public bool IsByClient(long nowMs) => _untilMs != 0 && nowMs < _untilMs;
+
     /// <summary>Whether all commands are held back, not only those that write.</summary>
     public bool HoldsAllCommands(long nowMs) => _allCommands && IsByClient(nowMs);
 
@@ -44,6 +47,4 @@ public sealed class CommandPauseState
 
     /// <summary>How much is left of a pause by CLIENT PAUSE; 0 if there is none.</summary>
     internal long RemainingMs(long nowMs) => IsByClient(nowMs) ? _untilMs - nowMs : 0;
-
-    private bool IsByClient(long nowMs) => _untilMs != 0 && nowMs < _untilMs;
 }

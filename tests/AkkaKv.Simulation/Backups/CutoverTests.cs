@@ -1,5 +1,6 @@
 using AkkaKv.Backup;
 using AkkaKv.Backup.Copying;
+using AkkaKv.Simulation.Clusters;
 using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Backups;
@@ -21,6 +22,44 @@ public sealed class CutoverTests(ITestOutputHelper output) : ClusterCopyTestBase
         Await("the end of the pause", () => Tool.UnixMs > report.PausedUntilMs - 500);
         Assert.True(IsPaused);
         Assert.Equal("OK", Ask(master, "SET", "late", "1"));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void No_slot_escapes_the_pause_to_a_shard_that_had_none(bool isMoveRunning)
+    {
+        StartBoth(Sharded(2));
+        var (source, empty) = (MasterOf("shard1"), MasterOf("shard2"));
+        Assert.All(World.SentinelHosts, sentinel => Assert.Equal("OK", Ask(sentinel, "SENTINEL", "CONFIG", "SET", "balance", "no")));
+        Move(empty, source);
+        AwaitReply("OK", source, "SET", "a", "copied");
+        var copy = StartCopy(Usual with { PauseMs = 40_000 }, cutsOver: true);
+        if (isMoveRunning)
+        {
+            AwaitPhase(copy, "pausing");
+            copy.Pause();
+            Move(source, empty);
+            AwaitMoment("the copied keys", () => ReadMove("state") == "replicating");
+            copy.Resume();
+        }
+
+        var report = AwaitEnd(copy);
+        if (!isMoveRunning)
+        {
+            Move(source, empty);
+        }
+
+        Await("the end of the pause", () => Tool.UnixMs > report.PausedUntilMs - 2_000);
+        Assert.StartsWith("MOVED", Ask(empty, "SET", "a", "lost"));
+        Assert.Equal("copied", Ask(Router, "GET", "a"));
+        Assert.Contains("CLIENT PAUSE", ReadMove("message"));
+        AwaitReply("copied", empty, "GET", "a");
+
+        void Move(SimulatedHost from, SimulatedHost to) =>
+            AwaitReply("OK", from, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "8192", "16383", "NODE", Ask(to, "CLUSTER", "MYID"));
+
+        string ReadMove(string field) => Call(source, "CLUSTER", "GETSLOTMIGRATIONS")[0].Field(field);
     }
 
     [Fact]
