@@ -80,6 +80,10 @@ public sealed record NodeSettings
     /// <summary>Whether the keys are divided among several masters.</summary>
     public bool HasShards => Shards.Count > 0 || AutoShards is not null || AwaitedCluster is not null;
 
+    /// <summary>Whether masters learn placement rules.</summary>
+    /// <remarks>Only machines keep applications from their data nodes. Elsewhere a cluster client may compute slots, and it knows no rules.</remarks>
+    public bool LearnsPlacement => Cluster.HasRoster && Sentinel is { SplitsOnNeed: true, Balances: true };
+
     /// <summary>Whether this is a data node without a shard assignment, and therefore without data.</summary>
     public bool IsSpare { get; init; }
 

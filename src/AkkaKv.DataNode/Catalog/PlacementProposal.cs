@@ -18,9 +18,7 @@ internal sealed class PlacementProposal(DataNodeContext context, CommandEngine e
 
     private readonly PlacementCheck _check = engine.CreatePlacementCheck();
     private readonly PlacementLearner _learner = engine.CreatePlacementLearner();
-
-    /// <summary>Only machines keep applications from their data nodes. Elsewhere a cluster client may compute slots, and it knows no rules.</summary>
-    private readonly bool _learns = context.Settings is { Cluster.HasRoster: true, Sentinel: { SplitsOnNeed: true, Balances: true } };
+    private readonly bool _learns = context.Settings.LearnsPlacement;
     private long _pausedUntil;
     private PlacementState? _planned;
 

@@ -52,7 +52,7 @@ internal sealed class RecoveryNode(BackupJobContext run, StartDirectory director
     private async Task AddRulesAsync(Task<int> node, NodeSettings settings, IReadOnlyList<string> prefixes)
     {
         run.Progress.Begin("starting");
-        for (long endMs = run.Loop.NowMs + StartMaxMs; !await RecoveredPlacementRules.TryAddAsync(settings, prefixes);)
+        for (long endMs = run.Loop.NowMs + StartMaxMs; !await FirstPlacementRules.TryAddAsync(settings, prefixes);)
         {
             await run.Loop.DelayAsync(PollIntervalMs, run.Stop);
             if (node.IsCompleted || run.Loop.NowMs > endMs)

@@ -175,6 +175,7 @@ internal sealed class StartCommand
             if (join is null)
             {
                 MachineDirectory.Found(SystemDisk.Instance, settings, Network.MachineServices.Real.Random, ReadMinShards(parsed) ?? 0);
+                StartDirectory.Write(directory.FoundingMark, "The cluster has yet to get its first placement rules.");
             }
             else
             {

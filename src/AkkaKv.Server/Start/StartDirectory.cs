@@ -86,6 +86,9 @@ internal sealed class StartDirectory(string path) : IDisposable
     /// <summary>The value of <c>akkakv.data-dir</c>.</summary>
     public string NodeDirectory => In(NodeFolder);
 
+    /// <summary>Exists until the founder has given the cluster its <see cref="FirstPlacementRules"/>.</summary>
+    public string FoundingMark => In("founding");
+
     /// <summary>Whether an earlier start has set the directory up.</summary>
     public bool IsSetUp => File.Exists(Configuration);
 

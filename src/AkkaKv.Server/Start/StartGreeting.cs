@@ -8,7 +8,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Server.Start;
 
-/// <summary>Runs beside a node until it is part of its cluster, and tells the user what to do next.</summary>
+/// <summary>Runs beside a node until it is part of its cluster, gives a new cluster its placement rules, and tells the user what to do next.</summary>
 internal sealed class StartGreeting(StartDirectory directory, NodeSettings settings)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
@@ -38,6 +38,11 @@ internal sealed class StartGreeting(StartDirectory directory, NodeSettings setti
                 Console.WriteLine("This machine is not admitted yet. A majority of the voters must run, "
                     + $"and all machines must reach each other's port {settings.Cluster.Port}.");
             }
+        }
+
+        if (File.Exists(directory.FoundingMark))
+        {
+            await AddFirstRulesAsync(cancel).ConfigureAwait(false);
         }
 
         // The router shares the advertised address, unless it was given one of its own.
@@ -81,6 +86,17 @@ internal sealed class StartGreeting(StartDirectory directory, NodeSettings setti
         2 => "The cluster has two machines, so there is no redundancy yet. Three survive the loss of any one.",
         _ => $"The cluster has {machines} machines. akkakv status shows whether it would survive the loss of any one.",
     };
+
+    private async Task AddFirstRulesAsync(CancellationToken cancel)
+    {
+        IReadOnlyList<string> prefixes = FirstPlacementRules.OfNewCluster(settings);
+        while (prefixes.Count > 0 && !await FirstPlacementRules.TryAddAsync(settings, prefixes).ConfigureAwait(false))
+        {
+            await Task.Delay(PollInterval, cancel).ConfigureAwait(false);
+        }
+
+        File.Delete(directory.FoundingMark);
+    }
 
     private string DescribeLoopback() =>
         Host == OperationsPort.LoopbackHost ? $"\nOther computers cannot reach {Host}. For them, first start this machine again with --advertise." : "";

@@ -105,6 +105,22 @@ public sealed class StartCommandTests : IDisposable
     }
 
     [LinuxFact]
+    public async Task A_new_cluster_that_learns_no_placement_rules_has_those_for_job_queues()
+    {
+        foreach ((int number, string setting) in new[] { (11, "split-on-need=off"), (12, "hold-feature-level=on") })
+        {
+            await Start(number, "--set", $"akkakv.sentinel.{setting}").LineAsync("takes clients", Patience);
+            string password = File.ReadAllText(In(number, "password")).Trim();
+            await Eventually.TrueAsync(
+                $"the rules with {setting}",
+                async () => await CallAsync(number, password, "CLUSTER", "PLACEMENT", "LIST") is { IsError: false } state
+                    && state.Field("rules") == "bull: rq:",
+                Patience);
+            Assert.False(File.Exists(In(number, "founding")));
+        }
+    }
+
+    [LinuxFact]
     public async Task The_first_start_saves_its_options_in_a_private_directory_and_a_later_one_says_that_it_does_not()
     {
         TestProcess first = Start(6, "--set", "akkakv.persistence.appendfsync=always", "--set", "akkakv.persistence.save=60 5");

@@ -3,11 +3,15 @@ using AkkaKv.Protocol;
 using AkkaKv.Server.Administration;
 using AkkaKv.Settings;
 
-namespace AkkaKv.Server.Recovery;
+namespace AkkaKv.Server.Start;
 
-/// <summary>Gives a recovered cluster its operator's placement rules, through the data node of its founder.</summary>
-internal static class RecoveredPlacementRules
+/// <summary>Gives a new or recovered cluster its placement rules, through the data node of its founder.</summary>
+internal static class FirstPlacementRules
 {
+    /// <summary>The prefixes of BullMQ and RQ, whose scripts and transactions are quicker on one shard. A cluster that learns its rules needs none.</summary>
+    public static IReadOnlyList<string> OfNewCluster(NodeSettings settings) =>
+        settings is { LearnsPlacement: true, Sentinel.HoldsFeatureLevel: false } ? [] : ["bull:", "rq:"];
+
     /// <summary>Takes one step, and returns false while more are needed. A rule that the cluster refuses is not tried again.</summary>
     public static async Task<bool> TryAddAsync(NodeSettings settings, IReadOnlyList<string> prefixes)
     {
