@@ -13,10 +13,10 @@ public static class KeyGroupFinder
     /// <summary>How many requests must join two stems. A rare script must not tie two busy groups together.</summary>
     private const int PairUsesMin = 4;
 
-    /// <summary>Returns the prefixes of each group, the busiest first. A group comes with few short prefixes, and then with its stems.</summary>
+    /// <summary>Returns the groups, the busiest first. A group comes with few short prefixes, and then with its stems.</summary>
     /// <param name="requests">For each request, one key of each of its slots. Keys with a hash tag are left out.</param>
     /// <param name="rules">The present rules. The stem of a key that one matches is that rule's prefix.</param>
-    public static List<string[]> Find(IReadOnlyList<string[]> requests, KeyPlacement rules)
+    public static List<KeyGroup> Find(IReadOnlyList<string[]> requests, KeyPlacement rules)
     {
         var uses = requests.SelectMany(keys => keys.SelectMany(ListBeginnings).Distinct()).CountBy(text => text).ToDictionary();
         var pairs = requests.Select(keys => keys.Select(FindStem).OfType<string>().ToList())
@@ -29,8 +29,11 @@ public static class KeyGroupFinder
             groups.Add(([first, other, .. joined.SelectMany(group => group.Stems)], joined.Select(group => group.Uses).Append(count).Max()));
         }
 
-        return [.. groups.OrderByDescending(group => group.Uses).SelectMany(group => (string[][])[Shorten(group.Stems, rules), Outermost(group.Stems, rules)])
-            .DistinctBy(prefixes => string.Join(' ', prefixes))];
+        var ofChangingKeys = requests.SelectMany(keys => keys).Where(key => uses.GetValueOrDefault(key) < StemUsesMin).Select(FindStem).ToHashSet();
+        return [.. groups.OrderByDescending(group => group.Uses).SelectMany(group => ListWays(group.Stems)).DistinctBy(way => string.Join(' ', way.Prefixes))];
+
+        IEnumerable<KeyGroup> ListWays(HashSet<string> stems) =>
+            new[] { Shorten(stems, rules), Outermost(stems, rules) }.Select(prefixes => new KeyGroup(prefixes, ofChangingKeys.Overlaps(stems)));
 
         string? FindStem(string key) => rules.FindRuleFor(key)?.Prefix ?? ListBeginnings(key).LastOrDefault(text => uses[text] >= StemUsesMin);
     }

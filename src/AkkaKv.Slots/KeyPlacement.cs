@@ -55,6 +55,20 @@ public sealed class KeyPlacement : IEquatable<KeyPlacement>
     /// <summary>The rule with the longest prefix that a text begins with; null if there is none.</summary>
     public PlacementRule? FindRuleFor(string text) => Array.Find(_rules, rule => text.StartsWith(rule.Prefix, StringComparison.Ordinal));
 
+    /// <summary>The rule that decides a key's slot; null if there is none.</summary>
+    public PlacementRule? FindRuleFor(ReadOnlySpan<byte> key)
+    {
+        foreach (var rule in _rules)
+        {
+            if (rule.Matches(key))
+            {
+                return rule;
+            }
+        }
+
+        return null;
+    }
+
     /// <inheritdoc/>
     public bool Equals(KeyPlacement? other) => other is not null && _text == other._text;
 
@@ -67,16 +81,5 @@ public sealed class KeyPlacement : IEquatable<KeyPlacement>
     /// <summary>The rules' texts, separated by spaces.</summary>
     public override string ToString() => _text;
 
-    private int SlotByRules(ReadOnlySpan<byte> key)
-    {
-        foreach (var rule in _rules)
-        {
-            if (rule.Matches(key))
-            {
-                return rule.SlotOf(key);
-            }
-        }
-
-        return KeySlot.Of(key);
-    }
+    private int SlotByRules(ReadOnlySpan<byte> key) => FindRuleFor(key) is { } rule ? rule.SlotOf(key) : KeySlot.Of(key);
 }

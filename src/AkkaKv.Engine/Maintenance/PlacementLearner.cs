@@ -18,12 +18,21 @@ public sealed class PlacementLearner
     /// <summary>The other rules are left to operators.</summary>
     private const int RulesMax = KeyPlacement.RulesMax - 8;
 
+    /// <summary>Groups of a few fixed keys can be countless, and each gains little. The other learned rules are left to groups such as job queues.</summary>
+    private const int RulesForFixedKeysMax = RulesMax - 8;
+
     /// <summary>A group is busy if a sample gets so many requests in <see cref="SampleMaxMs"/>.</summary>
     private const int RequestsMin = 32;
 
     private const long SampleMinMs = 1_000;
     private const long SampleMaxMs = 30_000;
     private const long SamplePauseMs = 5_000;
+
+    /// <summary>The first sample of the only shard. It leaves some of the time that the first slot move waits for the change of the rules.</summary>
+    private const long FirstSampleMaxMs = 8_000;
+
+    /// <summary>A group that no sample has met for so long yields its rules to a busy one. None that is in use does, so a steady load settles.</summary>
+    private const long UnusedMs = 600_000;
 
     /// <summary>Each attempt makes all masters look at all keys.</summary>
     private const long RetryAfterMs = 600_000;
@@ -40,7 +49,10 @@ public sealed class PlacementLearner
     /// <summary>When the changes that any master has begun were last seen, by their goals.</summary>
     private readonly Dictionary<string, long> _triedAt = new(StringComparer.Ordinal);
     private KeyUseSample? _sample;
-    private List<string[]> _groups = [];
+
+    /// <summary>When a sample last met each of this shard's learned groups, by their slots.</summary>
+    private Dictionary<int, long> _usedAt = [];
+    private List<KeyGroup> _groups = [];
     private List<int> _oversized = [];
     private long? _startedAt;
     private long _sampleAt;
@@ -55,6 +67,9 @@ public sealed class PlacementLearner
         _placement = placement;
     }
 
+    /// <summary>Whether the running sample is the one that the cluster's first slot move waits for.</summary>
+    private bool IsFirstSample => _placement.IsLearningFirst && _sampleAt == _startedAt;
+
     /// <summary>Advances the learning. Returns the state to propose now, or null. Call it between requests.</summary>
     /// <param name="isOn">Whether this node is the master of a cluster that learns.</param>
     /// <param name="now">The current time.</param>
@@ -64,10 +79,15 @@ public sealed class PlacementLearner
         if (!isOn || _scope.Cluster is not { HasSlots: true } cluster || (cluster.View.Shards.Count < 2 && !_statistics.IsBusy))
         {
             (_statistics.KeyUses, _placement.GroupScan, _startedAt, _groups, _oversized) = (null, null, null, [], []);
+            _usedAt.Clear();
             return null;
         }
 
-        _startedAt ??= now;
+        if (_startedAt is null)
+        {
+            _startedAt = _sampleAt = now;
+        }
+
         PlacementState agreed = _placement.Agreed;
         if (agreed.Generation != _placement.State.Generation || PlacementChange.ChangingPrefixes(agreed).Length > 0)
         {
@@ -76,10 +96,11 @@ public sealed class PlacementLearner
             return null;
         }
 
-        Sample(now);
+        Sample(cluster, now);
         Measure(cluster, now);
         KeyPlacement? goal = FindGoal(agreed, now);
-        _placement.IsLearningFirst &= goal is not null || _placement.GroupScan is not null || now - _startedAt < 2 * SampleMinMs;
+        bool awaitsSample = now - _startedAt < 2 * SampleMinMs || (IsFirstSample && _statistics.KeyUses is { Count: > 0 });
+        _placement.IsLearningFirst &= goal is not null || _placement.GroupScan is not null || awaitsSample;
         return goal is null ? null : PlacementChange.Begin(agreed, goal, isLearned: true);
     }
 
@@ -92,7 +113,7 @@ public sealed class PlacementLearner
         }
     }
 
-    private void Sample(long now)
+    private void Sample(ClusterState cluster, long now)
     {
         if (_statistics.KeyUses is not { } sample)
         {
@@ -102,20 +123,24 @@ public sealed class PlacementLearner
                 _sample.Restart(_placement.Rules);
             }
         }
-        else if (sample.IsFull || now - _sampleAt >= (sample.Count >= RequestsMin ? SampleMinMs : SampleMaxMs))
+        else if (sample.IsFull || now - _sampleAt >= (sample.Count >= RequestsMin ? SampleMinMs : IsFirstSample ? FirstSampleMaxMs : SampleMaxMs))
         {
-            _groups = sample.Count >= RequestsMin ? KeyGroupFinder.Find(sample.ListRequests(), _placement.Rules) : [];
+            _groups = sample.Count >= RequestsMin || IsFirstSample ? KeyGroupFinder.Find(sample.ListRequests(), _placement.Rules) : [];
+            _usedAt = ListGroupSlots(cluster).ToDictionary(slot => slot, slot => sample.RuledSlots.Contains(slot) ? now : _usedAt.GetValueOrDefault(slot, now));
             (_sampleAt, _statistics.KeyUses) = (now + SamplePauseMs, null);
         }
     }
 
+    private IEnumerable<int> ListGroupSlots(ClusterState cluster) =>
+        _placement.Rules.Rules.Where(rule => rule.IsLearned).Select(rule => rule.Slot).OfType<int>().Where(cluster.Owns).Distinct();
+
     private void Measure(ClusterState cluster, long now)
     {
         long bytesMax = ShardThresholds.GroupBytesMax(_settings.MaxMemory);
-        IEnumerable<int> slots = _placement.Rules.Rules.Where(rule => rule.IsLearned).Select(rule => rule.Slot).OfType<int>().Where(cluster.Owns);
+        IEnumerable<int> slots = ListGroupSlots(cluster);
         if (_placement.GroupScan is { IsComplete: true } scan)
         {
-            _oversized = [.. slots.Where(slot => scan.Bytes[slot] > bytesMax).Distinct()];
+            _oversized = [.. slots.Where(slot => scan.Bytes[slot] > bytesMax)];
             (_placement.GroupScan, _measureAt) = (null, now + Math.Max(SamplePauseMs, MeasuringPauseFactor * (now - _measureAt)));
         }
         else if (_placement.GroupScan is null && now >= _measureAt && _store.UsedMemory > bytesMax && slots.Any())
@@ -133,9 +158,31 @@ public sealed class PlacementLearner
 
         KeyPlacement rules = _placement.Rules;
         _oversized.RemoveAll(slot => _triedAt.ContainsKey(Dissolve(slot).ToString()));
-        _groups.RemoveAll(group => group.Any(IsDeclined) || KeyGroupFinder.Join(rules, group) is var goal
-            && (goal.Equals(rules) || goal.Rules.Count > RulesMax || _triedAt.ContainsKey(goal.ToString())));
-        return _oversized is [var slot, ..] ? Dissolve(slot) : _groups is [var group, ..] ? KeyGroupFinder.Join(rules, group) : null;
+        _groups.RemoveAll(group => group.Prefixes.Any(IsDeclined) || !IsNew(Join(group)));
+        if (_oversized is [var oversized, ..])
+        {
+            return Dissolve(oversized);
+        }
+
+        if (_groups.Find(Fits) is { } fitting)
+        {
+            return Join(fitting);
+        }
+
+        KeyPlacement? smaller = _groups.Count == 0 ? null
+            : _usedAt.Where(used => now - used.Value >= UnusedMs).OrderBy(used => used.Value).Select(used => Dissolve(used.Key)).FirstOrDefault(IsNew);
+        if (smaller is null)
+        {
+            _groups.Clear();
+        }
+
+        return smaller;
+
+        KeyPlacement Join(KeyGroup group) => KeyGroupFinder.Join(rules, group.Prefixes);
+
+        bool IsNew(KeyPlacement goal) => !goal.Equals(rules) && !_triedAt.ContainsKey(goal.ToString());
+
+        bool Fits(KeyGroup group) => Join(group).Rules.Count <= Math.Max(rules.Rules.Count, group.HasChangingKeys ? RulesMax : RulesForFixedKeysMax);
 
         KeyPlacement Dissolve(int slot) => new(rules.Rules.Where(rule => !rule.IsLearned || rule.Slot != slot));
 

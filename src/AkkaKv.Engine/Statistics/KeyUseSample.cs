@@ -25,6 +25,7 @@ internal sealed class KeyUseSample
 
     /// <summary>The slots of the request that is being added.</summary>
     private readonly List<int> _slots = new(KeysPerRequestMax);
+    private readonly HashSet<int> _ruledSlots = new(KeyPlacement.RulesMax);
     private KeyPlacement _rules = KeyPlacement.None;
     private int _commands;
 
@@ -33,10 +34,14 @@ internal sealed class KeyUseSample
 
     public bool IsFull => Count == RequestsMax || _commands >= CommandsMax;
 
+    /// <summary>The slots of the rules that have matched a key, also in requests that were not kept.</summary>
+    public IReadOnlySet<int> RuledSlots => _ruledSlots;
+
     /// <summary>Empties the sample.</summary>
     public void Restart(KeyPlacement rules)
     {
         (_rules, Count, _commands) = (rules, 0, 0);
+        _ruledSlots.Clear();
         _slots.Clear();
     }
 
@@ -60,6 +65,11 @@ internal sealed class KeyUseSample
         if (IsFull || _slots.Count == KeysPerRequestMax || !KeyPlacement.Matches([], key) || _rules.SlotOf(key) is var slot && _slots.Contains(slot))
         {
             return;
+        }
+
+        if (_rules.FindRuleFor(key) is not null)
+        {
+            _ruledSlots.Add(slot);
         }
 
         int index = (Count * KeysPerRequestMax) + _slots.Count;

@@ -38,6 +38,63 @@ public sealed class LearnedPlacementTests(ITestOutputHelper output) : LiveRouter
     }
 
     [Fact]
+    public void A_queue_with_two_jobs_a_second_is_placed_before_the_first_slot_moves()
+    {
+        Grow();
+        var worker = Work("a:id a:wait a:active", "a:", pauseMs: 500);
+
+        Split();
+
+        Assert.Equal(("a:", 0), (Rules(), CountCrossings()));
+        Assert.InRange(worker.Count, 8, long.MaxValue);
+    }
+
+    [Fact]
+    public void Pairs_of_fixed_keys_leave_rules_for_a_queue_and_then_nothing_moves()
+    {
+        Grow();
+        CountingClient[] clients = [.. Enumerable.Range(0, 13).Select(number => UsePair(number, pauseMs: 100))];
+        Split();
+        Await("the pairs", () => Rules().Split(' ').Length >= 16);
+        World.Run(30_000);
+
+        var worker = Work("a:id a:wait a:active", "a:");
+
+        Await("the queue's rule", () => Rules().StartsWith("a: ", StringComparison.Ordinal));
+        var (rules, slots) = (Rules(), SlotsOfShards());
+        World.Run(20_000);
+        Assert.Equal((rules, slots), (Rules(), SlotsOfShards()));
+        Assert.All([worker, .. clients], client => Assert.InRange(client.Count, 100, long.MaxValue));
+    }
+
+    [Fact]
+    [Trait("Suite", "Long")]
+    public void Only_an_unused_group_yields_its_rules_and_only_to_a_busy_one()
+    {
+        Grow();
+        var link = ConnectRouter(Node(2));
+        Split();
+        for (var number = 0; number < 8; number++)
+        {
+            Await("the pair", () => Enumerable.Range(0, 20).All(_ => Ask(link, PairCall(number)) != NoAnswer) && Rules().Contains($"x{number}x"));
+        }
+
+        var rules = Rules();
+        Assert.Equal("OK", Ask(link, "FLUSHALL"));
+        CountingClient[] clients = [.. Enumerable.Range(0, 3).Select(number => UsePair(number, pauseMs: 5_000))];
+        World.Run(660_000);
+        Assert.Equal(rules, Rules());
+
+        var worker = Work("jobs queued taken", "", script: "redis.call('MSET', KEYS[2], 1, KEYS[3], 1) return redis.call('INCR', KEYS[1])");
+
+        Await("the new group", () => Rules().StartsWith("jobs queued", StringComparison.Ordinal));
+        World.Run(15_000);
+        Assert.Equal(15, Rules().Split(' ').Length);
+        Assert.All(Enumerable.Range(0, clients.Length), number => Assert.Contains($"x{number}x", Rules()));
+        Assert.All([worker, .. clients], client => Assert.InRange(client.Count, 100, long.MaxValue));
+    }
+
+    [Fact]
     public void A_queue_that_begins_after_the_split_is_gathered_and_then_nothing_moves()
     {
         Grow();
@@ -137,8 +194,14 @@ public sealed class LearnedPlacementTests(ITestOutputHelper output) : LiveRouter
     private void AwaitTwoShards() => Await("two shards", () =>
         new StatusReader(World).Read(Node(1)) is { Moves: [], Shards: [{ Slots.Length: > 0 }, { Slots.Length: > 0 }] });
 
-    private CountingClient Work(string keys, string jobPrefix, SimulatedHost? machine = null, long pauseMs = 25) =>
-        new(World.Queue, ConnectRouter(machine ?? Node(2)), keys, ["EVAL", Job, "3", .. keys.Split(' '), jobPrefix]) { PauseMs = pauseMs };
+    private CountingClient Work(string keys, string jobPrefix, SimulatedHost? machine = null, long pauseMs = 25, string script = Job) =>
+        new(World.Queue, ConnectRouter(machine ?? Node(2)), keys, ["EVAL", script, "3", .. keys.Split(' '), jobPrefix]) { PauseMs = pauseMs };
+
+    private static string[] PairCall(int number) =>
+        ["EVAL", "redis.call('INCR', KEYS[2]) return redis.call('INCR', KEYS[1])", "2", $"x{number}x", $"y{number}y"];
+
+    private CountingClient UsePair(int number, long pauseMs) =>
+        new(World.Queue, ConnectRouter(Node(2)), $"pair {number}", PairCall(number)) { PauseMs = pauseMs };
 
     private string Rules() => Call(World.Monitoring.Masters.First(), "CLUSTER", "PLACEMENT", "LIST").Field("rules");
 

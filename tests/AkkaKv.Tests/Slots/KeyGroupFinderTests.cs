@@ -27,14 +27,26 @@ public sealed class KeyGroupFinderTests
                from request in requests.Split('|')
                select request.Replace("#", $"{round}", StringComparison.Ordinal).Split(' '),
         ];
-        Assert.Equal(groups, string.Join('|', KeyGroupFinder.Find(sample, KeyPlacement.Parse(rules)).Select(group => string.Join(' ', group))));
+        Assert.Equal(groups, string.Join('|', KeyGroupFinder.Find(sample, KeyPlacement.Parse(rules)).Select(group => string.Join(' ', group.Prefixes))));
+    }
+
+    [Theory]
+    [InlineData("stock7 sold7", "", false)]
+    [InlineData("shop:stock shop:sold", "", false)]
+    [InlineData("shop:stock sold", "shop:", false)]
+    [InlineData("queue task#", "", true)]
+    [InlineData("a:wait a:#", "", true)]
+    public void A_group_tells_whether_its_keys_change(string request, string rules, bool areChanging)
+    {
+        string[][] sample = [.. Enumerable.Range(0, 40).Select(round => request.Replace("#", $"{round}", StringComparison.Ordinal).Split(' '))];
+        Assert.Equal([areChanging], KeyGroupFinder.Find(sample, KeyPlacement.Parse(rules)).Select(group => group.HasChangingKeys).Distinct());
     }
 
     [Fact]
     public void A_rare_request_does_not_tie_two_groups_together()
     {
         string[][] sample = [.. Enumerable.Range(0, 40).SelectMany(_ => (string[][])[["a:x", "a:y"], ["b:x", "b:y"]]), ["a:x", "b:x"]];
-        Assert.DoesNotContain(KeyGroupFinder.Find(sample, KeyPlacement.None), group => group.DistinctBy(prefix => prefix[0]).Count() > 1);
+        Assert.DoesNotContain(KeyGroupFinder.Find(sample, KeyPlacement.None), group => group.Prefixes.DistinctBy(prefix => prefix[0]).Count() > 1);
     }
 
     [Theory]
@@ -57,6 +69,7 @@ public sealed class KeyGroupFinderTests
 
         Assert.Equal(before, GC.GetAllocatedBytesForCurrentThread());
         Assert.Equal([["a", "b"], [new string('k', 65), "c"]], sample.ListRequests());
+        Assert.Equal([KeySlot.Of("ruled:"u8)], sample.RuledSlots);
 
         void Fill()
         {
