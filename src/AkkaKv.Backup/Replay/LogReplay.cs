@@ -81,7 +81,7 @@ internal sealed class LogReplay(SelectedKeyWriter writer, ReplayStreamState star
                     State = State with { Indexes = IndexDefinitionSet.Empty };
                 }
 
-                await ClearAsync(writer.Selection.Slots, row.Name == "flushdb" ? writer.Databases[State.Database] : null, stop);
+                await ClearAsync(writer.Selection.WrittenSlots, row.Name == "flushdb" ? writer.Databases[State.Database] : null, stop);
             }
             else
             {

@@ -10,7 +10,7 @@ namespace AkkaKv.Backup.Replay;
 
 /// <summary>
 /// The keys to replay from one shard's snapshot and log: the requested keys and their inputs. An input is another key from which a requested key was derived,
-/// as by RENAME or SUNIONSTORE; it is replayed under a temporary name and removed at the end.
+/// as by RENAME or SUNIONSTORE; it is replayed too, usually under a temporary name, and removed at the end.
 /// </summary>
 internal sealed class ReplayKeySelection(SlotSet slots, byte[]? glob)
 {
@@ -20,6 +20,13 @@ internal sealed class ReplayKeySelection(SlotSet slots, byte[]? glob)
     private readonly Dictionary<byte[], byte[]> _temporaryNames = new(ByteKeyComparer.Instance);
 
     public SlotSet Slots => slots;
+
+    /// <summary>Whether inputs are replayed under their own names, which needs a target that has no other keys.</summary>
+    /// <remarks>A time series stores the name of the other end of its rule, so a temporary name would outlast the input, and the rule would stop.</remarks>
+    public bool KeepsNames { get; init; }
+
+    /// <summary>The slots that have all replayed keys, including the inputs.</summary>
+    public SlotSet WrittenSlots => KeepsNames && HasInputs ? SlotSet.All : slots;
 
     public bool HasGlob => glob is not null;
 
@@ -45,7 +52,7 @@ internal sealed class ReplayKeySelection(SlotSet slots, byte[]? glob)
         // that replayed commands do not span shards.
         var slot = slots.Placement.SlotOf(key);
         var tag = TagOfSlot.Value[slots.Has(slot) ? slot : slots.Ranges[0].First];
-        _temporaryNames.Add(key.ToArray(), [.. "akkakv-replay:{"u8, .. Digits(tag), (byte)'}', .. key]);
+        _temporaryNames.Add(key.ToArray(), KeepsNames ? key.ToArray() : [.. "akkakv-replay:{"u8, .. Digits(tag), (byte)'}', .. key]);
         return true;
     }
 

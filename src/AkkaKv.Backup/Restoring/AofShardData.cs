@@ -24,7 +24,8 @@ internal sealed class AofShardData(JobEventLoop loop, AofChain chain, SlotSet ow
         _keys = new StagedKeys(loop, staging with { Slots = SlotSet.All, ExpiredAtMs = 0, MeasuresIndexes = false });
         progress.Begin("verifying", Bytes);
         using var history = new SpooledHistory(loop, _keys.Options);
-        _state = await new ShardReplay(loop, chain, history, progress).RunAsync(chain.End, new ReplayKeySelection(owned, options.Match), stop);
+        var selection = new ReplayKeySelection(owned, options.Match) { KeepsNames = true };
+        _state = await new ShardReplay(loop, chain, history, progress).RunAsync(chain.End, selection, stop);
         await history.FoldAsync(Path, _keys, stop);
     }
 

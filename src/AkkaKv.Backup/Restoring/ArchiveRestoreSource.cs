@@ -48,7 +48,8 @@ internal sealed class ArchiveRestoreSource(JobEventLoop loop, IArchiveReader arc
         {
             // All of the shard's slots are replayed, because a wanted key may derive from any other.
             using var history = new SpooledHistory(loop, keys.Options);
-            var state = await new ShardReplay(loop, archive, history, progress).RunAsync(shard, new ReplayKeySelection(shard.Slots, options.Match), stop);
+            var selection = new ReplayKeySelection(shard.Slots, options.Match) { KeepsNames = true };
+            var state = await new ShardReplay(loop, archive, history, progress).RunAsync(shard, selection, stop);
             keys.Indexes = state.Indexes;
             await history.FoldAsync(ShardReplay.NameOfLog(archive, shard.ChainId), keys, stop);
             (libraries, indexes) = (libraries.Union(state.Libraries), indexes.Union(state.Indexes));

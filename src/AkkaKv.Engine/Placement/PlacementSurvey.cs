@@ -61,7 +61,7 @@ internal sealed class PlacementSurvey
 
         Bytes += to == _groupSlot ? entry.MemoryUsage : 0;
 
-        // Within one slot, the log has only the source's samples. A restore could not compute the destination's once the two are on different shards.
+        // Between slots, each sample would need a round across shards, and Cluster clients could no longer write the series.
         if (from != to && LinkedKeys.TryGet(entry, index: 0, out _))
         {
             string name = string.Concat(CommonErrorReplies.Shown(entry.Key).Select(character => character is >= ' ' and <= '~' ? character : '?'));
