@@ -106,6 +106,9 @@ internal sealed class CopyMemoryLimit(DataNodeContext context, CommandEngine eng
         var waitingBytes = engine.Throttle.AwaitsRoom ? Math.Min(engine.ClientBytes, _maxMemory / 2) : 0;
         return new CopyMemoryUse(
             context.ShardName, engine.Store.UsedMemory - engine.Store.ReclaimBytes, engine.OverheadBytes - waitingBytes,
-            GivesSlots: now < _givesUntil || engine.Slots.HasMovedKeys, TakesSlotsOf: moves.FirstOrDefault(move => move.To == context.ShardName)?.From);
+            GivesSlots: now < _givesUntil || engine.Slots.HasMovedKeys, TakesSlotsOf: moves.FirstOrDefault(move => move.To == context.ShardName)?.From)
+        {
+            BacklogToComeBytes = replication.BacklogSizeMax - replication.BacklogMemory,
+        };
     }
 }

@@ -27,15 +27,15 @@ internal sealed class GrowthPacer
     /// <summary>After a large write has passed the ceiling, the other writers wait no longer than this.</summary>
     private const long WaitMaxMs = 1_000;
 
-    /// <summary>The time after which the limit that the shard's machines report allows for imported keys.</summary>
-    private const long ImportLagMs = 2_000;
+    /// <summary>The time after which the limit that the shard's machines report allows for moved keys.</summary>
+    private const long MoveLagMs = 2_000;
 
     private long _offeredUntil = long.MinValue;
     private long _tickedAt;
     private long _hadRoomAt;
     private double? _ceiling;
     private long _limitBytes;
-    private long _importedUntil = long.MinValue;
+    private long _movedUntil = long.MinValue;
     private double _bytesPerMs = double.PositiveInfinity;
     private double _roundsWaitUntil;
 
@@ -48,12 +48,12 @@ internal sealed class GrowthPacer
     /// <summary>Takes a sentinel's offer.</summary>
     public void OnOffer(long now) => _offeredUntil = now + OfferLastsMs;
 
-    /// <summary>Notes keys that a slot move has brought. They are no growth, and take no room from the shard's clients.</summary>
-    public void OnImported(long bytes, long now)
+    /// <summary>Notes keys that a slot move has brought, or with a negative size taken away. They change nothing for the shard's clients.</summary>
+    public void OnMoved(long bytes, long now)
     {
         _ceiling += bytes;
         _limitBytes += bytes;
-        _importedUntil = now + ImportLagMs;
+        _movedUntil = now + MoveLagMs;
     }
 
     /// <summary>Notes the growth by rounds that other shards coordinate.</summary>
@@ -72,7 +72,7 @@ internal sealed class GrowthPacer
     public void Tick(long usedBytes, long limitBytes, long now)
     {
         (var elapsedMs, _tickedAt) = (now - _tickedAt, now);
-        _limitBytes = limitBytes = now < _importedUntil ? _limitBytes : limitBytes;
+        _limitBytes = limitBytes = now < _movedUntil ? _limitBytes : limitBytes;
         if (now >= _offeredUntil || usedBytes >= limitBytes)
         {
             (_ceiling, _hadRoomAt) = (null, now);

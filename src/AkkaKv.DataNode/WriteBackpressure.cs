@@ -26,7 +26,7 @@ internal sealed class WriteBackpressure(DataNodeContext context, CommandEngine e
 
     private readonly UnconfirmedWindow _window = new();
     private readonly GrowthPacer _growth = new();
-    private (long ImportedWrites, long UsedBytes) _lastTurn;
+    private (long ImportedWrites, long UsedBytes, bool HadMovedKeys) _lastTurn;
     private bool _isPosted;
     private bool _isRaiseDue;
 
@@ -49,7 +49,7 @@ internal sealed class WriteBackpressure(DataNodeContext context, CommandEngine e
         }
 
         replication.PauseMasterStream(FileRoom <= 0);
-        ExemptImport();
+        ExemptMoves();
         PaceRounds();
         if (!engine.Throttle.IsOn)
         {
@@ -96,8 +96,11 @@ internal sealed class WriteBackpressure(DataNodeContext context, CommandEngine e
         engine.Events.WritePermissionChanged(turn.NowMs);
     }
 
-    /// <summary>Where shards share machines, the target of a move that makes room looks as full as its source. It slows only its clients.</summary>
-    private void ExemptImport()
+    /// <summary>
+    /// Where shards share machines, a move changes nothing on those that have both. So the target slows only its clients, and the source gains no room by
+    /// removing the keys.
+    /// </summary>
+    private void ExemptMoves()
     {
         if (engine.Settings.SharedMemoryLimit == long.MaxValue)
         {
@@ -106,12 +109,12 @@ internal sealed class WriteBackpressure(DataNodeContext context, CommandEngine e
         }
 
         var (writes, usedBytes) = (engine.Cluster?.ImportedWrites ?? 0, engine.Store.UsedMemory);
-        if (writes > _lastTurn.ImportedWrites)
+        if (writes > _lastTurn.ImportedWrites || (usedBytes < _lastTurn.UsedBytes && (_lastTurn.HadMovedKeys || engine.Slots.HasMovedKeys)))
         {
-            _growth.OnImported(usedBytes - _lastTurn.UsedBytes, context.MonotonicMs);
+            _growth.OnMoved(usedBytes - _lastTurn.UsedBytes, context.MonotonicMs);
         }
 
-        _lastTurn = (writes, usedBytes);
+        _lastTurn = (writes, usedBytes, engine.Slots.HasMovedKeys);
         engine.Throttle.AdmitsImport = CountDurableRoom() > 0;
     }
 
@@ -128,7 +131,12 @@ internal sealed class WriteBackpressure(DataNodeContext context, CommandEngine e
 
     private void RaiseCeiling()
     {
-        _growth.Tick(engine.Store.UsedMemory, engine.Settings.ExpectedMemoryLimit - engine.OverheadBytes + engine.ClientBytes, context.MonotonicMs);
+        var limitBytes = engine.Settings.ExpectedMemoryLimit - engine.OverheadBytes + engine.ClientBytes;
+        var freeBytes = Math.Max(0, limitBytes - engine.Store.UsedMemory);
+
+        // Some room must be left, because a shard at its limit is not slowed.
+        limitBytes -= Math.Min(context.Settings.MemoryBudget.MaxMemory.BacklogToComeBytes, freeBytes * 3 / 4);
+        _growth.Tick(engine.Store.UsedMemory, limitBytes, context.MonotonicMs);
         engine.Throttle.AwaitsRoom = _growth.IsOn && !replication.IsReplica;
         engine.Throttle.LargeWrites.Update(_growth.CountRoom(engine.Store.UsedMemory), _growth.StepBytes);
     }

@@ -15,7 +15,11 @@ public readonly record struct MemoryAllowance(long LimitBytes, long ShareBytes)
 /// <param name="OverheadBytes">The rest, such as its backlog and clients.</param>
 /// <param name="GivesSlots">Whether it is the source of a slot move, or still has the keys of one.</param>
 /// <param name="TakesSlotsOf">The shard from which slots are moving to it; null if none are.</param>
-public readonly record struct CopyMemoryUse(string Shard, long KeyBytes, long OverheadBytes, bool GivesSlots = false, string? TakesSlotsOf = null);
+public readonly record struct CopyMemoryUse(string Shard, long KeyBytes, long OverheadBytes, bool GivesSlots = false, string? TakesSlotsOf = null)
+{
+    /// <summary>The part of its backlog that is still empty.</summary>
+    public long BacklogToComeBytes { get; init; }
+}
 
 /// <summary>Divides a machine's <c>maxmemory</c> among its shard copies, and collects what their replicas' machines allow. All threads may use it.</summary>
 /// <remarks>
@@ -65,6 +69,18 @@ public sealed class SharedMaxMemory
             lock (_gate)
             {
                 return _copies.Count;
+            }
+        }
+    }
+
+    /// <summary>The part of each copy's share that the backlogs will take. A split empties most of the machine's backlog, and the first moves fill it.</summary>
+    public long BacklogToComeBytes
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _copies.Count > 1 ? _copies.Values.Sum(one => one.Use.BacklogToComeBytes) / _copies.Count : 0;
             }
         }
     }

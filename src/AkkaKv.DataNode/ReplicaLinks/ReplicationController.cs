@@ -139,6 +139,9 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     /// <inheritdoc/>
     public long BacklogMemory => _history.Buffer.IsActive ? Math.Min(_history.Buffer.MemoryUsage, _history.Buffer.SizeMax) : 0;
 
+    /// <summary>The most that <see cref="BacklogMemory"/> can become.</summary>
+    public long BacklogSizeMax => _history.Buffer.SizeMax;
+
     /// <inheritdoc/>
     public long ToleratedMemoryExcess => _smallMaster.ToleratedExcess;
 
