@@ -129,7 +129,11 @@ public sealed record NodeSummary(string Address, string Zone, string Role, Proce
 /// <summary>A machine of <c>akkakv start</c>, whose role is <c>master</c>, <c>replica</c> or <c>spare</c>. Its zone is empty unless it was named.</summary>
 public sealed record MachineStatus(
     string Address, string Zone, ProcessState State, string Role, string? Shard, bool Voter, bool Leaving, long? LagBytes, long? MemoryBytes,
-    long? DiskSizeBytes, long? DiskFreeBytes);
+    long? DiskSizeBytes, long? DiskFreeBytes)
+{
+    /// <summary>The shards whose master is on this machine.</summary>
+    public string[] Leads { get; init => field = value ?? []; } = [];
+}
 
 /// <summary>A zone, and the shards that its loss would stop.</summary>
 public sealed record ZoneStatus(string Name, int Nodes, int NodesDown, int Masters, int Sentinels, string[] StopsShards);

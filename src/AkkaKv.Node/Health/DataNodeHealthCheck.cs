@@ -6,6 +6,10 @@ namespace AkkaKv.Node.Health;
 /// <summary>Runs the health checks on one data node, such as those for replication, disk and memory.</summary>
 internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard, ObservedCluster cluster)
 {
+    /// <summary>The advice for full memory while the sentinels can make room, when joining yet more machines would not help sooner.</summary>
+    public const string AwaitRoom = "The cluster is making room on other machines, so wait for that; akkakv cluster plan shows the next step. "
+        + "If you cannot wait, delete keys. The command raises the limit until the next start, and needs memory for twice the new one.";
+
     /// <summary>The share of maxmemory that counts as full. Client buffers fluctuate, so a node that refuses writes can appear just below its limit.</summary>
     private const double Full = 0.99;
 
@@ -21,15 +25,15 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
             node.IsResponding ? FindBadReplication() : DescribeSilence(),
             FindLoginMismatch() ?? FindOtherPasswords(),
             FindDiskError() ?? FindLowDisk(),
-            node.IsMaster ? FindFullMemory() : FindSmallReplica(),
+            node.IsMaster ? null : FindSmallReplica(),
             FindUnfinishedRestore(),
             FindClientLimit(),
             FindStrayKeys(),
             FindStuckKeys(),
         }
-            .OfType<HealthFinding>().Concat(CredentialHealthCheck.Run(Info))
-        let subject = finding.Subject is { } detail ? $"{node.Address} ({detail})" : node.Address
-        select finding with { Shard = shard.Name, Process = node.Address, Subject = subject };
+            .OfType<HealthFinding>().Concat(node.IsMaster ? FindFullMemory() : []).Concat(CredentialHealthCheck.Run(Info))
+        let process = finding.Process ?? node.Address
+        select finding with { Shard = shard.Name, Process = process, Subject = finding.Subject is { } detail ? $"{process} ({detail})" : process };
 
     private HealthFinding DescribeSilence()
     {
@@ -177,29 +181,31 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
         { Subject = $"{free / Megabyte} of {size / Megabyte} MB free" }
         : null;
 
-    private HealthFinding? FindFullMemory()
+    private IEnumerable<HealthFinding> FindFullMemory()
     {
         var (used, limit, policy) = (ReplicaMemory.CountedBytes(Info), Info.Number("maxmemory"), Info["maxmemory_policy"]);
         var canEvict = policy.StartsWith("volatile", StringComparison.Ordinal) ? ObservedNode.Count(Info, "expires") > 0 : policy != "noeviction";
         var isBeingRelieved = used < Full * limit && cluster.Newest?.Moves.Any(move => move.From == shard.Name) == true;
         if (limit == 0 || canEvict || used < NearlyFull * limit || isBeingRelieved)
         {
-            return null;
+            return [];
         }
 
         var (kind, severity, headline) = used >= Full * limit
             ? ("memory_full", ProblemSeverity.Down, "Memory is full and nothing can be evicted, so writes are refused")
             : ("memory_low", ProblemSeverity.Warning, "Memory is nearly full and nothing can be evicted");
-        var raised = (long)Math.Ceiling(1.25 * Math.Max(used, LimitOf(node)) / Megabyte);
-        var smaller = shard.Nodes.Where(one => LimitOf(one) is > 0 and var own && own < raised * Megabyte);
-        return new(kind, severity, headline,
-            "Add machines for a shard, or raise max-memory if the machines or containers have room for twice the new limit. "
-                + "The command raises it until the next start.")
+        var full = MachineMemory.FindFull(shard, cluster, used >= Full * limit ? Full : NearlyFull);
+        var raised = (long)Math.Ceiling(1.25 * full.Max(machine => Math.Max(machine.UsedBytes, machine.LimitBytes)) / Megabyte);
+        var smaller = shard.Nodes.Where(one => MachineMemory.LimitOf(one) is > 0 and var own && own < raised * Megabyte);
+        var advice = cluster.Newest?.ShardsGettingRoom?.Split(' ').Contains(shard.Name) == true
+            ? AwaitRoom
+            : "Add machines for a shard, or raise max-memory if the machines or containers have room for twice the new limit. "
+                + "The command raises it until the next start.";
+        var finding = new HealthFinding(kind, severity, headline, advice)
         {
             Commands = [.. smaller.Select(one => HealthFinding.RedisCli(CopyPorts.MachineOf(one.Address), "config", "set", "maxmemory", $"{raised}mb"))],
         };
-
-        static double LimitOf(ObservedNode one) => Math.Max(one.Info.Number("maxmemory"), one.Info.Number("machine_maxmemory"));
+        return full.Select(machine => finding with { Process = machine.Node.Address });
     }
 
     private HealthFinding? FindSmallReplica() =>

@@ -81,6 +81,7 @@ internal static class MachineAdvice
         {
             Advice = $"Requests for them get TRYAGAIN. Start the other shard's machines, or check {Ports} The command lists them as cross_shard_stuck_names.",
         },
+        { Advice: DataNodeHealthCheck.AwaitRoom } => finding,
         { Kind: "memory_full", Severity: ProblemSeverity.Down } or { Kind: "memory_low" } => finding with
         {
             Advice = "Delete keys, give the machines more memory, or join more machines. "

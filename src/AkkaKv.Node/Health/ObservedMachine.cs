@@ -53,7 +53,10 @@ internal sealed class ObservedMachine
             Outlook.Host, Outlook.Zone, state, nodes.Count == 0 ? "spare" : nodes.Exists(node => node.IsMaster) ? "master" : "replica",
             nodes.Count == 0 ? null : string.Join(',', copies.Select(copy => copy.Shard.Name)), Outlook.IsVoter, Outlook.IsLeaving,
             copies.Max(copy => copy.Shard.LagOf(copy.Node)), memory.Count == 0 ? null : memory.Sum(),
-            nodes.Max(node => node.Info.Integer("disk_size_bytes")), nodes.Min(node => node.Info.Integer("disk_free_bytes")));
+            nodes.Max(node => node.Info.Integer("disk_size_bytes")), nodes.Min(node => node.Info.Integer("disk_free_bytes")))
+        {
+            Leads = [.. copies.Where(copy => copy.Node.IsMaster).Select(copy => copy.Shard.Name)],
+        };
     }
 
     private static bool Counts((ObservedShard Shard, ObservedNode Node) copy) => copy.Node.IsMaster || copy.Shard.IsMember(copy.Node);

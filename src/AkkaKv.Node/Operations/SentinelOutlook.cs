@@ -19,7 +19,7 @@ public sealed record SentinelOutlook(MasterOutlook[] Masters, EventOutlook[] Eve
     /// <summary>
     /// The version of the types in which a sentinel sends its view of the cluster. Increment it whenever a name, a field or the namespace in this file changes.
     /// </summary>
-    public const int Version = 8;
+    public const int Version = 9;
 
     private static readonly ProcessOutlook Nobody = new("", "", "", "");
 
@@ -39,6 +39,9 @@ public sealed record SentinelOutlook(MasterOutlook[] Masters, EventOutlook[] Eve
 
     /// <summary>Sentences about the free memory, the last and the next split, and a further machine; null without <c>split-on-need</c>.</summary>
     public string? Room { get; init; }
+
+    /// <summary>The shards for which the sentinel can make room, with spaces between them; null if there are none.</summary>
+    public string? ShardsGettingRoom { get; init; }
 
     /// <summary>The slots that are moving.</summary>
     public MoveOutlook[] Moves { get; init => field = value ?? []; } = [];

@@ -17,6 +17,7 @@ internal sealed class SentinelShardCoordinator
 {
     private readonly SentinelIdentityAndSettings _profile;
     private readonly ShardAssignerHost? _assignments;
+    private readonly SortedSet<string> _gettingRoom = new(StringComparer.Ordinal);
     private readonly ClusterScaleOutCoordinator _scaleOut;
     private readonly IActorWorkScheduler _scheduler;
     private readonly IClock _clock;
@@ -49,6 +50,9 @@ internal sealed class SentinelShardCoordinator
 
     /// <inheritdoc cref="ShardAssigner.ExplainRoom"/>
     public IEnumerable<string> Room => _assignments?.Assigner.ExplainRoom(Slots.View, Now) ?? [];
+
+    /// <summary>The shards whose last load report was answered with an offer of room.</summary>
+    public IEnumerable<string> GettingRoom => _gettingRoom.Where(Slots.View.HasOrAwaitsSlots);
 
     private long Now => _clock.SentinelMs();
 
@@ -117,6 +121,7 @@ internal sealed class SentinelShardCoordinator
     {
         var load = _assignments?.Assigner.RecordLoad(told.Load, Slots.View, Now) ?? told.Load;
         NodeMessage?[] messages = [_scaleOut.Handle(load, Slots.View, Now), _scaleOut.FindOffer(load, Slots.View, Now)];
+        _ = messages[^1] is null ? _gettingRoom.Remove(load.ShardName) : _gettingRoom.Add(load.ShardName);
         return messages.OfType<NodeMessage>();
     }
 

@@ -34,6 +34,7 @@ internal sealed class SentinelViewBuilder(
         Voters = profile.Voters is null ? [] : [.. settings.Sentinel.Voters.Select(DescribeVoter)],
         Spares = [.. (shards?.Spares ?? []).Select(spare => new ProcessOutlook("", "", spare.Node.Address.ToString(), spare.Zone))],
         Room = string.Join(' ', shards?.Room ?? []) is { Length: > 0 } room ? room : null,
+        ShardsGettingRoom = string.Join(' ', shards?.GettingRoom ?? []) is { Length: > 0 } names ? names : null,
         Machines = Roster?.Current?.Machines.Count ?? 0,
         Roster = Roster?.Describe() ?? [],
         IsStandingBy = Roster is not null && shards is null,

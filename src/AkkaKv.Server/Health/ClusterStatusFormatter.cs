@@ -150,13 +150,16 @@ internal sealed class ClusterStatusFormatter(ClusterStatus status, bool showsAll
     {
         var room = showsAll ? int.MaxValue : Math.Max(ItemsMax, ScreenLines - _page.LineCount - status.Shards.Length - 4);
         var machines = status.Machines.Length <= room ? status.Machines : [.. status.Machines.OrderByDescending(machine => machine.State)];
-        List<string[]> rows = [["MACHINE", "STATE", "ROLE", "SHARD", "VOTES", "ZONE", "LAG", "MEMORY", "DISK FREE"]];
+        List<string[]> rows = [["MACHINE", "STATE", "ROLE", "SHARD", "LEADS", "VOTES", "ZONE", "LAG", "MEMORY", "DISK FREE"]];
+
+        // While each machine has one copy, its role says which shard it leads.
+        var showsLeads = Array.Exists(machines, machine => machine.Shard?.Contains(',', StringComparison.Ordinal) == true);
         foreach (var machine in machines.Take(room))
         {
             var hasData = machine.Shard is not null;
             rows.Add([Shorten(machine.Address), Word(machine.State) + (machine.Leaving ? ", leaving" : ""), machine.Role, machine.Shard ?? "",
-                machine.Voter ? "yes" : "no", machine.Zone, machine.Role == "replica" ? Size(machine.LagBytes) : "", hasData ? Size(machine.MemoryBytes) : "",
-                hasData ? Size(machine.DiskFreeBytes) : ""]);
+                showsLeads ? string.Join(',', machine.Leads) : "", machine.Voter ? "yes" : "no", machine.Zone,
+                machine.Role == "replica" ? Size(machine.LagBytes) : "", hasData ? Size(machine.MemoryBytes) : "", hasData ? Size(machine.DiskFreeBytes) : ""]);
         }
 
         WriteFilledColumns(rows);

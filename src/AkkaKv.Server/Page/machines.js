@@ -24,12 +24,19 @@ export function machines(status, view) {
       isOpen ? 'Show fewer' : `Show all ${list.length} machines`));
 }
 
+function roles({ role, shard, leads }) {
+  if (!shard) return role;
+  if (!leads?.length) return `${role} of ${shard.replaceAll(',', ', ')}`;
+  const others = shard.split(',').filter(name => !leads.includes(name));
+  return `master of ${leads.join(', ')}${others.length ? `; replica of ${others.join(', ')}` : ''}`;
+}
+
 const row = (machine, hasZones) => ({
   key: machine.address,
   cells: [
     [mark(healthOfState[machine.state]), address(machine.address)],
     machine.leaving ? `${machine.state}, leaving` : machine.state,
-    machine.shard ? `${machine.role} of ${machine.shard}` : machine.role,
+    roles(machine),
     machine.voter ? 'yes' : 'no',
     ...hasZones ? [machine.zone || '–'] : [],
     bytes(machine.memory_bytes),

@@ -35,7 +35,7 @@ public sealed class HyperionOnDemandTests : IDisposable
     [Fact]
     public void The_version_of_the_records_goes_up_when_their_bytes_change() =>
         Assert.Equal(
-            (8, "E8F5867A313E36B3"), (SentinelOutlook.Version, Convert.ToHexString(SHA256.HashData(_serializer.ToBinary(SentinelOutlook.Example)))[..16]));
+            (9, "6698F2E1904A06A3"), (SentinelOutlook.Version, Convert.ToHexString(SHA256.HashData(_serializer.ToBinary(SentinelOutlook.Example)))[..16]));
 
     [Theory]
     [InlineData("")]
