@@ -20,8 +20,17 @@ internal sealed record BacklogPiece(long Start, int Length, ulong Checksum)
 /// <param name="start">The offset of the last byte before the file.</param>
 internal sealed class BacklogFile(ReplicationContext context, string directory, long start)
 {
-    private readonly DiskQueue _queue = new(context.Machine, context.Actors.Keyspace);
+    /// <summary>The name of the file's thread.</summary>
+    public const string ThreadName = "backlog-file";
+
+    /// <summary>A read or write of one piece that takes longer has stalled. A member that waits for the file would never catch up.</summary>
+    private const long StallMaxMs = 10_000;
+
+    private readonly DiskQueue _queue = new(context.Machine, context.Actors.Keyspace) { ThreadName = ThreadName };
     private readonly List<BacklogPiece> _pieces = [];
+    private readonly Lock _gate = new();
+    private readonly List<Action<byte[]?>> _readers = [];
+    private (long Completed, long SinceMs)? _busy;
     private IDiskFile? _file;
 
     /// <summary>The offset of the last byte before the file.</summary>
@@ -38,6 +47,17 @@ internal sealed class BacklogFile(ReplicationContext context, string directory, 
 
     /// <summary>The pieces with the bytes after an offset.</summary>
     public Queue<BacklogPiece> FindPiecesAfter(long offset) => new(_pieces.Where(piece => piece.End > offset));
+
+    /// <summary>Sets <see cref="Failure"/> if the file has stalled. Call several times a second.</summary>
+    public void CheckProgress()
+    {
+        var (completed, now) = (_queue.Completed, context.MonotonicMs);
+        _busy = !_queue.IsBusy ? null : _busy?.Completed == completed ? _busy : (completed, now);
+        if (now - _busy?.SinceMs >= StallMaxMs)
+        {
+            Failure ??= "the disk does not respond";
+        }
+    }
 
     /// <summary>Writes the bytes that follow <see cref="End"/>, and calls back inside the keyspace actor unless the file was closed.</summary>
     /// <param name="bytes">They must stay unchanged until then.</param>
@@ -72,9 +92,14 @@ internal sealed class BacklogFile(ReplicationContext context, string directory, 
 
     /// <summary>Reads a piece. Safe from any thread.</summary>
     /// <param name="piece">One of this file's pieces.</param>
-    /// <param name="done">Called on the file's thread or the caller's, with the bytes, or with null if the file is closed or damaged.</param>
+    /// <param name="done">Called once, on any thread, with the bytes, or with null if the file is closed or damaged.</param>
     public void Read(BacklogPiece piece, Action<byte[]?> done)
     {
+        lock (_gate)
+        {
+            _readers.Add(done);
+        }
+
         var isAdded = _queue.Add(() =>
         {
             byte[]? bytes = null;
@@ -84,20 +109,40 @@ internal sealed class BacklogFile(ReplicationContext context, string directory, 
             }
             finally
             {
-                done(bytes);
+                Answer(done, bytes);
             }
         }, failure => Failure ??= failure?.Message);
         if (!isAdded)
         {
-            done(null);
+            Answer(done, bytes: null);
         }
     }
 
-    /// <summary>Deletes the file, after the reads that were asked for so far.</summary>
+    /// <summary>Deletes the file. The reads that have yet to end fail at once, because its thread may hang.</summary>
     public void Close()
     {
         _queue.Add(() => _file?.Dispose());
         _queue.Close();
+        Action<byte[]?>[] waiting;
+        lock (_gate)
+        {
+            waiting = [.. _readers];
+        }
+
+        Array.ForEach(waiting, reader => Answer(reader, bytes: null));
+    }
+
+    private void Answer(Action<byte[]?> reader, byte[]? bytes)
+    {
+        lock (_gate)
+        {
+            if (!_readers.Remove(reader))
+            {
+                return;
+            }
+        }
+
+        reader(bytes);
     }
 
     private IDiskFile Create()

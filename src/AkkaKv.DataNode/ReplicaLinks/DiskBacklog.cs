@@ -88,6 +88,7 @@ internal sealed class DiskBacklog(ReplicationContext context, ReplicationHistory
             return;
         }
 
+        _file?.CheckProgress();
         if (FindReasonToGiveUp() is { } reason)
         {
             GiveUp(reason);

@@ -29,6 +29,9 @@ internal sealed class DiskQueue(MachineServices machine, Action<Action> post)
     {
     }
 
+    /// <summary>The name of the queue's thread.</summary>
+    public string ThreadName { get; init; } = "file-writer";
+
     /// <summary>Whether commands that would add an operation must be refused.</summary>
     public bool IsFull => _operations.Count >= LengthMax;
 
@@ -50,7 +53,7 @@ internal sealed class DiskQueue(MachineServices machine, Action<Action> post)
             {
                 _added++;
                 _operations.Enqueue((work, done));
-                (_worker ??= machine.Workers.StartWorker("file-writer", Step)).Wake();
+                (_worker ??= machine.Workers.StartWorker(ThreadName, Step)).Wake();
             }
 
             return !_isClosed;

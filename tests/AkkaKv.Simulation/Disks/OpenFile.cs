@@ -12,6 +12,12 @@ internal sealed class OpenFile(SimulatedDisk disk, MountedDisk mount, FileInode 
 
     public FileShare Share => share;
 
+    /// <summary>The path with which the file was opened.</summary>
+    public string Path => path;
+
+    /// <summary>Whether writes to this file alone fail, as when a quota is used up.</summary>
+    public bool IsFull { get; set; }
+
     public long Length
     {
         get
@@ -38,8 +44,8 @@ internal sealed class OpenFile(SimulatedDisk disk, MountedDisk mount, FileInode 
             return;
         }
 
-        var fitting = disk.Capacity is { } capacity
-            ? (int)Math.Clamp(inode.Length + Math.Max(0, capacity - disk.Used) - offset, 0, bytes.Length)
+        var fitting = IsFull ? bytes.Length / 2
+            : disk.Capacity is { } capacity ? (int)Math.Clamp(inode.Length + Math.Max(0, capacity - disk.Used) - offset, 0, bytes.Length)
             : bytes.Length;
         if (disk.MayCrashAt(CrashPoint.InsideWrite))
         {

@@ -41,4 +41,7 @@ internal sealed class MachineClocksAndSpeed
 
     /// <summary>Whether the disk answers nothing. Background work for it waits, and so does the whole process once an actor changes a file.</summary>
     public bool IsDiskStalled { get; set; }
+
+    /// <summary>The name of the workers that hang, as on a bad sector of their file, while the rest of the disk works; null for none.</summary>
+    public string? StalledWorker { get; set; }
 }

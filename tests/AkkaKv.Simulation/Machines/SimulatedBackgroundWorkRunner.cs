@@ -17,7 +17,7 @@ internal sealed class SimulatedBackgroundWorkRunner(ProcessLifetime life, Machin
 
     public void Run(Action work) => Plan((hardware.PoolWorkMs * 1_000) + random.Between(0, PoolDelayMaxUs), work);
 
-    public void RunLong(string name, Action work) => Plan(random.Between(0, hardware.BackgroundDelayMaxUs), work, needsDisk: true);
+    public void RunLong(string name, Action work) => Plan(random.Between(0, hardware.BackgroundDelayMaxUs), work, needsDisk: true, name);
 
     /// <summary>Runs work at once, unless the disk is stalled.</summary>
     public void RunOnDisk(Action work)
@@ -32,7 +32,7 @@ internal sealed class SimulatedBackgroundWorkRunner(ProcessLifetime life, Machin
         }
     }
 
-    public IBackgroundJobThread StartWorker(string name, Func<WorkerNextStep> step) => new SimulatedWorker(this, step);
+    public IBackgroundJobThread StartWorker(string name, Func<WorkerNextStep> step) => new SimulatedWorker(this, name, step);
 
     public IDisposable RunAfter(TimeSpan delay, Action work)
     {
@@ -81,7 +81,7 @@ internal sealed class SimulatedBackgroundWorkRunner(ProcessLifetime life, Machin
         return true;
     }
 
-    private void Plan(long delayUs, Action work, bool needsDisk = false)
+    private void Plan(long delayUs, Action work, bool needsDisk = false, string name = "")
     {
         var entry = _pending.AddLast(work);
         life.After(delayUs, Attempt);
@@ -93,7 +93,7 @@ internal sealed class SimulatedBackgroundWorkRunner(ProcessLifetime life, Machin
                 return;
             }
 
-            if (needsDisk && hardware.IsDiskStalled)
+            if (needsDisk && (hardware.IsDiskStalled || hardware.StalledWorker == name))
             {
                 life.After(StallPollUs, Attempt);
                 return;
@@ -104,7 +104,7 @@ internal sealed class SimulatedBackgroundWorkRunner(ProcessLifetime life, Machin
         }
     }
 
-    private sealed class SimulatedWorker(SimulatedBackgroundWorkRunner workers, Func<WorkerNextStep> step) : IBackgroundJobThread
+    private sealed class SimulatedWorker(SimulatedBackgroundWorkRunner workers, string name, Func<WorkerNextStep> step) : IBackgroundJobThread
     {
         private IDisposable? _timeout;
         private bool _isParked = true;
@@ -119,7 +119,7 @@ internal sealed class SimulatedBackgroundWorkRunner(ProcessLifetime life, Machin
             }
             _timeout?.Dispose();
             _isParked = false;
-            workers.RunLong("", Step);
+            workers.RunLong(name, Step);
         }
 
         private void Step()
@@ -133,7 +133,7 @@ internal sealed class SimulatedBackgroundWorkRunner(ProcessLifetime life, Machin
             if (next.WaitMs == 0 || _isWoken)
             {
                 _isWoken &= next.WaitMs == 0;
-                workers.RunLong("", Step);
+                workers.RunLong(name, Step);
                 return;
             }
             _isParked = true;
