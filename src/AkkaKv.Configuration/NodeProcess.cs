@@ -58,7 +58,7 @@ internal sealed class NodeProcess : INodeLifeCycleListener
     {
         NodeRunResources life = _run!;
         NodeSettings former = life.Settings;
-        new ShardAssignmentFile(life.Node!.Disk, former.StateDirectory).Change(change.Shard, former.Values, staysInCluster: true);
+        new ShardAssignmentFile(life.Node!.Disk, former.StateDirectory).Change(change.Shard, former.Values, staysInCluster: true, change.HasRedundantFiles);
         NodeLog.ShardAssigned(life.Log, former.Name, change.Shard?.Name ?? ShardReassignment.NoShard);
         return PrepareNextDataNode(life);
     }

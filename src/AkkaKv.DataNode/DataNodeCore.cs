@@ -223,7 +223,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
 
                 break;
             case ReleaseShardAssignment request:
-                _context.Shell.Sender.Post(new ReleaseAssignmentResult(TryReleaseAssignment(request)));
+                _context.Shell.Sender.Post(new ReleaseAssignmentResult(TryReleaseAssignment(request), AreFilesRedundant(request)));
                 break;
             case CanHandOverQuery:
                 _context.Shell.Sender.Post(!_parts.Stop.IsStopped && _replication.HasSuccessor);
@@ -303,6 +303,13 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
             && request.Master == new ShardNode(master.Host, master.Port);
         return _engine.Slots.TryGiveUpAssignment(request.IsByOperator || isSurplus || isBlank || isDismissed);
     }
+
+    /// <summary>A replica with a working link has a prefix of its master's stream. Any other may have writes that the shard has lost.</summary>
+    private bool AreFilesRedundant(ReleaseShardAssignment request) =>
+        _context.Settings is { Cluster.HasRoster: true, AutoShards: { } shards } && request.Holders.Count >= shards.NodesPerShard
+        && _replication is { IsMasterLinkUp: true, Upstream: { } master, Quorum.Report: { } report }
+        && request.Holders[0] == new ShardNode(master.Host, master.Port) && !report.Members.Contains(report.Name)
+        && report.Members.ToHashSet(StringComparer.Ordinal).SetEquals(request.Holders.Select(holder => holder.ToString()));
 
     /// <inheritdoc/>
     public void ReportDefect(Exception defect, object message)

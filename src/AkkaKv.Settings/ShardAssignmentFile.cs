@@ -65,13 +65,14 @@ public sealed class ShardAssignmentFile(IDisk disk, string directory)
     /// <param name="shard">The new shard assignment; null: none.</param>
     /// <param name="persistence">The settings that name the node's data files.</param>
     /// <param name="staysInCluster">Whether the process keeps running in its cluster, and so still uses cluster.json.</param>
+    /// <param name="areFilesRedundant">Whether the shard provably has all its copies on other nodes, so that the data files are deleted instead.</param>
     /// <exception cref="IOException">The shard assignment could not be written, or the data files could not be moved.</exception>
     /// <exception cref="UnauthorizedAccessException">This user may not write the directory.</exception>
-    public void Change(DeclaredShard? shard, SettingValues persistence, bool staysInCluster = false)
+    public void Change(DeclaredShard? shard, SettingValues persistence, bool staysInCluster = false, bool areFilesRedundant = false)
     {
         if (_file.Exists || IsPuttingAside)
         {
-            PutAside(persistence, staysInCluster);
+            PutAside(persistence, staysInCluster, areFilesRedundant && !IsPuttingAside);
         }
 
         if (shard is not null)
@@ -80,7 +81,7 @@ public sealed class ShardAssignmentFile(IDisk disk, string directory)
         }
     }
 
-    private void PutAside(SettingValues persistence, bool staysInCluster)
+    private void PutAside(SettingValues persistence, bool staysInCluster, bool areFilesRedundant)
     {
         disk.CreateDirectory(_beingPutAside);
 
@@ -111,6 +112,16 @@ public sealed class ShardAssignmentFile(IDisk disk, string directory)
         }
 
         disk.SyncDirectory(_beingPutAside);
+
+        // The proof does not cover another .rdb file, such as one from before a flush.
+        if (areFilesRedundant && disk.ListFiles(_beingPutAside).Select(path => Path.GetFileName(path)).All(name => name == Name || names.Contains(name)))
+        {
+            // After a loss of power, no data file may be back in its place without the directory that marks it as obsolete.
+            disk.SyncDirectory(directory);
+            disk.DeleteDirectory(_beingPutAside, recursive: true);
+            disk.SyncDirectory(directory);
+            return;
+        }
 
         // Do not overwrite data files that were moved aside earlier, because they may be the only copy of their data.
         string former = Path.Combine(directory, FormerName);

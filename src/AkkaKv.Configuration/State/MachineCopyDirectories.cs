@@ -36,7 +36,7 @@ internal sealed class MachineCopyDirectories(IDisk disk, LoadedConfiguration con
     /// <inheritdoc/>
     public void Assign(int copy, ShardAssignmentChange change)
     {
-        new ShardAssignmentFile(disk, PathOf(copy)).Change(change.Shard, _machine.Values, staysInCluster: true);
+        new ShardAssignmentFile(disk, PathOf(copy)).Change(change.Shard, _machine.Values, staysInCluster: true, change.HasRedundantFiles);
         NodeLog.ShardAssigned(log, $"Copy {copy} of {_machine.Name}", change.Shard?.Name ?? ShardReassignment.NoShard);
     }
 

@@ -47,7 +47,7 @@ internal sealed class ShardAssignment(
         }
         else if (answer.IsDone && _assignment is { } told)
         {
-            Change(told);
+            Change(told, answer.HasRedundantFiles);
         }
         else
         {
@@ -65,18 +65,19 @@ internal sealed class ShardAssignment(
         (_assignment, _isByOperator) = (told, isWanted);
         if (settings.IsSpare)
         {
-            Change(told);
+            Change(told, hasRedundantFiles: false);
         }
         else
         {
-            keyspace.Post(new ReleaseShardAssignment(isWanted, told is { ShardName: "", Nodes: [var master, ..] } ? master : null));
+            keyspace.Post(new ReleaseShardAssignment(isWanted, told is { ShardName: "", Nodes: [var master, ..] } ? master : null) { Holders = told.Nodes });
         }
     }
 
-    private void Change(ShardAssignmentNotice told) =>
+    private void Change(ShardAssignmentNotice told, bool hasRedundantFiles) =>
         changed(new ShardAssignmentChange(told.ShardName.Length == 0 ? null : new DeclaredShard(told.ShardName, [.. told.Nodes.Select(node => node.Address)]))
         {
             // A node that votes in failovers stays in the cluster, because its sentinel is still needed.
             LeavesCluster = _isByOperator && told.ShardName.Length == 0 && settings.Membership is { IsVoter: false },
+            HasRedundantFiles = hasRedundantFiles,
         });
 }

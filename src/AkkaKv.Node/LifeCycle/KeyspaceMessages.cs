@@ -32,12 +32,17 @@ internal sealed record PrepareStopResult(string? Unsaved);
 /// <param name="IsByOperator">
 /// True if an operator asked the node to give up its shard assignment. False if a sentinel asked, which may not know yet that the shard has received slots.
 /// </param>
-/// <param name="Master">The master that no longer needs this replica. It is set only in a shard without a write quorum.</param>
-internal sealed record ReleaseShardAssignment(bool IsByOperator, ShardNode? Master = null);
+/// <param name="Master">The master that no longer needs this replica. It counts only in a shard without a write quorum.</param>
+internal sealed record ReleaseShardAssignment(bool IsByOperator, ShardNode? Master = null)
+{
+    /// <summary>The shard's members, the master first, if a sentinel has seen that each has all data.</summary>
+    public IReadOnlyList<ShardNode> Holders { get; init; } = [];
+}
 
 /// <summary>The answer to <see cref="ReleaseShardAssignment"/>.</summary>
 /// <param name="IsDone">Whether the node has given up its shard assignment. If so, it holds no data that other nodes need, and accepts no new data.</param>
-internal sealed record ReleaseAssignmentResult(bool IsDone);
+/// <param name="HasRedundantFiles">Whether a complete quorum has all that the node's files hold.</param>
+internal sealed record ReleaseAssignmentResult(bool IsDone, bool HasRedundantFiles);
 
 /// <summary>Triggers the keyspace's periodic work, <c>hz</c> times a second.</summary>
 internal sealed class KeyspaceCron

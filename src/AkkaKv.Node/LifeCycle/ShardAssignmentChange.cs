@@ -10,4 +10,7 @@ public sealed record ShardAssignmentChange(DeclaredShard? Shard)
 {
     /// <summary>Whether the node also leaves its manually created cluster, like a Redis node after CLUSTER RESET, and so closes its cluster port.</summary>
     public bool LeavesCluster { get; init; }
+
+    /// <inheritdoc cref="ReleaseAssignmentResult.HasRedundantFiles"/>
+    public bool HasRedundantFiles { get; init; }
 }

@@ -21,6 +21,9 @@ internal sealed class ShardAssignerHost(
     IClusterLinks links, ILog log) : IShardAssignerHost
 {
     private readonly Dictionary<ShardNode, HostPort> _nodes = [];
+    private readonly CompleteQuorums _quorums = new(wanted.NodesPerShard);
+    private bool _hasFurtherCopies;
+    private long _tickedAt;
 
     IEnumerable<string> IShardAssignerHost.RememberedNames => masters.RememberedNames;
 
@@ -55,7 +58,9 @@ internal sealed class ShardAssignerHost(
         // Do not move replicas between zones in a cluster that was created with redis-cli, because there the operator chose each shard's replicas.
         Assigner.RepairsZones = profile.Options.Balance != false && settings.Membership is null;
         Assigner.IsBalancePaused = profile.Options.Balance == false;
-        Assigner.SharesMachines = settings is { Cluster.HasRoster: true, Sentinel.SplitsOnNeed: true } && profile.FeatureLevel >= FeatureLevels.ShardCopies;
+        Assigner.SharesMachines = settings.Cluster.HasRoster && profile.FeatureLevel >= FeatureLevels.ShardCopies
+            && (settings.Sentinel.SplitsOnNeed || HasFurtherCopies(announcement));
+        _tickedAt = now;
         Assigner.Tick(slots.View, slots.HasNoMap, now);
     }
 
@@ -64,6 +69,7 @@ internal sealed class ShardAssignerHost(
     {
         var node = new ShardNode(status.Host, status.Port);
         var quorum = QuorumReport.TryRead(status.Quorum);
+        _quorums.Record(status, quorum, now);
         var source = status.IsMaster ? node : status is { LinkUp: true, MayDiffer: false } ? new ShardNode(status.MasterHost, status.MasterPort) : null;
         Assigner.RecordCondition(node, new NodeReplicationStatus(status.Zone, source, quorum?.Members ?? [])
         {
@@ -99,8 +105,12 @@ internal sealed class ShardAssignerHost(
     /// <summary>Describes, for an operator, the spare nodes that wait for a shard and the shards that lack nodes.</summary>
     public IEnumerable<string> Explain(ClusterView view, long now) => Assigner.Explain(view, now);
 
-    void IShardAssignerHost.Assign(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes) =>
-        Tell(node, ActorNames.Assignment, new ShardAssignmentNotice(shardName, nodes) { ClusterId = profile.ClusterId });
+    /// <remarks>Copies move all the time where machines are shared, so a release names the members that make the copy's files unnecessary.</remarks>
+    void IShardAssignerHost.Assign(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes)
+    {
+        var named = Assigner.SharesMachines && shardName.Length == 0 && nodes.Count == 0 ? _quorums.FindWithout(node, _tickedAt) : nodes;
+        Tell(node, ActorNames.Assignment, new ShardAssignmentNotice(shardName, named) { ClusterId = profile.ClusterId });
+    }
 
     void IShardAssignerHost.SetMembers(ShardNode master, string shardName, IReadOnlyList<string> members) =>
         Tell(master, ActorNames.Node, new QuorumNodesUpdate(shardName, string.Join(' ', members)));
@@ -131,6 +141,7 @@ internal sealed class ShardAssignerHost(
     void IShardAssignerHost.Forget(ShardNode node)
     {
         _nodes.Remove(node);
+        _quorums.Forget(node);
         masters.Forget(node.Address);
     }
 
@@ -146,6 +157,23 @@ internal sealed class ShardAssignerHost(
         Tell(new ShardNode(copy.Address.WithCopy(0)), ActorNames.Node, new CopyRequest(CopyPorts.CopyOf(copy.Port)));
 
     void IShardAssignerHost.Log(string text) => log.Info("{0}", text);
+
+    /// <summary>
+    /// Whether <c>split-on-need</c> was turned off too late. The rules for one copy on each machine would find no machine for a lost copy, and would count
+    /// the copies of one machine as independent nodes.
+    /// </summary>
+    private bool HasFurtherCopies(NodeAnnouncement announcement)
+    {
+        if (!_hasFurtherCopies && ((announcement.MasterName.Length > 0 && CopyPorts.CopyOf(announcement.Port) > 0)
+            || slots.View.Shards.Any(shard => shard.Nodes.Any(node => CopyPorts.CopyOf(node.Port) > 0))))
+        {
+            _hasFurtherCopies = true;
+            log.Warning("sentinel.split-on-need is off, but machines have copies of several shards. They go on sharing the shards, "
+                + "but the cluster forms no further one when it fills up. Turn the setting on again on all machines");
+        }
+
+        return _hasFurtherCopies;
+    }
 
     private void Tell(ShardNode node, string actor, NodeMessage message)
     {

@@ -50,7 +50,28 @@ public sealed class ShardAssignmentFileTests : IDisposable
         Assert.Equal(["first", "second", "third"], ((string[])["former.1", "former.2", "former"]).Select(name => File.ReadAllText(PathOf($"{name}/dump.rdb"))));
     }
 
-    private void LoseAssignment(string content, params string[] files)
+    [Fact]
+    public void Redundant_files_are_deleted_and_earlier_ones_stay()
+    {
+        LoseAssignment("first", "dump.rdb");
+
+        LoseAssignment("second", areRedundant: true, "dump.rdb", "quorum.json", "appendonlydir/appendonly.aof.manifest");
+
+        Assert.Equal([PathOf("former")], Directory.GetFileSystemEntries(_directory.FullName));
+        Assert.Equal("first", File.ReadAllText(PathOf("former/dump.rdb")));
+    }
+
+    [Fact]
+    public void Redundant_files_are_kept_with_a_snapshot_from_before_a_flush()
+    {
+        LoseAssignment("data", areRedundant: true, "dump.rdb", "before-flush-dump.rdb");
+
+        Assert.True(File.Exists(PathOf("former/before-flush-dump.rdb")));
+    }
+
+    private void LoseAssignment(string content, params string[] files) => LoseAssignment(content, areRedundant: false, files);
+
+    private void LoseAssignment(string content, bool areRedundant, params string[] files)
     {
         var assignment = new ShardAssignmentFile(SystemDisk.Instance, _directory.FullName);
         assignment.Change(Shard, _persistence);
@@ -60,7 +81,7 @@ public sealed class ShardAssignmentFileTests : IDisposable
             File.WriteAllText(path, content);
         }
 
-        assignment.Change(null, _persistence);
+        assignment.Change(null, _persistence, areFilesRedundant: areRedundant);
     }
 
     private string PathOf(string name) => Path.Combine(_directory.FullName, name);
