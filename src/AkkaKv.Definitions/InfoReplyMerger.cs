@@ -38,9 +38,20 @@ public static class InfoReplyMerger
     private static readonly HashSet<string>.AlternateLookup<ReadOnlySpan<char>> SummedBySpan = Summed.GetAlternateLookup<ReadOnlySpan<char>>();
 
     /// <summary>Many libraries send INFO on each new connection, so only the lines that change are taken apart.</summary>
-    public static string Of(IReadOnlyList<string> texts)
+    /// <param name="texts">The masters' replies.</param>
+    /// <param name="masters">Their addresses, where known, which show the masters that are shard copies in one process.</param>
+    public static string Of(IReadOnlyList<string> texts, IReadOnlyList<HostPort?>? masters = null)
     {
         var fields = texts.Select(ReadAdditiveFields).ToArray();
+        var processes = new HashSet<HostPort>();
+        for (var index = 0; index < masters?.Count; index++)
+        {
+            if (masters[index] is { } master && !processes.Add(master.WithCopy(0)))
+            {
+                RemoveProcessFields(fields[index]);
+            }
+        }
+
         var text = new StringBuilder(texts[0].Length);
         for (var rest = texts[0].AsSpan().TrimEnd(); !rest.IsEmpty;)
         {
@@ -79,6 +90,18 @@ public static class InfoReplyMerger
         }
 
         return text.ToString();
+    }
+
+    private static void RemoveProcessFields(Dictionary<string, string> fields)
+    {
+        // Each master reports the process's resident memory less its own used memory.
+        if (fields.Remove("used_memory_rss") && fields.TryGetValue("used_memory", out var used))
+        {
+            fields["mem_fragmentation_bytes"] = $"-{used}";
+        }
+
+        fields.Remove("used_cpu_sys");
+        fields.Remove("used_cpu_user");
     }
 
     private static ReadOnlySpan<char> TakeLine(scoped ref ReadOnlySpan<char> rest, out ReadOnlySpan<char> name)

@@ -24,11 +24,12 @@ internal sealed class ShardCopies(
 
     private readonly SortedDictionary<int, Copy> _running = [];
     private readonly LogThrottle _logThrottle = new();
+    private volatile RunningNode[] _nodes = [];
     private bool _hasStarted;
     private Action? _stopped;
 
-    /// <summary>The copies that run now.</summary>
-    public IEnumerable<RunningNode> Nodes => _running.Values.Select(copy => copy.Node);
+    /// <summary>The copies that run now. Any thread may read it.</summary>
+    public IEnumerable<RunningNode> Nodes => _nodes;
 
     private ICopyDirectories Directories => process.Copies!;
 
@@ -95,8 +96,11 @@ internal sealed class ShardCopies(
         var copy = new Copy(this, number);
         copy.Node = create(Directories.Open(number), copy);
         _running[number] = copy;
+        PublishNodes();
         copy.Node.Start();
     }
+
+    private void PublishNodes() => _nodes = [.. _running.Values.Select(copy => copy.Node)];
 
     private void KeepForAWhile(Copy copy)
     {
@@ -117,6 +121,7 @@ internal sealed class ShardCopies(
     private void OnStopped(Copy copy, NodeStopResult outcome)
     {
         _running.Remove(copy.Number);
+        PublishNodes();
         context.Claims.Set(copy.Number, "");
         if (outcome.Unsaved is not null)
         {

@@ -37,6 +37,22 @@ public sealed class NodeStatusQueries(RunningNode node)
         };
     }
 
+    /// <summary>A report that also has the <see cref="NodeReport.Copies"/> of a machine. Health checks do not wait for those.</summary>
+    public async Task<NodeReport> InspectWithCopiesAsync()
+    {
+        var further = Task.WhenAll((node.Actors.Copies?.Nodes ?? []).Where(copy => !copy.Settings.IsSpare).Select(InspectCopyAsync));
+        var report = await InspectAsync().ConfigureAwait(false);
+        ShardCopyReport[] first = node.Settings is { Cluster.HasRoster: true, IsSpare: false } own ? [new(0, own.Replication.MasterName, report.Data)] : [];
+        return report with { Copies = [.. first, .. await further.ConfigureAwait(false)] };
+
+        static async Task<ShardCopyReport> InspectCopyAsync(RunningNode copy)
+        {
+            var (settings, keyspace) = (copy.Settings, copy.Actors.AreStarted ? copy.Actors.Keyspace : ActorRefs.Nobody);
+            var seen = await new NodeInspector(keyspace, ActorRefs.Nobody, ActorRefs.Nobody).InspectAsync().ConfigureAwait(false);
+            return new ShardCopyReport(settings.Gateway.Copy, settings.Replication.MasterName, seen.Data);
+        }
+    }
+
     /// <summary>Asks each sentinel for its view of the cluster. Returns one JSON object per sentinel that answers in time.</summary>
     public async Task<IReadOnlyList<string>> AskSentinelsAsync() =>
         [.. (await GatherViewsAsync().ConfigureAwait(false)).Select(view => SentinelViewWriter.Write(view).Json)];

@@ -25,6 +25,9 @@ public sealed record NodeReport
     /// <summary>The data role's report; null if the node lacks that role or it did not answer.</summary>
     public DataNodeReport? Data { get; init; }
 
+    /// <summary>The copies of a machine that have a shard, if they were asked for. <see cref="Data"/> is the report of copy 0.</summary>
+    public IReadOnlyList<ShardCopyReport> Copies { get; init; } = [];
+
     /// <summary>The sentinel role's report.</summary>
     public SentinelReport? Sentinel { get; init; }
 
@@ -42,6 +45,12 @@ public sealed record DataNodeReport(string Info, int SlowLogLength, long LastSlo
     /// <summary>The run times of all commands: element <c>i</c> counts those below 2^i ns that no earlier element counts.</summary>
     public IReadOnlyList<long> Latencies { get; init; } = [];
 }
+
+/// <summary>One of the shard copies of a machine.</summary>
+/// <param name="Number">The copy's number, from 0.</param>
+/// <param name="ShardName">Its shard.</param>
+/// <param name="Data">Its report; null if it did not answer.</param>
+public sealed record ShardCopyReport(int Number, string ShardName, DataNodeReport? Data);
 
 /// <summary>The report of a sentinel.</summary>
 /// <param name="Info">The text of the sentinel's INFO.</param>

@@ -90,9 +90,9 @@ internal static class ReplyMerge
                 break;
             case (ReplyMergeMode.Info, '$' or '='):
                 var missing = shardCount - parts.Count(part => part.ShardRoute?.Shard.HasSlots != false);
-                WriteText(
-                    replies[0],
-                    InfoReplyMerger.Of(replies.ConvertAll(ReadText)) + (missing > 0 ? $"\r\n# Router\r\nshards_missing:{missing}\r\n" : ""), output);
+                var masters = parts.ConvertAll<HostPort?>(part => part.ShardRoute?.Shard.Master is { } master ? new HostPort(master.Host, master.Port) : null);
+                var info = InfoReplyMerger.Of(replies.ConvertAll(ReadText), masters);
+                WriteText(replies[0], info + (missing > 0 ? $"\r\n# Router\r\nshards_missing:{missing}\r\n" : ""), output);
                 break;
             case (ReplyMergeMode.Clients, '$' or '='):
                 WriteText(replies[0], ListClients(replies), output);

@@ -115,6 +115,13 @@ internal static class InfoMetrics
         ["gc_pause_total_usec"] = "gc_pause_usec_total",
     };
 
+    /// <summary>The fields that describe the whole process or its disk, whichever of its shard copies is asked.</summary>
+    private static readonly HashSet<string> ProcessFields = new(StringComparer.Ordinal)
+    {
+        "used_memory_rss", "mem_fragmentation_ratio", "mem_fragmentation_bytes", "used_cpu_sys", "used_cpu_user", "gc_collections", "gc_pause_total_usec",
+        "disk_size_bytes", "disk_free_bytes",
+    };
+
     /// <summary>The INFO fields that each become one metric without labels.</summary>
     public static IEnumerable<string> PlainFields => SameName.Concat(Gauges.Keys).Concat(Counters.Keys);
 
@@ -161,6 +168,10 @@ internal static class InfoMetrics
             ReplicationMetrics.Write(info, text);
         }
     }
+
+    /// <summary>The INFO of a further shard copy without what the first one reports for both, so that a sum counts each process once.</summary>
+    public static string WithoutProcessFields(string info) =>
+        string.Join("\r\n", info.Split("\r\n").Where(line => !ProcessFields.Contains(line.Split(':', 2)[0])));
 
     private static string Help(string field) => $"{field} of INFO";
 

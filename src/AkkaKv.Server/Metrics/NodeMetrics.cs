@@ -19,13 +19,10 @@ internal static class NodeMetrics
         TlsMetrics.Write([report.Tls], text);
         if (report.Data is { } data)
         {
-            var info = new ParsedInfoReply(data.Info);
-            InfoMetrics.Write(info, text);
-            InfoMetrics.WriteEmptyDatabases(info, databases, text);
-            text.Gauge("redis_slowlog_length", "Entries of the slow log", data.SlowLogLength);
-            text.Gauge("redis_slowlog_last_id", "Id of the newest slow log entry", data.LastSlowId);
-            text.Gauge("redis_last_slow_execution_duration_seconds", "Duration of the command in the newest slow log entry", data.LastSlowMicroseconds / 1e6);
+            Write(data, databases, text);
         }
+
+        WriteCopies(report.Copies, databases, text);
         if (report.Sentinel is { } sentinel)
         {
             var info = new ParsedInfoReply(sentinel.Info);
@@ -42,6 +39,32 @@ internal static class NodeMetrics
         }
 
         return text.ToString();
+    }
+
+    private static void Write(DataNodeReport data, int databases, PrometheusText text)
+    {
+        var info = new ParsedInfoReply(data.Info);
+        InfoMetrics.Write(info, text);
+        InfoMetrics.WriteEmptyDatabases(info, databases, text);
+        text.Gauge("redis_slowlog_length", "Entries of the slow log", data.SlowLogLength);
+        text.Gauge("redis_slowlog_last_id", "Id of the newest slow log entry", data.LastSlowId);
+        text.Gauge("redis_last_slow_execution_duration_seconds", "Duration of the command in the newest slow log entry", data.LastSlowMicroseconds / 1e6);
+    }
+
+    /// <summary>The first copy has no label, so that its series go on when the machine gets further copies.</summary>
+    private static void WriteCopies(IReadOnlyList<ShardCopyReport> copies, int databases, PrometheusText text)
+    {
+        foreach (ShardCopyReport copy in copies)
+        {
+            text.CommonLabels = copy.Number == 0 ? [] : [("copy", $"{copy.Number}")];
+            text.Gauge("akkakv_shard_copy_up", "Whether a machine's copy of a shard answers", copy.Data is null ? 0 : 1, ("shard", copy.ShardName));
+            if (copy is { Number: > 0, Data: { } data })
+            {
+                Write(data with { Info = InfoMetrics.WithoutProcessFields(data.Info) }, databases, text);
+            }
+        }
+
+        text.CommonLabels = [];
     }
 
     private static void Write(SentinelReport sentinel, ParsedInfoReply info, PrometheusText text)

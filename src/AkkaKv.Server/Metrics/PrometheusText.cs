@@ -12,6 +12,9 @@ internal sealed class PrometheusText
     private readonly Dictionary<string, StringBuilder> _samples = new(StringComparer.Ordinal);
     private readonly List<(string Name, string Type, string Help)> _families = [];
 
+    /// <summary>The labels of all samples that are added from now on, after their own.</summary>
+    public (string Name, string Value)[] CommonLabels { get; set; } = [];
+
     /// <summary>Adds a gauge: a metric whose value goes up and down.</summary>
     public void Gauge(string name, string help, double value, params ReadOnlySpan<(string Name, string Value)> labels) =>
         Add(Family(name, "gauge", help), name, value, labels);
@@ -77,8 +80,9 @@ internal sealed class PrometheusText
         return samples;
     }
 
-    private static void Add(StringBuilder samples, string name, double value, ReadOnlySpan<(string Name, string Value)> labels)
+    private void Add(StringBuilder samples, string name, double value, ReadOnlySpan<(string Name, string Value)> own)
     {
+        (string Name, string Value)[] labels = [.. own, .. CommonLabels];
         samples.Append(name);
         for (int i = 0; i < labels.Length; i++)
         {

@@ -115,7 +115,7 @@ internal sealed class OperationsPort : IDisposable
                 return HttpResponse.Json(
                     TopologyDocument.Write(settings, await node.InspectAsync().ConfigureAwait(false), await sentinels.ConfigureAwait(false)));
             case "/metrics":
-                NodeReport report = await node.InspectAsync().ConfigureAwait(false);
+                NodeReport report = await node.InspectWithCopiesAsync().ConfigureAwait(false);
                 string cluster = report.Sentinel is null ? "" : ClusterMetrics.Write(await node.DiagnoseAsync().ConfigureAwait(false));
                 return new HttpResponse(
                     200, PrometheusText.ContentType, Encoding.UTF8.GetBytes(NodeMetrics.Write(report, settings.Get(Setting.Databases)) + cluster));

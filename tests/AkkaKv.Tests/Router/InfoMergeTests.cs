@@ -1,4 +1,5 @@
 using AkkaKv.Definitions;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Tests.Router;
 
@@ -18,6 +19,15 @@ public sealed class InfoMergeTests
         Assert.Equal(
             "blocked_clients:3\r\nused_memory:3145728\r\nused_memory_human:3.00M\r\ntotal_system_memory:2048\r\ntotal_system_memory_human:2.00K\r\n",
             InfoReplyMerger.Of([One, One, One]));
+    }
+
+    [Fact]
+    public void A_process_with_two_masters_counts_once()
+    {
+        const string One = "used_memory:10\r\nused_memory_rss:100\r\nmem_fragmentation_bytes:90\r\nused_cpu_sys:1.5\r\nused_cpu_user:2.0\r\n";
+        Assert.Equal(
+            "used_memory:40\r\nused_memory_rss:300\r\nmem_fragmentation_bytes:260\r\nused_cpu_sys:4.5\r\nused_cpu_user:6.0\r\n",
+            InfoReplyMerger.Of([One, One, One, One], [new HostPort("a", 106380), new("b", 6380), new("a", 6380), new("a", 6381)]));
     }
 
     [Fact]

@@ -107,7 +107,9 @@ internal sealed class KeyListing(ShardScope scope, KeyCopies copies, RandomSeque
             return null;
         }
 
-        string text = InfoReplyMerger.Of(replies.ConvertAll(info => Encoding.Latin1.GetString(PlanStepShorthands.Parse(info).Bytes)));
+        string text = InfoReplyMerger.Of(
+            replies.ConvertAll(info => Encoding.Latin1.GetString(PlanStepShorthands.Parse(info).Bytes)),
+            [.. ShardsOf(scope).Select(shard => scope.Cluster!.View.Find(shard)?.Master.Address)]);
         var reply = new ReplyWriter(new OutputBuffer()) { RespVersion = command.Session.Reply.RespVersion };
         reply.Verbatim(Encoding.Latin1.GetBytes(text), "txt"u8);
         return FindError(replies) ?? reply.Output.ToArray();

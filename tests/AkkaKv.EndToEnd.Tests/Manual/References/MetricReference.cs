@@ -31,6 +31,9 @@ internal static class MetricReference
             A process serves these metrics at `/metrics` of its [HTTP port](../guides/monitoring.md#the-http-port). Names that begin with `redis_` are those of
             redis_exporter. A metric is left out where it does not apply, such as those of a quorum or of a replica. A sentinel also has those metrics
             of a data node whose fields are in its `INFO`.
+
+            A machine has the metrics of a data node for each of its [shard copies](../guides/machines.md#growing). All but the first have the label `copy`,
+            and lack the metrics of the whole process: resident memory, processor time, garbage collections and disk space.
             """);
         HashSet<string> listed = [];
         void Add(string title, string exported)
@@ -41,7 +44,7 @@ internal static class MetricReference
 
         Add("All processes", NodeMetrics.Write(new() { Tls = Tls }, databases: 1));
         string info = string.Join("\r\n", InfoMetrics.PlainFields.Select(field => $"{field}:1").Concat(InfoWithLabels));
-        Add("Data nodes", NodeMetrics.Write(new() { Data = new(info, 0, 0, 0) }, databases: 1));
+        Add("Data nodes", NodeMetrics.Write(new() { Data = new(info, 0, 0, 0), Copies = [new(0, "shard1", Data: null)] }, databases: 1));
         Add("Sentinels", NodeMetrics.Write(new() { Sentinel = SampleSentinel() }, databases: 1) + ClusterMetrics.Write(SampleStatus()));
         string router = NodeMetrics.Write(new() { Router = new("shard1", Address, 1, 1, 1, 1, 1) }, databases: 1);
         Add("Routers", router);
