@@ -42,7 +42,8 @@ internal sealed class AdminSession(TlsContext? tls, string[] login, bool isDryRu
     public string WithPresentAddresses(string text)
     {
         Dictionary<string, string> moved = (Entrance?.Machines ?? []).Where(machine => machine.Router.Host != machine.DataNode.Host)
-            .SelectMany(machine => new[] { machine.DataNode, machine.Sentinel }.Select(port => (First: port, machine.Router.Host)))
+            .SelectMany(machine => Enumerable.Range(0, CopyPorts.CopiesMax).Select(machine.DataNode.WithCopy).Append(machine.Sentinel)
+                .Select(port => (First: port, machine.Router.Host)))
             .DistinctBy(port => port.First).ToDictionary(port => port.First.ToString(), port => (port.First with { Host = port.Host }).ToString());
         string pattern = $@"(?<![\w.-])({string.Join('|', moved.Keys.Select(Regex.Escape))})\b";
         return moved.Count == 0 ? text : Regex.Replace(text, pattern, found => moved[found.Value]);

@@ -139,7 +139,9 @@ internal sealed class ClusterCommand
         var choice = new MachineChoice(session, entrance.Machines);
         if (first == _subject)
         {
-            return choice.DataNodeOf(_entry.NamesEntry(parsed.CommandResult) || _entry.HasAvoidedRouter ? address?.Endpoint.Host : null);
+            // Of the port only the copy counts, because a machine may be named by its router's.
+            return choice.DataNodeOf(_entry.NamesEntry(parsed.CommandResult) || _entry.HasAvoidedRouter ? address?.Endpoint.Host : null)
+                .WithCopy(CopyPorts.CopyOf(address?.Endpoint.Port ?? 0));
         }
 
         return await (first == _anyNode ? choice.FindDataNodeAsync() : choice.FindVoterAsync()).ConfigureAwait(false);
