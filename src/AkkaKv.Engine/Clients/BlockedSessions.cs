@@ -21,7 +21,7 @@ internal sealed class BlockedSessions(
     private readonly SortedSet<(long DeadlineMs, long SessionId)> _deadlines = [];
     private readonly Queue<(ClientSession Session, bool IsConfirmed)> _ready = new();
     private readonly ThrottledSessionQueue _throttled = new();
-    private readonly Queue<(ClientSession Session, long Bytes)> _large = new();
+    private readonly ThrottledSessionQueue _large = new();
     private readonly Queue<QueuedForResume> _prepared = new();
 
     /// <summary>The waiting sessions that INFO leaves out: other masters, and clients that wait only because there are shards.</summary>
@@ -42,7 +42,7 @@ internal sealed class BlockedSessions(
 
     private bool MayRunThrottled => throttle is not { IsOn: true, Refusal: null };
 
-    private bool MayRunLarge => _large.TryPeek(out var next) && MayRunThrottled && (!throttle.AwaitsRoom || throttle.LargeWrites.IsOpenFor(next.Bytes));
+    private bool MayRunLarge => _large.Count > 0 && MayRunThrottled && (!throttle.AwaitsRoom || throttle.LargeWrites.IsOpenFor(_large.NextBytes));
 
     /// <summary>The earliest timeout in Unix milliseconds, or <see cref="long.MaxValue"/>.</summary>
     public long NextDeadlineMs { get; private set; } = long.MaxValue;
@@ -85,13 +85,9 @@ internal sealed class BlockedSessions(
             _uncounted.Add(session);
         }
 
-        if (blocked is BlockedByPause { IsLarge: true } large)
+        if (blocked is BlockedByPause { IsThrottled: true } held)
         {
-            _large.Enqueue((session, SizeOf(session, large.Request.View)));
-        }
-        else if (blocked is BlockedByPause { IsThrottled: true } held)
-        {
-            _throttled.Enqueue(session, SizeOf(session, held.Request.View));
+            (held.IsLarge ? _large : _throttled).Enqueue(session, SizeOf(session, held.Request.View));
         }
 
         _heldBack += IsPolled(blocked) ? 1 : 0;
@@ -425,7 +421,7 @@ internal sealed class BlockedSessions(
     {
         while (MayRunLarge)
         {
-            yield return _large.Dequeue().Session;
+            yield return _large.Dequeue();
         }
     }
 

@@ -14,6 +14,9 @@ internal sealed class ThrottledSessionQueue
 
     public int Count => _sessions.Count;
 
+    /// <summary>The size of the write whose turn is next.</summary>
+    public long NextBytes => _sessions.Peek().Bytes;
+
     public void Enqueue(ClientSession session, long requestBytes) => _sessions.Enqueue((session, requestBytes), (_servedBytes + requestBytes, _added++));
 
     public ClientSession Dequeue()
