@@ -120,9 +120,17 @@ internal sealed class SentinelShardCoordinator
     public IEnumerable<NodeMessage> Handle(ShardLoadReport told)
     {
         var load = _assignments?.Assigner.RecordLoad(told.Load, Slots.View, Now) ?? told.Load;
-        NodeMessage?[] messages = [_scaleOut.Handle(load, Slots.View, Now), _scaleOut.FindOffer(load, Slots.View, Now)];
-        _ = messages[^1] is null ? _gettingRoom.Remove(load.ShardName) : _gettingRoom.Add(load.ShardName);
-        return messages.OfType<NodeMessage>();
+        var (move, offer) = (_scaleOut.Handle(load, Slots.View, Now), _scaleOut.FindOffer(load, Slots.View, Now));
+        if (offer is null)
+        {
+            _gettingRoom.Remove(load.ShardName);
+        }
+        else
+        {
+            _gettingRoom.Add(load.ShardName);
+        }
+
+        return new NodeMessage?[] { move, offer }.OfType<NodeMessage>();
     }
 
     /// <summary>
