@@ -9,22 +9,23 @@ public sealed class FirstClusterGuideTests
     [Fact]
     public async Task Each_command_prints_what_the_page_shows()
     {
-        string session = MarkdownPage.Named("first-cluster.md").Blocks.Single(block => block.StartsWith("$ ", StringComparison.Ordinal));
+        var steps = MarkdownPage.Named("first-cluster.md").ReadSessions("$ ").ToList();
+        Assert.NotEmpty(steps);
         using LocalCluster cluster = await LocalCluster.StartAsync();
-        foreach (string[] step in $"\n{session}".Split("\n$ ")[1..].Select(step => step.Split('\n')))
+        foreach ((string typed, string[] lines) in steps)
         {
-            if (step[0] == "kill -9 PID")
+            if (typed == "kill -9 PID")
             {
                 await LocalCluster.KillAsync(await cluster.MasterPortAsync());
                 continue;
             }
 
-            string[] words = step[0].Replace("7000", $"{cluster.RouterPort}").Split(' ');
+            string[] words = typed.Replace("7000", $"{cluster.RouterPort}").Split(' ');
             Assert.Equal("akkakv", words[0]);
 
             // The page shows a terminal, which gets quotes around a value. The status needs a moment to settle after the failover.
-            string shown = step[1].Trim('"');
-            await Eventually.TrueAsync($"'{shown}' from {step[0]}", async () =>
+            string shown = lines[0].Trim('"');
+            await Eventually.TrueAsync($"'{shown}' from {typed}", async () =>
             {
                 using TestProcess command = TestProcess.AkkaKv(words[1..]);
                 await command.EndAsync();
