@@ -165,12 +165,13 @@ public sealed class CommandEngine : IDisposable
         Slots = new SlotOwnership(
             store, server, replication, _scope, ForeignKeys, moveNotices, PubSub, WatchedKeys, Waiting, Effects, Expiry, slotUsage, strayKeys, imports,
             redirections, slotMemory);
-        var victims = new EvictionVictimSearch(store, settings, _random, Authority);
+        EvictableKeys = new EvictableKeys(store, settings);
+        var victims = new EvictionVictimSearch(store, settings, _random, Authority, EvictableKeys);
         MemoryLimit = new MaxMemoryEnforcer(
             store, settings, server, replication, Pause, Turns, Statistics, Effects, _memory, LazyFree, Expiry, foreignKeyRemover, _runner, scriptCache,
-            imports, victims, Throttle);
+            imports, victims, Throttle, EvictableKeys, catalogStatus);
         var clientEviction = new ClientEviction(settings, server, Sessions, Statistics, Closing, _memory);
-        ConfigApplier = new AtomicConfigSetApplier(settings, server, replication, Access, DiskRequests, configuredPasswords, MemoryLimit);
+        ConfigApplier = new AtomicConfigSetApplier(settings, server, replication, Access, DiskRequests, configuredPasswords, MemoryLimit, catalogStatus);
         var catalogValues = new CatalogValues(settings, Access, Routers, Logins, catalogStatus, configuredPasswords, earlyAccess, ConfigApplier);
         CatalogGate = createCatalogGate(this, catalogStatus, catalogValues);
         Placement = new ShardPlacement(store, server, _scope, locks, Waiting, Effects, Results, Slots, CatalogGate, replication, ForeignKeys);
@@ -225,7 +226,8 @@ public sealed class CommandEngine : IDisposable
 
         // Requests, and the work between them.
         BackgroundWork = new BackgroundWork(
-            store, settings, server, _modules, _scope, Turns, Statistics, LatencyMonitor, Tracking, Effects, Expiry, foreignKeyRemover, slotMemory, Placement);
+            store, settings, server, _modules, _scope, Turns, Statistics, LatencyMonitor, Tracking, Effects, Expiry, foreignKeyRemover, slotMemory, Placement,
+            EvictableKeys);
         Defragmentation = new Defragmentation(store, settings, server, _modules, Turns);
         Housekeeping = new EngineBackgroundTasks(
             store, settings, server, replication, Sessions, _scope, Pause, Turns, moveNotices, Statistics, Tracking, Admission, Waiting, Closing,
@@ -368,6 +370,9 @@ public sealed class CommandEngine : IDisposable
 
     /// <summary>Frees large values and whole databases, at once or in the background.</summary>
     internal LazyFree LazyFree { get; }
+
+    /// <summary>The keys that may be evicted.</summary>
+    public EvictableKeys EvictableKeys { get; }
 
     /// <summary>Evicts keys to enforce maxmemory.</summary>
     internal MaxMemoryEnforcer MemoryLimit { get; }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Table;
 using AkkaKv.Keyspace.Values;
@@ -362,6 +363,27 @@ public sealed class Database
     {
         var number = (long)Math.BigMul(random, (ulong)ExpiringCount, out _);
         return ExpiringCount == 0 ? default : new KeyValueEntry(Contents.Expiry.ElementAt(number));
+    }
+
+    /// <summary>The index of the keys that may be evicted. If there is none for these arguments, an empty one replaces the present one.</summary>
+    /// <param name="rules">The protected prefixes.</param>
+    /// <param name="onlyExpiring">Whether only keys with an expiry may be evicted.</param>
+    public EvictableKeyIndex IndexEvictable(EvictionProtection rules, bool onlyExpiring)
+    {
+        if (Contents.Evictable is { } index && index.IsFor(rules, onlyExpiring))
+        {
+            return index;
+        }
+
+        DropEvictableIndex();
+        return Contents.Evictable = new EvictableKeyIndex(Contents, rules, onlyExpiring);
+    }
+
+    /// <summary>Frees the index of <see cref="IndexEvictable"/>, if there is one. It must not be used afterwards.</summary>
+    public void DropEvictableIndex()
+    {
+        Contents.Evictable?.Free();
+        Contents.Evictable = null;
     }
 
     /// <summary>

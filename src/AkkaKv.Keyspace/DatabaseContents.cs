@@ -56,6 +56,9 @@ internal sealed unsafe class DatabaseContents : IDisposable
 
     public ExpiryIndex Expiry { get; }
 
+    /// <summary>The keys that may be evicted; null unless prefixes are protected.</summary>
+    public EvictableKeyIndex? Evictable { get; set; }
+
     /// <summary>The hashes with expiring fields.</summary>
     public ExpiringHashes ExpiringHashes { get; }
 
@@ -94,6 +97,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
     {
         var slot = Table.Insert(hash, entry);
         Groups?.Add(entry.Key, hash);
+        Evictable?.Add(entry);
         return slot;
     }
 
@@ -109,10 +113,12 @@ internal sealed unsafe class DatabaseContents : IDisposable
         if (expireAtMs == Database.NoExpiry)
         {
             Expiry.Remove(entry);
+            Evictable?.ExpiryAddedOrRemoved(entry);
         }
         else if (old == Database.NoExpiry)
         {
             Expiry.Add(entry, expireAtMs);
+            Evictable?.ExpiryAddedOrRemoved(entry);
         }
         else
         {
@@ -130,6 +136,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
         }
 
         RemoveFromIndexes(entry);
+        Evictable?.Remove(entry);
         Groups?.Remove(entry.Key, hash);
         Table.Remove(hash, slot);
     }
@@ -215,6 +222,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
             return;
         }
 
+        Evictable?.FreeRoot();
         ExpiringHashes.Dispose();
         ExpiringProducers.Dispose();
         NativeMemory.Free(_root);

@@ -58,6 +58,7 @@ public static class KeyMoveAndCopy
             contents.Expiry.Replace(source, entry);
         }
 
+        contents.Evictable?.Remove(source);
         contents.Groups?.Remove(source.Key, fromHash);
         contents.Table.Remove(fromHash, contents.Table.Find(source.Key, fromHash));
         contents.RemoveFromIndexes(source);

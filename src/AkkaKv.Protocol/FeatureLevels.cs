@@ -72,6 +72,9 @@ public static class FeatureLevels
     /// <summary>Placement rules name their slots, and change while their keys exist.</summary>
     public const int LivePlacement = 3;
 
+    /// <summary>Every data node obeys <c>maxmemory-protected</c>.</summary>
+    public const int ProtectedKeys = 3;
+
     /// <summary>The level that a program must support to join this one in a cluster.</summary>
     public const int OldestPeer = 2;
 

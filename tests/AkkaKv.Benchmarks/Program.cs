@@ -43,6 +43,7 @@ const string usage =
     {FootprintBenchmarkOptions.Usage}
     {StartupBenchmarkOptions.Usage}
     {CacheBenchmarkOptions.Usage}
+    {ProtectedEvictionBenchmark.Usage}
     {RdbBenchmarkOptions.Usage}
     {ReplicationBenchmarkOptions.Usage}
     {FailoverBenchmarkOptions.Usage}
@@ -88,6 +89,7 @@ try
         ["report", .. var rest] => BenchmarkReportRunner.Execute(BenchmarkReportOptions.Parse(rest)),
         ["start", .. var rest] => StartupTimeBenchmark.Execute(StartupBenchmarkOptions.Parse(rest)),
         ["cache", .. var rest] => CacheEvictionBenchmark.Execute(CacheBenchmarkOptions.Parse(rest)),
+        ["protected", .. var rest] => ProtectedEvictionBenchmark.Execute(rest),
         ["rdb", .. var rest] => RdbSaveLoadBenchmark.Execute(RdbBenchmarkOptions.Parse(rest)),
         ["replication", .. var rest] => ReplicationComparisonBenchmark.Execute(ReplicationBenchmarkOptions.Parse(rest)),
         ["failover", .. var rest] => FailoverTrials.Execute(FailoverBenchmarkOptions.Parse(rest)),

@@ -201,6 +201,15 @@ internal sealed class LiveCopyTargetCluster(JobEventLoop loop, ClusterRestoreTar
 
             _sentSettings = point.Settings;
         }
+        else if (point.Settings.Except(_sentSettings).ToList() is { Count: > 0 } changed)
+        {
+            if (await target.ProtectAsync(changed, stop) is { } warning)
+            {
+                loop.Log.Warning("{0}", warning);
+            }
+
+            _sentSettings = point.Settings;
+        }
 
         foreach (var warning in _marking.StoppedRules.Losses.Except(_reportedRules))
         {

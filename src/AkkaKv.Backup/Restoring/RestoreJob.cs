@@ -172,6 +172,13 @@ internal static class RestoreJob
         }
 
         await cluster.BeginAsync(stop);
+
+        // Protection comes before the keys, because the target evicts while they are written.
+        if (options.IsWhole && await cluster.ProtectAsync(source.Settings, stop) is { } unprotected)
+        {
+            warnings.Add(unprotected);
+        }
+
         var (isEmpty, mayHavePartialValues) = (!options.Replaces && state.Mark is null, state.Mark is not null);
         for (var slots = options.Slots; !slots.IsEmpty; slots = (await cluster.CommitAsync(stop)).Intersect(options.Slots))
         {

@@ -123,6 +123,13 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
         return await new SettingsRestorer(_masters).ApplyAsync(settings, stop);
     }
 
+    /// <inheritdoc cref="SettingsRestorer.ProtectAsync"/>
+    public async Task<string?> ProtectAsync(IEnumerable<string> settings, CancellationToken stop)
+    {
+        await DrainAsync(stop);
+        return await new SettingsRestorer(_masters).ProtectAsync(settings, stop);
+    }
+
     /// <summary>Executes a command on every shard of the target. If a shard refuses it, throws immediately; the target can still be used afterwards.</summary>
     public async Task BroadcastAsync(OwnedRequestArguments command, CancellationToken stop)
     {

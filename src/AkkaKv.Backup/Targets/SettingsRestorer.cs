@@ -16,7 +16,7 @@ internal sealed class SettingsRestorer(TargetMasters masters)
         {
             // An archive must not set a password or a path, whoever has written it.
             var problem = setting.Split(' ', 2) is [var name, var value] && ConfigTable.Find(name) is { IsBackedUp: true }
-                ? await SetAsync(name, value, stop)
+                ? await SendAsync(["CONFIG", "SET", name, value], stop)
                 : "this release takes no such setting from a backup";
             if (problem is not null)
             {
@@ -27,7 +27,16 @@ internal sealed class SettingsRestorer(TargetMasters masters)
         return refused;
     }
 
-    private async Task<string?> SetAsync(string name, string value, CancellationToken stop)
+    /// <summary>Adds the protection from eviction that is among the settings to the target's own. Returns a warning if it is refused, or null.</summary>
+    public async Task<string?> ProtectAsync(IEnumerable<string> settings, CancellationToken stop)
+    {
+        var rules = settings.FirstOrDefault(setting => NameOf(setting) == Setting.MaxMemoryProtected.Name)?.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        return rules is [_, _, ..] && await SendAsync(["EVICTION", "PROTECT", .. rules[1..]], stop) is { } problem
+            ? $"The target may evict keys that the source has protected ({string.Join(' ', rules[1..])}): {problem}"
+            : null;
+    }
+
+    private async Task<string?> SendAsync(string[] request, CancellationToken stop)
     {
         string? problem = null;
         await masters.RetryAsync(
@@ -36,9 +45,11 @@ internal sealed class SettingsRestorer(TargetMasters masters)
                 problem = null;
                 foreach (var shard in masters.Shards.Take(masters.Shards.All(shard => shard.MasterInfo.HasCatalog) ? 1 : int.MaxValue))
                 {
-                    if (await shard.Connection.CallAsync(["CONFIG", "SET", name, value], stop) is { IsError: true } reply)
+                    if (await shard.Connection.CallAsync(request, stop) is { IsError: true } reply)
                     {
-                        problem = shard.Connection.Refusal("CONFIG SET", reply.Text) is { IsTransient: true } failure ? throw failure : reply.Text;
+                        problem = shard.Connection.Refusal($"{request[0]} {request[1]}", reply.Text) is { IsTransient: true } failure
+                            ? throw failure
+                            : reply.Text;
                     }
                 }
             },

@@ -108,6 +108,11 @@ internal sealed class CatalogChangePlanner(CommandEngine engine, ClientSession s
                 .Plan(request, out var next) is null && next is not null:
                 Write(PlacementChange.WriteOf(next));
                 break;
+            case "eviction|protect" or "eviction|unprotect"
+                when new EvictionCommands(engine.Settings, engine.Replication, engine.Catalog, engine.ShardSettings, engine.ConfigApplier)
+                    .Plan(request, out string rules) is null:
+                Write(new CatalogWrite(CatalogValues.KeyOf(Setting.MaxMemoryProtected), rules));
+                break;
             case "config|set" when session.IsRouted:
                 AddSettings(request);
                 break;

@@ -48,6 +48,7 @@ internal static class ServerHandlers
         var latencyDoctor = new LatencyDoctor(engine.LatencyMonitor);
         var latency = new LatencyCommands(engine.LatencyMonitor, latencyDoctor);
         var meter = new MemoryMeter(engine.Server, engine.Replication, engine.Sessions, engine.MemoryLimit, engine.StartupMemory);
+        var eviction = new EvictionCommands(engine.Settings, engine.Replication, engine.Catalog, engine.ShardSettings, engine.ConfigApplier);
         var memoryDoctor = new MemoryDoctor(engine.Server, engine.MemoryLimit, meter);
         var memoryStats = new MemoryStatsCommand(engine.Server, engine.Scripts, meter);
         var commandLog = new CommandLogCommands(engine.Calls, engine.SlowLog);
@@ -153,6 +154,10 @@ internal static class ServerHandlers
             ("ft.config|set", new SearchConfigCommands(engine.ShardSettings, engine.ConfigApplier).Set),
             ("dbsize", databaseWide.DatabaseSize),
             ("debug", debug.Run),
+            ("eviction|help", HelpCommand.Run),
+            ("eviction|list", EvictionCommands.List),
+            ("eviction|protect", eviction.Change),
+            ("eviction|unprotect", eviction.Change),
             ("info", CreateInfo(engine).Run),
             ("latency|doctor", latency.Doctor),
             ("latency|graph", latency.Graph),
@@ -303,7 +308,7 @@ internal static class ServerHandlers
         var statisticsInfoSections = new StatisticsInfoSections(
             engine.Server, engine.Access, engine.PubSub, engine.Tracking, engine.MemoryLimit, engine.Expiry, engine.Defragmentation, counterReader);
         var meter = new MemoryMeter(engine.Server, engine.Replication, engine.Sessions, engine.MemoryLimit, engine.StartupMemory);
-        var memoryInfoSection = new MemoryInfoSection(engine.Server, engine.Scripts, engine.Defragmentation, meter);
+        var memoryInfoSection = new MemoryInfoSection(engine.Server, engine.Scripts, engine.Defragmentation, meter, engine.EvictableKeys);
         return new InfoCommand(
             () => engine.Status, replicationInfoSection, portAndTlsInfoFields, serverInfoSections, statisticsInfoSections, memoryInfoSection);
     }

@@ -5,7 +5,7 @@ namespace AkkaKv.DataNode.Moves;
 /// <summary>The target's free memory and quorum mode, read from its INFO before a slot move copies anything.</summary>
 /// <remarks>
 /// Under an eviction policy the target makes room by evicting its own keys, because a cache is always full and could otherwise not be drained. For volatile
-/// policies the evictable memory is estimated by the share of keys with a TTL.
+/// policies the evictable memory is estimated by the share of keys with a TTL. A target that protects keys reports its own estimate.
 /// </remarks>
 /// <param name="RoomBytes">How many more bytes the slot move's target can store before it refuses writes; null if it has no memory limit.</param>
 /// <param name="HasQuorum">Whether a reply from the target means that a majority of its shard has the write.</param>
@@ -24,7 +24,7 @@ internal sealed record MoveTargetInfo(long? RoomBytes, bool HasQuorum)
         }
 
         // Count evictable keys as free memory: a slot move's target that is used as a cache is normally full, but can make room by evicting its own keys.
-        var evictable = (long)(Number("used_memory_dataset") * EvictableShare(fields));
+        var evictable = fields.ContainsKey("evictable_memory") ? Number("evictable_memory") : (long)(Number("used_memory_dataset") * EvictableShare(fields));
         var used = Math.Max(0, Number("used_memory") - Number("mem_not_counted_for_evict") - evictable);
 
         // A shard copy's share says little, because it grows when the source on the same machine shrinks.

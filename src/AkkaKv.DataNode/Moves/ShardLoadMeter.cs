@@ -27,7 +27,7 @@ internal sealed class ShardLoadMeter(CommandEngine engine)
         {
             MaxMemory = engine.Settings.MaxMemory,
             OverheadBytes = MeasureOverhead(),
-            Evicts = engine.Settings.MaxMemoryPolicy.Order != EvictionOrder.None,
+            Evicts = engine.EvictableKeys.CanFreeMostMemory,
             HasMovedKeys = engine.Slots.HasMovedKeys,
             BusyShare = _busyShare,
             WorkAfterSplit = _workAfterSplit,

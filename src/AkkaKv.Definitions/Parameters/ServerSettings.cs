@@ -100,6 +100,9 @@ public sealed class ServerSettings : ISettingValues
     /// <summary><c>maxmemory-policy</c>: which keys are evicted at the memory limit.</summary>
     public EvictionPolicy MaxMemoryPolicy { get; set; } = EvictionPolicy.NoEviction;
 
+    /// <summary><c>maxmemory-protected</c>: the keys that are never evicted.</summary>
+    public EvictionProtection MaxMemoryProtected { get; set; } = EvictionProtection.None;
+
     /// <summary><c>maxmemory-samples</c>: how many keys per database LRU and LFU eviction sample to choose one key to evict.</summary>
     public int MaxMemorySamples { get; set; } = 5;
 

@@ -89,6 +89,8 @@ public static class Setting
         Row("maxmemory-clients", ClientMemory, s => s.MaxMemoryClients, (s, v) => s.MaxMemoryClients = v, "akkakv.keyspace.max-client-memory");
     public static readonly Setting<EvictionPolicy> MaxMemoryPolicy =
         Row("maxmemory-policy", EvictionPolicies, s => s.MaxMemoryPolicy, (s, v) => s.MaxMemoryPolicy = v, "akkakv.keyspace.eviction.policy");
+    public static readonly Setting<EvictionProtection> MaxMemoryProtected =
+        Row("maxmemory-protected", ProtectionRules, s => s.MaxMemoryProtected, (s, v) => s.MaxMemoryProtected = v, "akkakv.keyspace.eviction.protected");
     public static readonly Setting<int> MaxMemorySamples = Row(
         "maxmemory-samples", Integer(1), s => s.MaxMemorySamples, (s, v) => s.MaxMemorySamples = v, "akkakv.keyspace.eviction.samples");
     public static readonly Setting<int> MaxMemoryEvictionTenacity =

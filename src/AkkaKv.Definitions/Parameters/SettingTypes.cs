@@ -118,6 +118,28 @@ internal static class SettingTypes
         Redis70Error = NotOneOf(EvictionPolicy.All.Where(policy => !policy.IsLrm).Select(policy => policy.Name)),
     };
 
+    /// <summary>The setting type of <c>maxmemory-protected</c>. Equal rules keep their instance, so the indexes that were built for it stay.</summary>
+    public static readonly SettingType<EvictionProtection> ProtectionRules = new(
+        (text, ref value) =>
+        {
+            string? wrong = EvictionProtection.Parse(text, out EvictionProtection rules);
+            value = rules.Equals(value) ? value : rules;
+            return wrong;
+        },
+        rules => rules.ToString(),
+        (source, path) =>
+        {
+            if (EvictionProtection.Parse(source.Text(path), out EvictionProtection rules) is { } wrong)
+            {
+                source.Report(path, wrong);
+            }
+
+            return rules;
+        })
+    {
+        IsQuoted = true,
+    };
+
     public static readonly SettingType<string> ClientAuth =
         Word("no", "yes", "optional") with { Read = Word("yes", "no", "optional").Read };
 

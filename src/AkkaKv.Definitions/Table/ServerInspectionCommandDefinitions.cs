@@ -129,6 +129,42 @@ internal static class ServerInspectionCommandDefinitions
             Summary = "Inspects and steers the server's inside, for tests.",
             IsInternal = true,
         },
+        new("eviction", -2, "9.0.0", None)
+        {
+            Routing = RoutingRules.AnyShard,
+            Summary = "Protects key prefixes and databases from eviction.",
+            Subcommands =
+            [
+                new("help", 2, "9.0.0", Loading | Stale)
+                {
+                    Routing = RoutingRules.AnyShard,
+                    Summary = "Explains the subcommands.",
+                    Complexity = "O(1)",
+                },
+                new("list", 2, "9.0.0", Admin | NoScript | Loading | Stale)
+                {
+                    Routing = RoutingRules.AnyShard,
+                    Summary = "Lists the prefixes and databases that are protected from eviction.",
+                    Complexity = "O(N)",
+                },
+                new("protect", -4, "9.0.0", Admin | NoScript | NoMulti)
+                {
+                    Routing = RoutingRules.AnyShard,
+                    ChangesCatalog = true,
+                    Summary = "Protects prefixes and databases from eviction, at all nodes and across restarts.",
+                    Syntax = "rule(PREFIX=prefix|DB=index.int)+",
+                    Complexity = "O(N)",
+                },
+                new("unprotect", -4, "9.0.0", Admin | NoScript | NoMulti)
+                {
+                    Routing = RoutingRules.AnyShard,
+                    ChangesCatalog = true,
+                    Summary = "Lets the keys of prefixes and databases be evicted again.",
+                    Syntax = "rule(PREFIX=prefix|DB=index.int)+",
+                    Complexity = "O(N)",
+                },
+            ],
+        },
         new("info", -1, "1.0.0", Loading | Stale)
         {
             Categories = AclCategories.Dangerous,

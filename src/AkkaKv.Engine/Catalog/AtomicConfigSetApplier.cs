@@ -4,6 +4,7 @@ using AkkaKv.Engine.Eviction;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Engine.Catalog;
 
@@ -15,7 +16,7 @@ public sealed record ConfigSetError(string Name, string? Reason);
 /// <summary>Applies a CONFIG SET atomically: all parameters or none. Effects that depend on several parameters run once, at the end.</summary>
 internal sealed class AtomicConfigSetApplier(
     ServerSettings settings, IServerControl server, IReplicationControl replication, AccessControl access, RequestsAwaitingDisk diskRequests,
-    ConfiguredPasswords configuredPasswords, MaxMemoryEnforcer memoryLimit)
+    ConfiguredPasswords configuredPasswords, MaxMemoryEnforcer memoryLimit, CatalogStatus catalog)
 {
     /// <summary>Sets the parameters, and rolls all of them back on failure. Returns the problem, or null.</summary>
     /// <param name="values">The names and new values of the parameters to set.</param>
@@ -112,6 +113,12 @@ internal sealed class AtomicConfigSetApplier(
         return problem;
     }
 
+    /// <summary>Why the cluster cannot take a parameter yet; null if it can.</summary>
+    public string? FindLevelRefusal(ConfigParameter parameter) =>
+        parameter == Setting.MaxMemoryProtected && catalog.Host is { TakesChanges: true } && replication.FeatureLevel < FeatureLevels.ProtectedKeys
+            ? $"protection from eviction needs feature level {FeatureLevels.ProtectedKeys}, because a node of an earlier release would evict the keys"
+            : null;
+
     private ConfigSetError? Validate(IReadOnlyList<(string Name, string Value)> values, ClientSession session, out List<ConfigParameter> parameters)
     {
         parameters = new List<ConfigParameter>(values.Count);
@@ -138,6 +145,11 @@ internal sealed class AtomicConfigSetApplier(
             if (configuredPasswords.IsFromFile(parameter))
             {
                 return new ConfigSetError(name, "it comes from a password file; change that file, or with akkakv start run akkakv rotate password");
+            }
+
+            if (FindLevelRefusal(parameter) is { } tooEarly)
+            {
+                return new ConfigSetError(name, tooEarly);
             }
 
             parameters.Add(parameter);

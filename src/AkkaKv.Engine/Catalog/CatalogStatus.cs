@@ -18,6 +18,12 @@ internal sealed class CatalogStatus(IServerControl server, IReplicationControl r
     /// <summary>Whether the sentinels have yet to confirm that this node has every acknowledged change.</summary>
     public bool IsUnchecked { get; set; }
 
+    /// <summary>Whether the cluster has a catalog, of which this node may have missed a change.</summary>
+    public bool MayLackChanges => IsOn && IsUnchecked;
+
+    /// <inheritdoc cref="ICatalogHost.HoldsClients"/>
+    public bool HoldsClients => IsUnchecked && Host!.HoldsClients();
+
     /// <summary>Whether routers send changes to this node. It never waits for the users, because it may be the only such node.</summary>
     public bool IsMasterWithSlots => !replication.IsReplica && server.Loading is null
         && scope.Cluster is { View.Map: { } map } cluster && map.RangesOf(cluster.ShardName).Count > 0;

@@ -38,7 +38,7 @@ internal sealed class ShardSettings
 
     /// <summary>The commands that change or save users and settings.</summary>
     public static CommandRow[] Rows { get; } =
-        [.. ((string[])["config|set", "ft.config|set", "config|rewrite", "acl|setuser", "acl|deluser", "acl|save"])
+        [.. ((string[])["config|set", "ft.config|set", "config|rewrite", "acl|setuser", "acl|deluser", "acl|save", "eviction|protect", "eviction|unprotect"])
             .Select(name => CommandTable.Default.FindServed(Encoding.ASCII.GetBytes(name))!)];
 
     /// <summary>Spreads users and settings where the catalog is not in use.</summary>
@@ -94,6 +94,21 @@ internal sealed class ShardSettings
         {
             Send(Encode(["CONFIG", "SET", .. replicated]));
         }
+
+        // A replica that restarts may be promoted before its master has sent the rules again.
+        if (by.Kind == SessionKind.Master && !_catalogStatus.IsOn && values.Any(value => ConfigTable.Find(value.Name) == Setting.MaxMemoryProtected))
+        {
+            _ = Save();
+        }
+    }
+
+    /// <summary>Without a catalog, gives a parameter's value to all present and future replicas, and saves the settings. Returns an error, or null.</summary>
+    public string? ShareAndSave(ConfigParameter parameter)
+    {
+        string value = parameter.Show(_settings);
+        BeforeCatalog.Record(parameter, value);
+        Send(Encode(["CONFIG", "SET", parameter.Name, value]));
+        return Save();
     }
 
     /// <summary>Records that ACL SETUSER has changed a user.</summary>

@@ -55,6 +55,13 @@ public sealed class ShardWideUsersAndConfig
         }
     }
 
+    /// <summary>Records a cluster-wide parameter that applies to the whole shard, however it was set.</summary>
+    internal void Record(ConfigParameter parameter, string value)
+    {
+        Saved.Remove(parameter);
+        _parameters[parameter.Name] = value;
+    }
+
     /// <summary>Records that ACL SETUSER has changed a user, and replicates the change if it is shard-wide.</summary>
     internal void Changed(ClientSession by, AclUser user, bool hasNewPasswords)
     {

@@ -8,9 +8,11 @@ namespace AkkaKv.Engine.Eviction;
 
 /// <summary>
 /// Finds the next key to evict. LRU, LRM and LFU sample <c>maxmemory-samples</c> keys per database and take the best candidate seen so far; the TTL policy
-/// knows the next expiring key exactly. Keys of slots that this shard does not own are never evicted.
+/// knows the next expiring key exactly. Protected keys, and keys of slots that this shard does not own, are never evicted.
 /// </summary>
-internal sealed class EvictionVictimSearch(KeyValueStore store, ServerSettings settings, RandomSequence random, WriteAuthority authority)
+/// <remarks>While prefixes are protected, the TTL policy samples too, as in Redis: the keys that expire next may all be protected.</remarks>
+internal sealed class EvictionVictimSearch(
+    KeyValueStore store, ServerSettings settings, RandomSequence random, WriteAuthority authority, EvictableKeys evictable)
 {
     /// <summary>
     /// The search for a key to evict gives up on a database after this many sampled keys in a row belong to other shards' slots. Such keys must not be evicted.
@@ -32,17 +34,19 @@ internal sealed class EvictionVictimSearch(KeyValueStore store, ServerSettings s
             _pool.Clear();
         }
 
+        // Each search does a step, so that the choice does not stay limited to the keys that were indexed first.
+        evictable.ContinueIndexing();
         return policy.Order switch
         {
             EvictionOrder.None => null,
             EvictionOrder.Random => FindAny(),
-            EvictionOrder.EarliestExpiry => FindEarliest(),
+            EvictionOrder.EarliestExpiry when !evictable.AreIndexed => FindEarliest(),
             _ => FindBest(nowMs),
         };
     }
 
     /// <summary>
-    /// Finds the best key to evict among the sampled candidates in the eviction pool. Skips candidates whose keys were removed or used since they were sampled.
+    /// Finds the best key to evict among the sampled candidates in the eviction pool. Skips those that were removed, used or protected since they were sampled.
     /// </summary>
     private EvictionCandidate? FindBest(long nowMs)
     {
@@ -51,7 +55,8 @@ internal sealed class EvictionVictimSearch(KeyValueStore store, ServerSettings s
             while (_pool.TryTake(out EvictionCandidate? candidate))
             {
                 KeyValueEntry entry = store[candidate.Database].Find(candidate.Key);
-                if (entry.Exists && IsEvictable(entry) && Score(entry, nowMs) >= candidate.Score)
+                bool isProtected = settings.MaxMemoryProtected.Covers(candidate.Database, candidate.Key);
+                if (entry.Exists && !isProtected && IsEvictable(entry) && Score(entry, nowMs) >= candidate.Score)
                 {
                     return candidate;
                 }
@@ -70,7 +75,7 @@ internal sealed class EvictionVictimSearch(KeyValueStore store, ServerSettings s
         for (int i = 0; i < store.DatabaseCount; i++)
         {
             Database database = store[i];
-            for (long sample = Math.Min(settings.MaxMemorySamples, CountOf(database));
+            for (long sample = Math.Min(settings.MaxMemorySamples, evictable.CountIn(database));
                 sample > 0 && RandomOf(database) is { Exists: true } entry; sample--)
             {
                 found = true;
@@ -88,7 +93,7 @@ internal sealed class EvictionVictimSearch(KeyValueStore store, ServerSettings s
         {
             _nextDatabase = (_nextDatabase + 1) % store.DatabaseCount;
             Database database = store[_nextDatabase];
-            if (CountOf(database) > 0 && RandomOf(database) is { Exists: true } entry)
+            if (evictable.CountIn(database) > 0 && RandomOf(database) is { Exists: true } entry)
             {
                 _single.Set(_nextDatabase, entry.Key, score: 0);
                 return _single;
@@ -104,6 +109,11 @@ internal sealed class EvictionVictimSearch(KeyValueStore store, ServerSettings s
         for (int i = 0; i < store.DatabaseCount; i++)
         {
             Database database = store[i];
+            if (settings.MaxMemoryProtected.CoversDatabase(i))
+            {
+                continue;
+            }
+
             DeferForeignKeys(database);
             if (database.ExpiringCount > 0 && (earliest is null || database.NextExpireAtMs < earliest.NextExpireAtMs))
             {
@@ -138,19 +148,17 @@ internal sealed class EvictionVictimSearch(KeyValueStore store, ServerSettings s
     }
 
     private long Score(KeyValueEntry entry, long nowMs) =>
-        _policy.IsLfu
-            ? byte.MaxValue - LfuCounter.At(entry.AccessClock, nowMs, settings.LfuDecayMinutes)
-            : KeyLastAccessClock.IdleSeconds(entry.AccessClock, nowMs);
+        _policy.IsLfu ? byte.MaxValue - LfuCounter.At(entry.AccessClock, nowMs, settings.LfuDecayMinutes)
+        : _policy.Order == EvictionOrder.EarliestExpiry ? -entry.ExpireAtMs
+        : KeyLastAccessClock.IdleSeconds(entry.AccessClock, nowMs);
 
     private bool IsEvictable(KeyValueEntry entry) => (!_policy.OnlyExpiring || entry.ExpireAtMs != Database.NoExpiry) && authority.MayEvict(entry.Key);
-
-    private long CountOf(Database database) => _policy.OnlyExpiring ? database.ExpiringCount : database.Count;
 
     private KeyValueEntry RandomOf(Database database)
     {
         for (int i = 0; i < DrawsMax; i++)
         {
-            KeyValueEntry entry = _policy.OnlyExpiring ? database.RandomExpiringEntry(random.Next()) : database.RandomEntry(random.Next());
+            KeyValueEntry entry = evictable.PickFrom(database, random.Next());
             if (authority.MayEvict(entry.Key) && !ImportMarkerKeys.IsNeverEvicted(entry.Key))
             {
                 return entry;

@@ -1,4 +1,5 @@
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Catalog;
 using AkkaKv.Engine.Effects;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
@@ -20,7 +21,7 @@ internal sealed class MaxMemoryEnforcer(
     KeyValueStore store, ServerSettings settings, IServerControl server, IReplicationControl replication, CommandPauseState pause, TurnRequests turns,
     ServerStatistics statistics, CommandEffects effects, MaxMemoryAccounting memory, LazyFree lazyFree, ExpiredKeyRemover expiry,
     ForeignKeyRemover foreignKeyRemover, CommandRunner runner, ScriptCache scriptCache, SlotImportCoordinator imports, EvictionVictimSearch victims,
-    WriteThrottle throttle)
+    WriteThrottle throttle, EvictableKeys evictable, CatalogStatus catalog)
 {
     private const int KeysBetweenChecks = 16;
     private const int LinearTenacity = 10;
@@ -116,11 +117,15 @@ internal sealed class MaxMemoryEnforcer(
     private long CountExemptClientBytes() =>
         Math.Max(memory.AddedReplies.CountExemptBytes(), throttle.AwaitsRoom ? Math.Min(memory.ClientBytes, settings.MaxMemory / 2) : 0);
 
-    /// <summary>Whether keys may be evicted now: not on a replica that leaves eviction to its master, while loading, or during a pause.</summary>
+    /// <summary>
+    /// Whether keys may be evicted now: not on a replica that leaves eviction to its master, while loading, during a pause, or while clients wait for the
+    /// check of the catalog.
+    /// </summary>
     private bool MayEvict(long nowMs) =>
         server.Loading is null
         && !(replication.IsReplica && settings.ReplicaIgnoreMaxMemory)
-        && !pause.IsActive(nowMs);
+        && !pause.IsActive(nowMs)
+        && !catalog.HoldsClients;
 
     private EvictionState Evict(long nowMs, long replyBytes)
     {
@@ -147,9 +152,16 @@ internal sealed class MaxMemoryEnforcer(
 
         for (int keys = 1; freed < toFree && !isLate; keys++)
         {
+            // A change of the catalog that this node has missed may protect any key. A refused write can be repeated, whereas an evicted key is gone.
             EvictionCandidate? victim = settings.MaxMemoryPolicy.Order == EvictionOrder.None || settings.ImportMode
                 ? null
-                : victims.Find(nowMs);
+                : catalog.MayLackChanges ? null : victims.Find(nowMs);
+            if (victim is null && evictable.ContinueIndexing())
+            {
+                isLate = server.TimestampNanoseconds - started > limit;
+                continue;
+            }
+
             if (victim is null)
             {
                 // Nothing is left to evict. Try to abort a running slot import; if that succeeds, the imported keys can be removed, so run eviction again.

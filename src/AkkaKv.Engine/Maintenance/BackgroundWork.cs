@@ -1,6 +1,7 @@
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.Effects;
+using AkkaKv.Engine.Eviction;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Ownership;
 using AkkaKv.Engine.Placement;
@@ -22,7 +23,7 @@ namespace AkkaKv.Engine.Maintenance;
 internal sealed class BackgroundWork(
     KeyValueStore store, ServerSettings settings, IServerControl server, EngineModules modules, ShardScope scope, TurnRequests turns,
     ServerStatistics statistics, LatencyMonitor latency, TrackingTable trackingTable, CommandEffects effects, ExpiredKeyRemover expiry,
-    ForeignKeyRemover foreignKeyRemover, SlotMemoryMeter slotMemory, ShardPlacement placement)
+    ForeignKeyRemover foreignKeyRemover, SlotMemoryMeter slotMemory, ShardPlacement placement, EvictableKeys evictable)
 {
     // The number of elements that one step of background work handles, for example when freeing a large value. Such a step takes about 0.1 ms.
     private const int ElementsPerRound = 1000;
@@ -53,7 +54,7 @@ internal sealed class BackgroundWork(
         Reclaim,
         ForgetCachedKeys,
         RemoveForeignKeys,
-        SurveySlots,
+        ScanKeys,
         MeasureSlots,
     }
 
@@ -194,8 +195,8 @@ internal sealed class BackgroundWork(
                 return true;
             case BackgroundJobKind.RemoveForeignKeys:
                 return foreignKeyRemover.RemoveSome(nowMs);
-            case BackgroundJobKind.SurveySlots:
-                return placement.ContinueScans() || scope.Cluster?.LoadScan?.MeasureSome() == true;
+            case BackgroundJobKind.ScanKeys:
+                return placement.ContinueScans() || scope.Cluster?.LoadScan?.MeasureSome() == true || evictable.ContinueIndexing();
             case BackgroundJobKind.MeasureSlots:
                 return slotMemory.MeasureSome(nowMs);
             default:

@@ -73,6 +73,10 @@ internal sealed unsafe class MemoryCompaction(Database database)
             _keys.Advance(TableCompaction.Scan(
                 contents.Table, contents.Heap, _keys.Position, ref self, static (ref MemoryCompaction it, KeyValueEntry entry) => it.Consider(entry)));
         }
+        else if (_keys.Part == 1 && contents.Evictable is { } evictable)
+        {
+            _keys.Advance(evictable.CompactSome(contents.Heap, _keys.Position));
+        }
         else if (contents.ExpiringHashes.CompactSome(_value))
         {
             _contents = null;

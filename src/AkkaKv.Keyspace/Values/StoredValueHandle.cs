@@ -147,6 +147,7 @@ internal readonly unsafe struct StoredValueHandle(DatabaseContents contents, Has
         }
 
         slot.Bucket->SetAddress(slot.Index, successor.Address);
+        contents.Evictable?.Replace(old, successor);
         if (successor.IsStructured)
         {
             Heap.Walks.Moved(successor);
@@ -169,6 +170,7 @@ internal readonly unsafe struct StoredValueHandle(DatabaseContents contents, Has
             contents.Expiry.Moved(position, Block);
         }
 
+        contents.Evictable?.Replace(old, Block);
         if (Block.IsStructured)
         {
             Heap.Walks.Moved(Block);

@@ -66,6 +66,9 @@ public sealed record ClusterStatus(
     /// <inheritdoc cref="Operations.SentinelOutlook.Room"/>
     public string? Room { get; init; }
 
+    /// <inheritdoc cref="ProtectedKeysHealthCheck.DescribeRules"/>
+    public string? Protected { get; init; }
+
     /// <summary>The backup that the cluster takes itself; null unless the process is <c>akkakv start</c>.</summary>
     public BackupStatus? Backup { get; init; }
 

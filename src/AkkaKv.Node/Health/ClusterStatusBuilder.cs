@@ -47,6 +47,7 @@ internal static class ClusterStatusBuilder
             FeatureLevelObstacle = level?.FeatureLevelObstacle,
             CatalogVersion = cluster.Views.Where(view => view.CatalogVersion > 0).Max(view => (long?)view.CatalogVersion),
             Room = cluster.Newest?.Room,
+            Protected = ProtectedKeysHealthCheck.DescribeRules(cluster),
             Backup = backup,
             CatalogLaggingNodes = cluster.CatalogLaggards.Count(),
             HasRoster = cluster.HasRoster,
@@ -60,6 +61,7 @@ internal static class ClusterStatusBuilder
     /// </summary>
     private static IEnumerable<HealthFinding> Check(ObservedShard shard, ObservedCluster cluster) =>
         from finding in shard.Nodes.SelectMany(node => new DataNodeHealthCheck(node, shard, cluster).Run()).Concat(new ShardHealthCheck(shard, cluster).Run())
+            .Concat(ProtectedKeysHealthCheck.Run(shard))
         select shard.IsInUse || finding.Severity != ProblemSeverity.Down ? finding : new HealthFinding(
             "empty_shard", ProblemSeverity.Degraded, "A shard without slots does not serve",
             "Wait if it is joining. If you have drained and stopped it, send each sentinel SENTINEL REMOVE with its name.")

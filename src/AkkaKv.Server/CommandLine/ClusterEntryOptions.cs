@@ -6,7 +6,7 @@ using AkkaKv.Server.Administration;
 
 namespace AkkaKv.Server.CommandLine;
 
-/// <summary>The options that say where <c>akkakv cluster</c> enters the cluster, and as whom.</summary>
+/// <summary>The options that say where <c>akkakv cluster</c> or <c>akkakv protect</c> enters the cluster, and as whom.</summary>
 internal sealed class ClusterEntryOptions
 {
     private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Say what would happen, and change nothing.", Recursive = true };
@@ -22,8 +22,11 @@ internal sealed class ClusterEntryOptions
     private readonly TlsOptions _tls;
 
     /// <summary>Adds the options to a command and its subcommands.</summary>
-    public ClusterEntryOptions(Command command)
+    /// <param name="command">The command.</param>
+    /// <param name="atDescription">The help of <c>--at</c>, if the command takes more than machines.</param>
+    public ClusterEntryOptions(Command command, string? atDescription = null)
     {
+        _at.Description = atDescription ?? _at.Description;
         Array.ForEach<Option>([_dryRun, _user, _dataDir, _at], command.Add);
         _tls = new TlsOptions(command);
     }

@@ -24,6 +24,7 @@ internal static class CommandTree
         root.Add(NodeCommand.Create());
         root.Add(ConfigurationCheckCommand.Create());
         root.Add(ClusterCommand.Create());
+        root.Add(ProtectCommand.Create());
         root.Add(RotateCommand.Create());
         root.Add(StatusCommand.Create());
         root.Add(CliCommand.Create());

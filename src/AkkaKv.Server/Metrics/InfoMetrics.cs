@@ -163,6 +163,13 @@ internal static class InfoMetrics
             text.Gauge("akkakv_disk_free_bytes", "The space that is left on that disk", info.Number("disk_free_bytes"));
         }
 
+        if (info["maxmemory_protected"] is { Length: > 0 } rules)
+        {
+            text.Gauge("akkakv_eviction_protection_rules", "Prefixes and databases that are protected from eviction", rules.Split(' ').Length / 2);
+            text.Gauge("akkakv_evictable_keys", "Keys that the policy may evict, while some are protected", info.Number("evictable_keys"));
+            text.Gauge("akkakv_evictable_memory_bytes", "The estimated memory of those keys", info.Number("evictable_memory"));
+        }
+
         if (info["role"].Length > 0)
         {
             ReplicationMetrics.Write(info, text);

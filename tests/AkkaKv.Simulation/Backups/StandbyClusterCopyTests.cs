@@ -44,6 +44,19 @@ public sealed class StandbyClusterCopyTests(ITestOutputHelper output) : ClusterC
     }
 
     [Fact]
+    public void Protection_from_eviction_is_copied_without_request()
+    {
+        StartBoth(Sharded(2));
+        var copy = Follow();
+        AwaitReply("OK", From, "EVICTION", "PROTECT", "PREFIX", "job:");
+        World.Run(3_000);
+
+        CutOver(copy);
+
+        Assert.All(Target.DataHosts, node => Assert.Equal("prefix job:", Info(node, "memory", "maxmemory_protected")));
+    }
+
+    [Fact]
     public void Settings_that_are_not_copied_are_listed_before_the_cutover()
     {
         StartBoth(Sharded(1) with { DataTuning = ["keyspace.eviction.policy=allkeys-lru", "keyspace.databases=32"] });

@@ -10,7 +10,10 @@ namespace AkkaKv.Simulation.Clusters;
 /// </summary>
 internal static class RosterWorld
 {
-    /// <summary>From this seed on, all worlds are of machines, apart from <see cref="LiveRuleWorlds"/>. Below it, every third is.</summary>
+    /// <summary>
+    /// From this seed on, all worlds are of machines, apart from <see cref="LiveRuleWorlds"/> and <see cref="ProtectedQueueWorlds"/>.
+    /// Below it, every third is.
+    /// </summary>
     public const ulong FirstSeed = 1_000_000_000_000_000;
 
     private const int MachinesMax = 6;
@@ -27,7 +30,8 @@ internal static class RosterWorld
     private static readonly Func<ClusterSimulation, MachineOperator, bool>[] Actions = [Grow, Grow, Remove, Remove, LoseMachine, LoseDisk, ChangeAddresses];
 
     /// <summary>Whether a seed's world is one of machines.</summary>
-    public static bool Has(ulong seed) => (seed >= FirstSeed && !LiveRuleWorlds.Has(seed)) || (seed % 3 == 0 && !PinnedSeeds.WithoutMachines.Contains(seed));
+    public static bool Has(ulong seed) =>
+        (seed >= FirstSeed && !LiveRuleWorlds.Has(seed) && !ProtectedQueueWorlds.Has(seed)) || (seed % 3 == 0 && !PinnedSeeds.WithoutMachines.Contains(seed));
 
     /// <summary>Whether the operator of a seed's world rotates the secrets. Lower seeds keep their worlds, because some have found bugs.</summary>
     public static bool Rotates(ulong seed) => seed >= FirstSeed + 1_000 && seed % 2 == 0;

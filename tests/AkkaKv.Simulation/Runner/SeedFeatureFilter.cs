@@ -14,7 +14,8 @@ internal sealed class SeedFeatureFilter(string text)
     private readonly string[][] _terms = [.. text.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(term => term.Split('/'))];
 
     /// <summary>Some features exist only from a high seed on, so that the lower seeds keep their worlds.</summary>
-    private static IEnumerable<ulong> Sample => Enumerable.Range(0, SampleSize).Select(seed => (ulong)seed).Append(Clusters.LiveRuleWorlds.FirstSeed);
+    private static IEnumerable<ulong> Sample =>
+        Enumerable.Range(0, SampleSize).Select(seed => (ulong)seed).Concat([Clusters.LiveRuleWorlds.FirstSeed, Clusters.ProtectedQueueWorlds.FirstSeed]);
 
     public static SortedSet<string> KnownWords()
     {

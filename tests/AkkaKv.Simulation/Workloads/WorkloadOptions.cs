@@ -88,6 +88,9 @@ internal sealed record WorkloadOptions
     /// <summary>Whether those rules also match keys that exist, among them the backups' ledger.</summary>
     public bool ChangesRulesOfUsedKeys { get; init; }
 
+    /// <summary>Whether the queue's key is protected from eviction, so that no policy excuses a lost job.</summary>
+    public bool HasProtectedQueue { get; init; }
+
     /// <summary>The approximate total rate of all clients while the cluster answers.</summary>
     public int RequestsPerSecond { get; init; } = 60;
 
@@ -122,6 +125,7 @@ internal sealed record WorkloadOptions
         .. ModuleKinds.Select(kind => kind.ToString()),
         .. ModuleKinds.Count > 0 ? (string[])["modules"] : [],
         .. HasSearch ? (string[])["search"] : [],
+        .. HasProtectedQueue ? (string[])["protected-queue"] : [],
         .. HasSharedTransactions ? (string[])["serializability"] : [],
         .. HasPlacementRules ? (string[])["placement-rules"] : [],
         HasNewerCommands ? "newer-commands" : "older-commands",

@@ -1,4 +1,5 @@
 using AkkaKv.Commands.Handlers.Server;
+using AkkaKv.Engine.Eviction;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Maintenance;
 using AkkaKv.Engine.Scripts;
@@ -8,7 +9,8 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Handlers.Information;
 
 /// <summary>INFO's section on memory; <see cref="MemoryBreakdown"/> says what is counted.</summary>
-internal sealed class MemoryInfoSection(IServerControl server, ScriptEngine scripts, Defragmentation defragmentation, MemoryMeter meter)
+internal sealed class MemoryInfoSection(
+    IServerControl server, ScriptEngine scripts, Defragmentation defragmentation, MemoryMeter meter, EvictableKeys evictable)
 {
     public void Write(CommandContext context, InfoText text)
     {
@@ -40,6 +42,14 @@ internal sealed class MemoryInfoSection(IServerControl server, ScriptEngine scri
         }
 
         text.Field("maxmemory_policy", context.Settings.MaxMemoryPolicy.Name);
+        if (context.Settings.MaxMemoryProtected.Count > 0)
+        {
+            (long keys, long bytes) = evictable.Estimate();
+            text.Field("maxmemory_protected", context.Settings.MaxMemoryProtected.ToString());
+            text.Field("evictable_keys", keys);
+            text.Field("evictable_memory", bytes);
+        }
+
         text.Fraction("allocator_frag_ratio", memory.Fragmentation);
         text.Field("allocator_frag_bytes", store.Active - store.Used);
         text.Fraction("allocator_rss_ratio", MemoryBreakdown.Ratio(store.Resident, store.Active));

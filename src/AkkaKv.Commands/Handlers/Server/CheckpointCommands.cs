@@ -55,10 +55,14 @@ internal sealed class CheckpointCommands(IServerControl server, CatalogGate cata
     /// <summary>Gives the catalog's values, not this node's, as pairs of name and value.</summary>
     public void Settings(CommandContext context)
     {
+        // Protection belongs to the keys, so a backup has it even if it is configured, or there is no catalog.
+        string? ownRules = context.Settings.MaxMemoryProtected is { Count: > 0 } rules ? rules.ToString() : null;
         List<string> words =
         [
             .. ConfigTable.All.Where(parameter => parameter.IsBackedUp).SelectMany(IEnumerable<string> (parameter) =>
-                catalog.Host?.FindAgreed(CatalogValues.KeyOf(parameter)) is { } value ? [parameter.Name, value] : []),
+                (catalog.Host?.FindAgreed(CatalogValues.KeyOf(parameter)) ?? (parameter == Setting.MaxMemoryProtected ? ownRules : null)) is { } value
+                    ? [parameter.Name, value]
+                    : []),
         ];
         context.Reply.Array(words.Count);
         words.ForEach(word => context.Reply.Bulk(Encoding.UTF8.GetBytes(word)));

@@ -38,6 +38,37 @@ public sealed class ResourceAdviceTests(ITestOutputHelper output) : MachineAdvic
     }
 
     [Theory]
+    [InlineData("delete protected keys")]
+    [InlineData("protect fewer")]
+    [InlineData("command raises the limit")]
+    public void Memory_that_is_full_of_protected_keys_gets_room(string advice)
+    {
+        Form(3, RosterWorld.Plain with { MaxMemoryBytes = 8 * Megabyte, DataTuning = ["replication.backlog-size=256K"] });
+        Assert.Equal("OK", Route("EVICTION", "PROTECT", "PREFIX", "job:", "PREFIX", "key"));
+        Assert.Equal("OK", Route("CONFIG", "SET", "maxmemory-policy", "allkeys-lru"));
+        var count = 0;
+        Await("a refusal", () => Route("SETRANGE", $"job:{count++}", "49999", "x").StartsWith("OOM", StringComparison.Ordinal));
+
+        AwaitStatus("refused writes", status => status.Health == HealthLevel.Down);
+        var problem = Expect("memory_protected", advice);
+        Assert.Equal("prefix job: prefix key", Status.Protected);
+        switch (advice)
+        {
+            case "delete protected keys":
+                Route(["DEL", .. Enumerable.Range(0, count).Select(number => $"job:{number}")]);
+                break;
+            case "protect fewer":
+                Assert.Equal("OK", Route("EVICTION", "UNPROTECT", "PREFIX", "job:"));
+                break;
+            default:
+                Assert.Equal("OK", RunCli(problem.Command));
+                break;
+        }
+
+        AwaitHealthy();
+    }
+
+    [Theory]
     [InlineData("Delete keys")]
     [InlineData("more memory")]
     [InlineData("join more machines")]

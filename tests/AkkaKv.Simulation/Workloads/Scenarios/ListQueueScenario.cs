@@ -8,10 +8,12 @@ namespace AkkaKv.Simulation.Workloads.Scenarios;
 /// </summary>
 internal sealed class ListQueueScenario(WorkloadContext context, SimulationRandom random) : IVerifiableWorkloadKeys
 {
+    public const string ProtectedPrefix = "jobs:";
+
     private const int Producers = 2;
     private const int Consumers = 2;
 
-    private readonly string _key = context.NewTag() + ":queue";
+    private readonly string _key = (context.Options.HasProtectedQueue ? ProtectedPrefix : "") + context.NewTag() + ":queue";
 
     /// <summary>The result of the request that pushed each job, by job name; null while the request is in flight.</summary>
     private readonly Dictionary<string, RequestResult?> _pushes = [];
@@ -45,7 +47,7 @@ internal sealed class ListQueueScenario(WorkloadContext context, SimulationRando
             Deliver(job.Text, answer);
         }
 
-        if (context.Target.MayEvict(hasExpiry: false))
+        if (context.Target.MayEvict(hasExpiry: false) && !context.Options.HasProtectedQueue)
         {
             return;
         }
