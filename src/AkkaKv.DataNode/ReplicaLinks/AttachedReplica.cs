@@ -31,7 +31,8 @@ internal sealed class AttachedReplica(SharedReplicaLinkState feed, IReplicaMailb
     /// <summary>Records the offset that the replica has.</summary>
     public void NoteProgress(long offset, long nowMs)
     {
-        if (Progress is { } progress)
+        // A member that may confirm nothing, as while it stops, sends -1. It still has what it confirmed before.
+        if (Progress is { } progress && offset >= 0)
         {
             (progress.Offset, progress.ConfirmedAtMs) = (offset, nowMs);
         }
