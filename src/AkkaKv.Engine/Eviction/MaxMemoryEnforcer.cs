@@ -53,6 +53,12 @@ internal sealed class MaxMemoryEnforcer(
     /// <summary>The memory of keys and values, excluding removed values that are still being freed.</summary>
     private long UsedByData => store.UsedMemory - store.ReclaimBytes;
 
+    /// <summary>
+    /// Whether the cluster protects keys, and this node may have missed a further rule. A refused write can be repeated, whereas an evicted key is gone. A
+    /// plain cache goes on evicting.
+    /// </summary>
+    private bool MayLackProtection => catalog.MayLackChanges && settings.MaxMemoryProtected.Count > 0;
+
     private long CurrentNanoseconds => _isExceeded ? server.TimestampNanoseconds - _exceededSince : 0;
 
     /// <summary>
@@ -152,10 +158,9 @@ internal sealed class MaxMemoryEnforcer(
 
         for (int keys = 1; freed < toFree && !isLate; keys++)
         {
-            // A change of the catalog that this node has missed may protect any key. A refused write can be repeated, whereas an evicted key is gone.
-            EvictionCandidate? victim = settings.MaxMemoryPolicy.Order == EvictionOrder.None || settings.ImportMode
+            EvictionCandidate? victim = settings.MaxMemoryPolicy.Order == EvictionOrder.None || settings.ImportMode || MayLackProtection
                 ? null
-                : catalog.MayLackChanges ? null : victims.Find(nowMs);
+                : victims.Find(nowMs);
             if (victim is null && evictable.ContinueIndexing())
             {
                 isLate = server.TimestampNanoseconds - started > limit;

@@ -56,19 +56,21 @@ public sealed class ProtectedKeysTests(ITestOutputHelper output) : CatalogTestBa
     }
 
     [Fact]
-    public void A_master_that_has_missed_the_rule_refuses_writes_and_evicts_nothing_until_it_has_the_catalog()
+    public void A_master_that_has_missed_a_rule_refuses_writes_and_evicts_nothing_until_it_has_the_catalog()
     {
         // With leases, the node would not be allowed to write at all before it reaches the sentinels.
         Launch(new() { HasQuorum = false, DataTuning = [.. SmallCache, "replication.fencing=off"] });
         AwaitFeatureLevel();
         WriteJobs(Router);
+        Order(Router, "EVICTION PROTECT DB 1");
+        World.Run(1_000);
         var (node, others) = (Replicas[0], World.DataHosts.Except([Replicas[0]]).ToArray());
         var cut = Cut(node, World.SentinelHosts, SimulatedClusterTopology.ClusterPort);
         World.Run(3_000);
         Order(Router, "EVICTION PROTECT PREFIX job:");
         Kill(others);
         Order(node, "REPLICAOF NO ONE");
-        Assert.Equal("", ValueAt(node, Rules));
+        Assert.Equal("db 1", ValueAt(node, Rules));
 
         Await("a refusal", () => Ask(node, "SET", $"page:{_pages++}", new string('p', 40_000)).StartsWith("OOM", StringComparison.Ordinal), 20_000);
         Assert.Equal("0", Info(node, "stats", "evicted_keys"));
