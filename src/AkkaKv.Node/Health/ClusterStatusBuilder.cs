@@ -58,12 +58,14 @@ internal static class ClusterStatusBuilder
 
     /// <summary>
     /// Runs the health checks of a shard and its nodes. A shard without slots serves no clients, so its outage makes the cluster only degraded, not down.
+    /// Machines form and dissolve such shards by themselves, so there it is only a warning, which also stands for its copies that are starting or ending.
     /// </summary>
     private static IEnumerable<HealthFinding> Check(ObservedShard shard, ObservedCluster cluster) =>
         from finding in shard.Nodes.SelectMany(node => new DataNodeHealthCheck(node, shard, cluster).Run()).Concat(new ShardHealthCheck(shard, cluster).Run())
-            .Concat(ProtectedKeysHealthCheck.Run(shard))
-        select shard.IsInUse || finding.Severity != ProblemSeverity.Down ? finding : new HealthFinding(
-            "empty_shard", ProblemSeverity.Degraded, "A shard without slots does not serve",
+        let isOfChange = cluster.HasRoster
+            && finding.Kind is "node_down" or "node_silent" or "node_empty" or "node_syncing" or "link_down" or "no_failover" or "no_promotable_replica"
+        select shard.IsInUse || (finding.Severity != ProblemSeverity.Down && !isOfChange) ? finding : new HealthFinding(
+            "empty_shard", cluster.HasRoster ? ProblemSeverity.Warning : ProblemSeverity.Degraded, "A shard without slots does not serve",
             "Wait if it is joining. If you have drained and stopped it, send each sentinel SENTINEL REMOVE with its name.")
         {
             Shard = shard.Name,

@@ -17,6 +17,9 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
     private const long SilentSecondsMax = 5;
     private const long Megabyte = 1024 * 1024;
 
+    /// <summary>The default backlog. If the master were lost, a member that is further behind would need a full copy before the shard took writes.</summary>
+    private const long MemberLagMax = 16 * Megabyte;
+
     private ParsedInfoReply Info => node.Info;
 
     public IEnumerable<HealthFinding> Run() =>
@@ -100,7 +103,7 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
             };
         }
 
-        if (node.State == ProcessState.Syncing)
+        if (node.State == ProcessState.Syncing || (shard.HasQuorum && shard.IsMember(node) && shard.LagOf(node) > MemberLagMax))
         {
             return new("node_syncing", ProblemSeverity.Degraded, "A replica is catching up",
                 "Wait for it. The command shows its progress.")

@@ -13,6 +13,7 @@ internal static class MachineAdvice
     private const string Ports = "that the machines reach each other at the ports 6380 and 16379.";
     private const string CheckNetwork = $"Check {Ports}";
     private const string Wait = $"This usually ends by itself. If it lasts, check {Ports}";
+    private const string FindRoom = "If a machine has left, another needs room for its copy: join one, or delete keys.";
     private const string RepairDisk = "Free some space there, or repair the disk. The machine's log has the error.";
     private const string JoinAgain = "stop it, move its directory away, and join it again with akkakv start --join.";
     private const string AcceptLoss = "The command shows what may be lost. Without dryrun, it accepts that loss.";
@@ -60,7 +61,7 @@ internal static class MachineAdvice
             finding, "A master gets no answer from most voters, and refuses writes", $"{CheckNetwork} Also check whether their disks are full or very slow."),
         { Kind: "no_lease" } => Say(finding, "A master gets no answer from most voters, and cannot be replaced", $"{CheckNetwork} Stop none until then."),
         { Kind: "no_majority" } => Say(finding, "Too few machines of a shard confirm its writes", $"{Wait} {Recover}"),
-        { Kind: "no_failover" } => Say(finding, "The loss of one more machine could stop a shard", $"Stop no machine. {Wait}"),
+        { Kind: "no_failover" } => Say(finding, "The loss of one more machine could stop a shard", $"Stop no machine. {Wait} {FindRoom}"),
         { Kind: "empty_shard" } => Say(finding, "A shard without slots does not serve", Wait),
         { Kind: "too_few_replicas" } => Say(
             finding, finding.Severity == ProblemSeverity.Down ? finding.Headline : "With min-replicas-to-write, the loss of one machine would stop writes",

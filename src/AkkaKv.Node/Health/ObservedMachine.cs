@@ -47,7 +47,7 @@ internal sealed class ObservedMachine
         var state = IsDown ? ProcessState.Down
             : nodes.Count == 0 ? ProcessState.Ok
             : _isSpare ? ProcessState.Syncing
-            : nodes.Find(node => node.State != ProcessState.Ok)?.State ?? ProcessState.Ok;
+            : copies.Find(copy => copy.Shard.IsInUse && copy.Node.State != ProcessState.Ok).Node?.State ?? ProcessState.Ok;
         var memory = nodes.Select(node => node.Info.Integer("used_memory")).OfType<long>().ToList();
         return new MachineStatus(
             Outlook.Host, Outlook.Zone, state, nodes.Count == 0 ? "spare" : nodes.Exists(node => node.IsMaster) ? "master" : "replica",

@@ -309,7 +309,8 @@ public sealed class ShardAssigner
             }
             else if (_times.ReplaceAfterMs - _spares.IncompleteForMs(shard.Name, now) is { } leftMs)
             {
-                yield return $"{shard.Name} lacks a node: a spare is assigned to it {(leftMs > 0 ? $"in {leftMs / 1000} s" : "as soon as there is one")}";
+                var condition = SharesMachines ? "as soon as a machine has room for the whole shard" : "as soon as there is one";
+                yield return $"{shard.Name} lacks a node: a spare is assigned to it {(leftMs > 0 ? $"in {leftMs / 1000} s" : condition)}";
             }
         }
 

@@ -27,6 +27,8 @@ public sealed class ClusterHealthDiagnosisTests
         ["a former member is dead"] = ("Healthy node_down", c => c.Shard(shard => shard with { Nodes = [.. shard.Nodes, new("old:6379", false, "down", 0)] })),
         ["a replica's INFO is stale"] = ("Degraded node_silent no_failover", c => c.Node(1, node => node with { InfoAgeMs = 9_000 })),
         ["a replica does not count yet"] = ("Degraded node_syncing no_failover", c => c.Standing(1, "whole=0")),
+        ["a member is far behind"] = ("Degraded node_syncing",
+            c => c.Info(0, "master_repl_offset:100000000|slave0:ip=n1,port=6379,state=online,offset=1000,lag=0")),
         ["a replica has no link"] = ("Degraded link_down no_failover", c => c.Info(1, "master_link_status:down")),
         ["a replica has a wrong masterauth"] = ("Degraded login_mismatch", c => c.Info(1, "masterauth_mismatch:1")),
         ["a replica has missed a password"] = ("Degraded password_mismatch", c => c.Info(0, "password_marks:aa").Info(1, "password_marks:bb")),
