@@ -59,7 +59,7 @@ internal sealed class GrowthPacer
     /// <summary>Notes the growth by rounds that other shards coordinate.</summary>
     public void OnRoundGrowth(long bytes, long now) => _roundsWaitUntil = Math.Min(now + WaitMaxMs, Math.Max(now, _roundsWaitUntil) + (bytes / _bytesPerMs));
 
-    /// <summary>Whether such rounds must wait. The shard's own writers take all room as it appears, so rounds may pass the ceiling as fast as it rises.</summary>
+    /// <summary>Whether such rounds must wait. The shard's own writers take all room at once, so rounds may pass the ceiling as fast as it rises.</summary>
     public bool DefersRounds(long usedBytes, long now) => now < _roundsWaitUntil && CountRoom(usedBytes) <= 0;
 
     /// <summary>The bytes by which the keys may grow now.</summary>

@@ -73,7 +73,7 @@ public sealed class SharedMaxMemory
         }
     }
 
-    /// <summary>The part of each copy's share that the backlogs will take. A split empties most of the machine's backlog, and the first moves fill it.</summary>
+    /// <summary>The part of each copy's share that the backlogs will take. A split leaves them mostly empty, and the first moves fill them.</summary>
     public long BacklogToComeBytes
     {
         get

@@ -26,6 +26,11 @@ internal sealed class RequestRetryHandler(RoutedClient client)
     /// </summary>
     private const long AcceptedAfterMs = 500;
 
+    /// <summary>
+    /// A request whose slot moves this long after its last refusal was held back meanwhile, as the writes of a bulk load are. Its retry timeout starts again.
+    /// </summary>
+    private const long HeldAfterMs = 2_000;
+
     private readonly Dictionary<ClientShardRoute, ShardRetryHistory> _historyByRoute = [];
     private readonly HashSet<RoutedTransaction> _unfinished = [];
 
@@ -174,16 +179,18 @@ internal sealed class RequestRetryHandler(RoutedClient client)
         {
             // The requests behind a halt may meet the same obstacle, and their timeouts must not add up.
             request.EnsureDetails().FirstRefusedAtMs ??= _haltedSinceMs;
+            request.Details!.LastRefusedAtMs = client.Loop.NowMs;
             Repeat(request);
             return;
         }
 
         var (limits, details, isMoved) = (client.Loop.Limits, request.EnsureDetails(), IsMoved(request));
-        if (client.Loop.NowMs - details.SentAtMs >= AcceptedAfterMs)
+        if (client.Loop.NowMs - details.SentAtMs >= AcceptedAfterMs || (isMoved && client.Loop.NowMs - details.LastRefusedAtMs >= HeldAfterMs))
         {
             details.FirstRefusedAtMs = null;
         }
 
+        details.LastRefusedAtMs = client.Loop.NowMs;
         _haltedSinceMs = details.FirstRefusedAtMs ??= client.Loop.NowMs;
 
         // The reason may be a placement rule that the router has not heard of.

@@ -191,6 +191,8 @@ internal sealed class RarelyUsedRequestFields
 
     public long? FirstRefusedAtMs { get; set; }
 
+    public long? LastRefusedAtMs { get; set; }
+
     /// <summary>When a blocking request was last sent.</summary>
     public long? SentAtMs { get; set; }
 

@@ -166,7 +166,7 @@ public sealed class CopyPlanner(CopyLayout layout)
         return room.FindFilling(_loads).Cast<CopyMachine>().Where(machine => IsNeedlesslyFull(machine) && room.PlanRelief(machine, _loads) is null);
     }
 
-    /// <summary>Chooses the machines of one further shard for room, and gives the cluster after the first move to it; null if no shard would make room.</summary>
+    /// <summary>Chooses the machines of one further shard for room, and gives the cluster after the first move to it; null if none would help.</summary>
     private (IReadOnlyList<CopyMachine> Founders, CopyLayout Relieved)? PlanShardForRoom()
     {
         if (FindNeedy().ToList() is not [_, ..] needy || ChooseFounders(_ => true) is not { } emptiest)

@@ -13,7 +13,6 @@ public abstract class GrowthTestBase(ITestOutputHelper output) : LiveRouterTestB
     private protected const int Megabyte = 1 << 20;
 
     private const int ValueBytes = 4_000;
-    private const int KeysPerPipeline = 50;
 
     private static readonly string Value = new('x', ValueBytes);
 
@@ -35,7 +34,7 @@ public abstract class GrowthTestBase(ITestOutputHelper output) : LiveRouterTestB
             MaxMemoryBytes = megabytes[0] * Megabyte,
             Eviction = eviction,
             Zones = zones,
-            DataTuning = ["replication.backlog-size=1m"],
+            DataTuning = ["replication.backlog-size=1m", .. Options.DataTuning],
         });
         ShardCopyChecker.Watch(World);
         Join(megabytes[1..3]);
@@ -60,10 +59,11 @@ public abstract class GrowthTestBase(ITestOutputHelper output) : LiveRouterTestB
     /// <param name="megabytes">The size of all values.</param>
     /// <param name="keysPerCommand">How many keys one command writes.</param>
     /// <param name="firstKey">A key that each <c>MSET</c> writes first, so that its shard coordinates them all.</param>
-    private protected string? Load(double megabytes, int keysPerCommand = 1, string? firstKey = null)
+    /// <param name="keysPerPipeline">How many keys are written before the replies are awaited.</param>
+    private protected string? Load(double megabytes, int keysPerCommand = 1, string? firstKey = null, int keysPerPipeline = 50)
     {
         var count = (int)(megabytes * Megabyte / ValueBytes);
-        var keysPerPipeline = Math.Min(count, KeysPerPipeline);
+        keysPerPipeline = Math.Min(count, keysPerPipeline);
         var link = ConnectRouter(Operator.Machines[0]);
         string[] head = firstKey is not null ? ["MSET", firstKey, "1"] : [keysPerCommand == 1 ? "SET" : "MSET"];
         for (var end = Keys + count; Keys < end; Keys += keysPerPipeline)

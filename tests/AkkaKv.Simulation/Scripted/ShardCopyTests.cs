@@ -64,6 +64,19 @@ public sealed class ShardCopyTests(ITestOutputHelper output) : GrowthTestBase(ou
         AssertSettled();
     }
 
+    [Fact]
+    public void A_slowed_pipeline_outlasts_the_routers_timeout_and_several_moves()
+    {
+        Options = Options with { DataTuning = ["router.park-timeout=2s"] };
+        Grow(megabytes: [16, 16, 16]);
+        Assert.Null(Load(megabytes: 13.2));
+        Join(megabytes: [16]);
+
+        Assert.Null(Load(megabytes: 3, keysPerPipeline: 200));
+
+        AssertLoaded();
+    }
+
     [Theory]
     [InlineData("a")]
     [InlineData("b")]
@@ -142,6 +155,24 @@ public sealed class ShardCopyTests(ITestOutputHelper output) : GrowthTestBase(ou
         Await("the end of the idle copies", () => Operator.Machines.Sum(machine => machine.Copies.Count()) <= 6);
         Assert.InRange(client.Count, 100, long.MaxValue);
         AssertLoaded(otherKeys: 1);
+    }
+
+    [Fact]
+    public void The_status_stays_healthy_while_a_shard_is_formed_and_merged()
+    {
+        FormShards(1);
+        foreach (var shards in (int[])[2, 1])
+        {
+            Operator.SetMinShards(shards);
+            var endMs = World.Queue.NowMs + LongPatienceMs;
+            for (; Status.Shards.Length != shards || Status.Shards.Any(shard => shard.Slots is []); World.Run(200))
+            {
+                var status = Status;
+                Assert.Empty(status.Problems.Where(problem => problem.Severity != ProblemSeverity.Warning).Select(problem => problem.Kind));
+                Assert.All(status.Machines, machine => Assert.Equal(ProcessState.Ok, machine.State));
+                Assert.InRange(World.Queue.NowMs, 0, endMs);
+            }
+        }
     }
 
     [Fact]
