@@ -62,8 +62,9 @@ internal static class ClusterStatusBuilder
     /// </summary>
     private static IEnumerable<HealthFinding> Check(ObservedShard shard, ObservedCluster cluster) =>
         from finding in shard.Nodes.SelectMany(node => new DataNodeHealthCheck(node, shard, cluster).Run()).Concat(new ShardHealthCheck(shard, cluster).Run())
-        let isOfChange = cluster.HasRoster
-            && finding.Kind is "node_down" or "node_silent" or "node_empty" or "node_syncing" or "link_down" or "no_failover" or "no_promotable_replica"
+            .Concat(ProtectedKeysHealthCheck.Run(shard))
+        let isOfChange = cluster.HasRoster && finding.Kind
+            is "node_down" or "node_silent" or "node_empty" or "node_syncing" or "link_down" or "no_failover" or "no_promotable_replica" or "no_quorum"
         select shard.IsInUse || (finding.Severity != ProblemSeverity.Down && !isOfChange) ? finding : new HealthFinding(
             "empty_shard", cluster.HasRoster ? ProblemSeverity.Warning : ProblemSeverity.Degraded, "A shard without slots does not serve",
             "Wait if it is joining. If you have drained and stopped it, send each sentinel SENTINEL REMOVE with its name.")

@@ -132,7 +132,7 @@ internal sealed class ClusterStatusFormatter(ClusterStatus status, bool showsAll
         }
 
         List("Room", status.Room is { } room ? [room] : []);
-        List("Protected from eviction", status.Protected is { } rules ? [rules] : []);
+        List("Protected", status.Protected is { } rules ? [$"from eviction: {rules}"] : []);
         if (!HasMachines)
         {
             List("Zones", [.. status.Zones.OrderByDescending(zone => zone.NodesDown).Select(Describe)]);
