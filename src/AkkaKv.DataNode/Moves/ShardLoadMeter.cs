@@ -12,16 +12,24 @@ internal sealed class ShardLoadMeter(CommandEngine engine)
 
     private const long SampleEveryMs = 30_000;
 
+    private const double GrowthBetweenReportsMax = 0.05;
+
+    private long _reportedBytes = long.MaxValue;
     private long _clientBytes;
     private double _busyShare;
     private double _workAfterSplit;
     private long _sampleAt;
+
+    /// <summary>Whether the next report should not wait. A bulk load could fill a small machine before the answer that has it slowed.</summary>
+    public bool HasGrownMuch => engine.Settings.MaxMemory > 0 && engine.Settings.Get(Setting.SplitOnNeed)
+        && engine.Store.UsedMemory - _reportedBytes >= GrowthBetweenReportsMax * engine.Settings.MaxMemory;
 
     /// <summary>Describes the load since the last call.</summary>
     public ShardLoad Measure(string shardName, long now)
     {
         _busyShare += NewestWeight * ((engine.Statistics.TurnMicroseconds.PerSecond / 1e6) - _busyShare);
         engine.Statistics.IsBusy = _busyShare >= ShardThresholds.Busy;
+        _reportedBytes = engine.Store.UsedMemory;
         Sample(now);
         return new ShardLoad(shardName, engine.Store.UsedMemory, engine.Statistics.Commands.PerSecond)
         {

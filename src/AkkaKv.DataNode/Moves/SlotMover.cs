@@ -193,7 +193,7 @@ internal sealed class SlotMover
             return;
         }
 
-        if (Now >= _loadAt)
+        if (Now >= _loadAt || _load.HasGrownMuch)
         {
             _loadAt = Now + LoadReportIntervalMs;
             _host.ReportLoad(_load.Measure(Cluster.ShardName, Now) with { Leaves = _isLeaving, IsIndivisible = _rebalancer.IsIndivisible });
