@@ -3,7 +3,11 @@ namespace AkkaKv.Slots;
 /// <summary>A machine, or the nodes of a shard that shares none.</summary>
 /// <param name="Name">Identifies it.</param>
 /// <param name="MaxMemory">Its <c>maxmemory</c>; 0 for none.</param>
-public record MachineSize(string Name, long MaxMemory);
+public record MachineSize(string Name, long MaxMemory)
+{
+    /// <summary>Whether it does not report. It gets no further keys: its limit is unknown, and they would have one running copy fewer.</summary>
+    public bool IsSilent { get; init; }
+}
 
 /// <summary>Which machines have each shard's keys, and how full that makes them.</summary>
 public sealed class MachineFills

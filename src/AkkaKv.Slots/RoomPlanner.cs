@@ -48,6 +48,11 @@ public sealed class RoomPlanner(MachineFills fills)
     /// <summary>Cuts a move for balance so that no relief will undo it; null if nothing is left of it.</summary>
     public RebalanceMove? Fit(RebalanceMove move, ShardLoad source, ShardLoad target)
     {
+        if (fills.Only(target, source).Exists(machine => machine.IsSilent))
+        {
+            return null;
+        }
+
         var allowed = Math.Min(Math.Max(RoomBelow(ShardThresholds.Comfortable, source, target), ToEqualFill(source, target)), StepMax(source, target));
         return move.Fraction * source.Bytes <= allowed ? move : MoveOf(source, target, allowed);
     }
@@ -83,7 +88,7 @@ public sealed class RoomPlanner(MachineFills fills)
         from target in shards
         where !fills.MachinesOf(target).Contains(machine)
         let gaining = fills.Only(target, source)
-        where gaining.Count > 0
+        where gaining.Count > 0 && !gaining.Exists(other => other.IsSilent)
         select (source, target, gaining.Max(other => fills.FillOf(other)));
 
     /// <summary>The bytes by which a machine is fuller than the average. If it gave many more, it would take the room that other full machines need.</summary>

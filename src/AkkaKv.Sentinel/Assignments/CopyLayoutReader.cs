@@ -11,7 +11,10 @@ internal sealed class CopyLayoutReader(NodeRoster roster, ShardLoads loads, ISha
     {
         var first = new ShardNode(copy.WithCopy(0));
         var condition = roster.ConditionOf(first);
-        return new CopyMachine(first.Address, roster.Locate(first).Zone, condition?.MaxMemory ?? 0, condition?.SocketThreads ?? 0);
+        return new CopyMachine(first.Address, roster.Locate(first).Zone, condition?.MaxMemory ?? 0, condition?.SocketThreads ?? 0)
+        {
+            IsSilent = condition is null,
+        };
     }
 
     /// <summary>The machines that take memory for a shard or soon will again: those of its members, and of any other copy that runs.</summary>

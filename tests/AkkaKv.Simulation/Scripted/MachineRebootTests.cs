@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>A machine of <c>akkakv start</c> misses several times the backlog.</summary>
+/// <summary>A machine of <c>akkakv start</c> is away for a while.</summary>
 public sealed class MachineRebootTests(ITestOutputHelper output) : GrowthTestBase(output)
 {
     [Fact]
@@ -28,5 +28,20 @@ public sealed class MachineRebootTests(ITestOutputHelper output) : GrowthTestBas
 
         Assert.InRange(client.Count, 100, long.MaxValue);
         Assert.Equal("0", Info(Assert.Single(World.Monitoring.Masters), "stats", "sync_full"));
+    }
+
+    [Fact]
+    public void No_slots_move_to_a_machine_while_it_is_away()
+    {
+        Grow(megabytes: [16, 16, 16, 16]);
+        Assert.Null(Load(megabytes: 16));
+        AssertSettled();
+        var slots = CountSlots();
+
+        Kill(Node(2));
+        World.Run(25_000);
+
+        Assert.Equal(slots, CountSlots());
+        int[] CountSlots() => [.. Status.Shards.OrderBy(shard => shard.Name).Select(shard => shard.Slots.Sum(range => range[1] - range[0] + 1))];
     }
 }
