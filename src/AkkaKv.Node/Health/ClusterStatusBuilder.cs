@@ -58,20 +58,24 @@ internal static class ClusterStatusBuilder
 
     /// <summary>
     /// Runs the health checks of a shard and its nodes. A shard without slots serves no clients, so its outage makes the cluster only degraded, not down.
-    /// Machines form and dissolve such shards by themselves, so there it is only a warning, which also stands for its copies that are starting or ending.
+    /// Machines form and dissolve such shards by themselves, so there it is only a warning until slots move to it. That stands for its copies too.
     /// </summary>
-    private static IEnumerable<HealthFinding> Check(ObservedShard shard, ObservedCluster cluster) =>
-        from finding in shard.Nodes.SelectMany(node => new DataNodeHealthCheck(node, shard, cluster).Run()).Concat(new ShardHealthCheck(shard, cluster).Run())
-            .Concat(ProtectedKeysHealthCheck.Run(shard))
-        let isOfChange = cluster.HasRoster && finding.Kind
-            is "node_down" or "node_silent" or "node_empty" or "node_syncing" or "link_down" or "no_failover" or "no_promotable_replica" or "no_quorum"
-        select shard.IsInUse || (finding.Severity != ProblemSeverity.Down && !isOfChange) ? finding : new HealthFinding(
-            "empty_shard", cluster.HasRoster ? ProblemSeverity.Warning : ProblemSeverity.Degraded, "A shard without slots does not serve",
-            "Wait if it is joining. If you have drained and stopped it, send each sentinel SENTINEL REMOVE with its name.")
-        {
-            Shard = shard.Name,
-            Subject = shard.Name,
-        };
+    private static IEnumerable<HealthFinding> Check(ObservedShard shard, ObservedCluster cluster)
+    {
+        var isUnused = cluster.HasRoster && !cluster.Views.Any(view => view.Moves.Any(move => move.To == shard.Name));
+        return
+            from finding in shard.Nodes.SelectMany(node => new DataNodeHealthCheck(node, shard, cluster).Run())
+                .Concat(new ShardHealthCheck(shard, cluster).Run()).Concat(ProtectedKeysHealthCheck.Run(shard))
+            let isOfChange = isUnused && finding.Kind
+                is "node_down" or "node_silent" or "node_empty" or "node_syncing" or "link_down" or "no_failover" or "no_promotable_replica" or "no_quorum"
+            select shard.IsInUse || (finding.Severity != ProblemSeverity.Down && !isOfChange) ? finding : new HealthFinding(
+                "empty_shard", isUnused ? ProblemSeverity.Warning : ProblemSeverity.Degraded, "A shard without slots does not serve",
+                "Wait if it is joining. If you have drained and stopped it, send each sentinel SENTINEL REMOVE with its name.")
+            {
+                Shard = shard.Name,
+                Subject = shard.Name,
+            };
+    }
 
     private static HealthLevel HealthOf(IEnumerable<HealthFinding> findings) =>
         (HealthLevel)findings.Select(finding => finding.Severity).DefaultIfEmpty().Max();

@@ -90,11 +90,10 @@ public sealed class ClusterHealthDiagnosisTests
             .AskedAt(new() { Router = Router with { IsReady = true, Survey = new MasterHealthSummary { TakeWrites = true } } })),
         ["the master is frozen, and the router has only its old report"] = ("Down master_down node_down", c => c.Kill(0)
             .AskedAt(new() { Router = Router with { IsReady = true, Survey = new MasterHealthSummary { TakeWrites = true, IsPending = true } } })),
-        ["a drained shard is stopped"] =
-            ("Degraded node_down empty_shard", c => c.Views(view => view with
-            {
-                Masters = [.. view.Masters, view.Masters[0] with { Name = "x", Slots = "", Nodes = [new("x:1", true, "down", 0) { Info = "" }] }],
-            })),
+        ["a drained shard is stopped"] = ("Degraded node_down empty_shard", AddStoppedShard),
+        ["machines dissolve a shard"] = ("Healthy empty_shard", c => AddStoppedShard(c.Machines(3))),
+        ["slots move to a new shard that lacks machines"] = ("Degraded node_down empty_shard",
+            c => AddStoppedShard(c.Machines(3)).Views(view => view with { Moves = [new("shard1", "x", "0-9")] })),
         ["memory is full"] = ("Down memory_full", c => c.Info(0, "maxmemory:1000")),
         ["a replica is as full as its master"] = ("Down memory_full", c => c.Info(0, "maxmemory:1000").Info(1, "maxmemory:1000")),
         ["a replica is too small to take over"] = ("Degraded memory_full", c => c.Info(1, "maxmemory:900")),
@@ -253,6 +252,11 @@ public sealed class ClusterHealthDiagnosisTests
     private static string VerdictOf(ClusterStatus status) => string.Join(' ', [status.Health.ToString(), .. status.Problems.Select(problem => problem.Kind)]);
 
     private static SentinelOutlook Downgrade(SentinelOutlook view) => SentinelOutlookJsonCodec.TryRead(SentinelViewWriter.Write(view))!;
+
+    private static ObservedClusterBuilder AddStoppedShard(ObservedClusterBuilder cluster) => cluster.Views(view => view with
+    {
+        Masters = [.. view.Masters, view.Masters[0] with { Name = "x", Slots = "", Nodes = [new("x:1", true, "down", 0) { Info = "" }] }],
+    });
 
     private static ObservedClusterBuilder AddReplica(ObservedClusterBuilder cluster, string info) =>
         cluster.Shard(shard => shard with { Nodes = [.. shard.Nodes, new("n3:6379", false, "ok", 0) { Info = info, IsConnected = true }] });
