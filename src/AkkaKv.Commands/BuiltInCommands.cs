@@ -1,5 +1,6 @@
 using AkkaKv.Commands.Catalog;
 using AkkaKv.Commands.Handlers;
+using AkkaKv.Commands.Handlers.Json;
 using AkkaKv.Commands.Handlers.Streams;
 using AkkaKv.Commands.Handlers.TimeSeries;
 using AkkaKv.Commands.Search;
@@ -26,6 +27,7 @@ public static class BuiltInCommands
         engine.Register(new BlockedClaimReaders(engine));
         engine.Register(new TimeSeriesModule(engine));
         engine.Register(new MemoryBudgetModule(engine));
+        engine.FedChanges.ModuleValues = new FedJsonReader();
         engine.Handlers.Bind([.. DataTypeHandlers.For(engine), .. ServerHandlers.For(engine), .. ModuleHandlers.All]);
         return engine;
     }

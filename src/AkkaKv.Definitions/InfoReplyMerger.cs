@@ -25,6 +25,7 @@ public static class InfoReplyMerger
             + "total_net_output_bytes "
         + "instantaneous_input_kbps instantaneous_output_kbps expired_keys evicted_keys keyspace_hits keyspace_misses total_error_replies "
         + "rdb_changes_since_last_save maxmemory evictable_keys evictable_memory "
+        + "feed_added_entries feed_dropped_entries feed_waiting_entries feed_waiting_bytes "
         + "used_memory_peak connected_clients blocked_clients clients_in_timeout_table total_watched_keys total_blocking_keys total_blocking_keys_on_nokey "
         + "expired_subkeys expired_fields expired_time_cap_reached_count expire_cycle_cpu_milliseconds evicted_clients rejected_connections "
         + "tracking_total_keys tracking_total_items total_reads_processed total_writes_processed unexpected_error_replies "

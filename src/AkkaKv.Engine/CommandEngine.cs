@@ -15,6 +15,7 @@ using AkkaKv.Engine.Dispatch;
 using AkkaKv.Engine.Effects;
 using AkkaKv.Engine.Eviction;
 using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Feeds;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Maintenance;
 using AkkaKv.Engine.Migrations;
@@ -110,8 +111,10 @@ public sealed class CommandEngine : IDisposable
         var forwarder = new NewMasterForwarder(server, replication, Waiting, Closing);
         DemotedMasterClients = new DemotedMasterClients(replication, Sessions, _scope, Closing, forwarder);
         ReplicatedResults = new ReplicatedResultTransaction(Propagation, Waiting);
+        FedChanges = new FedChanges(store, settings, server, replication, _running);
         Effects = new CommandEffects(
-            store, settings, server, replication, MigratingKeys, _running, Propagation, Observers, PubSub, Tracking, WatchedKeys, _awaitedKeys, replicaExpiry);
+            store, settings, server, replication, MigratingKeys, _running, Propagation, Observers, PubSub, Tracking, WatchedKeys, _awaitedKeys, replicaExpiry,
+            FedChanges);
 
         // The upkeep of the store.
         _clocks = new AccessClocks(store, settings);
@@ -171,10 +174,17 @@ public sealed class CommandEngine : IDisposable
             store, settings, server, replication, Pause, Turns, Statistics, Effects, _memory, LazyFree, Expiry, foreignKeyRemover, _runner, scriptCache,
             imports, victims, Throttle, EvictableKeys, catalogStatus);
         var clientEviction = new ClientEviction(settings, server, Sessions, Statistics, Closing, _memory);
-        ConfigApplier = new AtomicConfigSetApplier(settings, server, replication, Access, DiskRequests, configuredPasswords, MemoryLimit, catalogStatus);
+        ConfigApplier = new AtomicConfigSetApplier(
+            settings, server, replication, Access, DiskRequests, configuredPasswords, MemoryLimit, catalogStatus, _scope, _otherShards);
         var catalogValues = new CatalogValues(settings, Access, Routers, Logins, catalogStatus, configuredPasswords, earlyAccess, ConfigApplier);
         CatalogGate = createCatalogGate(this, catalogStatus, catalogValues);
         Placement = new ShardPlacement(store, server, _scope, locks, Waiting, Effects, Results, Slots, CatalogGate, replication, ForeignKeys);
+        var feedStreams = new FeedStreams(store, Authority, locks, Effects, Expiry);
+        var outboxes = new FeedOutboxes(server, Effects);
+        var feedWriter = new FeedWriter(settings, server, _scope, Turns, feedStreams, outboxes, new RandomSequence(~randomSeed));
+        var feedDelivery = new FeedDelivery(settings, server, _scope, _otherShards, Turns, Effects, Results, feedStreams, outboxes);
+        Feeds = new ChangeFeeds(server, feedStreams, outboxes, feedWriter, feedDelivery, new FeedHandover(server, _scope, outboxes));
+        _modules.Add(outboxes);
 
         // The checks before a command, and transactions across shards.
         var rejections = new RequestRejections(settings, _scope, Statistics, WatchedKeys);
@@ -232,11 +242,12 @@ public sealed class CommandEngine : IDisposable
         Housekeeping = new EngineBackgroundTasks(
             store, settings, server, replication, Sessions, _scope, Pause, Turns, moveNotices, Statistics, Tracking, Admission, Waiting, Closing,
             DemotedMasterClients, _memory, blockedCommands, Scripts, Results, redirections, MemoryLimit, clientEviction, CrossShard, BackgroundWork,
-            Defragmentation);
+            Defragmentation, feedDelivery);
         Events = new EngineHostEventHandler(
             store, replication, Authority, ForeignKeys, Propagation, Tracking, replicaExpiry, Waiting, Closing, forwarder, DemotedMasterClients, Effects,
             migrations, blockedCommands, sharedScripts, ShardSettings, redirections, Slots, CrossShard);
-        Definitions = new NonKeyStateTransfer(server, Access, functions, sharedScripts, Results, configuredPasswords, ShardSettings, Placement, roundRecords);
+        Definitions = new NonKeyStateTransfer(
+            server, Access, functions, sharedScripts, Results, configuredPasswords, ShardSettings, Placement, roundRecords, outboxes);
         Dispatcher = new RequestDispatcher(
             replication, _modules, MigratingKeys, _running, _scope, Throttle, Waiting, forwarder, _runner, DiskRequests, runningScript, redirections,
             CatalogGate, rejections, preconditions, crossShardDispatcher);
@@ -249,6 +260,7 @@ public sealed class CommandEngine : IDisposable
 
         // The calls that go upwards.
         Waiting.Executor = _executor;
+        FedChanges.Writer = feedWriter;
         locks.KeptKeysReleased += Expiry.ResumeDeferred;
         Observers.Register(Placement);
         Observers.Register(imports);
@@ -371,6 +383,9 @@ public sealed class CommandEngine : IDisposable
     /// <summary>Frees large values and whole databases, at once or in the background.</summary>
     internal LazyFree LazyFree { get; }
 
+    /// <inheritdoc cref="ChangeFeeds"/>
+    public ChangeFeeds Feeds { get; }
+
     /// <summary>The keys that may be evicted.</summary>
     public EvictableKeys EvictableKeys { get; }
 
@@ -439,6 +454,9 @@ public sealed class CommandEngine : IDisposable
 
     /// <inheritdoc cref="CommandEffects"/>
     internal CommandEffects Effects { get; }
+
+    /// <inheritdoc cref="Engine.Observers.FedChanges"/>
+    internal FedChanges FedChanges { get; }
 
     /// <inheritdoc cref="KeyObservers"/>
     internal KeyObservers Observers { get; }

@@ -44,6 +44,7 @@ const string usage =
     {StartupBenchmarkOptions.Usage}
     {CacheBenchmarkOptions.Usage}
     {ProtectedEvictionBenchmark.Usage}
+    {ChangeFeedBenchmark.Usage}
     {RdbBenchmarkOptions.Usage}
     {ReplicationBenchmarkOptions.Usage}
     {FailoverBenchmarkOptions.Usage}
@@ -90,6 +91,7 @@ try
         ["start", .. var rest] => StartupTimeBenchmark.Execute(StartupBenchmarkOptions.Parse(rest)),
         ["cache", .. var rest] => CacheEvictionBenchmark.Execute(CacheBenchmarkOptions.Parse(rest)),
         ["protected", .. var rest] => ProtectedEvictionBenchmark.Execute(rest),
+        ["feed", .. var rest] => ChangeFeedBenchmark.Execute(rest),
         ["rdb", .. var rest] => RdbSaveLoadBenchmark.Execute(RdbBenchmarkOptions.Parse(rest)),
         ["replication", .. var rest] => ReplicationComparisonBenchmark.Execute(ReplicationBenchmarkOptions.Parse(rest)),
         ["failover", .. var rest] => FailoverTrials.Execute(FailoverBenchmarkOptions.Parse(rest)),

@@ -113,6 +113,11 @@ internal sealed class CatalogChangePlanner(CommandEngine engine, ClientSession s
                     .Plan(request, out string rules) is null:
                 Write(new CatalogWrite(CatalogValues.KeyOf(Setting.MaxMemoryProtected), rules));
                 break;
+            case "feed|add" or "feed|remove"
+                when new FeedCommands(engine.Settings, engine.Replication, engine.Catalog, engine.ShardSettings, engine.ConfigApplier)
+                    .Plan(request, out string feeds) is null:
+                Write(new CatalogWrite(CatalogValues.KeyOf(Setting.Feeds), feeds));
+                break;
             case "config|set" when session.IsRouted:
                 AddSettings(request);
                 break;

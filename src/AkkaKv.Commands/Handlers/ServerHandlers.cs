@@ -33,7 +33,7 @@ internal static class ServerHandlers
             new RouterWatchCommands(engine.Replication, engine.WatchedKeys), engine.Placement, engine.Throttle);
         var routedClient = new RoutedClientCommand(
             engine.Server, engine.Replication, engine.Sessions, engine.Routers, engine.Admission, engine.Closing, trustedRouter, engine.Results,
-            new CrossShardCommands(engine.CrossShard, engine.Scripts.Cache), restorer, engine.Logins);
+            new CrossShardCommands(engine.CrossShard, engine.Scripts.Cache, engine.Feeds.Delivery), restorer, engine.Logins);
         var connection = new ConnectionCommands(engine.Logins, engine.PubSub, engine.Tracking, engine.Slots, engine.WatchedKeys, engine.Monitors);
         var serverProcess = new ServerProcessCommands(engine.Server, engine.Scripts, engine.Waiting, engine.Pause, engine.Monitors);
         var flushAuditRecorder = new FlushAuditRecorder(engine.Server, engine.Replication, engine.Scripts);
@@ -49,6 +49,7 @@ internal static class ServerHandlers
         var latency = new LatencyCommands(engine.LatencyMonitor, latencyDoctor);
         var meter = new MemoryMeter(engine.Server, engine.Replication, engine.Sessions, engine.MemoryLimit, engine.StartupMemory);
         var eviction = new EvictionCommands(engine.Settings, engine.Replication, engine.Catalog, engine.ShardSettings, engine.ConfigApplier);
+        var feeds = new FeedCommands(engine.Settings, engine.Replication, engine.Catalog, engine.ShardSettings, engine.ConfigApplier);
         var memoryDoctor = new MemoryDoctor(engine.Server, engine.MemoryLimit, meter);
         var memoryStats = new MemoryStatsCommand(engine.Server, engine.Scripts, meter);
         var commandLog = new CommandLogCommands(engine.Calls, engine.SlowLog);
@@ -58,7 +59,7 @@ internal static class ServerHandlers
         var failover = new Server.FailoverCommand(engine.Replication);
         var replication = new ReplicationCommands(
             engine.Server, engine.Replication, engine.Scripts, engine.Waiting, engine.Admission, engine.DemotedMasterClients, engine.MoveMarks, engine.Results,
-            engine.CrossShard.Records, engine.Placement);
+            engine.CrossShard.Records, engine.Placement, engine.Feeds.Outboxes);
         var acl = new AclCommands(engine.Server, engine.Access, engine.Logins, engine.ShardSettings, engine.BeforeCatalog, engine.Catalog.Values);
         var aclFile = new AclFileCommands(engine.Server, engine.Access, engine.Catalog.Values, engine.ShardSettings, engine.DiskRequests);
         var eval = new EvalCommands(engine.Scripts);
@@ -158,6 +159,10 @@ internal static class ServerHandlers
             ("eviction|list", EvictionCommands.List),
             ("eviction|protect", eviction.Change),
             ("eviction|unprotect", eviction.Change),
+            ("feed|add", feeds.Change),
+            ("feed|help", HelpCommand.Run),
+            ("feed|list", FeedCommands.List),
+            ("feed|remove", feeds.Change),
             ("info", CreateInfo(engine).Run),
             ("latency|doctor", latency.Doctor),
             ("latency|graph", latency.Graph),
@@ -310,6 +315,7 @@ internal static class ServerHandlers
         var meter = new MemoryMeter(engine.Server, engine.Replication, engine.Sessions, engine.MemoryLimit, engine.StartupMemory);
         var memoryInfoSection = new MemoryInfoSection(engine.Server, engine.Scripts, engine.Defragmentation, meter, engine.EvictableKeys);
         return new InfoCommand(
-            () => engine.Status, replicationInfoSection, portAndTlsInfoFields, serverInfoSections, statisticsInfoSections, memoryInfoSection);
+            () => engine.Status, replicationInfoSection, portAndTlsInfoFields, serverInfoSections, statisticsInfoSections, memoryInfoSection,
+            new FeedInfoSection(engine.Feeds));
     }
 }

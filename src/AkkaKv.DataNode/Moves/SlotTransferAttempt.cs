@@ -27,6 +27,8 @@ internal sealed class SlotTransferAttempt
     private const long CatchUpMs = 200;
     private const long ThrottleMs = 5;
     private const long CommitPollMs = 1;
+    private const long OutboxPollMs = 10;
+    private const string OutboxProblem = "entries of a change feed have not reached its stream";
 
     /// <summary>How long a handover waits for the clients that watch keys of its slots. On a busy machine, a short transaction takes long too.</summary>
     private const long WatchWaitMaxMs = 1_000;
@@ -336,6 +338,12 @@ internal sealed class SlotTransferAttempt
             // Locks do not move with the slots, and what their rounds write must still reach the target.
             _pacer.TickAfter(CommitPollMs);
         }
+        else if (_feed.IsNearlyCaughtUp && !_host.Engine.Feeds.Handover.TryBegin(_move))
+        {
+            _state.Problem = OutboxProblem;
+            _host.HoldRequests(false);
+            _pacer.TickAfter(OutboxPollMs);
+        }
         else if (_feed.IsNearlyCaughtUp)
         {
             HandOver();
@@ -354,7 +362,9 @@ internal sealed class SlotTransferAttempt
     {
         _host.HoldRequests(true);
         _history.HeldSince = Now;
-        _resultsOffset = Math.Min(_host.Engine.Recorder.RecordedOffset, _host.Quorum.Offset);
+
+        // A feed's stream in these slots has entries for the keys that stay, whose changes must not be undone afterwards.
+        _resultsOffset = _host.Engine.Settings.Feeds.Count > 0 ? _host.Quorum.Offset : Math.Min(_host.Engine.Recorder.RecordedOffset, _host.Quorum.Offset);
         _feed.SendRest();
 
         // Before the slots are handed over, make sure that the target shard has replicated their data. With a quorum, its replies already prove that; without
@@ -405,7 +415,8 @@ internal sealed class SlotTransferAttempt
     /// </summary>
     private TransferAttemptResult? AwaitResults()
     {
-        if (_resultsOffset == 0 || _host.Quorum.AnswerableOffset >= _resultsOffset)
+        var areFeedsComplete = _host.Engine.Feeds.Handover.IsComplete;
+        if (areFeedsComplete && (_resultsOffset == 0 || _host.Quorum.AnswerableOffset >= _resultsOffset))
         {
             return new TransferAttemptResult.KeysDelivered();
         }
@@ -413,7 +424,8 @@ internal sealed class SlotTransferAttempt
         _pacer.TickAfter(CommitPollMs);
         return Now - _history.HeldSince < HoldMaxMs
             ? null
-            : new TransferAttemptResult.RetryableTransferFailure("a majority of this shard has not confirmed the last writes in time");
+            : new TransferAttemptResult.RetryableTransferFailure(
+                areFeedsComplete ? "a majority of this shard has not confirmed the last writes in time" : OutboxProblem);
     }
 
     private void Enter(SlotExportStage stage) => _state.Enter(stage, Now);

@@ -103,6 +103,9 @@ public sealed class ServerSettings : ISettingValues
     /// <summary><c>maxmemory-protected</c>: the keys that are never evicted.</summary>
     public EvictionProtection MaxMemoryProtected { get; set; } = EvictionProtection.None;
 
+    /// <summary><c>feeds</c>: the change feeds.</summary>
+    public FeedRules Feeds { get; set; } = FeedRules.None;
+
     /// <summary><c>maxmemory-samples</c>: how many keys per database LRU and LFU eviction sample to choose one key to evict.</summary>
     public int MaxMemorySamples { get; set; } = 5;
 

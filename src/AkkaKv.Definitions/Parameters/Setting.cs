@@ -91,6 +91,7 @@ public static class Setting
         Row("maxmemory-policy", EvictionPolicies, s => s.MaxMemoryPolicy, (s, v) => s.MaxMemoryPolicy = v, "akkakv.keyspace.eviction.policy");
     public static readonly Setting<EvictionProtection> MaxMemoryProtected =
         Row("maxmemory-protected", ProtectionRules, s => s.MaxMemoryProtected, (s, v) => s.MaxMemoryProtected = v, "akkakv.keyspace.eviction.protected");
+    public static readonly Setting<FeedRules> Feeds = Row("feeds", FeedList, s => s.Feeds, (s, v) => s.Feeds = v, "akkakv.keyspace.feeds");
     public static readonly Setting<int> MaxMemorySamples = Row(
         "maxmemory-samples", Integer(1), s => s.MaxMemorySamples, (s, v) => s.MaxMemorySamples = v, "akkakv.keyspace.eviction.samples");
     public static readonly Setting<int> MaxMemoryEvictionTenacity =

@@ -140,6 +140,23 @@ internal static class SettingTypes
         IsQuoted = true,
     };
 
+    /// <summary>The setting type of <c>feeds</c>.</summary>
+    public static readonly SettingType<FeedRules> FeedList = new(
+        (text, ref value) => FeedRules.Parse(text, out value),
+        feeds => feeds.ToString(),
+        (source, path) =>
+        {
+            if (FeedRules.Parse(source.Text(path), out FeedRules feeds) is { } wrong)
+            {
+                source.Report(path, wrong);
+            }
+
+            return feeds;
+        })
+    {
+        IsQuoted = true,
+    };
+
     public static readonly SettingType<string> ClientAuth =
         Word("no", "yes", "optional") with { Read = Word("yes", "no", "optional").Read };
 

@@ -165,6 +165,42 @@ internal static class ServerInspectionCommandDefinitions
                 },
             ],
         },
+        new("feed", -2, "9.0.0", None)
+        {
+            Routing = RoutingRules.AnyShard,
+            Summary = "Manages the change feeds, which write the changes of keys into streams.",
+            Subcommands =
+            [
+                new("add", -3, "9.0.0", Admin | NoScript | NoMulti)
+                {
+                    Routing = RoutingRules.AnyShard,
+                    ChangesCatalog = true,
+                    Summary = "Makes a change feed, or replaces its options, at all nodes and across restarts.",
+                    Syntax = "stream [PREFIX=prefix++] [DB=index.int] [EVENTS=names] [MAXLEN=length.int] [VALUES=bytes.int]",
+                    Complexity = "O(N)",
+                },
+                new("help", 2, "9.0.0", Loading | Stale)
+                {
+                    Routing = RoutingRules.AnyShard,
+                    Summary = "Explains the subcommands.",
+                    Complexity = "O(1)",
+                },
+                new("list", 2, "9.0.0", Admin | NoScript | Loading | Stale)
+                {
+                    Routing = RoutingRules.AnyShard,
+                    Summary = "Lists the change feeds.",
+                    Complexity = "O(N)",
+                },
+                new("remove", 3, "9.0.0", Admin | NoScript | NoMulti)
+                {
+                    Routing = RoutingRules.AnyShard,
+                    ChangesCatalog = true,
+                    Summary = "Ends a change feed. Its stream stays.",
+                    Syntax = "stream",
+                    Complexity = "O(N)",
+                },
+            ],
+        },
         new("info", -1, "1.0.0", Loading | Stale)
         {
             Categories = AclCategories.Dangerous,

@@ -1,5 +1,6 @@
 using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.Eviction;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Engine.Host;
@@ -16,7 +17,7 @@ public sealed record ConfigSetError(string Name, string? Reason);
 /// <summary>Applies a CONFIG SET atomically: all parameters or none. Effects that depend on several parameters run once, at the end.</summary>
 internal sealed class AtomicConfigSetApplier(
     ServerSettings settings, IServerControl server, IReplicationControl replication, AccessControl access, RequestsAwaitingDisk diskRequests,
-    ConfiguredPasswords configuredPasswords, MaxMemoryEnforcer memoryLimit, CatalogStatus catalog)
+    ConfiguredPasswords configuredPasswords, MaxMemoryEnforcer memoryLimit, CatalogStatus catalog, ShardScope scope, OtherShards otherShards)
 {
     /// <summary>Sets the parameters, and rolls all of them back on failure. Returns the problem, or null.</summary>
     /// <param name="values">The names and new values of the parameters to set.</param>
@@ -117,7 +118,13 @@ internal sealed class AtomicConfigSetApplier(
     public string? FindLevelRefusal(ConfigParameter parameter) =>
         parameter == Setting.MaxMemoryProtected && catalog.Host is { TakesChanges: true } && replication.FeatureLevel < FeatureLevels.ProtectedKeys
             ? $"protection from eviction needs feature level {FeatureLevels.ProtectedKeys}, because a node of an earlier release would evict the keys"
-            : null;
+            : parameter == Setting.Feeds ? FindFeedRefusal() : null;
+
+    private string? FindFeedRefusal() =>
+        scope.Cluster is not null && otherShards.Peers is null ? "with shards, a change feed needs a quorum in each"
+        : catalog.Host is { TakesChanges: true } && replication.FeatureLevel < FeatureLevels.ChangeFeeds
+            ? $"a change feed needs feature level {FeatureLevels.ChangeFeeds}, because a node of an earlier release would leave out changes"
+        : null;
 
     private ConfigSetError? Validate(IReadOnlyList<(string Name, string Value)> values, ClientSession session, out List<ConfigParameter> parameters)
     {

@@ -39,6 +39,7 @@ internal sealed class ShardSettings
     /// <summary>The commands that change or save users and settings.</summary>
     public static CommandRow[] Rows { get; } =
         [.. ((string[])["config|set", "ft.config|set", "config|rewrite", "acl|setuser", "acl|deluser", "acl|save", "eviction|protect", "eviction|unprotect"])
+            .Concat(["feed|add", "feed|remove"])
             .Select(name => CommandTable.Default.FindServed(Encoding.ASCII.GetBytes(name))!)];
 
     /// <summary>Spreads users and settings where the catalog is not in use.</summary>
@@ -96,7 +97,8 @@ internal sealed class ShardSettings
         }
 
         // A replica that restarts may be promoted before its master has sent the rules again.
-        if (by.Kind == SessionKind.Master && !_catalogStatus.IsOn && values.Any(value => ConfigTable.Find(value.Name) == Setting.MaxMemoryProtected))
+        if (by.Kind == SessionKind.Master && !_catalogStatus.IsOn
+            && values.Select(value => ConfigTable.Find(value.Name)).Any(parameter => parameter == Setting.MaxMemoryProtected || parameter == Setting.Feeds))
         {
             _ = Save();
         }

@@ -156,6 +156,11 @@ internal sealed class PartRunner(
             {
                 effects.PublishEvent(name.Span, key.Span, store[command.Database]);
             }
+
+            foreach (ByteString name in events.FedNames)
+            {
+                effects.NotifyFeedsOfCopy(name.Span, key.Span, store[command.Database]);
+            }
         }
     }
 

@@ -1,4 +1,5 @@
 using AkkaKv.Engine.CrossShard;
+using AkkaKv.Engine.Feeds;
 using AkkaKv.Engine.Placement;
 using AkkaKv.Engine.Results;
 using AkkaKv.Engine.Scripts;
@@ -16,7 +17,8 @@ internal static class StreamRecordHandler
 
     /// <summary>Executes a REPLCONF if it is such a record. Returns false if it is left to the replication controller.</summary>
     public static bool TryExecute(
-        CommandContext context, ReplicatedScripts scripts, RouterResults results, RoundRecords rounds, ShardPlacement placement, SlotMoveWriteTagger moveMarks)
+        CommandContext context, ReplicatedScripts scripts, RouterResults results, RoundRecords rounds, ShardPlacement placement, SlotMoveWriteTagger moveMarks,
+        FeedOutboxes outboxes)
     {
         ClientSession session = context.Session;
         if (session.Kind == SessionKind.Master && results.ApplyUnparsed(context.Args) is { } isApplied)
@@ -55,7 +57,7 @@ internal static class StreamRecordHandler
                 break;
             default:
                 // The error counts as a lost write: it is logged and reported, and the sentinels prefer another replica.
-                if (ApplyState(scripts, results, rounds, placement, record) is { } error)
+                if (ApplyState(scripts, results, rounds, placement, outboxes, record) is { } error)
                 {
                     context.Reply.Error(error);
                     return true;
@@ -70,7 +72,8 @@ internal static class StreamRecordHandler
     }
 
     /// <summary>Applies a record that builds state, from the stream or from a snapshot. Returns the error, or null.</summary>
-    public static string? ApplyState(ReplicatedScripts scripts, RouterResults results, RoundRecords rounds, ShardPlacement placement, StreamRecord? record)
+    public static string? ApplyState(
+        ReplicatedScripts scripts, RouterResults results, RoundRecords rounds, ShardPlacement placement, FeedOutboxes outboxes, StreamRecord? record)
     {
         switch (record)
         {
@@ -83,7 +86,7 @@ internal static class StreamRecordHandler
                 placement.Apply(state);
                 return null;
             default:
-                return results.TryApply(record) || rounds.TryApply(record) ? null : UnknownRecord;
+                return results.TryApply(record) || rounds.TryApply(record) || outboxes.TryApply(record) ? null : UnknownRecord;
         }
     }
 

@@ -17,8 +17,8 @@ using AkkaKv.Protocol.Records;
 namespace AkkaKv.Engine.Effects;
 
 /// <summary>
-/// The one door through which a change becomes known outside the store: propagation, keyspace events, messages, invalidations, WATCH, wake-ups and index
-/// updates. Commands use it, and so do expiry, eviction and the other work between them.
+/// The one door through which a change becomes known outside the store: propagation, keyspace events, messages, invalidations, WATCH, wake-ups, feeds and
+/// index updates. Commands use it, and so do expiry, eviction and the other work between them.
 /// </summary>
 /// <remarks>
 /// It hands out no receiver of effects, so whatever must see, delay or drop all effects needs to change only this class. <see cref="BeginGroup"/> and
@@ -28,7 +28,7 @@ namespace AkkaKv.Engine.Effects;
 internal sealed class CommandEffects(
     KeyValueStore store, ServerSettings settings, IServerControl server, IReplicationControl replication, MigratingKeys migratingKeys, RunningRequest running,
     WriteCommandPropagator propagation, KeyObservers observers, PubSubHub pubSub, TrackingTable trackingTable, WatchedKeys watchedKeys,
-    BlockingKeyWaitQueues awaitedKeys, WritableReplicaKeyExpiry replicaExpiry)
+    BlockingKeyWaitQueues awaitedKeys, WritableReplicaKeyExpiry replicaExpiry, FedChanges fedChanges)
 {
     private readonly HeldEffects _held = new();
     private readonly List<StreamRecord> _heldRecords = [];
@@ -37,6 +37,7 @@ internal sealed class CommandEffects(
     /// <summary>How many of the held effects there were at the last <see cref="ShowTentativeChanges"/>.</summary>
     private int _shownCount;
     private PropagationMark _mark;
+    private int _fedMark;
     private KeyspaceEvents _watchedEvents;
 
     /// <summary>Whether the changes that are made now can still be undone.</summary>
@@ -62,6 +63,9 @@ internal sealed class CommandEffects(
     /// <inheritdoc cref="WriteCommandPropagator.IsEnabled"/>
     public bool IsPropagating => propagation.IsEnabled;
 
+    /// <inheritdoc cref="WriteCommandPropagator.HasStreamConsumers"/>
+    public bool HasConsumers => propagation.HasStreamConsumers;
+
     /// <inheritdoc cref="WriteCommandPropagator.IsInGroup"/>
     public bool IsInGroup => propagation.IsInGroup;
 
@@ -74,13 +78,23 @@ internal sealed class CommandEffects(
     /// <inheritdoc cref="WriteCommandPropagator.BeginGroup"/>
     public bool BeginGroup() => propagation.BeginGroup();
 
-    public void EndGroup() => propagation.EndGroup();
+    public void EndGroup()
+    {
+        if (fedChanges.Count == 0)
+        {
+            propagation.EndGroup();
+        }
+        else
+        {
+            EndGroupWithFeeds();
+        }
+    }
 
     /// <summary>Holds back all effects of the next changes, and lets the store record them. Commit them or roll them back before the group ends.</summary>
     public void BeginTentative()
     {
         store.Undo.Begin();
-        _shownCount = 0;
+        (_shownCount, _fedMark) = (0, fedChanges.Count);
         (IsTentative, _mark) = (true, propagation.Mark);
     }
 
@@ -115,6 +129,7 @@ internal sealed class CommandEffects(
         // If the store fails, nothing is left to propagate. The events for the keys that it puts back are dropped with the others.
         propagation.RollBackTo(_mark);
         store.Undo.RollBack();
+        fedChanges.RollBackTo(_fedMark);
         if (_shownCount > 0)
         {
             ReportHeldKeys(first: 0, withCopies: true);
@@ -154,14 +169,32 @@ internal sealed class CommandEffects(
     public void BeginCommand() => propagation.BeginCommand();
 
     /// <inheritdoc cref="WriteCommandPropagator.EndCommand"/>
-    public void EndCommand(CommandRow row, in RequestArguments request, int database, bool changed) =>
-        propagation.EndCommand(row, request, database, changed);
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public void EndCommand(ClientSession session, CommandRow row, in RequestArguments request, int database, bool changed)
+    {
+        if (fedChanges.Count == 0)
+        {
+            propagation.EndCommand(row, request, database, changed);
+        }
+        else
+        {
+            EndCommandWithFeeds(session, row, request, database, changed);
+        }
+    }
 
     /// <inheritdoc cref="WriteCommandPropagator.Abandon"/>
     public bool AbandonCommand() => propagation.Abandon();
 
     /// <inheritdoc cref="WriteCommandPropagator.Flush"/>
-    public void Flush() => propagation.Flush();
+    public void Flush()
+    {
+        if (fedChanges.Count > 0 && propagation.BeginGroup())
+        {
+            EndGroupWithFeeds();
+        }
+
+        propagation.Flush();
+    }
 
     public void CountChanges(long count) => propagation.Changes += count;
 
@@ -211,6 +244,11 @@ internal sealed class CommandEffects(
     {
         Unconfirmed?.KeyChanged(database.Index, key);
         running.Copies?.Touched.Add(KeyCopies.IdOf(database.Index, key));
+        if (settings.Feeds.MayCover(key) && by is not null)
+        {
+            fedChanges.NoteChange(database, key);
+        }
+
         if (IsTentative)
         {
             _held.AddKeyChange(by, database, key);
@@ -220,6 +258,21 @@ internal sealed class CommandEffects(
             AnnounceChange(by, database, key);
         }
     }
+
+    /// <summary>Reports that a key is about to expire or be evicted, while feeds can still read its value. The usual reports follow its removal.</summary>
+    public void BeforeRemoval(ReadOnlySpan<byte> name, ReadOnlySpan<byte> key, Database database)
+    {
+        if (settings.Feeds.MayCover(key))
+        {
+            fedChanges.NoteRemoval(name, key, database);
+        }
+    }
+
+    /// <summary>Tells the feeds of a database that a command flushes or swaps it.</summary>
+    public void NotifyFeeds(ReadOnlySpan<byte> name, Database database) => fedChanges.NoteWholeDatabase(name, database);
+
+    /// <inheritdoc cref="FedChanges.NoteEventOfCopy"/>
+    public void NotifyFeedsOfCopy(ReadOnlySpan<byte> name, ReadOnlySpan<byte> key, Database database) => fedChanges.NoteEventOfCopy(name, key, database);
 
     /// <summary>Reports that all keys of a database are about to be removed, or exchanged for those of <paramref name="replacement"/>.</summary>
     public void AllKeysChanged(Database database, Database? replacement, long nowMs)
@@ -305,13 +358,18 @@ internal sealed class CommandEffects(
         }
     }
 
-    /// <summary>Publishes a keyspace event if its class is enabled; otherwise costs one comparison.</summary>
+    /// <summary>Publishes a keyspace event if its class is enabled, and tells the feeds of its key; otherwise costs two comparisons.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Notify(KeyspaceEvents kind, ReadOnlySpan<byte> name, ReadOnlySpan<byte> key, Database database)
     {
         if ((settings.NotifyKeyspaceEvents & kind) != 0)
         {
             PublishEvent(name, key, database);
+        }
+
+        if (settings.Feeds.MayCover(key))
+        {
+            fedChanges.NoteEvent(kind, name, key, database);
         }
     }
 
@@ -381,6 +439,39 @@ internal sealed class CommandEffects(
             {
                 store[i].KeyReplaced += AnnounceOverwrite;
             }
+        }
+    }
+
+    private void EndCommandWithFeeds(ClientSession session, CommandRow row, in RequestArguments request, int database, bool changed)
+    {
+        bool isOutermost = propagation.BeginGroup();
+        try
+        {
+            propagation.EndCommand(row, request, database, changed);
+            fedChanges.Complete(running.ScriptCaller ?? session, row);
+        }
+        finally
+        {
+            if (isOutermost)
+            {
+                EndGroupWithFeeds();
+            }
+        }
+    }
+
+    private void EndGroupWithFeeds()
+    {
+        try
+        {
+            if (!IsTentative)
+            {
+                propagation.SendTogether();
+                fedChanges.Write();
+            }
+        }
+        finally
+        {
+            propagation.EndGroup();
         }
     }
 

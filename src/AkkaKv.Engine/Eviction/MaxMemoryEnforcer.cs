@@ -197,6 +197,7 @@ internal sealed class MaxMemoryEnforcer(
         bool inBackground = settings.LazyFreeLazyEviction;
         Database database = store[victim.Database];
         long before = UsedByData;
+        effects.BeforeRemoval("evicted"u8, victim.Key, database);
         lazyFree.Remove(database, victim.Key, inBackground);
         statistics.EvictedKeys++;
         effects.KeyChanged(by: null, database, victim.Key);

@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.State;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 
@@ -13,9 +14,6 @@ public static class ImportMarkerKeys
 {
     /// <summary>Begins the names under which a restore builds large values, so that clients never find half a value under its own name.</summary>
     internal static ReadOnlySpan<byte> PartialValuePrefix => "akkakv:restore-part:{"u8;
-
-    /// <summary>The marker key in slot 0, which every restore keeps from its beginning to its end.</summary>
-    private static ReadOnlySpan<byte> FirstRestoreKey => "akkakv:restore-incomplete:{3560}"u8;
 
     /// <summary>Whether a key is the marker that a restore or copy writes while it is in progress.</summary>
     public static bool IsKey(ReadOnlySpan<byte> key) => key.StartsWith("akkakv:copy-in-progress:{"u8) || IsOfRestore(key);
@@ -31,7 +29,8 @@ public static class ImportMarkerKeys
     internal static bool IsNeverEvicted(ReadOnlySpan<byte> key) => IsOfRestore(key) || IsPartialValue(key);
 
     /// <summary>Whether this node has slot 0 of a cluster in which a restore is running or was interrupted.</summary>
-    internal static bool ShowsUnfinishedRestore(CommandContext context) => context.Owns(FirstRestoreKey) && context.Store[0].Find(FirstRestoreKey).Exists;
+    internal static bool ShowsUnfinishedRestore(CommandContext context) =>
+        context.Owns(InternalKeys.FirstRestoreKey) && context.Store[0].Find(InternalKeys.FirstRestoreKey).Exists;
 
     /// <summary>
     /// Whether a backup tool's command is exempt from the maxmemory check when it is queued, so that the tool can clear or promote a target server that is

@@ -4,6 +4,7 @@ using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.CrossShard;
 using AkkaKv.Engine.Eviction;
 using AkkaKv.Engine.Execution;
+using AkkaKv.Engine.Feeds;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Ownership;
 using AkkaKv.Engine.Results;
@@ -50,6 +51,7 @@ public sealed class EngineBackgroundTasks
     private readonly CrossShardTransactions _crossShard;
     private readonly BackgroundWork _backgroundWork;
     private readonly Defragmentation _defragmentation;
+    private readonly FeedDelivery _feedDelivery;
     private long _managedBytesMax;
 
     internal EngineBackgroundTasks(
@@ -58,7 +60,7 @@ public sealed class EngineBackgroundTasks
         ConnectionAdmission admission, BlockedSessions waiting, ClientSessionCloser closer, DemotedMasterClients demotedClients, MaxMemoryAccounting memory,
         BlockedCommandRunner blockedCommands, ScriptEngine scripts, RouterResults results, RequestsAwaitingRedirection redirections,
         MaxMemoryEnforcer memoryLimit, ClientEviction clientEviction, CrossShardTransactions crossShard, BackgroundWork backgroundWork,
-        Defragmentation defragmentation)
+        Defragmentation defragmentation, FeedDelivery feedDelivery)
     {
         _store = store;
         _settings = settings;
@@ -85,6 +87,7 @@ public sealed class EngineBackgroundTasks
         _crossShard = crossShard;
         _backgroundWork = backgroundWork;
         _defragmentation = defragmentation;
+        _feedDelivery = feedDelivery;
     }
 
     /// <summary>
@@ -138,6 +141,13 @@ public sealed class EngineBackgroundTasks
     public void EndTurn(long nowMs)
     {
         _crossShard.EndTurn(nowMs);
+        if (_feedDelivery.Continue(nowMs))
+        {
+            _blockedCommands.ServeAwaitedKeys(nowMs);
+            _trackingTable.EndCommand();
+            _waiting.ResumeReady(nowMs);
+        }
+
         _clientEviction.Enforce();
         if (!_settings.PausesCron)
         {

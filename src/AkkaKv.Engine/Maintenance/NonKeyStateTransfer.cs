@@ -2,6 +2,7 @@ using AkkaKv.Definitions.Access;
 using AkkaKv.Engine.Catalog;
 using AkkaKv.Engine.CrossShard;
 using AkkaKv.Engine.Dispatch;
+using AkkaKv.Engine.Feeds;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Placement;
 using AkkaKv.Engine.Results;
@@ -23,10 +24,11 @@ public sealed class NonKeyStateTransfer
     private readonly ShardSettings _shardSettings;
     private readonly ShardPlacement _placement;
     private readonly RoundRecords _roundRecords;
+    private readonly FeedOutboxes _outboxes;
 
     internal NonKeyStateTransfer(
         IServerControl server, AccessControl access, FunctionLibraries functions, ReplicatedScripts sharedScripts, RouterResults results,
-        ConfiguredPasswords configuredPasswords, ShardSettings shardSettings, ShardPlacement placement, RoundRecords roundRecords)
+        ConfiguredPasswords configuredPasswords, ShardSettings shardSettings, ShardPlacement placement, RoundRecords roundRecords, FeedOutboxes outboxes)
     {
         _server = server;
         _access = access;
@@ -36,6 +38,7 @@ public sealed class NonKeyStateTransfer
         _shardSettings = shardSettings;
         _placement = placement;
         _roundRecords = roundRecords;
+        _outboxes = outboxes;
         Passwords = configuredPasswords;
     }
 
@@ -66,7 +69,7 @@ public sealed class NonKeyStateTransfer
 
     /// <summary>The records that rebuild the state that records have built. Call it in the turn in which a snapshot begins.</summary>
     public IReadOnlyList<StreamRecord> GetRecords() =>
-        [.. _sharedScripts.GetRecords(), .. _results.GetRecords(), .. _roundRecords.GetRecords(), .. _placement.GetRecords()];
+        [.. _sharedScripts.GetRecords(), .. _results.GetRecords(), .. _roundRecords.GetRecords(), .. _placement.GetRecords(), .. _outboxes.GetRecords()];
 
     /// <summary>Replaces the state that records have built by that of a snapshot.</summary>
     public void ReplaceRecords(IReadOnlyList<StreamRecord> records)
@@ -75,6 +78,7 @@ public sealed class NonKeyStateTransfer
         _sharedScripts.ForgetRecords();
         _results.ForgetRecords();
         _roundRecords.Clear();
+        _outboxes.Clear();
         if (records.All(record => record.Placement is null))
         {
             _placement.Apply(new PlacementState());
@@ -83,7 +87,7 @@ public sealed class NonKeyStateTransfer
         foreach (StreamRecord record in records)
         {
             // A script may not fit into this node's memory for scripts. That must not keep the keys from loading, and a router loads it again.
-            if (StreamRecordHandler.ApplyState(_sharedScripts, _results, _roundRecords, _placement, record) is { } error)
+            if (StreamRecordHandler.ApplyState(_sharedScripts, _results, _roundRecords, _placement, _outboxes, record) is { } error)
             {
                 _server.Log(warning, $"A record of the loaded data ({record.KindCase}) is left out: {error}");
             }

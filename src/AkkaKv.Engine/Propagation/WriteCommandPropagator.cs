@@ -106,7 +106,8 @@ public sealed class WriteCommandPropagator
     /// <summary>Whether <see cref="DiscardFromNow"/> was called.</summary>
     internal bool IsDiscarding => _isDiscarding;
 
-    private bool HasStreamConsumers => _stream.HasConsumers(_replication.IsReplica) && !_isDiscarding;
+    /// <summary>Whether a replica, the AOF or a slot move consumes the stream.</summary>
+    internal bool HasStreamConsumers => _stream.HasConsumers(_replication.IsReplica) && !_isDiscarding;
 
     /// <summary>Whether a replica, the AOF or a slot move consumes the running command's writes.</summary>
     internal bool IsEnabled => HasStreamConsumers && !IsSuspended;
@@ -167,6 +168,9 @@ public sealed class WriteCommandPropagator
     /// not be deleted atomically. Has no effect inside a transaction or script.
     /// </summary>
     internal void SendSeparately() => _sendsSeparately = !_grouping;
+
+    /// <summary>Takes <see cref="SendSeparately"/> back.</summary>
+    internal void SendTogether() => _sendsSeparately = false;
 
     /// <summary>Does not propagate the running command itself, only commands added with <see cref="Add(int, int)"/>.</summary>
     internal void Suppress() => _mode = PropagationMode.Never;

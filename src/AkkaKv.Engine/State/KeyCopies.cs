@@ -59,10 +59,13 @@ internal sealed class KeyCopies(RoundDecided round)
     {
         if (IsCopy(key))
         {
-            Events.TryAdd(IdOf(database, key), new EventNames());
-            Events[IdOf(database, key)].Names.Add(ByteString.CopyFrom(name));
+            EventsOf(database, key).Names.Add(ByteString.CopyFrom(name));
         }
     }
+
+    /// <summary>Keeps an event of a copy for the feeds of its key.</summary>
+    public void NoteFedEvent(int database, ReadOnlySpan<byte> copy, ReadOnlySpan<byte> name) =>
+        EventsOf(database, copy).FedNames.Add(ByteString.CopyFrom(name));
 
     /// <summary>The name of a key's copy.</summary>
     public byte[] Add(byte[] key)
@@ -119,4 +122,10 @@ internal sealed class KeyCopies(RoundDecided round)
     private static string AsQuoted(byte[] word) => $"'{CommonErrorReplies.Shown(word, int.MaxValue).Replace('\r', ' ').Replace('\n', ' ')}'";
 
     private static string AsBulk(byte[] word) => $"${word.Length}\r\n{Encoding.Latin1.GetString(word)}\r\n";
+
+    private EventNames EventsOf(int database, ReadOnlySpan<byte> copy)
+    {
+        Events.TryAdd(IdOf(database, copy), new EventNames());
+        return Events[IdOf(database, copy)];
+    }
 }

@@ -23,7 +23,7 @@ internal sealed class WriteAuthority(
     public bool ExpiresKeys(long nowMs) =>
         !replication.IsReplica && !replication.IsFenced && (!pause.IsActive(nowMs) || running.IsCommitting) && server.Loading is null;
 
-    public bool MayEvict(ReadOnlySpan<byte> key) => scope.Owns(key) && !locks.Keeps(key);
+    public bool MayEvict(ReadOnlySpan<byte> key) => scope.Owns(key) && !locks.Keeps(key) && (settings.Feeds.Count == 0 || FeedsAllowEviction(key));
 
     /// <summary>
     /// Whether this shard is responsible for expiring the key. It is not if it does not own the key's slot or is handing that slot over, because the other
@@ -44,4 +44,8 @@ internal sealed class WriteAuthority(
         int slot = cluster.SlotOf(key);
         return cluster.Owns(slot) && !cluster.Holds(slot) && !locks.Keeps(key);
     }
+
+    /// <summary>A feed keeps its stream. Nor may it report the eviction of a key that another shard is taking over.</summary>
+    private bool FeedsAllowEviction(ReadOnlySpan<byte> key) =>
+        !settings.Feeds.HasStream(key) && !(scope.Cluster is { HoldsAny: true } cluster && cluster.Holds(cluster.SlotOf(key)));
 }

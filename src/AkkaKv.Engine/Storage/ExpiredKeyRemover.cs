@@ -42,6 +42,7 @@ internal sealed class ExpiredKeyRemover(
     {
         // Copy the key's name, because it may lie in the entry that is about to be freed.
         ReadOnlySpan<byte> name = _key.Hold(key);
+        effects.BeforeRemoval("expired"u8, name, database);
         lazyFree.Remove(database, name, settings.LazyFreeLazyExpire);
         statistics.ExpiredKeys++;
         effects.CountChanges(1);

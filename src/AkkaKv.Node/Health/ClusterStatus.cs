@@ -69,6 +69,9 @@ public sealed record ClusterStatus(
     /// <inheritdoc cref="ProtectedKeysHealthCheck.DescribeRules"/>
     public string? Protected { get; init; }
 
+    /// <inheritdoc cref="FeedHealthCheck.DescribeFeeds"/>
+    public string? Feeds { get; init; }
+
     /// <summary>The backup that the cluster takes itself; null unless the process is <c>akkakv start</c>.</summary>
     public BackupStatus? Backup { get; init; }
 

@@ -48,6 +48,7 @@ internal static class ClusterStatusBuilder
             CatalogVersion = cluster.Views.Where(view => view.CatalogVersion > 0).Max(view => (long?)view.CatalogVersion),
             Room = cluster.Newest?.Room,
             Protected = ProtectedKeysHealthCheck.DescribeRules(cluster),
+            Feeds = FeedHealthCheck.DescribeFeeds(cluster),
             Backup = backup,
             CatalogLaggingNodes = cluster.CatalogLaggards.Count(),
             HasRoster = cluster.HasRoster,
@@ -65,7 +66,7 @@ internal static class ClusterStatusBuilder
         var isUnused = cluster.HasRoster && !cluster.Views.Any(view => view.Moves.Any(move => move.To == shard.Name));
         return
             from finding in shard.Nodes.SelectMany(node => new DataNodeHealthCheck(node, shard, cluster).Run())
-                .Concat(new ShardHealthCheck(shard, cluster).Run()).Concat(ProtectedKeysHealthCheck.Run(shard))
+                .Concat(new ShardHealthCheck(shard, cluster).Run()).Concat(ProtectedKeysHealthCheck.Run(shard)).Concat(FeedHealthCheck.Run(shard))
             let isOfChange = isUnused && finding.Kind
                 is "node_down" or "node_silent" or "node_empty" or "node_syncing" or "link_down" or "no_failover" or "no_promotable_replica" or "no_quorum"
             select shard.IsInUse || (finding.Severity != ProblemSeverity.Down && !isOfChange) ? finding : new HealthFinding(

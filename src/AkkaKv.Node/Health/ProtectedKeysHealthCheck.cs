@@ -15,8 +15,11 @@ internal static class ProtectedKeysHealthCheck
     private const long Megabyte = 1024 * 1024;
 
     /// <summary>The rules of the masters, as in the setting; null if they have none. Rules that differ between masters are separated by semicolons.</summary>
-    public static string? DescribeRules(ObservedCluster cluster) =>
-        cluster.Shards.Select(shard => shard.Master.Info).Where(info => info["maxmemory"].Length > 0).Select(info => info[RulesField]).Distinct().ToList()
+    public static string? DescribeRules(ObservedCluster cluster) => DescribeField(cluster, RulesField);
+
+    /// <summary>As <see cref="DescribeRules"/>, for any field of INFO that has rules.</summary>
+    public static string? DescribeField(ObservedCluster cluster, string field) =>
+        cluster.Shards.Select(shard => shard.Master.Info).Where(info => info["maxmemory"].Length > 0).Select(info => info[field]).Distinct().ToList()
             is var rules && rules.Exists(text => text.Length > 0)
             ? string.Join("; ", rules.Select(text => text.Length > 0 ? text : "nothing"))
             : null;

@@ -13,7 +13,7 @@ internal sealed class RoutedCommand
         "acl|dryrun", "acl|getuser", "acl|list", "acl|save", "acl|users", "checkpoint|nodes", "checkpoint|settings", "client|unpause",
         "cluster|count-failure-reports", "cluster|getslotmigrations", "cluster|replicas", "cluster|saveconfig", "cluster|slaves", "commandlog|reset",
         "config|resetstat", "config|rewrite", "eviction|list", "latency|doctor", "latency|graph", "latency|histogram", "latency|reset", "module|list",
-        "pfselftest", "save", "slowlog|reset",
+        "feed|list", "pfselftest", "save", "slowlog|reset",
     ];
 
     private static readonly RoutedCommand[] ById = [.. CommandTable.Default.RowsAndSubcommands.OrderBy(row => row.Id).Select(row => new RoutedCommand(row))];

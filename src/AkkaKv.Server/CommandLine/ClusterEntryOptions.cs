@@ -6,7 +6,7 @@ using AkkaKv.Server.Administration;
 
 namespace AkkaKv.Server.CommandLine;
 
-/// <summary>The options that say where <c>akkakv cluster</c> or <c>akkakv protect</c> enters the cluster, and as whom.</summary>
+/// <summary>The options that say where <c>akkakv cluster</c>, <c>protect</c> or <c>feed</c> enters the cluster, and as whom.</summary>
 internal sealed class ClusterEntryOptions
 {
     private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Say what would happen, and change nothing.", Recursive = true };

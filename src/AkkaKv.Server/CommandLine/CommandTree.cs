@@ -25,6 +25,7 @@ internal static class CommandTree
         root.Add(ConfigurationCheckCommand.Create());
         root.Add(ClusterCommand.Create());
         root.Add(ProtectCommand.Create());
+        root.Add(FeedCommand.Create());
         root.Add(RotateCommand.Create());
         root.Add(StatusCommand.Create());
         root.Add(CliCommand.Create());

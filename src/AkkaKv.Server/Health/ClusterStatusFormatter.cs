@@ -133,6 +133,7 @@ internal sealed class ClusterStatusFormatter(ClusterStatus status, bool showsAll
 
         List("Room", status.Room is { } room ? [room] : []);
         List("Protected", status.Protected is { } rules ? [$"from eviction: {rules}"] : []);
+        List("Feeds", status.Feeds is { } feeds ? [feeds] : []);
         if (!HasMachines)
         {
             List("Zones", [.. status.Zones.OrderByDescending(zone => zone.NodesDown).Select(Describe)]);

@@ -170,6 +170,15 @@ internal static class InfoMetrics
             text.Gauge("akkakv_evictable_memory_bytes", "The estimated memory of those keys", info.Number("evictable_memory"));
         }
 
+        if (info["feed_count"].Length > 0)
+        {
+            text.Gauge("akkakv_feeds", "Change feeds, if there are any", info.Number("feed_count"));
+            text.Counter("akkakv_feed_entries_total", "Entries that this node has added to the streams of feeds", info.Number("feed_added_entries"));
+            text.Counter("akkakv_feed_dropped_entries_total", "Entries that a full outbox has dropped", info.Number("feed_dropped_entries"));
+            text.Gauge("akkakv_feed_waiting_entries", "Entries that wait in this shard's outboxes", info.Number("feed_waiting_entries"));
+            text.Gauge("akkakv_feed_stalled_seconds", "How long an outbox with entries has delivered none", info.Number("feed_stalled_ms") / 1000);
+        }
+
         if (info["role"].Length > 0)
         {
             ReplicationMetrics.Write(info, text);

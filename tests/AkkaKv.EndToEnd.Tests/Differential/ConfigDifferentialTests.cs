@@ -32,7 +32,7 @@ public sealed class ConfigDifferentialTests
         HashSet<string> listed =
         [
             "acl-categories", "quorum-nodes", "quorum-reply-timeout", "quorum-resume-after-power-loss", "redis-version", "repl-assume-newest-redis",
-            "maxmemory-protected", "split-on-need",
+            "feeds", "maxmemory-protected", "split-on-need",
         ];
 
         // Add the module parameters that the installed Redis servers lack.

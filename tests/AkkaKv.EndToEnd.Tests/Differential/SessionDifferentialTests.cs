@@ -26,6 +26,7 @@ public sealed class SessionDifferentialTests(ITestOutputHelper output)
         ("servers send them to each other", ["replconf", "client|routed"]),
         ("backups send them", ["checkpoint|commit", "checkpoint|help", "checkpoint|mark", "checkpoint|nodes", "checkpoint|settings", "checkpoint|settle"]),
         ("only AkkaKv has them", ["eviction|help", "eviction|list", "eviction|protect", "eviction|unprotect"]),
+        ("only AkkaKv has change feeds", ["feed|add", "feed|help", "feed|list", "feed|remove"]),
         ("they write files, and the reply depends on a save that is still running",
             ["bgsave", "bgrewriteaof", "waitaof", "config|rewrite", "acl|save", "acl|load"]),
         ("no module can be loaded", ["module|load", "module|loadex", "module|unload"]),

@@ -220,6 +220,7 @@ internal sealed record ClusterOptions
         options = RosterWorld.Has(seed)
             ? RosterWorld.Adapt(options, random.Fork()) with { RotatesSecrets = RosterWorld.Rotates(seed), SplitsOnNeed = RosterWorld.SplitsOnNeed(seed) }
             : options;
+        options = FeedWorlds.Has(seed) ? FeedWorlds.Adapt(options) : options;
         return LiveRuleWorlds.Has(seed) ? LiveRuleWorlds.Adapt(options) : ProtectedQueueWorlds.Has(seed) ? ProtectedQueueWorlds.Adapt(options) : options;
     }
 

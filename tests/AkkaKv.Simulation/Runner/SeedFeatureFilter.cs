@@ -15,7 +15,8 @@ internal sealed class SeedFeatureFilter(string text)
 
     /// <summary>Some features exist only from a high seed on, so that the lower seeds keep their worlds.</summary>
     private static IEnumerable<ulong> Sample =>
-        Enumerable.Range(0, SampleSize).Select(seed => (ulong)seed).Concat([Clusters.LiveRuleWorlds.FirstSeed, Clusters.ProtectedQueueWorlds.FirstSeed]);
+        Enumerable.Range(0, SampleSize).Select(seed => (ulong)seed).Concat([Clusters.LiveRuleWorlds.FirstSeed, Clusters.ProtectedQueueWorlds.FirstSeed])
+            .Append(Clusters.FeedWorlds.FirstSeed);
 
     public static SortedSet<string> KnownWords()
     {

@@ -87,6 +87,11 @@ internal sealed class Workload(
         {
             StartTransactions(TransactionClients, TransactionPauseMs);
         }
+
+        if (options.HasFeed)
+        {
+            new ChangeFeedScenario(_context, random.Fork()).Start();
+        }
     }
 
     /// <summary>Starts only the clients whose transactions share keys. <see cref="Verify"/> checks their history.</summary>

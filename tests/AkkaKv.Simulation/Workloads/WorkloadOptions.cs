@@ -91,6 +91,9 @@ internal sealed record WorkloadOptions
     /// <summary>Whether the queue's key is protected from eviction, so that no policy excuses a lost job.</summary>
     public bool HasProtectedQueue { get; init; }
 
+    /// <summary>Whether the cluster has the feed of <see cref="Scenarios.ChangeFeedScenario"/>, whose clients then run.</summary>
+    public bool HasFeed { get; init; }
+
     /// <summary>The approximate total rate of all clients while the cluster answers.</summary>
     public int RequestsPerSecond { get; init; } = 60;
 
@@ -126,6 +129,7 @@ internal sealed record WorkloadOptions
         .. ModuleKinds.Count > 0 ? (string[])["modules"] : [],
         .. HasSearch ? (string[])["search"] : [],
         .. HasProtectedQueue ? (string[])["protected-queue"] : [],
+        .. HasFeed ? (string[])["feed"] : [],
         .. HasSharedTransactions ? (string[])["serializability"] : [],
         .. HasPlacementRules ? (string[])["placement-rules"] : [],
         HasNewerCommands ? "newer-commands" : "older-commands",

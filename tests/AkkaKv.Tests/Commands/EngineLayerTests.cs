@@ -15,7 +15,7 @@ public sealed class EngineLayerTests
         ["Storage"],
         ["Execution", "Access", nameof(CommandContext), nameof(CommandHandler), nameof(CommandHandlerTable)],
         ["Scripts"],
-        ["Results", "Catalog", "Ownership", "Placement", "Upgrade", "Eviction"],
+        ["Results", "Catalog", "Ownership", "Placement", "Upgrade", "Eviction", "Feeds"],
         ["Checks"],
         ["CrossShard"],
         ["Dispatch", "Maintenance"],

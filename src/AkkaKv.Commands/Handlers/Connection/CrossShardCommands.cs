@@ -2,6 +2,7 @@ using System.Text;
 using AkkaKv.Commands.Handlers.Streams;
 using AkkaKv.Definitions;
 using AkkaKv.Engine.CrossShard;
+using AkkaKv.Engine.Feeds;
 using AkkaKv.Engine.Scripts;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
@@ -11,7 +12,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Commands.Handlers.Connection;
 
 /// <summary>The CLIENT ROUTED subcommands of transactions across shards. Their sender has proved that it knows the cluster's secret.</summary>
-internal sealed class CrossShardCommands(CrossShardTransactions transactions, ScriptCache scripts)
+internal sealed class CrossShardCommands(CrossShardTransactions transactions, ScriptCache scripts, FeedDelivery feeds)
 {
     private const int FirstArgument = 3;
 
@@ -182,6 +183,10 @@ internal sealed class CrossShardCommands(CrossShardTransactions transactions, Sc
             AwaitRequest key = AwaitRequest.Parser.ParseInput(payload);
             DataType type = key.IsSortedSet ? DataType.ZSet : DataType.List;
             transactions.Pops.Answer(context, key, key.Stream is { } stream ? new StreamReadReport(stream) : new AwaitedKeyReport(type, key.LengthMin));
+        }
+        else if (context.IsWord(2, "FEED"u8))
+        {
+            feeds.Receive(context, FeedBatch.Parser.ParseInput(payload));
         }
         else if (context.IsWord(2, "LASTOF"u8))
         {

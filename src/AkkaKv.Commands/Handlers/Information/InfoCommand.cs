@@ -12,7 +12,7 @@ namespace AkkaKv.Commands.Handlers.Information;
 /// </remarks>
 internal sealed class InfoCommand(
     Func<IClusterStatusSource?> getStatus, ReplicationInfoSection replicationInfoSection, PortAndTlsInfoFields portAndTlsInfoFields,
-    ServerInfoSections serverInfoSections, StatisticsInfoSections statisticsInfoSections, MemoryInfoSection memoryInfoSection)
+    ServerInfoSections serverInfoSections, StatisticsInfoSections statisticsInfoSections, MemoryInfoSection memoryInfoSection, FeedInfoSection feedInfoSection)
 {
     private readonly (string Name, bool IsDefault, Action<CommandContext, InfoText> Write)[] _sections =
     [
@@ -22,6 +22,7 @@ internal sealed class InfoCommand(
         ("memory", true, memoryInfoSection.Write),
         ("persistence", true, serverInfoSections.WritePersistence),
         ("stats", true, statisticsInfoSections.WriteStatistics),
+        ("feeds", true, feedInfoSection.Write),
         ("replication", true, replicationInfoSection.Write),
         ("cpu", true, serverInfoSections.WriteProcessor),
         ("modules", true, ServerInfoSections.WriteModules),

@@ -30,6 +30,7 @@ internal sealed class DatabaseWideCommands(IServerControl server, ForeignSlotKey
 
         Database database = context.Database;
         flushAuditRecorder.Record(context, $"FLUSHDB of database {database.Index}", database.Count);
+        context.Effects.NotifyFeeds("flushdb"u8, database);
         if (database.Index == 0)
         {
             DropIndexes(context);
@@ -57,6 +58,11 @@ internal sealed class DatabaseWideCommands(IServerControl server, ForeignSlotKey
         }
 
         flushAuditRecorder.Record(context, "FLUSHALL", Enumerable.Range(0, context.Store.DatabaseCount).Sum(index => (long)context.Store[index].Count));
+        for (int i = 0; i < context.Store.DatabaseCount; i++)
+        {
+            context.Effects.NotifyFeeds("flushall"u8, context.Store[i]);
+        }
+
         DropIndexes(context);
         if (context.Effects.IsTentative)
         {
@@ -101,6 +107,8 @@ internal sealed class DatabaseWideCommands(IServerControl server, ForeignSlotKey
             context.Effects.AllKeysChanged(context.Store[first], context.Store[second], context.NowMs);
             context.Effects.AllKeysChanged(context.Store[second], context.Store[first], context.NowMs);
             context.Store.Swap(first, second);
+            context.Effects.NotifyFeeds("swapdb"u8, context.Store[first]);
+            context.Effects.NotifyFeeds("swapdb"u8, context.Store[second]);
             context.Effects.WakeAll(context.Store[first]);
             context.Effects.WakeAll(context.Store[second]);
         }

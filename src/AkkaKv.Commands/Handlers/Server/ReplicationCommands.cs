@@ -5,6 +5,7 @@ using AkkaKv.Engine.Clients;
 using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.CrossShard;
 using AkkaKv.Engine.Dispatch;
+using AkkaKv.Engine.Feeds;
 using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Placement;
 using AkkaKv.Engine.Results;
@@ -18,7 +19,8 @@ namespace AkkaKv.Commands.Handlers.Server;
 /// <summary>ROLE, REPLICAOF and WAIT, plus PSYNC, SYNC and REPLCONF, which are passed on to the server's replication code.</summary>
 internal sealed class ReplicationCommands(
     IServerControl server, IReplicationControl replication, ScriptEngine scripts, BlockedSessions blockedSessions, ConnectionAdmission admission,
-    DemotedMasterClients demotedClients, SlotMoveWriteTagger moveMarks, RouterResults results, RoundRecords rounds, ShardPlacement placement)
+    DemotedMasterClients demotedClients, SlotMoveWriteTagger moveMarks, RouterResults results, RoundRecords rounds, ShardPlacement placement,
+    FeedOutboxes outboxes)
 {
     public void Role(CommandContext context)
     {
@@ -136,7 +138,7 @@ internal sealed class ReplicationCommands(
             admission.Recognize(context.Session);
         }
 
-        if (!StreamRecordHandler.TryExecute(context, scripts.Shared, results, rounds, placement, moveMarks)
+        if (!StreamRecordHandler.TryExecute(context, scripts.Shared, results, rounds, placement, moveMarks, outboxes)
             && !ScriptsAsCommands.TryTakeMark(scripts.Cache, context.Session, context.Args))
         {
             replication.ReplicaConfiguration(context.Session, context.Args);

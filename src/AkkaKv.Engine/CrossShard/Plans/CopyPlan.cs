@@ -195,7 +195,7 @@ internal class CopyPlan : CommandPlan
         }
 
         long expiry = RunHere(decision, copy, "PEXPIRETIME", name).Integer;
-        var events = new EventNames { Names = { names.Events.GetValueOrDefault(KeyCopies.IdOf(database, name))?.Names ?? [] } };
+        EventNames events = names.Events.GetValueOrDefault(KeyCopies.IdOf(database, name))?.Clone() ?? new();
         (RespValue value, long formerExpiry) = (DumpForOwner(decision, copy, name), ExpiryHere(decision, copy));
         bool exists = expiry >= -1 && !value.IsNull;
 

@@ -18,7 +18,7 @@ internal static class MetricReference
     [
         "quorum_standing:epoch=1",
         "role:slave", "quorum_nodes_present:3/3", "cross_shard_requests:1", "slave0:ip=10.0.0.12,port=6379,state=online,offset=1,lag=0",
-        "latency_percentiles_usec_get:p50=1", "lost_links_replica:1", "disk_size_bytes:1", "maxmemory_protected:db 1",
+        "latency_percentiles_usec_get:p50=1", "lost_links_replica:1", "disk_size_bytes:1", "maxmemory_protected:db 1", "feed_count:1",
         "# Commandstats", "cmdstat_get:calls=1,usec=1,rejected_calls=0,failed_calls=0",
         "# Errorstats", "errorstat_ERR:count=1",
         "# Keyspace", "db0:keys=1,expires=0,avg_ttl=0",
