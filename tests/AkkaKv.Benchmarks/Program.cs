@@ -3,6 +3,7 @@ using AkkaKv.Benchmarks.Backups;
 using AkkaKv.Benchmarks.Cache;
 using AkkaKv.Benchmarks.Conditions;
 using AkkaKv.Benchmarks.Documents;
+using AkkaKv.Benchmarks.Engine;
 using AkkaKv.Benchmarks.Failover;
 using AkkaKv.Benchmarks.Footprint;
 using AkkaKv.Benchmarks.Latency;

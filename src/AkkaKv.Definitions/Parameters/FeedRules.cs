@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Definitions.Parameters;
@@ -15,18 +16,16 @@ public sealed class FeedRules
     private readonly FeedRule[] _feeds;
     private readonly Initials _initials;
 
+    /// <summary>The first eight bytes of each prefix.</summary>
+    private readonly (ulong Bytes, ulong Mask)[] _heads;
+
     private FeedRules(IEnumerable<FeedRule> feeds)
     {
         _feeds = [.. feeds.OrderBy(feed => feed.Stream, StringComparer.Ordinal)];
-        foreach (FeedRule feed in _feeds)
+        _heads = [.. _feeds.SelectMany(feed => feed.Prefixes.DefaultIfEmpty("").Append(InternalPrefix)).Select(HeadOf).Distinct()];
+        for (int initial = 0; initial <= byte.MaxValue; initial++)
         {
-            IEnumerable<int> initials = feed.Prefixes.Count == 0
-                ? Enumerable.Range(0, byte.MaxValue + 1)
-                : feed.Prefixes.Append(InternalPrefix).Select(prefix => (int)prefix[0]);
-            foreach (int initial in initials)
-            {
-                _initials[initial] = true;
-            }
+            _initials[initial] = Array.Exists(_heads, head => (initial & (byte)head.Mask) == (byte)head.Bytes);
         }
     }
 
@@ -83,9 +82,9 @@ public sealed class FeedRules
     /// <summary>These rules without the feed of a stream.</summary>
     public FeedRules Without(string stream) => new(_feeds.Where(feed => feed.Stream != stream));
 
-    /// <summary>False if a key is certainly of no interest to any feed, by its first byte. Most writes ask nothing else.</summary>
+    /// <summary>False if a key is certainly of no interest to any feed, by its first bytes. Most writes ask nothing else.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public bool MayCover(ReadOnlySpan<byte> key) => _initials[key.IsEmpty ? (byte)0 : key[0]];
+    public bool MayCover(ReadOnlySpan<byte> key) => _initials[key.IsEmpty ? (byte)0 : key[0]] && MatchesHead(key);
 
     /// <summary>Whether a feed covers a key. None covers the streams of the feeds.</summary>
     public bool Cover(int database, ReadOnlySpan<byte> key)
@@ -123,6 +122,36 @@ public sealed class FeedRules
 
     /// <summary>The text of the setting.</summary>
     public override string ToString() => string.Join<FeedRule>(' ', _feeds);
+
+    private static (ulong Bytes, ulong Mask) HeadOf(string prefix)
+    {
+        (ulong bytes, ulong mask) = (0, 0);
+        for (int i = Math.Min(prefix.Length, sizeof(ulong)) - 1; i >= 0; i--)
+        {
+            (bytes, mask) = ((bytes << 8) | prefix[i], (mask << 8) | byte.MaxValue);
+        }
+
+        return (bytes, mask);
+    }
+
+    /// <summary>A key of less than eight bytes is left to the exact comparison.</summary>
+    private bool MatchesHead(ReadOnlySpan<byte> key)
+    {
+        if (!BinaryPrimitives.TryReadUInt64LittleEndian(key, out ulong first))
+        {
+            return true;
+        }
+
+        foreach ((ulong bytes, ulong mask) in _heads)
+        {
+            if ((first & mask) == bytes)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     [InlineArray(byte.MaxValue + 1)]
     private struct Initials

@@ -54,7 +54,11 @@ internal sealed class FeedDelivery(
             effects.EndGroup();
         }
 
-        outboxes.All.ForEach(Send);
+        foreach (FeedOutbox outbox in outboxes.All)
+        {
+            Send(outbox);
+        }
+
         return streams.AddedCount != addedBefore;
     }
 

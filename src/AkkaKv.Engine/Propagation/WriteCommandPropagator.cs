@@ -273,7 +273,7 @@ public sealed class WriteCommandPropagator
     {
         if (HasStreamConsumers)
         {
-            RequestWriter.Write(_pending, StreamRecords.Encode(record).View);
+            StreamRecords.Write(_pending, record);
             _pendingCount++;
         }
     }

@@ -18,6 +18,18 @@ public static class StreamRecords
     /// <summary>The command that carries a record.</summary>
     public static OwnedRequestArguments Encode(StreamRecord record) => new("REPLCONF"u8.ToArray(), "capa"u8.ToArray(), [.. Prefix, .. record.ToByteArray()]);
 
+    /// <summary>Writes the command that carries a record. A small one needs no allocation.</summary>
+    public static void Write(OutputBuffer target, StreamRecord record)
+    {
+        const int stackBytesMax = 1024;
+        var length = Prefix.Length + record.CalculateSize();
+        var capability = length <= stackBytesMax ? stackalloc byte[length] : new byte[length];
+        Prefix.CopyTo(capability);
+        record.WriteTo(capability[Prefix.Length..]);
+        target.Write("*3\r\n$8\r\nREPLCONF\r\n$4\r\ncapa\r\n"u8);
+        RequestWriter.WriteArgument(target, capability);
+    }
+
     /// <summary>Whether a command carries a record.</summary>
     /// <param name="command">Any command.</param>
     /// <param name="record">The record; null if it is <see cref="Unreadable"/>, which the caller must report.</param>

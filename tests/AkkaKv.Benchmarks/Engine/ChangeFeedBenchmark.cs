@@ -22,17 +22,19 @@ internal sealed class ChangeFeedBenchmark : IDisposable
         """;
 
     private const int WritesPerTurn = 10_000;
+    private const int OutboxEntries = 500;
     private const string BeforeNumber = "*3\r\n$3\r\nSET\r\n$17\r\nuser:";
     private const long NowMs = 1_700_000_000_000;
 
-    private static readonly (string Name, string Feeds)[] Cases =
+    private static readonly (string Name, string Feeds, bool UsesOutbox)[] Cases =
     [
-        ("no feed", ""),
-        ("no feed, again", ""),
-        ("a feed of other keys", "stream changes prefix order:"),
-        ("a feed of other keys that begin alike", "stream changes prefix users:"),
-        ("a feed of these keys", "stream changes prefix user: maxlen 100000"),
-        ("a feed of these keys, with values", "stream changes prefix user: maxlen 100000 values 100"),
+        ("no feed", "", false),
+        ("no feed, again", "", false),
+        ("a feed of other keys", "stream changes prefix order:", false),
+        ("a feed of other keys that begin alike", "stream changes prefix users:", false),
+        ("a feed of these keys", "stream changes prefix user: maxlen 100000", false),
+        ("a feed of these keys, with values", "stream changes prefix user: maxlen 100000 values 100", false),
+        ("a feed of these keys, through an outbox", "stream changes prefix user: maxlen 100000", true),
     ];
 
     private readonly KeyValueStore _store = new(databaseCount: 1, hashSeed: 1);
@@ -59,7 +61,8 @@ internal sealed class ChangeFeedBenchmark : IDisposable
         var (keys, rounds) = (arguments.Number("--keys", 100_000), arguments.Number("--rounds", 100, max: 10_000));
         arguments.End();
         using var benchmark = new ChangeFeedBenchmark(keys);
-        var turns = Enumerable.Range(0, 2 * rounds).Select(_ => Array.ConvertAll(Cases, one => benchmark.Measure(one.Feeds))).ToList()[rounds..];
+        var turns = Enumerable.Range(0, 2 * rounds)
+            .Select(_ => Array.ConvertAll(Cases, one => benchmark.Measure(one.Feeds, one.UsesOutbox))).ToList()[rounds..];
         Console.WriteLine($"{keys:N0} keys. Processor time and managed memory of a SET; medians of {rounds} turns.");
         MarkdownTable.Header("feeds", "ns", "ratio", "bytes");
         foreach (var (index, one) in Cases.Index())
@@ -80,20 +83,43 @@ internal sealed class ChangeFeedBenchmark : IDisposable
         _store.Dispose();
     }
 
-    private (double Nanoseconds, double Bytes) Measure(string feeds)
+    private void Run(params string[] lines) =>
+        Array.ForEach(lines, line => _engine.Execute(_session, new OwnedRequestArguments([.. line.Split(' ').Select(Encoding.ASCII.GetBytes)]).View, NowMs));
+
+    private (double Nanoseconds, double Bytes) Measure(string feeds, bool usesOutbox)
     {
         _engine.Settings.Feeds = FeedRules.Parse(feeds, out var rules) is { } wrong ? throw new InvalidOperationException(wrong) : rules;
+
+        // The first pass keeps the previous setting's traces in the processor's caches out of the figure.
+        Write(usesOutbox);
         var (allocated, started) = (GC.GetAllocatedBytesForCurrentThread(), ThreadCpuClock.Nanoseconds());
+        Write(usesOutbox);
+        var (nanoseconds, bytes) = (ThreadCpuClock.Nanoseconds() - started, GC.GetAllocatedBytesForCurrentThread() - allocated);
+        return usesOutbox && !_engine.Describe(NowMs).Contains("feed_dropped_entries:0\r\nfeed_waiting_entries:0", StringComparison.Ordinal)
+            ? throw new InvalidOperationException("The outbox has not delivered all entries.")
+            : ((double)nanoseconds / WritesPerTurn, (double)bytes / WritesPerTurn);
+    }
+
+    private void Write(bool usesOutbox)
+    {
         for (var i = 0; i < WritesPerTurn; i++)
         {
+            // While its stream has another type, a feed's entries take the way of those for another shard, apart from the network.
+            if (usesOutbox && i % OutboxEntries == 0)
+            {
+                Run("RENAME changes kept", "SET changes text");
+            }
+
             (++_written % _keys).TryFormat(_set.AsSpan(BeforeNumber.Length), out _, "D12");
             _batch.Clear();
             _parser.Parse(_set, 0, _set.Length, _batch, out _);
             _engine.Execute(_session, _batch[0], NowMs);
             _session.Output.Consume(_session.Output.Length);
+            if (usesOutbox && i % OutboxEntries == OutboxEntries - 1)
+            {
+                Run("RENAME kept changes");
+                _engine.Housekeeping.EndTurn(NowMs);
+            }
         }
-
-        return (
-            (double)(ThreadCpuClock.Nanoseconds() - started) / WritesPerTurn, (double)(GC.GetAllocatedBytesForCurrentThread() - allocated) / WritesPerTurn);
     }
 }

@@ -24,21 +24,5 @@ public sealed class ProtectedKeysGuideTests
         Assert.Equal("prefix bull: db 1", (await node.CallAsync("CONFIG", "GET", "maxmemory-protected"))[1].Text);
     }
 
-    private static async Task TypeSessionAsync(int port)
-    {
-        string session = MarkdownPage.Named("cache-beside-jobs.md").Blocks.Single(block => block.StartsWith("$ ", StringComparison.Ordinal));
-        foreach (string[] step in $"\n{session.TrimEnd()}".Split("\n$ ")[1..].Select(step => step.Split('\n')))
-        {
-            string[] words = step[0].Replace("7000", $"{port}").Split(' ');
-
-            // The page shows a terminal, which gets the type of a reply. A new cluster takes rules only when it has its feature level.
-            string shown = string.Join('\n', step[1..]).Replace("(integer) ", "").Replace("(error) ", "");
-            await Eventually.TrueAsync($"'{shown}' from {step[0]}", async () =>
-            {
-                using TestProcess command = TestProcess.AkkaKv(words[1..]);
-                await command.EndAsync();
-                return command.Output.TrimEnd() == shown;
-            });
-        }
-    }
+    private static Task TypeSessionAsync(int port) => GuideSession.TypeAsync("cache-beside-jobs.md", port);
 }

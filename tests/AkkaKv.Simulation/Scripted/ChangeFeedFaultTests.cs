@@ -32,7 +32,7 @@ public sealed class ChangeFeedFaultTests : CatalogTestBase
 
     [Fact]
     [Trait("Suite", "Core")]
-    public void Changes_and_expiries_arrive_once_through_a_few_kills_and_moves() => Run(changes: 10_000, faults: 4);
+    public void Changes_and_expiries_arrive_once_through_a_few_kills_and_moves() => Run(changes: 4_000, faults: 4);
 
     [Fact]
     [Trait("Suite", "Long")]

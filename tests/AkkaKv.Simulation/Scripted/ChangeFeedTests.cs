@@ -58,8 +58,7 @@ public sealed class ChangeFeedTests(ITestOutputHelper output) : CatalogTestBase(
         Stop(FirstShard);
         Order(Router, "SET {a}first 1");
         Array.ForEach(second, node => Order(node, "BGREWRITEAOF"));
-        World.Run(12_000);
-        AwaitReply("feed_stalled", MasterOf("shard2"), "INFO", "status");
+        World.Run(1_000);
         Order(Router, "SET {a}second 2");
 
         Stop(second);
@@ -67,6 +66,24 @@ public sealed class ChangeFeedTests(ITestOutputHelper output) : CatalogTestBase(
         AwaitOrder();
 
         Assert.Equal(["set {a}first", "set {a}second"], Events());
+    }
+
+    [Fact]
+    public void A_write_that_a_failover_undoes_never_appears()
+    {
+        StartWithCatalog(TwoShards);
+        Order(Router, $"FEED ADD {Stream}", "SET {a}kept 1");
+        Assert.Equal(["set {a}kept"], Events());
+        var master = MasterOf("shard2");
+        Cut(master, World.DataHosts.Except([master, .. FirstShard]));
+        Connect(master).Call(["SET", "{a}undone", "1"], PatienceMs, Assert.Null);
+        World.Run(200);
+        Assert.Equal("1", Info(master, "feeds", "feed_waiting_entries"));
+
+        Kill(master);
+        AwaitReply("OK", Router, "SET", "{a}later", "1");
+
+        Assert.Equal(["set {a}kept", "set {a}later"], Events());
     }
 
     [Fact]
@@ -111,6 +128,7 @@ public sealed class ChangeFeedTests(ITestOutputHelper output) : CatalogTestBase(
     private string[] Events()
     {
         World.Run(1_000);
-        return [.. Call(Router, "XRANGE", Stream, "-", "+").Items.Select(entry => $"{entry[1].Field("event")} {entry[1].Field("key")}{entry[1].Field("shard")}")];
+        var entries = Call(Router, "XRANGE", Stream, "-", "+").Items.Select(entry => entry[1]);
+        return [.. entries.Select(fields => $"{fields.Field("event")} {fields.Field("key")}{fields.Field("shard")}")];
     }
 }

@@ -37,6 +37,21 @@ public sealed class ResourceAdviceTests(ITestOutputHelper output) : MachineAdvic
         AwaitHealthy();
     }
 
+    [Fact]
+    public void A_feed_whose_stream_has_another_type_goes_on_when_that_key_is_deleted()
+    {
+        Form(3, RosterWorld.Plain);
+        Assert.Equal("OK", Route("FEED", "ADD", "changes", "PREFIX", "user:"));
+        Assert.Equal("OK", Route("MSET", "changes", "text", "user:1", "alice"));
+
+        Expect("feed_stalled", "delete the stream's key");
+        Assert.Equal("stream changes prefix user:", Status.Feeds);
+        Route("DEL", "changes");
+
+        AwaitHealthy();
+        Assert.Equal("1", Route("XLEN", "changes"));
+    }
+
     [Theory]
     [InlineData("delete protected keys")]
     [InlineData("protect fewer")]

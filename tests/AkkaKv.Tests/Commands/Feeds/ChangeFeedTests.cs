@@ -13,7 +13,8 @@ public sealed class ChangeFeedTests : IDisposable
     [Fact]
     public void Each_change_of_a_matching_key_is_one_numbered_entry()
     {
-        Order("FEED ADD u:feed PREFIX u: PREFIX order:", "SET u:1 a", "SET other b", "GET u:2", "DEL u:2", "SET u:1 b NX", "RPUSH order:1 x", "LTRIM order:1 0 5");
+        Order("FEED ADD u:feed PREFIX u: PREFIX order:", "SET u:1 a", "SET other b", "GET u:2", "DEL u:2", "SET u:1 b NX");
+        Order("RPUSH order:1 x", "LTRIM order:1 0 5");
         Order("RENAME u:1 gone", "BF.ADD u:filter x", "BF.ADD u:filter x", "XGROUP CREATE u:feed workers 0", "SELECT 1", "SET u:1 c", "SELECT 0");
 
         Assert.Equal(
