@@ -15,7 +15,8 @@ internal sealed class ServerScenarios(ArgumentPool pool, SessionComparisonOption
         "SLOWLOG GET", "SLOWLOG LEN", "LATENCY DOCTOR", "LATENCY HISTOGRAM get", "FUNCTION STATS", "FUNCTION DUMP", "FUNCTION LIST", "CLIENT LIST",
         "DEBUG OBJECT {b}n0", "DEBUG OBJECT {c}n0",
         .. CommandTable.Default.RowsAndSubcommands.Where(row =>
-            row is { Name: "help", Module: null, Parent.Name: not ("checkpoint" or "cluster" or "commandlog" or "eviction" or "feed" or "himport" or "hotkeys") })
+            row is { Name: "help", Module: null }
+                && row.Parent is { Name: not ("checkpoint" or "cluster" or "commandlog" or "eviction" or "feed" or "himport" or "hotkeys") })
                 .Select(row => row.FullName.Replace('|', ' ').ToUpperInvariant()),
     ];
 
