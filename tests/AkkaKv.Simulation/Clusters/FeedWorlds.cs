@@ -13,7 +13,7 @@ internal static class FeedWorlds
 
     public static ClusterOptions Adapt(ClusterOptions drawn) => drawn with
     {
-        DataTuning = [.. drawn.DataTuning, $"keyspace.feeds={ChangeFeedScenario.Rule}"],
+        DataTuning = [.. drawn.DataTuning, $"keyspace.feeds={ChangeFeedScenario.Rule} db {drawn.Workload.Database}"],
         Workload = drawn.Workload with { HasFeed = true },
     };
 }
