@@ -181,7 +181,7 @@ public sealed class CommandEngine : IDisposable
         Placement = new ShardPlacement(store, server, _scope, locks, Waiting, Effects, Results, Slots, CatalogGate, replication, ForeignKeys);
         var feedStreams = new FeedStreams(store, Authority, locks, Effects, Expiry);
         var outboxes = new FeedOutboxes(server, Effects);
-        var feedWriter = new FeedWriter(settings, server, _scope, Turns, feedStreams, outboxes, new RandomSequence(~randomSeed));
+        var feedWriter = new FeedWriter(settings, _scope, Turns, feedStreams, outboxes, new RandomSequence(~randomSeed));
         var feedDelivery = new FeedDelivery(settings, server, _scope, _otherShards, Turns, Effects, Results, feedStreams, outboxes);
         Feeds = new ChangeFeeds(server, feedStreams, outboxes, feedWriter, feedDelivery, new FeedHandover(server, _scope, outboxes));
         _modules.Add(outboxes);

@@ -86,7 +86,7 @@ internal sealed class CommandEffects(
         }
         else
         {
-            EndGroupWithFeeds();
+            EndGroupWithFeeds(server.UnixMs);
         }
     }
 
@@ -170,7 +170,7 @@ internal sealed class CommandEffects(
 
     /// <inheritdoc cref="WriteCommandPropagator.EndCommand"/>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public void EndCommand(ClientSession session, CommandRow row, in RequestArguments request, int database, bool changed)
+    public void EndCommand(ClientSession session, CommandRow row, in RequestArguments request, int database, bool changed, long nowMs)
     {
         if (fedChanges.Count == 0)
         {
@@ -178,7 +178,7 @@ internal sealed class CommandEffects(
         }
         else
         {
-            EndCommandWithFeeds(session, row, request, database, changed);
+            EndCommandWithFeeds(session, row, request, database, changed, nowMs);
         }
     }
 
@@ -190,7 +190,7 @@ internal sealed class CommandEffects(
     {
         if (fedChanges.Count > 0 && propagation.BeginGroup())
         {
-            EndGroupWithFeeds();
+            EndGroupWithFeeds(server.UnixMs);
         }
 
         propagation.Flush();
@@ -207,6 +207,9 @@ internal sealed class CommandEffects(
     public void PropagateArgument(ReadOnlySpan<byte> argument) => propagation.AddArgument(argument);
 
     public void PropagateArgument(long argument) => propagation.AddArgument(argument);
+
+    /// <inheritdoc cref="WriteCommandPropagator.AddEncoded"/>
+    public void PropagateEncoded(ReadOnlySpan<byte> arguments) => propagation.AddEncoded(arguments);
 
     /// <inheritdoc cref="WriteCommandPropagator.AddRecord"/>
     public void PropagateRecord(StreamRecord record)
@@ -442,7 +445,7 @@ internal sealed class CommandEffects(
         }
     }
 
-    private void EndCommandWithFeeds(ClientSession session, CommandRow row, in RequestArguments request, int database, bool changed)
+    private void EndCommandWithFeeds(ClientSession session, CommandRow row, in RequestArguments request, int database, bool changed, long nowMs)
     {
         bool isOutermost = propagation.BeginGroup();
         try
@@ -454,19 +457,19 @@ internal sealed class CommandEffects(
         {
             if (isOutermost)
             {
-                EndGroupWithFeeds();
+                EndGroupWithFeeds(nowMs);
             }
         }
     }
 
-    private void EndGroupWithFeeds()
+    private void EndGroupWithFeeds(long nowMs)
     {
         try
         {
             if (!IsTentative)
             {
                 propagation.SendTogether();
-                fedChanges.Write();
+                fedChanges.Write(nowMs);
             }
         }
         finally

@@ -78,7 +78,7 @@ internal sealed class BlockedCommandRunner(
             trackingTable.EndReply();
             long nanoseconds = server.TimestampNanoseconds - started;
             effects.CountChanges(context.Changes);
-            effects.EndCommand(session, blocked.Row, context.Args, awaited.DatabaseIndex, changed: false);
+            effects.EndCommand(session, blocked.Row, context.Args, awaited.DatabaseIndex, changed: false, nowMs);
             recorder.EndRequest(session, replied, isAnswered: ended);
             if (!ended)
             {

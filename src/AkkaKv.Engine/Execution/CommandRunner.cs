@@ -251,7 +251,7 @@ internal sealed class CommandRunner(
             moveMarks.Send();
         }
 
-        effects.EndCommand(session, row, request, database.Index, changes > 0);
+        effects.EndCommand(session, row, request, database.Index, changes > 0, context.NowMs);
         effects.Unconfirmed?.EndCommand(session, row, request, database.Index, changes > 0);
         context.Changes = changesBefore + changes;
         session.WriteOffset = replication.Offset;

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Engine.Effects;
@@ -19,6 +20,8 @@ internal sealed class FeedStreams(KeyValueStore store, WriteAuthority authority,
 
     /// <summary>The time in a cursor's id. It lies behind every entry, so that the group never has anything to read, and keeps nothing from a trim.</summary>
     private const ulong CursorMs = long.MaxValue;
+
+    private readonly byte[] _gathered = new byte[1024];
 
     /// <summary>The highest time in an id that this node has given.</summary>
     private ulong _lastMs;
@@ -137,14 +140,43 @@ internal sealed class FeedStreams(KeyValueStore store, WriteAuthority authority,
     private void Propagate(FeedTarget target, StreamId id, in EntryFields fields)
     {
         effects.PropagateRemoval(target.Database, 3 + (2 * fields.Count));
-        effects.PropagateArgument("XADD"u8);
-        effects.PropagateArgument(target.Stream.Span);
-        PropagateId(id);
+        Span<byte> text = stackalloc byte[StreamId.MaxTextLength];
+        int length = Gather(0, "XADD"u8);
+        length = Gather(length, target.Stream.Span);
+        length = Gather(length, text[..id.Write(text)]);
         for (int i = 0; i < fields.Count; i++)
         {
-            effects.PropagateArgument(fields.Field(i));
-            effects.PropagateArgument(fields.Value(i));
+            length = Gather(Gather(length, fields.Field(i)), fields.Value(i));
         }
+
+        effects.PropagateEncoded(_gathered.AsSpan(0, length));
+    }
+
+    /// <summary>Encodes a short argument behind the gathered ones, which is quicker than to pass each on. Returns their new length.</summary>
+    private int Gather(int length, ReadOnlySpan<byte> argument)
+    {
+        const int shortMax = 99, framingMax = 7;
+        Span<byte> free = _gathered.AsSpan(length);
+        if (argument.Length > shortMax || argument.Length + framingMax > free.Length)
+        {
+            effects.PropagateEncoded(_gathered.AsSpan(0, length));
+            effects.PropagateArgument(argument);
+            return 0;
+        }
+
+        int at = 0;
+        free[at++] = (byte)'$';
+        if (argument.Length >= 10)
+        {
+            free[at++] = (byte)('0' + (argument.Length / 10));
+        }
+
+        free[at++] = (byte)('0' + (argument.Length % 10));
+        "\r\n"u8.CopyTo(free[at..]);
+        argument.CopyTo(free[(at + 2)..]);
+        at += 2 + argument.Length;
+        "\r\n"u8.CopyTo(free[at..]);
+        return length + at + 2;
     }
 
     private void PropagateId(StreamId id)
@@ -159,8 +191,10 @@ internal sealed class FeedStreams(KeyValueStore store, WriteAuthority authority,
 
         public int Count => 1 + (words.Count / 2);
 
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
         public ReadOnlySpan<byte> Field(int index) => index == 0 ? "seq"u8 : words[(2 * index) - 2];
 
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
         public ReadOnlySpan<byte> Value(int index) => index == 0 ? _number : words[(2 * index) - 1];
     }
 }

@@ -1,6 +1,5 @@
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Engine.Cluster;
-using AkkaKv.Engine.Host;
 using AkkaKv.Engine.Observers;
 using AkkaKv.Engine.State;
 using AkkaKv.Protocol.Records;
@@ -10,14 +9,13 @@ namespace AkkaKv.Engine.Feeds;
 
 /// <summary>Makes the entries for a request's changes, and adds each to its stream, or to an outbox if the stream cannot take it now.</summary>
 /// <param name="settings">Has the feeds.</param>
-/// <param name="server">The clock.</param>
 /// <param name="scope">The shard.</param>
 /// <param name="turns">Gives an outbox the turn in which it is delivered.</param>
 /// <param name="streams">The streams at this shard.</param>
 /// <param name="outboxes">This shard's outboxes.</param>
 /// <param name="tokens">A sequence that nothing else uses or restarts, so that no token repeats.</param>
 internal sealed class FeedWriter(
-    ServerSettings settings, IServerControl server, ShardScope scope, TurnRequests turns, FeedStreams streams, FeedOutboxes outboxes, RandomSequence tokens)
+    ServerSettings settings, ShardScope scope, TurnRequests turns, FeedStreams streams, FeedOutboxes outboxes, RandomSequence tokens)
     : IFeedWriter
 {
     // An outbox may take a sixteenth of maxmemory, within these bounds. The lower one exceeds a batch, so the gap at the end of a full outbox is in no batch
@@ -32,9 +30,9 @@ internal sealed class FeedWriter(
 
     private long OutboxLimit => settings.MaxMemory == 0 ? OutboxBytesMax : Math.Clamp(settings.MaxMemory / 16, OutboxBytesMin, OutboxBytesMax);
 
-    public void Write(FedChanges changes)
+    public void Write(FedChanges changes, long nowMs)
     {
-        (FeedWords words, long nowMs) = (changes.Words, server.UnixMs);
+        FeedWords words = changes.Words;
         for (int i = 0, count = changes.Count; i < count; i++)
         {
             FedChange change = changes[i];

@@ -43,5 +43,5 @@ internal struct FedChange
 internal interface IFeedWriter
 {
     /// <summary>Called while a group of effects is open, so that the entries are replicated in one transaction with their changes.</summary>
-    void Write(FedChanges changes);
+    void Write(FedChanges changes, long nowMs);
 }

@@ -46,7 +46,13 @@ internal sealed class FedChanges(KeyValueStore store, ServerSettings settings, I
             return;
         }
 
-        if (Covers(database, key))
+        // Most handlers report the change of a key, and then name it.
+        if (EndsWithUnnamed(database, key))
+        {
+            ref FedChange last = ref CollectionsMarshal.AsSpan(_changes)[^1];
+            (last.Kind, last.Event, _hasEvent) = (FedChangeKind.Event, Words.Add(name), true);
+        }
+        else if (Covers(database, key))
         {
             _hasEvent = true;
             Add(FedChangeKind.Event, database.Index, key, name);
@@ -61,8 +67,7 @@ internal sealed class FedChanges(KeyValueStore store, ServerSettings settings, I
     [MethodImpl(MethodImplOptions.NoInlining)]
     public void NoteChange(Database database, ReadOnlySpan<byte> key)
     {
-        bool isRepeated = _completedCount < Count && key.SequenceEqual(Words[_changes[^1].Key]) && _changes[^1].Kind == FedChangeKind.Unnamed;
-        if (!_hasEvent && !isRepeated && Covers(database, key))
+        if (!_hasEvent && !EndsWithUnnamed(database, key) && Covers(database, key))
         {
             _changes.Add(new FedChange { Kind = FedChangeKind.Unnamed, Database = database.Index, Key = Words.Add(key) });
         }
@@ -139,12 +144,12 @@ internal sealed class FedChanges(KeyValueStore store, ServerSettings settings, I
     }
 
     /// <inheritdoc cref="IFeedWriter.Write"/>
-    public void Write()
+    public void Write(long nowMs)
     {
         try
         {
             Complete(by: null, row: null);
-            Writer.Write(this);
+            Writer.Write(this, nowMs);
         }
         finally
         {
@@ -162,6 +167,10 @@ internal sealed class FedChanges(KeyValueStore store, ServerSettings settings, I
             _changes.Capacity = KeptCapacityMax;
         }
     }
+
+    private bool EndsWithUnnamed(Database database, ReadOnlySpan<byte> key) =>
+        _completedCount < Count && _changes[^1] is { Kind: FedChangeKind.Unnamed } last && last.Database == database.Index
+        && key.SequenceEqual(Words[last.Key]);
 
     /// <summary>A copy counts as its key. The command that writes it back does not count, because the copy's events come with it.</summary>
     private bool Covers(Database database, ReadOnlySpan<byte> key) =>

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Engine.Observers;
 
@@ -6,26 +7,29 @@ namespace AkkaKv.Engine.Observers;
 internal sealed class FeedWords
 {
     private const int InitialBytes = 1024;
+    private const int InitialWords = 32;
     private const int KeptBytesMax = 256 * 1024;
 
-    private readonly List<int> _starts = [];
+    private int[] _starts = new int[InitialWords];
     private byte[] _bytes = [];
     private int _length;
 
-    public int Count => _starts.Count;
+    public int Count { get; private set; }
 
     public ReadOnlySpan<byte> Encoded => _bytes.AsSpan(0, _length);
 
     public ReadOnlySpan<byte> this[int index]
     {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
         get
         {
-            ReadOnlySpan<byte> rest = _bytes.AsSpan(_starts[index]);
-            return rest.Slice(sizeof(int), BinaryPrimitives.ReadInt32LittleEndian(rest));
+            int start = _starts[index] + sizeof(int);
+            return _bytes.AsSpan(start, (index + 1 < Count ? _starts[index + 1] : _length) - start);
         }
     }
 
     /// <summary>Adds a word, and returns its index.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int Add(ReadOnlySpan<byte> word)
     {
         word.CopyTo(Extend(word.Length));
@@ -45,18 +49,16 @@ internal sealed class FeedWords
     {
         if (count < Count)
         {
-            _length = _starts[count];
-            _starts.RemoveRange(count, Count - count);
+            (_length, Count) = (_starts[count], count);
         }
     }
 
     public void Clear()
     {
-        _starts.Clear();
-        _length = 0;
+        (_length, Count) = (0, 0);
         if (_bytes.Length > KeptBytesMax)
         {
-            (_bytes, _starts.Capacity) = ([], 0);
+            (_bytes, _starts) = ([], new int[InitialWords]);
         }
     }
 
@@ -73,6 +75,7 @@ internal sealed class FeedWords
         return encoded.IsEmpty;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private Span<byte> Extend(int length)
     {
         long end = (long)_length + sizeof(int) + length;
@@ -82,9 +85,14 @@ internal sealed class FeedWords
             Array.Resize(ref _bytes, (int)Math.Min(Math.Max(end + (end / 2), InitialBytes), int.MaxValue));
         }
 
+        if (Count == _starts.Length)
+        {
+            Array.Resize(ref _starts, 2 * Count);
+        }
+
         Span<byte> added = _bytes.AsSpan(_length, sizeof(int) + length);
         BinaryPrimitives.WriteInt32LittleEndian(added, length);
-        _starts.Add(_length);
+        _starts[Count++] = _length;
         _length = (int)end;
         return added[sizeof(int)..];
     }

@@ -254,6 +254,15 @@ public sealed class WriteCommandPropagator
         }
     }
 
+    /// <summary>Adds arguments that are bulk strings of RESP already.</summary>
+    internal void AddEncoded(ReadOnlySpan<byte> arguments)
+    {
+        if (_isAdding && !arguments.IsEmpty)
+        {
+            _pending.Write(arguments);
+        }
+    }
+
     /// <summary>Sends replicas a command that changes no data, independently of the running command.</summary>
     internal void SendToReplicas(in RequestArguments request)
     {

@@ -64,16 +64,16 @@ public sealed class ChangeFeedTests : IDisposable
     public void A_replica_gets_each_entry_in_one_transaction_with_its_change_and_makes_none_itself()
     {
         using var replica = new TestNode();
-        replica.Line("FEED ADD feed MAXLEN 2");
-        Order("FEED ADD feed MAXLEN 2");
+        replica.Line("FEED ADD feed MAXLEN 2 VALUES 5000");
+        Order("FEED ADD feed MAXLEN 2 VALUES 5000");
         _ = _node.Propagated;
 
-        Order("SET k v", "PEXPIRE k 10");
+        Order($"RPUSH k {string.Join(' ', Enumerable.Range(1, 70).Append(99).Append(100).Select(length => new string('v', length)))}", "PEXPIRE k 10");
         _node.NowMs += 20;
         Order("SCAN 0");
 
         string[] stream = _node.Propagated;
-        Assert.Equal("MULTI SET XADD EXEC MULTI PEXPIREAT XADD EXEC MULTI DEL XADD XTRIM EXEC", string.Join(' ', stream.Select(line => line.Split(' ')[0])));
+        Assert.Equal("MULTI RPUSH XADD EXEC MULTI PEXPIREAT XADD EXEC MULTI DEL XADD XTRIM EXEC", string.Join(' ', stream.Select(line => line.Split(' ')[0])));
         (replica.Replication.IsReplica, replica.Client.Session.Kind) = (true, Engine.Sessions.SessionKind.Master);
         Array.ForEach(stream, line => replica.Client.DoMany(line.Split(' ')));
         Assert.Equal(_node.Line("XRANGE feed - +"), replica.Connect().Line("XRANGE feed - +"));
