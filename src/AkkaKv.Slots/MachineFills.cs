@@ -5,8 +5,8 @@ namespace AkkaKv.Slots;
 /// <param name="MaxMemory">Its <c>maxmemory</c>; 0 for none.</param>
 public record MachineSize(string Name, long MaxMemory)
 {
-    /// <summary>Whether it does not report. It gets no further keys: its limit is unknown, and they would have one running copy fewer.</summary>
-    public bool IsSilent { get; init; }
+    /// <summary>Whether it does not report, is being removed, or is gone. It gets no further keys, because they would lack a copy.</summary>
+    public bool IsAway { get; init; }
 }
 
 /// <summary>Which machines have each shard's keys, and how full that makes them.</summary>
@@ -48,18 +48,23 @@ public sealed class MachineFills
     /// <summary>The fraction of a machine's limit that is used.</summary>
     public double FillOf(MachineSize machine) => BytesOf(machine) / LimitOf(machine);
 
-    /// <summary>The fill that a machine would have with a copy of a shard, whose overhead comes along. A smaller machine has a smaller backlog.</summary>
-    public double FillWith(MachineSize machine, ShardLoad shard)
-    {
-        var scaled = shard.MaxMemory > 0 ? (double)shard.OverheadBytes * machine.MaxMemory / shard.MaxMemory : 0;
-        var overheadBytes = Math.Min(shard.OverheadBytes, Math.Max(machine.MaxMemory / 2.0, scaled));
-        var limit = machine.MaxMemory == 0 ? double.PositiveInfinity : Math.Clamp(machine.MaxMemory - overheadBytes, 1, LimitOf(machine));
-        return (BytesOf(machine) + shard.Bytes) / limit;
-    }
+    /// <summary>The fill that a machine would have with a copy of a shard.</summary>
+    public double FillWith(MachineSize machine, ShardLoad shard) => (BytesOf(machine) + shard.Bytes) / LimitWith(machine, shard);
+
+    /// <summary>How many bytes of a shard a machine can take before it has the given fill; negative if it is fuller already.</summary>
+    public double RoomFor(MachineSize machine, ShardLoad shard, double fill) => (fill * LimitWith(machine, shard)) - BytesOf(machine);
 
     /// <summary>The fill of a shard's fullest machine.</summary>
     public double FillOf(ShardLoad shard) => MachinesOf(shard).Select(machine => FillOf(machine)).DefaultIfEmpty().Max();
 
     /// <summary>The machines that have the first shard and not the second.</summary>
     public List<MachineSize> Only(ShardLoad shard, ShardLoad without) => [.. MachinesOf(shard).Except(MachinesOf(without))];
+
+    /// <summary>A shard's overhead comes along with its copy. A smaller machine has a smaller backlog.</summary>
+    private double LimitWith(MachineSize machine, ShardLoad shard)
+    {
+        var scaled = shard.MaxMemory > 0 ? (double)shard.OverheadBytes * machine.MaxMemory / shard.MaxMemory : 0;
+        var overheadBytes = Math.Min(shard.OverheadBytes, Math.Max(machine.MaxMemory / 2.0, scaled));
+        return machine.MaxMemory == 0 ? double.PositiveInfinity : Math.Clamp(machine.MaxMemory - overheadBytes, 1, LimitOf(machine));
+    }
 }

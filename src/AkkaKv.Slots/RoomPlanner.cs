@@ -48,7 +48,7 @@ public sealed class RoomPlanner(MachineFills fills)
     /// <summary>Cuts a move for balance so that no relief will undo it; null if nothing is left of it.</summary>
     public RebalanceMove? Fit(RebalanceMove move, ShardLoad source, ShardLoad target)
     {
-        if (fills.Only(target, source).Exists(machine => machine.IsSilent))
+        if (fills.Only(target, source).Exists(machine => machine.IsAway))
         {
             return null;
         }
@@ -81,6 +81,16 @@ public sealed class RoomPlanner(MachineFills fills)
         double Room(ShardLoad target) => Math.Min(Math.Max(0, RoomBelow(ShardThresholds.Full, source, target)), StepMax(source, target));
     }
 
+    /// <summary>The move of so many bytes, or of as many as one move may take; null if they are too few to be worth one.</summary>
+    public RebalanceMove? MoveOf(ShardLoad source, ShardLoad target, double wanted)
+    {
+        var bytes = Math.Min(wanted, StepMax(source, target));
+        var smallest = fills.MachinesOf(source).Concat(fills.MachinesOf(target)).Min(fills.LimitOf);
+        return source.Bytes > 0 && bytes >= AmountMin * smallest
+            ? new RebalanceMove(source.ShardName, target.ShardName, Math.Min(bytes / source.Bytes, 0.99)) { Weights = ByMemory }
+            : null;
+    }
+
     /// <summary>The moves that would take keys off a machine, each with the fill of the fullest machine that would get them.</summary>
     private IEnumerable<(ShardLoad Source, ShardLoad Target, double TargetFill)> FindPairs(MachineSize machine, IReadOnlyList<ShardLoad> shards) =>
         from source in shards
@@ -88,7 +98,7 @@ public sealed class RoomPlanner(MachineFills fills)
         from target in shards
         where !fills.MachinesOf(target).Contains(machine)
         let gaining = fills.Only(target, source)
-        where gaining.Count > 0 && !gaining.Exists(other => other.IsSilent)
+        where gaining.Count > 0 && !gaining.Exists(other => other.IsAway)
         select (source, target, gaining.Max(other => fills.FillOf(other)));
 
     /// <summary>The bytes by which a machine is fuller than the average. If it gave many more, it would take the room that other full machines need.</summary>
@@ -119,14 +129,5 @@ public sealed class RoomPlanner(MachineFills fills)
         return double.IsInfinity(gainingLimit) ? fills.BytesOf(giving) / 2.0
             : double.IsInfinity(givingLimit) ? 0
             : ((fills.BytesOf(giving) * gainingLimit) - (fills.BytesOf(gaining) * givingLimit)) / (givingLimit + gainingLimit);
-    }
-
-    private RebalanceMove? MoveOf(ShardLoad source, ShardLoad target, double wanted)
-    {
-        var bytes = Math.Min(wanted, StepMax(source, target));
-        var smallest = fills.MachinesOf(source).Concat(fills.MachinesOf(target)).Min(fills.LimitOf);
-        return source.Bytes > 0 && bytes >= AmountMin * smallest
-            ? new RebalanceMove(source.ShardName, target.ShardName, Math.Min(bytes / source.Bytes, 0.99)) { Weights = ByMemory }
-            : null;
     }
 }

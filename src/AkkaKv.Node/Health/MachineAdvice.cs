@@ -13,7 +13,7 @@ internal static class MachineAdvice
     private const string Ports = "that the machines reach each other at the ports 6380 and 16379.";
     private const string CheckNetwork = $"Check {Ports}";
     private const string Wait = $"This usually ends by itself. If it lasts, check {Ports}";
-    private const string FindRoom = "If a machine has left, another needs room for its copy: join one, or delete keys.";
+    private const string FindRoom = "If a machine has left, the others need room for its copies: join one, or delete keys.";
     private const string RepairDisk = "Free some space there, or repair the disk. The machine's log has the error.";
     private const string JoinAgain = "stop it, move its directory away, and join it again with akkakv start --join.";
     private const string AcceptLoss = "The command shows what may be lost. Without dryrun, it accepts that loss.";

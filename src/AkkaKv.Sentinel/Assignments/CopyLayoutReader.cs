@@ -6,6 +6,9 @@ namespace AkkaKv.Sentinel.Assignments;
 /// <summary>Builds a <see cref="CopyLayout"/> from the reports of the data nodes.</summary>
 internal sealed class CopyLayoutReader(NodeRoster roster, ShardLoads loads, IShardAssignerHost effects)
 {
+    /// <summary>Stands for the machine of a copy that a shard lacks.</summary>
+    private static readonly MachineSize Vacancy = new("vacancy", MaxMemory: 0) { IsAway = true };
+
     /// <summary>Describes the machine of a shard copy. One that is silent counts as having no limit, so that nothing is planned for its sake.</summary>
     public CopyMachine MachineOf(HostPort copy)
     {
@@ -13,13 +16,16 @@ internal sealed class CopyLayoutReader(NodeRoster roster, ShardLoads loads, ISha
         var condition = roster.ConditionOf(first);
         return new CopyMachine(first.Address, roster.Locate(first).Zone, condition?.MaxMemory ?? 0, condition?.SocketThreads ?? 0)
         {
-            IsSilent = condition is null,
+            IsAway = condition is null || roster.IsUnwanted(first),
         };
     }
 
-    /// <summary>The machines that take memory for a shard or soon will again: those of its members, and of any other copy that runs.</summary>
-    public List<CopyMachine> FindMachinesOf(string shardName, long now) =>
-        [.. MembersOf(shardName).Concat(roster.PresentIn(shardName, now).Select(node => node.Address)).Select(MachineOf).Distinct()];
+    /// <summary>The machines of a shard, for planning slot moves. One whose machine was removed counts as having a machine that is away.</summary>
+    public IReadOnlyList<MachineSize> FindMachinesWithVacancy(string shardName, long now)
+    {
+        var machines = FindMachinesOf(shardName, now);
+        return machines.Count < roster.NodesPerShard ? [.. machines, Vacancy] : machines;
+    }
 
     /// <summary>The layout with every copy that takes memory.</summary>
     public CopyLayout Read(ClusterView view, long now) => Create(
@@ -34,6 +40,10 @@ internal sealed class CopyLayoutReader(NodeRoster roster, ShardLoads loads, ISha
     /// <summary>The members of a shard's quorum, as far as they are known.</summary>
     public IEnumerable<HostPort> MembersOf(string shardName) => roster.QuorumMembers.GetValueOrDefault(shardName, [])
         .Select(member => HostPort.TryParse(member, out var address) ? address : (HostPort?)null).OfType<HostPort>();
+
+    /// <summary>The machines that take memory for a shard or soon will again: those of its members, and of any other copy that runs.</summary>
+    private List<CopyMachine> FindMachinesOf(string shardName, long now) =>
+        [.. MembersOf(shardName).Concat(roster.PresentIn(shardName, now).Select(node => node.Address)).Select(MachineOf).Distinct()];
 
     private PlacedShard Place(string name, IEnumerable<CopyMachine> machines) =>
         new(loads.Find(name) ?? new ShardLoad(name, Bytes: 0, CommandsPerSecond: 0), [.. machines.Distinct()]);

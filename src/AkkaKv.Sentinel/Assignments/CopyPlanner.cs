@@ -35,9 +35,6 @@ public sealed class CopyPlanner(CopyLayout layout)
     /// <summary>A copy that moves only to spread the work fills its machine no further.</summary>
     private const double SpreadFillMax = 0.5;
 
-    /// <summary>A copy that restores a shard's redundancy fills its machine no further, so that writes go on.</summary>
-    private const double RepairFillMax = ShardThresholds.Full - ShardThresholds.FillGap;
-
     private readonly MachineFills _fills = layout.Fills;
     private readonly List<ShardLoad> _loads = [.. layout.Shards.Select(shard => shard.Load)];
 
@@ -83,37 +80,6 @@ public sealed class CopyPlanner(CopyLayout layout)
         return chosen.Count == layout.CopiesPerShard && CopyLayout.CountCrowded(chosen) <= CopyLayout.CountCrowded(unrestricted)
             ? [.. chosen.OrderBy(layout.CountMasters)]
             : null;
-    }
-
-    /// <summary>Chooses the machine for a copy that a shard lacks; null if none has room.</summary>
-    /// <param name="shard">The shard, with every machine that has or may have a copy of it.</param>
-    /// <param name="partners">The machines of its copies that stay.</param>
-    /// <param name="isRemoval">Whether an operator is removing the former machine, and so accepts a fuller cluster, or evictions.</param>
-    public CopyMachine? ChooseReplacement(PlacedShard shard, IReadOnlyList<CopyMachine> partners, bool isRemoval)
-    {
-        var ranked = layout.RankFor(partners, shard.Load.Bytes).Except(shard.Machines).ToList();
-        return ranked.Find(machine => _fills.FillWith(machine, shard.Load) <= (isRemoval ? ShardThresholds.Full : RepairFillMax))
-
-            // On an empty machine, a copy that is too large takes nothing from other shards, and is better than none.
-            ?? ranked.Find(machine => layout.CountCopies(machine) == 0 || (isRemoval && shard.Load.Evicts));
-    }
-
-    /// <summary>Finds a shard whose copy could not go to another machine if one left; null if all can.</summary>
-    public PlacedShard? FindHomeless(CopyMachine leaver)
-    {
-        var rest = new CopyLayout([.. layout.Machines.Where(machine => machine != leaver)], layout.Shards, layout.CopiesPerShard);
-        foreach (var shard in layout.Shards.Where(shard => shard.Machines.Contains(leaver)).OrderByDescending(shard => shard.Load.Bytes))
-        {
-            if (new CopyPlanner(rest).ChooseReplacement(shard, [.. shard.Machines.Except([leaver])], isRemoval: true) is not { } next
-                || (!shard.Load.Evicts && rest.Fills.FillWith(next, shard.Load) > 1))
-            {
-                return shard;
-            }
-
-            rest = rest.With(new CopyMove(shard, leaver, next, CopyMoveReason.Room).Result);
-        }
-
-        return null;
     }
 
     /// <summary>Chooses the replica that a shard with too many members can best do without.</summary>
@@ -228,7 +194,8 @@ public sealed class CopyPlanner(CopyLayout layout)
         var isRelief = load.Bytes >= ShardThresholds.GapAt(1) * _fills.LimitOf(from) && fillAfter <= fill - ShardThresholds.GapAt(fill);
 
         // A cache is always full, and must still be able to move to a machine that is as large.
-        return separatesZones && fillAfter <= Math.Max(RepairFillMax, layout.CountCopies(to) == 0 ? fill + ShardThresholds.GapAt(1) : 0) ? CopyMoveReason.Zones
+        var fillMax = Math.Max(CopyRepairPlanner.FillMax, layout.CountCopies(to) == 0 ? fill + ShardThresholds.GapAt(1) : 0);
+        return separatesZones && fillAfter <= fillMax ? CopyMoveReason.Zones
             : isRelief && IsNeedlesslyFull(from) ? CopyMoveReason.Room
             : layout.CountCopies(from) >= layout.CountCopies(to) + 2 && fillAfter <= SpreadFillMax ? CopyMoveReason.Spread
             : null;

@@ -97,8 +97,8 @@ internal sealed class MachineDepartures(
     private string? FindLackOfRoom(string node, ClusterView view, long now)
     {
         var layout = layouts.Read(view, now);
-        return layout.Machines.FirstOrDefault(machine => machine.Name == node) is { } leaver && new CopyPlanner(layout).FindHomeless(leaver) is { } shard
-            ? $"No other machine has room for a copy of {shard.Name}, which has {ByteSizeFormatter.Format(shard.Load.Bytes)}. "
+        return layout.Machines.FirstOrDefault(machine => machine.Name == node) is { } leaver && new CopyRepairPlanner(layout).FindHomeless(leaver) is { } shard
+            ? $"The other machines have no room for a copy of {shard.Name}, which has {ByteSizeFormatter.Format(shard.Load.Bytes)}. "
                 + "Join another machine first, or delete keys"
             : null;
     }

@@ -43,6 +43,9 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
     /// <summary>Gives the machines of a shard at a time; null while shards share none.</summary>
     public Func<string, long, IReadOnlyList<MachineSize>>? MachinesOf { get; set; }
 
+    /// <summary>Gives the move that restores a missing copy of some keys at a time, if one is due. Like a drain, it comes first and is never paused.</summary>
+    public Func<ClusterView, long, RebalanceMove?>? PlanRepair { get; set; }
+
     /// <summary>The shards that rebalancing neither takes slots from nor gives slots to. Leaving shards are drained regardless.</summary>
     public IReadOnlyCollection<string> Except { get; set; } = [];
 
@@ -58,6 +61,11 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
         if (map.Version != _mapVersion)
         {
             (_mapVersion, _changedAt, _cooldownUntil) = (map.Version, now, now + CooldownMs);
+        }
+
+        if (FindRepair(view, now) is { } repair)
+        {
+            return repair;
         }
 
         var isRoutine = _unevenSince is null && _withoutShare.Count == 0 && !load.Leaves && map.IndexOf(load.ShardName) >= 0
@@ -138,6 +146,12 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
             yield break;
         }
 
+        if (FindRepair(view, now) is { } repair)
+        {
+            yield return $"{repair.From} gives slots to {repair.To}, where their keys have all copies again: now";
+            yield break;
+        }
+
         if (FindShare(map, view, known, now) is not { } share)
         {
             if (KnowsAll(view, known) && known.Exists(one => !one.Leaves) && known.Find(one => one.Leaves && view.HasOrAwaitsSlots(one.ShardName)) is { } stuck)
@@ -157,6 +171,9 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
     }
 
     private static bool IsLeaving(RebalanceMove share, List<ShardLoad> known) => known.Exists(one => one.Leaves && one.ShardName == share.From);
+
+    private RebalanceMove? FindRepair(ClusterView view, long now) =>
+        PlanRepair?.Invoke(view, now) is { } repair && view.Find(repair.To) is { } target && canServe(target, now) ? repair : null;
 
     private bool IsUrgent(RebalanceMove share, ClusterView view, long now) => _withoutShare.Count > 0 || IsForRoom(share, view, now);
 

@@ -30,6 +30,7 @@ public sealed class ShardAssigner
     private readonly CopyLayoutReader _layouts;
     private readonly IdleNodes _idle;
     private readonly CopyMover _mover;
+    private readonly CopyAssigner _copies;
     private bool _isNew;
     private long _checkAt;
     private long? _readySince;
@@ -51,10 +52,10 @@ public sealed class ShardAssigner
         _idle = new IdleNodes(_roster, _layouts, _times, effects);
         _mover = new CopyMover(_roster, _layouts, _idle, _loads, _times, effects);
         _release = new UnneededNodeReleaser(_roster, _repair, _mover, _times, effects);
-        _splits = new SplitPolicy(_roster, _loads, _layouts, _mover, _leaving, _times);
+        _copies = new CopyAssigner(_roster, _layouts, _idle, _loads);
+        _splits = new SplitPolicy(_roster, _loads, _layouts, _mover, _copies, _leaving, _times);
         _departures = new MachineDepartures(_roster, _leaving, _loads, _layouts, _times, effects);
-        var copies = new CopyAssigner(_roster, _layouts, _idle, _loads);
-        _spares = new SpareNodeAssigner(_roster, _leaving, _release, _repair, _splits, _idle, copies, _times, effects);
+        _spares = new SpareNodeAssigner(_roster, _leaving, _release, _repair, _splits, _idle, _copies, _times, effects);
     }
 
     /// <summary>Whether replicas may be moved between shards in order to spread each shard over the availability zones.</summary>
@@ -95,8 +96,11 @@ public sealed class ShardAssigner
     /// <inheritdoc cref="ShardLoads.Record"/>
     public ShardLoad RecordLoad(ShardLoad load, ClusterView view, long now) => _loads.Record(load, view, now);
 
-    /// <inheritdoc cref="CopyLayoutReader.FindMachinesOf"/>
-    public IReadOnlyList<MachineSize> FindMachinesOf(string shardName, long now) => _layouts.FindMachinesOf(shardName, now);
+    /// <inheritdoc cref="CopyLayoutReader.FindMachinesWithVacancy"/>
+    public IReadOnlyList<MachineSize> FindMachinesOf(string shardName, long now) => _layouts.FindMachinesWithVacancy(shardName, now);
+
+    /// <summary>The move that gives some keys the copy which their shard lacks; null if none is due.</summary>
+    public RebalanceMove? PlanRepairMove(ClusterView view, long now) => _copies.FindNextPart(view, now)?.Move;
 
     /// <inheritdoc cref="SplitPolicy.CanSplit"/>
     public bool CanSplit(ClusterView view, long now) => _splits.CanSplit(view, now);
@@ -309,7 +313,7 @@ public sealed class ShardAssigner
             }
             else if (_times.ReplaceAfterMs - _spares.IncompleteForMs(shard.Name, now) is { } leftMs)
             {
-                var condition = SharesMachines ? "as soon as a machine has room for the whole shard" : "as soon as there is one";
+                var condition = SharesMachines ? "as soon as the other machines have room for its keys" : "as soon as there is one";
                 yield return $"{shard.Name} lacks a node: a spare is assigned to it {(leftMs > 0 ? $"in {leftMs / 1000} s" : condition)}";
             }
         }

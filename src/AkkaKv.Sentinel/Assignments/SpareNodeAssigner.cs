@@ -35,6 +35,7 @@ internal sealed class SpareNodeAssigner(
     public void Tick(ClusterView view, long now)
     {
         var incomplete = FindIncomplete(view, now);
+        copies.Incomplete = roster.SharesMachines ? incomplete : [];
         var spares = roster.Nodes.Where(node => idle.IsWaiting(node.Key, now) && !roster.IsLeaving(node.Key, now) && repair.DestinationOf(node.Key) is null)
             .Select(node => node.Key).ToList();
         if ((PlanReturn(incomplete, spares, view, now) ?? PlanNewMembers(incomplete, spares, view, now)) is { } placement)
@@ -43,7 +44,7 @@ internal sealed class SpareNodeAssigner(
         }
         else if (roster.SharesMachines)
         {
-            PlanNewCopies(incomplete, view, now).ForEach(copy => Assign(copy, now));
+            PlanNewCopies(view, now).ForEach(copy => Assign(copy, now));
         }
     }
 
@@ -170,7 +171,7 @@ internal sealed class SpareNodeAssigner(
             : placement;
     }
 
-    private List<SpareNodePlacement> PlanNewCopies(List<Shard> incomplete, ClusterView view, long now)
+    private List<SpareNodePlacement> PlanNewCopies(ClusterView view, long now)
     {
         // A copy that is on its way does not show in the machines' loads yet.
         if (roster.HasAssignedSpare(now) || FindUnknown(view, now) is not null)
@@ -178,7 +179,7 @@ internal sealed class SpareNodeAssigner(
             return [];
         }
 
-        if (incomplete.Count > 0 && copies.PlanReplacement(incomplete, view, now) is { } placement)
+        if (copies.PlanReplacement(view, now) is { } placement)
         {
             return [placement with { Nodes = NodesForNewMember(placement) }];
         }

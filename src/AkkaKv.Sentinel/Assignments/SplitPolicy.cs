@@ -10,7 +10,7 @@ namespace AkkaKv.Sentinel.Assignments;
 /// Where machines have several copies, <see cref="CopyPlanner"/> judges it by the fullest machine instead.
 /// </remarks>
 internal sealed class SplitPolicy(
-    NodeRoster roster, ShardLoads loads, CopyLayoutReader layouts, CopyMover mover, NodeStopPolicy leaving, ShardAssignmentTimeouts times)
+    NodeRoster roster, ShardLoads loads, CopyLayoutReader layouts, CopyMover mover, CopyAssigner copies, NodeStopPolicy leaving, ShardAssignmentTimeouts times)
 {
     /// <summary>How long work must last to count as the cluster's load.</summary>
     public const long BusyMinMs = 300_000;
@@ -39,7 +39,7 @@ internal sealed class SplitPolicy(
     public void Tick(ClusterView view, long now)
     {
         _machines = roster.Wanted is { } wanted && _machines.Wanted?.SetEquals(wanted) != true ? (wanted, now) : _machines;
-        var need = IsOn && !IsForming(view, now) && FindObstacle(view, now) is null ? FindNeed(view, now) : null;
+        var need = IsForming(view, now) ? null : FindRepairNeed(view, now) ?? (IsOn && FindObstacle(view, now) is null ? FindNeed(view, now) : null);
         (_neededSince, _founders) = (need is null ? null : _neededSince ?? now, need?.Founders ?? []);
         _lastSplit = need is { } found ? (CountShards(view) + Math.Max(1, _founders.Count), found.Reason) : _lastSplit;
         MergeTwins(view, now);
@@ -63,7 +63,7 @@ internal sealed class SplitPolicy(
     }
 
     /// <summary>Whether this sentinel may form a further shard now.</summary>
-    public bool Allows(ClusterView view, long now) => !IsOn || now - _neededSince >= times.StaggerMs || LacksShards(view, now);
+    public bool Allows(ClusterView view, long now) => (_neededSince is { } since ? now - since >= times.StaggerMs : !IsOn) || LacksShards(view, now);
 
     /// <summary>Whether a further shard is being formed, or would be if the cluster filled up.</summary>
     public bool CanSplit(ClusterView view, long now) => IsOn && (IsForming(view, now)
@@ -155,6 +155,9 @@ internal sealed class SplitPolicy(
             ? (busy, [unoccupied])
             : null;
     }
+
+    private (string Reason, List<IReadOnlyList<CopyMachine>> Founders)? FindRepairNeed(ClusterView view, long now) =>
+        copies.FindNextPart(view, now) is (var name, { Target: null } part, _) ? ($"no machine had room for a whole copy of {name}", [part.Machines]) : null;
 
     private static string? FindLargeShards(List<ShardLoad> all) => all.Sum(load => load.Bytes) / all.Count is >= ShardThresholds.BytesMax and var bytes
         ? $"its shards held {Size(bytes)} each, which takes long to repair"

@@ -146,7 +146,9 @@ internal sealed class ClusterScaleOutCoordinator(
 
     private void TakeOptions()
     {
-        _rebalancer.MachinesOf = assignments?.Assigner is { SharesMachines: true } assigner ? assigner.FindMachinesOf : null;
+        var assigner = assignments?.Assigner is { SharesMachines: true } sharing ? sharing : null;
+        _rebalancer.MachinesOf = assigner is null ? null : assigner.FindMachinesOf;
+        _rebalancer.PlanRepair = assigner is null ? null : assigner.PlanRepairMove;
         _rebalancer.IsOn = profile.Options.Balance != false;
         _rebalancer.Except = profile.Options.BalanceExcept.Split(' ', StringSplitOptions.RemoveEmptyEntries);
     }

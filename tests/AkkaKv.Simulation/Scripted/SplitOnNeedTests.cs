@@ -106,7 +106,7 @@ public sealed class SplitOnNeedTests(ITestOutputHelper output) : GrowthTestBase(
     public void A_machine_is_removed_only_once_the_others_have_room()
     {
         Grow(megabytes: [12, 12, 12, 12, 12, 12]);
-        Assert.Null(Load(megabytes: 13));
+        Assert.Null(Load(megabytes: 18));
         AwaitShards(2);
         AssertSettled();
         var refusal = Ask(ConnectSentinel(Node(1)), "SENTINEL", "REMOVE-MACHINE", Node(6).Address);

@@ -27,8 +27,19 @@ public sealed class CopyPlannerTests
     {
         CopyMachine[] machines = [Machine(0, 10), Machine(1, 10), Machine(2, 10), Machine(3, 4)];
 
-        Assert.NotNull(new CopyPlanner(new CopyLayout(machines, [Shard(0, 5, machines[..3])], Copies)).FindHomeless(machines[0]));
-        Assert.Null(new CopyPlanner(new CopyLayout(machines, [Shard(0, 3, machines[..3])], Copies)).FindHomeless(machines[0]));
+        Assert.NotNull(new CopyRepairPlanner(new CopyLayout(machines, [Shard(0, 5, machines[..3])], Copies)).FindHomeless(machines[0]));
+        Assert.Null(new CopyRepairPlanner(new CopyLayout(machines, [Shard(0, 3, machines[..3])], Copies)).FindHomeless(machines[0]));
+    }
+
+    [Theory]
+    [InlineData(7.5, true)]
+    [InlineData(7.8, false)]
+    public void A_machine_can_leave_if_the_others_together_have_room_for_its_copy(double gigabytes, bool fits)
+    {
+        CopyMachine[] machines = [.. Enumerable.Range(0, 6).Select(number => Machine(number, 10))];
+        var layout = new CopyLayout(machines, [Shard(0, gigabytes - 0.6, machines[..3]), Shard(1, gigabytes, machines[3..])], Copies);
+
+        Assert.Equal(fits, new CopyRepairPlanner(layout).FindHomeless(machines[5]) is null);
     }
 
     [Fact]
