@@ -11,6 +11,10 @@ internal sealed class DownMachineHealthCheck(ObservedCluster cluster)
 
     private bool AreMostVotersDown => 2 * _down.Count(machine => machine.Outlook.IsVoter) >= cluster.Roster.Count(machine => machine.IsVoter);
 
+    /// <summary>Whether all machines of a named zone are down. Their copies are replaced in the other zones, which then have too many.</summary>
+    private bool IsZoneDown =>
+        cluster.Machines.GroupBy(machine => machine.Outlook.Zone).Any(zone => zone.Key.Length > 0 && zone.All(machine => machine.IsDown));
+
     public List<HealthFinding> Adapt(List<HealthFinding> findings)
     {
         if (_down.Count == 0)
@@ -33,6 +37,7 @@ internal sealed class DownMachineHealthCheck(ObservedCluster cluster)
         var isMemberDown = _down.Exists(machine => machine.IsMemberOf(finding.Shard));
         return _down.Exists(machine => machine.Has(finding)) || finding.Kind switch
         {
+            "zone_risk" or "sentinel_zone_risk" when IsZoneDown => true,
             "no_spare_sentinel" or "no_sentinel_majority" or "sentinel_zone_risk" or "no_slot_map" => IsVoterDown,
             "no_lease" or "loading" => AreMostVotersDown,
             "master_down" or "no_majority" or "no_failover" or "sentinels_behind" or "empty_shard" or "zone_risk" => isMemberDown || AreMostVotersDown,
@@ -68,7 +73,7 @@ internal sealed class DownMachineHealthCheck(ObservedCluster cluster)
             return new("machine_down", severity, $"{headline}, and {outcome}", $"{remedy} {MachineAdvice.Recover}");
         }
 
-        if (!_down.Exists(machine => machine.IsMember || machine.Outlook.IsVoter))
+        if (!_down.Exists(machine => machine.IsMember || machine.Outlook.IsVoter) && !effects.Exists(effect => effect.Kind == "zone_risk"))
         {
             return new("spare_down", ProblemSeverity.Warning, isOne ? "A spare machine is down" : $"{_down.Count} spare machines are down",
                 $"{start} To give a machine up, run akkakv cluster remove with its address.");

@@ -80,7 +80,9 @@ internal static class NodeMetrics
             Write(master, text);
         }
 
-        foreach (string shard in sentinel.Slots?.Shards ?? [])
+        // The slot map keeps the names of shards that have ended.
+        foreach (string shard in sentinel.Slots?.Shards.Where(
+            name => sentinel.Slots.RangesOf(name).Count > 0 || sentinel.Masters.Any(master => master.Name == name)) ?? [])
         {
             text.Gauge("akkakv_shard_slots", "Hash slots of a shard", sentinel.Slots!.RangesOf(shard).Sum(range => range.Count), ("master_name", shard));
         }

@@ -27,14 +27,15 @@ public abstract class MachineAdviceTestBase(ITestOutputHelper output) : Scripted
     private protected ClusterStatus Status { get; private set; } = null!;
 
     /// <summary>Starts a cluster whose first machine is a master, and writes some keys.</summary>
-    private protected void Form(int machines, ClusterOptions? options = null)
+    private protected void Form(int machines, ClusterOptions? options = null, int? shards = null)
     {
         Start(options ?? RosterWorld.Plain);
         Join([.. World.Hosts.Take(1..Math.Min(machines, 3))]);
         Join([.. World.Hosts.Take(3..Math.Max(machines, 3))]);
         var voters = machines switch { < 3 => 1, < 5 => 3, _ => 5 };
         AwaitStatus("a formed cluster", status => status.Moves.Length == 0 && status.Machines.Count(machine => machine.Voter) == voters
-            && status.Shards.Count(shard => shard.Slots.Length > 0) == Math.Max(1, machines / 3) && (machines < 3 || status.Health == HealthLevel.Healthy));
+            && status.Shards.Count(shard => shard.Slots.Length > 0) == (shards ?? Math.Max(1, machines / 3))
+            && (machines < 3 || status.Health == HealthLevel.Healthy));
         WriteKeys();
     }
 

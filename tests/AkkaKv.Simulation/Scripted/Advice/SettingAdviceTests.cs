@@ -44,6 +44,19 @@ public sealed class SettingAdviceTests(ITestOutputHelper output) : MachineAdvice
     }
 
     [Fact]
+    public void A_zone_that_is_down_is_started_again_rather_than_added()
+    {
+        Form(6, RosterWorld.Plain with { Zones = "abc", SplitsOnNeed = true }, shards: 1);
+        Kill(Node(3), Node(6));
+        World.Run(90_000);
+
+        var problem = Expect("machine_down", "Start them again");
+        Assert.Equal(["machine_down"], Status.Problems.Select(one => one.Kind));
+        StartNamedMachines(problem);
+        AwaitHealthy();
+    }
+
+    [Fact]
     public void Balancing_is_resumed()
     {
         Form(3);
