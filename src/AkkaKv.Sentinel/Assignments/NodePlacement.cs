@@ -70,12 +70,13 @@ public static class NodePlacement
             return null;
         }
 
-        if (counting.FirstOrDefault(gone.Contains) is { } lost)
+        // A vacancy is filled first. The lost member may come back, and would then be missed.
+        if (counting.Count < nodesPerShard)
         {
-            return [.. counting.Where(node => node != lost), newcomer];
+            return [.. counting, newcomer];
         }
 
-        return counting.Count < nodesPerShard ? [.. counting, newcomer] : null;
+        return counting.FirstOrDefault(gone.Contains) is { } lost ? [.. counting.Where(node => node != lost), newcomer] : null;
     }
 
     /// <summary>Generates the next shard name. Names are never reused, so that an old shard's state cannot be mistaken for a new shard's.</summary>

@@ -74,8 +74,10 @@ internal static class RosterPlanner
             : contacts.IsSteady(machine.Id, now) && contacts.IsLostByMost(machine.Id, now) != true && (roster.Voters.Count > 1 || hasData(machine)));
         if (fit.Count < RedundantMin)
         {
-            // A second voter would only add a machine whose loss stops the cluster.
-            return staying.FindAll(machine => roster.HasVoter(machine.Id));
+            // A second voter would only add a machine whose loss stops the cluster. So would a leaving voter that went before its successor is ready.
+            var hasSuccessor = staying.Count >= RedundantMin;
+            return [.. roster.Machines.Where(
+                machine => roster.HasVoter(machine.Id) && (!machine.IsLeaving || (hasSuccessor && !contacts.IsLost(machine.Id, now))))];
         }
 
         // Unless a voter must be replaced, a change waits until the cluster has recovered from a start or from a zone's return.

@@ -41,6 +41,14 @@ public sealed class RosterPlannerTests
         Assert.Equal(5, Plan(roster)!.Voters.Count);
     }
 
+    [Fact]
+    public void A_leaving_voter_keeps_its_vote_until_its_successor_is_ready()
+    {
+        var roster = Of("a1 b1 c1 d1", "a1 b1 c1");
+
+        Assert.Null(Plan(RosterPlanner.Dismiss(roster, roster.Machines[0]), now: 1_000));
+    }
+
     private static Roster Of(string machines, string voters)
     {
         List<Machine> all = [.. machines.Split(' ').Select(name => new Machine { Id = name, Name = name, Host = name, Zone = name[..1] })];

@@ -44,6 +44,7 @@ public sealed class NodePlacementTests
         Assert.Null(NodePlacement.NextMembers(["a", "b", "c"], ["a", "b", "c", "d"], nobody, 3));
         Assert.Equal(["a", "b", "d"], NodePlacement.NextMembers(["a", "b", "c"], ["a", "b", "d"], new HashSet<string> { "c" }, 3));
         Assert.Equal(["a", "b", "c"], NodePlacement.NextMembers(["a", "b"], ["a", "b", "c"], nobody, 3));
+        Assert.Equal(["a", "b", "c"], NodePlacement.NextMembers(["a", "b"], ["a", "c"], new HashSet<string> { "b" }, 3));
     }
 
     /// <summary>
