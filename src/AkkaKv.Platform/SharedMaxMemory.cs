@@ -142,7 +142,11 @@ public sealed class SharedMaxMemory
         var hasTaken = isKnown && _copies.Any(
             other => other.Key != copy && (other.Value.Use.Shard == use.TakesSlotsOf || (before.HasTaken && other.Value.Use.GivesSlots)));
         var hasGiven = isKnown && use.GivesSlots && _copies.Any(other => other.Key != copy && other.Value.HasTaken);
-        var counted = hasTaken ? before.CountedKeyBytes : hasGiven ? Math.Max(before.CountedKeyBytes, use.KeyBytes) : use.KeyBytes;
+
+        // A source may begin to take slots before it has removed the keys that it gave away. They must not go on counting here once they count there.
+        var counted = hasTaken ? Math.Min(before.CountedKeyBytes, hasGiven ? long.MaxValue : use.KeyBytes)
+            : hasGiven ? Math.Max(before.CountedKeyBytes, use.KeyBytes)
+            : use.KeyBytes;
         _copies[copy] = (use, counted, hasTaken);
     }
 

@@ -53,6 +53,20 @@ public sealed class SharedMaxMemoryTests
     }
 
     [Fact]
+    public void Moved_keys_count_once_when_a_move_back_begins_before_their_removal()
+    {
+        Report(0, keys: 900);
+        Report(1, keys: 0);
+        _machine.Report(1, new CopyMemoryUse("shard1", 200, 0, TakesSlotsOf: "shard0"), Limit);
+        _machine.Report(0, new CopyMemoryUse("shard0", 900, 0, GivesSlots: true), Limit);
+
+        _machine.Report(0, new CopyMemoryUse("shard0", 900, 0, GivesSlots: true, TakesSlotsOf: "shard1"), Limit);
+        _machine.Report(0, new CopyMemoryUse("shard0", 700, 0, TakesSlotsOf: "shard1"), Limit);
+
+        Assert.Equal(300, _machine.Report(1, new CopyMemoryUse("shard1", 200, 0, GivesSlots: true), Limit)!.Value.LimitBytes);
+    }
+
+    [Fact]
     public void A_master_keeps_to_its_smallest_replica_while_that_reports()
     {
         _machine.RecordReplica(master: 1, "small", new MemoryAllowance(100, 50), now: 0);
