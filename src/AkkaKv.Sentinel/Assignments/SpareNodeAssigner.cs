@@ -88,7 +88,9 @@ internal sealed class SpareNodeAssigner(
         foreach (var shard in view.Shards)
         {
             var isRelieved = leaving.IsBeingReplaced(shard.Name, now);
-            var alive = shard.Replicas.Where(node => !node.IsDown && !(isRelieved && roster.IsLeaving(node, now))).ToList();
+
+            // A member that has lost its disk answers, and is listed as a replica again whenever the master names its members.
+            var alive = shard.Replicas.Where(node => !node.IsDown && !idle.IsWaiting(node, now) && !(isRelieved && roster.IsLeaving(node, now))).ToList();
             alive.AddRange(_arriving.Where(node => node.Value == shard.Name).Select(node => node.Key));
             if (isRelieved && alive.Count + (roster.IsLeaving(shard.Master, now) ? 0 : 1) < roster.NodesPerShard)
             {
