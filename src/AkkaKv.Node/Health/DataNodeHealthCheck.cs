@@ -188,16 +188,19 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
     {
         var (used, limit, policy) = (ReplicaMemory.CountedBytes(Info), Info.Number("maxmemory"), Info["maxmemory_policy"]);
         var canEvict = policy.StartsWith("volatile", StringComparison.Ordinal) ? ObservedNode.Count(Info, "expires") > 0 : policy != "noeviction";
-        var isBeingRelieved = used < Full * limit && cluster.Newest?.Moves.Any(move => move.From == shard.Name) == true;
+
+        // Where a machine has several copies, maxmemory is only this one's share. It may take more, above all while it imports slots.
+        var isFull = used >= Full * Math.Max(limit, Info.Number("copy_memory_limit"));
+        var isBeingRelieved = !isFull && cluster.Newest?.Moves.Any(move => move.From == shard.Name) == true;
         if (limit == 0 || canEvict || used < NearlyFull * limit || isBeingRelieved)
         {
             return [];
         }
 
-        var (kind, severity, headline) = used >= Full * limit
+        var (kind, severity, headline) = isFull
             ? ("memory_full", ProblemSeverity.Down, "Memory is full and nothing can be evicted, so writes are refused")
             : ("memory_low", ProblemSeverity.Warning, "Memory is nearly full and nothing can be evicted");
-        var full = MachineMemory.FindFull(shard, cluster, used >= Full * limit ? Full : NearlyFull);
+        var full = MachineMemory.FindFull(shard, cluster, isFull ? Full : NearlyFull);
         var raised = (long)Math.Ceiling(1.25 * full.Max(machine => Math.Max(machine.UsedBytes, machine.LimitBytes)) / Megabyte);
         var smaller = shard.Nodes.Where(one => MachineMemory.LimitOf(one) is > 0 and var own && own < raised * Megabyte);
         var advice = cluster.Newest?.ShardsGettingRoom?.Split(' ').Contains(shard.Name) == true

@@ -30,7 +30,7 @@ internal sealed class ObservedNode
         + "master_sync_in_progress master_repl_offset "
         + "min_slaves_good_slaves min_replicas_to_write masterauth_mismatch write_lease errorstat_MISCONF cluster_stray_keys certificate_expires_soon "
         + "certificate_expires_in_seconds credential_reload_failed cross_shard_stuck_keys cluster_recent_moves "
-        + "machine_maxmemory maxmemory_protected evictable_keys evictable_memory").Split(' ').ToFrozenSet(StringComparer.Ordinal);
+        + "machine_maxmemory copy_memory_limit maxmemory_protected evictable_keys evictable_memory").Split(' ').ToFrozenSet(StringComparer.Ordinal);
 
     private static readonly string[] FieldPrefixes = [IClusterStatusSource.BackupField, "slave", "quorum_", "tls_", "db"];
 

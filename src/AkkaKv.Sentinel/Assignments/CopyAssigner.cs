@@ -62,6 +62,14 @@ internal sealed class CopyAssigner(NodeRoster roster, CopyLayoutReader layouts, 
         return null;
     }
 
+    /// <summary>Finds a shard that lacks a copy only because the machines that could take it have too little room; null if there is none.</summary>
+    public CopyVacancy? FindUnrepairable(CopyLayout layout, long now)
+    {
+        var planner = new CopyRepairPlanner(layout);
+        return FindVacancies(layout, now).Select(found => found.Vacancy).FirstOrDefault(vacancy => layout.Machines.Except(vacancy.Shard.Machines).Any()
+            && (planner.ChooseMachine(vacancy) ?? planner.ChooseLastResort(vacancy)) is null && planner.PlanParts(vacancy).Count == 0);
+    }
+
     /// <summary>Plans new shards, each on its machines; none while one of their copies is still starting.</summary>
     public List<SpareNodePlacement> PlanShards(IEnumerable<(string Name, IReadOnlyList<CopyMachine> Founders)> shards, ClusterView view, long now)
     {

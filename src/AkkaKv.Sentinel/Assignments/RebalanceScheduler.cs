@@ -49,6 +49,9 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
     /// <summary>The shards that rebalancing neither takes slots from nor gives slots to. Leaving shards are drained regardless.</summary>
     public IReadOnlyCollection<string> Except { get; set; } = [];
 
+    /// <summary>Whether the last load report led to a move, now or after a wait.</summary>
+    public bool HasPlannedMove => _unevenSince is not null;
+
     /// <summary>Records a master's load report. Returns the rebalancing move to start now, or null.</summary>
     public RebalanceMove? OnLoadReport(ShardLoad load, ClusterView view, long now)
     {

@@ -9,8 +9,18 @@ internal static class RoomReport
     private const double GainMin = 0.02;
 
     /// <summary>The memory that keys can have; null if a machine has no limit.</summary>
-    public static long? FindLimit(CopyLayout layout) =>
-        layout.Machines.All(machine => machine.MaxMemory > 0) && layout.Machines.Count > 0 ? (long)Math.Max(layout.Capacity, layout.PresentCapacity) : null;
+    public static long? FindLimit(CopyLayout layout)
+    {
+        if (layout.Machines.Count == 0 || layout.Machines.Any(machine => machine.MaxMemory == 0))
+        {
+            return null;
+        }
+
+        // Missing copies will take room on the other machines, if these are enough for all copies.
+        var awaitsCopies = layout.Machines.Count >= layout.CopiesPerShard
+            && layout.Shards.Any(shard => shard.Load.Bytes > 0 && shard.Machines.Count(machine => !machine.IsAway) < layout.CopiesPerShard);
+        return (long)(awaitsCopies ? layout.Capacity : Math.Max(layout.Capacity, layout.PresentCapacity));
+    }
 
     /// <summary>Says what a machine as large as the middle one would add, in the zone where it adds most.</summary>
     public static string ExplainNextMachine(CopyLayout layout)

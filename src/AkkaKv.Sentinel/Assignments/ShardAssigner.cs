@@ -105,6 +105,9 @@ public sealed class ShardAssigner
     /// <inheritdoc cref="SplitPolicy.CanSplit"/>
     public bool CanSplit(ClusterView view, long now) => _splits.CanSplit(view, now);
 
+    /// <inheritdoc cref="SplitPolicy.IsChanging"/>
+    public bool IsChanging(ClusterView view, long now) => _splits.IsChanging(view, now);
+
     /// <inheritdoc cref="SplitPolicy.Explain"/>
     public IEnumerable<string> ExplainRoom(ClusterView view, long now) => _splits.Explain(view, now);
 
@@ -313,8 +316,10 @@ public sealed class ShardAssigner
             }
             else if (_times.ReplaceAfterMs - _spares.IncompleteForMs(shard.Name, now) is { } leftMs)
             {
-                var condition = SharesMachines ? "as soon as the other machines have room for its keys" : "as soon as there is one";
-                yield return $"{shard.Name} lacks a node: a spare is assigned to it {(leftMs > 0 ? $"in {leftMs / 1000} s" : condition)}";
+                var (wait, isDue) = ($"in {leftMs / 1000} s", leftMs <= 0 || _leaving.IsBeingReplaced(shard.Name, now));
+                yield return SharesMachines
+                    ? $"{shard.Name} lacks a copy, and gets another {(isDue ? "as soon as" : $"{wait}, if")} the other machines have room for its keys"
+                    : $"{shard.Name} lacks a node: a spare is assigned to it {(leftMs > 0 ? wait : "as soon as there is one")}";
             }
         }
 

@@ -69,6 +69,10 @@ internal sealed class SplitPolicy(
     public bool CanSplit(ClusterView view, long now) => IsOn && (IsForming(view, now)
         || (FindObstacle(view, now) is null && (!roster.SharesMachines || new CopyPlanner(layouts.Read(view, now)).HasUnusedRoom)));
 
+    /// <summary>Whether a shard is being formed or is due, a copy is moving, or the result of a move is not known yet.</summary>
+    public bool IsChanging(ClusterView view, long now) => _neededSince is not null || IsForming(view, now) || mover is { Step: not null, Settled: null }
+        || loads.FindAll(view, now) is not { } all || !loads.AreExact(all, view);
+
     /// <summary>Says how much room is left, why the cluster split or did not, and what one more machine would add.</summary>
     public IEnumerable<string> Explain(ClusterView view, long now)
     {
@@ -82,6 +86,12 @@ internal sealed class SplitPolicy(
         {
             var free = Math.Max(0, limit - all.Sum(load => load.Bytes));
             yield return $"{Size(free)} of {Size(limit)} is free for keys.";
+        }
+
+        if (layout is not null && loads.AreExact(all, view) && copies.FindUnrepairable(layout, now) is { } vacancy)
+        {
+            yield return $"{vacancy.Shard.Name} lacks a copy, and the other machines have no room for it. Join a machine or delete keys"
+                + (vacancy.IsRemoval ? "." : ", or remove the one that is down, which lets the others get fuller.");
         }
 
         if (_lastSplit is var (shards, reason) && shards == all.Count)

@@ -126,6 +126,10 @@ internal sealed class ClusterScaleOutCoordinator(
             ? new RoomOffer(load.ShardName)
             : null;
 
+    /// <summary>Whether slots or copies are moving, shards are being formed, or any of that is due.</summary>
+    public bool IsChanging(ClusterView view, long now) =>
+        view.Map?.Moves.Count > 0 || _rebalancer.HasPlannedMove || assignments?.Assigner.IsChanging(view, now) == true;
+
     /// <summary>Describes the running and planned moves for an operator.</summary>
     public IEnumerable<string> Explain(ClusterView view, long now)
     {

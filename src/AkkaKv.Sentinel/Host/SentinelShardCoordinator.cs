@@ -51,8 +51,9 @@ internal sealed class SentinelShardCoordinator
     /// <inheritdoc cref="ShardAssigner.ExplainRoom"/>
     public IEnumerable<string> Room => _assignments?.Assigner.ExplainRoom(Slots.View, Now) ?? [];
 
-    /// <summary>The shards whose last load report was answered with an offer of room.</summary>
-    public IEnumerable<string> GettingRoom => _gettingRoom.Where(Slots.View.HasOrAwaitsSlots);
+    /// <summary>The shards whose last load report was answered with an offer of room; none if that would come only when they are fuller.</summary>
+    public IEnumerable<string> GettingRoom =>
+        _gettingRoom.Count > 0 && _scaleOut.IsChanging(Slots.View, Now) ? _gettingRoom.Where(Slots.View.HasOrAwaitsSlots) : [];
 
     private long Now => _clock.SentinelMs();
 

@@ -98,6 +98,7 @@ public sealed class RepairInPartsTests(ITestOutputHelper output) : GrowthTestBas
         Operator.Remove(Node(6));
         World.Run(60_000);
         var before = Layout();
+        Assert.Contains("the other machines have no room for it. Join a machine or delete keys.", Room(), StringComparison.Ordinal);
 
         var lacking = Status.Shards.Single(shard => shard.Nodes.Length == 2).Slots;
         var emptied = Enumerable.Range(0, Keys).Select(number => $"key:{number}")
@@ -107,6 +108,24 @@ public sealed class RepairInPartsTests(ITestOutputHelper output) : GrowthTestBas
         World.Run(120_000);
 
         Assert.Equal(before, Layout());
+    }
+
+    [Fact]
+    public void The_status_says_when_a_removal_would_allow_a_repair_and_promises_no_room_once_nothing_moves()
+    {
+        FormTwoShards(megabytes: 14.4);
+        Operator.Destroy(Node(6));
+        World.Run(60_000);
+        Assert.Contains("or remove the one that is down", Room(), StringComparison.Ordinal);
+
+        Operator.Remove(Node(6));
+        Await("further shards", () => Status.Shards.Length > 2, LongPatienceMs);
+        AwaitAllCopies();
+        AssertSettled();
+        Assert.Null(Load(megabytes: 1));
+        AssertSettled();
+
+        Assert.StartsWith("Delete keys", Assert.Single(Status.Problems, problem => problem.Kind == "memory_low").Advice, StringComparison.Ordinal);
     }
 
     private void FormTwoShards(double megabytes)

@@ -39,6 +39,7 @@ internal sealed class MemoryInfoSection(
         if (context.Settings.SharedMemoryLimit != long.MaxValue)
         {
             text.Field("machine_maxmemory", context.Settings.MaxMemory);
+            text.Field("copy_memory_limit", context.Settings.MemoryLimit);
         }
 
         text.Field("maxmemory_policy", context.Settings.MaxMemoryPolicy.Name);
