@@ -15,7 +15,7 @@ COPY . .
 RUN if [ -n "$PUBLISHED" ]; then cp -r "$PUBLISHED" /app; else dotnet publish src/AkkaKv.Server -c Release -o /app; fi
 
 FROM ${RUNTIME_IMAGE}
-LABEL org.opencontainers.image.title="AkkaKv" org.opencontainers.image.version="1.0.0"
+LABEL org.opencontainers.image.title="AkkaKv" org.opencontainers.image.version="1.1.0"
 RUN command -v redis-cli || { apt-get update && apt-get install -y --no-install-recommends redis-tools && rm -rf /var/lib/apt/lists/*; }
 # Debian's package restricts access to this directory, but the servers' files are mounted there.
 RUN mkdir -p /etc/redis && chmod 755 /etc/redis

@@ -3,7 +3,7 @@
 # cluster: data nodes with a quorum, sentinels and routers. single: one pod without failover, for development. Cannot be changed after installation.
 mode: cluster
 
-# No image is published. Build it with: docker build -f docker/Dockerfile -t localhost/akkakv:1.0.0 .
+# No image is published. Build it with: docker build -f docker/Dockerfile -t localhost/akkakv:1.1.0 .
 image:
   repository: localhost/akkakv
   # Empty: the chart's appVersion.
