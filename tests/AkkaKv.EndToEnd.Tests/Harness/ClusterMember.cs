@@ -55,7 +55,8 @@ public sealed class ClusterMember : IDisposable
     /// <summary>Connects as an application does, and logs in.</summary>
     public async Task<RespConnection> ConnectAsync(int port = ClientPort)
     {
-        RespConnection connection = await RespConnection.OpenAsync(Host, port, port == DataPort ? ReadCertificate() : null);
+        bool needsTls = port == DataPort || (port == ClientPort && _cluster.Options.UsesTls);
+        RespConnection connection = await RespConnection.OpenAsync(Host, port, needsTls ? ReadCertificate() : null);
         try
         {
             // Sentinels do not have the users of applications.
@@ -154,7 +155,8 @@ public sealed class ClusterMember : IDisposable
     {
         string[] entrance = _cluster.Options.UsesNamespaces ? ["ip", "netns", "exec", Host] : [];
         IEnumerable<string> sets = _cluster.Options.Settings.Concat(settings).SelectMany(setting => (string[])["--set", setting]);
-        string[] command = [.. entrance, _program, "start", "--data-dir", Directory, .. arguments, .. sets];
+        string[] tls = _cluster.Options.UsesTls ? ["--tls"] : [];
+        string[] command = [.. entrance, _program, "start", "--data-dir", Directory, .. arguments, .. tls, .. sets];
         Process = TestProcess.Start(command[0], command[1..]);
         _processes.Add(Process);
         await Process.LineAsync("takes clients", StartedCluster.Patience);

@@ -15,6 +15,9 @@ public sealed record StartedClusterOptions
     /// <summary>The first three numbers of the members' addresses; null for a part of loopback that no other cluster has.</summary>
     public string? Network { get; init; }
 
+    /// <summary>Whether each member starts with <c>--tls</c>.</summary>
+    public bool UsesTls { get; init; }
+
     /// <summary>Whether each member runs in an existing network namespace, whose name is the member's address.</summary>
     public bool UsesNamespaces { get; init; }
 }

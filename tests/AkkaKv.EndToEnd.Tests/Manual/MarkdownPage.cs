@@ -49,6 +49,9 @@ internal sealed class MarkdownPage(string path)
     /// <summary>The anchor that GitHub derives from a heading.</summary>
     public static string AnchorOf(string heading) => Regex.Replace(heading.ToLowerInvariant(), @"\]\([^)]*\)|[^\w\- ]", "").Replace(' ', '-');
 
+    /// <summary>The page's only block in a programming language.</summary>
+    public string ReadProgram(string language) => Fence.Matches(_text).Single(block => block.Groups[1].Value == language).Groups[2].Value;
+
     /// <summary>The steps of all blocks that begin with a prompt: what is typed, and the lines that the page shows after it.</summary>
     public IEnumerable<(string Typed, string[] Shown)> ReadSessions(string prompt) => Blocks.Where(block => block.StartsWith(prompt, StringComparison.Ordinal))
         .SelectMany(block => $"\n{block}".Split($"\n{prompt}")[1..]).Select(step => step.TrimEnd('\n').Split('\n')).Select(lines => (lines[0], lines[1..]));
