@@ -77,6 +77,11 @@ internal sealed class ClientTransactionState(RoutedClient client)
             (open.StateChanges ??= []).Add((open.CommandCount, new OwnedRequestArguments(arguments)));
         }
 
+        // In a repetition, a command such as CONFIG GET or FCALL would see the definitions that follow it.
+        open.HasDefinitions |= request.Command.IsDefinition;
+        open.MayReadDefinitions |= request.Command is { IsDefinition: false, IsPlain: false };
+        open.HasUnrecordedEffects |= open is { HasDefinitions: true, MayReadDefinitions: true };
+
         if (request.Command.Rule.To == RoutingTarget.Cursor && client.Loop.Shards is { HasSlots: true, Map: { } map })
         {
             (open.Scans ??= new QueuedScans()).Add(open.CommandCount, request, arguments[1], map);

@@ -289,6 +289,7 @@ internal sealed class RequestRetryHandler(RoutedClient client)
 
         if (request is { State: RequestState.Lost, HadNoEffect: true })
         {
+            transaction.MayHaveDefined = transaction.HasDefinitions;
             return DecideLost(request, isOvertaken);
         }
 

@@ -16,6 +16,12 @@ internal sealed class RoutedCommand
         "pfselftest", "save", "slowlog|reset",
     ];
 
+    /// <summary>Changes of the catalog that change nothing further when they are repeated, and then give the same reply or an error.</summary>
+    private static readonly HashSet<string> DefinitionNames =
+    [
+        "acl|setuser", "config|set", "ft.aliasadd", "ft.aliasdel", "ft.aliasupdate", "ft.alter", "ft.create", "function|delete", "function|load",
+    ];
+
     private static readonly RoutedCommand[] ById = [.. CommandTable.Default.RowsAndSubcommands.OrderBy(row => row.Id).Select(row => new RoutedCommand(row))];
 
     private RoutedCommand(CommandRow row)
@@ -30,6 +36,7 @@ internal sealed class RoutedCommand
         MayWrite = Rule.Changes || row.Has(CommandFlags.Write | CommandFlags.MayReplicate) || (row.Has(CommandFlags.Admin) && !reportsOnly);
         IsRecoverable = MayWrite && (row.HasRecordedResult || row.Publishes);
         IsRepeatableAdministration = RepeatableNames.Contains(Name);
+        IsDefinition = DefinitionNames.Contains(Name);
 
         // MIGRATE waits for another server, and SORT may read keys of any shard.
         IsPlain = Rule.To is RoutingTarget.Keys or RoutingTarget.SplitKeys
@@ -78,6 +85,9 @@ internal sealed class RoutedCommand
     /// <summary>Whether the command is one of <see cref="RepeatableNames"/>.</summary>
     public bool IsRepeatableAdministration { get; }
 
+    /// <summary>Whether the command changes the catalog in a way that lets its transaction be sent again; see <see cref="RepeatedDefinitions"/>.</summary>
+    public bool IsDefinition { get; }
+
     public bool MayBlock { get; }
 
     /// <summary>Whether the command never blocks, runs no script, and depends only on the user, the protocol and the database.</summary>
@@ -106,7 +116,7 @@ internal sealed class RoutedCommand
     /// Whether a stored reply cannot stand in for a transaction with this command. Its effect is not in the replication stream, or is a state that needs
     /// the lost connection: only that knows the user of a login, and has the messages since a subscription or the keys that were tracked.
     /// </summary>
-    public bool HasUnrecordedEffects => (MayWrite && !IsRecoverable && !IsRepeatableAdministration)
+    public bool HasUnrecordedEffects => (MayWrite && !IsRecoverable && !IsRepeatableAdministration && !IsDefinition)
         || (ChangesState && (Action != RouterAction.Remember || Name is "client|tracking" or "monitor"));
 
     /// <summary>Looks a command up by name. Returns <see cref="Unknown"/> also for a command with subcommands.</summary>

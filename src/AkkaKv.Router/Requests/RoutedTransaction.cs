@@ -49,11 +49,20 @@ internal sealed class RoutedTransaction(RoutedWatch? watch)
 
     public RequestRetrySafety Effects { get; set; }
 
-    /// <summary>Whether one of the commands may have an effect that is not in the replication stream, such as CONFIG SET.</summary>
+    /// <summary>Whether one of the commands may have an effect that is not in the replication stream, such as BGSAVE.</summary>
     public bool HasUnrecordedEffects { get; set; }
 
     /// <summary>Whether one of the commands may change the cluster's catalog.</summary>
     public bool ChangesCatalog { get; set; }
+
+    /// <summary>Whether one of the commands <see cref="RoutedCommand.IsDefinition"/>.</summary>
+    public bool HasDefinitions { get; set; }
+
+    /// <summary>Whether one of the commands is neither a definition nor <see cref="RoutedCommand.IsPlain"/>.</summary>
+    public bool MayReadDefinitions { get; set; }
+
+    /// <summary>Whether an attempt that made no writes may have put its definitions into the catalog.</summary>
+    public bool MayHaveDefined { get; set; }
 
     /// <summary>Whether one of the commands is <see cref="RoutedCommand.Unknown"/>.</summary>
     public bool HasUnknownCommand { get; set; }

@@ -253,6 +253,21 @@ public sealed class CatalogIndexTests(ITestOutputHelper output) : CatalogTestBas
     }
 
     [Fact]
+    public void A_script_whose_change_no_replica_confirms_gets_an_error_in_time_and_leaves_the_catalog_alone()
+    {
+        StartWithCatalog(TwoShards with { Shards = 1 });
+        Order(Router, [.. Documents, Create]);
+        var master = MasterOf("shard1");
+        Cut(master, World.DataHosts.Except([master]));
+
+        Assert.StartsWith("UNKNOWNOUTCOME", Ask(master, "EVAL", "return redis.call('FT.DROPINDEX', 'idx', 'DD')", "0"));
+        Kill(master);
+
+        AwaitReply("red", Router, "HGET", "a", "color");
+        Assert.Equal("2", Count("idx"));
+    }
+
+    [Fact]
     public void Indexes_are_changed_and_searched_without_an_error_while_masters_hand_over()
     {
         StartWithCatalog(TwoShards);

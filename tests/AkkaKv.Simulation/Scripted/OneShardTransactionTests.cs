@@ -44,21 +44,6 @@ public sealed class OneShardTransactionTests(ITestOutputHelper output) : Exactly
         Assert.Equal(Enumerable.Range(1, 200).Select(number => $"key{number}").Order(), keys.Order());
     }
 
-    [Fact]
-    public void The_error_for_a_lost_transaction_says_that_its_index_may_exist_without_its_writes()
-    {
-        StartWithPatientRouter(OneShard);
-        var (client, master, reply) = (Connect(Router), MasterOf("shard1"), (string?)null);
-        Assert.Equal("OK QUEUED QUEUED", Send(client, "MULTI | INCR counter | FT.CREATE idx SCHEMA f TAG"));
-        client.Call(["EXEC"], PatienceMs, answer => reply = answer?.Text);
-        World.Run(2);
-
-        Kill(master);
-
-        Await("the reply", () => reply is not null);
-        Assert.Matches("^UNKNOWNOUTCOME .* indexes may have been made without its writes$", reply);
-    }
-
     [Theory]
     [InlineData("SWAPDB 0 1")]
     [InlineData("CONFIG SET lfu-log-factor 7")]
