@@ -145,9 +145,18 @@ Task("Archives")
     var output = artifacts + Directory("archives");
     CleanDirectory(output);
 
-    // A registry may lack one runtime, which should not cost the other archives.
-    var failed = runtimes.Where(runtime => !TryBuildArchive(runtime, MakeAbsolute(output + Directory($"akkakv-{version}-{runtime}")))).ToList();
-    if (failed.Count > 0) throw new CakeException($"No archive was built for {string.Join(", ", failed)}; the reason stands above. The others are in {output}.");
+    // A mirror of NuGet may lack the packages of a runtime. That is a failure only if the runtime was asked for by name, or if it leaves no archive.
+    var unavailable = new List<string>();
+    foreach (var runtime in runtimes)
+    {
+        if (TryRestore(runtime)) BuildArchive(runtime, MakeAbsolute(output + Directory($"akkakv-{version}-{runtime}")));
+        else unavailable.Add(runtime);
+    }
+
+    if (unavailable.Count == 0) return;
+    var message = $"No archive was built for {string.Join(", ", unavailable)}, whose packages could not be restored; the reason stands above.";
+    if (HasArgument("runtimes") || unavailable.Count == runtimes.Length) throw new CakeException(message);
+    Warning($"{message} The others are in {output}.");
 });
 
 Task("Platforms")
@@ -166,17 +175,20 @@ Task("Kubernetes")
     .Description("The Helm chart on a real Kubernetes, under a client that checks its writes: deleted pods, scaling, upgrades, a restore.")
     .Does(() => RunScript("tests/kubernetes/run all"));
 
-bool TryBuildArchive(string runtime, DirectoryPath folder)
+string ArchiveOptions(string runtime) =>
+    $"src/AkkaKv.Server -r {runtime} -v quiet -p:SelfContained=true -p:RunAnalyzers=false -p:PublishReadyToRun={Argument("precompile", "true")}";
+
+bool TryRestore(string runtime) => StartProcess("dotnet", $"restore {ArchiveOptions(runtime)}") == 0;
+
+void BuildArchive(string runtime, DirectoryPath folder)
 {
-    var arguments = $"publish src/AkkaKv.Server -c {configuration} --self-contained -r {runtime} -o \"{folder}\" -v quiet"
-        + $" -p:RunAnalyzers=false -p:PublishReadyToRun={Argument("precompile", "true")}";
-    if (StartProcess("dotnet", arguments) != 0) return false;
+    var code = StartProcess("dotnet", $"publish {ArchiveOptions(runtime)} -c {configuration} -o \"{folder}\"");
+    if (code != 0) throw new CakeException($"The build for {runtime} failed (exit code {code}).");
     CopyFileToDirectory("LICENSE", folder);
     var archive = runtime.StartsWith("win-") ? WriteZip(folder) : WriteTar(folder);
     System.IO.File.AppendAllText($"{archive.GetDirectory()}/SHA256SUMS", $"{CalculateFileHash(archive).ToHex()}  {archive.GetFilename()}\n");
     DeleteDirectory(folder, new DeleteDirectorySettings { Recursive = true });
     Information(archive.FullPath);
-    return true;
 }
 
 FilePath WriteZip(DirectoryPath folder)
