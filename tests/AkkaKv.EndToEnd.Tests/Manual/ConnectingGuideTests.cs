@@ -3,7 +3,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Manual;
 
-/// <summary>Runs the programs of docs/guides/connecting.md, with only their addresses changed, while each machine is killed in turn.</summary>
+/// <summary>Runs the programs of docs/guides/connecting.md, with only their addresses changed, while machines freeze and are killed.</summary>
 [Collection(WholeMachineCollection.Name)]
 [Trait(TestSuiteTraits.Name, TestSuiteTraits.Members)]
 public sealed class ConnectingGuideTests : IDisposable
@@ -25,7 +25,7 @@ public sealed class ConnectingGuideTests : IDisposable
         Start(cluster, "Python", PythonScripts.RedisPy, "count.py");
         Start(cluster, "Node.js", "node", "count.mjs");
         Start(cluster, "C#", "dotnet", "out/Count.dll");
-        await KillEachMachineAsync(cluster);
+        await FailMachinesAsync(cluster);
     }
 
     [RequiresRedigoFact]
@@ -36,7 +36,7 @@ public sealed class ConnectingGuideTests : IDisposable
         await CompileAsync("GO111MODULE=off", $"GOPATH={RequiresRedigoFactAttribute.GoPath}", "CGO_ENABLED=0", "go", "build", "count.go");
 
         Start(cluster, "Go", PathOf("count"));
-        await KillEachMachineAsync(cluster);
+        await FailMachinesAsync(cluster);
     }
 
     public void Dispose()
@@ -96,9 +96,15 @@ public sealed class ConnectingGuideTests : IDisposable
         Assert.True(await compiler.EndAsync(StartedCluster.Patience) == 0, compiler.Output);
     }
 
-    private async Task KillEachMachineAsync(StartedCluster cluster)
+    private async Task FailMachinesAsync(StartedCluster cluster)
     {
         await AwaitCountingAsync("all machines");
+
+        // The programs begin at the first machine. A frozen one closes no connection, so only their time-outs move them on.
+        cluster.Members[0].Freeze();
+        await AwaitCountingAsync("a silent machine");
+        cluster.Members[0].Resume();
+
         foreach (ClusterMember member in cluster.Members)
         {
             await cluster.AwaitHealthyAsync();
@@ -117,7 +123,8 @@ public sealed class ConnectingGuideTests : IDisposable
         int before = CountSuccesses(entry.Value);
         try
         {
-            await Eventually.TrueAsync($"{entry.Key} to count with {situation}", () => Task.FromResult(CountSuccesses(entry.Value) >= before + 2));
+            await Eventually.TrueAsync(
+                $"{entry.Key} to count with {situation}", () => Task.FromResult(CountSuccesses(entry.Value) >= before + 2), StartedCluster.Patience);
         }
         catch (TimeoutException e)
         {
