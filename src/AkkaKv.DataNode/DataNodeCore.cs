@@ -57,7 +57,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
         _parts.Catalog = _context.Settings.Cluster.Enabled ? new DataNodeCatalog(_context, _engine, _parts.DiskQueue, _fence, _replication.Quorum) : null;
 
         // In a cluster, keep expired keys for now, because it is not yet known which keys belong to slots being imported from another shard.
-        _parts.Startup.Begin(dropExpired: !_replication.IsReplica && _engine.Cluster is null && !_engine.Settings.ImportMode);
+        _parts.Startup.Begin(dropExpired: !_replication.IsReplica && _engine.Cluster is null && !_engine.Settings.FollowsSource);
         _parts.Role.ShowLoading();
         _parts.Settings.StartCron();
     }

@@ -121,7 +121,7 @@ public sealed class CommandContext
     /// </summary>
     internal bool IgnoresExpiry => IsReplicated || IsFromImportTool;
 
-    private bool IsFromImportTool => Session.IsImportSource && Settings.ImportMode;
+    private bool IsFromImportTool => Session.IsImportSource && Settings.FollowsSource;
 
     /// <summary>Whether the command runs inside EXEC.</summary>
     public bool IsInTransaction { get; internal set; }
@@ -506,7 +506,7 @@ public sealed class CommandContext
     /// Whether the command only reads while the server is in import-mode. Such a command must not remove an expired key, because the server being imported from
     /// may already have extended its expiry.
     /// </summary>
-    private bool IsReadInImportMode() => Settings.ImportMode && ReadOnlyCommandForms.OnlyReads(Row, Args);
+    private bool IsReadInImportMode() => Settings.FollowsSource && ReadOnlyCommandForms.OnlyReads(Row, Args);
 
     private bool CheckTypeIfExists(KeyValueEntry entry, DataType type)
     {

@@ -22,6 +22,9 @@ public enum CatalogKind
 
     /// <summary>The one entry with all placement rules: a <see cref="Records.PlacementState"/> in Base64.</summary>
     Placement = 5,
+
+    /// <summary>The one entry with the cluster's <see cref="Protocol.StandbyRole"/>.</summary>
+    StandbyRole = 11,
 }
 
 /// <summary>Names an entry of the catalog, which holds the state of a cluster that is not a key.</summary>
@@ -29,6 +32,9 @@ public readonly record struct CatalogKey(CatalogKind Kind, string Name) : ICompa
 {
     /// <summary>Whether the value is saved and replicated with the keys. No node has one of its own in a configuration file.</summary>
     public bool IsWrittenByMasters => Kind is CatalogKind.Library or CatalogKind.Index or CatalogKind.Placement;
+
+    /// <summary>Whether only the catalog gives the value, so that no node's own files or commands can take precedence.</summary>
+    public bool IsOnlyInCatalog => IsWrittenByMasters || Kind == CatalogKind.StandbyRole;
 
     /// <inheritdoc/>
     public int CompareTo(CatalogKey other) => Kind != other.Kind ? Kind - other.Kind : string.CompareOrdinal(Name, other.Name);
@@ -41,6 +47,7 @@ public readonly record struct CatalogKey(CatalogKind Kind, string Name) : ICompa
         CatalogKind.Passwords => $"the password of the user {Name}",
         CatalogKind.Index => $"the search index or alias {Name.ReplaceLineEndings(" ")}",
         CatalogKind.Placement => "the placement rules",
+        CatalogKind.StandbyRole => "the role of primary or standby",
         _ => $"the function library {Name}",
     };
 }

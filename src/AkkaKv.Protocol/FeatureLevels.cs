@@ -75,6 +75,9 @@ public static class FeatureLevels
     /// <summary>Every data node obeys <c>maxmemory-protected</c>.</summary>
     public const int ProtectedKeys = 3;
 
+    /// <summary>Every data node obeys the catalog's <see cref="StandbyRole"/>.</summary>
+    public const int Standby = 3;
+
     /// <summary>The level that a program must support to join this one in a cluster.</summary>
     public const int OldestPeer = 2;
 

@@ -126,6 +126,9 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
         }
     }
 
+    /// <summary>Lets a recorder that starts later continue a chain that this run has begun.</summary>
+    public void AddResumable(BackupChain chain) => Resumable = [.. Resumable, chain];
+
     public void MarkReplacement(string chainId, string formerChainId) => _batch.ChangeOf(chainId).Replaces = formerChainId;
 
     public void AddPoint(RestorePoint point)

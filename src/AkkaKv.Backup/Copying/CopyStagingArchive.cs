@@ -57,6 +57,16 @@ internal sealed class CopyStagingArchive : IAsyncDisposable
             ? point with { TimeMs = timeMs }
             : throw new BackupException(BackupFailureKind.Damaged, "The work directory does not have the point at which the copy was stopped");
 
+    /// <summary>Begins a chain at a position that the target has reached, and returns its id. Reading its snapshot fails as with a damaged one.</summary>
+    public async Task<string> AddChainWithoutSnapshotAsync(string shard, ReplicationStreamPosition start, CancellationToken stop)
+    {
+        using var snapshot = _writer.BeginBase(shard, start.ReplicationId, start.Offset);
+        await snapshot.WriteAsync("This chain has no snapshot."u8.ToArray(), stop);
+        await snapshot.CompleteAsync(stop);
+        _writer.AddResumable(new BackupChain(snapshot.ChainId, shard, start.Offset, BaseBytes: 0, start, Replaces: null, Events: []));
+        return snapshot.ChainId;
+    }
+
     public void Record(LiveCopyClusterReader source)
     {
         var options = new RecorderOptions { HoldMs = 0, RebaseMinBytes = RebaseMinBytes, LastPointMs = _formerRunEndMs };

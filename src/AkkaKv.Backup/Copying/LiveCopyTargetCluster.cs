@@ -34,6 +34,9 @@ internal sealed class LiveCopyTargetCluster(JobEventLoop loop, ClusterRestoreTar
     private RestorePointReplayer? _replayer;
     private long _completedClears = -1;
 
+    /// <summary>What an earlier follower has left out. Without its snapshots, this one cannot find that again.</summary>
+    private string _inheritedLosses = "";
+
     /// <summary>
     /// The restore point whose data the target cluster holds; null while a restore point is being applied, or if the cluster's state is unknown.
     /// </summary>
@@ -102,6 +105,23 @@ internal sealed class LiveCopyTargetCluster(JobEventLoop loop, ClusterRestoreTar
             (_sentUsers, progress.CompleteUntilMs) = (applied.Users, applied.TimeMs);
         }
     }
+
+    /// <summary>Begins at a standby that has a point already, given the state of each of its shards' streams. Stops any earlier follower.</summary>
+    public async Task ResumeAsync(IArchiveReader archive, RestorePoint applied, IEnumerable<ReplayStreamState> states, CancellationToken stop)
+    {
+        Attach(archive, applied);
+        foreach (var (shard, state) in applied.Shards.Zip(states))
+        {
+            _replayer!.Assume(shard, state);
+        }
+
+        await target.BeginAsync(stop);
+        (HasBegun, _inheritedLosses) = (true, target.LeftOut);
+        await ProbeAsync(stop);
+    }
+
+    /// <inheritdoc cref="RestorePointReplayer.DatabaseAt"/>
+    public int DatabaseAt(ShardRestorePosition shard) => _replayer!.DatabaseAt(shard);
 
     public async Task AdvanceAsync(RestorePoint point, CancellationToken stop)
     {
@@ -219,6 +239,7 @@ internal sealed class LiveCopyTargetCluster(JobEventLoop loop, ClusterRestoreTar
         _reportedRules = _marking.StoppedRules.Losses;
         string[] losses = [.. _reportedRules, .. _replayer!.LeftOut, .. LeftOutUsers];
         var leftOut = string.Join(". ", losses.Take(MarkedLossesMax)) + (losses.Length > MarkedLossesMax ? ". The log of the copy names more" : "");
+        leftOut = leftOut.Length > 0 ? leftOut : _inheritedLosses;
         if (sendsUsers || leftOut != target.LeftOut)
         {
             target.LeftOut = leftOut;

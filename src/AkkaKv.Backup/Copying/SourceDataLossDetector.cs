@@ -16,6 +16,9 @@ internal sealed class SourceDataLossDetector(
 {
     private const int ShrinkFactorMax = 10;
 
+    /// <summary>What the operator can do about a source that has lost its data.</summary>
+    public string Advice { get; init; } = "Run 'akkakv copy --promote' to use the target, or add --replace --force to copy the source as it is.";
+
     /// <summary>
     /// Throws if a source shard seems to have lost its data: it has a new replication history, and fewer than a tenth as many keys as the copy's target cluster
     /// has in the same slots.
@@ -46,8 +49,7 @@ internal sealed class SourceDataLossDetector(
                     BackupFailureKind.InUse,
                     $"The source seems to have lost its data: it has {Plural.Of(offered.KeysIn(slots), "key")} in slots where the target has "
                         + $"{held.KeysIn(slots)}. "
-                        + $"The target is unchanged. "
-                    + "Run 'akkakv copy --promote' to use the target, or add --replace --force to copy the source as it is.");
+                        + $"The target is unchanged. {Advice}");
             }
         }
     }

@@ -20,6 +20,9 @@ internal sealed class FunctionLibrarySet
 
     public int Count => _sources.Count;
 
+    /// <summary>The libraries in a reply to FUNCTION DUMP.</summary>
+    public static FunctionLibrarySet Of(ReadOnlySpan<byte> payload) => Empty.With(ReadPayload(payload));
+
     public FunctionLibrarySet With(IEnumerable<byte[]> sources) =>
         new(_sources.SetItems(sources.Select(source => KeyValuePair.Create(NameOf(source), source))));
 

@@ -21,6 +21,12 @@ internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader arc
     /// <summary>What was left out of the restore point that was written last.</summary>
     public IReadOnlyList<string> LeftOut => _sentIndexes?.SkipErrors ?? [];
 
+    /// <summary>Gives the state at a position from which the replay goes on, so that it is not read from the chain's snapshot.</summary>
+    public void Assume(ShardRestorePosition position, ReplayStreamState state) => _states[(position.ChainId, position.Offset)] = state;
+
+    /// <summary>The database that a shard's stream has selected at the point that was written last.</summary>
+    public int DatabaseAt(ShardRestorePosition position) => _states[(position.ChainId, position.Offset)].Database;
+
     /// <summary>
     /// Updates the data on the destination server from restore point <paramref name="from"/> to restore point <paramref name="to"/>, and commits the result. A
     /// null <paramref name="from"/> means that the destination is empty.

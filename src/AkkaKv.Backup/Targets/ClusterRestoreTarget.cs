@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Backup.Replay;
 using AkkaKv.Backup.Servers;
 using AkkaKv.Commands.Search;
 using AkkaKv.Engine.Execution;
@@ -53,7 +54,7 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
     public static async Task<ClusterRestoreTarget> OpenAsync(
         JobEventLoop loop, ServerConnectionOptions access, TargetClusterOptions options, CancellationToken stop)
     {
-        var masters = new TargetMasters(loop, access, options.UnavailableTimeoutMs);
+        var masters = new TargetMasters(loop, access, options.UnavailableTimeoutMs) { FollowedGeneration = options.Standby?.Generation ?? 0 };
         await masters.RetryAsync(() => Task.CompletedTask, stop);
         return new ClusterRestoreTarget(loop, access, options, masters);
     }
@@ -75,9 +76,36 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
     public Task BeginAsync(CancellationToken stop)
     {
         _claim.IsWriting = true;
-        return _options.ReplaysLog
-            ? _claim.RetryAsync(() => _masters.SendToEmptyShardsAsync(SetImportMode("yes"), stop), stop)
+        return _options.Standby is not null ? _claim.RetryAsync(() => Task.CompletedTask, stop)
+            : _options.ReplaysLog ? _claim.RetryAsync(() => _masters.SendToEmptyShardsAsync(SetImportMode("yes"), stop), stop)
             : BroadcastAsync(SetImportMode("no"), stop);
+    }
+
+    /// <summary>Gives a standby's progress what the markers say. If that is enough to resume, <see cref="BeginAsync"/> throws if they have changed.</summary>
+    public Task InheritStandbyAsync(CancellationToken stop) => _masters.RetryAsync(
+        async () =>
+        {
+            var found = await _masters.ReadMarkersAndRefreshAsync(stop);
+            var markers = found.Values.Select(JobMarkerKeyValue.Parse).ToList();
+            _claim.Inherited = markers.TrueForAll(marker => marker.Description == _options.Description) && _options.Standby!.TryInherit(markers) ? found : null;
+        },
+        stop);
+
+    /// <summary>Reads a standby's functions and search indexes, which are those of its primary.</summary>
+    public async Task<ReplayStreamState> ReadDefinitionsAsync(CancellationToken stop)
+    {
+        ReplayStreamState state = default;
+        await _masters.RetryAsync(
+            async () =>
+            {
+                var connection = _masters.Shards[0].Connection;
+                var libraries = FunctionLibrarySet.Of((await connection.RequireAsync(["FUNCTION", "DUMP"], stop)).Bytes);
+                var requests = (await connection.RequireAsync(["STANDBY", "INDEXES"], stop)).Items;
+                var indexes = IndexDefinitionSet.Of(requests.Select(request => request.Items.Select(word => word.Bytes).ToArray()));
+                state = new ReplayStreamState(Database: 0, libraries, indexes, ContinuesRedis88: false);
+            },
+            stop);
+        return state;
     }
 
     public Task CheckAsync(TargetCapacityCheck check, CancellationToken stop) =>
@@ -204,6 +232,11 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
     {
         await DrainAsync(stop);
         _claim.IsComplete = isComplete && _claim.Lost.IsEmpty;
+        if (!_claim.IsComplete)
+        {
+            _options.Standby?.Invalidate();
+        }
+
         await _claim.RunEverywhereAsync(_ => new(), stop);
     }
 
@@ -270,6 +303,7 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
     private async Task RemoveAsync(SlotSet slots, int? database, byte[]? glob, CancellationToken stop)
     {
         await DrainAsync(stop);
+        _options.Standby?.Invalidate();
 
         // Use FLUSHALL or FLUSHDB only if all hash slots are to be cleared, because a shard may have received other slots by the time the flush runs. Do not
         // flush if search indexes must be kept, because a flush drops them too.

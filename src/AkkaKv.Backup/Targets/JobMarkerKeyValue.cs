@@ -35,6 +35,12 @@ internal sealed record JobMarkerKeyValue(string Job, string Description, string 
     /// </summary>
     public (string Position, long Keys)? Suspension { get; init; }
 
+    /// <summary>At a standby: the Unix time up to which it has the primary's writes, which INFO shows; 0 while it has no whole copy. Otherwise null.</summary>
+    public long? PointMs { get; init; }
+
+    /// <summary>At a standby: see <see cref="Standby.StandbyProgress.Describe"/>.</summary>
+    public string Progress { get; init; } = "";
+
     public static string KeyOf(string job, int slot) =>
         string.Create(CultureInfo.InvariantCulture, $"akkakv:{(job == "copy" ? "copy-in-progress" : "restore-incomplete")}:{{{SlotHashTags.Of(slot)}}}");
 
@@ -54,6 +60,7 @@ internal sealed record JobMarkerKeyValue(string Job, string Description, string 
             Sequence = Number("sequence"),
             Marks = Number("marks"),
             IsComplete = Text("loaded") == "yes",
+            Progress = Text("progress") ?? "",
             LeftOut = Uri.UnescapeDataString(Text("left-out") ?? ""),
             Suspension = Text("suspended") is { } position ? (Uri.UnescapeDataString(position), Number("keys")) : null,
         };
@@ -86,15 +93,16 @@ internal sealed record JobMarkerKeyValue(string Job, string Description, string 
 
     public override string ToString()
     {
-        var advice = Job == "copy"
-            ? "This is the target of 'akkakv copy'. Nothing expires here until the cutover or 'akkakv copy --promote'."
+        var advice = PointMs is not null ? "This cluster is a standby. Nothing expires here until 'akkakv standby switch' or 'akkakv standby promote'."
+            : Job == "copy" ? "This is the target of 'akkakv copy'. Nothing expires here until the cutover or 'akkakv copy --promote'."
             : "The data are incomplete: 'akkakv restore' is running or was interrupted. If it has ended, run it again.";
         var suspension = Suspension is var (position,
             keys) ? string.Create(CultureInfo.InvariantCulture, $" suspended={Uri.EscapeDataString(position)} keys={keys}") : "";
         var leftOut = LeftOut.Length > 0 ? $" left-out={Uri.EscapeDataString(LeftOut)}" : "";
+        var standby = PointMs is null ? "" : string.Create(CultureInfo.InvariantCulture, $" point={PointMs} progress={Progress}");
         return string.Create(
             CultureInfo.InvariantCulture,
             $"{advice}{Separator}job={Job} run={Run} sequence={Sequence} marks={Marks} "
-                + $"loaded={(IsComplete ? "yes" : "no")}{suspension}{leftOut}{Separator}{Description}");
+                + $"loaded={(IsComplete ? "yes" : "no")}{suspension}{standby}{leftOut}{Separator}{Description}");
     }
 }

@@ -40,7 +40,7 @@ internal sealed class RestoreTargetLock(JobEventLoop loop, TargetMasters masters
     public bool IsWriting { get; set; }
 
     /// <summary>Whether the job turns on <c>import-mode</c> at the target's masters and expects it to stay on.</summary>
-    public bool KeepsImportMode => IsWriting && options.ReplaysLog;
+    public bool KeepsImportMode => IsWriting && options is { ReplaysLog: true, Standby: null };
 
     /// <summary>
     /// Whether the target is fully loaded. The flag is stored in the job's progress marker keys on the target, and is cleared if the target loses data.
@@ -92,7 +92,7 @@ internal sealed class RestoreTargetLock(JobEventLoop loop, TargetMasters masters
 
     public async Task RunAsync(TargetShard shard, ShardTransaction transaction, CancellationToken stop)
     {
-        var (mark, value) = (_markOf[shard], NextValue());
+        var (mark, value) = (_markOf[shard], NextValue(shard, transaction.StepCommands));
         mark.Pending = (value, transaction.OnApplied);
         var begun = loop.Machine.Clock.Nanoseconds;
         await transaction.RunAsync(shard, mark, value, KeepsImportMode, stop);
@@ -120,7 +120,9 @@ internal sealed class RestoreTargetLock(JobEventLoop loop, TargetMasters masters
     /// <summary>Removes from the target the keys that mark an unfinished restore or copy, both this run's and those of earlier runs.</summary>
     public Task RemoveMarksAsync(CancellationToken stop) => masters.RetryAsync(() => RemoveMarksExceptAsync([], stop), stop);
 
-    private static bool IsReported(string key) => key == JobMarkerKeyValue.KeyOf("restore", 0);
+    private static bool IsReported(string key) => key == JobMarkerKeyValue.KeyOf("restore", 0) || key == JobMarkerKeyValue.KeyOf("copy", 0);
+
+    private static BackupException FollowerIsActive() => new(BackupFailureKind.InUse, "Another follower is writing to the standby.");
 
     private async Task RecoverAsync(CancellationToken stop)
     {
@@ -189,7 +191,14 @@ internal sealed class RestoreTargetLock(JobEventLoop loop, TargetMasters masters
         }
 
         _marks.AddRange(Inherited.Select(pair => new JobMarkerKeyState(pair.Key) { Confirmed = pair.Value, Slots = SlotSet.All }));
-        if (former?.SuspendedAt is null)
+        if (options.Standby is not null)
+        {
+            if (!found.SequenceEqual(Inherited))
+            {
+                throw FollowerIsActive();
+            }
+        }
+        else if (former?.SuspendedAt is null)
         {
             Lose(SlotSet.All, masters.Shards[0], "it has changed since it was inspected");
         }
@@ -260,6 +269,11 @@ internal sealed class RestoreTargetLock(JobEventLoop loop, TargetMasters masters
             return;
         }
 
+        if (_known is null && Inherited is not null && options.Standby is not null)
+        {
+            throw FollowerIsActive();
+        }
+
         // Report a changed marker key as data loss only if this restore or copy has finished its first check of the target cluster, or resumes a suspended run.
         // Before that it has written no data that could be lost.
         if (_known is not null || Inherited is not null)
@@ -285,7 +299,7 @@ internal sealed class RestoreTargetLock(JobEventLoop loop, TargetMasters masters
             }
 
             await shard.WatchAsync(mark.Key, value, needsImportMode: false, stop);
-            await new ShardTransaction().RunAsync(shard, mark, mark.Confirmed is null ? NextValue() : value!, needsImportMode: false, stop);
+            await new ShardTransaction().RunAsync(shard, mark, mark.Confirmed is null ? NextValue(shard) : value!, needsImportMode: false, stop);
         }
     }
 
@@ -295,7 +309,7 @@ internal sealed class RestoreTargetLock(JobEventLoop loop, TargetMasters masters
     /// </summary>
     private async Task<string> InterruptAsync(TargetShard shard, string key, CancellationToken stop)
     {
-        var value = NextValue();
+        var value = NextValue(shard);
         shard.Connection.Send("SET", key, value, "XX");
         await shard.ReadAsync($"SET {key}", stop);
         return value;
@@ -333,15 +347,18 @@ internal sealed class RestoreTargetLock(JobEventLoop loop, TargetMasters masters
         }
 
         (Lost, IsComplete) = (Lost.Union(slots), false);
+        options.Standby?.Invalidate();
     }
 
-    private string NextValue() =>
+    private string NextValue(TargetShard shard, long stepCommands = 0) =>
         (_identity with
         {
             Sequence = ++_sequence,
             Marks = masters.Shards.Count,
             IsComplete = IsComplete && Lost.IsEmpty,
             LeftOut = LeftOut,
+            PointMs = options.Standby is null ? null : IsComplete ? options.Standby.At?.TimeMs ?? 0 : 0,
+            Progress = Lost.IsEmpty ? options.Standby?.Describe(shard.Slots, stepCommands) ?? "" : "",
             Suspension = Lost.IsEmpty ? Suspension : null,
         }).ToString();
 }

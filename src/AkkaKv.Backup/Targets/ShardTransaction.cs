@@ -26,6 +26,9 @@ internal sealed class ShardTransaction
     /// <summary>Called once if the target has applied the transaction. If the connection breaks, that may only become known after reconnecting.</summary>
     public Action? OnApplied { get; init; }
 
+    /// <summary>At a standby: the shard's slots have the step's commands before this number once the transaction is applied.</summary>
+    public long StepCommands { get; init; }
+
     /// <summary>Adds a command to the transaction, and returns the buffer into which the caller must write that command.</summary>
     public OutputBuffer Next(int database)
     {

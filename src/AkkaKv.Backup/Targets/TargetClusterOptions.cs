@@ -1,3 +1,5 @@
+using AkkaKv.Backup.Standby;
+
 namespace AkkaKv.Backup.Targets;
 
 /// <summary>The options of a <see cref="ClusterRestoreTarget"/>.</summary>
@@ -16,6 +18,9 @@ internal sealed record TargetClusterOptions
     /// A description of the data's source, for operators. It is stored in the marker keys that flag a restore or copy as unfinished on the target cluster.
     /// </summary>
     public string Description { get; init; } = "";
+
+    /// <summary>The progress of a standby's follower; null for any other job. A standby's role does what <c>import-mode</c> does for a copy.</summary>
+    public StandbyProgress? Standby { get; init; }
 
     /// <summary>Whether to keep the target's search indexes that the source does not have.</summary>
     public bool KeepsOtherIndexes { get; init; }

@@ -31,6 +31,9 @@ internal sealed class TargetMasters(JobEventLoop loop, ServerConnectionOptions a
     /// <summary>Whether the target has a slot map, even with only one shard.</summary>
     public bool HasSlots { get; private set; }
 
+    /// <summary>For a standby's follower: the generation, without which the masters refuse its writes; 0 for any other job.</summary>
+    public long FollowedGeneration { get; init; }
+
     public int IndexOfOwner(int slot) => _owners[slot];
 
     public TargetShard OwnerOf(int slot) => Shards[_owners[slot]];
@@ -155,6 +158,11 @@ internal sealed class TargetMasters(JobEventLoop loop, ServerConnectionOptions a
         (Shards, HasSlots) = (shards, layout.IsSharded);
         await Task.WhenAll(
             layout.Masters.Where(master => !master.Slots.IsEmpty).Select(async master => shards.Add(await TargetShard.OpenAsync(loop, access, master, stop))));
+        if (FollowedGeneration > 0)
+        {
+            await EachAsync(shard => shard.Connection.RequireAsync(["STANDBY", "FOLLOW", $"{FollowedGeneration}"], stop));
+        }
+
         if (shards.Any(shard => shard.Slots.IsEmpty) || shards.Sum(shard => shard.Slots.Count) != KeySlot.Count
             || !new SlotSet(shards.SelectMany(shard => shard.Slots.Ranges)).IsAll)
         {

@@ -46,6 +46,7 @@ internal sealed class TargetShardBatchSender(TargetMasters masters, RestoreTarge
     {
         _hasCrossSlotCommand |= batch.HasCrossSlotCommand;
         var crossings = new List<int>();
+        var stepCommands = options.Standby?.Number(batch) ?? 0;
         while (batch.Count > 0)
         {
             CommandBatch? replacement = null;
@@ -53,7 +54,13 @@ internal sealed class TargetShardBatchSender(TargetMasters masters, RestoreTarge
                 async () =>
                 {
                     Plan(batch, crossings);
-                    await Task.WhenAll(masters.Shards.Select((shard, index) => SendAsync(shard, batch, _parts[index].Entries, _parts[index].Origins, stop)));
+                    if (crossings.Count > 0)
+                    {
+                        options.Standby?.Invalidate();
+                    }
+
+                    await Task.WhenAll(masters.Shards.Select(
+                        (shard, index) => SendAsync(shard, batch, _parts[index].Entries, _parts[index].Origins, stepCommands, stop)));
                     if (crossings.Count > 0)
                     {
                         replacement = await ReplaceAsync(batch, crossings, stop);
@@ -160,7 +167,7 @@ internal sealed class TargetShardBatchSender(TargetMasters masters, RestoreTarge
         }
     }
 
-    private Task SendAsync(TargetShard shard, CommandBatch batch, List<int> entries, List<int> origins, CancellationToken stop)
+    private Task SendAsync(TargetShard shard, CommandBatch batch, List<int> entries, List<int> origins, long stepCommands, CancellationToken stop)
     {
         if (entries.Count == 0)
         {
@@ -172,7 +179,12 @@ internal sealed class TargetShardBatchSender(TargetMasters masters, RestoreTarge
         {
             Describe = command => batch.Describe(OriginOf(command)),
             OnError = (command, error) => NoteError(shard, batch, OriginOf(command), error),
-            OnApplied = () => SetApplied(batch, entries),
+            StepCommands = stepCommands,
+            OnApplied = () =>
+            {
+                SetApplied(batch, entries);
+                options.Standby?.NoteApplied(shard.Slots, stepCommands);
+            },
         };
         for (var next = 0; next < entries.Count;)
         {

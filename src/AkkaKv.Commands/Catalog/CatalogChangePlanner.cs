@@ -113,6 +113,9 @@ internal sealed class CatalogChangePlanner(CommandEngine engine, ClientSession s
                     .Plan(request, out string rules) is null:
                 Write(new CatalogWrite(CatalogValues.KeyOf(Setting.MaxMemoryProtected), rules));
                 break;
+            case "standby|set" when StandbyCommands.Plan(engine.Catalog, engine.Replication, request) is { } role:
+                Write(new CatalogWrite(StandbyRole.Key, role.ToString()));
+                break;
             case "config|set" when session.IsRouted:
                 AddSettings(request);
                 break;

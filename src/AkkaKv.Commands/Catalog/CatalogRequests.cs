@@ -2,6 +2,7 @@ using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Catalog;
 using AkkaKv.Engine.Placement;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.State;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Catalog;
@@ -45,7 +46,7 @@ public sealed class CatalogRequests : CatalogGate
 
     private bool IsStale => Libraries.AreStale || Indexes.AreStale || _engine.Placement.IsStale;
 
-    /// <summary>Records an entry whose key <see cref="CatalogKey.IsWrittenByMasters"/>. <see cref="CatchUp"/> writes it.</summary>
+    /// <summary>Records an entry whose key <see cref="CatalogKey.IsOnlyInCatalog"/>. <see cref="CatchUp"/> writes those that masters write.</summary>
     public void Set(CatalogWrite entry)
     {
         switch (entry.Key.Kind)
@@ -55,6 +56,14 @@ public sealed class CatalogRequests : CatalogGate
                 break;
             case CatalogKind.Index:
                 Indexes.Set(entry);
+                break;
+            case CatalogKind.StandbyRole:
+                _engine.Settings.Role = StandbyRole.Parse(entry.Value) ?? StandbyRole.None;
+                if (_engine.Settings.Role.IsReadOnly)
+                {
+                    _engine.Closing.RefuseBlockedWriters(StandbyWriteRule.IsStandby);
+                }
+
                 break;
             default:
                 _engine.Placement.Agreed = PlacementChange.Read(entry.Value);
@@ -110,7 +119,11 @@ public sealed class CatalogRequests : CatalogGate
         _held.Clear();
     }
 
-    internal override void Refresh() => NeedsAttention = IsUnchecked || Resumed is not null || IsStale;
+    internal override void Refresh()
+    {
+        NeedsAttention = IsUnchecked || Resumed is not null || IsStale;
+        _engine.Settings.IsCatalogUnchecked = IsUnchecked;
+    }
 
     /// <summary>Sends a write of <see cref="CatchUp"/> to the replicas and the append-only file.</summary>
     internal void Propagate(int database, byte[][] request)

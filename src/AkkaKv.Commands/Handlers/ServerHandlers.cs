@@ -54,6 +54,7 @@ internal static class ServerHandlers
         var commandLog = new CommandLogCommands(engine.Calls, engine.SlowLog);
         var hotKeys = new HotKeysCommands(engine.Calls);
         var hotKeysStart = new HotKeysStartCommand(engine.Calls);
+        var standby = new StandbyCommands(engine.Catalog, engine.Replication, engine.Indexes);
         var checkpoint = new CheckpointCommands(engine.Server, engine.Catalog, engine.CrossShard);
         var failover = new Server.FailoverCommand(engine.Replication);
         var replication = new ReplicationCommands(
@@ -196,6 +197,11 @@ internal static class ServerHandlers
             ("checkpoint|nodes", checkpoint.Nodes),
             ("checkpoint|settings", checkpoint.Settings),
             ("checkpoint|settle", checkpoint.Settle),
+            ("standby|follow", StandbyCommands.Follow),
+            ("standby|help", HelpCommand.Run),
+            ("standby|indexes", standby.Indexes),
+            ("standby|role", StandbyCommands.Role),
+            ("standby|set", standby.Set),
             ("failover", failover.Run),
             ("psync", replication.Synchronize),
             ("replconf", replication.Configure),

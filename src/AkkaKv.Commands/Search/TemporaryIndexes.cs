@@ -73,7 +73,7 @@ internal sealed class TemporaryIndexes(CommandEngine engine)
     private bool SeesEveryUse(long nowMs) =>
         engine.Authority.MaySendToReplicas && engine.Authority.ExpiresKeys(nowMs) && engine.Shard is { Refusal: null, WriteRefusal: null }
         && !engine.Server.CannotWrite && !engine.Throttle.IsOn && !LacksReplicas
-        && !engine.Settings.ImportMode && !engine.Indexes.KeepsOnlyDefinitions && !engine.CrossShard.Locks.Any
+        && !engine.Settings.FollowsSource && !engine.Indexes.KeepsOnlyDefinitions && !engine.CrossShard.Locks.Any
         && engine.Catalog is { IsUnchecked: false, Indexes.AreStale: false }
         && engine.Cluster is null or { OwnsAll: true, OwnMove: null, HoldsAny: false, ClosedPrefix: null };
 

@@ -124,7 +124,7 @@ internal sealed class LocalCatalog
                 _sharedBefore.TryAdd(key, (_engine.Catalog.Values.Read(key), shared));
             }
 
-            if (key.IsWrittenByMasters)
+            if (key.IsOnlyInCatalog)
             {
                 _pending[key] = new CatalogWrite(key, entry?.Value) { IsRemoval = entry is null, IsImported = entry?.Origin == CatalogOrigin.Imported };
             }
@@ -154,7 +154,7 @@ internal sealed class LocalCatalog
         {
             _precedence.Forget(key);
             _pending.Remove(key);
-            if (key.IsWrittenByMasters)
+            if (key.IsOnlyInCatalog)
             {
                 _engine.Catalog.Set(new CatalogWrite(key, null) { IsRemoval = true });
             }
@@ -244,7 +244,7 @@ internal sealed class LocalCatalog
         var hasChanged = _precedence.OnSaving(areUsers ? values.ReadUsers() : values.ReadSettings(), areUsers);
 
         // What is saved in place of a value that is yet to be applied is older than that value.
-        var outdated = _pending.Keys.Where(key => !key.IsWrittenByMasters).ToList();
+        var outdated = _pending.Keys.Where(key => !key.IsOnlyInCatalog).ToList();
         outdated.ForEach(_precedence.Supersede);
         if (hasChanged || outdated.Count > 0)
         {
@@ -340,7 +340,7 @@ internal sealed class LocalCatalog
 
     private string? ApplyOne(CatalogWrite write)
     {
-        if (write.Key.IsWrittenByMasters)
+        if (write.Key.IsOnlyInCatalog)
         {
             _engine.Catalog.Set(write);
             return null;

@@ -145,7 +145,7 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
         }
 
         // With import-mode on, expired keys are moved too: data is being copied in from an external server, which may still extend their TTLs.
-        var expiredAtMs = host.Engine.Settings.ImportMode ? long.MinValue : host.NowMs;
+        var expiredAtMs = host.Engine.Settings.FollowsSource ? long.MinValue : host.NowMs;
         var placement = host.Cluster.Placement;
         _dump = new SnapshotCommandDump(snapshot, key => isMoving[placement.SlotOf(key)], expiredAtMs, host.Machine.Clock, host.Machine.Workers)
         {

@@ -158,6 +158,18 @@ public sealed class ServerSettings : ISettingValues
     /// <summary><c>import-mode</c>: nothing expires or is evicted, because a tool copies another server's data to this one.</summary>
     public bool ImportMode { get; set; }
 
+    /// <summary>Whether the cluster is a primary or a standby. Only the catalog sets it.</summary>
+    public StandbyRole Role { get; set; } = StandbyRole.None;
+
+    /// <summary>Whether the node may have missed a change of the catalog.</summary>
+    public bool IsCatalogUnchecked { get; set; }
+
+    /// <summary>Whether the cluster is in a pair, and the node may have missed a switch.</summary>
+    public bool IsRoleInDoubt => IsCatalogUnchecked && Role.Kind != StandbyRoleKind.None;
+
+    /// <summary>Whether nothing expires or is evicted here, because another server decides that: in <c>import-mode</c>, and at a standby.</summary>
+    public bool FollowsSource => ImportMode || Role.IsReadOnly || IsRoleInDoubt;
+
     /// <summary><c>replica-announced</c>: whether sentinels show this replica to clients.</summary>
     public bool ReplicaAnnounced { get; set; } = true;
 

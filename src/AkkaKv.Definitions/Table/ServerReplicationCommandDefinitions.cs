@@ -52,6 +52,47 @@ internal static class ServerReplicationCommandDefinitions
                 },
             ],
         },
+        new("standby", -2, "9.0.0", None)
+        {
+            Routing = RoutingRules.AnyShard,
+            Summary = "Reads and changes whether the cluster is a primary or a standby, for akkakv standby.",
+            Subcommands =
+            [
+                new("follow", 3, "9.0.0", Admin | NoScript | Stale | NoMulti)
+                {
+                    Routing = RoutingRules.OneServerOnly,
+                    Summary = "Lets this connection write to a standby of the given generation, and to nothing else.",
+                    Syntax = "generation.int",
+                    Complexity = "O(1)",
+                },
+                new("help", 2, "9.0.0", Loading | Stale)
+                {
+                    Routing = RoutingRules.AnyShard,
+                    Summary = "Explains the subcommands.",
+                    Complexity = "O(1)",
+                },
+                new("indexes", 2, "9.0.0", Admin | NoScript | Stale)
+                {
+                    Routing = RoutingRules.AnyShard,
+                    Summary = "Lists the requests that define the search indexes.",
+                    Complexity = "O(N)",
+                },
+                new("role", 2, "9.0.0", Admin | NoScript | Loading | Stale)
+                {
+                    Routing = RoutingRules.AnyShard,
+                    Summary = "Tells the cluster's role, its generation and the id of the other cluster.",
+                    Complexity = "O(1)",
+                },
+                new("set", 4, "9.0.0", Admin | NoScript | NoMulti)
+                {
+                    Routing = RoutingRules.AnyShard,
+                    ChangesCatalog = true,
+                    Summary = "Replaces the cluster's role if it is the expected one, and tells the result.",
+                    Syntax = "expected role",
+                    Complexity = "O(1)",
+                },
+            ],
+        },
         new("failover", -1, "6.2.0", Admin | NoScript | Stale)
         {
             Routing = RoutingRules.OneServerOnly,

@@ -161,6 +161,10 @@ internal sealed class CommandPreconditions(
             {
                 return CommonErrorReplies.Fenced;
             }
+            else if (StandbyWriteRule.FindRefusal(settings, session) is { IsEmpty: false } wrongRole)
+            {
+                return wrongRole;
+            }
             else if (settings.MinReplicasToWrite > 0 && settings.MinReplicasMaxLagSeconds > 0
                 && replication.CountReplicasWithin(settings.MinReplicasMaxLagSeconds) < settings.MinReplicasToWrite)
             {

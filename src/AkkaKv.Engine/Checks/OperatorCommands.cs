@@ -15,7 +15,7 @@ internal static class OperatorCommands
 
     public static bool Has(CommandRow row, in RequestArguments request) => (row.Parent?.Name ?? row.Name) switch
     {
-        "checkpoint" or "failover" => true,
+        "checkpoint" or "failover" or "standby" => true,
         "cluster" => row.Name is "nodes" or "myid" or "getslotmigrations" or "leave" or "migrateslots" or "placement",
         "psync" => request.Count == 3,
         "replconf" => IsOfObserver(request),

@@ -1,4 +1,5 @@
 using AkkaKv.Definitions.Parameters;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Sessions;
 using AkkaKv.Engine.Statistics;
 using AkkaKv.Protocol;
@@ -116,6 +117,21 @@ public sealed class ClientSessionCloser
         }
 
         idle?.ForEach(session => Abort(session, "idle for longer than 'timeout'"));
+    }
+
+    /// <summary>Gives an error to the clients that wait to pop or claim something. Each would otherwise write as soon as its key is filled.</summary>
+    internal void RefuseBlockedWriters(ReadOnlySpan<byte> error)
+    {
+        for (LinkedListNode<ClientSession>? node = _waiting.First, next; node is not null; node = next)
+        {
+            next = node.Next;
+            if (node.Value is { Blocked: BlockedOnKeys wait } session && wait.Row.Has(CommandFlags.Write))
+            {
+                session.Reply.Error(error);
+                _statistics.RecordError(session.Reply.LastErrorCode);
+                _waiting.Finish(session);
+            }
+        }
     }
 
     /// <summary>

@@ -158,7 +158,7 @@ internal sealed class MaxMemoryEnforcer(
 
         for (int keys = 1; freed < toFree && !isLate; keys++)
         {
-            EvictionCandidate? victim = settings.MaxMemoryPolicy.Order == EvictionOrder.None || settings.ImportMode || MayLackProtection
+            EvictionCandidate? victim = settings.MaxMemoryPolicy.Order == EvictionOrder.None || settings.FollowsSource || MayLackProtection
                 ? null
                 : victims.Find(nowMs);
             if (victim is null && evictable.ContinueIndexing())

@@ -1,6 +1,8 @@
+using System.Buffers.Text;
 using System.Text;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 
@@ -17,6 +19,9 @@ public static class ImportMarkerKeys
     /// <summary>The marker key in slot 0, which every restore keeps from its beginning to its end.</summary>
     private static ReadOnlySpan<byte> FirstRestoreKey => "akkakv:restore-incomplete:{3560}"u8;
 
+    /// <summary>The marker key in slot 0 of a copy or a standby.</summary>
+    private static ReadOnlySpan<byte> FirstCopyKey => "akkakv:copy-in-progress:{3560}"u8;
+
     /// <summary>Whether a key is the marker that a restore or copy writes while it is in progress.</summary>
     public static bool IsKey(ReadOnlySpan<byte> key) => key.StartsWith("akkakv:copy-in-progress:{"u8) || IsOfRestore(key);
 
@@ -32,6 +37,21 @@ public static class ImportMarkerKeys
 
     /// <summary>Whether this node has slot 0 of a cluster in which a restore is running or was interrupted.</summary>
     internal static bool ShowsUnfinishedRestore(CommandContext context) => context.Owns(FirstRestoreKey) && context.Store[0].Find(FirstRestoreKey).Exists;
+
+    /// <summary>The Unix time in milliseconds up to which a standby has its primary's writes; 0 if it has no whole copy, and null outside slot 0.</summary>
+    internal static long? FindStandbyPoint(CommandContext context)
+    {
+        if (!context.Owns(FirstCopyKey))
+        {
+            return null;
+        }
+
+        KeyValueEntry marker = context.Store[0].Find(FirstCopyKey);
+        ReadOnlySpan<byte> value = marker is { Exists: true, Type: DataType.String } ? marker.StringValue : default;
+        ReadOnlySpan<byte> field = " point="u8;
+        int start = value.IndexOf(field);
+        return start >= 0 && Utf8Parser.TryParse(value[(start + field.Length)..], out long pointMs, out _) ? pointMs : 0;
+    }
 
     /// <summary>
     /// Whether a backup tool's command is exempt from the maxmemory check when it is queued, so that the tool can clear or promote a target server that is

@@ -421,6 +421,12 @@ internal sealed class RunningScript(
             return CommonErrorReplies.Fenced;
         }
 
+        // A round that was admitted before a demotion must commit at all of its shards.
+        if (!running.IsCommitting && StandbyWriteRule.FindRefusal(settings, Session) is { IsEmpty: false } wrongRole)
+        {
+            return wrongRole;
+        }
+
         if (server.RefusesWrites)
         {
             return CommonErrorReplies.SavingFails;

@@ -83,6 +83,9 @@ public sealed class ClientSession
     /// <summary>Whether the client is a backup tool: it has sent CHECKPOINT MARK, which needs administrator permissions.</summary>
     internal bool IsBackupTool { get; set; }
 
+    /// <summary>STANDBY FOLLOW: the generation of the standby to which this client applies the primary's writes; 0 for any other client.</summary>
+    internal long FollowedGeneration { get; set; }
+
     /// <summary>
     /// The state that is kept for a connection from a router; null unless the client has proved that it is a router that knows the cluster's secret.
     /// </summary>

@@ -31,7 +31,7 @@ internal sealed class WriteAuthority(
     /// </summary>
     public bool IsResponsibleFor(ReadOnlySpan<byte> key)
     {
-        if (settings.ImportMode)
+        if (settings.FollowsSource)
         {
             return false;
         }

@@ -58,7 +58,7 @@ internal sealed class ExpiredKeyRemover(
     /// </summary>
     internal bool RemoveSome(long nowMs)
     {
-        if (!settings.ActiveExpire || settings.ImportMode)
+        if (!settings.ActiveExpire || settings.FollowsSource)
         {
             return false;
         }

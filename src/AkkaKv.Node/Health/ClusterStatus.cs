@@ -72,6 +72,9 @@ public sealed record ClusterStatus(
     /// <summary>The backup that the cluster takes itself; null unless the process is <c>akkakv start</c>.</summary>
     public BackupStatus? Backup { get; init; }
 
+    /// <summary>Null unless the cluster is a primary with a standby, or a standby.</summary>
+    public StandbyStatus? Standby { get; init; }
+
     /// <summary>The machines of a cluster of <c>akkakv start</c>; empty in other clusters, and if no voter answers.</summary>
     public MachineStatus[] Machines { get; init => field = value ?? []; } = [];
 

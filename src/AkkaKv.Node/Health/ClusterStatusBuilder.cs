@@ -21,6 +21,7 @@ internal static class ClusterStatusBuilder
         findings.AddRange(CredentialHealthCheck.FindOpenRotation(facts));
         findings = RosterHealthCheck.Adapt(findings, cluster);
         var backup = BackupHealthCheck.Run(facts, cluster, findings);
+        var standby = StandbyHealthCheck.Run(facts, cluster, findings);
 
         // A shard's health comes from its own findings, before one problem of the machines stands for those of several shards.
         var byShard = findings.ToLookup(finding => finding.Shard);
@@ -49,6 +50,7 @@ internal static class ClusterStatusBuilder
             Room = cluster.Newest?.Room,
             Protected = ProtectedKeysHealthCheck.DescribeRules(cluster),
             Backup = backup,
+            Standby = standby,
             CatalogLaggingNodes = cluster.CatalogLaggards.Count(),
             HasRoster = cluster.HasRoster,
             Machines = [.. cluster.Machines.Select(machine => machine.Describe())],

@@ -32,7 +32,7 @@ internal sealed class ObservedNode
         + "certificate_expires_in_seconds credential_reload_failed cross_shard_stuck_keys cluster_recent_moves "
         + "machine_maxmemory maxmemory_protected evictable_keys evictable_memory").Split(' ').ToFrozenSet(StringComparer.Ordinal);
 
-    private static readonly string[] FieldPrefixes = [IClusterStatusSource.BackupField, "slave", "quorum_", "tls_", "db"];
+    private static readonly string[] FieldPrefixes = [IClusterStatusSource.BackupField, "slave", "standby_", "quorum_", "tls_", "db"];
 
     public ObservedNode(InstanceOutlook seen)
     {

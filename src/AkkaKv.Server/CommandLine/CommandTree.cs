@@ -4,6 +4,7 @@ using AkkaKv.Server.Cli;
 using AkkaKv.Server.Health;
 using AkkaKv.Server.Recovery;
 using AkkaKv.Server.Rotation;
+using AkkaKv.Server.Standby;
 using AkkaKv.Server.Start;
 
 namespace AkkaKv.Server.CommandLine;
@@ -11,8 +12,9 @@ namespace AkkaKv.Server.CommandLine;
 /// <summary>The commands of <c>akkakv</c>, except for <see cref="RedisProgramCommand"/>, which has Redis's syntax.</summary>
 internal static class CommandTree
 {
-    /// <summary>Creates the backup, restore, copy and recover commands, which share their exit codes.</summary>
-    public static Command[] CreateJobs() => [BackupCommand.Create(), RestoreCommand.Create(), CopyCommand.Create(), RecoverCommand.Create()];
+    /// <summary>Creates the backup, restore, copy, standby and recover commands, which share their exit codes.</summary>
+    public static Command[] CreateJobs() =>
+        [BackupCommand.Create(), RestoreCommand.Create(), CopyCommand.Create(), StandbyCommand.Create(), RecoverCommand.Create()];
 
     /// <summary>Creates the root command with all its subcommands.</summary>
     public static RootCommand Create(Command[] jobs)

@@ -48,15 +48,9 @@ internal sealed class TlsOptions
     /// <summary>Like <see cref="TryLoad"/>, but returns the problem, or null, instead of printing it.</summary>
     public string? Load(ParseResult parsed, ServerAddress address, out TlsContext? tls)
     {
-        var files = new TlsSettings
-        {
-            CaFile = parsed.GetValue(_caFile) ?? "",
-            CertFile = parsed.GetValue(_certFile) ?? "",
-            KeyFile = parsed.GetValue(_keyFile) ?? "",
-        };
         try
         {
-            tls = CreateContext(files, address.IsTls);
+            tls = CreateContext(ReadFiles(parsed), address.IsTls);
             return null;
         }
         catch (TlsConfigurationException failure)
@@ -65,6 +59,14 @@ internal sealed class TlsOptions
             return $"{_prefix}{failure.Setting}: {failure.Message}";
         }
     }
+
+    /// <summary>The files that the command line names.</summary>
+    public TlsSettings ReadFiles(ParseResult parsed) => new()
+    {
+        CaFile = parsed.GetValue(_caFile) ?? "",
+        CertFile = parsed.GetValue(_certFile) ?? "",
+        KeyFile = parsed.GetValue(_keyFile) ?? "",
+    };
 
     /// <summary>Whether the command line names a certificate or key file.</summary>
     public bool HasCertificate(ParseResult parsed) => (parsed.GetValue(_certFile) ?? parsed.GetValue(_keyFile)) is not null;

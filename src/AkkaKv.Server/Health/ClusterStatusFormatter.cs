@@ -141,6 +141,7 @@ internal sealed class ClusterStatusFormatter(ClusterStatus status, bool showsAll
         }
 
         List("Features", status.FeatureLevel is { } level ? [$"level {level}", .. new[] { status.FeatureLevelObstacle }.OfType<string>()] : []);
+        List("Role", StandbyStatusText.Describe(status.Standby));
         List("Backup", BackupStatusText.Describe(status.Backup));
         List("Moves", [.. status.Moves.Select(move => $"{Count(CountSlots(move.Slots), "slot")} from {move.From} to {move.To}")]);
         List("Failovers", [.. status.Failovers.Select(Describe)]);

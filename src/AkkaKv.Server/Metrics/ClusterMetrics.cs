@@ -14,6 +14,7 @@ internal static class ClusterMetrics
         text.Gauge("akkakv_catalog_version", "The version of the cluster's users, settings and functions", status.CatalogVersion ?? 0);
         text.Gauge("akkakv_catalog_lagging_nodes", "Reachable data nodes that have not applied or stored the newest catalog", status.CatalogLaggingNodes);
         BackupMetrics.Write(status.Backup, text);
+        StandbyMetrics.Write(status.Standby, text);
         foreach (var shard in status.Shards)
         {
             text.Gauge("akkakv_shard_health", "0 healthy, 1 degraded, 2 down", (int)shard.Health, ("shard", shard.Name));

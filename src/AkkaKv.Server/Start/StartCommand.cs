@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Net;
 using System.Net.Sockets;
+using AkkaKv.Actors.Composition;
 using AkkaKv.Cluster.Machines;
 using AkkaKv.Configuration;
 using AkkaKv.Network.Tls;
@@ -11,6 +12,7 @@ using AkkaKv.Server.Administration;
 using AkkaKv.Server.Backups.Automatic;
 using AkkaKv.Server.CommandLine;
 using AkkaKv.Server.Rotation;
+using AkkaKv.Server.Standby;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Server.Start;
@@ -105,9 +107,10 @@ internal sealed class StartCommand
         Task greeted = Task.WhenAll(
             Task.Run(() => greeting.RunAsync(ended.Token)), Task.Run(() => new TokenCatchUp(directory, settings).WarnOfMissedRotationAsync(ended.Token)));
         await using var backups = new BackupSupervisor(directory);
+        await using var standby = new StandbySupervisor(directory);
         int exitCode = await NodeCommand.ServeAsync(
             () => Load(parsed, directory) is var loaded && ConfigurationOptions.Report(loaded, Console.Error) ? null : loaded,
-            endWithInput: false, greeting.OnLoopbackPort, backups.Attach).ConfigureAwait(false);
+            endWithInput: false, greeting.OnLoopbackPort, (Action<RunningNode>)backups.Attach + standby.Attach).ConfigureAwait(false);
         await ended.CancelAsync().ConfigureAwait(false);
         await greeted.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 

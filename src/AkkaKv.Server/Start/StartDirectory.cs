@@ -32,7 +32,7 @@ internal sealed class StartDirectory(string path) : IDisposable
 
     private static readonly string[] SetupFiles =
     [
-        "password", "join-token", "cluster-secret", "ca.crt", "node.crt", "node.key", SharedSecrets.BackupCredentials,
+        "password", "join-token", "cluster-secret", "ca.crt", "node.crt", "node.key", SharedSecrets.BackupCredentials, SharedSecrets.StandbyCredentials,
         "tls.conf", "tls.pem", "page.conf", "address.conf", "founding", "draft.conf",
     ];
 

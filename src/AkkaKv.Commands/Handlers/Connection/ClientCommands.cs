@@ -155,7 +155,7 @@ internal sealed class ClientCommands(SessionRegistry sessions, AccessControl acc
 
     public static void ImportSource(CommandContext context)
     {
-        if (!context.Settings.ImportMode && !context.IsWord(2, "OFF"u8) && context.Session.Router is not { IsReplaying: true })
+        if (!context.Settings.FollowsSource && !context.IsWord(2, "OFF"u8) && context.Session.Router is not { IsReplaying: true })
         {
             context.Reply.Error("ERR Server is not in import mode"u8);
         }

@@ -81,6 +81,7 @@ internal sealed class ConnectionCommands(
         session.Fieldsets = null;
         session.ReadsReplicas = false;
         session.IsImportSource = false;
+        session.FollowedGeneration = 0;
         session.ReplyMode = ReplyMode.On;
         logins.LogOut(session);
         reply.Muted = false;

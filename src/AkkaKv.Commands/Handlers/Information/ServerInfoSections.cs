@@ -1,4 +1,5 @@
 using System.Globalization;
+using AkkaKv.Commands.Handlers.Server;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
@@ -149,6 +150,7 @@ internal sealed class ServerInfoSections(
         text.Flag("loading", loading is not null);
         text.Field("async_loading", 0);
         text.Flag("restore_incomplete", loading is null && ImportMarkerKeys.ShowsUnfinishedRestore(context));
+        StandbyCommands.WriteInfo(context, text, isLoaded: loading is null);
         text.Field("current_save_keys_processed", facts.CurrentSaveKeys);
         text.Field("current_save_keys_total", facts.CurrentSaveKeysTotal);
         text.Field("rdb_changes_since_last_save", context.Effects.Changes - facts.ChangesAtLastSave);

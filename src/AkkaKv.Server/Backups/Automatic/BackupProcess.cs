@@ -8,6 +8,7 @@ namespace AkkaKv.Server.Backups.Automatic;
 /// <summary>The child process that runs <see cref="BackupRunCommand"/>. It ends with its standard input, and so cannot outlive its parent.</summary>
 internal sealed class BackupProcess : IDisposable
 {
+    private readonly string _job;
     private readonly Process _process;
     private readonly ILog _log;
     private readonly Task _reading;
@@ -15,9 +16,9 @@ internal sealed class BackupProcess : IDisposable
     private volatile string _complaint = "";
     private volatile string? _failure;
 
-    private BackupProcess(Process process, ILog log)
+    private BackupProcess(string job, Process process, ILog log)
     {
-        (_process, _log) = (process, log);
+        (_job, _process, _log) = (job, process, log);
         _reading = Task.WhenAll(Pump(process.StandardOutput), Pump(process.StandardError));
     }
 
@@ -33,15 +34,19 @@ internal sealed class BackupProcess : IDisposable
     public string? Failure => _reading.IsCompleted && _process.HasExited ? _failure ?? $"Its process has ended with exit code {_process.ExitCode}." : null;
 
     /// <summary>Starts the process. The plan goes through the pipe, because other programs may read a command line or an environment.</summary>
-    public static BackupProcess Start(string directory, BackupPlan plan, ILog log)
+    /// <param name="job">"Backup" or "Standby": the command whose <c>run</c> is started, and the first word of its log lines.</param>
+    /// <param name="directory">The machine's directory.</param>
+    /// <param name="plan">The job's plan, as one line.</param>
+    /// <param name="log">The machine's log.</param>
+    public static BackupProcess Start(string job, string directory, string plan, ILog log)
     {
-        ProcessStartInfo info = SelfLaunchCommandBuilder.StartInfo(["backup", BackupRunCommand.Name, "--data-dir", directory]);
+        ProcessStartInfo info = SelfLaunchCommandBuilder.StartInfo([job.ToLowerInvariant(), BackupRunCommand.Name, "--data-dir", directory]);
         info.RedirectStandardInput = info.RedirectStandardOutput = info.RedirectStandardError = true;
         info.Environment.Remove(SystemdNotifier.Variable);
-        var started = new BackupProcess(Process.Start(info) ?? throw new IOException($"{info.FileName} did not start"), log);
+        var started = new BackupProcess(job, Process.Start(info) ?? throw new IOException($"{info.FileName} did not start"), log);
         try
         {
-            started._process.StandardInput.WriteLine(plan.Write());
+            started._process.StandardInput.WriteLine(plan);
         }
         catch (IOException)
         {
@@ -94,17 +99,17 @@ internal sealed class BackupProcess : IDisposable
                 _figures = figures;
                 break;
             case [BackupRunOutput.InfoWord, var text]:
-                _log.Info("Backup: {0}", text);
+                _log.Info("{0}: {1}", _job, text);
                 break;
             case [BackupRunOutput.WarningWord, var text]:
                 _complaint = text;
-                _log.Warning("Backup: {0}", text);
+                _log.Warning("{0}: {1}", _job, text);
                 break;
             case [BackupRunOutput.FailureWord, var text]:
                 _failure = text;
                 break;
             default:
-                _log.Warning("Backup: {0}", line);
+                _log.Warning("{0}: {1}", _job, line);
                 break;
         }
 

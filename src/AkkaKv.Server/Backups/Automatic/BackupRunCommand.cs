@@ -24,24 +24,22 @@ internal static class BackupRunCommand
     /// <summary>A failover or a slot move leads to a lookup at once, so the regular ones may be rare, and a healthy cluster quiet.</summary>
     private const long LayoutIntervalMs = 120_000;
 
-    public static Command Create()
+    public static Command Create() => Create("Run the cluster's own backup. akkakv start uses this.", FollowAsync);
+
+    /// <summary>Creates the command for a job of a <see cref="BackupProcess"/>. The job gets the machine's directory and the first line of the input.</summary>
+    public static Command Create(string description, Func<BackupJobContext, string, string, Task> job)
     {
         var dataDir = new Option<string>("--data-dir") { Description = "The machine's directory.", HelpName = "dir", Required = true };
-        var command = new Command(Name, "Run the cluster's own backup. akkakv start uses this.") { dataDir };
+        var command = new Command(Name, description) { dataDir };
         command.Hidden = true;
-        command.SetAction((parsed, _) => RunAsync(parsed, parsed.GetRequiredValue(dataDir)));
+        command.SetAction((parsed, _) => RunAsync(parsed, parsed.GetRequiredValue(dataDir), job));
         return command;
     }
 
-    private static async Task<int> RunAsync(ParseResult parsed, string dataDir)
+    private static async Task<int> RunAsync(ParseResult parsed, string dataDir, Func<BackupJobContext, string, string, Task> job)
     {
         var output = new BackupRunOutput(Console.Out);
-        if (BackupPlan.TryRead(await Console.In.ReadLineAsync().ConfigureAwait(false) ?? "") is not { Target: not null } plan)
-        {
-            output.Fail("This command is for akkakv start. Use akkakv backup enable.");
-            return ExitCodes.WrongConfiguration;
-        }
-
+        string input = await Console.In.ReadLineAsync().ConfigureAwait(false) ?? "";
         OfferToOutOfMemoryKiller();
         var loop = new JobEventLoop(MachineServices.Real, output);
         var stop = new CancellationTokenSource();
@@ -51,11 +49,16 @@ internal static class BackupRunCommand
         using var stopping = signals.Token.Register(() => loop.Post(stop.Cancel));
         new Thread(StopWithInput) { IsBackground = true }.Start();
         var run = new BackupJobContext(parsed, loop, new JobProgress(), stop.Token);
-        return await loop.RunAsync(() => WatchAsync(FollowAsync(run, dataDir, plan), run, output)).ConfigureAwait(false);
+        return await loop.RunAsync(() => WatchAsync(job(run, dataDir, input), run, output)).ConfigureAwait(false);
     }
 
-    private static async Task FollowAsync(BackupJobContext run, string dataDir, BackupPlan plan)
+    private static async Task FollowAsync(BackupJobContext run, string dataDir, string input)
     {
+        if (BackupPlan.TryRead(input) is not { Target: not null } plan)
+        {
+            throw new BackupException(BackupFailureKind.Usage, "This command is for akkakv start. Use akkakv backup enable.");
+        }
+
         var access = new MemberSource(run, dataDir).Access;
         var archive = new ArchiveOptions { IsContinuous = true, RetentionMs = plan.RetentionMs, FlushIntervalMs = plan.IntervalMs };
         var recorder = new RecorderOptions { LayoutIntervalMs = LayoutIntervalMs };
@@ -80,7 +83,7 @@ internal static class BackupRunCommand
         catch (BackupException e)
         {
             output.Fail(e.Message);
-            return ExitCodes.Failed;
+            return e.Failure == BackupFailureKind.Usage ? ExitCodes.WrongConfiguration : ExitCodes.Failed;
         }
 
         return ExitCodes.Ok;

@@ -143,7 +143,7 @@ internal sealed class BackupSupervisor : IAsyncDisposable
     {
         try
         {
-            _process = BackupProcess.Start(_directory.FullPath, _current.Plan, log);
+            _process = BackupProcess.Start("Backup", _directory.FullPath, _current.Plan.Write(), log);
             log.Info("This machine runs the backup to {0}, in process {1}", _current.Plan.Target, _process.Id);
         }
         catch (Exception e) when (e is Win32Exception or IOException)

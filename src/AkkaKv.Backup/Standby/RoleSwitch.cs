@@ -1,0 +1,82 @@
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Backup.Standby;
+
+/// <summary>The follower's part of a switch: demotes the primary, applies its last writes, and promotes the standby.</summary>
+/// <remarks>
+/// Each step may be repeated, and the roles in the two catalogs say which is next. The standby is promoted only after every master of the primary has
+/// confirmed the demotion, so a kill leaves one primary or none, and the next follower finishes the switch.
+/// </remarks>
+internal sealed class RoleSwitch(JobEventLoop loop, PairedCluster own, PairedCluster primary, StandbyReplay replay)
+{
+    private const long LastPointWaitMs = 3_000;
+
+    /// <summary>Whether a standby with the given role may follow a cluster, which is so until the switch away from that cluster has ended.</summary>
+    public static bool IsSourceOf(StandbyRole standby, string standbyId, StandbyRole source) => source.Peer == standbyId && source switch
+    {
+        { Kind: StandbyRoleKind.Primary } => source.Generation == standby.Generation,
+        { Kind: StandbyRoleKind.Demoted } => source.Generation == standby.Generation + 1,
+        _ => false,
+    };
+
+    /// <summary>Makes one attempt. A transient failure is thrown, and the attempt may then be repeated.</summary>
+    public async Task RunAsync(StandbyRole role, CancellationToken stop)
+    {
+        // Whatever needs no pause comes first, above all the connections, which take several round trips each.
+        using var sources = new MasterRoll(loop);
+        using var masters = new MasterRoll(loop);
+        await Task.WhenAll(sources.ConnectAsync(primary.Reader, stop), masters.ConnectAsync(own.Reader, stop));
+        var source = await primary.ReadAsync(stop);
+        if (!IsSourceOf(role, own.Id, source))
+        {
+            loop.Log.Warning("The switch is given up, because the other cluster is {0} in generation {1}", source.Name, source.Generation);
+            await own.ReplaceAsync(role, role with { Kind = StandbyRoleKind.Standby }, stop);
+            return;
+        }
+
+        if (source.Kind == StandbyRoleKind.Primary)
+        {
+            await ReachAsync(await sources.ConfirmAsync(_ => true, stop), stop);
+        }
+
+        if (role.Kind == StandbyRoleKind.Asked)
+        {
+            role = await own.ChangeAsync(role, role with { Kind = StandbyRoleKind.Switching }, stop);
+        }
+
+        var demoted = new StandbyRole(StandbyRoleKind.Demoted, role.Generation + 1, own.Id);
+        if (source != demoted)
+        {
+            loop.Log.Info("Demoting the primary");
+            await primary.ChangeAsync(source, demoted, stop);
+        }
+
+        await ReachAsync(await sources.ConfirmAsync(found => found == demoted, stop), stop);
+        var start = await FindStartAsync(masters, stop);
+        loop.Log.Info("The standby has all writes of the primary. Promoting it");
+        await own.ChangeAsync(
+            role, new StandbyRole(StandbyRoleKind.Primary, demoted.Generation, role.Peer) { PromotedAtPointMs = start.TimeMs, Start = start.ToString() }, stop);
+    }
+
+    private async Task ReachAsync(List<ShardStreamPosition> sources, CancellationToken stop)
+    {
+        if (!await replay.TryReachAsync(sources, LastPointWaitMs, stop))
+        {
+            throw new BackupException(BackupFailureKind.Unreachable, "The primary's last writes have not arrived, or its slots are moving");
+        }
+    }
+
+    /// <summary>
+    /// Finds the position in the standby's own streams from which the former primary will follow. The marker is written after it, so whatever clients write
+    /// later either is in database 0 or follows a SELECT.
+    /// </summary>
+    private async Task<StandbyPosition> FindStartAsync(MasterRoll masters, CancellationToken stop)
+    {
+        var clears = replay.Clears;
+        var shards = await masters.ConfirmAsync(_ => true, stop);
+        await replay.CheckAsync();
+        return replay.IsWhole && replay.Clears == clears
+            ? new StandbyPosition(Step: 0, replay.PointMs, shards)
+            : throw new BackupException(BackupFailureKind.Unreachable, "The standby has lost data during the switch");
+    }
+}

@@ -1,0 +1,121 @@
+using System.Globalization;
+using AkkaKv.Backup;
+using AkkaKv.Backup.Standby;
+using AkkaKv.Backup.Stores;
+using AkkaKv.Protocol;
+using AkkaKv.Simulation.Clusters;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Backups.Standby;
+
+/// <summary>The base class of scripted tests with two clusters, of which <see cref="East"/> begins as the primary.</summary>
+public abstract class StandbyTestBase(ITestOutputHelper output) : BackupTestBase(output)
+{
+    private protected const string Archive = "/former-primary";
+
+    private int _followers;
+
+    private protected ClusterSimulation East => World;
+
+    private protected ClusterSimulation West { get; private set; } = null!;
+
+    private protected int Snapshots => Tool.Log.Count(line => line.Contains("snapshot", StringComparison.Ordinal));
+
+    private protected void StartBoth(ClusterOptions? east = null, ClusterOptions? west = null)
+    {
+        Start(east ?? Sharded(2));
+        West = StartAnother(west ?? Sharded(2));
+        Await("the feature level", () => East.DataHosts.Concat(West.DataHosts)
+            .All(node => Info(node, "replication", "feature_level") == $"{FeatureLevels.Supported}"));
+    }
+
+    /// <summary>Makes <see cref="West"/> the standby, and returns its follower once that has caught up.</summary>
+    private protected SimulatedBackupToolProcess Pair()
+    {
+        AwaitEnd(Add(East, West));
+        AwaitEnd(Follow(West));
+        var follower = StartFollower(West);
+        AwaitLevel(West);
+        return follower;
+    }
+
+    private protected SimulatedBackupToolProcess<StandbyRole> Add(ClusterSimulation primary, ClusterSimulation standby) =>
+        Command(primary, standby, (_, pair, other, stop) => pair.AddAsync(other, stop));
+
+    private protected SimulatedBackupToolProcess<bool> Follow(ClusterSimulation standby, bool replaces = false) => Command(standby, OtherOf(standby),
+        (loop, pair, other, stop) => pair.FollowAsync(other, replaces, () => new DirectoryArchiveStore(loop, Archive), new JobProgress(), stop));
+
+    private protected SimulatedBackupToolProcess<StandbyRole?> Switch(ClusterSimulation standby) =>
+        Command(standby, OtherOf(standby), (_, pair, _, stop) => pair.SwitchAsync(acceptsLoss: false, stop));
+
+    private protected SimulatedBackupToolProcess<StandbyRole?> Promote(ClusterSimulation standby, bool acceptsLoss = false) =>
+        Command(standby, OtherOf(standby), (_, pair, _, stop) => pair.PromoteAsync(acceptsLoss, stop));
+
+    /// <summary>Each follower gets a new directory, as on another machine.</summary>
+    private protected SimulatedBackupToolProcess StartFollower(ClusterSimulation standby)
+    {
+        var name = $"follower{++_followers}";
+        return Tool.Start(
+            async (loop, stop) =>
+            {
+                using var follower = new StandbyFollower(loop, AccessTo(standby), AccessTo(OtherOf(standby)), $"/{name}", new JobProgress());
+                await follower.RunAsync(stop);
+            },
+            name);
+    }
+
+    private protected ClusterSimulation OtherOf(ClusterSimulation cluster) => cluster == East ? West : East;
+
+    private protected StandbyRole RoleOf(ClusterSimulation cluster) => StandbyRole.Parse(Ask(EntryOf(cluster), "STANDBY", "ROLE")) ?? StandbyRole.None;
+
+    /// <summary>Waits until a standby reports a point from after this call.</summary>
+    private protected void AwaitLevel(ClusterSimulation standby)
+    {
+        var nowMs = Tool.UnixMs;
+        Await("a new point at the standby", () => standby.Monitoring.Masters.ToList().Exists(
+            master => long.TryParse(Info(master, "persistence", "standby_point_ms"), CultureInfo.InvariantCulture, out var pointMs) && pointMs > nowMs));
+    }
+
+    private protected void Do(ClusterSimulation cluster, params string[] lines) =>
+        Assert.NotNull(ClusterContentsReader.TrySend(EntryOf(cluster), [.. lines.Select(line => line.Split(' '))]));
+
+    private protected void End(params CountingWriter[] writers)
+    {
+        Array.ForEach(writers, writer => writer.Stop());
+        Await("the end of the writers", () => writers.All(writer => writer.HasEnded));
+    }
+
+    private protected long[] CountersOf(ClusterSimulation cluster) =>
+        [.. CountingWriter.Keys.Select(key => Call(EntryOf(cluster), "GET", key) is { IsNull: false } value
+            ? long.Parse(value.Text, CultureInfo.InvariantCulture)
+            : 0)];
+
+    /// <summary>Asserts that a cluster has each acknowledged write once.</summary>
+    private protected void AssertHasAll(ClusterSimulation cluster, params CountingWriter[] writers) => Assert.InRange(
+        CountersOf(cluster).Sum(), writers.Sum(writer => writer.Acknowledged), writers.Sum(writer => writer.Acknowledged + writer.Unknown));
+
+    private protected void AssertSameData(ClusterSimulation standby)
+    {
+        AwaitLevel(standby);
+        Assert.Equal(KeysOf(OtherOf(standby)), KeysOf(standby));
+
+        List<KeyValuePair<string, string>> KeysOf(ClusterSimulation cluster) =>
+            [.. DataOf(cluster).Where(key => cluster != standby || !key.Key.Contains("akkakv:copy-in-progress", StringComparison.Ordinal))];
+    }
+
+    private protected void AssertRefused(string text, SimulatedBackupToolProcess command)
+    {
+        Await("the failure", () => command.HasEnded);
+        Assert.Contains(text, Assert.IsType<BackupException>(command.Thrown).Message, StringComparison.Ordinal);
+    }
+
+    private SimulatedBackupToolProcess<T> Command<T>(
+        ClusterSimulation at, ClusterSimulation peer, Func<JobEventLoop, StandbyPair, PairedCluster, CancellationToken, Task<T>> run) => Tool.Start(
+        async (loop, stop) =>
+        {
+            using var own = new PairedCluster(loop, AccessTo(at), new JobProgress());
+            using var other = new PairedCluster(loop, AccessTo(peer), new JobProgress());
+            return await run(loop, new StandbyPair(loop, own), other, stop);
+        },
+        "command");
+}
