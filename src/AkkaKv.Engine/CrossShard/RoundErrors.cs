@@ -32,5 +32,5 @@ internal static class RoundErrors
     public static TypedError OfCheck(ReadOnlySpan<byte> refusal) => new(RefusalKinds.Of(refusal), Encoding.UTF8.GetString(refusal));
 
     /// <summary>Whether a refusal is the client's reply. All others pass by themselves.</summary>
-    public static bool IsFinal(TypedError error) => error is { Code: "OOM" or "MISCONF" } or { Code: "NOREPLICAS", Kind: ErrorKind.NotExecuted };
+    public static bool IsFinal(TypedError error) => error is { Code: "OOM" or "MISCONF" or "STANDBY" } or { Code: "NOREPLICAS", Kind: ErrorKind.NotExecuted };
 }

@@ -30,6 +30,8 @@ export function verdict(status, view) {
   return make('section', { id: 'verdict', class: `card ${health}`, 'data-health': health },
     make('div', { class: 'banner', role: 'status' }, mark(health), make('div', {}, make('h1', {}, title), make('p', {}, summary),
       !view.silence && Boolean(status.room) && make('p', { id: 'room', class: 'quiet' }, status.room),
+      !view.silence && Boolean(status.standby) && make('p', { id: 'standby', class: 'quiet' },
+        `Role: ${status.standby.role}${typeof status.standby.lag_ms === 'number' ? `, ${Math.floor(status.standby.lag_ms / 1000)} s behind` : ''}`),
       !view.silence && Boolean(status.protected) && make('p', { id: 'protected', class: 'quiet' }, `Protected from eviction: ${status.protected}`))),
     problems.length > 0 && make('div', { id: 'problems' }, foldedList('problems', problems.map(one => problem(one, status, view)), 4, view)));
 }

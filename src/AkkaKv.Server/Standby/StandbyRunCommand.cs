@@ -10,6 +10,9 @@ namespace AkkaKv.Server.Standby;
 /// <summary>The hidden <c>akkakv standby run</c>: the <see cref="StandbyFollower"/> as a machine starts it, with its plan on standard input.</summary>
 internal static class StandbyRunCommand
 {
+    /// <summary>After a promotion the process waits for its machine to stop it, which would otherwise report the end as a failure.</summary>
+    private const long LingerMs = 5_000;
+
     public static Command Create() => BackupRunCommand.Create("Run the standby's follower. akkakv start uses this.", FollowAsync);
 
     private static async Task FollowAsync(BackupJobContext run, string dataDir, string input)
@@ -22,6 +25,7 @@ internal static class StandbyRunCommand
         var primary = run.WatchCertificates(await ChooseEntranceAsync(run, plan));
         using var follower = new StandbyFollower(run.Loop, new MemberSource(run, dataDir).Access, primary, Path.Combine(dataDir, "standby"), run.Progress);
         await follower.RunAsync(run.Stop);
+        await run.Loop.DelayAsync(LingerMs, run.Stop);
     }
 
     /// <summary>Finds a machine of the primary that is up, from which the follower learns the others. Without one, it must still run for a promotion.</summary>

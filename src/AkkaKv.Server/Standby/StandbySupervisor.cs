@@ -10,7 +10,7 @@ namespace AkkaKv.Server.Standby;
 /// <remarks>The sentinels elect that master anyway. During a failover two machines may run a follower, of which the marker keys let only one write.</remarks>
 internal sealed class StandbySupervisor : IAsyncDisposable
 {
-    private static readonly TimeSpan TurnInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan TurnInterval = TimeSpan.FromSeconds(2);
 
     private readonly StartDirectory _directory;
     private readonly CancellationTokenSource _ended = new();

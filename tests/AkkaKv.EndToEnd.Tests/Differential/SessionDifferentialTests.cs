@@ -25,6 +25,7 @@ public sealed class SessionDifferentialTests(ITestOutputHelper output)
         ("they are for the nodes of a cluster", ["cluster", "asking", "readonly", "readwrite", "restore-asking", "clusterscan", "trimslots"]),
         ("servers send them to each other", ["replconf", "client|routed"]),
         ("backups send them", ["checkpoint|commit", "checkpoint|help", "checkpoint|mark", "checkpoint|nodes", "checkpoint|settings", "checkpoint|settle"]),
+        ("akkakv standby sends them", ["standby|follow", "standby|help", "standby|indexes", "standby|role", "standby|set"]),
         ("only AkkaKv has them", ["eviction|help", "eviction|list", "eviction|protect", "eviction|unprotect"]),
         ("they write files, and the reply depends on a save that is still running",
             ["bgsave", "bgrewriteaof", "waitaof", "config|rewrite", "acl|save", "acl|load"]),

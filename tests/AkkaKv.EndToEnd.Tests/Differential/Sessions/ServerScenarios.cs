@@ -15,7 +15,8 @@ internal sealed class ServerScenarios(ArgumentPool pool, SessionComparisonOption
         "SLOWLOG GET", "SLOWLOG LEN", "LATENCY DOCTOR", "LATENCY HISTOGRAM get", "FUNCTION STATS", "FUNCTION DUMP", "FUNCTION LIST", "CLIENT LIST",
         "DEBUG OBJECT {b}n0", "DEBUG OBJECT {c}n0",
         .. CommandTable.Default.RowsAndSubcommands.Where(row =>
-            row is { Name: "help", Module: null, Parent.Name: not ("checkpoint" or "cluster" or "commandlog" or "eviction" or "himport" or "hotkeys") })
+            row is { Name: "help", Module: null, Parent.Name: not ("checkpoint" or "cluster" or "commandlog" or "eviction" or "himport" or "hotkeys") }
+            && row.Parent.Name != "standby")
                 .Select(row => row.FullName.Replace('|', ' ').ToUpperInvariant()),
     ];
 
@@ -36,7 +37,7 @@ internal sealed class ServerScenarios(ArgumentPool pool, SessionComparisonOption
     private static readonly CommandRow[] RowsWithArguments =
         [.. CommandTable.Default.RowsAndSubcommands.Where(row => row.Module is null && Math.Abs(row.Arity) > (row.Parent is null ? 1 : 2)
             && row.Group != CommandGroup.Array && row.Since is not ("8.10.0" or "8.12.0")
-            && (row.Parent ?? row).Name is not ("checkpoint" or "cluster" or "clusterscan" or "eviction"))];
+            && (row.Parent ?? row).Name is not ("checkpoint" or "cluster" or "clusterscan" or "eviction" or "standby"))];
 
     public IEnumerable<SessionStep> OwnConnection()
     {

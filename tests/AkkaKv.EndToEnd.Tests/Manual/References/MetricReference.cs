@@ -77,6 +77,7 @@ internal static class MetricReference
         return new(HealthLevel.Healthy, "", "", "", 0, [], SizeAndLoadFigures.Unknown, [], [shard], [], [], [], [], [], null)
         {
             Backup = new(),
+            Standby = new(),
             Machines = [new(Address.Host, "", ProcessState.Ok, "master", shard.Name, true, false, null, null, null, null)],
         };
     }

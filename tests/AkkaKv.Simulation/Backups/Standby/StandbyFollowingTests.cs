@@ -16,6 +16,7 @@ public sealed class StandbyFollowingTests(ITestOutputHelper output) : StandbyTes
 
         Assert.Equal(["1", "2"], Call(EntryOf(West), "MGET", "a", "b").Items.Select(value => value.Text));
         Assert.Equal("1", Ask(EntryOf(West), "EVAL", "return redis.call('GET', KEYS[1])", "1", "a"));
+        Assert.Equal("2", Ask(EntryOf(West), "EVAL_RO", "return redis.call('EXISTS', KEYS[1], KEYS[2])", "2", "a", "b"));
         string[][] writes =
         [
             ["SET", "a", "3"], ["MSET", "a", "3", "b", "4"], ["RENAME", "a", "b"], ["FLUSHALL"], ["BLPOP", "list", "0"],
@@ -53,15 +54,22 @@ public sealed class StandbyFollowingTests(ITestOutputHelper output) : StandbyTes
     [Fact]
     public void A_new_shard_of_the_standby_refuses_writes_and_gets_its_keys()
     {
-        StartBoth(west: new() { Layout = DataNodeLayout.FoundShards, Shards = 2, AppendFsync = null });
-        var leaving = West.Monitoring.Masters.Last();
-        Assert.Equal("OK", Ask(leaving, "CLUSTER", "LEAVE"));
+        Start(Sharded(1));
+        West = World.AddSite(new() { Layout = DataNodeLayout.FoundShards, Shards = 2 }, World.Random.Fork());
+        West.Start();
+        SimulatedHost[] late = [.. West.DataHosts.Skip(3)];
+        Kill(late);
+        AwaitFeatureLevelAt(East.DataHosts.Concat(West.DataHosts.Except(late)));
+        AwaitReply("0", EntryOf(West), "EXISTS", "key");
         Pair();
-        var writer = new CountingWriter(EntryOf(East));
+        var (writer, snapshots) = (new CountingWriter(EntryOf(East)), Snapshots);
 
-        World.Run(20_000);
+        Restart(late);
+        Await("keys at the new shard", () => late.Any(node => Info(node, "keyspace", "db0").Length > 0));
+        AwaitOrder(West);
 
         End(writer);
+        Assert.Equal(snapshots, Snapshots);
         AssertRefusesWrites();
         AssertSameData(West);
     }

@@ -136,7 +136,9 @@ public sealed class StandbySwitchTests(ITestOutputHelper output) : StandbyTestBa
     public void A_replica_that_has_missed_the_demotion_takes_no_write_as_a_master()
     {
         // With leases, the node would not be allowed to write at all before it reaches the sentinels.
-        StartBoth(new() { HasQuorum = false, AppendFsync = null, DataTuning = ["replication.fencing=off"] });
+        Launch(new() { HasQuorum = false, AppendFsync = null, DataTuning = ["replication.fencing=off"] });
+        West = StartAnother(Sharded(1));
+        AwaitFeatureLevelAt(East.DataHosts.Concat(West.DataHosts));
         Pair();
         var node = Replicas[0];
         East.Fabric.Add([.. East.SentinelHosts.SelectMany(sentinel => (FirewallRule[])[Drop(node, sentinel), Drop(sentinel, node)])]);

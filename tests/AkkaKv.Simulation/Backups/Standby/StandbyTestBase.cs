@@ -17,7 +17,7 @@ public abstract class StandbyTestBase(ITestOutputHelper output) : BackupTestBase
 
     private protected ClusterSimulation East => World;
 
-    private protected ClusterSimulation West { get; private set; } = null!;
+    private protected ClusterSimulation West { get; set; } = null!;
 
     private protected int Snapshots => Tool.Log.Count(line => line.Contains("snapshot", StringComparison.Ordinal));
 
@@ -25,9 +25,11 @@ public abstract class StandbyTestBase(ITestOutputHelper output) : BackupTestBase
     {
         Start(east ?? Sharded(2));
         West = StartAnother(west ?? Sharded(2));
-        Await("the feature level", () => East.DataHosts.Concat(West.DataHosts)
-            .All(node => Info(node, "replication", "feature_level") == $"{FeatureLevels.Supported}"));
+        AwaitFeatureLevelAt(East.DataHosts.Concat(West.DataHosts));
     }
+
+    private protected void AwaitFeatureLevelAt(IEnumerable<SimulatedHost> nodes) =>
+        Await("the feature level", () => nodes.All(node => Info(node, "replication", "feature_level") == $"{FeatureLevels.Supported}"));
 
     /// <summary>Makes <see cref="West"/> the standby, and returns its follower once that has caught up.</summary>
     private protected SimulatedBackupToolProcess Pair()
