@@ -44,7 +44,7 @@ internal sealed class PairedCluster(JobEventLoop loop, ServerConnectionOptions a
         return await target.InspectAsync(stop);
     }
 
-    /// <summary>Removes the follower's marker keys from a promoted cluster. They stay until then, so that a follower can resume an interrupted switch.</summary>
+    /// <summary>Removes the follower's marker keys from a promoted cluster. Until then, a follower needs them to resume a switch.</summary>
     public async Task RemoveMarkersAsync(CancellationToken stop)
     {
         using var masters = new TargetMasters(loop, access, PatienceMs);

@@ -115,7 +115,8 @@ internal sealed class KeyListingCommands(ForeignSlotKeys foreignKeys)
     /// The time against which key expiry is checked. For the client that imports data in <c>import-mode</c>, no key counts as expired, because only that client
     /// can remove such keys and so must see them.
     /// </summary>
-    private static long ExpiryClockMs(CommandContext context) => context.Session.IsImportSource && context.Settings.FollowsSource ? long.MinValue : context.NowMs;
+    private static long ExpiryClockMs(CommandContext context) =>
+        context.Session.IsImportSource && context.Settings.FollowsSource ? long.MinValue : context.NowMs;
 
     private static bool TryParseScanOptions(CommandContext context, ref KeyCollector collector, out long count)
     {
