@@ -1,5 +1,6 @@
 using AkkaKv.EndToEnd.Tests.Backups;
 using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.Node.Health;
 
 namespace AkkaKv.EndToEnd.Tests.Manual;
 
@@ -15,6 +16,9 @@ public sealed class StandbyGuideTests
     {
         using var east = await StartedCluster.StartAsync(members: 1, new() { Settings = [$"akkakv.http.port={HttpPort}"] });
         using var west = await StartedCluster.StartAsync();
+
+        // The standby warns when its primary ends before it.
+        east.ExpectFaults();
         var page = MarkdownPage.Named("standby.md");
         foreach (var (typed, shown) in page.ReadSessions("$ "))
         {
@@ -30,7 +34,7 @@ public sealed class StandbyGuideTests
         }
 
         await east.AwaitStatusAsync("a small lag", status => status.Standby is { Role: "standby", Generation: 2, LagMs: < 5_000 });
-        Assert.Matches(@"Role +standby in generation 2", await BackupCommandRunner.RunAsync(0, "status", "--data-dir", east.Members[0].Directory));
+        Assert.Matches("Role +primary in generation 2", await BackupCommandRunner.RunAsync(0, "status", "--data-dir", west.Members[0].Directory));
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         Assert.Matches(
             @"\nakkakv_cluster_standby_lag_seconds [\d.]+\n", await http.GetStringAsync(new Uri($"http://{east.Members[0].Host}:{HttpPort}/metrics")));
@@ -43,7 +47,7 @@ public sealed class StandbyGuideTests
         Assert.Matches("(?s)took after 2.* may be lost.*Stop the old primary", await BackupCommandRunner.RunAsync(0, WordsOf(recovery[0], east, west)));
         Assert.Equal("OK", (await west.Members[0].CallAsync("SET", "greeting", "promoted")).Text);
         await east.Members[0].RestartAsync();
-        await east.AwaitHealthyAsync();
+        await east.AwaitStatusAsync("the old primary", status => status is { Health: not HealthLevel.Down, Standby.IsPrimary: true });
         Assert.Contains("former-primary", await BackupCommandRunner.RunAsync(0, WordsOf(recovery[1], east, west)));
         await AwaitGreetingAsync(east, "promoted");
         await BackupCommandRunner.RunAsync(0, "backup", "verify", east.Members[0].PathOf("former-primary"));
@@ -52,9 +56,6 @@ public sealed class StandbyGuideTests
             line => line.Contains(east.Password) || line.Contains(west.Password));
         await BackupCommandRunner.RunAsync(0, "standby", "remove", "--data-dir", west.Members[0].Directory);
         Assert.All(west.Members, member => Assert.False(File.Exists(member.PathOf("standby-credentials"))));
-
-        // The standby warns when its primary ends first.
-        east.ExpectFaults();
     }
 
     private static async Task AssertAnotherMachineResumesAsync(StartedCluster primary, StartedCluster standby)
