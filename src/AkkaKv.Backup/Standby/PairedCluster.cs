@@ -100,9 +100,14 @@ internal sealed class PairedCluster(JobEventLoop loop, ServerConnectionOptions a
     private async Task<ServerConnection> ConnectAsync(CancellationToken stop)
     {
         var layout = await Reader.Finder.FindAsync(stop);
+        if (!layout.HasCheckpoints)
+        {
+            throw new BackupException(BackupFailureKind.Usage, $"{access.Address} does not run this release of AkkaKv. For other servers, use akkakv copy.");
+        }
+
         if (layout.ClusterId.Length == 0 || layout.Masters.FirstOrDefault(master => !master.Slots.IsEmpty) is not { } first)
         {
-            throw new BackupException(BackupFailureKind.Usage, $"{access.Address} is no running cluster of AkkaKv. For other servers, use akkakv copy.");
+            throw new BackupException(BackupFailureKind.Unreachable, $"{access.Address} is a single server, or its cluster has not formed yet.");
         }
 
         Id = layout.ClusterId;
