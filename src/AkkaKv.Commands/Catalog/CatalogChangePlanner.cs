@@ -118,6 +118,9 @@ internal sealed class CatalogChangePlanner(CommandEngine engine, ClientSession s
                     .Plan(request, out string feeds) is null:
                 Write(new CatalogWrite(CatalogValues.KeyOf(Setting.Feeds), feeds));
                 break;
+            case "standby|set" when StandbyCommands.Plan(engine.Catalog, engine.Replication, request) is { } role:
+                Write(new CatalogWrite(StandbyRole.Key, role.ToString()));
+                break;
             case "config|set" when session.IsRouted:
                 AddSettings(request);
                 break;

@@ -16,7 +16,7 @@ internal sealed class ServerScenarios(ArgumentPool pool, SessionComparisonOption
         "DEBUG OBJECT {b}n0", "DEBUG OBJECT {c}n0",
         .. CommandTable.Default.RowsAndSubcommands.Where(row =>
             row is { Name: "help", Module: null }
-                && row.Parent is { Name: not ("checkpoint" or "cluster" or "commandlog" or "eviction" or "feed" or "himport" or "hotkeys") })
+                && row.Parent is { Name: not ("checkpoint" or "cluster" or "commandlog" or "eviction" or "feed" or "himport" or "hotkeys" or "standby") })
                 .Select(row => row.FullName.Replace('|', ' ').ToUpperInvariant()),
     ];
 
@@ -37,7 +37,7 @@ internal sealed class ServerScenarios(ArgumentPool pool, SessionComparisonOption
     private static readonly CommandRow[] RowsWithArguments =
         [.. CommandTable.Default.RowsAndSubcommands.Where(row => row.Module is null && Math.Abs(row.Arity) > (row.Parent is null ? 1 : 2)
             && row.Group != CommandGroup.Array && row.Since is not ("8.10.0" or "8.12.0")
-            && (row.Parent ?? row).Name is not ("checkpoint" or "cluster" or "clusterscan" or "eviction" or "feed"))];
+            && (row.Parent ?? row).Name is not ("checkpoint" or "cluster" or "clusterscan" or "eviction" or "feed" or "standby"))];
 
     public IEnumerable<SessionStep> OwnConnection()
     {
