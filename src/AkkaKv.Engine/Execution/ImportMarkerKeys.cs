@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using System.Text;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Engine.Sessions;
+using AkkaKv.Engine.State;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
@@ -15,9 +16,6 @@ public static class ImportMarkerKeys
 {
     /// <summary>Begins the names under which a restore builds large values, so that clients never find half a value under its own name.</summary>
     internal static ReadOnlySpan<byte> PartialValuePrefix => "akkakv:restore-part:{"u8;
-
-    /// <summary>The marker key in slot 0, which every restore keeps from its beginning to its end.</summary>
-    private static ReadOnlySpan<byte> FirstRestoreKey => "akkakv:restore-incomplete:{3560}"u8;
 
     /// <summary>The marker key in slot 0 of a copy or a standby.</summary>
     private static ReadOnlySpan<byte> FirstCopyKey => "akkakv:copy-in-progress:{3560}"u8;
@@ -36,7 +34,8 @@ public static class ImportMarkerKeys
     internal static bool IsNeverEvicted(ReadOnlySpan<byte> key) => IsOfRestore(key) || IsPartialValue(key);
 
     /// <summary>Whether this node has slot 0 of a cluster in which a restore is running or was interrupted.</summary>
-    internal static bool ShowsUnfinishedRestore(CommandContext context) => context.Owns(FirstRestoreKey) && context.Store[0].Find(FirstRestoreKey).Exists;
+    internal static bool ShowsUnfinishedRestore(CommandContext context) =>
+        context.Owns(InternalKeys.FirstRestoreKey) && context.Store[0].Find(InternalKeys.FirstRestoreKey).Exists;
 
     /// <summary>The Unix time in milliseconds up to which a standby has its primary's writes; 0 if it has no whole copy, and null outside slot 0.</summary>
     internal static long? FindStandbyPoint(CommandContext context)

@@ -13,7 +13,7 @@ internal sealed class RoutedCommand
         "acl|dryrun", "acl|getuser", "acl|list", "acl|save", "acl|users", "checkpoint|nodes", "checkpoint|settings", "client|unpause",
         "cluster|count-failure-reports", "cluster|getslotmigrations", "cluster|replicas", "cluster|saveconfig", "cluster|slaves", "commandlog|reset",
         "config|resetstat", "config|rewrite", "eviction|list", "latency|doctor", "latency|graph", "latency|histogram", "latency|reset", "module|list",
-        "pfselftest", "save", "slowlog|reset",
+        "feed|list", "pfselftest", "save", "slowlog|reset",
     ];
 
     /// <summary>Changes of the catalog that change nothing further when they are repeated, and then give the same reply or an error.</summary>

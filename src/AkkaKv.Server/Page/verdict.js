@@ -32,7 +32,8 @@ export function verdict(status, view) {
       !view.silence && Boolean(status.room) && make('p', { id: 'room', class: 'quiet' }, status.room),
       !view.silence && Boolean(status.standby) && make('p', { id: 'standby', class: 'quiet' },
         `Role: ${status.standby.role}${typeof status.standby.lag_ms === 'number' ? `, ${Math.floor(status.standby.lag_ms / 1000)} s behind` : ''}`),
-      !view.silence && Boolean(status.protected) && make('p', { id: 'protected', class: 'quiet' }, `Protected from eviction: ${status.protected}`))),
+      !view.silence && Boolean(status.protected) && make('p', { id: 'protected', class: 'quiet' }, `Protected from eviction: ${status.protected}`),
+      !view.silence && Boolean(status.feeds) && make('p', { id: 'feeds', class: 'quiet' }, `Change feeds: ${status.feeds}`))),
     problems.length > 0 && make('div', { id: 'problems' }, foldedList('problems', problems.map(one => problem(one, status, view)), 4, view)));
 }
 

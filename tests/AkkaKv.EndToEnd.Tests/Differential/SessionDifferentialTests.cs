@@ -27,6 +27,7 @@ public sealed class SessionDifferentialTests(ITestOutputHelper output)
         ("backups send them", ["checkpoint|commit", "checkpoint|help", "checkpoint|mark", "checkpoint|nodes", "checkpoint|settings", "checkpoint|settle"]),
         ("akkakv standby sends them", ["standby|follow", "standby|help", "standby|indexes", "standby|role", "standby|set"]),
         ("only AkkaKv has them", ["eviction|help", "eviction|list", "eviction|protect", "eviction|unprotect"]),
+        ("only AkkaKv has change feeds", ["feed|add", "feed|help", "feed|list", "feed|remove"]),
         ("they write files, and the reply depends on a save that is still running",
             ["bgsave", "bgrewriteaof", "waitaof", "config|rewrite", "acl|save", "acl|load"]),
         ("no module can be loaded", ["module|load", "module|loadex", "module|unload"]),
