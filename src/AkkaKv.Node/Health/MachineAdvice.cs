@@ -141,6 +141,8 @@ internal static class MachineAdvice
         "sentinel_tilt" => Say(
             finding, "A machine was stalled, and starts no failover for now", "This ends by itself. If it recurs, give the machine more processor time."),
         "sentinel_zone_risk" => Say(finding, "Too many of the voters are in one zone", ThreeZones),
+        "no_slot_map" when finding.Severity != ProblemSeverity.Down => Say(
+            finding, "The voters have just started or changed, and have yet to confirm the shards", Wait),
         "no_shard" or "no_slot_map" or "slots_unassigned" => Say(
             finding with { Subject = null }, "The machines have yet to agree on the shards", $"Start all machines. {Wait} {Recover}"),
         _ => null,
