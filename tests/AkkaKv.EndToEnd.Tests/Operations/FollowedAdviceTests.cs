@@ -98,6 +98,26 @@ public sealed class FollowedAdviceTests
         await AssertHealthyAsync(cluster);
     }
 
+    [LinuxFact]
+    public async Task A_standby_whose_primary_is_lost_is_promoted()
+    {
+        using StartedCluster primary = await StartedCluster.StartAsync(members: 1);
+        using StartedCluster standby = await StartedCluster.StartAsync(members: 1);
+        var (east, west) = (primary.Members[0], standby.Members[0]);
+        standby.ExpectFaults();
+        Assert.Equal("OK", (await east.CallAsync("SET", "greeting", "hello")).Text);
+        await RunAsync($"akkakv standby add {west.Host} --password-file {west.PathOf("password")} --data-dir DIR", east);
+        await RunAsync($"akkakv standby follow {east.Host} --password-file {east.PathOf("password")} --data-dir DIR", west);
+        await standby.AwaitStatusAsync("a whole copy", status => status.Standby is { LagMs: < 5_000 });
+
+        await east.KillAsync();
+        await ExpectAsync(standby, "standby_behind", "run akkakv standby promote");
+        await RunAsync("akkakv standby promote --data-dir DIR", west);
+
+        await standby.AwaitStatusAsync("a primary", status => status.Standby is { IsPrimary: true } && !status.Problems.Any(Is("standby_behind")));
+        Assert.Equal(10, (await west.CallAsync("APPEND", "greeting", " west")).Integer);
+    }
+
     private static async Task<StartedCluster> StartWithKeyAsync()
     {
         StartedCluster cluster = await StartedCluster.StartAsync();
