@@ -52,6 +52,9 @@ public sealed record StandbyRole(StandbyRoleKind Kind, long Generation, string P
     /// <summary>After a switch: the position in this cluster's streams at which both clusters had the same data. Otherwise empty.</summary>
     public string Start { get; init; } = "";
 
+    /// <summary>The user as which this cluster logs in at its peer, whose follower must leave that user alone. Empty for the default user.</summary>
+    public string Login { get; init; } = "";
+
     /// <summary>Whether the cluster refuses the writes of clients.</summary>
     public bool IsReadOnly => Kind > StandbyRoleKind.Primary;
 
@@ -60,13 +63,14 @@ public sealed record StandbyRole(StandbyRoleKind Kind, long Generation, string P
 
     /// <summary>Reads the form of <see cref="ToString"/>; null if the text is no role.</summary>
     public static StandbyRole? Parse(string? text) =>
-        text?.Split('/', 5) is [var name, var number, var peer, var time, var start]
+        text?.Split('/', 6) is [var name, var number, var peer, var time, var start, .. var login]
         && Enum.TryParse(name, ignoreCase: true, out StandbyRoleKind kind) && Enum.IsDefined(kind)
         && long.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out long generation) && generation < int.MaxValue
         && long.TryParse(time, NumberStyles.None, CultureInfo.InvariantCulture, out long pointMs)
-            ? new StandbyRole(kind, generation, peer) { PromotedAtPointMs = pointMs, Start = start }
+            ? new StandbyRole(kind, generation, peer) { PromotedAtPointMs = pointMs, Start = start, Login = Uri.UnescapeDataString(string.Concat(login)) }
             : null;
 
     /// <summary>The form in the catalog and in STANDBY.</summary>
-    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Name}/{Generation}/{Peer}/{PromotedAtPointMs}/{Start}");
+    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Name}/{Generation}/{Peer}/{PromotedAtPointMs}/{Start}")
+        + (Login.Length > 0 ? $"/{Uri.EscapeDataString(Login)}" : "");
 }

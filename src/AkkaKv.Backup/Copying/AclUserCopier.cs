@@ -62,5 +62,16 @@ internal sealed class AclUserCopier(JobEventLoop loop, IReplayTarget target)
             && !state.ProtectedUsers.Contains(name) && AclFile.CheckUser(name, rules, CommandTable.Default) is not null)
         .Select(line => $"The user {IncompatibleKey.Quote(Encoding.Latin1.GetBytes(NameOf(line)))} is left out, because AkkaKv does not support its rules");
 
+    /// <summary>Whether two lists of users differ in more than the target's own logins.</summary>
+    public static bool Differ(IReadOnlyList<string> some, IReadOnlyList<string> others, TargetClusterState state)
+    {
+        return !Comparable(some).SetEquals(Comparable(others));
+
+        // The reset with which a user is copied adds this flag.
+        HashSet<string> Comparable(IReadOnlyList<string> users) =>
+            [.. users.Where(line => !state.ProtectedUsers.Contains(NameOf(line)))
+                .Select(line => line.Replace(" sanitize-payload ", " ", StringComparison.Ordinal))];
+    }
+
     private static string NameOf(string line) => line.Split(' ').ElementAtOrDefault(1) ?? "";
 }

@@ -1,6 +1,8 @@
+using System.Text;
 using AkkaKv.Backup.Archives;
 using AkkaKv.Backup.Replay;
 using AkkaKv.Backup.Targets;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 
@@ -61,6 +63,15 @@ internal sealed class LiveCopyTargetCluster(JobEventLoop loop, ClusterRestoreTar
 
     /// <inheritdoc cref="ClusterRestoreTarget.PlacementIfSharded"/>
     public KeyPlacement? PlacementIfSharded => target.PlacementIfSharded;
+
+    /// <summary>
+    /// At a standby, which gets its primary's feeds and keeps no users of its own: the <see cref="StandbyRole.Login"/> of the primary. Null for a copy.
+    /// </summary>
+    public string? PrimaryLogin { get; set; }
+
+    private TargetClusterState State => PrimaryLogin is { Length: > 0 } login
+        ? _state! with { ProtectedUsers = [.. _state.ProtectedUsers, Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(login))] }
+        : _state!;
 
     public async Task<long> CountKeysAsync(CancellationToken stop) => (await target.InspectAsync(stop)).Keys;
 
@@ -189,6 +200,26 @@ internal sealed class LiveCopyTargetCluster(JobEventLoop loop, ClusterRestoreTar
         }
     }
 
+    /// <summary>Gives a standby the users, feeds and protection that its primary has now, as far as its masters have others.</summary>
+    public async Task MirrorAsync(MasterDefinitions primary, IReadOnlyList<MasterDefinitions> own, CancellationToken stop)
+    {
+        if (own.Any(master => AclUserCopier.Differ(master.Users, primary.Users, State)))
+        {
+            await _users.ApplyAsync([.. own.SelectMany(master => master.Users)], primary.Users, State, stop);
+        }
+
+        if (await target.ProtectAsync(primary.Settings.Except(_sentSettings), stop) is { } warning)
+        {
+            loop.Log.Warning("{0}", warning);
+        }
+
+        if (own.Any(master => master.Feeds != primary.Feeds)
+            && (await target.ConfigureAsync([$"{Setting.Feeds.Name} {primary.Feeds}"], stop)).Values.FirstOrDefault() is { } refusal)
+        {
+            throw new BackupException(BackupFailureKind.Unreachable, refusal);
+        }
+    }
+
     private async Task BeginAsync(CancellationToken stop)
     {
         // Check again that the target cluster may be overwritten, because reading the source cluster may have taken a long time.
@@ -208,8 +239,10 @@ internal sealed class LiveCopyTargetCluster(JobEventLoop loop, ClusterRestoreTar
         var sendsUsers = _completedClears != Clears || !_sentUsers.SequenceEqual(point.Users);
         if (sendsUsers)
         {
-            await _users.ApplyAsync(_sentUsers, point.Users, _state!, stop);
-            LeftOutUsers = [.. AclUserCopier.FindUnsupported(point.Users, _state!)];
+            // A new follower does not know which users the primary has deleted, so it removes all that the primary lacks.
+            var before = PrimaryLogin is not null && _sentUsers.Count == 0 ? [.. State.Users.Select(name => $"user {name}")] : _sentUsers;
+            await _users.ApplyAsync(before, point.Users, State, stop);
+            LeftOutUsers = [.. AclUserCopier.FindUnsupported(point.Users, State)];
         }
 
         if (options.WithSettings && !_sentSettings.SequenceEqual(point.Settings))
@@ -226,6 +259,12 @@ internal sealed class LiveCopyTargetCluster(JobEventLoop loop, ClusterRestoreTar
             if (await target.ProtectAsync(changed, stop) is { } warning)
             {
                 loop.Log.Warning("{0}", warning);
+            }
+
+            var feeds = changed.Where(setting => PrimaryLogin is not null && SettingsRestorer.NameOf(setting) == Setting.Feeds.Name);
+            foreach (var refusal in (await target.ConfigureAsync(feeds, stop)).Values)
+            {
+                loop.Log.Warning("{0}", refusal);
             }
 
             _sentSettings = point.Settings;

@@ -32,6 +32,10 @@ internal sealed class MasterRoll(JobEventLoop loop) : IDisposable
             : throw new BackupException(BackupFailureKind.Unreachable, "Not every slot has exactly one master that answers");
     }
 
+    /// <summary>Reads what each master has besides its keys.</summary>
+    public async Task<Dictionary<string, MasterDefinitions>> ReadDefinitionsAsync(CancellationToken stop) =>
+        (await Task.WhenAll(_masters.Select(async master => (master.Shard, await MasterDefinitions.ReadAsync(master.Connection, stop))))).ToDictionary();
+
     public void Dispose() => _masters.ForEach(master => master.Connection.Dispose());
 
     private async Task<ShardStreamPosition> AskAsync(string shard, ServerConnection connection, Func<StandbyRole, bool> isAccepted, CancellationToken stop)

@@ -1,3 +1,4 @@
+using AkkaKv.Backup.Copying;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Standby;
@@ -10,6 +11,11 @@ namespace AkkaKv.Backup.Standby;
 internal sealed class RoleSwitch(JobEventLoop loop, PairedCluster own, PairedCluster primary, StandbyReplay replay)
 {
     private const long LastPointWaitMs = 3_000;
+    private const long OutboxWaitMs = 3_000;
+    private const long OutboxPollMs = 10;
+    private const long OutboxStalledAfterMs = 1_000;
+
+    private bool _hasFeeds;
 
     /// <summary>Whether a standby with the given role may follow a cluster, which is so until the switch away from that cluster has ended.</summary>
     public static bool IsSourceOf(StandbyRole standby, string standbyId, StandbyRole source) => source.Peer == standbyId && source switch
@@ -36,7 +42,12 @@ internal sealed class RoleSwitch(JobEventLoop loop, PairedCluster own, PairedClu
 
         if (source.Kind == StandbyRoleKind.Primary)
         {
-            await ReachAsync(await sources.ConfirmAsync(_ => true, stop), stop);
+            var shards = await sources.ConfirmAsync(_ => true, stop);
+            await ReachAsync(shards, stop);
+
+            // An outbox that is stuck, or a feed that the standby refuses, must stop the switch while there still is a primary.
+            var early = await AwaitOutboxesAsync(sources, master => master.StalledMs < OutboxStalledAfterMs, stop);
+            await MirrorAsync(early[shards[0].Shard], masters, source, stop);
         }
 
         if (role.Kind == StandbyRoleKind.Asked)
@@ -44,19 +55,49 @@ internal sealed class RoleSwitch(JobEventLoop loop, PairedCluster own, PairedClu
             role = await own.ChangeAsync(role, role with { Kind = StandbyRoleKind.Switching }, stop);
         }
 
-        var demoted = new StandbyRole(StandbyRoleKind.Demoted, role.Generation + 1, own.Id);
+        var demoted = new StandbyRole(StandbyRoleKind.Demoted, role.Generation + 1, own.Id) { Login = source.Login };
         if (source != demoted)
         {
             loop.Log.Info("Demoting the primary");
             await primary.ChangeAsync(source, demoted, stop);
         }
 
-        await ReachAsync(await sources.ConfirmAsync(found => found == demoted, stop), stop);
+        var owners = await sources.ConfirmAsync(found => found == demoted, stop);
+        await ReachAsync(owners, stop);
+
+        // The outboxes are read only now, because a transaction across shards may have ended after the demotion.
+        var last = await AwaitOutboxesAsync(sources, master => master.WaitingEntries == 0, stop);
+        if (_hasFeeds)
+        {
+            await ReachAsync(await sources.ConfirmAsync(_ => true, stop), stop);
+        }
+
+        await MirrorAsync(last[owners[0].Shard], masters, source, stop);
         var start = await FindStartAsync(masters, stop);
         loop.Log.Info("The standby has all writes of the primary. Promoting it");
         await own.ChangeAsync(
-            role, new StandbyRole(StandbyRoleKind.Primary, demoted.Generation, role.Peer) { PromotedAtPointMs = start.TimeMs, Start = start.ToString() }, stop);
+            role, role with { Kind = StandbyRoleKind.Primary, Generation = demoted.Generation, PromotedAtPointMs = start.TimeMs, Start = start.ToString() },
+            stop);
     }
+
+    private async Task<Dictionary<string, MasterDefinitions>> AwaitOutboxesAsync(
+        MasterRoll sources, Func<MasterDefinitions, bool> isReady, CancellationToken stop)
+    {
+        for (var endMs = loop.NowMs + OutboxWaitMs; loop.NowMs < endMs; await loop.DelayAsync(OutboxPollMs, stop))
+        {
+            var found = await sources.ReadDefinitionsAsync(stop);
+            _hasFeeds |= found.Values.Any(master => master.HasFeeds);
+            if (found.Values.All(isReady))
+            {
+                return found;
+            }
+        }
+
+        throw new BackupException(BackupFailureKind.Unreachable, "Entries of a change feed have not reached its stream at the primary");
+    }
+
+    private async Task MirrorAsync(MasterDefinitions definitions, MasterRoll masters, StandbyRole source, CancellationToken stop) =>
+        await replay.MirrorAsync(definitions, [.. (await masters.ReadDefinitionsAsync(stop)).Values], source.Login, stop);
 
     private async Task ReachAsync(List<ShardStreamPosition> sources, CancellationToken stop)
     {

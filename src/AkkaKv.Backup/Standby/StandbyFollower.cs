@@ -96,6 +96,7 @@ internal sealed class StandbyFollower(
         }
 
         var source = await ReadSourceAsync(role, stop);
+        target.PrimaryLogin = source.Login;
         if (role.Kind == StandbyRoleKind.Demoted && isFirstLoad && StandbyPosition.Parse(source.Start) is { } start)
         {
             position.Reach(start);

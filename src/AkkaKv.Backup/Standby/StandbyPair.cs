@@ -16,7 +16,7 @@ internal sealed class StandbyPair(JobEventLoop loop, PairedCluster own)
 
     /// <summary>The role after a forced promotion. It skips the generation that a switch would give, so the old side never takes it for one.</summary>
     public static StandbyRole AfterForce(StandbyRole role, long pointMs) =>
-        new(StandbyRoleKind.Primary, role.Generation + 2, role.Peer) { PromotedAtPointMs = pointMs };
+        new(StandbyRoleKind.Primary, role.Generation + 2, role.Peer) { PromotedAtPointMs = pointMs, Login = role.Login };
 
     /// <summary>Makes this cluster the primary that the other may follow.</summary>
     public async Task<StandbyRole> AddAsync(PairedCluster standby, CancellationToken stop)
@@ -32,9 +32,10 @@ internal sealed class StandbyPair(JobEventLoop loop, PairedCluster own)
             throw new BackupException(BackupFailureKind.InUse, $"This cluster has the standby {role.Peer}. Run akkakv standby remove first.");
         }
 
-        return role.Kind == StandbyRoleKind.Primary && (role.Generation > other.Generation || (role.Generation == other.Generation && other.IsReadOnly))
+        var next = role.Kind == StandbyRoleKind.Primary && (role.Generation > other.Generation || (role.Generation == other.Generation && other.IsReadOnly))
             ? role
-            : await own.ChangeAsync(role, new(StandbyRoleKind.Primary, Math.Max(role.Generation, other.Generation) + 1, standby.Id), stop);
+            : new(StandbyRoleKind.Primary, Math.Max(role.Generation, other.Generation) + 1, standby.Id);
+        return await ChangeWithLoginAsync(role, next, standby, stop);
     }
 
     /// <summary>Makes this cluster the standby of the other. Returns whether it has archived its own data first, as a former primary does.</summary>
@@ -43,6 +44,7 @@ internal sealed class StandbyPair(JobEventLoop loop, PairedCluster own)
         var (role, source) = await ReadBothAsync(primary, stop);
         if (role.IsReadOnly && role.Peer == primary.Id && RoleSwitch.IsSourceOf(role, own.Id, source))
         {
+            await ChangeWithLoginAsync(role, role, primary, stop);
             return false;
         }
 
@@ -61,14 +63,14 @@ internal sealed class StandbyPair(JobEventLoop loop, PairedCluster own)
         if (wasPrimary)
         {
             var store = openArchive();
-            role = await own.ChangeAsync(role, new(StandbyRoleKind.Demoted, role.Generation, role.Peer), stop);
+            role = await own.ChangeAsync(role, new(StandbyRoleKind.Demoted, role.Generation, role.Peer) { Login = role.Login }, stop);
             using var masters = new MasterRoll(loop);
             await masters.ConnectAsync(own.Reader, stop);
             await masters.ConfirmAsync(found => found == role, stop);
             await BackupJob.CreateAsync(loop, own.Reader.Access, store, new RecorderOptions { HoldMs = 0 }, progress, stop);
         }
 
-        await own.ChangeAsync(role, new(StandbyRoleKind.Standby, source.Generation, primary.Id), stop);
+        await ChangeWithLoginAsync(role, new(StandbyRoleKind.Standby, source.Generation, primary.Id), primary, stop);
         return wasPrimary;
     }
 
@@ -155,6 +157,12 @@ internal sealed class StandbyPair(JobEventLoop loop, PairedCluster own)
         return own.Id != other.Id
             ? roles
             : throw new BackupException(BackupFailureKind.Usage, $"{other.Reader.Access.Address} belongs to this cluster. Name the other one.");
+    }
+
+    private async Task<StandbyRole> ChangeWithLoginAsync(StandbyRole role, StandbyRole next, PairedCluster peer, CancellationToken stop)
+    {
+        next = next with { Login = peer.Reader.Access.User };
+        return next == role ? role : await own.ChangeAsync(role, next, stop);
     }
 
     private async Task<bool> IsPrimaryAsync(StandbyRole role, CancellationToken stop)

@@ -73,6 +73,13 @@ internal sealed class StandbyReplay(
     /// <summary>Writes to every shard's marker, which is in database 0, and rewrites whatever the standby has lost.</summary>
     public Task CheckAsync() => StepAsync(target.Applied!, isContinuous: true);
 
+    /// <inheritdoc cref="LiveCopyTargetCluster.MirrorAsync"/>
+    public Task MirrorAsync(MasterDefinitions primary, IReadOnlyList<MasterDefinitions> own, string primaryLogin, CancellationToken stop)
+    {
+        target.PrimaryLogin = primaryLogin;
+        return target.MirrorAsync(primary, own, stop);
+    }
+
     private bool IsWorthApplying(RestorePoint point) => point.TimeMs != _offeredMs && (target.Applied is not { } applied
         || !point.Shards.SequenceEqual(applied.Shards) || Math.Abs(point.TimeMs - applied.TimeMs) >= IdleStepMs || !IsWhole);
 

@@ -17,9 +17,6 @@ public static class ImportMarkerKeys
     /// <summary>Begins the names under which a restore builds large values, so that clients never find half a value under its own name.</summary>
     internal static ReadOnlySpan<byte> PartialValuePrefix => "akkakv:restore-part:{"u8;
 
-    /// <summary>The marker key in slot 0 of a copy or a standby.</summary>
-    private static ReadOnlySpan<byte> FirstCopyKey => "akkakv:copy-in-progress:{3560}"u8;
-
     /// <summary>Whether a key is the marker that a restore or copy writes while it is in progress.</summary>
     public static bool IsKey(ReadOnlySpan<byte> key) => key.StartsWith("akkakv:copy-in-progress:{"u8) || IsOfRestore(key);
 
@@ -40,12 +37,12 @@ public static class ImportMarkerKeys
     /// <summary>The Unix time in milliseconds up to which a standby has its primary's writes; 0 if it has no whole copy, and null outside slot 0.</summary>
     internal static long? FindStandbyPoint(CommandContext context)
     {
-        if (!context.Owns(FirstCopyKey))
+        if (!context.Owns(InternalKeys.FirstCopyKey))
         {
             return null;
         }
 
-        KeyValueEntry marker = context.Store[0].Find(FirstCopyKey);
+        KeyValueEntry marker = context.Store[0].Find(InternalKeys.FirstCopyKey);
         ReadOnlySpan<byte> value = marker is { Exists: true, Type: DataType.String } ? marker.StringValue : default;
         ReadOnlySpan<byte> field = " point="u8;
         int start = value.IndexOf(field);

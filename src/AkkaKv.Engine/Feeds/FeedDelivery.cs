@@ -33,7 +33,7 @@ internal sealed class FeedDelivery(
     /// <summary>Continues the deliveries. Returns whether a stream of this shard may have got entries.</summary>
     public bool Continue(long nowMs)
     {
-        if (outboxes.Bytes == 0 || effects.IsInGroup || !results.MayRecord(nowMs))
+        if ((outboxes.Bytes == 0 && !HasOutdatedCursor()) || effects.IsInGroup || !results.MayRecord(nowMs))
         {
             return false;
         }
@@ -47,6 +47,7 @@ internal sealed class FeedDelivery(
                 TakeAnswer(outbox);
                 DeliverHere(outbox, nowMs);
                 AbandonIfRemoved(outbox);
+                ResetIfNotPrimary(outbox);
             }
         }
         finally
@@ -160,6 +161,25 @@ internal sealed class FeedDelivery(
         if (outbox.Last is { } last && server.MonotonicMs - outbox.WaitingSinceMs > AbandonAfterMs && !settings.Feeds.HasStream(outbox.Target.Stream.Span))
         {
             outboxes.Propagate(new() { FeedProgress = new() { Target = outbox.Target, Cursor = last.Token, HasGap = true } });
+        }
+    }
+
+    private bool HasOutdatedCursor() => settings.Role.IsReadOnly && outboxes.All.Exists(static outbox => outbox.Progress.Cursor != 0);
+
+    /// <summary>
+    /// A shard of the other cluster may have this one's name, and move its cursor. So an outbox forgets the cursor, which it would otherwise take for a gap
+    /// after the way back. Entries that are left at a standby are of changes that its primary never got.
+    /// </summary>
+    private void ResetIfNotPrimary(FeedOutbox outbox)
+    {
+        if (outbox.Last is { } last && settings is { Role.Kind: StandbyRoleKind.Standby or StandbyRoleKind.Asked, IsRoleInDoubt: false })
+        {
+            outboxes.Propagate(new() { FeedProgress = new() { Target = outbox.Target, Cursor = last.Token } });
+        }
+
+        if (settings.Role.IsReadOnly && outbox is { Last: null, Progress.Cursor: not 0 })
+        {
+            outboxes.Propagate(new() { FeedProgress = new() { Target = outbox.Target } });
         }
     }
 

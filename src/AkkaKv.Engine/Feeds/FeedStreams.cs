@@ -35,7 +35,7 @@ internal sealed class FeedStreams(KeyValueStore store, WriteAuthority authority,
     public bool IsWritable(FeedTarget target, long nowMs)
     {
         ReadOnlySpan<byte> key = target.Stream.Span;
-        if ((uint)target.Database >= store.DatabaseCount || !authority.IsResponsibleFor(key)
+        if ((uint)target.Database >= store.DatabaseCount || !authority.MayFeed(key)
             || (locks.Any && locks.StateOf(key, writes: true) != LockState.Free))
         {
             return false;

@@ -56,7 +56,7 @@ internal sealed class FeedWriter(
             case FedChangeKind.WholeDatabase when change.Database == feed.Target.Database && scope.Cluster is null or { HasSlots: true }:
                 FeedEntryLayout.WriteNotice(_entry, words[change.Event], scope.Cluster?.ShardName);
                 return true;
-            case FedChangeKind.Restore:
+            case FedChangeKind.Notice:
                 FeedEntryLayout.WriteNotice(_entry, words[change.Event], shard: null);
                 return true;
             default:

@@ -14,8 +14,8 @@ internal enum FedChangeKind
     /// <summary>A flush or a swap, which every feed of the database reports.</summary>
     WholeDatabase,
 
-    /// <summary>The end of a restore, which every feed reports.</summary>
-    Restore,
+    /// <summary>The end of a restore or of a forced promotion, which every feed reports.</summary>
+    Notice,
 
     /// <summary>A change that has turned out to need no entry.</summary>
     Dismissed,

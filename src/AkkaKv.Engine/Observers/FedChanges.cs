@@ -7,6 +7,7 @@ using AkkaKv.Engine.Sessions;
 using AkkaKv.Engine.State;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Types;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Engine.Observers;
 
@@ -59,7 +60,13 @@ internal sealed class FedChanges(KeyValueStore store, ServerSettings settings, I
         }
         else if (key.SequenceEqual(InternalKeys.FirstRestoreKey) && name.SequenceEqual("del"u8) && IsCollecting)
         {
-            Add(FedChangeKind.Restore, database.Index, key: default, "restore"u8);
+            Add(FedChangeKind.Notice, database.Index, key: default, "restore"u8);
+        }
+        else if (key.SequenceEqual(InternalKeys.FirstCopyKey) && name.SequenceEqual("del"u8) && IsCollecting
+            && settings.Role is { Kind: StandbyRoleKind.Primary, Start.Length: 0 })
+        {
+            // Every promotion ends with the removal of this marker. Only a switch, which has a start, is sure to have all entries.
+            Add(FedChangeKind.Notice, database.Index, key: default, "gap"u8);
         }
     }
 
@@ -111,7 +118,7 @@ internal sealed class FedChanges(KeyValueStore store, ServerSettings settings, I
         bool isReplay = by is { Kind: SessionKind.Master } or { Import: not null } or { IsBackupTool: true };
         foreach (ref FedChange change in CollectionsMarshal.AsSpan(_changes)[_completedCount..])
         {
-            if (change.Kind is FedChangeKind.Removal or FedChangeKind.Restore)
+            if (change.Kind is FedChangeKind.Removal or FedChangeKind.Notice)
             {
                 continue;
             }

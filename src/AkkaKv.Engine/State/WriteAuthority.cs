@@ -1,6 +1,7 @@
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.Host;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Engine.State;
 
@@ -29,13 +30,14 @@ internal sealed class WriteAuthority(
     /// Whether this shard is responsible for expiring the key. It is not if it does not own the key's slot or is handing that slot over, because the other
     /// shard has the key and the expiry would be announced twice. Nor is it in <c>import-mode</c>, where the server being copied expires the keys.
     /// </summary>
-    public bool IsResponsibleFor(ReadOnlySpan<byte> key)
-    {
-        if (settings.FollowsSource)
-        {
-            return false;
-        }
+    public bool IsResponsibleFor(ReadOnlySpan<byte> key) => !settings.FollowsSource && IsSettledHere(key);
 
+    /// <summary>Whether this shard may add to a feed's stream. A demoted primary still does, because its standby needs the entries in its outboxes.</summary>
+    public bool MayFeed(ReadOnlySpan<byte> stream) =>
+        (!settings.FollowsSource || settings is { Role.Kind: StandbyRoleKind.Demoted, ImportMode: false, IsRoleInDoubt: false }) && IsSettledHere(stream);
+
+    private bool IsSettledHere(ReadOnlySpan<byte> key)
+    {
         if (scope.Cluster is not { } cluster)
         {
             return true;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using AkkaKv.Backup;
+using AkkaKv.Backup.Servers;
 using AkkaKv.Backup.Standby;
 using AkkaKv.Backup.Stores;
 using AkkaKv.Protocol;
@@ -18,6 +19,9 @@ public abstract class StandbyTestBase(ITestOutputHelper output) : BackupTestBase
     private protected ClusterSimulation East => World;
 
     private protected ClusterSimulation West { get; set; } = null!;
+
+    /// <summary>The user, with the password <c>secret</c>, as which the other cluster logs in at a cluster; otherwise the default user.</summary>
+    private protected Dictionary<ClusterSimulation, string> LoginAt { get; } = [];
 
     private protected int Snapshots => Tool.Log.Count(line => line.Contains("snapshot", StringComparison.Ordinal));
 
@@ -60,7 +64,7 @@ public abstract class StandbyTestBase(ITestOutputHelper output) : BackupTestBase
         return Tool.Start(
             async (loop, stop) =>
             {
-                using var follower = new StandbyFollower(loop, AccessTo(standby), AccessTo(OtherOf(standby)), $"/{name}", new JobProgress());
+                using var follower = new StandbyFollower(loop, AccessTo(standby), PeerAccessTo(OtherOf(standby)), $"/{name}", new JobProgress());
                 await follower.RunAsync(stop);
             },
             name);
@@ -111,12 +115,15 @@ public abstract class StandbyTestBase(ITestOutputHelper output) : BackupTestBase
         Assert.Contains(text, Assert.IsType<BackupException>(command.Thrown).Message, StringComparison.Ordinal);
     }
 
+    private ServerConnectionOptions PeerAccessTo(ClusterSimulation cluster) =>
+        LoginAt.TryGetValue(cluster, out var user) ? new() { Address = AccessTo(cluster).Address, User = user, Password = "secret" } : AccessTo(cluster);
+
     private SimulatedBackupToolProcess<T> Command<T>(
         ClusterSimulation at, ClusterSimulation peer, Func<JobEventLoop, StandbyPair, PairedCluster, CancellationToken, Task<T>> run) => Tool.Start(
         async (loop, stop) =>
         {
             using var own = new PairedCluster(loop, AccessTo(at), new JobProgress());
-            using var other = new PairedCluster(loop, AccessTo(peer), new JobProgress());
+            using var other = new PairedCluster(loop, PeerAccessTo(peer), new JobProgress());
             return await run(loop, new StandbyPair(loop, own), other, stop);
         },
         "command");

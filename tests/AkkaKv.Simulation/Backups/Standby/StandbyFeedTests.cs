@@ -1,0 +1,179 @@
+using AkkaKv.Protocol;
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Links;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Backups.Standby;
+
+/// <summary>A change feed goes on across switches with each change once, and shows a forced promotion as a gap.</summary>
+public sealed class StandbyFeedTests(ITestOutputHelper output) : StandbyTestBase(output)
+{
+    private const string AddFeed = "FEED ADD changes PREFIX counter VALUES 20";
+
+    private static string[] Increments => [.. CountingWriter.Keys.Select(key => $"INCR {key}")];
+
+    [Theory]
+    [InlineData(false, 2)]
+    [InlineData(true, 3)]
+    public void A_feed_has_each_change_once_across_switches(bool usesTransactions, int westShards)
+    {
+        StartBoth(east: Sharded(3), west: Sharded(westShards));
+        var follower = Pair();
+        Do(East, AddFeed);
+
+        foreach (var standby in (ClusterSimulation[])[West, East, West])
+        {
+            var (before, after) = (new CountingWriter(EntryOf(OtherOf(standby)), usesTransactions), new CountingWriter(EntryOf(standby), usesTransactions));
+            World.Run(300);
+            AwaitEnd(Switch(standby));
+            World.Run(300);
+            Await("the end of the follower", () => follower.HasSucceeded);
+            follower = StartFollower(OtherOf(standby));
+            End(before, after);
+
+            Assert.True(before.Acknowledged > 0 && after.Acknowledged > 0);
+            AssertEachChangeOnce(standby);
+            AssertSameData(OtherOf(standby));
+        }
+    }
+
+    [Fact]
+    public void A_switch_waits_for_the_entries_in_outboxes()
+    {
+        var (command, cut) = DemoteWithWaitingEntries();
+
+        East.Fabric.Remove(cut);
+        AwaitEnd(command);
+        AssertEachChangeOnce(West);
+    }
+
+    [Fact]
+    public void Removing_a_feed_ends_a_switch_that_waits_for_it()
+    {
+        var (command, _) = DemoteWithWaitingEntries();
+
+        Do(East, "FEED REMOVE changes");
+        AwaitEnd(command);
+        Assert.Equal(CountersOf(East), CountersOf(West));
+        Assert.Empty(Call(EntryOf(West), "FEED", "LIST").Items);
+    }
+
+    [Fact]
+    public void A_stalled_feed_stops_a_switch_before_the_demotion()
+    {
+        StartBoth();
+        Do(East, [AddFeed, "SET changes other", .. Increments]);
+        Pair();
+        World.Run(1_000);
+        var command = Switch(West);
+        World.Run(8_000);
+        Assert.Equal(StandbyRoleKind.Primary, RoleOf(East).Kind);
+
+        Do(East, "DEL changes");
+        AwaitEnd(command);
+        AssertEachChangeOnce(West);
+    }
+
+    [Fact]
+    public void A_standby_follows_the_rules_and_adds_no_entries()
+    {
+        StartBoth(west: Sharded(3));
+        Pair();
+        Do(East, "FEED ADD changes");
+        AwaitRules(Info(East.DataHosts.First(), "feeds", "feed_rules"));
+
+        Do(East, [.. Increments, "FLUSHALL", .. Increments, "SET brief 1 PX 50", "RPUSH a 1 2", "LMOVE a b LEFT LEFT"]);
+        World.Run(1_000);
+        AssertSameData(West);
+        Assert.Contains(EntriesAt(West), entry => entry.Field("event") == "expired");
+        Assert.All(West.DataHosts, node => Assert.Equal("0", Info(node, "feeds", "feed_added_entries")));
+        Assert.Equal(0, WaitingAt(West));
+
+        Do(East, "FEED REMOVE changes");
+        Await("the removal", () => Call(EntryOf(West), "FEED", "LIST").Items.Count == 0);
+
+        void AwaitRules(string rules) => Await("the rules", () => West.DataHosts.All(node => Info(node, "feeds", "feed_rules") == rules));
+    }
+
+    [Fact]
+    public void A_forced_promotion_leaves_a_gap_and_the_old_outboxes_are_never_delivered()
+    {
+        StartBoth();
+        Do(East, [AddFeed, .. Increments]);
+        var follower = Pair();
+        AwaitEnd(Promote(West));
+        Await("the end of the follower", () => follower.HasSucceeded);
+        Do(East, ["SET changes other", .. Increments]);
+        Assert.NotEqual(0, WaitingAt(East));
+        string[] events = [.. CountingWriter.Keys.Select(_ => "incrby"), "gap"];
+        Assert.Equal(events, EntriesAt(West).Select(entry => entry.Field("event")));
+
+        AwaitEnd(Follow(East, replaces: true));
+        StartFollower(East);
+        AwaitLevel(East);
+        AwaitEnd(Switch(East));
+        World.Run(1_000);
+        Assert.Equal(events, EntriesAt(East).Select(entry => entry.Field("event")));
+    }
+
+    private (SimulatedBackupToolProcess<StandbyRole?> Command, FirewallRule[] Cut) DemoteWithWaitingEntries()
+    {
+        StartBoth();
+        Do(East, AddFeed);
+        Pair();
+        var (writer, changes) = (new CountingWriter(EntryOf(East)), 0);
+        FirewallRule[] cut = [];
+        foreach (var site in World.Sites)
+        {
+            // The second change of a role begins the switch. It follows the check for stalled feeds, and precedes the demotion.
+            site.Fabric.Sent += (end, bytes) =>
+            {
+                if (BackupToolMachine.HasAddress(end.Host) && bytes.IndexOf("STANDBY\r\n$3\r\nSET"u8) >= 0 && ++changes == 2)
+                {
+                    cut = CutShardsApart();
+                }
+            };
+        }
+
+        var command = Switch(West);
+        World.Run(8_000);
+        End(writer);
+        Assert.NotEqual(0, WaitingAt(East));
+        Assert.Equal((StandbyRoleKind.Demoted, StandbyRoleKind.Switching), (RoleOf(East).Kind, RoleOf(West).Kind));
+        return (command, cut);
+    }
+
+    private FirewallRule[] CutShardsApart()
+    {
+        FirewallRule[] cut =
+        [
+            .. from one in East.DataHosts.Take(3)
+               from other in East.DataHosts.Skip(3)
+               from rule in (FirewallRule[])[Drop(one, other), Drop(other, one)]
+               select rule,
+        ];
+        East.Fabric.Add(cut);
+        return cut;
+
+        static FirewallRule Drop(SimulatedHost from, SimulatedHost to) =>
+            new(from.Address, to.Address, SimulatedClusterTopology.DataPort, PacketDeliveryOutcome.Dropped);
+    }
+
+    private int WaitingAt(ClusterSimulation cluster) => cluster.Monitoring.Masters.Count(master => Info(master, "feeds", "feed_waiting_entries") != "0");
+
+    private List<RespValue> EntriesAt(ClusterSimulation cluster) => [.. Call(EntryOf(cluster), "XRANGE", "changes", "-", "+").Items.Select(entry => entry[1])];
+
+    private void AssertEachChangeOnce(ClusterSimulation cluster)
+    {
+        Await("empty outboxes", () => WaitingAt(cluster) == 0);
+        var (entries, counters) = (EntriesAt(cluster), CountersOf(cluster));
+        Assert.DoesNotContain(entries, entry => entry.Field("event") != "incrby");
+        Assert.Equal(UpTo(counters.Sum()), entries.Select(entry => entry.Field("seq")));
+        foreach (var (key, count) in CountingWriter.Keys.Zip(counters))
+        {
+            Assert.Equal(UpTo(count), entries.Where(entry => entry.Field("key") == key).Select(entry => entry.Field("value")));
+        }
+
+        static IEnumerable<string> UpTo(long last) => Enumerable.Range(1, (int)last).Select(number => $"{number}");
+    }
+}
