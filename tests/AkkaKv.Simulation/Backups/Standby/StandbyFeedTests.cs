@@ -121,21 +121,9 @@ public sealed class StandbyFeedTests(ITestOutputHelper output) : StandbyTestBase
         StartBoth();
         Do(East, AddFeed);
         Pair();
-        var (writer, changes) = (new CountingWriter(EntryOf(East)), 0);
-        FirewallRule[] cut = [];
-        foreach (var site in World.Sites)
-        {
-            // The second change of a role begins the switch. It follows the check for stalled feeds, and precedes the demotion.
-            site.Fabric.Sent += (end, bytes) =>
-            {
-                if (BackupToolMachine.HasAddress(end.Host) && bytes.IndexOf("STANDBY\r\n$3\r\nSET"u8) >= 0 && ++changes == 2)
-                {
-                    cut = CutShardsApart();
-                }
-            };
-        }
-
-        var command = Switch(West);
+        var writer = new CountingWriter(EntryOf(East));
+        var command = BeginSwitch(West);
+        var cut = CutShardsApart();
         World.Run(8_000);
         End(writer);
         Assert.NotEqual(0, WaitingAt(East));

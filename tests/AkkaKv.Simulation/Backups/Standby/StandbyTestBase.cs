@@ -54,6 +54,24 @@ public abstract class StandbyTestBase(ITestOutputHelper output) : BackupTestBase
     private protected SimulatedBackupToolProcess<StandbyRole?> Switch(ClusterSimulation standby) =>
         Command(standby, OtherOf(standby), (_, pair, _, stop) => pair.SwitchAsync(acceptsLoss: false, stop));
 
+    /// <summary>Runs a switch up to its second change of a role, which follows the preparations and precedes the demotion.</summary>
+    private protected SimulatedBackupToolProcess<StandbyRole?> BeginSwitch(ClusterSimulation standby)
+    {
+        var changes = 0;
+        foreach (var site in World.Sites)
+        {
+            site.Fabric.Sent += (end, bytes) => changes += BackupToolMachine.HasAddress(end.Host) && bytes.IndexOf("STANDBY\r\n$3\r\nSET"u8) >= 0 ? 1 : 0;
+        }
+
+        var command = Switch(standby);
+        for (var endMs = World.Queue.NowMs + PatienceMs; changes < 2; World.Run(1))
+        {
+            Assert.True(World.Queue.NowMs < endMs);
+        }
+
+        return command;
+    }
+
     private protected SimulatedBackupToolProcess<StandbyRole?> Promote(ClusterSimulation standby, bool acceptsLoss = false) =>
         Command(standby, OtherOf(standby), (_, pair, _, stop) => pair.PromoteAsync(acceptsLoss, stop));
 

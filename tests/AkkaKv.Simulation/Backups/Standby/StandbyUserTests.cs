@@ -31,8 +31,7 @@ public sealed class StandbyUserTests(ITestOutputHelper output) : StandbyTestBase
         Do(West, "ACL SETUSER at/west on >secret ~* &* +@all");
         var follower = Pair();
 
-        var command = Switch(West);
-        Await("the beginning of the switch", () => Info(West.Monitoring.Masters.First(), "persistence", "standby_role") == "switching");
+        var command = BeginSwitch(West);
         Do(East, "ACL DELUSER gone", "ACL SETUSER changed off", "ACL SETUSER added on >a +set");
         AwaitEnd(command);
 
