@@ -46,8 +46,11 @@ public sealed record StandbyRole(StandbyRoleKind Kind, long Generation, string P
     /// <summary>The role of a cluster that was never in a pair.</summary>
     public static StandbyRole None { get; } = new(StandbyRoleKind.None, 0, "");
 
-    /// <summary>After a promotion: the Unix time in milliseconds up to which the cluster has its peer's writes; 0 if that is not known.</summary>
-    public long PromotedAtPointMs { get; init; }
+    /// <summary>
+    /// A Unix time in milliseconds. While a switch or a promotion is asked for: the time of that request. After a promotion: the time up to which the cluster
+    /// has its peer's writes, or 0 if that is not known.
+    /// </summary>
+    public long TimeMs { get; init; }
 
     /// <summary>After a switch: the position in this cluster's streams at which both clusters had the same data. Otherwise empty.</summary>
     public string Start { get; init; } = "";
@@ -67,10 +70,10 @@ public sealed record StandbyRole(StandbyRoleKind Kind, long Generation, string P
         && Enum.TryParse(name, ignoreCase: true, out StandbyRoleKind kind) && Enum.IsDefined(kind)
         && long.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out long generation) && generation < int.MaxValue
         && long.TryParse(time, NumberStyles.None, CultureInfo.InvariantCulture, out long pointMs)
-            ? new StandbyRole(kind, generation, peer) { PromotedAtPointMs = pointMs, Start = start, Login = Uri.UnescapeDataString(string.Concat(login)) }
+            ? new StandbyRole(kind, generation, peer) { TimeMs = pointMs, Start = start, Login = Uri.UnescapeDataString(string.Concat(login)) }
             : null;
 
     /// <summary>The form in the catalog and in STANDBY.</summary>
-    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Name}/{Generation}/{Peer}/{PromotedAtPointMs}/{Start}")
+    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Name}/{Generation}/{Peer}/{TimeMs}/{Start}")
         + (Login.Length > 0 ? $"/{Uri.EscapeDataString(Login)}" : "");
 }

@@ -76,7 +76,7 @@ internal sealed class RoleSwitch(JobEventLoop loop, PairedCluster own, PairedClu
         var start = await FindStartAsync(masters, stop);
         loop.Log.Info("The standby has all writes of the primary. Promoting it");
         await own.ChangeAsync(
-            role, role with { Kind = StandbyRoleKind.Primary, Generation = demoted.Generation, PromotedAtPointMs = start.TimeMs, Start = start.ToString() },
+            role, role with { Kind = StandbyRoleKind.Primary, Generation = demoted.Generation, TimeMs = start.TimeMs, Start = start.ToString() },
             stop);
     }
 

@@ -1,6 +1,7 @@
 using AkkaKv.Backup.Copying;
 using AkkaKv.Backup.Servers;
 using AkkaKv.Backup.Targets;
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Standby;
@@ -17,6 +18,9 @@ internal sealed class StandbyFollower(
     private const long RetryMinMs = 500;
     private const long RetryMaxMs = 60_000;
 
+    /// <summary>A command that still runs takes its request back first.</summary>
+    private const long RequestMaxMs = StandbyPair.WaitMaxMs + 10_000;
+
     private const string LossAdvice = "To use the standby, run akkakv standby promote. To copy the primary as it is, run akkakv standby remove and "
         + "akkakv standby add there, and then akkakv standby follow --replace here.";
 
@@ -31,7 +35,7 @@ internal sealed class StandbyFollower(
     {
         using var directory = await WorkDirectory.LockAsync(loop, workDirectory);
         StandbyRole role;
-        while ((role = await _own.AwaitRoleAsync(stop)).IsReadOnly)
+        while ((role = await ReadRoleAsync(stop)).IsReadOnly)
         {
             try
             {
@@ -44,7 +48,7 @@ internal sealed class StandbyFollower(
 
                 // An attempt may cost the primary a snapshot of every shard.
                 _retryMs = e.IsTransient ? RetryMinMs : Math.Min(2 * _retryMs, RetryMaxMs);
-                for (var endMs = loop.NowMs + _retryMs; loop.NowMs < endMs && await _own.AwaitRoleAsync(stop) == role;)
+                for (var endMs = loop.NowMs + _retryMs; loop.NowMs < endMs && await ReadRoleAsync(stop) == role;)
                 {
                     await loop.DelayAsync(RolePollMs, stop);
                 }
@@ -59,6 +63,19 @@ internal sealed class StandbyFollower(
     {
         _own.Dispose();
         _primary.Dispose();
+    }
+
+    /// <summary>A command that was killed cannot take its request back, which must not take effect later when nobody expects it.</summary>
+    private async Task<StandbyRole> ReadRoleAsync(CancellationToken stop)
+    {
+        var role = await _own.AwaitRoleAsync(stop);
+        if (role.Kind is not (StandbyRoleKind.Asked or StandbyRoleKind.Promoting) || loop.Machine.Clock.UnixMs() - role.TimeMs < RequestMaxMs)
+        {
+            return role;
+        }
+
+        loop.Log.Warning("A request to make this cluster the primary could not be carried out in time, and is dropped");
+        return await _own.ReplaceAsync(role, role with { Kind = StandbyRoleKind.Standby }, stop);
     }
 
     private void Complain(BackupException problem)
@@ -155,7 +172,7 @@ internal sealed class StandbyFollower(
                 (_retryMs, _mustCopyAll) = (RetryMinMs, false);
             }
 
-            var role = await _own.AwaitRoleAsync(stop);
+            var role = await ReadRoleAsync(stop);
             if (!role.IsReadOnly || role.Generation != generation)
             {
                 return;

@@ -11,12 +11,14 @@ namespace AkkaKv.Backup.Standby;
 /// </summary>
 internal sealed class StandbyPair(JobEventLoop loop, PairedCluster own)
 {
-    private const long WaitMaxMs = 60_000;
+    /// <summary>How long a request for a switch or a promotion holds.</summary>
+    public const long WaitMaxMs = 60_000;
+
     private const long PollMs = 50;
 
     /// <summary>The role after a forced promotion. It skips the generation that a switch would give, so the old side never takes it for one.</summary>
     public static StandbyRole AfterForce(StandbyRole role, long pointMs) =>
-        new(StandbyRoleKind.Primary, role.Generation + 2, role.Peer) { PromotedAtPointMs = pointMs, Login = role.Login };
+        new(StandbyRoleKind.Primary, role.Generation + 2, role.Peer) { TimeMs = pointMs, Login = role.Login };
 
     /// <summary>Makes this cluster the primary that the other may follow.</summary>
     public async Task<StandbyRole> AddAsync(PairedCluster standby, CancellationToken stop)
@@ -83,14 +85,20 @@ internal sealed class StandbyPair(JobEventLoop loop, PairedCluster own)
             return null;
         }
 
-        if (role.Kind is StandbyRoleKind.Demoted or StandbyRoleKind.Promoting)
+        // Just after a switch, the former primary has yet to begin following.
+        for (var endMs = loop.NowMs + WaitMaxMs; role.Kind == StandbyRoleKind.Demoted && loop.NowMs < endMs; role = await own.AwaitRoleAsync(stop))
+        {
+            await loop.DelayAsync(PollMs, stop);
+        }
+
+        if (role.Kind is not (StandbyRoleKind.Standby or StandbyRoleKind.Asked or StandbyRoleKind.Switching))
         {
             throw new BackupException(BackupFailureKind.InUse, $"This cluster is {role.Name}, and does not follow a primary. akkakv status shows more.");
         }
 
         await RefuseLeftOutAsync(acceptsLoss, stop);
-        var asked = role with { Kind = StandbyRoleKind.Asked };
-        if (role.Kind == StandbyRoleKind.Standby)
+        var asked = role with { Kind = StandbyRoleKind.Asked, TimeMs = loop.Machine.Clock.UnixMs() };
+        if (role.Kind != StandbyRoleKind.Switching)
         {
             await own.ReplaceAsync(role, asked, stop);
         }
@@ -121,7 +129,7 @@ internal sealed class StandbyPair(JobEventLoop loop, PairedCluster own)
         }
 
         await RefuseLeftOutAsync(acceptsLoss, stop);
-        var promoting = role with { Kind = StandbyRoleKind.Promoting };
+        var promoting = role with { Kind = StandbyRoleKind.Promoting, TimeMs = loop.Machine.Clock.UnixMs() };
         if (await own.ReplaceAsync(role, promoting, stop) is { IsReadOnly: true } other && other != promoting)
         {
             throw new BackupException(BackupFailureKind.InUse, $"This cluster's role has changed to {other.Name} meanwhile. Run this again.");

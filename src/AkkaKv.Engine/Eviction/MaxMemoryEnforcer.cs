@@ -59,6 +59,12 @@ internal sealed class MaxMemoryEnforcer(
     /// </summary>
     private bool MayLackProtection => catalog.MayLackChanges && settings.MaxMemoryProtected.Count > 0;
 
+    /// <summary>
+    /// A standby evicts nothing, and must hold all keys of a full primary with the same limit, besides its follower's requests. The bound keeps a standby that
+    /// is far too small within its machine.
+    /// </summary>
+    private long StandbyExcess => settings.Role.IsReadOnly ? settings.MaxMemory / 4 : 0;
+
     private long CurrentNanoseconds => _isExceeded ? server.TimestampNanoseconds - _exceededSince : 0;
 
     /// <summary>
@@ -113,7 +119,7 @@ internal sealed class MaxMemoryEnforcer(
     private long Excess(long replyBytes)
     {
         long excess = settings.MaxMemory == 0 ? 0 : CountedBytes + replyBytes - settings.MemoryLimit;
-        return excess > 0 ? excess - store.ReclaimBytes - replication.ToleratedMemoryExcess - CountExemptClientBytes() : excess;
+        return excess > 0 ? excess - store.ReclaimBytes - replication.ToleratedMemoryExcess - StandbyExcess - CountExemptClientBytes() : excess;
     }
 
     /// <summary>

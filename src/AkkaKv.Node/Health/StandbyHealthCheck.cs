@@ -8,7 +8,7 @@ internal static class StandbyHealthCheck
     private const long LagMaxMs = 60_000;
 
     private const string Advice = "Wait for a first copy or a switch to end. Otherwise the log of that machine has the reason. "
-        + "If the primary is lost, run akkakv standby promote.";
+        + "A standby needs as much memory as its primary. If the primary is lost, run akkakv standby promote.";
 
     /// <summary>Adds the standby's problem to the findings, and returns its part of the status; null if the cluster is in no pair.</summary>
     public static StandbyStatus? Run(HealthCheckInput facts, ObservedCluster cluster, List<HealthFinding> findings)

@@ -67,7 +67,7 @@ internal sealed class StandbyCommand
 
     private static BackupJobReport DescribePrimary(StandbyRole? promoted, Func<StandbyRole, string[]> describe) => promoted is null
         ? new(["This cluster is the primary already."], () => [])
-        : new(describe(promoted), () => new JsonObject { ["generation"] = promoted.Generation, ["point_ms"] = promoted.PromotedAtPointMs });
+        : new(describe(promoted), () => new JsonObject { ["generation"] = promoted.Generation, ["point_ms"] = promoted.TimeMs });
 
     private Command CreateAdd()
     {
@@ -109,8 +109,8 @@ internal sealed class StandbyCommand
         await pair.PromoteAsync(run.Arguments.GetValue(_acceptDataLoss), run.Stop),
         promoted =>
         [
-            promoted.PromotedAtPointMs > 0
-                ? $"This cluster is a primary now. Writes that the old primary took after {UnixTime.Format(promoted.PromotedAtPointMs)} may be lost."
+            promoted.TimeMs > 0
+                ? $"This cluster is a primary now. Writes that the old primary took after {UnixTime.Format(promoted.TimeMs)} may be lost."
                 : "This cluster is a primary now. It is not known which writes of the other cluster it lacks.",
             "Stop the old primary, or keep all clients away from it: it does not know of this, and may still take writes.",
             "To make it the standby, run akkakv standby follow --replace on it.",

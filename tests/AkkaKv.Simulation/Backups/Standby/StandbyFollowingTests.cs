@@ -52,6 +52,26 @@ public sealed class StandbyFollowingTests(ITestOutputHelper output) : StandbyTes
     }
 
     [Fact]
+    public void A_standby_keeps_up_with_a_full_cache_that_has_the_same_limit()
+    {
+        var cache = Sharded(1) with { MaxMemoryBytes = 8 << 20, Eviction = EvictionPolicy.AllKeysLru, DataTuning = ["replication.backlog-size=1m"] };
+        StartBoth(cache, cache);
+        Pair();
+        var (value, snapshots) = (new string('x', 10_000), Snapshots);
+
+        for (var batch = 0; batch < 100; batch++)
+        {
+            Do(East, [.. Enumerable.Range(0, 15).Select(number => $"SET key:{batch}:{number} {value}")]);
+            World.Run(50);
+        }
+
+        Assert.NotEqual("0", Info(East.Monitoring.Masters.Single(), "stats", "evicted_keys"));
+        AssertSameData(West);
+        Assert.Equal(snapshots, Snapshots);
+        AwaitEnd(Switch(West));
+    }
+
+    [Fact]
     public void A_new_shard_of_the_standby_refuses_writes_and_gets_its_keys()
     {
         Start(Sharded(1));

@@ -191,6 +191,39 @@ public sealed class StandbySwitchTests(ITestOutputHelper output) : StandbyTestBa
     }
 
     [Fact]
+    public void The_request_of_a_killed_command_does_not_take_effect_later()
+    {
+        StartBoth();
+        Pair();
+        var reconnect = BackupToolMachine.CutOff([.. East.Hosts]);
+        var command = Switch(West);
+        Await("the request", () => RoleOf(West).Kind == StandbyRoleKind.Asked);
+
+        command.Kill();
+        World.Run(80_000);
+        reconnect();
+
+        AwaitLevel(West);
+        World.Run(3_000);
+        Assert.Equal((StandbyRoleKind.Primary, StandbyRoleKind.Standby), (RoleOf(East).Kind, RoleOf(West).Kind));
+    }
+
+    [Fact]
+    public void A_switch_back_waits_until_the_former_primary_follows()
+    {
+        StartBoth();
+        Pair();
+        AwaitEnd(Switch(West));
+
+        var back = Switch(East);
+        World.Run(3_000);
+        StartFollower(East);
+
+        AwaitEnd(back);
+        Assert.Equal(StandbyRoleKind.Primary, RoleOf(East).Kind);
+    }
+
+    [Fact]
     public void A_switch_that_cannot_begin_is_taken_back()
     {
         StartBoth();
@@ -224,7 +257,7 @@ public sealed class StandbySwitchTests(ITestOutputHelper output) : StandbyTestBa
 
         var promoted = AwaitEnd(Promote(West))!;
         End(writer);
-        Assert.InRange(promoted.PromotedAtPointMs, cutAtMs - 1_000, cutAtMs);
+        Assert.InRange(promoted.TimeMs, cutAtMs - 1_000, cutAtMs);
         Assert.InRange(Assert.Single(CountersOf(West).Distinct()), 1, CountersOf(East)[0] - 1);
         Do(West, "SET new 1");
 
@@ -252,7 +285,7 @@ public sealed class StandbySwitchTests(ITestOutputHelper output) : StandbyTestBa
         AssertRefused("not at a whole point", Promote(West));
         Assert.Equal(StandbyRoleKind.Standby, RoleOf(West).Kind);
 
-        Assert.Equal(0, AwaitEnd(Promote(West, acceptsLoss: true))!.PromotedAtPointMs);
+        Assert.Equal(0, AwaitEnd(Promote(West, acceptsLoss: true))!.TimeMs);
         Do(West, "SET key 1");
     }
 
