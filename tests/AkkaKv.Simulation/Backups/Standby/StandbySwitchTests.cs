@@ -171,11 +171,17 @@ public sealed class StandbySwitchTests(ITestOutputHelper output) : StandbyTestBa
     }
 
     [Theory]
-    [InlineData(100)]
-    [InlineData(10_000)]
-    public void With_50_ms_each_way_between_the_regions_writes_pause_for_under_two_seconds(int keys)
+    [InlineData(100, false)]
+    [InlineData(10_000, false)]
+    [InlineData(100, true)]
+    public void With_50_ms_each_way_between_the_regions_writes_pause_for_under_two_seconds(int keys, bool hasFeed)
     {
         StartBoth();
+        if (hasFeed)
+        {
+            Do(East, "FEED ADD changes PREFIX counter");
+        }
+
         Do(East, [.. Enumerable.Range(0, keys).Select(key => $"SET key{key} {new string('v', 1_000)}")]);
         East.Fabric.Opened += client => client.ExtraDelayUs = client.Peer.ExtraDelayUs = BackupToolMachine.HasAddress(client.Host) ? 50_000 : 0;
         Pair();
