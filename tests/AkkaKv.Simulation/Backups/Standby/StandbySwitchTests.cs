@@ -171,11 +171,17 @@ public sealed class StandbySwitchTests(ITestOutputHelper output) : StandbyTestBa
     }
 
     [Theory]
-    [InlineData(100)]
-    [InlineData(10_000)]
-    public void With_50_ms_each_way_between_the_regions_writes_pause_for_under_two_seconds(int keys)
+    [InlineData(100, false)]
+    [InlineData(10_000, false)]
+    [InlineData(100, true)]
+    public void With_50_ms_each_way_between_the_regions_writes_pause_for_under_two_seconds(int keys, bool hasFeed)
     {
         StartBoth();
+        if (hasFeed)
+        {
+            Do(East, "FEED ADD changes PREFIX counter");
+        }
+
         Do(East, [.. Enumerable.Range(0, keys).Select(key => $"SET key{key} {new string('v', 1_000)}")]);
         East.Fabric.Opened += client => client.ExtraDelayUs = client.Peer.ExtraDelayUs = BackupToolMachine.HasAddress(client.Host) ? 50_000 : 0;
         Pair();
@@ -188,6 +194,39 @@ public sealed class StandbySwitchTests(ITestOutputHelper output) : StandbyTestBa
         _output.WriteLine($"The pause took {after.FirstAckMs - before.LastAckMs} ms");
         Assert.InRange(after.FirstAckMs!.Value - before.LastAckMs!.Value, 1, 1_999);
         AssertHasAll(West, before, after);
+    }
+
+    [Fact]
+    public void The_request_of_a_killed_command_does_not_take_effect_later()
+    {
+        StartBoth();
+        Pair();
+        var reconnect = BackupToolMachine.CutOff([.. East.Hosts]);
+        var command = Switch(West);
+        Await("the request", () => RoleOf(West).Kind == StandbyRoleKind.Asked);
+
+        command.Kill();
+        World.Run(80_000);
+        reconnect();
+
+        AwaitLevel(West);
+        World.Run(3_000);
+        Assert.Equal((StandbyRoleKind.Primary, StandbyRoleKind.Standby), (RoleOf(East).Kind, RoleOf(West).Kind));
+    }
+
+    [Fact]
+    public void A_switch_back_waits_until_the_former_primary_follows()
+    {
+        StartBoth();
+        Pair();
+        AwaitEnd(Switch(West));
+
+        var back = Switch(East);
+        World.Run(3_000);
+        StartFollower(East);
+
+        AwaitEnd(back);
+        Assert.Equal(StandbyRoleKind.Primary, RoleOf(East).Kind);
     }
 
     [Fact]
@@ -224,7 +263,7 @@ public sealed class StandbySwitchTests(ITestOutputHelper output) : StandbyTestBa
 
         var promoted = AwaitEnd(Promote(West))!;
         End(writer);
-        Assert.InRange(promoted.PromotedAtPointMs, cutAtMs - 1_000, cutAtMs);
+        Assert.InRange(promoted.TimeMs, cutAtMs - 1_000, cutAtMs);
         Assert.InRange(Assert.Single(CountersOf(West).Distinct()), 1, CountersOf(East)[0] - 1);
         Do(West, "SET new 1");
 
@@ -252,7 +291,7 @@ public sealed class StandbySwitchTests(ITestOutputHelper output) : StandbyTestBa
         AssertRefused("not at a whole point", Promote(West));
         Assert.Equal(StandbyRoleKind.Standby, RoleOf(West).Kind);
 
-        Assert.Equal(0, AwaitEnd(Promote(West, acceptsLoss: true))!.PromotedAtPointMs);
+        Assert.Equal(0, AwaitEnd(Promote(West, acceptsLoss: true))!.TimeMs);
         Do(West, "SET key 1");
     }
 
