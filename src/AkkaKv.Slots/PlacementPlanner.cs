@@ -56,9 +56,29 @@ public static class PlacementPlanner
             hashes.SelectMany(range => Enumerable.Range(range.First, range.Count)).Select(hash => map.OwnerOf(rule?.SlotFor(hash) ?? hash));
     }
 
-    /// <summary>Whether every key has the same owner under both sets of rules.</summary>
-    public static bool KeepsOwners(KeyPlacement one, KeyPlacement other, Func<int, int> ownerOf) =>
-        ListSlots(one, other).All(key => ownerOf(key.From) == ownerOf(key.To));
+    /// <summary>The slots, under both sets of rules, of the keys whose rules differ or have carriers, and of the other keys of their groups.</summary>
+    public static IEnumerable<(int From, int To)> ListChangingKeys(KeyPlacement before, KeyPlacement after) =>
+        from prefix in ListChangingPrefixes(before, after)
+        let rules = (Before: before.FindRuleFor(prefix), After: after.FindRuleFor(prefix))
+        from hash in Enumerable.Range(0, KeySlot.Count)
+        select (rules.Before?.SlotFor(hash) ?? hash, rules.After?.SlotFor(hash) ?? hash);
+
+    /// <summary>Rules that are like <paramref name="after"/>, but give each key of <see cref="ListChangingKeys"/> the substitute for its slot.</summary>
+    public static KeyPlacement Divert(KeyPlacement before, KeyPlacement after, Func<int, int> substituteOf) =>
+        new(ListChangingPrefixes(before, after).Select(prefix =>
+        {
+            var rule = after.FindRuleFor(prefix);
+            var hashes = Enumerable.Range(0, KeySlot.Count).GroupBy(hash => substituteOf(rule?.SlotFor(hash) ?? hash), hash => new SlotRange(hash, hash));
+            return PlacementRule.Of(prefix, slot: null, [.. hashes.Select(ranges => (ranges.Key, SlotRange.Join(ranges)))]);
+        }).Concat(after.Rules));
+
+    private static IEnumerable<string> ListChangingPrefixes(KeyPlacement before, KeyPlacement after)
+    {
+        var all = ListPrefixes(before, after).Select(prefix => (Prefix: prefix, From: before.FindRuleFor(prefix), To: after.FindRuleFor(prefix))).ToList();
+        var changing = all.FindAll(one => one.From?.Text != one.To?.Text || one.To is { Carriers.Count: > 0 });
+        var groups = changing.SelectMany(one => (int?[])[one.From?.Slot, one.To?.Slot]).OfType<int>().ToHashSet();
+        return all.Where(one => changing.Contains(one) || (one.To?.Slot is { } slot && groups.Contains(slot))).Select(one => one.Prefix);
+    }
 
     private static IEnumerable<string> ListPrefixes(KeyPlacement one, KeyPlacement other) => one.Prefixes.Union(other.Prefixes).Order(StringComparer.Ordinal);
 

@@ -2,7 +2,6 @@ using AkkaKv.Backup.Archives;
 using AkkaKv.Backup.Targets;
 using AkkaKv.Commands.Search;
 using AkkaKv.Protocol;
-using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Replay;
 
@@ -33,28 +32,21 @@ internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader arc
     /// </summary>
     public async Task AdvanceAsync(RestorePoint? from, RestorePoint to, CancellationToken stop)
     {
-        var stale = SlotSet.All.In(to.Placement);
-        if (from is not null && !from.Placement.Equals(to.Placement) && !HaveSameOwners(from, to))
+        var plan = await ReplayStepPlan.FindAsync(archive, from, to, stop);
+        var stale = SlotSet.All.In(plan.Point.Placement);
+        foreach (var shard in plan.Shards)
         {
-            // One shard's log may delete a key that another's creates again, and the logs have no common order.
-            loop.Log.Warning("The source's placement rules have changed. Writing all keys again");
-            await target.ClearAsync(stale, null, stop);
-        }
-        else if (from is not null)
-        {
-            foreach (var shard in to.Shards)
-            {
-                stale = stale.Except(await ContinueAsync(from, shard, stop));
-            }
-
-            var held = stale.Intersect(SlotsOf(from));
-            if (!held.IsEmpty)
-            {
-                await target.ClearAsync(held, null, stop);
-            }
+            stale = stale.Except(await ContinueAsync(shard, stop));
         }
 
-        await FillAsync(to, stale.Intersect(SlotsOf(to)), stop);
+        // Under other rules, the earlier point's keys may be in any slot.
+        var held = from is null ? SlotSet.None : stale.Intersect(SlotsOf(from).In(from.Placement).Cover(stale.Placement));
+        if (!held.IsEmpty)
+        {
+            await target.ClearAsync(held, null, stop);
+        }
+
+        await FillAsync(plan.Point, stale.Intersect(SlotsOf(to)), stop);
     }
 
     /// <summary>Writes a restore point's keys into the given empty slots, and commits them with the point's functions and search indexes.</summary>
@@ -92,25 +84,16 @@ internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader arc
         }
     }
 
-    /// <summary>Whether each key belongs to the same shard in two points with different rules.</summary>
-    private static bool HaveSameOwners(RestorePoint from, RestorePoint to)
-    {
-        List<SlotSet> owned = [.. to.Shards.Select(shard => shard.Slots)];
-        return from.Shards.Select(shard => shard.Slots).SequenceEqual(owned)
-            && PlacementPlanner.KeepsOwners(from.Placement, to.Placement, slot => owned.FindIndex(slots => slots.Has(slot)));
-    }
-
     private static SlotSet SlotsOf(RestorePoint point) => new(point.Shards.SelectMany(shard => shard.Slots.Ranges));
 
     /// <summary>Replays the log for the slots whose replication history is unbroken since the earlier restore point, and returns those slots.</summary>
-    private async Task<SlotSet> ContinueAsync(RestorePoint from, ShardRestorePosition to, CancellationToken stop)
+    private async Task<SlotSet> ContinueAsync(ShardReplayStep shard, CancellationToken stop)
     {
-        if (await LogReplayPlan.FindAsync(archive, from, to, stop) is not { } path)
+        if (shard is not (var to, { } path, var slots))
         {
             return SlotSet.None;
         }
 
-        var slots = to.Slots.Intersect(path.Start.Slots);
         var writer = new SelectedKeyWriter(target, new ReplayKeySelection(slots, null), new SwapDbMap([]));
         var log = new LogReplay(writer, await FindStateAsync(path.Start, stop), progress);
         foreach (var (chainId, start, end) in path.Steps)

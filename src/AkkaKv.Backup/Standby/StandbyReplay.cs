@@ -96,21 +96,15 @@ internal sealed class StandbyReplay(
         }
 
         await guard.CheckAsync(point, stop);
-        var isContinuous = target.Applied?.Shards.Count == point.Shards.Count;
-        foreach (var shard in point.Shards)
+        var plan = await ReplayStepPlan.FindAsync(work.Reader, target.Applied, point, stop);
+        if (plan.Shards.FirstOrDefault(shard => !shard.IsContinuous && _resumedChains.ContainsValue(shard.To.ChainId)) is { } lacking)
         {
-            var path = target.Applied is { } applied && applied.Placement.Equals(point.Placement)
-                ? await LogReplayPlan.FindAsync(work.Reader, applied, shard, stop)
-                : null;
-            isContinuous &= shard.Slots.Equals(path?.Start.Slots);
-            if (_resumedChains.ContainsValue(shard.ChainId) && !shard.Slots.Except(path?.Start.Slots ?? SlotSet.None).IsEmpty)
-            {
-                RequestSnapshot(shard.ChainId);
-                return false;
-            }
+            RequestSnapshot(lacking.To.ChainId);
+            return false;
         }
 
-        await StepAsync(point, isContinuous);
+        var keepsSlots = target.Applied?.Shards.Count == point.Shards.Count && plan.Shards.All(shard => shard.Kept.Equals(shard.Path?.Start.Slots));
+        await StepAsync(point, isContinuous: keepsSlots && plan.Shards.All(shard => shard.IsContinuous));
         work.KeepFrom(point);
         return true;
     }

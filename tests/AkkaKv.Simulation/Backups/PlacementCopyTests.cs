@@ -36,12 +36,14 @@ public sealed class PlacementCopyTests(ITestOutputHelper output) : ClusterCopyTe
         var copy = Follow();
         Write(PlacementRestoreTests.Writes);
         AwaitPoint(Progress);
+        var flushes = 0;
+        Target.Fabric.Sent += (_, bytes) => flushes += bytes.Count("FLUSHALL"u8);
         AddRule(From, "bull:");
         Write(PlacementRestoreTests.Writes);
         AwaitPoint(Progress);
 
         Assert.Equal(DataOf(World), DataOf(Target).Where(pair => !pair.Key.Contains("akkakv:", StringComparison.Ordinal)));
-        Assert.True(shards > 1 || !World.Trace.Lines.Any(line => line.Contains("Writing all keys again", StringComparison.Ordinal)));
+        Assert.Equal(0, flushes);
         CutOver(copy);
     }
 

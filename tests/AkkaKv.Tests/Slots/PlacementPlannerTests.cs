@@ -71,7 +71,7 @@ public sealed class PlacementPlannerTests
         {
             var next = KeyPlacement.Parse(PlacementPlanner.FindNext(rules, goal, map)!.ToString());
             Assert.All(Keys, key => Assert.Equal(map.OwnerOf(rules.SlotOf(key)), map.OwnerOf(next.SlotOf(key))));
-            Assert.True(PlacementPlanner.KeepsOwners(rules, next, map.IndexOfOwner));
+            Assert.DoesNotContain(PlacementPlanner.ListChangingKeys(rules, next), key => map.IndexOfOwner(key.From) != map.IndexOfOwner(key.To));
             (rules, map) = (next, disturb(map));
             foreach ((int carrier, string to) in PlacementPlanner.FindMoves(rules, goal, map))
             {
