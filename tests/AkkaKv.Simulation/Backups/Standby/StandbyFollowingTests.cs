@@ -1,5 +1,6 @@
 using AkkaKv.Protocol;
 using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Workloads;
 using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Backups.Standby;
@@ -66,9 +67,12 @@ public sealed class StandbyFollowingTests(ITestOutputHelper output) : StandbyTes
         }
 
         Assert.NotEqual("0", Info(East.Monitoring.Masters.Single(), "stats", "evicted_keys"));
-        AssertSameData(West);
-        Assert.Equal(snapshots, Snapshots);
+
+        // Reading all keys of a full cache would evict some. The new primary may also evict what it held beyond its limit.
         AwaitEnd(Switch(West));
+        Assert.Equal(snapshots, Snapshots);
+        Assert.Equal(value, Ask(EntryOf(West), "GET", "key:99:14"));
+        Assert.InRange(Call(EntryOf(West), "DBSIZE").Integer - Call(EntryOf(East), "DBSIZE").Integer, -100, 0);
     }
 
     [Fact]
