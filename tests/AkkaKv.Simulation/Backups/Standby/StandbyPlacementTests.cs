@@ -89,7 +89,7 @@ public sealed class StandbyPlacementTests(ITestOutputHelper output) : StandbyTes
         {
             if (BackupToolMachine.HasAddress(end.Host))
             {
-                _flushes += bytes.Count("FLUSH"u8) - bytes.Count("FUNCTION\r\n$5\r\nFLUSH"u8);
+                _flushes += bytes.Count("FLUSHALL"u8) + bytes.Count("FLUSHDB"u8);
                 _touchedBystanders += bytes.Count("bystander"u8);
             }
         };
