@@ -34,6 +34,17 @@ public sealed class PlacementPlannerTests
     }
 
     [Fact]
+    public void Diverting_takes_the_whole_group_of_a_changed_rule_and_no_other_key()
+    {
+        var (before, after) = (KeyPlacement.Parse("a:own{9} b:{7} gone{5} other{8}"), KeyPlacement.Parse("a:{7} a:own{9} b:{7} other{8}"));
+
+        var diverted = PlacementPlanner.Divert(before, after, _ => 1);
+
+        Assert.Equal((1, 1, 1), (diverted.SlotOf("a:x"u8), diverted.SlotOf("b:x"u8), diverted.SlotOf("gone"u8)));
+        Assert.Equal((9, 8, KeySlot.Of("x"u8)), (diverted.SlotOf("a:own"u8), diverted.SlotOf("other"u8), diverted.SlotOf("a:{x}"u8)));
+    }
+
+    [Fact]
     public void A_shard_does_not_give_its_last_slot_away() =>
         Assert.Null(PlacementPlanner.FindNext(KeyPlacement.Parse("a:{7}"), KeyPlacement.None, EvenMap(1).With([new SlotRange(7, 7)], "small")));
 
