@@ -62,6 +62,7 @@ internal sealed class CopyMemoryLimit(DataNodeContext context, CommandEngine eng
         Allowance = own is var (limit, share) ? new MemoryAllowance((limit + (step / 2)) / step * step, (share + (step / 2)) / step * step) : null;
         var smallest = _machine.FindSmallestReplica(_copy, context.MonotonicMs) is { } replica ? replica.Min(own ?? replica) : own;
         var settings = engine.Settings;
+        settings.CopiesOnMachine = _machine.Copies;
         settings.SharedMemoryLimit = AddAdvance(smallest?.LimitBytes) + use.OverheadBytes ?? long.MaxValue;
         settings.MemoryShare = smallest?.ShareBytes + use.OverheadBytes ?? long.MaxValue;
         if (smallest is not null && !replication.IsReplica)

@@ -179,7 +179,7 @@ public sealed class CommandEngine : IDisposable
         var catalogValues = new CatalogValues(settings, Access, Routers, Logins, catalogStatus, configuredPasswords, earlyAccess, ConfigApplier);
         CatalogGate = createCatalogGate(this, catalogStatus, catalogValues);
         Placement = new ShardPlacement(store, server, _scope, locks, Waiting, Effects, Results, Slots, CatalogGate, replication, ForeignKeys);
-        var feedStreams = new FeedStreams(store, Authority, locks, Effects, Expiry);
+        var feedStreams = new FeedStreams(store, settings, Authority, locks, Effects, Expiry);
         var outboxes = new FeedOutboxes(server, Effects);
         var feedWriter = new FeedWriter(settings, _scope, Turns, feedStreams, outboxes, new RandomSequence(~randomSeed));
         var feedDelivery = new FeedDelivery(settings, server, _scope, _otherShards, Turns, Effects, Results, feedStreams, outboxes);

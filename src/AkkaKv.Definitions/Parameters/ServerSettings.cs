@@ -88,6 +88,9 @@ public sealed class ServerSettings : ISettingValues
     /// <summary>As <see cref="SharedMemoryLimit"/>, with only an equal part of the free memory.</summary>
     public long MemoryShare { get; set; } = long.MaxValue;
 
+    /// <summary>How many shard copies on this machine share <see cref="MaxMemory"/>; at least 1.</summary>
+    public int CopiesOnMachine { get; set; } = 1;
+
     /// <summary>The memory beyond which keys are evicted or writes are refused; 0: no limit.</summary>
     public long MemoryLimit => Math.Min(MaxMemory, SharedMemoryLimit);
 

@@ -62,7 +62,10 @@ public sealed class EvictableKeys
         return false;
     }
 
-    /// <summary>The number of keys that may be evicted, and their memory by a sample. The number too is an estimate while an index is being built.</summary>
+    /// <summary>
+    /// The number of keys that may be evicted, and their memory by a sample. The number too is an estimate while an index is being built, or beside a feed's
+    /// stream.
+    /// </summary>
     internal (long Keys, long Bytes) Estimate()
     {
         (long keys, long bytes) = (0, 0);
@@ -82,7 +85,7 @@ public sealed class EvictableKeys
                 // Evenly spaced numbers give the same figures for the same keys, and leave the engine's random sequence alone.
                 ulong position = sample * (ulong.MaxValue / SamplesPerDatabase);
                 KeyValueEntry entry = isExact ? PickFrom(database, position) : PickByPolicy(database, position);
-                if (!Rules.CoversName(entry.Key))
+                if (!Rules.CoversName(entry.Key) && !_settings.Feeds.HasStream(entry.Key))
                 {
                     (sampledKeys, sampledBytes) = (sampledKeys + 1, sampledBytes + entry.MemoryUsage);
                 }

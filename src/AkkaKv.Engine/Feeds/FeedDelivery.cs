@@ -63,6 +63,28 @@ internal sealed class FeedDelivery(
         return streams.AddedCount != addedBefore;
     }
 
+    /// <summary>Applies lowered limits to the streams of this shard, which get no entries while writes are refused for lack of memory.</summary>
+    public void Cron(long nowMs)
+    {
+        if (settings.Feeds.Count == 0 || settings.Role.IsReadOnly || effects.IsInGroup || !results.MayRecord(nowMs))
+        {
+            return;
+        }
+
+        effects.BeginGroup();
+        try
+        {
+            foreach (FeedRule feed in settings.Feeds.All)
+            {
+                streams.KeepWithinLimits(feed.Target, nowMs);
+            }
+        }
+        finally
+        {
+            effects.EndGroup();
+        }
+    }
+
     /// <summary>Answers CLIENT ROUTED FEED: with the sender's cursor, or with null if the stream cannot be written here now.</summary>
     /// <exception cref="InvalidDataException">The batch is malformed.</exception>
     public void Receive(CommandContext context, FeedBatch batch)

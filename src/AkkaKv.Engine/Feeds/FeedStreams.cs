@@ -13,10 +13,14 @@ using AkkaKv.Protocol.Records;
 namespace AkkaKv.Engine.Feeds;
 
 /// <summary>Writes to the streams of feeds at the shard that has them, with the effects of XADD, XTRIM and XGROUP. Call it inside a group of effects.</summary>
-internal sealed class FeedStreams(KeyValueStore store, WriteAuthority authority, KeyLocks locks, CommandEffects effects, ExpiredKeyRemover expiry)
+internal sealed class FeedStreams(
+    KeyValueStore store, ServerSettings settings, WriteAuthority authority, KeyLocks locks, CommandEffects effects, ExpiredKeyRemover expiry)
 {
     /// <summary>A full stream loses up to a hundredth of its entries at once, and at most so many, because a trim costs more than an entry.</summary>
     private const long TrimStepMax = 100;
+
+    /// <summary>The streams of all feeds together take at most one of so many parts of a shard's memory.</summary>
+    private const long MemoryParts = 4;
 
     /// <summary>The time in a cursor's id. It lies behind every entry, so that the group never has anything to read, and keeps nothing from a trim.</summary>
     private const ulong CursorMs = long.MaxValue;
@@ -72,9 +76,26 @@ internal sealed class FeedStreams(KeyValueStore store, WriteAuthority authority,
         effects.CountChanges(1);
         effects.KeyChanged(by: null, database, key);
         effects.Notify(KeyspaceEvents.Stream, "xadd"u8, key, database);
-        if (stream.View.Length > target.MaxLength)
+        if (IsOverfull(target, stream.View))
         {
             Trim(target, stream);
+        }
+    }
+
+    /// <summary>Trims a stream that is beyond its limits without a new entry, as after they were lowered.</summary>
+    public void KeepWithinLimits(FeedTarget target, long nowMs)
+    {
+        if (!IsWritable(target, nowMs))
+        {
+            return;
+        }
+
+        Database database = store[target.Database];
+        if (database.Find(target.Stream.Span) is { Exists: true } entry && IsOverfull(target, database.ReadStream(entry)))
+        {
+            Trim(target, database.EditStream(entry));
+            effects.CountChanges(1);
+            effects.KeyChanged(by: null, database, target.Stream.Span);
         }
     }
 
@@ -112,6 +133,8 @@ internal sealed class FeedStreams(KeyValueStore store, WriteAuthority authority,
 
     private static byte[] GroupOf(string sender) => Encoding.UTF8.GetBytes($"{FeedRules.InternalPrefix}feed:{sender}");
 
+    private static StreamTrimOptions Keeping(long length) => new(length, MinId: default, IsApproximate: false, Limit: 0);
+
     /// <summary>A stream that begins again after a flush must not repeat an id, because its readers wait for a higher one.</summary>
     private StreamId ChooseId(StreamId last, ulong nowMs)
     {
@@ -125,15 +148,34 @@ internal sealed class FeedStreams(KeyValueStore store, WriteAuthority authority,
         return id;
     }
 
+    private bool IsOverfull(FeedTarget target, in StreamView stream) => stream.Length > target.MaxLength || TakesTooMuchMemory(stream);
+
+    /// <summary>
+    /// The shard's memory is taken as an equal part of its machine's, because its actual limit follows what is free, and grows with the stream itself. Each
+    /// feed has an equal part too, so that a busy one takes no entries from the others. The newest node always stays.
+    /// </summary>
+    private bool TakesTooMuchMemory(in StreamView stream) => settings.MaxMemory > 0
+        && stream.Bytes * MemoryParts * settings.CopiesOnMachine * Math.Max(1, settings.Feeds.Count) > settings.MaxMemory
+        && stream.Length > Math.Max(1, stream.FirstNodeLength);
+
     private void Trim(FeedTarget target, in StreamEditor stream)
     {
-        long kept = target.MaxLength - Math.Min(target.MaxLength / 100, TrimStepMax);
-        stream.Trim(new StreamTrimOptions(kept, MinId: default, IsApproximate: false, Limit: 0));
+        if (stream.View.Length > target.MaxLength)
+        {
+            stream.Trim(Keeping(target.MaxLength - Math.Min(target.MaxLength / 100, TrimStepMax)));
+        }
+
+        // Only the removal of a whole node frees memory.
+        while (TakesTooMuchMemory(stream.View))
+        {
+            stream.Trim(Keeping(stream.View.Length - Math.Max(1, stream.View.FirstNodeLength)));
+        }
+
         effects.PropagateRemoval(target.Database, 4);
         effects.PropagateArgument("XTRIM"u8);
         effects.PropagateArgument(target.Stream.Span);
         effects.PropagateArgument("MAXLEN"u8);
-        effects.PropagateArgument(kept);
+        effects.PropagateArgument(stream.View.Length);
         effects.Notify(KeyspaceEvents.Stream, "xtrim"u8, target.Stream.Span, store[target.Database]);
     }
 

@@ -42,6 +42,10 @@ internal sealed class FeedWriter(
                 {
                     Add(feed.Target, nowMs);
                 }
+                else if (change.Kind == FedChangeKind.Replacement && change.Database == feed.Target.Database)
+                {
+                    ForgetCursor(feed.Target);
+                }
             }
         }
     }
@@ -84,6 +88,15 @@ internal sealed class FeedWriter(
                 FeedEntryLayout.WriteNotice(_entry, "gap"u8, scope.Cluster?.ShardName);
                 Enqueue(target, isGap: true);
             }
+        }
+    }
+
+    /// <summary>An outbox without a cursor accepts that of the restored stream, which it would otherwise take for a gap.</summary>
+    private void ForgetCursor(FeedTarget target)
+    {
+        if (outboxes.Find(target) is { Last: null, Progress.Cursor: not 0 })
+        {
+            outboxes.Propagate(new() { FeedProgress = new() { Target = target } });
         }
     }
 

@@ -170,6 +170,7 @@ public sealed class EngineBackgroundTasks
     private void DoBackgroundWork(long nowMs)
     {
         _backgroundWork.Cron(nowMs);
+        _feedDelivery.Cron(nowMs);
         _memoryLimit.Continue(nowMs);
         _clientEviction.Cron();
         _scripts.Cron(nowMs);

@@ -14,6 +14,9 @@ internal enum FedChangeKind
     /// <summary>A flush or a swap, which every feed of the database reports.</summary>
     WholeDatabase,
 
+    /// <summary>The flush with which a restore or copy begins. It needs no entry, but the streams that follow have other cursors.</summary>
+    Replacement,
+
     /// <summary>The end of a restore or of a forced promotion, which every feed reports.</summary>
     Notice,
 

@@ -123,7 +123,11 @@ internal sealed class FedChanges(KeyValueStore store, ServerSettings settings, I
                 continue;
             }
 
-            if (isReplay || (change.Kind == FedChangeKind.Unnamed && (_hasEvent || row is null)))
+            if (change.Kind == FedChangeKind.WholeDatabase && by is { IsBackupTool: true })
+            {
+                change.Kind = FedChangeKind.Replacement;
+            }
+            else if (isReplay || (change.Kind == FedChangeKind.Unnamed && (_hasEvent || row is null)))
             {
                 change.Kind = FedChangeKind.Dismissed;
             }

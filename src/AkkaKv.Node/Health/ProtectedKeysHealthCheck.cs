@@ -32,7 +32,9 @@ internal static class ProtectedKeysHealthCheck
 
         // If the policy would evict nothing anyway, protection is not the reason, and memory_full or memory_low is reported.
         var wouldEvict = policy.StartsWith("volatile", StringComparison.Ordinal) ? ObservedNode.Count(info, "expires") > 0 : policy != "noeviction";
-        if (info[RulesField].Length == 0 || !wouldEvict || limit == 0 || kept < NearlyFull * limit)
+        var hasRules = info[RulesField].Length > 0;
+        var hasOnlyStreams = info.Number("feed_count") > 0 && info["evictable_keys"] == "0" && ObservedNode.Count(info, "keys") > 0;
+        if (!(hasRules || hasOnlyStreams) || !wouldEvict || limit == 0 || kept < NearlyFull * limit)
         {
             yield break;
         }
@@ -42,9 +44,11 @@ internal static class ProtectedKeysHealthCheck
             : (ProblemSeverity.Warning, "Memory is nearly full of keys that are protected from eviction");
         var raised = (long)Math.Ceiling(1.25 * Math.Max(kept, LimitOf(shard.Master)) / Megabyte);
         var smaller = shard.Nodes.Where(node => LimitOf(node) is > 0 and var own && own < raised * Megabyte);
+        var advice = hasRules
+            ? "Let workers finish the jobs, delete protected keys, or protect fewer with akkakv protect remove. "
+            : "Only the streams of change feeds are left. Let their readers acknowledge pending entries, or lower --max-length with akkakv feed add. ";
         yield return new("memory_protected", severity, headline,
-            "Let workers finish the jobs, delete protected keys, or protect fewer with akkakv protect remove. "
-                + "The command raises the limit until the next start, which needs memory for twice the new one.")
+            advice + "The command raises the limit until the next start, which needs memory for twice the new one.")
         {
             Shard = shard.Name,
             Process = address,

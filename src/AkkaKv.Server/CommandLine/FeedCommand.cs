@@ -41,7 +41,7 @@ internal sealed class FeedCommand
             new("add", "Make a feed, or replace its options.") { _stream, _prefixes, _database, _events, _maxLength, _values },
             result => ["FEED", "ADD", .. ReadRule(result)],
             result => ReadStream(result) is null ? null : FeedRule.Parse(ReadRule(result), out _));
-        subcommands.Add(new("remove", "End a feed. Its stream stays.") { _stream }, result => ["FEED", "REMOVE", ReadStream(result)!]);
+        subcommands.Add(new("remove", "End a feed. Its stream stays.") { _stream }, result => ["FEED", "REMOVE", ReadStream(result)!], check: RequireFeedAsync);
     }
 
     /// <summary>Creates the <c>akkakv feed</c> command.</summary>
@@ -64,7 +64,18 @@ internal sealed class FeedCommand
         string keys = ListOf("prefixes") is { Count: > 0 } prefixes ? $"keys that begin with '{string.Join("' or '", prefixes)}'" : "all keys";
         string database = feed.Field("db") == "0" ? "" : $" in database {feed.Field("db")}";
         string values = feed.Field("values") == "0" ? "" : $", with values of up to {feed.Field("values")} bytes";
-        return $"'{feed.Field("stream")}' gets {events} of {keys}{database}{values}. Its greatest length is {feed.Field("maxlen")}.";
+        string hint = ListOf("prefixes").Exists(prefix => prefix.EndsWith('*')) ? " A prefix is no pattern: its * matches only a * in the key." : "";
+        return $"'{feed.Field("stream")}' gets {events} of {keys}{database}{values}. Its greatest length is {feed.Field("maxlen")}.{hint}";
+    }
+
+    /// <summary>FEED REMOVE itself accepts any name, so that it can be repeated after a failover.</summary>
+    private async Task RequireFeedAsync(CommandResult result, AdminSession session, HostPort server)
+    {
+        RespValue feeds = await session.CallAsync(server, "FEED", "LIST").ConfigureAwait(false);
+        if (!feeds.Items.Any(feed => feed.Field("stream") == ReadStream(result)))
+        {
+            throw new AdminException($"There is no feed '{ReadStream(result)}'. akkakv feed list shows the feeds.");
+        }
     }
 
     private string? ReadStream(CommandResult result) => result.GetResult(_stream)?.Tokens is [var token, ..] ? token.Value : null;

@@ -17,7 +17,10 @@ internal sealed class RuleSubcommands(Command parent, Func<AdminSession, HostPor
     /// <param name="command">The subcommand.</param>
     /// <param name="readRequest">Makes the request, which may be sent again after a failover; null if the subcommand changes nothing.</param>
     /// <param name="findProblem">Says what is wrong with the subcommand's own options.</param>
-    public void Add(Command command, Func<CommandResult, string[]>? readRequest = null, Func<CommandResult, string?>? findProblem = null)
+    /// <param name="check">Throws if the request makes no sense at a server. It is not asked again once the request may have had its effect.</param>
+    public void Add(
+        Command command, Func<CommandResult, string[]>? readRequest = null, Func<CommandResult, string?>? findProblem = null,
+        Func<CommandResult, AdminSession, HostPort, Task>? check = null)
     {
         parent.Add(command);
         command.Validators.Add(result =>
@@ -31,7 +34,7 @@ internal sealed class RuleSubcommands(Command parent, Func<AdminSession, HostPor
         {
             try
             {
-                return await RunAsync(parsed, readRequest?.Invoke(parsed.CommandResult)).ConfigureAwait(false);
+                return await RunAsync(parsed, readRequest?.Invoke(parsed.CommandResult), check).ConfigureAwait(false);
             }
             catch (AdminException failure)
             {
@@ -53,7 +56,7 @@ internal sealed class RuleSubcommands(Command parent, Func<AdminSession, HostPor
             ?? throw new AdminException($"{node} knows no master that is up.") { IsTransient = true };
     }
 
-    private async Task<int> RunAsync(ParseResult parsed, string[]? request)
+    private async Task<int> RunAsync(ParseResult parsed, string[]? request, Func<CommandResult, AdminSession, HostPort, Task>? check)
     {
         using AdminSession? session = await _entry.OpenAsync(parsed, argument: null).ConfigureAwait(false);
         if (session is null)
@@ -61,11 +64,18 @@ internal sealed class RuleSubcommands(Command parent, Func<AdminSession, HostPor
             return ExitCodes.WrongConfiguration;
         }
 
+        bool isChecked = false;
         await session.RepeatThroughFailoverAsync(async () =>
         {
             HostPort server = session.Entrance is { } entrance
                 ? await FindMasterAsync(session, entrance).ConfigureAwait(false)
                 : _entry.ReadAt(parsed)!.Endpoint;
+            if (check is not null && !isChecked)
+            {
+                await check(parsed.CommandResult, session, server).ConfigureAwait(false);
+                isChecked = true;
+            }
+
             if (request is not null && session.MayChange())
             {
                 await session.CallAsync(server, request).ConfigureAwait(false);

@@ -25,6 +25,23 @@ public sealed class ChangeFeedGuideTests
         Assert.Equal("stream ended prefix session: events expired values 4096", (await node.CallAsync("CONFIG", "GET", "feeds"))[1].Text);
     }
 
+    [Fact]
+    public async Task The_command_line_points_out_a_pattern_and_an_unknown_feed()
+    {
+        using DataNode node = await DataNode.StartAsync();
+
+        await ExpectAsync(0, "A prefix is no pattern", "add", "changes", "--prefix", "user:*");
+        await ExpectAsync(0, "There are no feeds.", "remove", "changes");
+        await ExpectAsync(1, "There is no feed 'changes'.", "remove", "changes");
+
+        async Task ExpectAsync(int exitCode, string text, params string[] words)
+        {
+            using TestProcess command = TestProcess.AkkaKv(["feed", .. words, "--at", $"127.0.0.1:{node.Port}"]);
+            Assert.Equal(exitCode, await command.EndAsync(TimeSpan.FromMinutes(1)));
+            Assert.Contains(text, command.Output, StringComparison.Ordinal);
+        }
+    }
+
     /// <summary>An entry's id is its time.</summary>
     private static Task TypeSessionAsync(int port) => GuideSession.TypeAsync("change-feed.md", port, text => Regex.Replace(text, @"\d{13}-\d+", "ID"));
 }

@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Backups;
 
-/// <summary>A restore brings back a feed's stream as it was, and ends with one entry of its own.</summary>
+/// <summary>A restore brings back a feed's stream as it was, and ends with one entry of its own, which no gap follows.</summary>
 public sealed class ChangeFeedBackupTests(ITestOutputHelper output) : RestoreJobTestBase(output)
 {
     [Theory]
@@ -17,10 +17,14 @@ public sealed class ChangeFeedBackupTests(ITestOutputHelper output) : RestoreJob
         World.Run(1_000);
         Create();
         Do(World, ["SET a 2", "SET b 2"]);
+        World.Run(1_000);
 
         Restore(World, new RestoreOptions { Replaces = true });
         World.Run(1_000);
+        Do(World, ["SET a 3", "SET b 3"]);
+        World.Run(1_000);
 
-        Assert.Equal(["set", "set", "restore"], Call(EntryOf(World), "XRANGE", "changes", "-", "+").Items.Select(entry => entry[1].Field("event")));
+        Assert.Equal(
+            ["set", "set", "restore", "set", "set"], Call(EntryOf(World), "XRANGE", "changes", "-", "+").Items.Select(entry => entry[1].Field("event")));
     }
 }

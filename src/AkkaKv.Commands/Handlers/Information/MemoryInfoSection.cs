@@ -45,8 +45,12 @@ internal sealed class MemoryInfoSection(
         text.Field("maxmemory_policy", context.Settings.MaxMemoryPolicy.Name);
         if (context.Settings.MaxMemoryProtected.Count > 0)
         {
-            (long keys, long bytes) = evictable.Estimate();
             text.Field("maxmemory_protected", context.Settings.MaxMemoryProtected.ToString());
+        }
+
+        if (context.Settings.MaxMemoryProtected.Count > 0 || context.Settings.Feeds.Count > 0)
+        {
+            (long keys, long bytes) = evictable.Estimate();
             text.Field("evictable_keys", keys);
             text.Field("evictable_memory", bytes);
         }

@@ -38,6 +38,12 @@ public readonly unsafe ref struct StreamView
     /// <summary>The number of listpack nodes that hold the stream's entries.</summary>
     public long NodeCount => Root->Nodes.Count;
 
+    /// <summary>The number of entries in the oldest listpack node; 0 if there is none.</summary>
+    public int FirstNodeLength => new StreamIdTree(&Root->Nodes, null).First is { Exists: true } first ? StreamNode.Of(first).Count : 0;
+
+    /// <summary>The memory of the stream's entries, consumer groups and producers.</summary>
+    public long Bytes => Root->Bytes;
+
     /// <summary>The stream's limits and counters for idempotent XADD.</summary>
     public IdempotencyState Idempotency => Root->Producers == null ? default : Root->Producers->State;
 

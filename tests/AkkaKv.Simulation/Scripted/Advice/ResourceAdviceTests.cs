@@ -52,6 +52,21 @@ public sealed class ResourceAdviceTests(ITestOutputHelper output) : MachineAdvic
         Assert.Equal("1", Route("XLEN", "changes"));
     }
 
+    [Fact]
+    public void Memory_that_is_full_of_a_feeds_consumer_groups_gets_room()
+    {
+        Form(3, RosterWorld.Plain with { MaxMemoryBytes = 8 * Megabyte, DataTuning = ["replication.backlog-size=256K"] });
+        Assert.Equal("OK", Route("FEED", "ADD", "changes"));
+        Assert.Equal("OK", Route("CONFIG", "SET", "maxmemory-policy", "allkeys-lru"));
+        var count = 0;
+        Await("a refusal", () => Route("XGROUP", "CREATE", "changes", $"{count++,30_000}", "0", "MKSTREAM").StartsWith("OOM", StringComparison.Ordinal));
+
+        AwaitStatus("refused writes", status => status.Health == HealthLevel.Down);
+        Assert.Equal("OK", RunCli(Expect("memory_protected", "Only the streams of change feeds").Command));
+
+        AwaitHealthy();
+    }
+
     [Theory]
     [InlineData("delete protected keys")]
     [InlineData("protect fewer")]

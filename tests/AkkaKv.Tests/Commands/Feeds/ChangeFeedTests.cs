@@ -121,6 +121,52 @@ public sealed class ChangeFeedTests : IDisposable
         Assert.Equal(Enumerable.Range(2_001 - entries.Length, entries.Length).Select(number => $"seq {number} event set key k"), entries);
     }
 
+    [Theory]
+    [InlineData("allkeys-lru")]
+    [InlineData("noeviction")]
+    public void The_streams_together_keep_to_a_quarter_of_the_memory_also_at_a_replica(string policy)
+    {
+        using var replica = new TestNode();
+        Order($"CONFIG SET maxmemory 8mb maxmemory-policy {policy}", "FEED ADD feed VALUES 5000", "FEED ADD other VALUES 5000");
+        _ = _node.Propagated;
+
+        for (int i = 0; i < 2_000; i++)
+        {
+            Order($"SET k {new string('v', 1 + (i * 7 % 5_000))}");
+            Array.ForEach(_node.Propagated, line => replica.Client.DoMany(line.Split(' ')));
+        }
+
+        Assert.All(["feed", "other"], stream => Assert.InRange(_node.Do("MEMORY", "USAGE", stream, "SAMPLES", "0").Integer, 1_000_000, 1_050_000));
+        Assert.StartsWith("seq 2000 ", Entries(skipped: 0)[^1], StringComparison.Ordinal);
+        Assert.Equal(_node.Line("XRANGE feed - +"), replica.Line("XRANGE feed - +"));
+    }
+
+    [Fact]
+    public void Lowered_limits_trim_the_stream_while_writes_are_refused()
+    {
+        Order("FEED ADD feed VALUES 5000");
+        Order([.. Enumerable.Repeat($"SET k {new string('v', 4_000)}", 2_000)]);
+        Order("CONFIG SET maxmemory 4mb maxmemory-policy allkeys-lru");
+        Assert.Contains("OOM", _node.Line("SET k 1"), StringComparison.Ordinal);
+        Assert.Contains("evictable_keys:0\r\nevictable_memory:0\r\n", _node.Do("INFO", "memory").Text, StringComparison.Ordinal);
+
+        _node.Engine.Housekeeping.Cron(_node.NowMs);
+        Order("SET k 1", "FEED ADD feed MAXLEN 10", "CONFIG SET maxmemory-policy noeviction");
+        _ = _node.Propagated;
+        _node.Engine.Housekeeping.Cron(_node.NowMs);
+
+        Assert.Equal(10, Entries().Length);
+        Assert.Contains("XTRIM feed MAXLEN 10", _node.Propagated);
+    }
+
+    [Fact]
+    public void A_flush_in_a_transaction_follows_the_entries_of_its_earlier_commands()
+    {
+        Order("FEED ADD feed", "SET old 1", "MULTI", "SET a 1", "FLUSHDB", "SET b 1", "EXEC");
+
+        Assert.Equal(["seq 1 event set key a", "seq 2 event flushdb key ", "seq 3 event set key b"], Entries(skipped: 0));
+    }
+
     [Fact]
     public void Entries_wait_while_the_stream_has_another_type_and_a_gap_stands_for_those_that_do_not_fit()
     {
@@ -175,6 +221,7 @@ public sealed class ChangeFeedTests : IDisposable
     [InlineData("FEED ADD feed VALUES 1048577", "size of values")]
     [InlineData("FEED ADD feed DB 16", "out of range")]
     [InlineData("FEED ADD feed EVENTS set,", "names with commas")]
+    [InlineData("FEED ADD feed EVENTS bf.add,rename_to,expierd", "no event 'expierd'")]
     [InlineData("FEED ADD akkakv:feed", "does not begin with")]
     [InlineData("CONFIG SET feeds prefix", "expected feeds")]
     public void A_wrong_rule_is_refused(string command, string error)
