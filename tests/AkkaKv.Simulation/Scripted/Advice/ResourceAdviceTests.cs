@@ -64,7 +64,7 @@ public sealed class ResourceAdviceTests(ITestOutputHelper output) : MachineAdvic
         AwaitStatus("refused writes", status => status.Health == HealthLevel.Down);
         Assert.Equal("OK", RunCli(Expect("memory_protected", "Only the streams of change feeds").Command));
 
-        AwaitHealthy();
+        AwaitStatus("room", status => status.Health == HealthLevel.Healthy);
     }
 
     [Theory]
