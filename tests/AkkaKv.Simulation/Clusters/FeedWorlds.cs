@@ -14,6 +14,6 @@ internal static class FeedWorlds
     public static ClusterOptions Adapt(ClusterOptions drawn) => drawn with
     {
         DataTuning = [.. drawn.DataTuning, $"keyspace.feeds={ChangeFeedScenario.Rule} db {drawn.Workload.Database}"],
-        Workload = drawn.Workload with { HasFeed = true },
+        Workload = drawn.Workload with { HasFeed = true, MayTrimFeed = drawn.MaxMemoryBytes > 0 },
     };
 }

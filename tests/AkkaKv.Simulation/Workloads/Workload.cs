@@ -90,7 +90,7 @@ internal sealed class Workload(
 
         if (options.HasFeed)
         {
-            new ChangeFeedScenario(_context, random.Fork()).Start();
+            new ChangeFeedScenario(_context, random.Fork(), options.MayTrimFeed).Start();
         }
     }
 

@@ -94,6 +94,9 @@ internal sealed record WorkloadOptions
     /// <summary>Whether the cluster has the feed of <see cref="Scenarios.ChangeFeedScenario"/>, whose clients then run.</summary>
     public bool HasFeed { get; init; }
 
+    /// <summary>Whether the feed's stream may reach its part of <c>maxmemory</c>, and lose its oldest entries.</summary>
+    public bool MayTrimFeed { get; init; }
+
     /// <summary>The approximate total rate of all clients while the cluster answers.</summary>
     public int RequestsPerSecond { get; init; } = 60;
 

@@ -4,7 +4,7 @@ using AkkaKv.Simulation.Engine;
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
 /// <summary>Increments <see cref="FedCounters"/> from several clients, and compares their feed with them at the end.</summary>
-internal sealed class ChangeFeedScenario(WorkloadContext context, SimulationRandom random) : IVerifiableWorkloadKeys
+internal sealed class ChangeFeedScenario(WorkloadContext context, SimulationRandom random, bool mayBeTrimmed) : IVerifiableWorkloadKeys
 {
     public const string Rule = $"stream {Stream} prefix {FedCounters.Prefix} values 20";
 
@@ -38,6 +38,7 @@ internal sealed class ChangeFeedScenario(WorkloadContext context, SimulationRand
             return;
         }
 
+        _counters.IsTrimmed = mayBeTrimmed && _entries.Items is [var first, ..] && first[1].Field("seq") != "1";
         foreach (var entry in _entries.Items)
         {
             _counters.Take(entry[1]);

@@ -18,6 +18,9 @@ internal sealed class FedCounters(int count)
 
     public IReadOnlyList<string> Keys { get; } = [.. Enumerable.Range(0, count).Select(number => $"{Prefix}{number}")];
 
+    /// <summary>Whether the stream has lost its oldest entries. A counter is then checked from its first remaining one.</summary>
+    public bool IsTrimmed { get; set; }
+
     /// <summary>Draws a request that increments one or two counters.</summary>
     public WorkloadRequest DrawWrite(SimulationRandom random, double shareOfPairs)
     {
@@ -34,7 +37,7 @@ internal sealed class FedCounters(int count)
 
         // An evicted counter begins again, and its entry has the last value.
         var isEviction = fields.Field("event") == "evicted";
-        var expected = ReportedValueOf(key) + (isEviction ? 0 : 1);
+        var expected = IsBeginningUnknown(key) ? long.Parse(fields.Field("value"), null) : ReportedValueOf(key) + (isEviction ? 0 : 1);
         _reported[key] = isEviction ? 0 : expected;
         if (fields.Field("value") != $"{expected}")
         {
@@ -45,11 +48,13 @@ internal sealed class FedCounters(int count)
     /// <summary>Checks that the feed has reported a counter up to its final value.</summary>
     public void CheckFinal(string key, RespValue value)
     {
-        if ((value.IsNull ? "0" : value.Text) != $"{ReportedValueOf(key)}")
+        if (!IsBeginningUnknown(key) && (value.IsNull ? "0" : value.Text) != $"{ReportedValueOf(key)}")
         {
             throw new InvariantViolation("feed", $"{key}: its value is {value}, but its entries end at {ReportedValueOf(key)}");
         }
     }
+
+    private bool IsBeginningUnknown(string key) => IsTrimmed && !_reported.ContainsKey(key);
 
     private long ReportedValueOf(string key) => _reported.GetValueOrDefault(key);
 }
