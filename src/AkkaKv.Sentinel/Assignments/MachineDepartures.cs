@@ -14,6 +14,7 @@ internal sealed class MachineDepartures(
     private const long HandoverMs = 5_000;
 
     private readonly Dictionary<string, long> _handoverAt = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, long> _crowdedSince = new(StringComparer.Ordinal);
 
     /// <summary>Does the work that is due.</summary>
     public void Tick(ClusterView view, long now)
@@ -54,6 +55,11 @@ internal sealed class MachineDepartures(
             return all.Count == roster.NodesPerShard && all.Count > 1 ? all : null;
         }
 
+        if (Trim(members, shard, now) is { } trimmed)
+        {
+            return next ?? trimmed;
+        }
+
         // The master has just reported these members, so it runs even if it counts as down here. Without it the others might be no majority.
         List<string> running = [.. shard.Replicas.Where(node => !node.IsDown).Append(shard.Master).Select(node => node.ToString())];
         var dead = members.FirstOrDefault(member => roster.IsUnwanted(member) && !running.Contains(member));
@@ -92,6 +98,29 @@ internal sealed class MachineDepartures(
         }
 
         return isUp && roster.SharesMachines ? FindLackOfRoom(node, view, now) : null;
+    }
+
+    /// <summary>
+    /// A failover can interrupt a replacement after the new member was added. If the old one then returns, one of them must go, or a machine would be lost to
+    /// further shards. Where machines have several copies, <see cref="CopyMover"/> chooses it.
+    /// </summary>
+    private List<string>? Trim(IReadOnlyList<string> members, Shard shard, long now)
+    {
+        var running = roster.Staying(shard, now).Where(node => members.Contains(node.ToString()) && !roster.MayLackWrites(node, shard, now)).ToList();
+        if (roster.SharesMachines || members.Count <= roster.NodesPerShard || running.Count < members.Count)
+        {
+            _crowdedSince.Remove(shard.Name);
+            return null;
+        }
+
+        if (_crowdedSince.TryAdd(shard.Name, now) || now - _crowdedSince[shard.Name] < times.ReplaceAfterMs + times.StaggerMs)
+        {
+            return null;
+        }
+
+        var surplus = running.Where(node => node.Id != shard.Master.Id).OrderBy(node => node.ToString(), StringComparer.Ordinal)
+            .MaxBy(node => running.Count(other => roster.Locate(other).Zone == roster.Locate(node).Zone))!;
+        return [.. members.Where(member => member != surplus.ToString())];
     }
 
     private string? FindLackOfRoom(string node, ClusterView view, long now)

@@ -170,6 +170,20 @@ public sealed class ShardAssignerReplacementTests : IShardAssignerHost
     }
 
     [Fact]
+    public void A_quorum_of_four_running_machines_returns_to_three()
+    {
+        _assignments.WantOnly(Nodes.Select(node => node.Address));
+        _members = Names(Nodes[..4]);
+        Start(inShard: Nodes[..4], spares: []);
+
+        Run(ViewOf(Nodes[..4]), ReplaceAfterMs / 2);
+        Assert.Equal(4, _members.Count);
+
+        Run(ViewOf(Nodes[..4]), ReplaceAfterMs);
+        Assert.Equal(Names([Nodes[0], Nodes[2], Nodes[3]]), _members);
+    }
+
+    [Fact]
     public void A_replacement_is_finished_before_the_next_begins() =>
         Assert.Equal(["a", "c", "d"], NodePlacement.NextMembers(["a", "b", "c", "d"], ["a", "d", "e"], new HashSet<string> { "b", "c" }, 3));
 
