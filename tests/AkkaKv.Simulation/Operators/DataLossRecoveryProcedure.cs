@@ -70,7 +70,7 @@ internal sealed class DataLossRecoveryProcedure(ClusterSimulation world, Converg
 
     private void AcceptLosses()
     {
-        var sentinel = world.Random.Pick([.. world.SentinelHosts.Where(host => !world.Options.HasRoster || host.IsWanted)]);
+        var sentinel = world.Random.Pick([.. world.SentinelHosts.Where(host => !world.Options.HasRoster || (host.IsWanted && MayVote(host)))]);
         world.Cli.Ask(sentinel, SimulatedClusterTopology.SentinelPort, ["SENTINEL", "MASTERS"], masters =>
         {
             // A machine's sentinel lists a router too.
@@ -122,6 +122,11 @@ internal sealed class DataLossRecoveryProcedure(ClusterSimulation world, Converg
 
     private bool ServesWith(HostPort master, string member) =>
         world.Monitoring.InfoAt(master) is { IsAtWork: true, Quorum: { } quorum } && quorum.Members.Contains(member);
+
+    /// <summary>The status names a voter, because the other machines do not know the shards.</summary>
+    private bool MayVote(SimulatedHost host) => IsKnownVoter(host) || !world.SentinelHosts.Any(other => other.IsWanted && IsKnownVoter(other));
+
+    private static bool IsKnownVoter(SimulatedHost host) => MachineOperator.RosterOf(host)?.Voters.Any(voter => voter.Name == host.Name) == true;
 
     private static bool IsRemoved(SimulatedHost host) => host is { HasData: true, IsWanted: false, Process: null };
 
