@@ -39,9 +39,11 @@ const hopeless = await mail.add('hopeless', { to: 'nobody' }, { attempts: 2 });
 await assert.rejects(hopeless.waitUntilFinished(mailEvents), /no such address/);
 assert.equal(await hopeless.getState(), 'failed');
 
-// A delayed job does not start early.
+// A delayed job does not start early. The state is read of one that cannot become due meanwhile.
+const distant = await mail.add('send', { to: 'joe' }, { delay: 3_600_000 });
+assert.equal(await distant.getState(), 'delayed');
+await distant.remove();
 const delayed = await mail.add('send', { to: 'eve' }, { delay: 200 });
-assert.equal(await delayed.getState(), 'delayed');
 assert.equal(await delayed.waitUntilFinished(mailEvents), 'EVE');
 const ended = await mail.getJob(delayed.id);
 assert.ok(ended.processedOn >= ended.timestamp + 200, 'begun too early');
