@@ -2,6 +2,7 @@
 // Usage: node bullmq.mjs PORT PREFIX
 import assert from 'node:assert/strict';
 import { FlowProducer, Queue, QueueEvents, Worker } from 'bullmq';
+import { untilEqual } from './until.mjs';
 
 const [port, prefix] = process.argv.slice(2);
 const connection = { host: '127.0.0.1', port: Number(port), maxRetriesPerRequest: null };
@@ -29,7 +30,10 @@ workerOf('mail', async job => {
 }, { concurrency: 4 });
 const first = await mail.add('send', { to: 'ann' }, { jobId: 'first' });
 assert.equal(await first.waitUntilFinished(mailEvents), 'ANN');
-assert.deepEqual(steps.filter(step => step.startsWith('first')), ['first waiting', 'first active', 'first progress', 'first completed']);
+
+// waitUntilFinished also asks for the job's state, so it can return before the events have arrived.
+const firstSteps = () => steps.filter(step => step.startsWith('first'));
+await untilEqual(firstSteps, ['first waiting', 'first active', 'first progress', 'first completed'], 'the events of a job');
 
 // Retries with a pause between them; a job that fails for good.
 const flaky = await mail.add('flaky', { to: 'bob' }, { attempts: 3, backoff: { type: 'exponential', delay: 10 } });
