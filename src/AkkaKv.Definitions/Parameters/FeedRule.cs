@@ -132,7 +132,9 @@ public sealed class FeedRule
     private static string? AddEvents(string names, List<string> events)
     {
         events.AddRange(names.ToLowerInvariant().Split(',', ListLengthMax + 1));
-        return events.Count <= ListLengthMax && events.TrueForAll(IsWord) ? null : $"events are up to {ListLengthMax} names with commas, as in set,del,expired";
+        return events.Count <= ListLengthMax && events.TrueForAll(IsWord)
+            ? FeedEventNames.FindProblem(events)
+            : $"events are up to {ListLengthMax} names with commas, as in set,del,expired";
     }
 
     private static string? ReadNumber(string text, string subject, long min, long max, out long number) =>

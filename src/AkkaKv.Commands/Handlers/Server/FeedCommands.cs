@@ -62,7 +62,6 @@ internal sealed class FeedCommands(
 
     private string? PlanAddition(List<string> words, ref FeedRules rules) => FeedRule.Parse(words, out FeedRule? feed)
         ?? (feed!.Target.Database >= settings.Databases ? "DB index is out of range" : null)
-        ?? FeedEventNames.FindProblem(feed.Events)
         ?? applier.FindLevelRefusal(Setting.Feeds)
         ?? rules.TryAdd(feed, out rules);
 

@@ -2,7 +2,7 @@ using System.Collections.Frozen;
 using System.Text;
 using AkkaKv.Definitions.Table;
 
-namespace AkkaKv.Commands.Handlers.Server;
+namespace AkkaKv.Definitions.Parameters;
 
 /// <summary>The names that the event of a feed's entry can have.</summary>
 internal static class FeedEventNames
