@@ -50,6 +50,21 @@ public sealed class DataNodePortTests : IDisposable
     }
 
     [Fact]
+    public async Task The_metrics_count_protected_keys_and_the_entries_of_feeds()
+    {
+        int port = FreePorts.One();
+        using DataNode node = await DataNode.StartAsync($"akkakv.http.port={port}");
+        await node.CallAsync("CONFIG", "SET", "maxmemory", "100mb", "maxmemory-policy", "allkeys-lru", "maxmemory-protected", "prefix jobs: db 3");
+        await node.CallAsync("FEED", "ADD", "changes", "PREFIX", "page:");
+        await node.CallAsync("MSET", "jobs:1", "value", "page:1", "value", "page:2", "value");
+
+        Dictionary<string, double> metrics = MetricsReader.Read((await GetAsync(port, "/metrics")).Body);
+        Assert.Equal((2, 2), (metrics["akkakv_eviction_protection_rules"], metrics["akkakv_evictable_keys"]));
+        Assert.InRange(metrics["akkakv_evictable_memory_bytes"], 1, metrics["redis_memory_used_bytes"] - 1);
+        Assert.Equal((1, 2, 0), (metrics["akkakv_feeds"], metrics["akkakv_feed_entries_total"], metrics["akkakv_feed_waiting_entries"]));
+    }
+
+    [Fact]
     public async Task A_replica_is_ready_while_its_link_is_up()
     {
         (int masterHttp, int replicaHttp) = (FreePorts.One(), FreePorts.One());
