@@ -6,6 +6,9 @@ namespace AkkaKv.Protocol;
 /// <summary>Encodes requests as RESP arrays of bulk strings: what a client sends, and the form in which writes are propagated.</summary>
 public static class RequestWriter
 {
+    /// <summary>Room for any length header, in bytes.</summary>
+    public const int LengthBytesMax = OutputBuffer.GapSize;
+
     /// <summary>A request argument up to this many bytes is written together with its RESP length header and CRLF in a single buffer write.</summary>
     private const int ShortArgumentMax = 256;
 
@@ -32,6 +35,9 @@ public static class RequestWriter
 
     /// <summary>Writes an argument's length header. The caller then writes the bytes and a line end.</summary>
     public static void WriteLength(IBufferWriter<byte> output, int length) => WriteLength(output, (byte)'$', length);
+
+    /// <summary>Writes that header into a span with room for <see cref="LengthBytesMax"/> bytes, and returns its size.</summary>
+    public static int WriteLength(Span<byte> target, int length) => ReplyWriter.WriteHeader(target, (byte)'$', length);
 
     /// <summary>Writes the decimal digits of <paramref name="argument"/> as one argument.</summary>
     public static void WriteArgument(IBufferWriter<byte> output, long argument)

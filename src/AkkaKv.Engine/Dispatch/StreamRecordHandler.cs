@@ -21,7 +21,7 @@ internal static class StreamRecordHandler
         FeedOutboxes outboxes)
     {
         ClientSession session = context.Session;
-        if (session.Kind == SessionKind.Master && results.ApplyUnparsed(context.Args) is { } isApplied)
+        if (session.Kind == SessionKind.Master && (results.ApplyUnparsed(context.Args) ?? outboxes.ApplyUnparsed(context.Args)) is { } isApplied)
         {
             if (!isApplied)
             {

@@ -211,7 +211,7 @@ internal sealed class CommandEffects(
     /// <inheritdoc cref="WriteCommandPropagator.AddEncoded"/>
     public void PropagateEncoded(ReadOnlySpan<byte> arguments) => propagation.AddEncoded(arguments);
 
-    /// <inheritdoc cref="WriteCommandPropagator.AddRecord"/>
+    /// <inheritdoc cref="WriteCommandPropagator.AddRecord(StreamRecord)"/>
     public void PropagateRecord(StreamRecord record)
     {
         propagation.AddRecord(record);
@@ -220,6 +220,9 @@ internal sealed class CommandEffects(
             _heldRecords.Add(record);
         }
     }
+
+    /// <summary>Propagates entries of an outbox. They are made only when their changes are certain, so no rollback has to keep them.</summary>
+    public void PropagateRecord(in FeedEntriesRecord record) => propagation.AddRecord(record);
 
     /// <inheritdoc cref="WriteCommandPropagator.Suppress"/>
     public void PropagateNothing() => propagation.Suppress();

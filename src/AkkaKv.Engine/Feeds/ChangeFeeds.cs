@@ -35,9 +35,9 @@ public sealed class ChangeFeeds
     /// <inheritdoc cref="FeedWriter.DroppedCount"/>
     internal long DroppedCount => _writer.DroppedCount;
 
-    internal long WaitingCount => Outboxes.All.Sum(outbox => (long)outbox.Entries.Count);
+    internal long WaitingCount => Outboxes.All.Sum(outbox => (long)outbox.Count);
 
     /// <summary>The longest time for which an outbox with entries has delivered none.</summary>
     internal long StalledMs =>
-        Outboxes.All.Where(outbox => outbox.Last is not null).Select(outbox => _server.MonotonicMs - outbox.WaitingSinceMs).DefaultIfEmpty().Max();
+        Outboxes.All.Where(outbox => !outbox.IsEmpty).Select(outbox => _server.MonotonicMs - outbox.WaitingSinceMs).DefaultIfEmpty().Max();
 }

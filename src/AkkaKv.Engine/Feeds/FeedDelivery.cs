@@ -89,8 +89,7 @@ internal sealed class FeedDelivery(
     /// <exception cref="InvalidDataException">The batch is malformed.</exception>
     public void Receive(CommandContext context, FeedBatch batch)
     {
-        if (batch is not { Expected.Target: { MaxLength: > 0 } target, Entries.Count: > 0 }
-            || batch.Entries.Any(entry => entry.Token <= 0 || !FeedEntryLayout.TryLoad(_entry, entry.Words.Span)))
+        if (batch is not { Expected.Target: { MaxLength: > 0 } target, Entries.IsEmpty: false } || !AreWellFormed(batch.Entries.Span))
         {
             throw new InvalidDataException("A batch of a feed is malformed.");
         }
@@ -116,6 +115,20 @@ internal sealed class FeedDelivery(
         }
     }
 
+    private bool AreWellFormed(ReadOnlySpan<byte> packed)
+    {
+        var entries = new FeedEntryReader(packed);
+        while (entries.MoveNext())
+        {
+            if (!FeedEntryLayout.TryLoad(_entry, entries.Words))
+            {
+                return false;
+            }
+        }
+
+        return entries.IsAtEnd;
+    }
+
     /// <summary>Adds a batch to a stream of this shard, if it is the next one. Returns the cursor.</summary>
     private long Add(FeedBatch batch, long nowMs)
     {
@@ -132,16 +145,17 @@ internal sealed class FeedDelivery(
             streams.Add(target, _entry, nowMs);
         }
 
-        foreach (FeedEntry entry in batch.Entries)
+        var entries = new FeedEntryReader(batch.Entries.Span);
+        while (entries.MoveNext())
         {
-            if (FeedEntryLayout.TryLoad(_entry, entry.Words.Span))
+            if (FeedEntryLayout.TryLoad(_entry, entries.Words))
             {
                 streams.Add(target, _entry, nowMs);
             }
         }
 
-        streams.WriteCursor(target, batch.Sender, batch.Entries[^1].Token);
-        return batch.Entries[^1].Token;
+        streams.WriteCursor(target, batch.Sender, entries.Token);
+        return entries.Token;
     }
 
     private void TakeAnswer(FeedOutbox outbox)
@@ -166,12 +180,12 @@ internal sealed class FeedDelivery(
     private void Learn(FeedOutbox outbox, long cursor)
     {
         bool hasGap = !outbox.Has(cursor) && (outbox.Progress.HasGap || (cursor != 0 && outbox.Progress.Cursor != 0));
-        outboxes.Propagate(new() { FeedProgress = new() { Target = outbox.Target, Cursor = cursor, HasGap = hasGap } });
+        outboxes.Advance(new() { Target = outbox.Target, Cursor = cursor, HasGap = hasGap });
     }
 
     private void DeliverHere(FeedOutbox outbox, long nowMs)
     {
-        if (outbox is { Last: not null, Attempt: null } && streams.IsWritable(outbox.Target, nowMs))
+        if (outbox is { IsEmpty: false, Attempt: null } && streams.IsWritable(outbox.Target, nowMs))
         {
             Learn(outbox, Add(outbox.CreateBatch(Sender), nowMs));
             turns.RequestTurn();
@@ -180,9 +194,9 @@ internal sealed class FeedDelivery(
 
     private void AbandonIfRemoved(FeedOutbox outbox)
     {
-        if (outbox.Last is { } last && server.MonotonicMs - outbox.WaitingSinceMs > AbandonAfterMs && !settings.Feeds.HasStream(outbox.Target.Stream.Span))
+        if (!outbox.IsEmpty && server.MonotonicMs - outbox.WaitingSinceMs > AbandonAfterMs && !settings.Feeds.HasStream(outbox.Target.Stream.Span))
         {
-            outboxes.Propagate(new() { FeedProgress = new() { Target = outbox.Target, Cursor = last.Token, HasGap = true } });
+            outboxes.Advance(new() { Target = outbox.Target, Cursor = outbox.LastToken, HasGap = true });
         }
     }
 
@@ -194,20 +208,20 @@ internal sealed class FeedDelivery(
     /// </summary>
     private void ResetIfNotPrimary(FeedOutbox outbox)
     {
-        if (outbox.Last is { } last && settings is { Role.Kind: StandbyRoleKind.Standby or StandbyRoleKind.Asked, IsRoleInDoubt: false })
+        if (!outbox.IsEmpty && settings is { Role.Kind: StandbyRoleKind.Standby or StandbyRoleKind.Asked, IsRoleInDoubt: false })
         {
-            outboxes.Propagate(new() { FeedProgress = new() { Target = outbox.Target, Cursor = last.Token } });
+            outboxes.Advance(new() { Target = outbox.Target, Cursor = outbox.LastToken });
         }
 
-        if (settings.Role.IsReadOnly && outbox is { Last: null, Progress.Cursor: not 0 })
+        if (settings.Role.IsReadOnly && outbox is { IsEmpty: true, Progress.Cursor: not 0 })
         {
-            outboxes.Propagate(new() { FeedProgress = new() { Target = outbox.Target } });
+            outboxes.Advance(new() { Target = outbox.Target });
         }
     }
 
     private void Send(FeedOutbox outbox)
     {
-        if (outbox is not { Last: not null, Attempt: null } || otherShards.Peers is not { } peers || scope.Cluster is not { IsKnown: true }
+        if (outbox is not { IsEmpty: false, Attempt: null } || otherShards.Peers is not { } peers || scope.Cluster is not { IsKnown: true }
             || scope.Owns(outbox.Target.Stream.Span))
         {
             return;

@@ -18,18 +18,15 @@ internal static class FeedEntryLayout
         }
 
         entry.Add("type"u8);
-        entry.Add(words[change.Type]);
         if (change.ValueBytes > valueBytesMax)
         {
+            entry.Add(words[change.Type]);
             entry.Add("omitted"u8);
             entry.Add(change.ValueBytes == FedValueReader.Unreadable ? "type"u8 : "size"u8);
             return;
         }
 
-        for (int i = change.Type + 1; i < change.ValueEnd; i++)
-        {
-            entry.Add(words[i]);
-        }
+        entry.AddRange(words, change.Type, change.ValueEnd);
     }
 
     /// <summary>Makes an entry that concerns no single key. Its key is empty, and it names the shard that it comes from, if there are shards.</summary>

@@ -51,9 +51,18 @@ public sealed class FeedHandover
     /// <summary>An entry without a key concerns all of them.</summary>
     private int CountUpToLastMoving(FeedOutbox outbox, SlotMove move)
     {
-        FeedEntry[] entries = [.. outbox.Entries];
-        return 1 + Array.FindLastIndex(entries, entry => FeedEntryLayout.TryLoad(_entry, entry.Words.Span)
-            && (FeedEntryLayout.KeyOf(_entry).IsEmpty || IsMoving(FeedEntryLayout.KeyOf(_entry), move)));
+        (int count, int upToLast) = (0, 0);
+        FeedEntryReader entries = outbox.Entries;
+        while (entries.MoveNext())
+        {
+            count++;
+            if (FeedEntryLayout.TryLoad(_entry, entries.Words) && (FeedEntryLayout.KeyOf(_entry).IsEmpty || IsMoving(FeedEntryLayout.KeyOf(_entry), move)))
+            {
+                upToLast = count;
+            }
+        }
+
+        return upToLast;
     }
 
     private bool IsMoving(ReadOnlySpan<byte> key, SlotMove move) => move.Has(_scope.Cluster!.SlotOf(key));

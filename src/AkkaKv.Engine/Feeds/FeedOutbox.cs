@@ -1,31 +1,41 @@
 using AkkaKv.Protocol.Records;
+using Google.Protobuf;
 
 namespace AkkaKv.Engine.Feeds;
 
-/// <summary>The entries of one feed that this shard has made and its stream may not have yet, oldest first.</summary>
+/// <summary>The entries of one feed that this shard has made and its stream may not have yet, oldest first, in one buffer.</summary>
 internal sealed class FeedOutbox(FeedTarget target)
 {
     /// <summary>The size of a batch, unless its only entry is larger.</summary>
-    public const long BatchBytesMax = 256 * 1024;
+    public const int BatchBytesMax = 256 * 1024;
 
-    /// <summary>The managed objects of an entry, apart from its words.</summary>
-    private const int EntryOverheadBytes = 136;
+    private const int InitialBytes = 4 * 1024;
 
-    private const int KeptCapacityMax = 16 * 1024;
-
-    private readonly Queue<FeedEntry> _entries = new();
+    private byte[] _encodedTarget = target.ToByteArray();
+    private byte[] _buffer = [];
+    private int _start;
 
     public FeedTarget Target { get; private set; } = target;
+
+    /// <summary>The target as records have it.</summary>
+    public ReadOnlySpan<byte> EncodedTarget => _encodedTarget;
 
     /// <summary>What the stream was last known to have.</summary>
     public FeedProgress Progress { get; private set; } = new() { Target = target };
 
-    public IReadOnlyCollection<FeedEntry> Entries => _entries;
+    public FeedEntryReader Entries => new(_buffer.AsSpan(_start, Bytes));
 
-    /// <summary>The newest entry; null if there is none.</summary>
-    public FeedEntry? Last { get; private set; }
+    public int Count { get; private set; }
 
-    public long Bytes { get; private set; }
+    public bool IsEmpty => Count == 0;
+
+    /// <summary>The token of the newest entry, if the outbox has any.</summary>
+    public long LastToken { get; private set; }
+
+    /// <summary>Whether the newest entry stands for dropped changes, if the outbox has any.</summary>
+    public bool EndsWithGap { get; private set; }
+
+    public int Bytes { get; private set; }
 
     /// <summary>How many entries have left this instance.</summary>
     public long RemovedCount { get; private set; }
@@ -36,54 +46,105 @@ internal sealed class FeedOutbox(FeedTarget target)
     /// <summary>The batch that this node is delivering, or has failed to deliver a moment ago.</summary>
     public FeedAttempt? Attempt { get; set; }
 
-    public void Add(FeedEntry entry, long monotonicMs)
+    /// <summary>Takes the greatest length that the feed has now.</summary>
+    public void Follow(FeedTarget target)
     {
-        // The entries share one instance of the target, also where they were parsed.
-        entry.Target = Target = entry.Target.Equals(Target) ? Target : entry.Target;
-        WaitingSinceMs = Last is null ? monotonicMs : WaitingSinceMs;
-        _entries.Enqueue(Last = entry);
-        Bytes += SizeOf(entry);
+        if (target.MaxLength != Target.MaxLength)
+        {
+            (Target, _encodedTarget) = (target, target.ToByteArray());
+        }
     }
 
-    public bool Has(long token) => _entries.Any(entry => entry.Token == token);
+    /// <summary>Adds an entry, and returns its bytes.</summary>
+    public ReadOnlySpan<byte> Add(long token, bool isGap, ReadOnlySpan<byte> words)
+    {
+        Span<byte> entry = Extend(FeedEntryReader.HeadBytes + words.Length);
+        FeedEntryReader.Write(entry, token, isGap, words);
+        (Count, LastToken, EndsWithGap) = (Count + 1, token, isGap);
+        return entry;
+    }
+
+    /// <summary>Call it when an empty outbox gets an entry.</summary>
+    public void BeginWaiting(long monotonicMs) => WaitingSinceMs = monotonicMs;
+
+    public bool Has(long token) => MeasureUpTo(token).Count > 0;
 
     public void Apply(FeedProgress progress, long monotonicMs)
     {
         Progress = progress;
-        for (bool isDone = !Has(progress.Cursor); !isDone;)
+        if (MeasureUpTo(progress.Cursor) is ( > 0 and var count, var bytes))
         {
-            FeedEntry entry = _entries.Dequeue();
-            (Bytes, RemovedCount, WaitingSinceMs) = (Bytes - SizeOf(entry), RemovedCount + 1, monotonicMs);
-            isDone = entry.Token == progress.Cursor;
+            (_start, Bytes, Count) = (_start + bytes, Bytes - bytes, Count - count);
+            (RemovedCount, WaitingSinceMs) = (RemovedCount + count, monotonicMs);
         }
 
-        if (_entries.Count == 0)
+        if (IsEmpty)
         {
-            Last = null;
-            _entries.TrimExcess(Math.Min(_entries.Capacity, KeptCapacityMax));
+            (_buffer, _start) = (_buffer.Length > BatchBytesMax ? [] : _buffer, 0);
         }
     }
 
-    /// <summary>Makes a batch of the oldest entries.</summary>
-    public FeedBatch CreateBatch(string sender)
+    /// <summary>Makes a batch of the oldest entries. It shares their memory, so use it before the outbox changes.</summary>
+    public FeedBatch CreateBatch(string sender) => new()
     {
-        var batch = new FeedBatch { Sender = sender, Expected = new FeedProgress(Progress) { Target = Target } };
-        long bytes = 0;
-        foreach (FeedEntry entry in _entries)
+        Sender = sender,
+        Expected = new FeedProgress(Progress) { Target = Target },
+        Entries = UnsafeByteOperations.UnsafeWrap(_buffer.AsMemory(_start, SizeOfBatchAt(0))),
+    };
+
+    /// <summary>The records that rebuild the outbox.</summary>
+    public IEnumerable<StreamRecord> GetRecords()
+    {
+        yield return new StreamRecord { FeedProgress = Progress };
+        for (int offset = 0; offset < Bytes;)
         {
-            bytes += SizeOf(entry);
-            if (bytes > BatchBytesMax && batch.Entries.Count > 0)
-            {
-                break;
-            }
-
-            batch.Entries.Add(new FeedEntry { Token = entry.Token, Words = entry.Words });
+            var entries = ByteString.CopyFrom(_buffer, _start + offset, SizeOfBatchAt(offset));
+            offset += entries.Length;
+            yield return new StreamRecord { FeedEntries = new() { Target = Target, Entries = entries } };
         }
-
-        return batch;
     }
 
-    private static long SizeOf(FeedEntry entry) => (long)entry.Words.Length + EntryOverheadBytes;
+    private int SizeOfBatchAt(int offset)
+    {
+        var entries = new FeedEntryReader(_buffer.AsSpan(_start + offset, Bytes - offset));
+        int size = 0;
+        while (entries.MoveNext() && (size == 0 || entries.Position <= BatchBytesMax))
+        {
+            size = entries.Position;
+        }
+
+        return size;
+    }
+
+    /// <summary>The number and the size of the entries up to the one with a token; zeros if none has it.</summary>
+    private (int Count, int Bytes) MeasureUpTo(long token)
+    {
+        FeedEntryReader entries = Entries;
+        for (int count = 1; entries.MoveNext(); count++)
+        {
+            if (entries.Token == token)
+            {
+                return (count, entries.Position);
+            }
+        }
+
+        return default;
+    }
+
+    private Span<byte> Extend(int length)
+    {
+        if (_start + Bytes + length > _buffer.Length)
+        {
+            // A quarter stays free, so that each byte is moved only a few times.
+            int needed = Bytes + (Bytes / 4) + length;
+            byte[] buffer = needed <= _buffer.Length ? _buffer : new byte[Math.Max(needed, InitialBytes)];
+            _buffer.AsSpan(_start, Bytes).CopyTo(buffer);
+            (_buffer, _start) = (buffer, 0);
+        }
+
+        Bytes += length;
+        return _buffer.AsSpan(_start + Bytes - length, length);
+    }
 }
 
 /// <summary>One call that delivers a batch to another shard.</summary>

@@ -1,5 +1,6 @@
 using AkkaKv.Engine.Effects;
 using AkkaKv.Engine.Host;
+using AkkaKv.Protocol;
 using AkkaKv.Protocol.Records;
 
 namespace AkkaKv.Engine.Feeds;
@@ -29,48 +30,106 @@ internal sealed class FeedOutboxes(IServerControl server, CommandEffects effects
         return null;
     }
 
-    /// <summary>At a master, applies a record and replicates it.</summary>
-    public void Propagate(StreamRecord record)
+    /// <summary>At a master, adds an entry and replicates it.</summary>
+    public void Enqueue(FeedTarget target, long token, bool isGap, ReadOnlySpan<byte> words)
     {
-        TryApply(record);
+        FeedOutbox outbox = Open(target);
+        outbox.Follow(target);
         effects.CountChanges(1);
-        effects.PropagateRecord(record);
+        effects.PropagateRecord(new FeedEntriesRecord(outbox.EncodedTarget, Add(outbox, token, isGap, words)));
     }
 
-    /// <summary>Returns false if the record is not about an outbox.</summary>
+    /// <summary>At a master, applies what a stream is known to have, and replicates that.</summary>
+    public void Advance(FeedProgress progress)
+    {
+        Apply(progress);
+        effects.CountChanges(1);
+        effects.PropagateRecord(new StreamRecord { FeedProgress = progress });
+    }
+
+    /// <summary>
+    /// Applies entries for a known target without an allocation, and returns whether they were whole. Returns null for any other record, which must be parsed.
+    /// </summary>
+    public bool? ApplyUnparsed(in RequestArguments replconf)
+    {
+        if (All.Count > 0 && FeedEntriesRecord.TryRead(replconf, out FeedEntriesRecord record))
+        {
+            foreach (FeedOutbox outbox in All)
+            {
+                if (outbox.EncodedTarget.SequenceEqual(record.Target))
+                {
+                    return TryAdd(outbox, record.Entries);
+                }
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Returns false if the record is not about an outbox, or is damaged.</summary>
     public bool TryApply(StreamRecord? record)
     {
-        if ((record?.FeedEntry?.Target ?? record?.FeedProgress?.Target) is not { } target)
+        switch (record)
         {
-            return false;
+            case { FeedEntries: { Target: { } target } added }:
+                FeedOutbox outbox = Open(target);
+                outbox.Follow(target);
+                return TryAdd(outbox, added.Entries.Span);
+            case { FeedProgress: { Target: not null } progress }:
+                Apply(progress);
+                return true;
+            default:
+                return false;
         }
-
-        if (Find(target) is not { } outbox)
-        {
-            All.Add(outbox = new FeedOutbox(target));
-        }
-
-        long bytesBefore = outbox.Bytes;
-        if (record!.FeedEntry is { } entry)
-        {
-            outbox.Add(entry, server.MonotonicMs);
-        }
-        else
-        {
-            outbox.Apply(record.FeedProgress, server.MonotonicMs);
-        }
-
-        Bytes += outbox.Bytes - bytesBefore;
-        return true;
     }
 
     /// <summary>The records that rebuild all outboxes.</summary>
-    public IEnumerable<StreamRecord> GetRecords() => All.SelectMany(outbox =>
-        outbox.Entries.Select(entry => new StreamRecord { FeedEntry = entry }).Prepend(new StreamRecord { FeedProgress = outbox.Progress }));
+    public IEnumerable<StreamRecord> GetRecords() => All.SelectMany(outbox => outbox.GetRecords());
 
     public void Clear()
     {
         All.Clear();
         Bytes = 0;
+    }
+
+    private FeedOutbox Open(FeedTarget target)
+    {
+        if (Find(target) is not { } outbox)
+        {
+            All.Add(outbox = new FeedOutbox(target));
+        }
+
+        return outbox;
+    }
+
+    private bool TryAdd(FeedOutbox outbox, ReadOnlySpan<byte> packed)
+    {
+        var entries = new FeedEntryReader(packed);
+        while (entries.MoveNext())
+        {
+            Add(outbox, entries.Token, entries.IsGap, entries.Words);
+        }
+
+        return entries.IsAtEnd;
+    }
+
+    private ReadOnlySpan<byte> Add(FeedOutbox outbox, long token, bool isGap, ReadOnlySpan<byte> words)
+    {
+        if (outbox.IsEmpty)
+        {
+            outbox.BeginWaiting(server.MonotonicMs);
+        }
+
+        ReadOnlySpan<byte> entry = outbox.Add(token, isGap, words);
+        Bytes += entry.Length;
+        return entry;
+    }
+
+    private void Apply(FeedProgress progress)
+    {
+        FeedOutbox outbox = Open(progress.Target);
+        int bytesBefore = outbox.Bytes;
+        outbox.Apply(progress, server.MonotonicMs);
+        Bytes -= bytesBefore - outbox.Bytes;
     }
 }

@@ -25,8 +25,6 @@ internal sealed class FeedStreams(
     /// <summary>The time in a cursor's id. It lies behind every entry, so that the group never has anything to read, and keeps nothing from a trim.</summary>
     private const ulong CursorMs = long.MaxValue;
 
-    private readonly byte[] _gathered = new byte[1024];
-
     /// <summary>The highest time in an id that this node has given.</summary>
     private ulong _lastMs;
 
@@ -64,13 +62,12 @@ internal sealed class FeedStreams(
         KeyValueEntry entry = database.Find(key);
         StreamEditor stream = entry.Exists ? database.EditStream(entry) : database.CreateStream(key);
         StreamId id = ChooseId(stream.View.LastId, (ulong)nowMs);
-        Span<byte> number = stackalloc byte[CollectionElement.ScratchSize];
-        var fields = new EntryFields(words, new CollectionElement(stream.View.EntriesAdded + 1).AsBytes(number));
-        stream.Add(id, fields);
+        ReadOnlySpan<byte> number = new CollectionElement(stream.View.EntriesAdded + 1).AsBytes(stackalloc byte[CollectionElement.ScratchSize]);
+        stream.Add(id, new EntryFields(words, number));
         AddedCount++;
         if (effects.HasConsumers)
         {
-            Propagate(target, id, fields);
+            Propagate(target, id, number, words);
         }
 
         effects.CountChanges(1);
@@ -162,7 +159,10 @@ internal sealed class FeedStreams(
     {
         if (stream.View.Length > target.MaxLength)
         {
-            stream.Trim(Keeping(target.MaxLength - Math.Min(target.MaxLength / 100, TrimStepMax)));
+            // A whole node is removed without reading its entries.
+            long fewest = target.MaxLength - Math.Min(target.MaxLength / 100, TrimStepMax);
+            long withoutNode = stream.View.Length - stream.View.FirstNodeLength;
+            stream.Trim(Keeping(withoutNode >= fewest && withoutNode <= target.MaxLength ? withoutNode : fewest));
         }
 
         // Only the removal of a whole node frees memory.
@@ -179,46 +179,15 @@ internal sealed class FeedStreams(
         effects.Notify(KeyspaceEvents.Stream, "xtrim"u8, target.Stream.Span, store[target.Database]);
     }
 
-    private void Propagate(FeedTarget target, StreamId id, in EntryFields fields)
+    private void Propagate(FeedTarget target, StreamId id, ReadOnlySpan<byte> number, FeedWords words)
     {
-        effects.PropagateRemoval(target.Database, 3 + (2 * fields.Count));
-        Span<byte> text = stackalloc byte[StreamId.MaxTextLength];
-        int length = Gather(0, "XADD"u8);
-        length = Gather(length, target.Stream.Span);
-        length = Gather(length, text[..id.Write(text)]);
-        for (int i = 0; i < fields.Count; i++)
-        {
-            length = Gather(Gather(length, fields.Field(i)), fields.Value(i));
-        }
-
-        effects.PropagateEncoded(_gathered.AsSpan(0, length));
-    }
-
-    /// <summary>Encodes a short argument behind the gathered ones, which is quicker than to pass each on. Returns their new length.</summary>
-    private int Gather(int length, ReadOnlySpan<byte> argument)
-    {
-        const int shortMax = 99, framingMax = 7;
-        Span<byte> free = _gathered.AsSpan(length);
-        if (argument.Length > shortMax || argument.Length + framingMax > free.Length)
-        {
-            effects.PropagateEncoded(_gathered.AsSpan(0, length));
-            effects.PropagateArgument(argument);
-            return 0;
-        }
-
-        int at = 0;
-        free[at++] = (byte)'$';
-        if (argument.Length >= 10)
-        {
-            free[at++] = (byte)('0' + (argument.Length / 10));
-        }
-
-        free[at++] = (byte)('0' + (argument.Length % 10));
-        "\r\n"u8.CopyTo(free[at..]);
-        argument.CopyTo(free[(at + 2)..]);
-        at += 2 + argument.Length;
-        "\r\n"u8.CopyTo(free[at..]);
-        return length + at + 2;
+        effects.PropagateRemoval(target.Database, 5 + words.Count);
+        effects.PropagateEncoded("$4\r\nXADD\r\n"u8);
+        effects.PropagateArgument(target.Stream.Span);
+        PropagateId(id);
+        effects.PropagateEncoded("$3\r\nseq\r\n"u8);
+        effects.PropagateArgument(number);
+        effects.PropagateEncoded(words.Encoded);
     }
 
     private void PropagateId(StreamId id)

@@ -3,7 +3,6 @@ using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.Observers;
 using AkkaKv.Engine.State;
 using AkkaKv.Protocol.Records;
-using Google.Protobuf;
 
 namespace AkkaKv.Engine.Feeds;
 
@@ -72,7 +71,7 @@ internal sealed class FeedWriter(
     {
         // An entry must not overtake those that wait.
         FeedOutbox? outbox = outboxes.Bytes > 0 ? outboxes.Find(target) : null;
-        if (outbox?.Last is null && streams.IsWritable(target, nowMs))
+        if (outbox is null or { IsEmpty: true } && streams.IsWritable(target, nowMs))
         {
             streams.Add(target, _entry, nowMs);
         }
@@ -83,7 +82,7 @@ internal sealed class FeedWriter(
         else
         {
             DroppedCount++;
-            if (!outbox.Last!.IsGap)
+            if (!outbox.EndsWithGap)
             {
                 FeedEntryLayout.WriteNotice(_entry, "gap"u8, scope.Cluster?.ShardName);
                 Enqueue(target, isGap: true);
@@ -94,9 +93,9 @@ internal sealed class FeedWriter(
     /// <summary>An outbox without a cursor accepts that of the restored stream, which it would otherwise take for a gap.</summary>
     private void ForgetCursor(FeedTarget target)
     {
-        if (outboxes.Find(target) is { Last: null, Progress.Cursor: not 0 })
+        if (outboxes.Find(target) is { IsEmpty: true, Progress.Cursor: not 0 })
         {
-            outboxes.Propagate(new() { FeedProgress = new() { Target = target } });
+            outboxes.Advance(new() { Target = target });
         }
     }
 
@@ -108,6 +107,6 @@ internal sealed class FeedWriter(
         }
 
         long token = (long)(tokens.Next() >> 1) | 1;
-        outboxes.Propagate(new() { FeedEntry = new() { Target = target, Token = token, Words = ByteString.CopyFrom(_entry.Encoded), IsGap = isGap } });
+        outboxes.Enqueue(target, token, isGap, _entry.Encoded);
     }
 }

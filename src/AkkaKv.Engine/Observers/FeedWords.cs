@@ -1,16 +1,17 @@
-using System.Buffers.Binary;
+using System.Buffers.Text;
 using System.Runtime.CompilerServices;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Engine.Observers;
 
-/// <summary>A reusable list of byte strings in one buffer, each behind its length. An outbox keeps the fields of an entry in this encoding.</summary>
+/// <summary>A reusable list of byte strings in one buffer. They are bulk strings of RESP, so that an entry's fields are replicated with one copy.</summary>
 internal sealed class FeedWords
 {
     private const int InitialBytes = 1024;
     private const int InitialWords = 32;
     private const int KeptBytesMax = 256 * 1024;
 
-    private int[] _starts = new int[InitialWords];
+    private (int Start, int Length)[] _words = new (int, int)[InitialWords];
     private byte[] _bytes = [];
     private int _length;
 
@@ -18,14 +19,12 @@ internal sealed class FeedWords
 
     public ReadOnlySpan<byte> Encoded => _bytes.AsSpan(0, _length);
 
+    private static ReadOnlySpan<byte> LineEnd => "\r\n"u8;
+
     public ReadOnlySpan<byte> this[int index]
     {
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
-        get
-        {
-            int start = _starts[index] + sizeof(int);
-            return _bytes.AsSpan(start, (index + 1 < Count ? _starts[index + 1] : _length) - start);
-        }
+        get => _bytes.AsSpan(_words[index].Start, _words[index].Length);
     }
 
     /// <summary>Adds a word, and returns its index.</summary>
@@ -44,12 +43,27 @@ internal sealed class FeedWords
         second.CopyTo(word[first.Length..]);
     }
 
+    /// <summary>Adds the words of another list from <paramref name="first"/> up to <paramref name="end"/>, which is not included.</summary>
+    public void AddRange(FeedWords source, int first, int end)
+    {
+        int from = source.OffsetOf(first);
+        ReadOnlySpan<byte> encoded = source._bytes.AsSpan(from..source.OffsetOf(end));
+        Reserve(encoded.Length, end - first);
+        encoded.CopyTo(_bytes.AsSpan(_length));
+        foreach ((int start, int length) in source._words.AsSpan(first..end))
+        {
+            _words[Count++] = (start - from + _length, length);
+        }
+
+        _length += encoded.Length;
+    }
+
     /// <summary>Keeps only the first words.</summary>
     public void Truncate(int count)
     {
         if (count < Count)
         {
-            (_length, Count) = (_starts[count], count);
+            (_length, Count) = (OffsetOf(count), count);
         }
     }
 
@@ -58,7 +72,7 @@ internal sealed class FeedWords
         (_length, Count) = (0, 0);
         if (_bytes.Length > KeptBytesMax)
         {
-            (_bytes, _starts) = ([], new int[InitialWords]);
+            (_bytes, _words) = ([], new (int, int)[InitialWords]);
         }
     }
 
@@ -66,34 +80,52 @@ internal sealed class FeedWords
     public bool TryLoad(ReadOnlySpan<byte> encoded)
     {
         Clear();
-        while (BinaryPrimitives.TryReadInt32LittleEndian(encoded, out int length) && (uint)length <= encoded.Length - sizeof(int))
+        while (encoded is [(byte)'$', .. var rest] && Utf8Parser.TryParse(rest, out uint length, out int digits)
+            && digits + (long)length + (2 * LineEnd.Length) <= rest.Length)
         {
-            Add(encoded.Slice(sizeof(int), length));
-            encoded = encoded[(sizeof(int) + length)..];
+            // The word is framed anew, so whatever stands for the line ends goes no further.
+            Add(rest.Slice(digits + LineEnd.Length, (int)length));
+            encoded = rest[(digits + (int)length + (2 * LineEnd.Length))..];
         }
 
         return encoded.IsEmpty;
     }
 
+    /// <summary>Where the framing of a word begins.</summary>
+    private int OffsetOf(int index) => index == 0 ? 0 : _words[index - 1].Start + _words[index - 1].Length + LineEnd.Length;
+
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private Span<byte> Extend(int length)
     {
-        long end = (long)_length + sizeof(int) + length;
-        if (end > _bytes.Length)
+        Reserve((long)RequestWriter.LengthBytesMax + length + LineEnd.Length, words: 1);
+        Span<byte> free = _bytes.AsSpan(_length);
+        int head = RequestWriter.WriteLength(free, length);
+        LineEnd.CopyTo(free[(head + length)..]);
+        _words[Count++] = (_length + head, length);
+        _length += head + length + LineEnd.Length;
+        return free.Slice(head, length);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private void Reserve(long bytes, int words)
+    {
+        if (_length + bytes > _bytes.Length || Count + words > _words.Length)
+        {
+            Grow(_length + bytes, Count + words);
+        }
+    }
+
+    private void Grow(long bytes, int words)
+    {
+        if (bytes > _bytes.Length)
         {
             // Beyond the largest array this throws OutOfMemoryException, which a command survives.
-            Array.Resize(ref _bytes, (int)Math.Min(Math.Max(end + (end / 2), InitialBytes), int.MaxValue));
+            Array.Resize(ref _bytes, (int)Math.Min(Math.Max(bytes + (bytes / 2), InitialBytes), int.MaxValue));
         }
 
-        if (Count == _starts.Length)
+        if (words > _words.Length)
         {
-            Array.Resize(ref _starts, 2 * Count);
+            Array.Resize(ref _words, 2 * words);
         }
-
-        Span<byte> added = _bytes.AsSpan(_length, sizeof(int) + length);
-        BinaryPrimitives.WriteInt32LittleEndian(added, length);
-        _starts[Count++] = _length;
-        _length = (int)end;
-        return added[sizeof(int)..];
     }
 }

@@ -287,6 +287,16 @@ public sealed class WriteCommandPropagator
         }
     }
 
+    /// <inheritdoc cref="AddRecord(StreamRecord)"/>
+    internal void AddRecord(in FeedEntriesRecord record)
+    {
+        if (HasStreamConsumers)
+        {
+            record.Write(_pending);
+            _pendingCount++;
+        }
+    }
+
     /// <summary>Opens a transaction for the writes of a router's requests.</summary>
     internal void BeginResultTransaction() => _stream.Append("*1\r\n$5\r\nMULTI\r\n"u8);
 

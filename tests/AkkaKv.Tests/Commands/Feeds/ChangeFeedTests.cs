@@ -184,8 +184,8 @@ public sealed class ChangeFeedTests : IDisposable
 
         Order("SET later 1");
         string[] keys = [.. _node.Do("XRANGE", "feed", "-", "+").Items.Select(entry => $"{entry[1].Field("event")} {entry[1].Field("key")}")];
-        Assert.Equal([.. Enumerable.Range(0, 103).Select(number => $"set k{number}"), "gap ", "set later"], keys);
-        Assert.Contains("feed_dropped_entries:97\r\nfeed_waiting_entries:0", _node.Do("INFO", "feeds").Text, StringComparison.Ordinal);
+        Assert.Equal([.. Enumerable.Range(0, 104).Select(number => $"set k{number}"), "gap ", "set later"], keys);
+        Assert.Contains("feed_dropped_entries:96\r\nfeed_waiting_entries:0", _node.Do("INFO", "feeds").Text, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -229,6 +229,10 @@ public sealed class ChangeFeedTests : IDisposable
         Assert.Contains(error, _node.Line(command), StringComparison.Ordinal);
         Assert.Empty(_node.Do("FEED", "LIST").Items);
     }
+
+    [Fact]
+    public void The_setting_refuses_an_unknown_event_too() =>
+        Assert.Contains("a feed has no event 'expird'", _node.Ask("CONFIG", "SET", "feeds", "stream feed events expird"), StringComparison.Ordinal);
 
     [Fact]
     public void Only_an_administrator_manages_feeds()
