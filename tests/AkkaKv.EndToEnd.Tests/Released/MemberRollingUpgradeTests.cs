@@ -5,7 +5,7 @@ using static AkkaKv.EndToEnd.Tests.Released.RequiresReleasesFactAttribute;
 
 namespace AkkaKv.EndToEnd.Tests.Released;
 
-/// <summary>Upgrades three members of the last release's <c>akkakv start</c> one at a time, while clients increment counters at each running member.</summary>
+/// <summary>Upgrades the members of the last release's <c>akkakv start</c> one at a time, while clients increment counters at each running member.</summary>
 [Collection(WholeMachineCollection.Name)]
 public sealed class MemberRollingUpgradeTests(ITestOutputHelper output) : IAsyncLifetime
 {
@@ -14,15 +14,7 @@ public sealed class MemberRollingUpgradeTests(ITestOutputHelper output) : IAsync
     private readonly Dictionary<ClusterMember, CounterIncrementClients> _clients = [];
     private StartedCluster _cluster = null!;
 
-    public async Task InitializeAsync()
-    {
-        _cluster = await StartedCluster.StartAsync(options: new() { Program = LastRelease });
-        foreach (var member in _cluster.Members)
-        {
-            _clients[member] = new CounterIncrementClients(member.Host);
-            await _clients[member].UseAsync(() => member.ConnectAsync());
-        }
-    }
+    public Task InitializeAsync() => Task.CompletedTask;
 
     public async Task DisposeAsync()
     {
@@ -36,8 +28,22 @@ public sealed class MemberRollingUpgradeTests(ITestOutputHelper output) : IAsync
     }
 
     [RequiresReleasesFact]
-    public async Task Members_are_upgraded_rolled_back_while_the_level_is_held_and_upgraded_for_good_without_an_error()
+    public Task Members_are_upgraded_rolled_back_while_the_level_is_held_and_upgraded_for_good_without_an_error() => UpgradeAsync(shards: 1);
+
+    [RequiresReleasesFact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
+    public Task Six_members_with_two_shards_are_upgraded_and_rolled_back_without_an_error() => UpgradeAsync(shards: 2);
+
+    private async Task UpgradeAsync(int shards)
     {
+        _cluster = await StartedCluster.StartAsync(members: 3 * shards, new() { Program = LastRelease });
+        await _cluster.AwaitStatusAsync($"{shards} shards", status => status.Shards.Length == shards);
+        foreach (var member in _cluster.Members)
+        {
+            _clients[member] = new CounterIncrementClients(member.Host);
+            await _clients[member].UseAsync(() => member.ConnectAsync());
+        }
+
         await RestartEachAsync(TestProcess.Program, masterFirst: false, Hold);
         await _cluster.AwaitStatusAsync("a held level 2", status => status is { FeatureLevel: 2, FeatureLevelObstacle: "held by sentinel.hold-feature-level" });
         Assert.Equal("OK", (await _cluster.Members[0].CallAsync("ACL", "SETUSER", "made-while-held")).Text);

@@ -20,8 +20,8 @@ def say(text):
 
 
 @contextmanager
-def under_load(title, release, ledger):
-    """Errors and pauses depend on the machine's load, and are only reported. Wrong data, a refused password or a crash fails the test."""
+def under_load(title, release, ledger, allows_errors=True):
+    """Errors and pauses depend on the machine's load, so most steps only report them. Wrong data, a refused password or a crash fails the test."""
     say(title)
     with Writer(release, ledger) as writer:
         yield
@@ -29,6 +29,7 @@ def under_load(title, release, ledger):
     ledger.verify(release)
     say(f"  {writer}; all {len(ledger.acknowledged)} acknowledged writes are there")
     expect(not writer.errors.keys() & {"WRONGPASS", "NOAUTH"}, "the client's password was refused")
+    expect(allows_errors or not writer.errors, "the client got an error reply")
     crashed = [pod.name for pod in release.pods() if pod.restarts]
     expect(not crashed, f"containers have restarted: {crashed}")
 
@@ -92,8 +93,12 @@ def from_last_release():
     release.chart = f"{os.environ['KUBE_TOOLS']}/released-chart"
     release.install({"image.tag": "released"})
     release.settle()
-    with under_load("upgrade to this chart and image, with a NetworkPolicy", release, ledger):
-        release.chart = CHART
+    release.chart = CHART
+    with under_load("upgrade to this chart and image, and hold the feature level", release, ledger, allows_errors=False):
+        steps.upgrade_with_held_level(release)
+    with under_load("roll back to the last release", release, ledger, allows_errors=False):
+        steps.roll_back(release)
+    with under_load("upgrade for good, with a NetworkPolicy", release, ledger, allows_errors=False):
         release.values["networkPolicy.enabled"] = "true"
         steps.upgrade(release)
         steps.await_feature_level(release, 3)

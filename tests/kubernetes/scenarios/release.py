@@ -37,6 +37,7 @@ class Release:
         self.host = f"{self.prefix}.{NAMESPACE}.svc.cluster.local"
         self.domain = f"{self.prefix}-nodes.{NAMESPACE}.svc.cluster.local"
         self.values = {"image.repository": "local.test/akkakv", "image.tag": "first"}
+        self._earlier_values = None
         self.chart = CHART
         self.password = None
         self.shards = 1
@@ -46,7 +47,12 @@ class Release:
         self.password = base64.b64decode(kubectl("get", "secret", f"{self.prefix}-auth", "--output", "jsonpath={.data.password}")).decode()
 
     def upgrade(self, values):
+        self._earlier_values = dict(self.values)
         self._helm("upgrade", values)
+
+    def roll_back(self):
+        run("helm", "rollback", self.name, "--namespace", NAMESPACE)
+        self.values = self._earlier_values
 
     def uninstall(self):
         run("helm", "uninstall", self.name, "--namespace", NAMESPACE)

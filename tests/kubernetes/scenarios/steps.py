@@ -53,12 +53,28 @@ def upgrade(release):
         values["tls.existingSecret"] = "second-certificate"
         certificate = issue_certificate(release, "second-certificate")
     release.upgrade(values)
-    release.settle()
-    for pod in release.pods():
-        expect(kubectl("exec", pod.name, "--", "cat", "/etc/image-tag") == "second", f"{pod.name} runs the old image")
+    await_image(release, "second")
     if release.authority:
         await_certificate(release, certificate)
     switch_password(release, password)
+
+
+def upgrade_with_held_level(release):
+    release.upgrade({"image.tag": "second", "sentinel.config": "akkakv.sentinel.hold-feature-level = on"})
+    await_image(release, "second")
+    status = release.status()
+    expect(status["feature_level"] == 2, f"the feature level is {status['feature_level']}")
+
+
+def roll_back(release):
+    release.roll_back()
+    await_image(release, "released")
+
+
+def await_image(release, tag):
+    release.settle()
+    for pod in release.pods():
+        expect(kubectl("exec", pod.name, "--", "cat", "/etc/image-tag") == tag, f"{pod.name} does not run the image {tag}")
 
 
 def await_feature_level(release, level):
