@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Protocol;
 
@@ -57,6 +58,48 @@ public sealed class MachineGuideTests
 
         var status = await cluster.AwaitStatusAsync("the keys", seen => seen.Shards.Sum(shard => shard.Keys) == 2);
         Assert.Equal(2, status.Shards.Count(shard => shard.Keys == 1));
+    }
+
+    [LinuxFact]
+    public async Task The_first_session_of_each_guide_shows_what_its_commands_print()
+    {
+        using var cluster = await StartedCluster.StartAsync(members: 3);
+
+        // The last session evicts the keys of the others.
+        foreach (string page in new[] { "configuration.md", "commands-in-a-cluster.md", "security.md", "memory.md", "cache-beside-jobs.md" })
+        {
+            await TypeFirstSessionAsync(page, cluster);
+        }
+    }
+
+    private static async Task TypeFirstSessionAsync(string page, StartedCluster cluster)
+    {
+        const string Export = "export REDISCLI_AUTH=";
+        var environment = new Dictionary<string, string>();
+        foreach (var (typed, lines) in MarkdownPage.Named(page).ReadFirstSession("$ "))
+        {
+            if (typed.StartsWith(Export, StringComparison.Ordinal))
+            {
+                environment["REDISCLI_AUTH"] = typed[Export.Length..];
+                continue;
+            }
+
+            var words = Regex.Matches(typed, "\"[^\"]*\"|\\S+").Skip(1).Select(word => word.Value.Trim('"', '\''))
+                .Select(word => word switch { "/var/lib/akkakv" => cluster.Members[0].Directory, "10.0.0.12" => cluster.Members[1].Host, _ => word }).ToList();
+            if (words[0] == "cli")
+            {
+                // The page shows a terminal, which gets the type of a reply.
+                words.Insert(1, "--no-raw");
+            }
+
+            string shown = string.Join('\n', lines);
+            await Eventually.TrueAsync($"'{shown}' from {typed} in {page}", async () =>
+            {
+                using var command = TestProcess.AkkaKv(environment, [.. words]);
+                await command.EndAsync();
+                return command.Output.TrimEnd() == shown;
+            });
+        }
     }
 
     private static IEnumerable<string> Show(RespValue reply) => reply.Items.Count > 0

@@ -53,8 +53,15 @@ internal sealed class MarkdownPage(string path)
     public string ReadProgram(string language) => Fence.Matches(_text).Single(block => block.Groups[1].Value == language).Groups[2].Value;
 
     /// <summary>The steps of all blocks that begin with a prompt: what is typed, and the lines that the page shows after it.</summary>
-    public IEnumerable<(string Typed, string[] Shown)> ReadSessions(string prompt) => Blocks.Where(block => block.StartsWith(prompt, StringComparison.Ordinal))
-        .SelectMany(block => $"\n{block}".Split($"\n{prompt}")[1..]).Select(step => step.TrimEnd('\n').Split('\n')).Select(lines => (lines[0], lines[1..]));
+    public IEnumerable<(string Typed, string[] Shown)> ReadSessions(string prompt) =>
+        Blocks.Where(block => block.StartsWith(prompt, StringComparison.Ordinal)).SelectMany(block => ReadSteps(block, prompt));
+
+    /// <summary>The steps of the first block that begins with a prompt.</summary>
+    public IEnumerable<(string Typed, string[] Shown)> ReadFirstSession(string prompt) =>
+        ReadSteps(Blocks.First(block => block.StartsWith(prompt, StringComparison.Ordinal)), prompt);
+
+    private static IEnumerable<(string Typed, string[] Shown)> ReadSteps(string block, string prompt) =>
+        $"\n{block}".Split($"\n{prompt}")[1..].Select(step => step.TrimEnd('\n').Split('\n')).Select(lines => (lines[0], lines[1..]));
 
     private static string Here([CallerFilePath] string source = "") => Path.GetDirectoryName(source)!;
 }
