@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using AkkaKv.EndToEnd.Tests.Clients;
 using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.EndToEnd.Tests.Manual.References;
 using AkkaKv.EndToEnd.Tests.Tls;
 
 namespace AkkaKv.EndToEnd.Tests.Operations;
@@ -15,7 +16,9 @@ public sealed class AlertMetricsTests(FailoverClusterFixture shared)
     [Fact]
     public async Task The_program_exports_every_metric_label_and_label_value_that_the_rules_use()
     {
-        ILookup<string, string> series = (await ScrapeAllRolesAsync()).ToLookup(name => name.Split('{')[0]);
+        // Only machines of akkakv start have these. The reference takes their names from the same exporters.
+        var ofMachines = AlertRules.Find(MetricReference.Write(), @"`(akkakv_(?:disk|cluster_backup|cluster_standby)_\w+)`");
+        ILookup<string, string> series = (await ScrapeAllRolesAsync()).Concat(ofMachines).ToLookup(name => name.Split('{')[0]);
         Assert.All(AlertRules.Read(), rule =>
         {
             var selectors = AlertRules.Selectors(rule).Where(selector => !AddedByPrometheus.Contains(selector.Metric));

@@ -22,6 +22,11 @@ tests:
       - { series: 'redis_aof_last_bgrewrite_status{job="akkakv", instance="a"}', values: 1+0x60 }
       - { series: 'redis_rdb_last_bgsave_status{job="akkakv", instance="a"}', values: 1+0x60 }
       - { series: 'akkakv_backup_lag_seconds{job="akkakv", instance="a"}', values: 1+0x60 }
+      - { series: 'akkakv_disk_size_bytes{job="akkakv", instance="a"}', values: 100+0x60 }
+      - { series: 'akkakv_disk_free_bytes{job="akkakv", instance="a"}', values: 15+0x60 }
+      - { series: 'akkakv_cluster_backup_enabled{job="akkakv", instance="a"}', values: 1+0x60 }
+      - { series: 'akkakv_cluster_backup_age_seconds{job="akkakv", instance="a"}', values: 2+0x60 }
+      - { series: 'akkakv_cluster_standby_lag_seconds{job="akkakv", instance="a"}', values: 1+0x60 }
     promql_expr_test:
       - { expr: 'count_over_time(ALERTS[1h])', eval_time: 1h, exp_samples: [] }
 
@@ -285,3 +290,51 @@ tests:
             exp_annotations:
               summary: The continuous backup is 16m 0s behind
               description: Newer writes cannot be restored. Read the log of a.
+
+  - name: one of two disks fills up
+    interval: 1m
+    input_series:
+      - { series: 'akkakv_disk_size_bytes{job="akkakv", instance="a"}', values: 1000x10 }
+      - { series: 'akkakv_disk_free_bytes{job="akkakv", instance="a"}', values: 50x10 }
+      - { series: 'akkakv_disk_size_bytes{job="akkakv", instance="b"}', values: 1000x10 }
+      - { series: 'akkakv_disk_free_bytes{job="akkakv", instance="b"}', values: 200x10 }
+    alert_rule_test:
+      - alertname: AkkaKvDiskAlmostFull
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: akkakv, instance: a }
+            exp_annotations:
+              summary: a has 5% of its disk left
+              description: Free some space, or enlarge the disk.
+
+  - name: one cluster's backup stalls, one has none, and one has a machine that is cut off
+    interval: 1m
+    input_series:
+      - { series: 'akkakv_cluster_backup_enabled{job="akkakv", instance="a"}', values: 1x60 }
+      - { series: 'akkakv_cluster_backup_age_seconds{job="akkakv", instance="a"}', values: 0+60x60 }
+      - { series: 'akkakv_cluster_backup_enabled{job="akkakv-without", instance="b"}', values: 0x60 }
+      - { series: 'akkakv_cluster_backup_age_seconds{job="akkakv-without", instance="b"}', values: 9000x60 }
+      - { series: 'akkakv_cluster_backup_enabled{job="akkakv-cut", instance="c"}', values: 1x60 }
+      - { series: 'akkakv_cluster_backup_age_seconds{job="akkakv-cut", instance="c"}', values: 0+60x60 }
+      - { series: 'akkakv_cluster_backup_age_seconds{job="akkakv-cut", instance="d"}', values: 1x60 }
+    alert_rule_test:
+      - alertname: AkkaKvClusterBackupBehind
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: akkakv }
+            exp_annotations:
+              summary: The cluster's own backup has no recent point
+              description: Newer writes cannot be restored. Run "akkakv status" for the cause.
+
+  - name: a standby falls behind
+    interval: 1m
+    input_series:
+      - { series: 'akkakv_cluster_standby_lag_seconds{job="akkakv", instance="a"}', values: 0+60x60 }
+    alert_rule_test:
+      - alertname: AkkaKvStandbyBehind
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: akkakv }
+            exp_annotations:
+              summary: The standby is more than a minute behind its primary
+              description: A promotion would lose the newer writes. Run "akkakv status" at the standby for the cause.

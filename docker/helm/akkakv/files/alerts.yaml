@@ -121,6 +121,33 @@ groups:
           summary: "{{ $labels.instance }} cannot write to its disk"
           description: Check the free space. Its log has the error.
 
+      - alert: AkkaKvDiskAlmostFull
+        expr: akkakv_disk_free_bytes{job=~".*akkakv.*"} / akkakv_disk_size_bytes{job=~".*akkakv.*"} < 0.1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its disk left"
+          description: Free some space, or enlarge the disk.
+
+      - alert: AkkaKvClusterBackupBehind
+        # Use the lowest age, because a machine that is cut off hears of no new points.
+        expr: |
+          min by (namespace, job) (akkakv_cluster_backup_age_seconds{job=~".*akkakv.*"}) > 300
+          and max by (namespace, job) (akkakv_cluster_backup_enabled{job=~".*akkakv.*"}) == 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: The cluster's own backup has no recent point
+          description: Newer writes cannot be restored. Run "akkakv status" for the cause.
+
+      - alert: AkkaKvStandbyBehind
+        expr: min by (namespace, job) (akkakv_cluster_standby_lag_seconds{job=~".*akkakv.*"}) > 60
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The standby is more than a minute behind its primary
+          description: A promotion would lose the newer writes. Run "akkakv status" at the standby for the cause.
+
       - alert: AkkaKvBackupBehind
         expr: akkakv_backup_lag_seconds{job=~".*akkakv.*"} > 300
         for: 10m
