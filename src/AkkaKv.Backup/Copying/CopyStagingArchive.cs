@@ -69,7 +69,7 @@ internal sealed class CopyStagingArchive : IAsyncDisposable
 
     public void Record(LiveCopyClusterReader source)
     {
-        var options = new RecorderOptions { HoldMs = 0, RebaseMinBytes = RebaseMinBytes, LastPointMs = _formerRunEndMs };
+        var options = new RecorderOptions { HoldMs = 0, KeepsHistory = false, RebaseMinBytes = RebaseMinBytes, LastPointMs = _formerRunEndMs };
         _recorder = new ClusterBackupRecorder(_loop, source.Finder, source.Access, _writer, options, Progress);
         _recording = _recorder.FollowAsync(_closed.Token);
     }

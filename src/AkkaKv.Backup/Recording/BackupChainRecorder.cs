@@ -57,10 +57,12 @@ internal sealed class BackupChainRecorder(BackupRecorderContext run, string shar
         }
         else
         {
+            var advice = run.Options.KeepsHistory
+                ? "If the shard was replaced by an empty one, only earlier restore points have its former data: restore with --at. Otherwise, if"
+                : "If";
             run.Loop.Log.Warning(
-                "{0} cannot continue the stream of {1}, so a new base snapshot is taken. If the shard was replaced by an empty one, "
-                    + "only earlier restore points have its former data: restore with --at. Otherwise, if this happens often, raise repl-backlog-size",
-                master, shard);
+                "{0} cannot continue the stream of {1}, so a new base snapshot is taken. {2} this happens often, raise repl-backlog-size",
+                master, shard, advice);
         }
 
         EndChain();

@@ -6,6 +6,9 @@ internal sealed record RecorderOptions
     /// <summary>How long masters may hold back replies, so that a restore point captures all shards at the same moment; 0: never.</summary>
     public int HoldMs { get; init; } = 10;
 
+    /// <summary>Whether an operator can restore earlier points. The archive of a copy or a standby has none.</summary>
+    public bool KeepsHistory { get; init; } = true;
+
     public long PointIntervalMs { get; init; } = 100;
 
     /// <summary>How often the masters are looked up while nothing contradicts them. Each lookup connects to every node.</summary>

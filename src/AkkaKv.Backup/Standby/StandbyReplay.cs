@@ -99,7 +99,7 @@ internal sealed class StandbyReplay(
         var plan = await ReplayStepPlan.FindAsync(work.Reader, target.Applied, point, stop);
         if (plan.Shards.FirstOrDefault(shard => !shard.IsContinuous && _resumedChains.ContainsValue(shard.To.ChainId)) is { } lacking)
         {
-            RequestSnapshot(lacking.To.ChainId);
+            RequestSnapshot(lacking.To);
             return false;
         }
 
@@ -109,11 +109,13 @@ internal sealed class StandbyReplay(
         return true;
     }
 
-    private void RequestSnapshot(string chainId)
+    private void RequestSnapshot(ShardRestorePosition shard)
     {
-        if (_rebasedChains.Add(chainId))
+        if (_rebasedChains.Add(shard.ChainId))
         {
-            loop.Log.Info("Slots have moved at the primary, so the standby waits for new snapshots");
+            var hasSameRules = target.Applied?.Shards[0].Slots.Placement.Equals(shard.Slots.Placement) != false;
+            loop.Log.Info(
+                "{0} at the primary, so the standby waits for new snapshots", hasSameRules ? "Slots have moved" : "The placement rules have changed");
             work.RequestRebase();
         }
     }

@@ -25,6 +25,7 @@ internal sealed class AttachedReplicas
     private const long ObserverDelayMs = 100;
 
     private readonly ReplicationHistory _history;
+    private readonly SwitchBacklog _switchBacklog;
     private readonly string _directory;
     private readonly ReplicationContext _context;
     private readonly ShardQuorum? _quorum;
@@ -53,6 +54,7 @@ internal sealed class AttachedReplicas
         ObserverSyncs = new FullSyncCoordinator(context, this, history, fullSync with { DelayMs = 0 }, streamDatabase);
         Refusals = new IncompatibleReplicas(context, history);
         DiskBacklog = new DiskBacklog(context, history, quorum, directory);
+        _switchBacklog = new SwitchBacklog(context, history.Buffer);
     }
 
     /// <summary>The settings for this node's connections to other servers; if null, TLS is not used.</summary>
@@ -229,6 +231,17 @@ internal sealed class AttachedReplicas
         var fromDisk = _history.Buffer.Covers(offset) ? null : DiskBacklog.FindRemainder(offset);
         replica.Feed.Cursor = _history.Buffer.OpenCursor(fromDisk?.File.End ?? offset, Settings.LagHardMax);
         replica.Actor.Post(new ReplicaActorMessage.BeginReplicaSync(decided, replica.Feed.Cursor, fromDisk));
+        if (replica.Handshake.IsObserver)
+        {
+            _switchBacklog.OnObserved(offset);
+        }
+    }
+
+    /// <summary>Decides which parts of the stream are kept beyond the backlog. Call several times a second.</summary>
+    public void ReviewBacklogs()
+    {
+        DiskBacklog.Review();
+        _switchBacklog.Review(Settings.LagHardMax);
     }
 
     /// <summary>The attached replica with the given session number, or null.</summary>
@@ -334,6 +347,7 @@ internal sealed class AttachedReplicas
         _wokenAt = _history.Offset;
         Wake(observers: false);
         DiskBacklog.OnAppended();
+        _switchBacklog.Review(Settings.LagHardMax);
     }
 
     /// <summary>

@@ -322,7 +322,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     {
         _replicas.FullSyncs.Cron();
         _replicas.ObserverSyncs.Cron();
-        _replicas.DiskBacklog.Review();
+        _replicas.ReviewBacklogs();
         Quorum.Cron();
         _smallMaster.Cron();
 
