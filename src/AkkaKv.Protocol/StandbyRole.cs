@@ -7,6 +7,7 @@ namespace AkkaKv.Protocol;
 /// <code>
 /// the primary:  Primary g -------------------------------&gt; Demoted g+1 ----------------------------&gt; Standby g+1
 /// the standby:  Standby g --&gt; Asked g --&gt; Switching g ---------------------&gt; Primary g+1
+/// called off:   the standby: Switching g --&gt; Reverting g --&gt; Standby g; in between, the primary: Demoted g+1 --&gt; Primary g
 /// by force:     any that refuses writes --&gt; Promoting g --&gt; Primary g+2
 /// </code>
 /// </remarks>
@@ -32,6 +33,9 @@ public enum StandbyRoleKind
 
     /// <summary>An operator has asked this standby to become a primary without its peer.</summary>
     Promoting,
+
+    /// <summary>The standby has called its switch off for good, and makes its peer the primary again.</summary>
+    Reverting,
 }
 
 /// <summary>A cluster's role, which is an entry of its catalog.</summary>
@@ -48,7 +52,8 @@ public sealed record StandbyRole(StandbyRoleKind Kind, long Generation, string P
 
     /// <summary>
     /// A Unix time in milliseconds. While a switch or a promotion is asked for: the time of that request. After a promotion: the time up to which the cluster
-    /// has its peer's writes, or 0 if that is not known.
+    /// has its peer's writes, or 0 if that is not known. A primary that a switch demotes or reinstates gets the time of that switch's request, so that a late
+    /// change of its role cannot take effect in another switch.
     /// </summary>
     public long TimeMs { get; init; }
 

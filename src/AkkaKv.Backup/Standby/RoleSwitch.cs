@@ -6,7 +6,8 @@ namespace AkkaKv.Backup.Standby;
 /// <summary>The follower's part of a switch: demotes the primary, applies its last writes, and promotes the standby.</summary>
 /// <remarks>
 /// Each step may be repeated, and the roles in the two catalogs say which is next. The standby is promoted only after every master of the primary has
-/// confirmed the demotion, so a kill leaves one primary or none, and the next follower finishes the switch.
+/// confirmed the demotion, so a kill leaves one primary or none, and the next follower finishes the switch. The primary is reinstated only after
+/// the standby has left the role from which this switch could promote it.
 /// </remarks>
 internal sealed class RoleSwitch(JobEventLoop loop, PairedCluster own, PairedCluster primary, StandbyReplay replay)
 {
@@ -15,7 +16,11 @@ internal sealed class RoleSwitch(JobEventLoop loop, PairedCluster own, PairedClu
     private const long OutboxPollMs = 10;
     private const long OutboxStalledAfterMs = 1_000;
 
+    /// <summary>Longer than a failover, and the time after which the status reports a stalled feed.</summary>
+    private const long CallOffAfterMs = 10_000;
+
     private bool _hasFeeds;
+    private long _stalledMs;
 
     /// <summary>Whether a standby with the given role may follow a cluster, which is so until the switch away from that cluster has ended.</summary>
     public static bool IsSourceOf(StandbyRole standby, string standbyId, StandbyRole source) => source.Peer == standbyId && source switch
@@ -24,6 +29,18 @@ internal sealed class RoleSwitch(JobEventLoop loop, PairedCluster own, PairedClu
         { Kind: StandbyRoleKind.Demoted } => source.Generation == standby.Generation + 1,
         _ => false,
     };
+
+    /// <summary>Makes the demoted cluster of a switch that was called off the primary again. A failure is thrown, and the call may then be repeated.</summary>
+    public static async Task RevertAsync(StandbyRole role, PairedCluster own, PairedCluster primary, CancellationToken stop)
+    {
+        var source = await primary.ReadAsync(stop);
+        if (source == DemotedBy(role, own.Id, source))
+        {
+            await primary.ChangeAsync(source, source with { Kind = StandbyRoleKind.Primary, Generation = role.Generation }, stop);
+        }
+
+        await own.ReplaceAsync(role, role with { Kind = StandbyRoleKind.Standby }, stop);
+    }
 
     /// <summary>Makes one attempt. A transient failure is thrown, and the attempt may then be repeated.</summary>
     public async Task RunAsync(StandbyRole role, CancellationToken stop)
@@ -46,7 +63,7 @@ internal sealed class RoleSwitch(JobEventLoop loop, PairedCluster own, PairedClu
             await ReachAsync(shards, stop);
 
             // An outbox that is stuck, or a feed that the standby refuses, must stop the switch while there still is a primary.
-            var early = await AwaitOutboxesAsync(sources, master => master.StalledMs < OutboxStalledAfterMs, stop);
+            var early = await AwaitOutboxesAsync(sources, master => master.StalledMs < OutboxStalledAfterMs, stop) ?? throw FeedIsStalled();
             await MirrorAsync(early[shards[0].Shard], masters, source, stop);
         }
 
@@ -55,7 +72,7 @@ internal sealed class RoleSwitch(JobEventLoop loop, PairedCluster own, PairedClu
             role = await own.ChangeAsync(role, role with { Kind = StandbyRoleKind.Switching }, stop);
         }
 
-        var demoted = new StandbyRole(StandbyRoleKind.Demoted, role.Generation + 1, own.Id) { Login = source.Login };
+        var demoted = DemotedBy(role, own.Id, source);
         if (source != demoted)
         {
             loop.Log.Info("Demoting the primary");
@@ -67,6 +84,12 @@ internal sealed class RoleSwitch(JobEventLoop loop, PairedCluster own, PairedClu
 
         // The outboxes are read only now, because a transaction across shards may have ended after the demotion.
         var last = await AwaitOutboxesAsync(sources, master => master.WaitingEntries == 0, stop);
+        if (last is null)
+        {
+            await CallOffIfStalledAsync(role, stop);
+            throw FeedIsStalled();
+        }
+
         if (_hasFeeds)
         {
             await ReachAsync(await sources.ConfirmAsync(_ => true, stop), stop);
@@ -80,20 +103,38 @@ internal sealed class RoleSwitch(JobEventLoop loop, PairedCluster own, PairedClu
             stop);
     }
 
-    private async Task<Dictionary<string, MasterDefinitions>> AwaitOutboxesAsync(
+    private static StandbyRole DemotedBy(StandbyRole standby, string standbyId, StandbyRole source) =>
+        new(StandbyRoleKind.Demoted, standby.Generation + 1, standbyId) { TimeMs = standby.TimeMs, Login = source.Login };
+
+    private static BackupException FeedIsStalled() =>
+        new(BackupFailureKind.Unreachable, "Entries of a change feed have not reached its stream at the primary");
+
+    /// <summary>Neither cluster takes writes meanwhile, and nothing says that the feed will ever go on.</summary>
+    private async Task CallOffIfStalledAsync(StandbyRole role, CancellationToken stop)
+    {
+        if (_stalledMs >= CallOffAfterMs)
+        {
+            loop.Log.Warning("The switch is called off, because a change feed is stalled at the primary. That cluster gets its role back");
+            await own.ChangeAsync(role, role with { Kind = StandbyRoleKind.Reverting }, stop);
+        }
+    }
+
+    /// <summary>Returns null if a master is not ready in time.</summary>
+    private async Task<Dictionary<string, MasterDefinitions>?> AwaitOutboxesAsync(
         MasterRoll sources, Func<MasterDefinitions, bool> isReady, CancellationToken stop)
     {
         for (var endMs = loop.NowMs + OutboxWaitMs; loop.NowMs < endMs; await loop.DelayAsync(OutboxPollMs, stop))
         {
             var found = await sources.ReadDefinitionsAsync(stop);
             _hasFeeds |= found.Values.Any(master => master.HasFeeds);
+            _stalledMs = found.Values.Max(master => master.StalledMs);
             if (found.Values.All(isReady))
             {
                 return found;
             }
         }
 
-        throw new BackupException(BackupFailureKind.Unreachable, "Entries of a change feed have not reached its stream at the primary");
+        return null;
     }
 
     private async Task MirrorAsync(MasterDefinitions definitions, MasterRoll masters, StandbyRole source, CancellationToken stop) =>

@@ -39,7 +39,7 @@ internal sealed class StandbyFollower(
         {
             try
             {
-                await FollowAsync(role, directory, stop);
+                await (role.Kind == StandbyRoleKind.Reverting ? RoleSwitch.RevertAsync(role, _own, _primary, stop) : FollowAsync(role, directory, stop));
             }
             catch (BackupException e)
             {
@@ -86,7 +86,7 @@ internal sealed class StandbyFollower(
         }
     }
 
-    /// <summary>Returns when the generation has ended.</summary>
+    /// <summary>Returns when the generation has ended, or a switch was called off.</summary>
     private async Task FollowAsync(StandbyRole role, WorkDirectory directory, CancellationToken stop)
     {
         var position = new StandbyProgress(role.Generation);
@@ -173,7 +173,7 @@ internal sealed class StandbyFollower(
             }
 
             var role = await ReadRoleAsync(stop);
-            if (!role.IsReadOnly || role.Generation != generation)
+            if (!role.IsReadOnly || role.Generation != generation || role.Kind == StandbyRoleKind.Reverting)
             {
                 return;
             }

@@ -85,10 +85,11 @@ internal sealed class StandbyPair(JobEventLoop loop, PairedCluster own)
             return null;
         }
 
-        // Just after a switch, the former primary has yet to begin following.
-        for (var endMs = loop.NowMs + WaitMaxMs; role.Kind == StandbyRoleKind.Demoted && loop.NowMs < endMs; role = await own.AwaitRoleAsync(stop))
+        // Just after a switch, the former primary has yet to begin following. One that was called off must end first too.
+        for (var endMs = loop.NowMs + WaitMaxMs; role.Kind is StandbyRoleKind.Demoted or StandbyRoleKind.Reverting && loop.NowMs < endMs;)
         {
             await loop.DelayAsync(PollMs, stop);
+            role = await own.AwaitRoleAsync(stop);
         }
 
         if (role.Kind is not (StandbyRoleKind.Standby or StandbyRoleKind.Asked or StandbyRoleKind.Switching))
@@ -108,8 +109,11 @@ internal sealed class StandbyPair(JobEventLoop loop, PairedCluster own)
             { Kind: StandbyRoleKind.Primary, Start.Length: > 0 } promoted => promoted,
             { Kind: StandbyRoleKind.Switching } => throw new BackupException(BackupFailureKind.Unreachable,
                 "The switch has begun, and goes on by itself. Neither cluster may take writes until then. If the primary is lost, run akkakv standby promote."),
+            { Kind: StandbyRoleKind.Reverting } => throw new BackupException(BackupFailureKind.Unreachable,
+                "The switch was called off, because a change feed is stalled at the primary. That cluster takes writes again as soon as this one reaches it."),
             _ => throw new BackupException(BackupFailureKind.Unreachable,
-                "Nothing was switched, because the standby has not caught up with its primary, or its role was changed. akkakv status shows both."),
+                "Nothing was switched, because the standby has not caught up with its primary, a change feed is stalled there, or a role was changed. "
+                    + "akkakv status on both clusters shows which."),
         };
     }
 
@@ -135,7 +139,7 @@ internal sealed class StandbyPair(JobEventLoop loop, PairedCluster own)
             throw new BackupException(BackupFailureKind.InUse, $"This cluster's role has changed to {other.Name} meanwhile. Run this again.");
         }
 
-        var before = role.Kind == StandbyRoleKind.Switching ? role : role with { Kind = StandbyRoleKind.Standby };
+        var before = role.Kind is StandbyRoleKind.Switching or StandbyRoleKind.Reverting ? role : role with { Kind = StandbyRoleKind.Standby };
         var found = await AwaitPromotionAsync(promoting, before, stop);
         return !found.IsReadOnly ? found
             : acceptsLoss ? await ForceAsync(found, stop)

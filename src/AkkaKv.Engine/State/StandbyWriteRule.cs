@@ -11,7 +11,7 @@ internal static class StandbyWriteRule
     public static ReadOnlySpan<byte> IsStandby => "STANDBY This cluster is a standby. Send writes to its primary"u8;
 
     /// <summary>The code makes routers and clients try again.</summary>
-    private static ReadOnlySpan<byte> InDoubt => "LOADING This master has not confirmed yet whether its cluster is the primary or the standby"u8;
+    public static ReadOnlySpan<byte> InDoubt => "LOADING This master has not confirmed yet whether its cluster is the primary or the standby"u8;
 
     /// <summary>The error for a write of the session; empty if it may write. A slot move writes whatever the role is.</summary>
     public static ReadOnlySpan<byte> FindRefusal(ServerSettings settings, ClientSession session)

@@ -14,8 +14,18 @@ internal sealed class StandbyCommands(CatalogGate catalog, IReplicationControl r
 {
     private const int RoleBytesMax = 256 * 1024;
 
-    /// <summary>Gives the role by which this node acts.</summary>
-    public static void Role(CommandContext context) => context.Reply.Bulk(context.Settings.Role.ToString());
+    /// <summary>Gives the role by which this node acts. A follower must not give a switch up because of a role that may be outdated.</summary>
+    public static void Role(CommandContext context)
+    {
+        if (context.Settings.IsRoleInDoubt)
+        {
+            context.Reply.Error(StandbyWriteRule.InDoubt);
+        }
+        else
+        {
+            context.Reply.Bulk(context.Settings.Role.ToString());
+        }
+    }
 
     /// <summary>Makes the connection that of a follower, whose writes are taken only as long as the cluster is a standby of the given generation.</summary>
     public static void Follow(CommandContext context)

@@ -47,15 +47,47 @@ public sealed class StandbyFeedTests(ITestOutputHelper output) : StandbyTestBase
         AssertEachChangeOnce(West);
     }
 
-    [Fact]
-    public void Removing_a_feed_ends_a_switch_that_waits_for_it()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_feed_that_stalls_after_the_demotion_calls_the_switch_off(bool killsFollower)
     {
-        var (command, _) = DemoteWithWaitingEntries();
+        var (command, cut) = DemoteWithWaitingEntries();
+        var (follower, snapshots) = (Tool.Running.Single(process => process != command), Snapshots);
+        StartFollower(East);
+        var (east, west) = (new CountingWriter(EntryOf(East)), new CountingWriter(EntryOf(West)));
+        if (killsFollower)
+        {
+            KillWhenCallingOff(follower);
+            StartFollower(West);
+        }
 
-        Do(East, "FEED REMOVE changes");
-        AwaitEnd(command);
+        AssertRefused("a change feed is stalled", command);
+        Await("writes at the old primary", () => east.Acknowledged > 0, timeoutMs: 1_000);
+        End(east, west);
+        Assert.Equal((StandbyRoleKind.Primary, StandbyRoleKind.Standby, 0), (RoleOf(East).Kind, RoleOf(West).Kind, west.Acknowledged));
+
+        East.Fabric.Remove(cut);
+        AssertEachChangeOnce(East);
+        AwaitEnd(Switch(West));
+        AssertEachChangeOnce(West);
         Assert.Equal(CountersOf(East), CountersOf(West));
-        Assert.Empty(Call(EntryOf(West), "FEED", "LIST").Items);
+        Assert.Equal(snapshots, Snapshots);
+    }
+
+    [Fact]
+    public void A_late_request_of_a_switch_that_was_called_off_changes_no_role()
+    {
+        var (command, cut) = DemoteWithWaitingEntries();
+        var demoted = RoleOf(East);
+        AssertRefused("a change feed is stalled", command);
+        var reinstated = RoleOf(East);
+        East.Fabric.Remove(cut);
+        AwaitEnd(Switch(West));
+
+        Ask(EntryOf(East), "STANDBY", "SET", demoted.ToString(), reinstated.ToString());
+
+        Assert.Equal((StandbyRoleKind.Demoted, StandbyRoleKind.Primary), (RoleOf(East).Kind, RoleOf(West).Kind));
     }
 
     [Fact]
@@ -129,6 +161,23 @@ public sealed class StandbyFeedTests(ITestOutputHelper output) : StandbyTestBase
         Assert.NotEqual(0, WaitingAt(East));
         Assert.Equal((StandbyRoleKind.Demoted, StandbyRoleKind.Switching), (RoleOf(East).Kind, RoleOf(West).Kind));
         return (command, cut);
+    }
+
+    /// <summary>Kills the follower between the two changes of a role.</summary>
+    private void KillWhenCallingOff(SimulatedBackupToolProcess follower)
+    {
+        var isCalledOff = false;
+        West.Fabric.Sent += (end, bytes) => isCalledOff |= end.Host == follower.Address && bytes.IndexOf("reverting/"u8) >= 0;
+        for (var endMs = World.Queue.NowMs + PatienceMs; !isCalledOff; World.Run(1))
+        {
+            Assert.True(World.Queue.NowMs < endMs);
+        }
+
+        var reconnect = BackupToolMachine.CutOff([.. East.Hosts]);
+        Await("the new role", () => RoleOf(West).Kind == StandbyRoleKind.Reverting);
+        follower.Kill();
+        reconnect();
+        Assert.Equal(StandbyRoleKind.Demoted, RoleOf(East).Kind);
     }
 
     private FirewallRule[] CutShardsApart()
