@@ -82,4 +82,10 @@ public sealed record LeaseGrant(string MasterName, string RunId, int Term, long 
 
     /// <summary>The generation of the voters to which the sentinel belongs; 0 without a roster. Only grants of one generation make a majority.</summary>
     public long Generation { get; init; }
+
+    /// <summary>
+    /// Whether the sentinel's catalog makes the cluster a primary or a standby. Every lease has a grant of a sentinel that has accepted the pairing, so even a
+    /// new master that has missed it knows that it must check its role.
+    /// </summary>
+    public bool IsPaired { get; init; }
 }

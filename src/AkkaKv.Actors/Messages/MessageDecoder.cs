@@ -69,6 +69,7 @@ internal static class MessageDecoder
             IsEstablished = m.IsEstablished,
             SlotMap = m.SlotMap,
             Generation = m.Generation,
+            IsPaired = m.IsPaired,
         },
         { LeaseReturned: { } of } => new LeaseReturned(of.MasterName, of.RunId, of.Term),
         { HandoverRequest: { Master: { } of } m } => new HandoverRequest(of.MasterName, of.RunId, of.Term) { LacksData = m.LacksData },

@@ -154,6 +154,7 @@ internal static class MessageEncoder
         IsEstablished = m.IsEstablished,
         SlotMap = m.SlotMap,
         Generation = m.Generation,
+        IsPaired = m.IsPaired,
     };
 
     private static Wire.SentinelHello Encode(SentinelHello m) => new()

@@ -194,7 +194,11 @@ internal sealed class SentinelActor : LightweightReceiveActor, IWithTimers
 
     private void ReceiveFromNodes(NodeReportRouter reports, SentinelLeases leases)
     {
-        Receive<LeaseMessage>(message => leases.OnMessage(message, _seat?.ForGrants(ReplyTo) ?? ReplyTo));
+        Receive<LeaseMessage>(message =>
+        {
+            var master = _seat?.ForGrants(ReplyTo) ?? ReplyTo;
+            leases.OnMessage(message, _catalog?.ForGrants(master) ?? master);
+        });
         Receive<PeerMessage>(OnPeerMessage);
         Receive<NodeAnnouncement>(announcement =>
         {

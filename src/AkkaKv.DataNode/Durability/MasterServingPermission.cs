@@ -44,6 +44,7 @@ internal sealed class MasterServingPermission(WriteFence? fence, ShardQuorum quo
         }
 
         var right = isReplica ? MasterWritePermission.Granted : quorum.GetWritePermission(fence.GetWritePermission(), isReady, dropReplicas);
+        engine().Settings.IsPairedAtSentinels = fence.IsPaired;
         if (quorum.IsOn)
         {
             ShowQuorum(fence, right, isReplica);

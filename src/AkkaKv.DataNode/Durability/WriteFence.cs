@@ -20,6 +20,7 @@ internal sealed class WriteFence(IClock clock)
     private long _overdueFrom;
     private long _slotMapNeeded;
     private long _slotMapKnown;
+    private volatile bool _isPaired;
     private string _clusterId = "";
 
     /// <summary>Raised when <see cref="Current"/> has changed, inside the keyspace actor.</summary>
@@ -55,6 +56,9 @@ internal sealed class WriteFence(IClock clock)
         get => Volatile.Read(ref _slotMapKnown);
         set => Volatile.Write(ref _slotMapKnown, value);
     }
+
+    /// <summary>The lease's <see cref="WriteLease.IsPaired"/>. It is stored before the lease's expiry time, so read it after <see cref="Holds"/>.</summary>
+    public bool IsPaired => _isPaired;
 
     /// <summary>This node's cluster id, which is sent with each lease request.</summary>
     public string ClusterId
@@ -113,7 +117,7 @@ internal sealed class WriteFence(IClock clock)
     }
 
     /// <summary>Stores the renewed lease of a term. Does nothing if that term is over.</summary>
-    public void Renew(int term, long heldUntil, long refusesFrom, int grants, QuorumLease? quorum, long slotMap)
+    public void Renew(int term, long heldUntil, long refusesFrom, int grants, QuorumLease? quorum, long slotMap, bool isPaired)
     {
         lock (_gate)
         {
@@ -136,6 +140,7 @@ internal sealed class WriteFence(IClock clock)
                 Volatile.Write(ref _overdueFrom, renewedAt + ((heldUntil - renewedAt) * 2 / 5));
             }
 
+            _isPaired = isPaired;
             Volatile.Write(ref _slotMapNeeded, slotMap);
             Volatile.Write(ref _heldUntil, heldUntil);
             Volatile.Write(ref _refusesFrom, refusesFrom);

@@ -62,6 +62,9 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
     /// </remarks>
     public long SlotMap { get; private set; }
 
+    /// <summary>Whether a grant of this term has had <see cref="LeaseGrant.IsPaired"/>.</summary>
+    public bool IsPaired { get; private set; }
+
     /// <summary>
     /// Whether lease requests ask the sentinels to record that the shard's quorum holds acknowledged writes; see <see cref="LeaseRequest.Establishes"/>.
     /// </summary>
@@ -118,6 +121,7 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
             return;
         }
 
+        IsPaired |= grant.IsPaired;
         if (grant.Generation > _generation)
         {
             _generation = grant.Generation;

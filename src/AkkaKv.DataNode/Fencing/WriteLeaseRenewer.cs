@@ -143,7 +143,7 @@ internal sealed class WriteLeaseRenewer(
             ? new QuorumLease(lease.Epoch, lease.IsEstablishedSomewhere(now), lease.IsEstablished(now))
             : fence.Quorum;
         var isNews = quorum != fence.Quorum;
-        fence.Renew(_term, lease.HeldUntil, lease.RefusesFrom, lease.CountGrants(now), quorum, lease.SlotMap);
+        fence.Renew(_term, lease.HeldUntil, lease.RefusesFrom, lease.CountGrants(now), quorum, lease.SlotMap, lease.IsPaired);
         var right = fence.GetWritePermission();
         if (right == MasterWritePermission.Granted && _firstAwaitedSince is { } since)
         {

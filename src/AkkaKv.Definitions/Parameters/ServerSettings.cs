@@ -170,8 +170,11 @@ public sealed class ServerSettings : ISettingValues
     /// <summary>Whether the node may have missed a change of the catalog.</summary>
     public bool IsCatalogUnchecked { get; set; }
 
+    /// <summary>Whether this master's lease says that the cluster is in a pair, which the node's own catalog may not.</summary>
+    public bool IsPairedAtSentinels { get; set; }
+
     /// <summary>Whether the cluster is in a pair, and the node may have missed a switch.</summary>
-    public bool IsRoleInDoubt => IsCatalogUnchecked && Role.Kind != StandbyRoleKind.None;
+    public bool IsRoleInDoubt => IsCatalogUnchecked && (Role.Kind != StandbyRoleKind.None || IsPairedAtSentinels);
 
     /// <summary>Whether nothing expires or is evicted here, because another server decides that: in <c>import-mode</c>, and at a standby.</summary>
     public bool FollowsSource => ImportMode || Role.IsReadOnly || IsRoleInDoubt;

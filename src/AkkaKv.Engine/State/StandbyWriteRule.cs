@@ -16,7 +16,7 @@ internal static class StandbyWriteRule
     /// <summary>The error for a write of the session; empty if it may write. A slot move writes whatever the role is.</summary>
     public static ReadOnlySpan<byte> FindRefusal(ServerSettings settings, ClientSession session)
     {
-        if (settings.Role.Generation == 0 || session.Import is not null)
+        if ((settings.Role.Generation == 0 && !settings.IsPairedAtSentinels) || session.Import is not null)
         {
             return default;
         }

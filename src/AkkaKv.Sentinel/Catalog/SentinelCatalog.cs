@@ -37,6 +37,7 @@ internal sealed class SentinelCatalog
     private readonly MachineServices _machine;
     private readonly ILog _log;
     private readonly DeclaredVoters _voters;
+    private readonly bool _hasShards;
     private readonly CatalogFile _file;
     private readonly CatalogFollowers _followers;
     private readonly ConsensusEffectQueue<ClusterCatalog> _todo;
@@ -44,7 +45,7 @@ internal sealed class SentinelCatalog
     private readonly Dictionary<string, CatalogResendPacer> _sentWhole = [];
 
     /// <summary>The state that is on the disk, or is being written.</summary>
-    private ConsensusState<ClusterCatalog> _state;
+    private volatile ConsensusState<ClusterCatalog> _state;
 
     /// <summary>Null until the cluster has its id and the feature level, and a data node has reported.</summary>
     private CatalogConsensus? _consensus;
@@ -66,6 +67,7 @@ internal sealed class SentinelCatalog
         MachineServices machine, ILog log)
     {
         (_profile, _peers, _scheduler, _machine, _log) = (profile, peers, scheduler, machine, log);
+        _hasShards = shards is not null;
 
         // Redis Sentinels among the voters have no catalog.
         _voters = DeclaredVoters.Of(
@@ -153,6 +155,9 @@ internal sealed class SentinelCatalog
             Step(null);
         }
     }
+
+    /// <summary>Wraps a master's mailbox so that the grants in it have <see cref="LeaseGrant.IsPaired"/>. The result is safe from any thread.</summary>
+    public IMailbox ForGrants(IMailbox master) => new GrantMailbox(master, this);
 
     /// <summary>Waits for a running write, because the sentinel reads the file when it restarts.</summary>
     public void Close() => _machine.Workers.WaitUntil(() => !_isFileBusy, Timeout.InfiniteTimeSpan);
@@ -368,5 +373,15 @@ internal sealed class SentinelCatalog
             _todo.OnWritten();
             Step(null);
         }
+    }
+
+    private bool IsPaired(string masterName) =>
+        _state.Accepted?.Entries.GetValueOrDefault(new GroupKey(_hasShards ? "" : masterName, StandbyRole.Key)) is { } entry
+        && StandbyRole.Parse(entry.Value) is { Kind: not StandbyRoleKind.None };
+
+    private sealed class GrantMailbox(IMailbox master, SentinelCatalog catalog) : IMailbox
+    {
+        public void Post(object message) =>
+            master.Post(message is LeaseGrant grant && catalog.IsPaired(grant.MasterName) ? grant with { IsPaired = true } : message);
     }
 }

@@ -33,6 +33,9 @@ internal sealed class SimulatedCluster
     /// </summary>
     public bool NeedsConvergence { get; init; }
 
+    /// <summary>Chooses, by the receiving host and the message, which actor messages get lost; null: none.</summary>
+    public Func<string, object, bool>? Loses { get; set; }
+
     public NetworkFabric Fabric => _fabric;
 
     public void Add(SimulatedMember member) => _members.Add(member);

@@ -50,7 +50,7 @@ internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMembe
 
         cluster.Observe(self, message);
         var (length, unpack) = Pack(message);
-        if ((only ?? cluster.At(host)) is not { IsAlive: true } target)
+        if ((only ?? cluster.At(host)) is not { IsAlive: true } target || cluster.Loses?.Invoke(host, message) == true)
         {
             return;
         }

@@ -33,7 +33,7 @@ public sealed class ConnectionRequestProcessingTests : IKeyspaceWorkRunner, IDis
     public ConnectionRequestProcessingTests()
     {
         var fence = new WriteFence(_machine);
-        fence.Renew(term: 0, LeaseEndMs, LeaseEndMs, grants: 2, quorum: null, slotMap: 0);
+        fence.Renew(term: 0, LeaseEndMs, LeaseEndMs, grants: 2, quorum: null, slotMap: 0, isPaired: false);
         _turn = new KeyspaceWorkContext(_node.Engine, new ReplyDurabilityGate(_machine, quorum: null), fence, _machine.Machine);
         _context = new ClientConnectionServices(
             _outside, new FakeNetworkAndMailbox(), new TrafficCounters(), new BusyScriptResponder(_machine), _machine, new ManualBackgroundWorkRunner(),

@@ -1,6 +1,7 @@
 using AkkaKv.Backup;
 using AkkaKv.Backup.Restoring;
 using AkkaKv.Backup.Stores;
+using AkkaKv.Cluster.Catalog;
 using AkkaKv.Protocol;
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Links;
@@ -153,6 +154,41 @@ public sealed class StandbySwitchTests(ITestOutputHelper output) : StandbyTestBa
         Assert.StartsWith("LOADING This master has not confirmed", Ask(node, "SET", "key", "1"), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_node_that_has_missed_the_pairing_too_takes_no_write_as_a_master(bool hasShards)
+    {
+        StartBoth(hasShards ? Sharded(1) : new() { AppendFsync = null }, Sharded(1));
+        var master = KeepCatalogFromReplicas();
+        Pair();
+        AwaitEnd(Switch(West));
+
+        var successor = ReplaceMaster(master);
+
+        Assert.Equal("", Info(successor, "persistence", "standby_role"));
+        Assert.StartsWith("LOADING This master has not confirmed", Ask(successor, "SET", "key", "1"), StringComparison.Ordinal);
+        East.Membership.Loses = null;
+        AwaitReply("STANDBY This cluster is a standby", successor, "SET", "key", "1");
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Without_a_standby_a_new_master_takes_writes_although_it_cannot_check_its_catalog(bool hadStandby)
+    {
+        StartBoth(Sharded(1), Sharded(1));
+        if (hadStandby)
+        {
+            AwaitEnd(Add(East, West));
+            AwaitEnd(Remove(East));
+        }
+
+        var successor = ReplaceMaster(KeepCatalogFromReplicas());
+
+        Assert.Equal("OK", Ask(successor, "SET", "key", "1"));
+    }
+
     [Fact]
     public void A_client_that_waits_at_the_old_primary_pops_nothing()
     {
@@ -293,6 +329,24 @@ public sealed class StandbySwitchTests(ITestOutputHelper output) : StandbyTestBa
 
         Assert.Equal(0, AwaitEnd(Promote(West, acceptsLoss: true))!.TimeMs);
         Do(West, "SET key 1");
+    }
+
+    /// <summary>Returns the master. The replicas still get a lease, as a node does that loses the sentinels just after its promotion.</summary>
+    private SimulatedHost KeepCatalogFromReplicas()
+    {
+        var master = East.Monitoring.Masters.Single();
+        var replicas = East.DataHosts.Except([master]).Select(node => node.Address).ToHashSet();
+        East.Membership.Loses = (host, message) => message is CatalogMessage && replicas.Contains(host);
+        return master;
+    }
+
+    private SimulatedHost ReplaceMaster(SimulatedHost master)
+    {
+        Kill(master);
+        SimulatedHost? successor = null;
+        Await("a new master", () => (successor = East.DataHosts.FirstOrDefault(node => Info(node, "replication", "write_lease") == "held")) is not null);
+        World.Run(3_000);
+        return successor!;
     }
 
     private static FirewallRule Drop(SimulatedHost from, SimulatedHost to) =>

@@ -75,6 +75,12 @@ public abstract class StandbyTestBase(ITestOutputHelper output) : BackupTestBase
     private protected SimulatedBackupToolProcess<StandbyRole?> Promote(ClusterSimulation standby, bool acceptsLoss = false) =>
         Command(standby, OtherOf(standby), (_, pair, _, stop) => pair.PromoteAsync(acceptsLoss, stop));
 
+    private protected SimulatedBackupToolProcess<bool> Remove(ClusterSimulation primary) => Command(primary, OtherOf(primary), async (_, pair, _, stop) =>
+    {
+        await pair.RemoveAsync(stop);
+        return true;
+    });
+
     /// <summary>Each follower gets a new directory, as on another machine.</summary>
     private protected SimulatedBackupToolProcess StartFollower(ClusterSimulation standby)
     {
