@@ -18,7 +18,6 @@ public abstract class ScriptedTestBase(ITestOutputHelper output) : IDisposable
     private protected const string NoAnswer = "no answer";
     private protected const long PatienceMs = 90_000;
 
-    private const ulong Seed = 1;
     private const long ReplyMaxMs = 30_000;
     private const long LookEveryMs = 50;
     private const int ShownLinesMax = 200;
@@ -27,6 +26,9 @@ public abstract class ScriptedTestBase(ITestOutputHelper output) : IDisposable
     private ClusterSimulation? _world;
 
     private protected ClusterSimulation World => _world ?? throw new InvalidOperationException("The cluster is not started.");
+
+    /// <summary>The seed of the simulation. Set it before the cluster starts.</summary>
+    private protected ulong Seed { get; set; } = 1;
 
     private protected SimulatedHost Router => World.Hosts.First(host => host.HasRouter);
 

@@ -7,17 +7,17 @@ namespace AkkaKv.Simulation.Backups.Standby;
 internal sealed class CountingWriter
 {
     private const int Counters = 8;
-    private const long PauseUs = 5_000;
 
     private readonly SimulatedHost _router;
     private readonly bool _usesTransactions;
+    private readonly long _pauseUs;
     private SimulatedRespClient _link;
     private int _sent;
     private bool _isStopping;
 
-    public CountingWriter(SimulatedHost router, bool usesTransactions = false)
+    public CountingWriter(SimulatedHost router, bool usesTransactions = false, long pauseUs = 5_000)
     {
-        (_router, _usesTransactions) = (router, usesTransactions);
+        (_router, _usesTransactions, _pauseUs) = (router, usesTransactions, pauseUs);
         _link = Connect();
         Send();
     }
@@ -32,6 +32,12 @@ internal sealed class CountingWriter
 
     public long? LastAckMs { get; private set; }
 
+    /// <summary>When the last acknowledged write was sent.</summary>
+    public long? LastTakenSentMs { get; private set; }
+
+    /// <summary>The values that the acknowledged increments have returned.</summary>
+    public List<(string Key, long Value)> Results { get; } = [];
+
     public bool HasEnded { get; private set; }
 
     /// <summary>Keys of several shards.</summary>
@@ -45,6 +51,7 @@ internal sealed class CountingWriter
     {
         string[][] increments = [.. Keys.Select(key => (string[])["INCR", key])];
         string[][] commands = _usesTransactions ? [["MULTI"], .. increments, ["EXEC"]] : [.. increments, ["RPUSH", "order", $"{_sent++}"]];
+        var sentMs = _router.World.Queue.NowMs;
         _link.Send(commands, 10_000, (replies, _) =>
         {
             var results = _usesTransactions ? [.. Enumerable.Repeat(replies[^1], Counters)] : replies[..Counters];
@@ -54,13 +61,16 @@ internal sealed class CountingWriter
             if (taken > 0)
             {
                 (FirstAckMs, LastAckMs) = (FirstAckMs ?? _router.World.Queue.NowMs, _router.World.Queue.NowMs);
+                LastTakenSentMs = sentMs;
+                var values = _usesTransactions ? [.. replies[^1]!.Items] : results;
+                Results.AddRange(Keys.Zip(values).Where(pair => pair.Second is { IsError: false }).Select(pair => (pair.First, pair.Second!.Integer)));
             }
 
             HasEnded = _isStopping;
             if (!HasEnded)
             {
                 _link = replies[^1] is null ? Connect() : _link;
-                _router.World.Queue.After(PauseUs, Send);
+                _router.World.Queue.After(_pauseUs, Send);
             }
         });
     }

@@ -8,8 +8,6 @@ namespace AkkaKv.Simulation.Backups.Standby;
 /// <summary>A change feed goes on across switches with each change once, and shows a forced promotion as a gap.</summary>
 public sealed class StandbyFeedTests(ITestOutputHelper output) : StandbyTestBase(output)
 {
-    private const string AddFeed = "FEED ADD changes PREFIX counter VALUES 20";
-
     private static string[] Increments => [.. CountingWriter.Keys.Select(key => $"INCR {key}")];
 
     [Theory]
@@ -155,7 +153,7 @@ public sealed class StandbyFeedTests(ITestOutputHelper output) : StandbyTestBase
         Pair();
         var writer = new CountingWriter(EntryOf(East));
         var command = BeginSwitch(West);
-        var cut = CutShardsApart();
+        var cut = CutFirstShardOff(East);
         World.Run(8_000);
         End(writer);
         Assert.NotEqual(0, WaitingAt(East));
@@ -178,39 +176,5 @@ public sealed class StandbyFeedTests(ITestOutputHelper output) : StandbyTestBase
         follower.Kill();
         reconnect();
         Assert.Equal(StandbyRoleKind.Demoted, RoleOf(East).Kind);
-    }
-
-    private FirewallRule[] CutShardsApart()
-    {
-        FirewallRule[] cut =
-        [
-            .. from one in East.DataHosts.Take(3)
-               from other in East.DataHosts.Skip(3)
-               from rule in (FirewallRule[])[Drop(one, other), Drop(other, one)]
-               select rule,
-        ];
-        East.Fabric.Add(cut);
-        return cut;
-
-        static FirewallRule Drop(SimulatedHost from, SimulatedHost to) =>
-            new(from.Address, to.Address, SimulatedClusterTopology.DataPort, PacketDeliveryOutcome.Dropped);
-    }
-
-    private int WaitingAt(ClusterSimulation cluster) => cluster.Monitoring.Masters.Count(master => Info(master, "feeds", "feed_waiting_entries") != "0");
-
-    private List<RespValue> EntriesAt(ClusterSimulation cluster) => [.. Call(EntryOf(cluster), "XRANGE", "changes", "-", "+").Items.Select(entry => entry[1])];
-
-    private void AssertEachChangeOnce(ClusterSimulation cluster)
-    {
-        Await("empty outboxes", () => WaitingAt(cluster) == 0);
-        var (entries, counters) = (EntriesAt(cluster), CountersOf(cluster));
-        Assert.DoesNotContain(entries, entry => entry.Field("event") != "incrby");
-        Assert.Equal(UpTo(counters.Sum()), entries.Select(entry => entry.Field("seq")));
-        foreach (var (key, count) in CountingWriter.Keys.Zip(counters))
-        {
-            Assert.Equal(UpTo(count), entries.Where(entry => entry.Field("key") == key).Select(entry => entry.Field("value")));
-        }
-
-        static IEnumerable<string> UpTo(long last) => Enumerable.Range(1, (int)last).Select(number => $"{number}");
     }
 }

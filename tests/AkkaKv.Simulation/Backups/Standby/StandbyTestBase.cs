@@ -5,6 +5,7 @@ using AkkaKv.Backup.Standby;
 using AkkaKv.Backup.Stores;
 using AkkaKv.Protocol;
 using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Links;
 using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Backups.Standby;
@@ -13,6 +14,7 @@ namespace AkkaKv.Simulation.Backups.Standby;
 public abstract class StandbyTestBase(ITestOutputHelper output) : BackupTestBase(output)
 {
     private protected const string Archive = "/former-primary";
+    private protected const string AddFeed = "FEED ADD changes PREFIX counter VALUES 20";
 
     private int _followers;
 
@@ -131,6 +133,41 @@ public abstract class StandbyTestBase(ITestOutputHelper output) : BackupTestBase
 
         List<KeyValuePair<string, string>> KeysOf(ClusterSimulation cluster) =>
             [.. DataOf(cluster).Where(key => cluster != standby || !key.Key.Contains("akkakv:copy-in-progress", StringComparison.Ordinal))];
+    }
+
+    /// <summary>Drops the packets between the first shard and the others, which stalls a feed. Returns the rules that it has added.</summary>
+    private protected static FirewallRule[] CutFirstShardOff(ClusterSimulation cluster)
+    {
+        FirewallRule[] cut =
+        [
+            .. from one in cluster.DataHosts.Take(3)
+               from other in cluster.DataHosts.Skip(3)
+               from rule in (FirewallRule[])[Drop(one, other), Drop(other, one)]
+               select rule,
+        ];
+        cluster.Fabric.Add(cut);
+        return cut;
+
+        static FirewallRule Drop(SimulatedHost from, SimulatedHost to) =>
+            new(from.Address, to.Address, SimulatedClusterTopology.DataPort, PacketDeliveryOutcome.Dropped);
+    }
+
+    private protected int WaitingAt(ClusterSimulation cluster) => cluster.Monitoring.Masters.Count(master => Info(master, "feeds", "feed_waiting_entries") != "0");
+
+    private protected List<RespValue> EntriesAt(ClusterSimulation cluster) => [.. Call(EntryOf(cluster), "XRANGE", "changes", "-", "+").Items.Select(entry => entry[1])];
+
+    private protected void AssertEachChangeOnce(ClusterSimulation cluster)
+    {
+        Await("empty outboxes", () => WaitingAt(cluster) == 0);
+        var (entries, counters) = (EntriesAt(cluster), CountersOf(cluster));
+        Assert.DoesNotContain(entries, entry => entry.Field("event") != "incrby");
+        Assert.Equal(UpTo(counters.Sum()), entries.Select(entry => entry.Field("seq")));
+        foreach (var (key, count) in CountingWriter.Keys.Zip(counters))
+        {
+            Assert.Equal(UpTo(count), entries.Where(entry => entry.Field("key") == key).Select(entry => entry.Field("value")));
+        }
+
+        static IEnumerable<string> UpTo(long last) => Enumerable.Range(1, (int)last).Select(number => $"{number}");
     }
 
     private protected void AssertRefused(string text, SimulatedBackupToolProcess command)
