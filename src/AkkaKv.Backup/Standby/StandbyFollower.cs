@@ -101,7 +101,7 @@ internal sealed class StandbyFollower(
         await target.AdmitAsync(stop);
         if (!isFirstLoad && (!_mustCopyAll || role.Kind == StandbyRoleKind.Promoting))
         {
-            await cluster.InheritStandbyAsync(stop);
+            await cluster.InheritStandbyAsync(start: null, stop);
         }
 
         if (role.Kind == StandbyRoleKind.Promoting && position.IsWhole)
@@ -114,9 +114,11 @@ internal sealed class StandbyFollower(
 
         var source = await ReadSourceAsync(role, stop);
         target.PrimaryLogin = source.Login;
-        if (role.Kind == StandbyRoleKind.Demoted && isFirstLoad && StandbyPosition.Parse(source.Start) is { } start)
+        if (role.Kind == StandbyRoleKind.Demoted && !position.IsResumable && (isFirstLoad || !_mustCopyAll)
+            && StandbyPosition.Parse(source.Start) is { } start)
         {
-            position.Reach(start);
+            // Only the markers can tell whether the start still holds, because another follower may have begun since the role was read.
+            await cluster.InheritStandbyAsync(start, stop);
         }
 
         await directory.DeleteArchiveAsync();

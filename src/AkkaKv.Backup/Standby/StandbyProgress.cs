@@ -65,6 +65,18 @@ internal sealed class StandbyProgress(long generation)
         return true;
     }
 
+    /// <summary>Begins where a switch has left the cluster. Returns false, and changes nothing, if a marker of this generation has gone beyond that.</summary>
+    public bool TryBegin(StandbyPosition start, IEnumerable<JobMarkerKeyValue> markers)
+    {
+        if (!markers.All(marker => Parse(marker.Progress) is { Next: null } record && record.At.Step == start.Step))
+        {
+            return false;
+        }
+
+        Reach(start);
+        return true;
+    }
+
     public void Begin(StandbyPosition next) => Next = next;
 
     /// <summary>Records that all shards have exactly a point's data.</summary>

@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Backup.Replay;
 using AkkaKv.Backup.Servers;
+using AkkaKv.Backup.Standby;
 using AkkaKv.Commands.Search;
 using AkkaKv.Engine.Execution;
 using AkkaKv.Protocol;
@@ -82,12 +83,16 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
     }
 
     /// <summary>Gives a standby's progress what the markers say. If that is enough to resume, <see cref="BeginAsync"/> throws if they have changed.</summary>
-    public Task InheritStandbyAsync(CancellationToken stop) => _masters.RetryAsync(
+    /// <param name="start">After a switch: the position of the cluster until a follower has begun to apply a step. Otherwise null.</param>
+    /// <param name="stop">Cancels the wait for the masters.</param>
+    public Task InheritStandbyAsync(StandbyPosition? start, CancellationToken stop) => _masters.RetryAsync(
         async () =>
         {
             var found = await _masters.ReadMarkersAndRefreshAsync(stop);
             var markers = found.Values.Select(JobMarkerKeyValue.Parse).ToList();
-            _claim.Inherited = markers.TrueForAll(marker => marker.Description == _options.Description) && _options.Standby!.TryInherit(markers) ? found : null;
+            var own = markers.FindAll(marker => marker.Description == _options.Description);
+            var canResume = (own.Count == markers.Count && _options.Standby!.TryInherit(own)) || (start is not null && _options.Standby!.TryBegin(start, own));
+            _claim.Inherited = canResume ? found : null;
         },
         stop);
 

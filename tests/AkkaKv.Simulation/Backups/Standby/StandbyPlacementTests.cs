@@ -62,6 +62,8 @@ public sealed class StandbyPlacementTests(ITestOutputHelper output) : StandbyTes
 
         AssertSameData(West);
         AssertBystandersStayed();
+        Assert.Contains(Tool.Log, line => line.StartsWith("The placement rules have changed at the primary", StringComparison.Ordinal));
+        Assert.DoesNotContain(Tool.Log, line => line.StartsWith("Slots have moved", StringComparison.Ordinal));
     }
 
     [Fact]

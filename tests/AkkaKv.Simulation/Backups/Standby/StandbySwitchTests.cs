@@ -1,3 +1,4 @@
+using System.Text;
 using AkkaKv.Backup;
 using AkkaKv.Backup.Restoring;
 using AkkaKv.Backup.Stores;
@@ -263,6 +264,35 @@ public sealed class StandbySwitchTests(ITestOutputHelper output) : StandbyTestBa
 
         AwaitEnd(back);
         Assert.Equal(StandbyRoleKind.Primary, RoleOf(East).Kind);
+    }
+
+    [Theory]
+    [InlineData("STANDBY\r\n$4\r\nROLE")]
+    [InlineData("STANDBY\r\n$7\r\nINDEXES")]
+    public void A_follower_that_was_frozen_just_after_a_switch_repeats_no_write(string lastRequest)
+    {
+        StartBoth();
+        Pair();
+        AwaitEnd(Switch(West));
+        Do(West, "INCR counter0");
+        var (frozen, snapshots, isFrozen) = (StartFollower(East), Snapshots, false);
+        (lastRequest.EndsWith("ROLE", StringComparison.Ordinal) ? West : East).Fabric.Sent += (end, bytes) =>
+        {
+            if (!isFrozen && end.Host == frozen.Address && Encoding.Latin1.GetString(bytes).Contains(lastRequest, StringComparison.Ordinal))
+            {
+                isFrozen = true;
+                frozen.Pause();
+            }
+        };
+        Await("the request", () => isFrozen);
+        var other = StartFollower(East);
+        AwaitLevel(East);
+        Stop(other);
+
+        frozen.Resume();
+
+        AssertSameData(East);
+        Assert.Equal(snapshots, Snapshots);
     }
 
     [Fact]
