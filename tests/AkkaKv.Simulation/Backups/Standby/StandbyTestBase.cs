@@ -152,9 +152,11 @@ public abstract class StandbyTestBase(ITestOutputHelper output) : BackupTestBase
             new(from.Address, to.Address, SimulatedClusterTopology.DataPort, PacketDeliveryOutcome.Dropped);
     }
 
-    private protected int WaitingAt(ClusterSimulation cluster) => cluster.Monitoring.Masters.Count(master => Info(master, "feeds", "feed_waiting_entries") != "0");
+    private protected int WaitingAt(ClusterSimulation cluster) =>
+        cluster.Monitoring.Masters.Count(master => Info(master, "feeds", "feed_waiting_entries") != "0");
 
-    private protected List<RespValue> EntriesAt(ClusterSimulation cluster) => [.. Call(EntryOf(cluster), "XRANGE", "changes", "-", "+").Items.Select(entry => entry[1])];
+    private protected List<RespValue> EntriesAt(ClusterSimulation cluster) =>
+        [.. Call(EntryOf(cluster), "XRANGE", "changes", "-", "+").Items.Select(entry => entry[1])];
 
     private protected void AssertEachChangeOnce(ClusterSimulation cluster)
     {
