@@ -39,7 +39,7 @@ internal sealed class StandbyFollower(
         {
             try
             {
-                await FollowAsync(role, directory, stop);
+                await (role.Kind == StandbyRoleKind.Reverting ? RoleSwitch.RevertAsync(role, _own, _primary, stop) : FollowAsync(role, directory, stop));
             }
             catch (BackupException e)
             {
@@ -86,7 +86,7 @@ internal sealed class StandbyFollower(
         }
     }
 
-    /// <summary>Returns when the generation has ended.</summary>
+    /// <summary>Returns when the generation has ended, or a switch was called off.</summary>
     private async Task FollowAsync(StandbyRole role, WorkDirectory directory, CancellationToken stop)
     {
         var position = new StandbyProgress(role.Generation);
@@ -101,7 +101,7 @@ internal sealed class StandbyFollower(
         await target.AdmitAsync(stop);
         if (!isFirstLoad && (!_mustCopyAll || role.Kind == StandbyRoleKind.Promoting))
         {
-            await cluster.InheritStandbyAsync(stop);
+            await cluster.InheritStandbyAsync(start: null, stop);
         }
 
         if (role.Kind == StandbyRoleKind.Promoting && position.IsWhole)
@@ -114,9 +114,11 @@ internal sealed class StandbyFollower(
 
         var source = await ReadSourceAsync(role, stop);
         target.PrimaryLogin = source.Login;
-        if (role.Kind == StandbyRoleKind.Demoted && isFirstLoad && StandbyPosition.Parse(source.Start) is { } start)
+        if (role.Kind == StandbyRoleKind.Demoted && !position.IsResumable && (isFirstLoad || !_mustCopyAll)
+            && StandbyPosition.Parse(source.Start) is { } start)
         {
-            position.Reach(start);
+            // Only the markers can tell whether the start still holds, because another follower may have begun since the role was read.
+            await cluster.InheritStandbyAsync(start, stop);
         }
 
         await directory.DeleteArchiveAsync();
@@ -173,7 +175,7 @@ internal sealed class StandbyFollower(
             }
 
             var role = await ReadRoleAsync(stop);
-            if (!role.IsReadOnly || role.Generation != generation)
+            if (!role.IsReadOnly || role.Generation != generation || role.Kind == StandbyRoleKind.Reverting)
             {
                 return;
             }

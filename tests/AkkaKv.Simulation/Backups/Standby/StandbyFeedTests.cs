@@ -8,8 +8,6 @@ namespace AkkaKv.Simulation.Backups.Standby;
 /// <summary>A change feed goes on across switches with each change once, and shows a forced promotion as a gap.</summary>
 public sealed class StandbyFeedTests(ITestOutputHelper output) : StandbyTestBase(output)
 {
-    private const string AddFeed = "FEED ADD changes PREFIX counter VALUES 20";
-
     private static string[] Increments => [.. CountingWriter.Keys.Select(key => $"INCR {key}")];
 
     [Theory]
@@ -47,15 +45,47 @@ public sealed class StandbyFeedTests(ITestOutputHelper output) : StandbyTestBase
         AssertEachChangeOnce(West);
     }
 
-    [Fact]
-    public void Removing_a_feed_ends_a_switch_that_waits_for_it()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_feed_that_stalls_after_the_demotion_calls_the_switch_off(bool killsFollower)
     {
-        var (command, _) = DemoteWithWaitingEntries();
+        var (command, cut) = DemoteWithWaitingEntries();
+        var (follower, snapshots) = (Tool.Running.Single(process => process != command), Snapshots);
+        StartFollower(East);
+        var (east, west) = (new CountingWriter(EntryOf(East)), new CountingWriter(EntryOf(West)));
+        if (killsFollower)
+        {
+            KillWhenCallingOff(follower);
+            StartFollower(West);
+        }
 
-        Do(East, "FEED REMOVE changes");
-        AwaitEnd(command);
+        AssertRefused("a change feed is stalled", command);
+        Await("writes at the old primary", () => east.Acknowledged > 0, timeoutMs: 1_000);
+        End(east, west);
+        Assert.Equal((StandbyRoleKind.Primary, StandbyRoleKind.Standby, 0), (RoleOf(East).Kind, RoleOf(West).Kind, west.Acknowledged));
+
+        East.Fabric.Remove(cut);
+        AssertEachChangeOnce(East);
+        AwaitEnd(Switch(West));
+        AssertEachChangeOnce(West);
         Assert.Equal(CountersOf(East), CountersOf(West));
-        Assert.Empty(Call(EntryOf(West), "FEED", "LIST").Items);
+        Assert.Equal(snapshots, Snapshots);
+    }
+
+    [Fact]
+    public void A_late_request_of_a_switch_that_was_called_off_changes_no_role()
+    {
+        var (command, cut) = DemoteWithWaitingEntries();
+        var demoted = RoleOf(East);
+        AssertRefused("a change feed is stalled", command);
+        var reinstated = RoleOf(East);
+        East.Fabric.Remove(cut);
+        AwaitEnd(Switch(West));
+
+        Ask(EntryOf(East), "STANDBY", "SET", demoted.ToString(), reinstated.ToString());
+
+        Assert.Equal((StandbyRoleKind.Demoted, StandbyRoleKind.Primary), (RoleOf(East).Kind, RoleOf(West).Kind));
     }
 
     [Fact]
@@ -123,7 +153,7 @@ public sealed class StandbyFeedTests(ITestOutputHelper output) : StandbyTestBase
         Pair();
         var writer = new CountingWriter(EntryOf(East));
         var command = BeginSwitch(West);
-        var cut = CutShardsApart();
+        var cut = CutFirstShardOff(East);
         World.Run(8_000);
         End(writer);
         Assert.NotEqual(0, WaitingAt(East));
@@ -131,37 +161,20 @@ public sealed class StandbyFeedTests(ITestOutputHelper output) : StandbyTestBase
         return (command, cut);
     }
 
-    private FirewallRule[] CutShardsApart()
+    /// <summary>Kills the follower between the two changes of a role.</summary>
+    private void KillWhenCallingOff(SimulatedBackupToolProcess follower)
     {
-        FirewallRule[] cut =
-        [
-            .. from one in East.DataHosts.Take(3)
-               from other in East.DataHosts.Skip(3)
-               from rule in (FirewallRule[])[Drop(one, other), Drop(other, one)]
-               select rule,
-        ];
-        East.Fabric.Add(cut);
-        return cut;
-
-        static FirewallRule Drop(SimulatedHost from, SimulatedHost to) =>
-            new(from.Address, to.Address, SimulatedClusterTopology.DataPort, PacketDeliveryOutcome.Dropped);
-    }
-
-    private int WaitingAt(ClusterSimulation cluster) => cluster.Monitoring.Masters.Count(master => Info(master, "feeds", "feed_waiting_entries") != "0");
-
-    private List<RespValue> EntriesAt(ClusterSimulation cluster) => [.. Call(EntryOf(cluster), "XRANGE", "changes", "-", "+").Items.Select(entry => entry[1])];
-
-    private void AssertEachChangeOnce(ClusterSimulation cluster)
-    {
-        Await("empty outboxes", () => WaitingAt(cluster) == 0);
-        var (entries, counters) = (EntriesAt(cluster), CountersOf(cluster));
-        Assert.DoesNotContain(entries, entry => entry.Field("event") != "incrby");
-        Assert.Equal(UpTo(counters.Sum()), entries.Select(entry => entry.Field("seq")));
-        foreach (var (key, count) in CountingWriter.Keys.Zip(counters))
+        var isCalledOff = false;
+        West.Fabric.Sent += (end, bytes) => isCalledOff |= end.Host == follower.Address && bytes.IndexOf("reverting/"u8) >= 0;
+        for (var endMs = World.Queue.NowMs + PatienceMs; !isCalledOff; World.Run(1))
         {
-            Assert.Equal(UpTo(count), entries.Where(entry => entry.Field("key") == key).Select(entry => entry.Field("value")));
+            Assert.True(World.Queue.NowMs < endMs);
         }
 
-        static IEnumerable<string> UpTo(long last) => Enumerable.Range(1, (int)last).Select(number => $"{number}");
+        var reconnect = BackupToolMachine.CutOff([.. East.Hosts]);
+        Await("the new role", () => RoleOf(West).Kind == StandbyRoleKind.Reverting);
+        follower.Kill();
+        reconnect();
+        Assert.Equal(StandbyRoleKind.Demoted, RoleOf(East).Kind);
     }
 }
