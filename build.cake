@@ -45,6 +45,12 @@ Task("Soak")
     .IsDependentOn("Build")
     .Does(() => RunProof($"soak --minutes {Argument("minutes", "10")}" + (HasArgument("seed") ? $" --seed {Argument<string>("seed")}" : "")));
 
+Task("Endurance")
+    .Description("As root, in network namespaces: the long soak, with job queues, a cache and faults, which also fails on growth; --minutes=N, --seed=N.")
+    .IsDependentOn("Build")
+    .IsDependentOn("Publish")
+    .Does(() => RunScript($"tests/try-endurance artifacts/akkakv/akkakv {PassOn("minutes", "seed")}"));
+
 Task("Fuzz")
     .Description("Everything that parses bytes from outside; --minutes=N, --seed=N.")
     .IsDependentOn("Build")

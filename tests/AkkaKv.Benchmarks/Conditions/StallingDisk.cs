@@ -27,7 +27,11 @@ internal sealed class StallingDisk : IDisposable
 
     private string Control => Path.Combine(_directory, "control");
 
-    public void Stall(string nodeName) => File.WriteAllText(Control, $"stall */{nodeName}/*");
+    public void Stall(string nodeName)
+    {
+        File.Delete($"{Control}.hits");
+        File.WriteAllText(Control, $"stall */{nodeName}/*");
+    }
 
     /// <exception cref="InvalidOperationException">No write has waited, so nothing was tested.</exception>
     public void Repair()

@@ -39,7 +39,7 @@ public sealed record ClientLibrary(string Name, string Program, string Script, p
     ];
 
     /// <summary>The full path of the library's script.</summary>
-    public string ScriptPath => Path.Combine(Folder!, Script);
+    public string ScriptPath => Path.Combine(ClientSources.Folder!, Script);
 
     /// <summary>The reason to skip the library; null if it can run on this machine.</summary>
     public string? WhyMissing()
@@ -49,7 +49,7 @@ public sealed record ClientLibrary(string Name, string Program, string Script, p
             return NodeJsScripts.WhyMissing();
         }
 
-        if (Folder is null)
+        if (ClientSources.Folder is null)
         {
             return "needs the source tree, which is not above the tests' binaries";
         }
@@ -89,22 +89,6 @@ public sealed record ClientLibrary(string Name, string Program, string Script, p
         {
             return $"it did not go on: {e.Message}";
         }
-    }
-
-    /// <summary>The folder of this project's sources; null outside of the source tree.</summary>
-    public static string? Folder { get; } = FindFolder();
-
-    private static string? FindFolder()
-    {
-        for (DirectoryInfo? directory = new(AppContext.BaseDirectory); directory is not null; directory = directory.Parent)
-        {
-            if (File.Exists(Path.Combine(directory.FullName, "clients-at-work", "at_work.py")))
-            {
-                return directory.FullName;
-            }
-        }
-
-        return null;
     }
 }
 

@@ -32,15 +32,7 @@ internal sealed record JobFramework(string Name, string[] Producer, params strin
 
     /// <summary>Starts a producer or a worker.</summary>
     public static TestProcess Start(string[] command, string url, string log) => TestProcess.Start("env", [
-        "--chdir", ClientLibrary.Folder!, $"REDIS_URL={url}", $"RQ_REDIS_URL={url}", $"JOB_LOG={log}",
+        "--chdir", ClientSources.Folder!, $"REDIS_URL={url}", $"RQ_REDIS_URL={url}", $"JOB_LOG={log}",
         "PYTHONPATH=clients-at-work", "PYTHONDONTWRITEBYTECODE=1", "PYTHONUNBUFFERED=1", .. command,
     ]);
-}
-
-/// <summary>A test of all job frameworks; skipped, with the reason, where one of them cannot run.</summary>
-[AttributeUsage(AttributeTargets.Method)]
-public sealed class JobFrameworkTheoryAttribute : TheoryAttribute
-{
-    /// <summary>Skips the test unless the tests of libraries at work are enabled and all frameworks are installed.</summary>
-    public JobFrameworkTheoryAttribute() => Skip = LibraryFailoverFixture.WhyOff ?? JobFramework.WhyMissing();
 }

@@ -11,7 +11,7 @@ public static class NodeJsScripts
         "bullmq", "ioredis", "redis", "redis-4", "redis-om", "redlock", "socket.io", "socket.io-client",
     ];
 
-    private static readonly string? Folder = FindFolder();
+    private static readonly string? Folder = ClientSources.Folder is { } sources ? Path.Combine(sources, "node-clients") : null;
 
     /// <summary>The folder of the Node.js client scripts; null outside of the source tree.</summary>
     public static string? ScriptFolder => Folder;
@@ -34,19 +34,6 @@ public static class NodeJsScripts
         int code = await process.EndAsync();
         Assert.True(code == 0, process.Output);
         Assert.EndsWith("done", process.Output);
-    }
-
-    private static string? FindFolder()
-    {
-        for (DirectoryInfo? directory = new(AppContext.BaseDirectory); directory is not null; directory = directory.Parent)
-        {
-            string folder = Path.Combine(directory.FullName, "node-clients");
-            if (File.Exists(Path.Combine(folder, "package.json")))
-            {
-                return folder;
-            }
-        }
-        return null;
     }
 }
 

@@ -1,5 +1,7 @@
+using System.Globalization;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using AkkaKv.Node.Health;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Harness;
@@ -46,7 +48,7 @@ public sealed class ClusterMember : IDisposable
     /// <summary>The latest process.</summary>
     public TestProcess Process { get; private set; } = null!;
 
-    /// <summary>Whether the member should answer: the test has neither ended nor frozen it.</summary>
+    /// <summary>Whether the member should answer: the test has not ended it, frozen it or cut it off.</summary>
     public bool IsRunning { get; private set; }
 
     /// <summary>The lines that all its processes have written.</summary>
@@ -55,7 +57,7 @@ public sealed class ClusterMember : IDisposable
     /// <summary>Connects as an application does, and logs in.</summary>
     public async Task<RespConnection> ConnectAsync(int port = ClientPort)
     {
-        bool needsTls = port == DataPort || (port == ClientPort && _cluster.Options.UsesTls);
+        bool needsTls = CopyPorts.MachinePortOf(port) == DataPort || (port == ClientPort && _cluster.Options.UsesTls);
         RespConnection connection = await RespConnection.OpenAsync(Host, port, needsTls ? ReadCertificate() : null);
         try
         {
@@ -80,9 +82,16 @@ public sealed class ClusterMember : IDisposable
         return await connection.CallAsync(request);
     }
 
-    /// <summary>A field of the data node's INFO, or null.</summary>
-    public async Task<string?> InfoAsync(string section, string field) => (await CallAsync(DataPort, "INFO", section)).Text.Split("\r\n")
+    /// <summary>A field of the INFO of the data node or of a further shard copy, or null.</summary>
+    public async Task<string?> InfoAsync(string section, string field, int port = DataPort) => (await CallAsync(port, "INFO", section)).Text.Split("\r\n")
         .FirstOrDefault(line => line.StartsWith(field + ":", StringComparison.Ordinal))?[(field.Length + 1)..];
+
+    /// <summary>The ports of its copies of some shards.</summary>
+    public int[] PortsIn(IEnumerable<ShardStatus> shards) =>
+    [
+        .. shards.SelectMany(shard => shard.Nodes).Where(node => CopyPorts.MachineOf(node.Address) == DataAddress)
+            .Select(node => int.Parse(node.Address.Split(':')[^1], CultureInfo.InvariantCulture)),
+    ];
 
     /// <summary>The options that make this member's cluster the source (<c>--from</c>) or the target (<c>--to</c>) of a backup, restore or copy.</summary>
     public string[] ToolOptions(string side) => [side, DataAddress, $"{side}-password-file", PathOf("password"), .. CertificateOptions($"{side}-")];
@@ -124,6 +133,20 @@ public sealed class ClusterMember : IDisposable
         IsRunning = true;
     }
 
+    /// <summary>Silently drops all packets to and from a member in a namespace of <c>tests/with-member-network</c>.</summary>
+    public Task CutOffAsync()
+    {
+        BeginFault();
+        return SetLinkAsync("down");
+    }
+
+    /// <summary>Ends <see cref="CutOffAsync"/>.</summary>
+    public async Task ReconnectAsync()
+    {
+        await SetLinkAsync("up");
+        IsRunning = true;
+    }
+
     /// <summary>Stops the member if it runs, starts it from its directory, and waits until it takes clients.</summary>
     /// <param name="program">Another build of <c>akkakv</c>, for this start and later ones; null for the same.</param>
     /// <param name="settings">Further values of <c>--set</c>, for this start only.</param>
@@ -156,7 +179,9 @@ public sealed class ClusterMember : IDisposable
         string[] entrance = _cluster.Options.UsesNamespaces ? ["ip", "netns", "exec", Host] : [];
         IEnumerable<string> sets = _cluster.Options.Settings.Concat(settings).SelectMany(setting => (string[])["--set", setting]);
         string[] tls = _cluster.Options.UsesTls ? ["--tls"] : [];
-        string[] command = [.. entrance, _program, "start", "--data-dir", Directory, .. arguments, .. tls, .. sets];
+        string[] variables = [.. _cluster.Options.Environment.Select(variable => $"{variable.Name}={variable.Value}")];
+        string[] environment = variables.Length > 0 ? ["env", .. variables] : [];
+        string[] command = [.. entrance, .. environment, _program, "start", "--data-dir", Directory, .. arguments, .. tls, .. sets];
         Process = TestProcess.Start(command[0], command[1..]);
         _processes.Add(Process);
         await Process.LineAsync("takes clients", StartedCluster.Patience);
@@ -167,6 +192,13 @@ public sealed class ClusterMember : IDisposable
     {
         _cluster.ExpectFaults();
         IsRunning = false;
+    }
+
+    private async Task SetLinkAsync(string state)
+    {
+        Assert.True(_cluster.Options.UsesNamespaces, "Only a member in a network namespace has a link of its own.");
+        (int code, string output) = await TestProcess.RunAsync("ip", "link", "set", $"host{Host.Split('.')[^1]}", state);
+        Assert.True(code == 0, output);
     }
 
     /// <summary>There are two during a rotation of the token.</summary>

@@ -15,6 +15,7 @@ public sealed class LoadBalancer : IDisposable
     private readonly ClusterMember[] _members;
     private readonly string[]? _login;
     private readonly TcpListener _listener;
+    private readonly ConcurrentDictionary<Socket, ClusterMember> _sessions = new();
     private int _connections;
 
     /// <summary>Spreads clients over some members.</summary>
@@ -40,6 +41,15 @@ public sealed class LoadBalancer : IDisposable
 
     /// <summary>The error replies and disconnects so far.</summary>
     public ConcurrentQueue<string> Incidents { get; } = new();
+
+    /// <summary>Resets the connections to a member, as HAProxy's <c>on-marked-down shutdown-sessions</c> does. Unsent requests are discarded.</summary>
+    public void ShutDownSessions(ClusterMember member)
+    {
+        foreach ((Socket socket, _) in _sessions.Where(session => session.Value == member))
+        {
+            socket.Close(timeout: 0);
+        }
+    }
 
     /// <summary>Accepts no more connections. The open ones end with their clients.</summary>
     public void Dispose() => _listener.Dispose();
@@ -83,6 +93,8 @@ public sealed class LoadBalancer : IDisposable
         client.NoDelay = true;
         ClusterMember[] running = [.. _members.Where(member => member.IsRunning).DefaultIfEmpty(_members[0])];
         ClusterMember member = running[number % running.Length];
+        Socket socket = server.Client;
+        _sessions[socket] = member;
         try
         {
             await server.ConnectAsync(member.Host, ClusterMember.ClientPort);
@@ -93,9 +105,13 @@ public sealed class LoadBalancer : IDisposable
                 await replies;
             }
         }
-        catch (Exception e) when (e is SocketException or IOException)
+        catch (Exception e) when (e is SocketException or IOException or InvalidOperationException)
         {
             Note(member, e.Message);
+        }
+        finally
+        {
+            _sessions.TryRemove(socket, out _);
         }
     }
 

@@ -9,6 +9,9 @@ namespace AkkaKv.EndToEnd.Tests.Harness;
 /// <summary>A plain RESP connection for tests: requests, pipelines, pushed messages, and raw bytes. Every wait has a deadline.</summary>
 public sealed class RespConnection : IDisposable
 {
+    /// <summary>Marks the first byte of a connection as the number of a shard copy.</summary>
+    private const int CopyMark = 0x80;
+
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(20);
 
     private readonly TcpClient _tcp;
@@ -29,13 +32,18 @@ public sealed class RespConnection : IDisposable
     /// <summary>Connects to a port of loopback, with TLS unless <paramref name="tls"/> is null.</summary>
     public static Task<RespConnection> OpenAsync(int port, SslClientAuthenticationOptions? tls) => OpenAsync("127.0.0.1", port, tls);
 
-    /// <summary>Connects to a port of a host, with TLS unless <paramref name="tls"/> is null.</summary>
+    /// <summary>Connects to a port of a host or of a further shard copy, with TLS unless <paramref name="tls"/> is null.</summary>
     public static async Task<RespConnection> OpenAsync(string host, int port, SslClientAuthenticationOptions? tls)
     {
         var tcp = new TcpClient { NoDelay = true };
         try
         {
-            await tcp.ConnectAsync(host, port).WaitAsync(Deadline);
+            await tcp.ConnectAsync(host, CopyPorts.MachinePortOf(port)).WaitAsync(Deadline);
+            if (CopyPorts.CopyOf(port) is > 0 and var copy)
+            {
+                tcp.Client.Send([(byte)(CopyMark | copy)]);
+            }
+
             if (tls is null)
             {
                 return new RespConnection(tcp, tcp.GetStream());

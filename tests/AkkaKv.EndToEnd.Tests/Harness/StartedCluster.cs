@@ -133,14 +133,15 @@ public sealed class StartedCluster : IDisposable
     /// <summary>Waits until each running member says that the cluster would survive the loss of any one, and the masters agree.</summary>
     public async Task AwaitHealthyAsync()
     {
-        ClusterStatus[] reports = await Task.WhenAll(
+        await Task.WhenAll(
             Running.Select(member => AwaitStatusAsync($"a healthy cluster at {member}", status => status.Health == HealthLevel.Healthy, member)));
 
         // A status may be older than the last fault.
-        await Task.WhenAll(reports[0].Shards.Select((shard, index) => Eventually.ResultAsync(
-            $"three members of {shard.Name}",
-            async () => await (await MasterAsync(index)).InfoAsync("replication", "quorum_nodes_present") == "3/3" ? shard : null,
-            Patience, PollInterval)));
+        await Eventually.ResultAsync("a master with three members in each shard", async () =>
+        {
+            ClusterStatus status = await StatusAsync();
+            return status.Shards.Length > 0 && (await Task.WhenAll(status.Shards.Select(IsWholeAsync))).All(isWhole => isWhole) ? status : null;
+        }, Patience, PollInterval);
     }
 
     /// <summary>Waits until a running member is the master of a shard, and returns it. Shards count from 0.</summary>
@@ -232,6 +233,20 @@ public sealed class StartedCluster : IDisposable
             cluster.Dispose();
             throw;
         }
+    }
+
+    private async Task<bool> IsWholeAsync(ShardStatus shard)
+    {
+        ShardStatus masters = shard with { Nodes = [.. shard.Nodes.Where(node => node.Role == "master")] };
+        foreach (ClusterMember member in Running)
+        {
+            if (member.PortsIn([masters]) is [var port] && await member.InfoAsync("replication", "role", port) == "master")
+            {
+                return await member.InfoAsync("replication", "quorum_nodes_present", port) == "3/3";
+            }
+        }
+
+        return false;
     }
 
     private ClusterMember AddMember(string? host = null)

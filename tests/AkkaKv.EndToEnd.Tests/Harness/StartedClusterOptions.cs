@@ -20,4 +20,7 @@ public sealed record StartedClusterOptions
 
     /// <summary>Whether each member runs in an existing network namespace, whose name is the member's address.</summary>
     public bool UsesNamespaces { get; init; }
+
+    /// <summary>Further environment variables of every member.</summary>
+    public IReadOnlyList<(string Name, string Value)> Environment { get; init; } = [];
 }

@@ -11,8 +11,6 @@ namespace AkkaKv.Proof.Soak;
 /// <summary>The soak on members of <c>akkakv start</c>. The clients share their keys, and are spread over all members.</summary>
 internal static class MemberSoakRun
 {
-    private const int Replicas = 2;
-
     /// <summary>Runs the soak, and leaves the members' logs in <paramref name="directory"/>.</summary>
     public static async Task<SoakResult> RunAsync(SoakOptions options, string directory, TextWriter output, CancellationToken stop)
     {
@@ -35,18 +33,11 @@ internal static class MemberSoakRun
     {
         var clock = new RunClock();
         var timeline = new SoakEventLog(clock, output);
-        var history = new ClientOperationHistory(clock);
         var faults = new MemberFaults(cluster, timeline, new Random(options.Seed));
-        var transactions = new SharedTransactionWorkload(clock, options.Seed);
         using var standstills = new MachineStallDetector(clock);
         using var balancer = new LoadBalancer(cluster);
-        var route = new FixedPortServerLocator(WorkloadPlan.RouterRoute, balancer.Port);
-        using var endOfLoad = new CancellationTokenSource();
-        Task load = Task.WhenAll(Workloads(route, transactions).Select(async (workload, index) =>
-        {
-            using var client = new WorkloadClient(route, workload, history, options.PaceMs, new Random((options.Seed * 1000) + index));
-            await client.RunAsync(endOfLoad.Token);
-        }));
+        using var clients = new MemberClients(balancer.Port, clock, options.PaceMs, options.Seed);
+        ClientOperationHistory history = clients.History;
 
         List<ConsistencyViolation> violations = [];
         try
@@ -62,16 +53,13 @@ internal static class MemberSoakRun
         }
 
         long endUs = clock.NowUs;
-        await endOfLoad.CancelAsync();
-        await load;
+        await clients.StopAsync();
         HistoryCheckResult? examination = null;
         if (violations.Count == 0)
         {
-            using RespConnection connection = await cluster.ConnectAsync();
-            using var reader = new WorkloadClient(route, transactions, history, paceMs: 0, new Random(options.Seed));
-            examination = HistoryCheckResult.Of(history.Operations(), await FinalNodeKeyValues.ReadAsync(connection.CallAsync), replaced: []);
-            violations.AddRange([.. examination.Violations, .. await transactions.CheckAsync(reader), .. await CompareCopiesAsync(cluster)]);
-            timeline.Note($"{transactions.Committed} transactions were checked for strict serializability");
+            examination = await clients.CheckAsync(cluster);
+            violations.AddRange([.. examination.Violations, .. await CompareCopiesAsync(cluster)]);
+            timeline.Note($"{clients.Transactions} transactions were checked for strict serializability");
         }
 
         violations.AddRange(history.Violations);
@@ -80,20 +68,6 @@ internal static class MemberSoakRun
             TimeSpan.FromMicroseconds(endUs), history.Operations(), history.Errors, history.Kept, faults.Count, faults.Failovers, Replaced: [], gaps,
             Growth: [], examination, violations, timeline.Entries());
     }
-
-    private static IEnumerable<IWorkload> Workloads(IServerLocator route, SharedTransactionWorkload transactions) =>
-    [
-        .. WorkloadPlan.OfRoute(route, Replicas),
-        .. WorkloadPlan.Registers.Select((key, index) => new RegisterWorkload(key, $"m{index}")),
-        .. Enumerable.Repeat(transactions, SharedTransactionWorkload.Clients),
-        new UniqueElementAddWorkload("RPUSH", WorkloadPlan.Collections[0], "a", 0),
-        new UniqueElementAddWorkload("RPUSH", WorkloadPlan.Collections[0], "b", 0),
-        new UniqueElementAddWorkload("SADD", WorkloadPlan.Collections[2], "c", 0),
-        new UniqueElementAddWorkload("RPUSH", WorkloadPlan.SafeList, "d", Replicas),
-        new QueueWorkload(WorkloadPlan.Queue, "m"),
-        new ReadWorkload(WorkloadPlan.Counters[0]),
-        new DeleteWorkload(WorkloadPlan.DeletePrefix),
-    ];
 
     private static async Task<List<ConsistencyViolation>> CompareCopiesAsync(StartedCluster cluster)
     {

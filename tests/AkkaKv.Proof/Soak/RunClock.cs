@@ -11,5 +11,5 @@ internal sealed class RunClock
     public long NowUs => (long)Stopwatch.GetElapsedTime(_start).TotalMicroseconds;
 
     /// <summary>Formats a time of the run's clock as minutes, seconds and milliseconds.</summary>
-    public static string Show(long us) => TimeSpan.FromMicroseconds(us).ToString(@"mm\:ss\.fff");
+    public static string Show(long us) => $"{us / 60_000_000:00}:{TimeSpan.FromMicroseconds(us):ss\\.fff}";
 }

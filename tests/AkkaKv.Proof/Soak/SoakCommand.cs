@@ -73,7 +73,8 @@ internal static class SoakCommand
         return command;
     }
 
-    private static Option<T> With<T>(Command command, string name, string description, T value)
+    /// <summary>Adds an option with a default value to a command.</summary>
+    public static Option<T> With<T>(Command command, string name, string description, T value)
     {
         var option = new Option<T>(name) { Description = description, DefaultValueFactory = _ => value };
         command.Add(option);

@@ -45,9 +45,22 @@ internal static class SoakRun
     public static IReadOnlyList<WriteOutagePeriod> CheckService(
         SoakOptions options, ClientOperationHistory history, long endUs, MachineStallDetector standstills, List<ConsistencyViolation> violations)
     {
+        IReadOnlyList<WriteOutagePeriod> gaps = CheckOutages(options.GapMaxMs, history, endUs, standstills, violations);
+        violations.AddRange(UntriedPromises(history.Kept.Keys));
+        return gaps;
+    }
+
+    /// <summary>A violation for each promise that is not among those that clients saw kept.</summary>
+    public static IEnumerable<ConsistencyViolation> UntriedPromises(IEnumerable<string> kept) =>
+        SessionGuarantees.All.Except(kept).Select(promise => new ConsistencyViolation("every promise is tried", "", $"never: {promise}"));
+
+    /// <summary>Adds a violation for each long outage, and returns the longest outages.</summary>
+    public static IReadOnlyList<WriteOutagePeriod> CheckOutages(
+        int gapMaxMs, ClientOperationHistory history, long endUs, MachineStallDetector standstills, List<ConsistencyViolation> violations)
+    {
         IReadOnlyList<WriteOutagePeriod> gaps = WriteOutageFinder.Longest(
             history.AcknowledgedWrites(WorkloadPlan.RouterRoute), endUs, standstills.Found, GapsShown);
-        violations.AddRange(gaps.Where(gap => gap.Ms > options.GapMaxMs)
+        violations.AddRange(gaps.Where(gap => gap.Ms > gapMaxMs)
             .Select(gap =>
                 new ConsistencyViolation("writes go on", "router", $"no write was acknowledged for {gap.Ms} ms from {RunClock.Show(gap.FromUs)} on")));
         if (gaps.Count == 0)
@@ -55,8 +68,6 @@ internal static class SoakRun
             violations.Add(new ConsistencyViolation("writes go on", "router", "no write was acknowledged at all"));
         }
 
-        violations.AddRange(SessionGuarantees.All.Where(promise => !history.Kept.ContainsKey(promise))
-            .Select(promise => new ConsistencyViolation("every promise is tried", "", $"never: {promise}")));
         return gaps;
     }
 

@@ -48,9 +48,9 @@ internal sealed class ScanWorkload(string[] scan, Func<string, string[]> add, in
 
     private async Task<bool> AddAllAsync(WorkloadClient client)
     {
-        for (int i = 0; i < Elements; i++)
+        foreach (string[][] pipeline in Enumerable.Range(0, Elements).Select(element => add($"{Prefix}{element}")).Chunk(50))
         {
-            if (await client.AskAsync(add(string.Create(CultureInfo.InvariantCulture, $"{Prefix}{i}"))) is not { IsError: false })
+            if ((await client.PipelineAsync(pipeline)).Any(reply => reply is not { IsError: false }))
             {
                 return false;
             }
