@@ -96,7 +96,9 @@ internal sealed class DiskBacklog(ReplicationContext context, ReplicationHistory
 
         var cursor = _cursor ??= Buffer.OpenCursor(Buffer.FirstOffset - 1, LagMax);
         var (needed, isAway) = FindNeed(_file?.Start ?? cursor.Offset);
-        if (_file is not null && needed >= _file.End)
+
+        // Until its first write has ended, a file ends at its start, and a member that needs the stream from there still needs the file.
+        if (_file is not null && needed >= _file.End && needed > _file.Start)
         {
             CloseFile();
         }

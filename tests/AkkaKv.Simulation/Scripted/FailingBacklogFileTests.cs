@@ -85,7 +85,26 @@ public sealed class FailingBacklogFileTests(ITestOutputHelper output) : ExactlyO
         Assert.Equal(_fullSyncs, FullSyncs);
     }
 
+    [Fact]
+    public void A_file_whose_first_write_stalls_is_begun_once_and_given_up()
+    {
+        KillMember();
+        _master.Hardware.StalledWorker = BacklogFile.ThreadName;
+        Write(75);
+        World.Run(2_000);
+        Assert.Single(World.Trace.Lines, line => line.Contains("the backlog continues on disk", StringComparison.Ordinal));
+        AwaitLog(_master, "the disk does not respond");
+    }
+
     private OpenFile BeginFile()
+    {
+        KillMember();
+        Write(75);
+        World.Run(2_000);
+        return Assert.Single(Files);
+    }
+
+    private void KillMember()
     {
         StartWithPatientRouter(new() { DataTuning = ["replication.backlog-size=256kb"] });
         _master = Master;
@@ -94,9 +113,6 @@ public sealed class FailingBacklogFileTests(ITestOutputHelper output) : ExactlyO
         (_away, _fullSyncs) = (Replicas[0], FullSyncs);
         Kill(_away);
         World.Run(2_000);
-        Write(75);
-        World.Run(2_000);
-        return Assert.Single(Files);
     }
 
     private void AssertSnapshotAfterReturn(string reason)
