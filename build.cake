@@ -62,8 +62,9 @@ Task("EndToEnd")
     .Does(() => RunEndToEnd("AkkaKv.EndToEnd.Tests"));
 
 Task("Long")
-    .Description("The slow variations among the tests and the pinned random worlds, of which .ci/run takes one share.")
+    .Description("The slow variations among the tests and the pinned random worlds, of which .ci/run takes one share; and a short run of the long soak.")
     .IsDependentOn("Build")
+    .IsDependentOn("Publish")
     .Does(() =>
 {
     RunScript("tests/build-released");
@@ -72,6 +73,7 @@ Task("Long")
     settings.EnvironmentVariables["LIBRARIES_AT_WORK"] = "1";
     settings.EnvironmentVariables["RELEASED_PROGRAM"] = MakeAbsolute(artifacts + File("released/akkakv")).FullPath;
     DotNetTest("AkkaKv.sln", settings);
+    RunScript("tests/try-endurance artifacts/akkakv/akkakv --minutes 5");
 });
 
 Task("Machines")

@@ -9,7 +9,7 @@ using AkkaKv.Proof.Soak.Watching;
 
 namespace AkkaKv.Proof.Soak.Endurance;
 
-/// <summary>The long soak: a warm-up under load and faults, a measurement at rest, the remaining load and faults, a second measurement, and a verdict.</summary>
+/// <summary>The long soak: a warm-up under load and faults, a measurement at rest, the main part, a second measurement, and a verdict.</summary>
 internal sealed class EnduranceRun : IDisposable
 {
     private const int ViolationsShown = 100;
@@ -225,7 +225,7 @@ internal sealed class EnduranceRun : IDisposable
         foreach (ConsistencyViolation violation in violations)
         {
             _violations.Enqueue(violation);
-            _timeline.Note($"VIOLATION {violation}");
+            _timeline.Note($"VIOLATION {violation}".Split('\n')[0]);
         }
     }
 
@@ -239,6 +239,7 @@ internal sealed class EnduranceRun : IDisposable
 
     private string Summary()
     {
+        string verdict = _violations.IsEmpty ? "passed" : $"FAILED, {_violations.Count} violations";
         string[] lines =
         [
             $"\n{_comparison}",
@@ -247,7 +248,7 @@ internal sealed class EnduranceRun : IDisposable
             $"- cache: {_cache}",
             $"- disconnects and errors at a member during its own fault: {_excusedIncidents}",
             .. _violations.Take(ViolationsShown).Select(violation => $"- VIOLATION {violation}"),
-            $"\nEndurance of {_options.Members} members, seed {_options.Seed}: {(_violations.IsEmpty ? "passed" : $"FAILED, {_violations.Count} violations")}\n",
+            $"\nEndurance of {_options.Members} members, seed {_options.Seed}: {verdict}\n",
         ];
         return string.Join('\n', lines);
     }

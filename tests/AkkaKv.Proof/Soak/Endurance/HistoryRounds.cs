@@ -45,7 +45,7 @@ internal sealed class HistoryRounds(StartedCluster cluster, int port, RunClock c
         _keptPromises.UnionWith(clients.History.Kept.Keys);
 
         using RespConnection connection = await cluster.ConnectAsync();
-        Assert.Equal("OK", (await connection.CallAsync("FLUSHDB")).Text);
+        await DeleteKeysAsync(connection);
         Assert.Equal("OK", (await connection.CallAsync("SELECT", $"{MarksDatabase}")).Text);
         Assert.Equal("OK", (await connection.CallAsync("SET", $"round:{++_rounds}", "done")).Text);
         long marks = (await connection.CallAsync(["EXISTS", .. Enumerable.Range(1, _rounds).Select(round => $"round:{round}")])).Integer;
@@ -62,4 +62,15 @@ internal sealed class HistoryRounds(StartedCluster cluster, int port, RunClock c
 
     public override string ToString() => $"{_rounds}, each with a fault; {_operations} operations and {_transactions} transactions; "
         + $"{_undecided} searches for a linearization undecided; longest pause of writes {_longestPauseMs} ms";
+
+    /// <summary>After FLUSHDB a member would keep its old append-only files, whose size would then decide its disk use.</summary>
+    private static async Task DeleteKeysAsync(RespConnection connection)
+    {
+        foreach (string[] keys in (await connection.CallAsync("KEYS", "*")).Items.Select(key => key.Text).Chunk(200))
+        {
+            Assert.Equal(keys.Length, (await connection.CallAsync(["DEL", .. keys])).Integer);
+        }
+
+        Assert.Equal(0, (await connection.CallAsync("DBSIZE")).Integer);
+    }
 }
