@@ -45,6 +45,12 @@ Task("Soak")
     .IsDependentOn("Build")
     .Does(() => RunProof($"soak --minutes {Argument("minutes", "10")}" + (HasArgument("seed") ? $" --seed {Argument<string>("seed")}" : "")));
 
+Task("Endurance")
+    .Description("As root, in network namespaces: the long soak, with job queues, a cache and faults, which also fails on growth; --minutes=N, --seed=N.")
+    .IsDependentOn("Build")
+    .IsDependentOn("Publish")
+    .Does(() => RunScript($"tests/try-endurance artifacts/akkakv/akkakv {PassOn("minutes", "seed")}"));
+
 Task("Fuzz")
     .Description("Everything that parses bytes from outside; --minutes=N, --seed=N.")
     .IsDependentOn("Build")
@@ -56,8 +62,9 @@ Task("EndToEnd")
     .Does(() => RunEndToEnd("AkkaKv.EndToEnd.Tests"));
 
 Task("Long")
-    .Description("The slow variations among the tests and the pinned random worlds, of which .ci/run takes one share.")
+    .Description("The slow variations among the tests and the pinned random worlds, of which .ci/run takes one share; and a short run of the long soak.")
     .IsDependentOn("Build")
+    .IsDependentOn("Publish")
     .Does(() =>
 {
     RunScript("tests/build-released");
@@ -66,6 +73,7 @@ Task("Long")
     settings.EnvironmentVariables["LIBRARIES_AT_WORK"] = "1";
     settings.EnvironmentVariables["RELEASED_PROGRAM"] = MakeAbsolute(artifacts + File("released/akkakv")).FullPath;
     DotNetTest("AkkaKv.sln", settings);
+    RunScript("tests/try-endurance artifacts/akkakv/akkakv --minutes 5");
 });
 
 Task("Machines")
