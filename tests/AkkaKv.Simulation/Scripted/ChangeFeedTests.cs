@@ -104,6 +104,26 @@ public sealed class ChangeFeedTests(ITestOutputHelper output) : CatalogTestBase(
     }
 
     [Fact]
+    public void A_shard_delivers_a_large_outbox_while_it_takes_slots_from_that_of_the_stream()
+    {
+        const int Writes = 40;
+        StartWithCatalog(TwoShards);
+
+        // The second feed keeps the move from ending. The tag {f} is in the slot that moves.
+        Order(Router, $"FEED ADD {Stream} PREFIX {{a}} VALUES 300000", $"SET {Stream} blocks");
+        Order(Router, "FEED ADD {b}stuck PREFIX {f}", "SET {b}stuck blocks", "SET {f}key 1");
+        Order(Router, [.. Enumerable.Repeat($"SET {{a}}key {new string('v', 100_000)}", Writes)]);
+        var (from, to) = (MasterOf("shard1"), MasterOf("shard2"));
+        Order(from, $"CLUSTER MIGRATESLOTS SLOTSRANGE 3168 3168 NODE {Ask(to, "CLUSTER", "MYID")}");
+        World.Run(1_000);
+
+        Order(Router, $"DEL {Stream}");
+
+        Await("the entries", () => Call(Router, "XLEN", Stream).Integer == Writes, timeoutMs: 3_000);
+        Assert.NotEqual("success", Call(from, "CLUSTER", "GETSLOTMIGRATIONS")[0].Field("state"));
+    }
+
+    [Fact]
     public void A_stream_that_has_gone_back_in_time_gets_a_gap()
     {
         StartWithCatalog(TwoShards);
