@@ -20,6 +20,9 @@ internal sealed class JobProgress
     /// </summary>
     public long SnapshotSteps { get; set; }
 
+    /// <summary>How many snapshots the job has begun to take.</summary>
+    public long SnapshotCount { get; set; }
+
     /// <summary>The total bytes of the job's current phase, possibly an estimate; 0: unknown.</summary>
     public long TotalBytes { get; set; }
 

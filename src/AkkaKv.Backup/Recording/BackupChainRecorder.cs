@@ -51,6 +51,7 @@ internal sealed class BackupChainRecorder(BackupRecorderContext run, string shar
 
     public void BeginBase(HostPort master)
     {
+        run.Progress.SnapshotCount++;
         if (Log is null)
         {
             run.Loop.Log.Info("Taking a snapshot of {0} from {1}", shard, master);

@@ -34,12 +34,23 @@ internal sealed class RoleSwitch(JobEventLoop loop, PairedCluster own, PairedClu
     public static async Task RevertAsync(StandbyRole role, PairedCluster own, PairedCluster primary, CancellationToken stop)
     {
         var source = await primary.ReadAsync(stop);
-        if (source == DemotedBy(role, own.Id, source))
+        var demoted = DemotedBy(role, own.Id, source);
+        var reinstated = demoted with { Kind = StandbyRoleKind.Primary, Generation = role.Generation };
+
+        // A primary that is not demoted yet changes too, so that an earlier follower's late demotion fails.
+        if (source == demoted || (source != reinstated && source.Kind == StandbyRoleKind.Primary && IsSourceOf(role, own.Id, source)))
         {
-            await primary.ChangeAsync(source, source with { Kind = StandbyRoleKind.Primary, Generation = role.Generation }, stop);
+            await primary.ChangeAsync(source, reinstated, stop);
         }
 
         await own.ReplaceAsync(role, role with { Kind = StandbyRoleKind.Standby }, stop);
+    }
+
+    /// <summary>Gives a switch up for good. <see cref="RevertAsync"/> is the next step.</summary>
+    public async Task CallOffAsync(StandbyRole role, string reason, CancellationToken stop)
+    {
+        loop.Log.Warning("The switch is called off, because {0}. The other cluster gets its role back", reason);
+        await own.ReplaceAsync(role, role with { Kind = StandbyRoleKind.Reverting }, stop);
     }
 
     /// <summary>Makes one attempt. A transient failure is thrown, and the attempt may then be repeated.</summary>
@@ -70,6 +81,7 @@ internal sealed class RoleSwitch(JobEventLoop loop, PairedCluster own, PairedClu
         if (role.Kind == StandbyRoleKind.Asked)
         {
             role = await own.ChangeAsync(role, role with { Kind = StandbyRoleKind.Switching }, stop);
+            replay.OnRole(role);
         }
 
         var demoted = DemotedBy(role, own.Id, source);
@@ -114,8 +126,7 @@ internal sealed class RoleSwitch(JobEventLoop loop, PairedCluster own, PairedClu
     {
         if (_stalledMs >= CallOffAfterMs)
         {
-            loop.Log.Warning("The switch is called off, because a change feed is stalled at the primary. That cluster gets its role back");
-            await own.ChangeAsync(role, role with { Kind = StandbyRoleKind.Reverting }, stop);
+            await CallOffAsync(role, "a change feed is stalled at the primary", stop);
         }
     }
 

@@ -86,7 +86,7 @@ internal sealed class StandbyFollower(
         }
     }
 
-    /// <summary>Returns when the generation has ended, or a switch was called off.</summary>
+    /// <summary>Returns when the generation has ended.</summary>
     private async Task FollowAsync(StandbyRole role, WorkDirectory directory, CancellationToken stop)
     {
         var position = new StandbyProgress(role.Generation);
@@ -142,6 +142,7 @@ internal sealed class StandbyFollower(
             await _own.ChangeAsync(role, role with { Kind = StandbyRoleKind.Standby }, stop);
         }
 
+        replay.OnRole(role);
         work.Record(_primary.Reader);
         await KeepLevelAsync(role.Generation, replay, stop);
     }
@@ -175,12 +176,23 @@ internal sealed class StandbyFollower(
             }
 
             var role = await ReadRoleAsync(stop);
-            if (!role.IsReadOnly || role.Generation != generation || role.Kind == StandbyRoleKind.Reverting)
+            if (!role.IsReadOnly || role.Generation != generation)
             {
                 return;
             }
 
-            if (role.Kind == StandbyRoleKind.Promoting && replay.IsWhole)
+            replay.OnRole(role);
+            if (role.Kind == StandbyRoleKind.Reverting)
+            {
+                // The streams stay open, because the primary's next writes may soon exceed its backlog.
+                await RoleSwitch.RevertAsync(role, _own, _primary, stop);
+            }
+            else if (replay.SwitchNeedsSnapshot)
+            {
+                // The pause of writes would grow with the data, and the standby would delete its keys while the primary has no role.
+                await new RoleSwitch(loop, _own, _primary, replay).CallOffAsync(role, "the standby must copy a shard again", stop);
+            }
+            else if (role.Kind == StandbyRoleKind.Promoting && replay.IsWhole)
             {
                 await replay.FollowAsync(waitMs: 0, stop);
                 await replay.CheckAsync();

@@ -15,6 +15,9 @@ internal sealed class StandbyPair(JobEventLoop loop, PairedCluster own)
     public const long WaitMaxMs = 60_000;
 
     private const long PollMs = 50;
+    private const string CalledOff = "The switch was called off, because a change feed is stalled at the primary, or the standby must copy a shard again.";
+
+    private bool _hasSeenCallOff;
 
     /// <summary>The role after a forced promotion. It skips the generation that a switch would give, so the old side never takes it for one.</summary>
     public static StandbyRole AfterForce(StandbyRole role, long pointMs) =>
@@ -110,7 +113,9 @@ internal sealed class StandbyPair(JobEventLoop loop, PairedCluster own)
             { Kind: StandbyRoleKind.Switching } => throw new BackupException(BackupFailureKind.Unreachable,
                 "The switch has begun, and goes on by itself. Neither cluster may take writes until then. If the primary is lost, run akkakv standby promote."),
             { Kind: StandbyRoleKind.Reverting } => throw new BackupException(BackupFailureKind.Unreachable,
-                "The switch was called off, because a change feed is stalled at the primary. That cluster takes writes again as soon as this one reaches it."),
+                $"{CalledOff} The other cluster takes writes again as soon as this one reaches it."),
+            { Kind: StandbyRoleKind.Standby } when _hasSeenCallOff => throw new BackupException(BackupFailureKind.Unreachable,
+                $"{CalledOff} The other cluster takes writes again. Repeat the switch when akkakv status has no warning on either."),
             _ => throw new BackupException(BackupFailureKind.Unreachable,
                 "Nothing was switched, because the standby has not caught up with its primary, a change feed is stalled there, or a role was changed. "
                     + "akkakv status on both clusters shows which."),
@@ -216,6 +221,7 @@ internal sealed class StandbyPair(JobEventLoop loop, PairedCluster own)
         {
             await loop.DelayAsync(PollMs, CancellationToken.None);
             role = await own.AwaitRoleAsync(CancellationToken.None);
+            _hasSeenCallOff |= role.Kind == StandbyRoleKind.Reverting;
         }
 
         if (role.IsReadOnly)

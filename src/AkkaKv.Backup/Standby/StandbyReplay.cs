@@ -2,6 +2,7 @@ using AkkaKv.Backup.Archives;
 using AkkaKv.Backup.Copying;
 using AkkaKv.Backup.Replay;
 using AkkaKv.Platform;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Standby;
 
@@ -24,6 +25,9 @@ internal sealed class StandbyReplay(
     private long _steppedAtMs = loop.NowMs;
     private long _offeredMs;
 
+    /// <summary>The number of snapshots when the present switch began; null outside of one.</summary>
+    private long? _snapshotsBeforeSwitch;
+
     /// <summary>Whether the standby has exactly the data of one point.</summary>
     public bool IsWhole => progress.IsWhole;
 
@@ -32,6 +36,13 @@ internal sealed class StandbyReplay(
 
     /// <inheritdoc cref="LiveCopyTargetCluster.Clears"/>
     public long Clears => target.Clears;
+
+    /// <summary>Whether the present switch would have to wait for a snapshot. No point is applied then, so the standby keeps its keys.</summary>
+    public bool SwitchNeedsSnapshot => work.Progress.SnapshotCount > _snapshotsBeforeSwitch;
+
+    /// <summary>Notes the standby's present role.</summary>
+    public void OnRole(StandbyRole role) =>
+        _snapshotsBeforeSwitch = role.Kind == StandbyRoleKind.Switching ? _snapshotsBeforeSwitch ?? work.Progress.SnapshotCount : null;
 
     /// <summary>Goes on from the position that the progress has. Call it before the archive records.</summary>
     public async Task ResumeAsync(ReplayStreamState definitions, CancellationToken stop)
@@ -65,7 +76,7 @@ internal sealed class StandbyReplay(
     {
         var nowMs = loop.Machine.Clock.UnixMs();
         return await work.WaitAsync(point => point.TimeMs > nowMs && point.Shards.All(IsLevel), waitMs, stop) is { } last
-            && await TryApplyAsync(last, stop) && IsWhole;
+            && !SwitchNeedsSnapshot && await TryApplyAsync(last, stop) && IsWhole;
 
         bool IsLevel(ShardRestorePosition shard) => masters.Exists(master => master.Slots.Equals(shard.Slots) && master.Stream.Offset <= shard.Offset);
     }
@@ -80,7 +91,7 @@ internal sealed class StandbyReplay(
         return target.MirrorAsync(primary, own, stop);
     }
 
-    private bool IsWorthApplying(RestorePoint point) => point.TimeMs != _offeredMs && (target.Applied is not { } applied
+    private bool IsWorthApplying(RestorePoint point) => point.TimeMs != _offeredMs && !SwitchNeedsSnapshot && (target.Applied is not { } applied
         || !point.Shards.SequenceEqual(applied.Shards) || Math.Abs(point.TimeMs - applied.TimeMs) >= IdleStepMs || !IsWhole);
 
     private RestorePoint PointOf(StandbyPosition position) => new(

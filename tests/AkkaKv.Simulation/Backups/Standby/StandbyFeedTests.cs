@@ -65,6 +65,9 @@ public sealed class StandbyFeedTests(ITestOutputHelper output) : StandbyTestBase
         End(east, west);
         Assert.Equal((StandbyRoleKind.Primary, StandbyRoleKind.Standby, 0), (RoleOf(East).Kind, RoleOf(West).Kind, west.Acknowledged));
 
+        // A follower that connected anew would need the backlog.
+        Assert.Equal(killsFollower ? 1 : 0, Tool.Log.Count(line => line.Contains("from where the standby is", StringComparison.Ordinal)));
+
         East.Fabric.Remove(cut);
         AssertEachChangeOnce(East);
         AwaitEnd(Switch(West));
