@@ -72,6 +72,8 @@ try
         ["cluster", .. var rest] => ClusterCostBenchmark.Execute(WholeClusterOptions.Parse(rest)),
         ["arrivals", .. var rest] => ClientArrivalBenchmark.Execute(WholeClusterOptions.Parse(rest)),
         ["percentiles", .. var rest] => ClusterLatencyBenchmark.Execute(WholeClusterOptions.Parse(rest)),
+        ["handshakes", .. var rest] => TlsHandshakeBenchmark.Execute(WholeClusterOptions.Parse(rest)),
+        ["fsync", .. var rest] => FsyncCostBenchmark.Execute(WholeClusterOptions.Parse(rest)),
         ["kills", .. var rest] => KilledMasterBenchmark.Execute(WholeClusterOptions.Parse(rest)),
         ["jobs", .. var rest] => JobRateBenchmark.Execute(WholeClusterOptions.Parse(rest)),
         ["redis", .. var rest] => ThroughputComparisonBenchmark.Execute(SideBySideBenchmarkOptions.Parse(rest)),

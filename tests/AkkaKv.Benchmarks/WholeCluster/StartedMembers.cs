@@ -4,7 +4,7 @@ using AkkaKv.Benchmarks.Conditions;
 
 namespace AkkaKv.Benchmarks.WholeCluster;
 
-/// <summary>Three members of <c>akkakv start</c> on loopback addresses. Only the port for clients differs from the shipped settings.</summary>
+/// <summary>Three members of <c>akkakv start</c> on loopback addresses. They have the shipped settings, and another port for clients.</summary>
 internal sealed class StartedMembers : IDisposable
 {
     private const string Founder = "127.0.0.2";
@@ -12,12 +12,14 @@ internal sealed class StartedMembers : IDisposable
     private readonly string _directory = Directory.CreateTempSubdirectory("akkakv-bench-").FullName;
     private readonly List<Process> _members = [];
     private readonly string _program;
+    private readonly string[] _options;
 
     /// <param name="program">The akkakv program.</param>
     /// <param name="port">The port for clients. The members' other ports are fixed.</param>
-    public StartedMembers(string program, int port)
+    /// <param name="options">Further options of each member.</param>
+    public StartedMembers(string program, int port, params string[] options)
     {
-        _program = program;
+        (_program, _options) = (program, options);
         try
         {
             Start(Founder, port);
@@ -47,7 +49,13 @@ internal sealed class StartedMembers : IDisposable
 
     public long ResidentBytes => _members.Sum(member => ChildProcesses.ResidentBytes(member.Id));
 
+    /// <summary>The path of a file of the member at 127.0.0.1.</summary>
+    public string PathAtFirstHost(string name) => Path.Combine(_directory, Hosts[0], name);
+
     public void KillMaster() => _members[0].Kill();
+
+    /// <summary>Stops the master's process. Its connections stay open and silent, as those of a machine that has lost its power or its network.</summary>
+    public void FreezeMaster() => ChildProcesses.Freeze(_members[0].Id, isFrozen: true);
 
     public void Dispose()
     {
@@ -62,7 +70,7 @@ internal sealed class StartedMembers : IDisposable
     }
 
     private void Start(string address, int port, params string[] arguments) => _members.Add(Run(
-        ["start", "--data-dir", Path.Combine(_directory, address), "--advertise", address, "--set", $"akkakv.router.port={port}", .. arguments],
+        ["start", "--data-dir", Path.Combine(_directory, address), "--advertise", address, "--set", $"akkakv.router.port={port}", .. _options, .. arguments],
         environment: []));
 
     private Process Run(string[] arguments, List<(string Name, string Value)> environment)

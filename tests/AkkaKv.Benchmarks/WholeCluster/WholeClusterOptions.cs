@@ -8,7 +8,7 @@ internal sealed record WholeClusterOptions(
 {
     public const string Usage =
         """
-        cluster|arrivals|percentiles|jobs|kills [--akkakv PATH] [--before PATH] [--clusters LIST] [--peers LIST] [--rounds N] [--seconds N] [--jobs N] [--clients N] [--base-port N] [--quick]
+        cluster|arrivals|handshakes|percentiles|fsync|jobs|kills [--akkakv PATH] [--before PATH] [--clusters LIST] [--peers LIST] [--rounds N] [--seconds N] [--jobs N] [--clients N] [--base-port N] [--quick]
           --akkakv PATH      the akkakv program; by default the one that src/AkkaKv.Server was built to
           --before PATH      for kills: an earlier akkakv to compare with
           --clusters LIST    start: three members of `akkakv start`; 1, 3: `akkakv local` with so many shards (all)
