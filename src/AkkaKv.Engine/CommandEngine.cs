@@ -177,6 +177,7 @@ public sealed class CommandEngine : IDisposable
         ConfigApplier = new AtomicConfigSetApplier(
             settings, server, replication, Access, DiskRequests, configuredPasswords, MemoryLimit, catalogStatus, _scope, _otherShards);
         var catalogValues = new CatalogValues(settings, Access, Routers, Logins, catalogStatus, configuredPasswords, earlyAccess, ConfigApplier);
+        PendingWrites = new PendingCatalogWrites(server, replication, Effects);
         CatalogGate = createCatalogGate(this, catalogStatus, catalogValues);
         Placement = new ShardPlacement(store, server, _scope, locks, Waiting, Effects, Results, Slots, CatalogGate, replication, ForeignKeys);
         var feedStreams = new FeedStreams(store, settings, Authority, locks, Effects, Expiry);
@@ -247,7 +248,7 @@ public sealed class CommandEngine : IDisposable
             store, replication, Authority, ForeignKeys, Propagation, Tracking, replicaExpiry, Waiting, Closing, forwarder, DemotedMasterClients, Effects,
             migrations, blockedCommands, sharedScripts, ShardSettings, redirections, Slots, CrossShard);
         Definitions = new NonKeyStateTransfer(
-            server, Access, functions, sharedScripts, Results, configuredPasswords, ShardSettings, Placement, roundRecords, outboxes);
+            server, Access, functions, sharedScripts, Results, configuredPasswords, ShardSettings, Placement, roundRecords, outboxes, PendingWrites);
         Dispatcher = new RequestDispatcher(
             replication, _modules, MigratingKeys, _running, _scope, Throttle, Waiting, forwarder, _runner, DiskRequests, runningScript, redirections,
             CatalogGate, rejections, preconditions, crossShardDispatcher);
@@ -436,6 +437,9 @@ public sealed class CommandEngine : IDisposable
 
     /// <summary>The requests that wait for the cluster's catalog, and the catalog's values.</summary>
     public CatalogGate CatalogGate { get; }
+
+    /// <inheritdoc cref="PendingCatalogWrites"/>
+    public PendingCatalogWrites PendingWrites { get; }
 
     /// <summary>Passes changes of users and settings on to the catalog and the replicas.</summary>
     internal ShardSettings ShardSettings { get; }

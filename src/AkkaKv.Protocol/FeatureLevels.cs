@@ -81,6 +81,9 @@ public static class FeatureLevels
     /// <summary>Every data node obeys the catalog's <see cref="StandbyRole"/>.</summary>
     public const int Standby = 3;
 
+    /// <summary>The changes that transactions and scripts make in the catalog travel in the replication stream with their writes.</summary>
+    public const int PendingCatalogWrites = 3;
+
     /// <summary>The level that a program must support to join this one in a cluster.</summary>
     public const int OldestPeer = 2;
 

@@ -20,7 +20,7 @@ internal static class RouterErrors
         new(RouterErrorKind.UnknownOutcome,
             "UNKNOWNOUTCOME The connection to the master was lost before it answered; the command may or may not have been executed");
 
-    /// <summary>The catalog is changed before the transaction runs, so a new index or user does not prove that the writes were made.</summary>
+    /// <summary>For <see cref="Requests.RoutedTransaction.ChangesCatalogFirst"/>, where a new index or user does not prove that the writes were made.</summary>
     public static RouterError UnknownOutcomeWithCatalog { get; } =
         new(RouterErrorKind.UnknownOutcome,
             "UNKNOWNOUTCOME The connection to the master was lost before it answered; the transaction may or may not have been executed. "

@@ -30,6 +30,9 @@ public sealed class RouterSharedState(RouterLimits limits, RotatingSecret secret
     /// <summary>Whether the cluster has the feature level at which a master sends calls to the other shards.</summary>
     public bool HasRemoteCalls { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
+    /// <summary>Whether the cluster has <see cref="Protocol.FeatureLevels.PendingCatalogWrites"/>.</summary>
+    public bool HasPendingCatalogWrites { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>Whether the cluster is about to get its catalog; see <see cref="Forwarding.CatalogWait"/>.</summary>
     internal bool AwaitsCatalog { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 

@@ -69,6 +69,7 @@ public static class CatalogEncoding
     public static EncodedEntry Encode(GroupKey key, CatalogEntry entry)
     {
         var encoded = new EncodedEntry { Key = Encode(key), Version = entry.Version, ConfiguredMark = entry.ConfiguredMark, Origin = (int)entry.Origin };
+        encoded.Writer = entry.Writer;
         if (entry.Value is not null)
         {
             encoded.Value = entry.Value;
@@ -95,5 +96,6 @@ public static class CatalogEncoding
             Version = entry.Version,
             ConfiguredMark = entry.ConfiguredMark,
             Origin = (CatalogOrigin)entry.Origin,
+            Writer = entry.Writer,
         });
 }

@@ -18,7 +18,10 @@ public sealed class CatalogResendPacer
     private int _repeats;
 
     /// <summary>How long a message may take to arrive because of its size.</summary>
-    public static long TransferMs(IMessage message) => message.CalculateSize() / BytesPerMs;
+    public static long TransferMs(IMessage message) => TransferMs(message.CalculateSize());
+
+    /// <inheritdoc cref="TransferMs(IMessage)"/>
+    public static long TransferMs(long bytes) => bytes / BytesPerMs;
 
     /// <summary>Whether the last copy should have arrived.</summary>
     public bool MaySend(long now) => now >= _arrivesAt;

@@ -43,6 +43,9 @@ public sealed record CatalogEntry(string? Value)
     /// <summary>Where the entry comes from.</summary>
     public CatalogOrigin Origin { get; init; }
 
+    /// <summary>Identifies the write of a transaction or script that has made the entry (<c>PendingCatalogWrites</c>); otherwise 0.</summary>
+    public long Writer { get; init; }
+
     /// <summary>Leaves out the value, which may be a secret.</summary>
     public override string ToString() => $"entry of version {Version}";
 }
@@ -64,6 +67,7 @@ public sealed class ClusterCatalog
 
     private const int ChangeIdsMax = 32;
     private const int EntryOverheadBytes = 48;
+    private const int WriterBytes = 9;
 
     private readonly long _bytes;
 
@@ -165,5 +169,5 @@ public sealed class ClusterCatalog
     /// <summary>An upper bound of an entry's encoded size.</summary>
     private static long SizeOf(GroupKey key, CatalogEntry? entry) => entry is null ? 0
         : EntryOverheadBytes + entry.ConfiguredMark.Length + Encoding.UTF8.GetByteCount(key.Group + key.Key.Name)
-            + Encoding.UTF8.GetByteCount(entry.Value ?? "");
+            + Encoding.UTF8.GetByteCount(entry.Value ?? "") + (entry.Writer == 0 ? 0 : WriterBytes);
 }

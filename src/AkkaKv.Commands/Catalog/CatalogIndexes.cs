@@ -12,7 +12,8 @@ namespace AkkaKv.Commands.Catalog;
 /// </summary>
 /// <remarks>
 /// A flush at one of several shards drops the indexes of that shard alone. It <em>releases</em> their entries: these stay, but each shard keeps what it has
-/// until the name is changed again. What the catalog has never named, and what a script has changed, the master proposes afterwards.
+/// until the name is changed again. The master proposes what the catalog has never named. It keeps its own value of a name that has one of the
+/// <see cref="PendingCatalogWrites"/>.
 /// </remarks>
 public sealed class CatalogIndexes(CommandEngine engine)
 {
@@ -23,26 +24,17 @@ public sealed class CatalogIndexes(CommandEngine engine)
 
     private readonly SortedDictionary<string, Entry> _entries = new(StringComparer.Ordinal);
 
-    /// <summary>The names that may differ from the catalog's. This set and the next three are empty unless <see cref="_isMaster"/> is set.</summary>
+    /// <summary>The names that may differ from the catalog's. This set and the next are empty unless <see cref="_isMaster"/> is set.</summary>
     private readonly SortedSet<string> _stale = new(StringComparer.Ordinal);
 
     /// <summary>The names without an entry: from before the cluster had a catalog, or from a file or master of another server.</summary>
     private readonly SortedSet<string> _unnamed = new(StringComparer.Ordinal);
-
-    /// <summary>The names that a script has changed, or that have expired. Neither waits for the sentinels.</summary>
-    private readonly SortedSet<string> _scripted = new(StringComparer.Ordinal);
-
-    /// <summary>Those of them that a transaction has flushed at all shards. Each master proposes their deletion, until the catalog changes them.</summary>
-    private readonly SortedSet<string> _flushed = new(StringComparer.Ordinal);
 
     private readonly SortedSet<string> _refused = new(StringComparer.Ordinal);
 
     /// <summary>Whether the node was a master of a cluster with shards and a catalog at the last review.</summary>
     private bool _isMaster;
     private bool _isCatchingUp;
-
-    /// <summary>The replication offset before the last change that was added to <see cref="_scripted"/>.</summary>
-    private long _scriptedAfterOffset;
 
     /// <summary>The definitions that this master could not take.</summary>
     public IEnumerable<CatalogKey> Refused => _isMaster ? _refused.Select(KeyOf) : [];
@@ -57,27 +49,37 @@ public sealed class CatalogIndexes(CommandEngine engine)
 
     internal IEnumerable<string> Names => _entries.Keys;
 
+    /// <summary>Whether the running request changes definitions before the sentinels have agreed.</summary>
+    internal bool CollectsChanges => _isMaster && (engine.Scripts.Running.Caller is not null || Collector.IsInTransaction) && engine.Cluster!.HasSlots;
+
+    internal PendingWriteCollector Collector => engine.Catalog.Collector;
+
     /// <summary>What this master has and the catalog lacks. A shard without slots has nothing to add, because it may have missed deletions.</summary>
     public List<CatalogWrite> FindUnagreed()
     {
-        if (_unnamed.Count + _scripted.Count == 0 || engine.Cluster is not { HasSlots: true })
+        if (_unnamed.Count == 0 || engine.Cluster is not { HasSlots: true })
         {
             return [];
         }
 
         _unnamed.RemoveWhere(name => _entries.ContainsKey(name) || engine.Indexes.Read(name) is null);
-        _scripted.RemoveWhere(name => IsForAll(name)
-            ? _entries.GetValueOrDefault(name) is { IsReleased: false } entry && IndexOrAlias.AreSame(entry.Value, engine.Indexes.Read(name))
-            : _entries.GetValueOrDefault(name) is not { IsReleased: false, Value: not null });
-        _flushed.IntersectWith(_scripted);
+        return [.. _unnamed.Where(name => !IsPending(name)).Select(name => WriteOf(name, engine.Indexes.Read(name)) with { IsImported = true })];
+    }
 
-        // A master that is cut off from its replicas may still reach the sentinels. Its successor would then drop an index without its documents.
-        bool isConfirmed = engine.Replication.AnswerableOffset >= Math.Min(_scriptedAfterOffset + 1, engine.Replication.Offset);
-        return
-        [
-            .. _unnamed.Except(_scripted).Select(name => WriteOf(name, engine.Indexes.Read(name)) with { IsImported = true }),
-            .. _scripted.Where(_ => isConfirmed).Select(name => IsForAll(name) ? WriteOf(name, engine.Indexes.Read(name)) : ReleaseOf(_entries[name].Value!)),
-        ];
+    /// <summary>The write for a name that this master has changed by itself; null if the catalog needs none.</summary>
+    /// <param name="name">The name.</param>
+    /// <param name="isForAll">Whether the change applies to all shards. Otherwise it is a flush, which releases the name.</param>
+    internal CatalogWrite? FindOwnChange(string name, bool isForAll)
+    {
+        Entry? entry = _entries.GetValueOrDefault(name);
+        if (!isForAll)
+        {
+            return entry is { IsReleased: false, Value: { } value } ? ReleaseOf(value) : null;
+        }
+
+        IndexOrAlias? own = engine.Indexes.Read(name);
+        bool isAgreed = entry is { IsReleased: false } && IndexOrAlias.AreSame(entry.Value, own);
+        return isAgreed && !engine.PendingWrites.IsOpen(KeyOf(name)) ? null : WriteOf(name, own);
     }
 
     internal static CatalogWrite WriteOf(string name, IndexOrAlias? value) =>
@@ -91,11 +93,6 @@ public sealed class CatalogIndexes(CommandEngine engine)
         string name = write.Key.Name;
         _entries.Remove(name);
         _refused.Remove(name);
-        if (_flushed.Remove(name))
-        {
-            _scripted.Remove(name);
-        }
-
         try
         {
             if (!write.IsRemoval)
@@ -119,7 +116,7 @@ public sealed class CatalogIndexes(CommandEngine engine)
         if (isPromoted || isMaster != _isMaster)
         {
             _isMaster = isMaster;
-            Array.ForEach([_stale, _unnamed, _scripted, _flushed], names => names.Clear());
+            Array.ForEach([_stale, _unnamed], names => names.Clear());
             _stale.UnionWith(isMaster ? Names.Concat(engine.Indexes.Names) : []);
             engine.Catalog.Refresh();
         }
@@ -133,20 +130,29 @@ public sealed class CatalogIndexes(CommandEngine engine)
             return;
         }
 
-        if (_isMaster && engine.Scripts.Running.Caller is not null && engine.Cluster!.HasSlots)
+        if (CollectsChanges)
         {
-            AddScripted(name);
+            Collector.Note(name);
         }
 
         MarkStale(name);
     }
 
-    /// <summary>Called when this master has dropped a temporary index or its alias. The master proposes the deletion afterwards.</summary>
+    /// <summary>Called when the catalog decides about a key again.</summary>
+    internal void OnPendingClosed(CatalogKey key)
+    {
+        if (key.Kind == CatalogKind.Index)
+        {
+            MarkStale(key.Name);
+        }
+    }
+
+    /// <summary>Called when this master drops a temporary index or its alias, inside a group of effects. It proposes the deletion afterwards.</summary>
     internal void OnExpired(string name)
     {
         if (_isMaster)
         {
-            AddScripted(name);
+            Collector.Note(name);
         }
     }
 
@@ -155,13 +161,12 @@ public sealed class CatalogIndexes(CommandEngine engine)
     {
         foreach (string name in _isMaster ? engine.Indexes.Names : [])
         {
-            AddScripted(name);
-            _flushed.Add(name);
+            Collector.Note(name, flushesAllShards: true);
         }
     }
 
     /// <summary>Whether the catalog says what a name stands for at this shard.</summary>
-    internal bool Decides(string name) => _entries.GetValueOrDefault(name) is { IsReleased: false } && !_scripted.Contains(name);
+    internal bool Decides(string name) => _entries.GetValueOrDefault(name) is { IsReleased: false } && !IsPending(name);
 
     /// <summary>What a name stands for once this master has caught up.</summary>
     internal IndexOrAlias? Find(string name) => Decides(name) ? _entries[name].Value : engine.Indexes.Read(name);
@@ -204,15 +209,9 @@ public sealed class CatalogIndexes(CommandEngine engine)
         ? IndexOrAlias.Parse(request)
         : throw new SearchException("It is not a definition");
 
-    private bool IsForAll(string name) => engine.Cluster!.OwnsAll || _flushed.Contains(name);
+    private bool IsPending(string name) => engine.PendingWrites.IsOpen(KeyOf(name)) || Collector.HasChanged(name);
 
     private bool Differs(string name) => Decides(name) && !IndexOrAlias.AreSame(_entries[name].Value, engine.Indexes.Read(name));
-
-    private void AddScripted(string name)
-    {
-        _scripted.Add(name);
-        _scriptedAfterOffset = engine.Replication.Offset;
-    }
 
     private void MarkStale(string name)
     {

@@ -55,6 +55,9 @@ public sealed class CatalogLibraries(CommandEngine engine)
     internal void Review(bool isPromoted) =>
         AreStale = _wanted.Count > 0 && (isPromoted || (!engine.Replication.IsReplica && (AreStale || Functions.Version != _comparedVersion)));
 
+    /// <summary>Called when the catalog decides about a key again.</summary>
+    internal void OnPendingClosed(CatalogKey key) => AreStale |= key.Kind == CatalogKind.Library && !engine.Replication.IsReplica;
+
     /// <summary>A fingerprint of each library that this node has.</summary>
     public IEnumerable<CatalogWrite> ReadFingerprints() => Functions.All.Select(library =>
         new CatalogWrite(new CatalogKey(CatalogKind.Library, library.Name), Convert.ToHexStringLower(SHA256.HashData(library.Code))));
@@ -67,14 +70,14 @@ public sealed class CatalogLibraries(CommandEngine engine)
     {
         FunctionLibrary? own = Functions.Find(function) is { } found ? Functions.All.FirstOrDefault(library => library.Functions.Contains(found)) : null;
         return !engine.Replication.IsReplica && _wanted.Any(library => (own is null || own.Name == library.Key) && !IsPresent(library.Key, library.Value)
-            && !_refused.Contains(new CatalogKey(CatalogKind.Library, library.Key)));
+            && !IsPending(library.Key) && !_refused.Contains(new CatalogKey(CatalogKind.Library, library.Key)));
     }
 
     /// <summary>Changes the libraries that differ from the catalog's. The node must be allowed to write.</summary>
     internal void CatchUp()
     {
         // A function may have moved to another library, so a library that cannot replace its predecessor is tried again when the others are out of the way.
-        List<string> refused = [.. _wanted.Keys.Where(name => !Write(name, _wanted[name], out _))];
+        List<string> refused = [.. _wanted.Keys.Where(name => !IsPending(name) && !Write(name, _wanted[name], out _))];
         _refused.Clear();
         refused.ForEach(name => Write(name, null, out _));
         foreach (string name in refused)
@@ -88,6 +91,8 @@ public sealed class CatalogLibraries(CommandEngine engine)
 
         (_comparedVersion, AreStale) = (Functions.Version, false);
     }
+
+    private bool IsPending(string name) => engine.PendingWrites.IsOpen(new CatalogKey(CatalogKind.Library, name));
 
     private bool IsPresent(string name, byte[]? code) =>
         Functions.FindLibrary(name)?.Code is var present && (present == code || (present is not null && code is not null && present.SequenceEqual(code)));

@@ -23,6 +23,7 @@ namespace AkkaKv.Commands.Catalog;
 /// <item>When the nodes have reported the version, the sentinel acknowledges it. The request then runs at its master as on a single server, which gives the
 /// reply.</item>
 /// </list>
+/// <para>A script, and a transaction that also writes keys, take the opposite order: see <see cref="PendingCatalogWrites"/>.</para>
 /// <para>After a start or a promotion, <c>DataNodeCatalog</c> holds clients until a <c>CatalogCheck</c> shows that the node has missed nothing. With shards, a
 /// node without a copy refuses them (<c>ClusterState.AwaitsUsers</c>). A cluster without shards may have no catalog. Its changes travel as commands
 /// in the replication stream (<c>ShardWideUsersAndConfig</c>), and <c>CatalogImport</c> moves them into a later catalog. The settings of one shard
@@ -36,13 +37,20 @@ public sealed class CatalogRequests : CatalogGate
     private readonly List<BlockedOnCatalog> _held = [];
 
     internal CatalogRequests(CommandEngine engine, CatalogStatus status, CatalogValues values)
-        : base(status, values) => (_engine, Libraries, Indexes) = (engine, new(engine), new(engine));
+        : base(status, values)
+    {
+        (_engine, Libraries, Indexes, Collector) = (engine, new(engine), new(engine), new(engine));
+        engine.PendingWrites.Closed += Libraries.OnPendingClosed;
+        engine.PendingWrites.Closed += Indexes.OnPendingClosed;
+    }
 
     /// <summary>The catalog's function libraries.</summary>
     public CatalogLibraries Libraries { get; }
 
     /// <summary>The catalog's search indexes and aliases.</summary>
     public CatalogIndexes Indexes { get; }
+
+    internal PendingWriteCollector Collector { get; }
 
     private bool IsStale => Libraries.AreStale || Indexes.AreStale || _engine.Placement.IsStale;
 
@@ -79,11 +87,14 @@ public sealed class CatalogRequests : CatalogGate
         Indexes.Review(isPromoted);
     }
 
+    /// <summary>Whether this node may write to the replication stream without a client's request.</summary>
+    public bool MayWrite(long nowMs) =>
+        _engine.Authority.MaySendToReplicas && _engine.Authority.ExpiresKeys(nowMs) && _engine.Shard is { Refusal: null, WriteRefusal: null };
+
     /// <summary>Changes the libraries, indexes and placement rules that differ from the catalog's, if the node may write.</summary>
     public void CatchUp(long nowMs)
     {
-        if (!IsStale || !_engine.Authority.MaySendToReplicas || !_engine.Authority.ExpiresKeys(nowMs)
-            || _engine.Shard is not { Refusal: null, WriteRefusal: null })
+        if (!IsStale || !MayWrite(nowMs))
         {
             return;
         }
@@ -102,7 +113,7 @@ public sealed class CatalogRequests : CatalogGate
     public IReadOnlyList<CatalogWrite> Plan(BlockedOnCatalog wait)
     {
         CatchUp(_engine.Server.UnixTimeMicroseconds / 1000);
-        return CatalogChangePlanner.Plan(_engine, wait.Session, wait.Session.LastCommand!, wait.Request.View);
+        return wait.Planned = CatalogChangePlanner.Plan(_engine, wait.Session, wait.Session.LastCommand!, wait.Request.View);
     }
 
     /// <summary>Runs a waiting request soon, or answers it with an error.</summary>
@@ -110,6 +121,18 @@ public sealed class CatalogRequests : CatalogGate
     {
         (wait.IsAgreed, wait.Error) = (isAgreed, error);
         _engine.Waiting.Resume(wait);
+    }
+
+    /// <summary>Runs a waiting request soon if it is a transaction whose change the sentinels get afterwards. Returns whether it is one.</summary>
+    public bool TryRunFirst(BlockedOnCatalog wait)
+    {
+        wait.RunsFirst = Collector.RunsFirst(wait);
+        if (wait.RunsFirst)
+        {
+            _engine.Waiting.Resume(wait);
+        }
+
+        return wait.RunsFirst;
     }
 
     /// <summary>Runs the requests that have waited for the check of the catalog.</summary>
@@ -145,15 +168,23 @@ public sealed class CatalogRequests : CatalogGate
                         session, row, "TRYAGAIN This master has not taken a change of a library yet; nothing was executed"u8);
         }
 
-        Resumed = null;
+        (Resumed, IsRunningFirst) = (null, decided.RunsFirst);
         try
         {
+            if (IsRunningFirst)
+            {
+                // Nothing has changed yet, so the transaction may be refused or wait like any other.
+                return _engine.Dispatcher.Dispatch(session, request, nowMs);
+            }
+
             var runner = new DecidedRequestRunner(_engine, _engine.Dispatcher);
-            return decided.Error is { } error ? runner.Fail(session, row, error) : runner.ExecuteAgreed(session, row, request, nowMs);
+            return decided.Error is { } error ? runner.Fail(session, row, error) : runner.ExecuteAgreed(decided, row, request, nowMs);
         }
         finally
         {
-            if (decided.IsAgreed)
+            IsRunningFirst = false;
+            Collector.EndTransaction();
+            if (decided.IsAgreed || decided.RunsFirst)
             {
                 Host!.Ended(decided);
             }
@@ -189,13 +220,24 @@ public sealed class CatalogRequests : CatalogGate
     internal override BlockedOnCatalog? Submit(ClientSession session, CommandRow row, in RequestArguments request)
     {
         if (session is not { Kind: SessionKind.Normal, Import: null } || Host is not { TakesChanges: true }
-            || CatalogChangePlanner.Plan(_engine, session, row, request).Count == 0)
+            || CatalogChangePlanner.Plan(_engine, session, row, request) is not [_, ..] planned)
         {
             return null;
         }
 
         BlockedOnCatalog wait = Wait(session, request);
-        Host.Submit(wait);
+        if (!IsRunningFirst)
+        {
+            Host.Submit(wait);
+            return wait;
+        }
+
+        if (Collector.BeginTransaction(planned) is not { } refusal)
+        {
+            return null;
+        }
+
+        Resume(wait, isAgreed: false, refusal);
         return wait;
     }
 

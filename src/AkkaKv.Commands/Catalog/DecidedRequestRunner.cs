@@ -15,9 +15,11 @@ internal readonly struct DecidedRequestRunner(CommandEngine engine, RequestDispa
     /// <summary>
     /// Runs a request whose change the other nodes already have. It must not be refused in words that invite a retry, or wait and be planned again.
     /// </summary>
-    public ExecutionResult? ExecuteAgreed(ClientSession session, CommandRow row, in RequestArguments request, long nowMs)
+    /// <remarks>A transaction with writes comes here only if <see cref="PendingWriteCollector.RunsFirst"/> cannot take it.</remarks>
+    public ExecutionResult? ExecuteAgreed(BlockedOnCatalog agreed, CommandRow row, in RequestArguments request, long nowMs)
     {
         const string Partial = "UNKNOWNOUTCOME The cluster has taken the change of its catalog, but this node could not finish the request";
+        ClientSession session = agreed.Session;
         CommandPreconditions gates = dispatcher.Preconditions;
         bool touchesData = row != KnownCommands.Exec ? !row.Has(CommandFlags.Admin)
             : session.Transaction!.Commands.Any(queued => !queued.Row.Has(CommandFlags.Admin));
@@ -47,6 +49,7 @@ internal readonly struct DecidedRequestRunner(CommandEngine engine, RequestDispa
             session.Reply.Error(Partial, ErrorKind.UnknownOutcome);
         }
 
+        engine.Catalog.Collector.Merge(agreed.Planned);
         return result;
     }
 

@@ -25,7 +25,7 @@ internal static class DataTypeHandlers
         var migrate = new MigrateCommand(engine.Server, engine.MigratingKeys);
         var replication = new ReplicationCommands(
             engine.Server, engine.Replication, engine.Scripts, engine.Waiting, engine.Admission, engine.DemotedMasterClients, engine.MoveMarks, engine.Results,
-            engine.CrossShard.Records, engine.Placement, engine.Feeds.Outboxes);
+            engine.CrossShard.Records, engine.Placement, engine.Feeds.Outboxes, engine.PendingWrites);
         return
         [
             ("copy", RenameAndCopyCommands.Copy),

@@ -60,7 +60,7 @@ internal static class ServerHandlers
         var failover = new Server.FailoverCommand(engine.Replication);
         var replication = new ReplicationCommands(
             engine.Server, engine.Replication, engine.Scripts, engine.Waiting, engine.Admission, engine.DemotedMasterClients, engine.MoveMarks, engine.Results,
-            engine.CrossShard.Records, engine.Placement, engine.Feeds.Outboxes);
+            engine.CrossShard.Records, engine.Placement, engine.Feeds.Outboxes, engine.PendingWrites);
         var acl = new AclCommands(engine.Server, engine.Access, engine.Logins, engine.ShardSettings, engine.BeforeCatalog, engine.Catalog.Values);
         var aclFile = new AclFileCommands(engine.Server, engine.Access, engine.Catalog.Values, engine.ShardSettings, engine.DiskRequests);
         var eval = new EvalCommands(engine.Scripts);

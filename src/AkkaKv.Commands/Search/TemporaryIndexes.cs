@@ -99,20 +99,27 @@ internal sealed class TemporaryIndexes(CommandEngine engine)
     private void Drop(SearchIndexCatalogEntry entry, long nowMs)
     {
         List<byte[]> keys = entry.ListKeys(new QueryExecutionContext { NowMs = nowMs, Reply = new ReplyWriter(new OutputBuffer()) });
-        engine.Indexes.Names.Where(name => engine.Indexes.Find(name) == entry).ToList().ForEach(engine.Indexes.Agreed.OnExpired);
-        engine.Indexes.Drop(entry);
-        engine.Catalog.Propagate(0, IndexOrAlias.Request("FT.DROPINDEX", entry.Definition.Name));
-
-        Database database = engine.Store[0];
-        foreach (byte[] key in keys)
+        engine.Effects.BeginGroup();
+        try
         {
-            engine.LazyFree.Remove(database, key, inBackground: true);
-            engine.Catalog.Propagate(0, ["UNLINK"u8.ToArray(), key]);
-            engine.Effects.KeyChanged(by: null, database, key);
-            engine.Effects.Notify(KeyspaceEvents.Generic, "del"u8, key, database);
+            engine.Indexes.Names.Where(name => engine.Indexes.Find(name) == entry).ToList().ForEach(engine.Indexes.Agreed.OnExpired);
+            engine.Indexes.Drop(entry);
+            engine.Catalog.Propagate(0, IndexOrAlias.Request("FT.DROPINDEX", entry.Definition.Name));
+
+            Database database = engine.Store[0];
+            foreach (byte[] key in keys)
+            {
+                engine.LazyFree.Remove(database, key, inBackground: true);
+                engine.Catalog.Propagate(0, ["UNLINK"u8.ToArray(), key]);
+                engine.Effects.KeyChanged(by: null, database, key);
+                engine.Effects.Notify(KeyspaceEvents.Generic, "del"u8, key, database);
+            }
+        }
+        finally
+        {
+            engine.Effects.EndGroup();
         }
 
-        engine.Effects.Flush();
         engine.Effects.UpdateObservers(nowMs);
         engine.Server.Log(NoticeLevel, $"Dropped the TEMPORARY search index '{NameOf(entry)}' and its {keys.Count} documents, because it was unused");
     }

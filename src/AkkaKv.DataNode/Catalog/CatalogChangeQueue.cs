@@ -18,6 +18,12 @@ internal interface ICatalogChangeSource
     /// </summary>
     MasterWritePermission Permission => MasterWritePermission.Granted;
 
+    /// <summary>The change that must be made before this one; null if there is none.</summary>
+    ICatalogChangeSource? Predecessor => null;
+
+    /// <summary>Lets the request run instead of proposing its change, if it is of that kind. <see cref="CatalogChangeQueue.OnEnded"/> then follows.</summary>
+    bool TryRunFirst() => false;
+
     /// <summary>The entries to write on top of the present catalog. Empty if there is nothing to change.</summary>
     List<(CatalogWrite Write, CatalogOrigin Origin)> Plan();
 
@@ -32,6 +38,11 @@ internal interface ICatalogChangeSource
 /// </remarks>
 internal sealed class CatalogChangeQueue(LocalCatalog local, IRandomSource random, Action<CatalogEnvelope> send, Action beginCheck)
 {
+    /// <summary>The error for a change that would make the catalog too large.</summary>
+    public static readonly string NoRoom =
+        $"ERR The users, settings, functions and indexes of a cluster may take at most {ClusterCatalog.ApplicationBytesMax >> 20} MB, "
+        + $"and further users and settings may raise that to {ClusterCatalog.BytesMax >> 20} MB. Nothing was changed.";
+
     private const long StageMaxMs = 5_000;
     private const long RepeatAfterMs = 500;
 
@@ -41,7 +52,7 @@ internal sealed class CatalogChangeQueue(LocalCatalog local, IRandomSource rando
     private const string Undecided = "UNKNOWNOUTCOME The sentinels have not confirmed the change in time; it may still take effect";
     private const string NotEverywhere = "UNKNOWNOUTCOME The change was made, but not every master has confirmed it; akkakv status shows those that lag";
 
-    private readonly Queue<(ICatalogChangeSource Source, long Since)> _waiting = new();
+    private readonly LinkedList<(ICatalogChangeSource Source, long Since)> _waiting = new();
     private Stage _stage;
 
     /// <summary>The request for the first waiting change, from <see cref="Stage.Proposed"/> on.</summary>
@@ -73,6 +84,9 @@ internal sealed class CatalogChangeQueue(LocalCatalog local, IRandomSource rando
 
         /// <summary>The client's request is about to run.</summary>
         Finishing,
+
+        /// <summary>The client's request is about to run, and nothing was proposed for it.</summary>
+        Running,
     }
 
     /// <summary>The version that the waiting request will apply by running; null if the catalog may be applied as it comes.</summary>
@@ -81,13 +95,25 @@ internal sealed class CatalogChangeQueue(LocalCatalog local, IRandomSource rando
     /// <summary>Whether a change waits for the replies to a check.</summary>
     public bool AwaitsCheck => _stage == Stage.Checking;
 
+    /// <summary>Whether the outcome of a proposal is open.</summary>
+    public bool IsProposing => _stage == Stage.Proposed;
+
     /// <summary>Whether no change waits.</summary>
     public bool IsEmpty => _waiting.Count == 0;
 
-    private ICatalogChangeSource First => _waiting.Peek().Source;
+    private ICatalogChangeSource First => _waiting.First!.Value.Source;
+
+    private long FirstSince => _waiting.First!.Value.Since;
 
     /// <summary>Adds a change, whose time runs from the given moment. <see cref="Advance"/> begins it.</summary>
-    public void Add(ICatalogChangeSource source, long since) => _waiting.Enqueue((source, since));
+    public void Add(ICatalogChangeSource source, long since) => _waiting.AddLast((source, since));
+
+    /// <summary>Whether a change waits.</summary>
+    public bool Has(ICatalogChangeSource source) => _waiting.Any(change => change.Source == source);
+
+    /// <summary>Why the catalog could not take pending writes now; null if it could. Their entries will have a writer, which takes room.</summary>
+    public string? FindRefusal(IEnumerable<CatalogWrite> writes) =>
+        local.Current is { } catalog ? FindRefusal([.. writes.Select(write => (write with { Writer = 1 }, CatalogOrigin.Command))], catalog, out _) : null;
 
     /// <summary>Decides the outcome of the proposed change from a newer catalog. Call it before that catalog is applied.</summary>
     public void OnCatalog(ClusterCatalog catalog, long now)
@@ -123,10 +149,10 @@ internal sealed class CatalogChangeQueue(LocalCatalog local, IRandomSource rando
         }
     }
 
-    /// <summary>Called when the request of an agreed change has run.</summary>
+    /// <summary>Called when the request of an agreed change, or one that runs first, has ended.</summary>
     public void OnEnded()
     {
-        if (_stage == Stage.Finishing)
+        if (_stage is Stage.Finishing or Stage.Running)
         {
             Dequeue();
         }
@@ -154,7 +180,7 @@ internal sealed class CatalogChangeQueue(LocalCatalog local, IRandomSource rando
                 Dequeue();
                 local.Apply();
             }
-            else if (_stage is Stage.Idle or Stage.Checking && now - Math.Max(_waiting.Peek().Since, _progressAt) >= StageMaxMs)
+            else if (_stage is Stage.Idle or Stage.Checking && now - Math.Max(FirstSince, _progressAt) >= StageMaxMs)
             {
                 Finish(isAgreed: false, CommonErrorReplies.CatalogNotAgreed);
             }
@@ -162,6 +188,12 @@ internal sealed class CatalogChangeQueue(LocalCatalog local, IRandomSource rando
             {
                 Finish(isAgreed: false, _stage == Stage.Chosen ? NotEverywhere : Undecided);
                 local.Apply();
+            }
+            else if (_stage is Stage.Idle or Stage.Checking && First.Predecessor is { } predecessor)
+            {
+                _waiting.Remove(_waiting.FirstOrDefault(change => change.Source == predecessor));
+                _waiting.AddFirst((predecessor, FirstSince));
+                (_stage, before) = (Stage.Idle, -1);
             }
             else if (_stage == Stage.Idle)
             {
@@ -184,15 +216,15 @@ internal sealed class CatalogChangeQueue(LocalCatalog local, IRandomSource rando
         }
     }
 
-    private void Propose(ClusterCatalog catalog, CatalogCheck check, long now)
+    /// <summary>Why the catalog cannot take a change; null if it can.</summary>
+    private string? FindRefusal(List<(CatalogWrite Write, CatalogOrigin Origin)> planned, ClusterCatalog catalog, out CatalogChange change)
     {
-        var change = new CatalogChange { Id = random.NextUInt64() | 1, BaseId = catalog.Id };
-        foreach (var (write, origin) in First.Plan().Where(planned => !planned.Write.IsImplied || !local.IsKnownElsewhere(planned.Write)))
+        change = new CatalogChange { BaseId = catalog.Id };
+        foreach (var (write, origin) in planned.Where(one => local.IsNeeded(one.Write)))
         {
             if (origin == CatalogOrigin.Command && !local.IsPortable(write))
             {
-                Finish(isAgreed: false, "ERR These ACL rules cannot be written as text for the other nodes. Nothing was changed.");
-                return;
+                return "ERR These ACL rules cannot be written as text for the other nodes. Nothing was changed.";
             }
 
             var key = new GroupKey(local.Group, write.Key);
@@ -206,18 +238,26 @@ internal sealed class CatalogChangeQueue(LocalCatalog local, IRandomSource rando
             }
         }
 
-        if (change is { Entries.Count: 0, Removals.Count: 0 })
+        return catalog.HasRoomFor(change) ? null : NoRoom;
+    }
+
+    private void Propose(ClusterCatalog catalog, CatalogCheck check, long now)
+    {
+        if (First.TryRunFirst())
+        {
+            _stage = Stage.Running;
+        }
+        else if (FindRefusal(First.Plan(), catalog, out var change) is { } refusal)
+        {
+            Finish(isAgreed: false, refusal);
+        }
+        else if (change is { Entries.Count: 0, Removals.Count: 0 })
         {
             Finish(isAgreed: false, null);
         }
-        else if (!catalog.HasRoomFor(change))
-        {
-            Finish(isAgreed: false,
-                $"ERR The users, settings, functions and indexes of a cluster may take at most {ClusterCatalog.ApplicationBytesMax >> 20} MB, "
-                + $"and further users and settings may raise that to {ClusterCatalog.BytesMax >> 20} MB. Nothing was changed.");
-        }
         else
         {
+            change.Id = random.NextUInt64() | 1;
             (_request, _baseVersion, _stage, _stageSince, _attempts) = (change, catalog.Version, Stage.Proposed, now, 0);
             _transferMs = CatalogResendPacer.TransferMs(change);
             Send(check, now);
@@ -251,7 +291,7 @@ internal sealed class CatalogChangeQueue(LocalCatalog local, IRandomSource rando
 
     private void Dequeue()
     {
-        _waiting.Dequeue();
+        _waiting.RemoveFirst();
         _stage = Stage.Idle;
     }
 }

@@ -42,6 +42,7 @@ internal sealed class DataNodeCatalog : ICatalogHost
     private readonly CatalogChangeQueue _changes;
     private readonly CatalogImport _import;
     private readonly UnagreedIndexes _indexes;
+    private readonly PendingWriteProposal _pending;
     private readonly PlacementProposal _placement;
     private readonly Func<CatalogCheck> _getCheck;
     private readonly CatalogResendPacer _recalls = new();
@@ -73,6 +74,7 @@ internal sealed class DataNodeCatalog : ICatalogHost
         _changes = new CatalogChangeQueue(_local, context.Machine.Random, Send, BeginCheck);
         _import = new CatalogImport(context, engine, _local);
         _indexes = new UnagreedIndexes(context, engine);
+        _pending = new PendingWriteProposal(context, engine, _local, _changes, () => _clusterId, Advance);
         _placement = new PlacementProposal(context, engine, quorum);
         _getCheck = () => _check;
         engine.Catalog.Host = this;
@@ -91,6 +93,9 @@ internal sealed class DataNodeCatalog : ICatalogHost
     /// </remarks>
     public bool TakesChanges => Requests.IsOn || _engine.Cluster is not null || (_isLevelDue ?? (_clusterId == ClusterIds.Pending
         && _engine.Sessions.All.Any(session => SentinelIdentity.ClusterIdOf(session.Name) == ClusterIds.Pending)));
+
+    /// <inheritdoc/>
+    public IPendingWriteHost PendingWrites => _pending;
 
     private long Version => _local.Current?.Version ?? 0;
 
@@ -152,6 +157,7 @@ internal sealed class DataNodeCatalog : ICatalogHost
         {
             Recheck();
             Requests.Review(isPromoted: true);
+            _pending.CompareWithCatalog();
         }
     }
 
@@ -300,9 +306,15 @@ internal sealed class DataNodeCatalog : ICatalogHost
     private void Advance()
     {
         ApplyUnlessHeld();
+        _pending.Review();
         Requests.Review();
         Requests.CatchUp(_context.Machine.Clock.UnixMs());
         TakeImports();
+        if (_pending.IsWanted && !_changes.Has(_pending))
+        {
+            _changes.Add(_pending, Now);
+        }
+
         if (_changes.IsEmpty && _local.Current is not null && _placement.IsDue)
         {
             _changes.Add(_placement, Now);
@@ -364,11 +376,18 @@ internal sealed class DataNodeCatalog : ICatalogHost
 
     private sealed class ClientChange(DataNodeCatalog node, BlockedOnCatalog wait) : ICatalogChangeSource
     {
+        private readonly long _lastPendingNumber = node._engine.PendingWrites.LastNumber;
+
         public bool IsWanted => ReferenceEquals(wait.Session.Blocked, wait);
 
+        public ICatalogChangeSource? Predecessor => node._pending.Precedes(_lastPendingNumber) ? node._pending : null;
+
+        /// <remarks>The plan builds on the pending writes, so it must wait for the quorum as they do.</remarks>
         public MasterWritePermission Permission =>
             node._engine.Replication.IsReplica ? MasterWritePermission.Refused
-            : node.IsIsolated ? MasterWritePermission.Awaited : MasterWritePermission.Granted;
+            : node.IsIsolated ? MasterWritePermission.Awaited : node._pending.IsWanted ? node._pending.Permission : MasterWritePermission.Granted;
+
+        public bool TryRunFirst() => node.Requests.TryRunFirst(wait);
 
         public List<(CatalogWrite Write, CatalogOrigin Origin)> Plan() => [.. node.Requests.Plan(wait).Select(write => (write, CatalogOrigin.Command))];
 

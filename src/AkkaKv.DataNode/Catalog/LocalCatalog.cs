@@ -83,9 +83,9 @@ internal sealed class LocalCatalog
     /// <summary>The entry for a key; null if the catalog has none.</summary>
     public CatalogEntry? Find(CatalogKey key) => Current?.Entries.GetValueOrDefault(new GroupKey(Group, key));
 
-    /// <summary>Whether the catalog or the node's files already give a user passwords, so that other nodes have some too.</summary>
-    public bool IsKnownElsewhere(CatalogWrite write) =>
-        Find(write.Key) is not null || _precedence.Loaded(write.Key) == write.Value || FindShared(write.Key, Current) is not null;
+    /// <summary>Whether other nodes need a write. They need no implied passwords if the catalog or the node's files already give the user some.</summary>
+    public bool IsNeeded(CatalogWrite write) =>
+        !write.IsImplied || (Find(write.Key) is null && _precedence.Loaded(write.Key) != write.Value && FindShared(write.Key, Current) is null);
 
     /// <inheritdoc cref="ICatalogHost.FindShared"/>
     public CatalogWrite? FindShared(CatalogKey key) =>
@@ -98,6 +98,7 @@ internal sealed class LocalCatalog
     public CatalogEntry EntryFor(CatalogWrite write, CatalogOrigin origin) => new(write.Value)
     {
         Origin = origin,
+        Writer = write.Writer,
         ConfiguredMark = write.Value is null && _precedence.Loaded(write.Key) is not null ? "loaded" : ConfiguredMarkOf(write.Key),
     };
 

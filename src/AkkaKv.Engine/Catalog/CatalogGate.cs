@@ -55,6 +55,9 @@ public abstract class CatalogGate
         }
     }
 
+    /// <summary>Whether the request that is being dispatched has <see cref="BlockedOnCatalog.RunsFirst"/>.</summary>
+    internal bool IsRunningFirst { get; private protected set; }
+
     /// <summary>Whether a refused login may be one that the catalog allows.</summary>
     internal bool MayLackUsers => AwaitsUsers || (IsUnchecked && Host!.HoldsClients());
 

@@ -12,10 +12,13 @@ public interface ICatalogHost
     /// <summary>Whether changes go through the catalog: the cluster has its feature level, or is about to reach it.</summary>
     bool TakesChanges { get; }
 
+    /// <inheritdoc cref="IPendingWriteHost"/>
+    IPendingWriteHost PendingWrites { get; }
+
     /// <summary>Whether clients must wait, because the node may have missed a change. Asked only while <see cref="CatalogGate.IsUnchecked"/>.</summary>
     bool HoldsClients();
 
-    /// <summary>Has the sentinels agree on a request's change, and then resumes the request.</summary>
+    /// <summary>Has the sentinels agree on a request's change, or only checks that they answer, and then resumes the request.</summary>
     void Submit(BlockedOnCatalog request);
 
     /// <summary>Called when a resumed request has run or was refused, before any other request runs.</summary>
@@ -53,6 +56,9 @@ public sealed record CatalogWrite(CatalogKey Key, string? Value)
 
     /// <summary>Whether a node had the value before the catalog named it.</summary>
     public bool IsImported { get; init; }
+
+    /// <summary>See <see cref="PendingCatalogWrites.WriterOf"/>; 0 for any other write.</summary>
+    public long Writer { get; init; }
 
     /// <summary>Leaves out the value, which may be a secret.</summary>
     public override string ToString() => Key.ToString();

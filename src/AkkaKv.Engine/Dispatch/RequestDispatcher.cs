@@ -177,8 +177,9 @@ internal sealed class RequestDispatcher(
 
     private ExecutionResult ExecuteWhenPrepared(ClientSession session, CommandRow row, in RequestArguments request, long nowMs)
     {
+        // A request that returns from the catalog was prepared before it went there. Another wait would send it there again.
         RequestsAwaitingDisk files = diskRequests;
-        BlockedOnPreparation? resumed = files.Current, wait = resumed ?? files.Begin(session, row, request);
+        BlockedOnPreparation? resumed = files.Current, wait = resumed ?? (catalogGate.IsRunningFirst ? null : files.Begin(session, row, request));
         if (wait is { Missing: > 0 })
         {
             return resumed is null ? waiting.Postpone(session, wait) : rejections.Reject(session, row, RequestsAwaitingDisk.Overdue);

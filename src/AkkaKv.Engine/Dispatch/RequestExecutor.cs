@@ -131,7 +131,7 @@ internal sealed class RequestExecutor(
     public ExecutionResult ExecuteHeldBack(ClientSession session, HeldBackRequest request, long nowMs)
     {
         (diskRequests.Current, crossShardDispatcher.Resumed) = (request as BlockedOnPreparation, request as BlockedOnShards);
-        catalogGate.Resumed = request is BlockedOnCatalog wait && (wait.IsAgreed || wait.Error is not null) ? wait : null;
+        catalogGate.Resumed = request is BlockedOnCatalog wait && (wait.IsAgreed || wait.RunsFirst || wait.Error is not null) ? wait : null;
         try
         {
             return Execute(session, request.Request.View, nowMs);

@@ -1,3 +1,4 @@
+using AkkaKv.Engine.Catalog;
 using AkkaKv.Engine.CrossShard;
 using AkkaKv.Engine.Feeds;
 using AkkaKv.Engine.Placement;
@@ -18,7 +19,7 @@ internal static class StreamRecordHandler
     /// <summary>Executes a REPLCONF if it is such a record. Returns false if it is left to the replication controller.</summary>
     public static bool TryExecute(
         CommandContext context, ReplicatedScripts scripts, RouterResults results, RoundRecords rounds, ShardPlacement placement, SlotMoveWriteTagger moveMarks,
-        FeedOutboxes outboxes)
+        FeedOutboxes outboxes, PendingCatalogWrites catalog)
     {
         ClientSession session = context.Session;
         if (session.Kind == SessionKind.Master && (results.ApplyUnparsed(context.Args) ?? outboxes.ApplyUnparsed(context.Args)) is { } isApplied)
@@ -57,7 +58,7 @@ internal static class StreamRecordHandler
                 break;
             default:
                 // The error counts as a lost write: it is logged and reported, and the sentinels prefer another replica.
-                if (ApplyState(scripts, results, rounds, placement, outboxes, record) is { } error)
+                if (ApplyState(scripts, results, rounds, placement, outboxes, catalog, record) is { } error)
                 {
                     context.Reply.Error(error);
                     return true;
@@ -73,7 +74,8 @@ internal static class StreamRecordHandler
 
     /// <summary>Applies a record that builds state, from the stream or from a snapshot. Returns the error, or null.</summary>
     public static string? ApplyState(
-        ReplicatedScripts scripts, RouterResults results, RoundRecords rounds, ShardPlacement placement, FeedOutboxes outboxes, StreamRecord? record)
+        ReplicatedScripts scripts, RouterResults results, RoundRecords rounds, ShardPlacement placement, FeedOutboxes outboxes, PendingCatalogWrites catalog,
+        StreamRecord? record)
     {
         switch (record)
         {
@@ -86,7 +88,7 @@ internal static class StreamRecordHandler
                 placement.Apply(state);
                 return null;
             default:
-                return results.TryApply(record) || rounds.TryApply(record) || outboxes.TryApply(record) ? null : UnknownRecord;
+                return results.TryApply(record) || rounds.TryApply(record) || outboxes.TryApply(record) || catalog.TryApply(record) ? null : UnknownRecord;
         }
     }
 

@@ -75,11 +75,20 @@ internal sealed class CommandEffects(
     /// <inheritdoc cref="WriteCommandPropagator.IsSuspended"/>
     public bool IsPropagationSuspended { get => propagation.IsSuspended; set => propagation.IsSuspended = value; }
 
+    /// <summary>A step that <see cref="EndGroup"/> takes once, so that what it propagates is in one transaction with the group's writes.</summary>
+    public Action? BeforeGroupEnds { get; set; }
+
     /// <inheritdoc cref="WriteCommandPropagator.BeginGroup"/>
     public bool BeginGroup() => propagation.BeginGroup();
 
     public void EndGroup()
     {
+        if (BeforeGroupEnds is { } step)
+        {
+            BeforeGroupEnds = null;
+            step();
+        }
+
         if (fedChanges.Count == 0)
         {
             propagation.EndGroup();

@@ -10,6 +10,7 @@ namespace AkkaKv.Engine.Execution;
 /// Blocks a client until the file operations that its request has begun have ended. The command gives its reply of one line as usual. The whole reply,
 /// which may be that of a transaction or script, is then taken back from the output, and an operation's error replaces that line.
 /// </summary>
+/// <remarks>A reply that waits for the catalog is held here too, because one transaction may wait for both.</remarks>
 public sealed class RepliesAwaitingDisk
 {
     /// <summary>How long a client waits for a disk that does not respond.</summary>
@@ -66,6 +67,18 @@ public sealed class RepliesAwaitingDisk
             {
                 End(wait);
             }
+        };
+    }
+
+    /// <summary>Delays the reply of the running transaction or script until the result is called with null, or with an error that replaces it.</summary>
+    internal Action<string?> DelayForCatalog()
+    {
+        Action<string?> end = Delay(isWrite: true);
+        BlockedOnDisk? wait = end == Unawaited ? null : Begun;
+        return error =>
+        {
+            wait?.UnknownOutcome = error;
+            end(null);
         };
     }
 
@@ -152,6 +165,12 @@ public sealed class RepliesAwaitingDisk
         if (wait.Operations > 0)
         {
             WriteError(session, "MISCONF The command was executed, but the disk does not respond", ErrorKind.WithheldByDisk);
+            return;
+        }
+
+        if (wait.UnknownOutcome is { } unknown)
+        {
+            WriteError(session, unknown, ErrorKind.UnknownOutcome);
             return;
         }
 

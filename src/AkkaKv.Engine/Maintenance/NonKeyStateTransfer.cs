@@ -25,10 +25,12 @@ public sealed class NonKeyStateTransfer
     private readonly ShardPlacement _placement;
     private readonly RoundRecords _roundRecords;
     private readonly FeedOutboxes _outboxes;
+    private readonly PendingCatalogWrites _catalogWrites;
 
     internal NonKeyStateTransfer(
         IServerControl server, AccessControl access, FunctionLibraries functions, ReplicatedScripts sharedScripts, RouterResults results,
-        ConfiguredPasswords configuredPasswords, ShardSettings shardSettings, ShardPlacement placement, RoundRecords roundRecords, FeedOutboxes outboxes)
+        ConfiguredPasswords configuredPasswords, ShardSettings shardSettings, ShardPlacement placement, RoundRecords roundRecords, FeedOutboxes outboxes,
+        PendingCatalogWrites catalogWrites)
     {
         _server = server;
         _access = access;
@@ -39,6 +41,7 @@ public sealed class NonKeyStateTransfer
         _placement = placement;
         _roundRecords = roundRecords;
         _outboxes = outboxes;
+        _catalogWrites = catalogWrites;
         Passwords = configuredPasswords;
     }
 
@@ -69,7 +72,8 @@ public sealed class NonKeyStateTransfer
 
     /// <summary>The records that rebuild the state that records have built. Call it in the turn in which a snapshot begins.</summary>
     public IReadOnlyList<StreamRecord> GetRecords() =>
-        [.. _sharedScripts.GetRecords(), .. _results.GetRecords(), .. _roundRecords.GetRecords(), .. _placement.GetRecords(), .. _outboxes.GetRecords()];
+        [.. _sharedScripts.GetRecords(), .. _results.GetRecords(), .. _roundRecords.GetRecords(), .. _placement.GetRecords(),
+            .. _catalogWrites.GetRecords(), .. _outboxes.GetRecords()];
 
     /// <summary>Replaces the state that records have built by that of a snapshot.</summary>
     public void ReplaceRecords(IReadOnlyList<StreamRecord> records)
@@ -79,6 +83,7 @@ public sealed class NonKeyStateTransfer
         _results.ForgetRecords();
         _roundRecords.Clear();
         _outboxes.Clear();
+        _catalogWrites.ForgetRecords();
         if (records.All(record => record.Placement is null))
         {
             _placement.Apply(new PlacementState());
@@ -87,7 +92,7 @@ public sealed class NonKeyStateTransfer
         foreach (StreamRecord record in records)
         {
             // A script may not fit into this node's memory for scripts. That must not keep the keys from loading, and a router loads it again.
-            if (StreamRecordHandler.ApplyState(_sharedScripts, _results, _roundRecords, _placement, _outboxes, record) is { } error)
+            if (StreamRecordHandler.ApplyState(_sharedScripts, _results, _roundRecords, _placement, _outboxes, _catalogWrites, record) is { } error)
             {
                 _server.Log(warning, $"A record of the loaded data ({record.KindCase}) is left out: {error}");
             }

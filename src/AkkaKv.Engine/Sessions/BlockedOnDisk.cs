@@ -6,7 +6,7 @@ internal sealed record BlockedOnDisk(ClientSession Session) : BlockedState
     /// <inheritdoc/>
     public override bool CanBeUnblocked => false;
 
-    /// <summary>How many file operations have not ended yet.</summary>
+    /// <summary>How many file operations, or changes of the catalog, have not ended yet.</summary>
     public int Operations { get; set; }
 
     /// <summary>Whether the reply acknowledges or reveals data, which a replaced master must not do.</summary>
@@ -23,6 +23,9 @@ internal sealed record BlockedOnDisk(ClientSession Session) : BlockedState
 
     /// <summary>The errors of failed operations, by where their command's reply began in the session's output.</summary>
     public SortedList<long, string> Errors { get; } = [];
+
+    /// <summary>The error that replaces the whole reply; null if there is none.</summary>
+    public string? UnknownOutcome { get; set; }
 
     /// <summary>The monotonic time since which the disk has made no progress; null before the first check.</summary>
     public long? StalledSinceMs { get; set; }

@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Node.Operations;
 using AkkaKv.Protocol;
@@ -68,6 +69,9 @@ internal sealed class ClientTransactionState(RoutedClient client)
         open.Effects |= request.Command.MayWrite ? request.Command.Repeat.EffectsOf(arguments) : RequestRetrySafety.Reads;
         open.HasUnrecordedEffects |= request.Command.HasUnrecordedEffects;
         open.ChangesCatalog |= request.Command.Row is { ChangesCatalog: true };
+        open.HasDefinitions |= request.Command.IsDefinition;
+        open.HasWrites |= request.Command.Row?.Has(CommandFlags.Write | CommandFlags.RunsScript) == true;
+        open.HasUnrecordedCatalogChange |= request.Command.Row is { ChangesCatalog: true } && !IsRecordedChange(request.Command, arguments);
         open.NeedsAllSlots |= NeedsOnlyShard(request);
         open.UsesUnnamedKeys |= request.Command.Row is { } row
             && (KeyspaceCommands.SpansShardsWhenQueued(row) || KeyspaceCommands.SortsByPattern(row, arguments));
@@ -76,11 +80,6 @@ internal sealed class ClientTransactionState(RoutedClient client)
         {
             (open.StateChanges ??= []).Add((open.CommandCount, new OwnedRequestArguments(arguments)));
         }
-
-        // In a repetition, a command such as CONFIG GET or FCALL would see the definitions that follow it.
-        open.HasDefinitions |= request.Command.IsDefinition;
-        open.MayReadDefinitions |= request.Command is { IsDefinition: false, IsPlain: false };
-        open.HasUnrecordedEffects |= open is { HasDefinitions: true, MayReadDefinitions: true };
 
         if (request.Command.Rule.To == RoutingTarget.Cursor && client.Loop.Shards is { HasSlots: true, Map: { } map })
         {
@@ -375,5 +374,19 @@ internal sealed class ClientTransactionState(RoutedClient client)
         {
             connection.Repeat(RouterRequestBuilder.Of("DISCARD"));
         }
+    }
+
+    /// <summary>Whether a master would put a command's change of the catalog into its replication stream. It keeps passwords out of that.</summary>
+    private bool IsRecordedChange(RoutedCommand command, in RequestArguments arguments)
+    {
+        for (var i = 2; command.Name == "config|set" && i < arguments.Count; i += 2)
+        {
+            if (ConfigTable.Find(Encoding.UTF8.GetString(arguments[i])) is { IsBackedUp: false })
+            {
+                return false;
+            }
+        }
+
+        return client.Loop.Common.HasPendingCatalogWrites && command.Row!.Parent?.Name is not ("cluster" or "standby");
     }
 }

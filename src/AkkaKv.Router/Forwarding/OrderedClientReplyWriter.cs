@@ -182,14 +182,6 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
             return;
         }
 
-        if (RepeatedDefinitions.MayMislead(request))
-        {
-            client.Loop.Statistics.Count(RouterErrorKind.UnknownOutcome);
-            Queue.ClearReply(request);
-            Queue.AddReply(request, RouterErrors.UnknownOutcomeWithCatalog.Reply);
-            request.Error = ErrorKind.UnknownOutcome;
-        }
-
         var action = request.Command.Action;
         if (request.Transaction is not null || action is RouterAction.Watch or RouterAction.Unwatch or RouterAction.Reset)
         {

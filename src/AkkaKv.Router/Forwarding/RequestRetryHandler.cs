@@ -249,7 +249,7 @@ internal sealed class RequestRetryHandler(RoutedClient client)
         {
             // PFCOUNT travels with the writes, but changes only a cache.
             var isInDoubt = mayHaveWritten && request.Command.Row is not { IsPlainRead: true };
-            var unknown = request.Transaction is { ChangesCatalog: true } ? RouterErrors.UnknownOutcomeWithCatalog : RouterErrors.UnknownOutcome;
+            var unknown = request.Transaction is { ChangesCatalogFirst: true } ? RouterErrors.UnknownOutcomeWithCatalog : RouterErrors.UnknownOutcome;
             Replies.Fail(request, isInDoubt ? unknown : request.HadNoEffect ? RouterErrors.NoMaster : RouterErrors.ReadUnanswered);
         }
         else if (request.HasBlockedMaster)
@@ -289,7 +289,6 @@ internal sealed class RequestRetryHandler(RoutedClient client)
 
         if (request is { State: RequestState.Lost, HadNoEffect: true })
         {
-            transaction.MayHaveDefined = transaction.HasDefinitions;
             return DecideLost(request, isOvertaken);
         }
 

@@ -164,6 +164,7 @@ internal sealed class RouterCore
     public void OnFeatureLevel(FeatureLevelReached reached)
     {
         _common.HasRemoteCalls = reached.Level >= FeatureLevels.RemoteCalls;
+        _common.HasPendingCatalogWrites = reached.Level >= FeatureLevels.PendingCatalogWrites;
 
         // In this order, no thread finds that the cluster neither has the catalog nor awaits it.
         _common.HasCatalog = reached.Level >= FeatureLevels.Catalog;

@@ -16,10 +16,11 @@ internal sealed class RoutedCommand
         "feed|list", "pfselftest", "save", "slowlog|reset",
     ];
 
-    /// <summary>Changes of the catalog that change nothing further when they are repeated, and then give the same reply or an error.</summary>
+    /// <summary>Changes of the catalog that reach the replication stream with the writes of their transaction.</summary>
     private static readonly HashSet<string> DefinitionNames =
     [
-        "acl|setuser", "config|set", "ft.aliasadd", "ft.aliasdel", "ft.aliasupdate", "ft.alter", "ft.create", "function|delete", "function|load",
+        "acl|deluser", "acl|setuser", "config|set", "ft.aliasadd", "ft.aliasdel", "ft.aliasupdate", "ft.alter", "ft.create", "ft.dropindex",
+        "function|delete", "function|load",
     ];
 
     private static readonly RoutedCommand[] ById = [.. CommandTable.Default.RowsAndSubcommands.OrderBy(row => row.Id).Select(row => new RoutedCommand(row))];
@@ -85,7 +86,7 @@ internal sealed class RoutedCommand
     /// <summary>Whether the command is one of <see cref="RepeatableNames"/>.</summary>
     public bool IsRepeatableAdministration { get; }
 
-    /// <summary>Whether the command changes the catalog in a way that lets its transaction be sent again; see <see cref="RepeatedDefinitions"/>.</summary>
+    /// <summary>Whether the command is one of <see cref="DefinitionNames"/>.</summary>
     public bool IsDefinition { get; }
 
     public bool MayBlock { get; }

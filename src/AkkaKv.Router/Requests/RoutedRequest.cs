@@ -120,7 +120,7 @@ internal sealed class RoutedRequest(bool isForGroups = false) : AwaitedRequest
             && this is not { Command.IsRepeatableAdministration: true, State: not RequestState.Answered, ShardRoute.Shard.Registration.Id: not 0 };
 
     public override bool IsRecoverable => Transaction is { } transaction
-        ? !transaction.HasUnrecordedEffects && !IsQueued && (MayWrite || transaction.StateChanges is not null)
+        ? transaction.IsRecorded && !IsQueued && (MayWrite || transaction.StateChanges is not null)
         : Command.IsRecoverable;
 
     public override bool HasUnknownCommand => Command == RoutedCommand.Unknown || Transaction is { HasUnknownCommand: true };

@@ -58,11 +58,17 @@ internal sealed class RoutedTransaction(RoutedWatch? watch)
     /// <summary>Whether one of the commands <see cref="RoutedCommand.IsDefinition"/>.</summary>
     public bool HasDefinitions { get; set; }
 
-    /// <summary>Whether one of the commands is neither a definition nor <see cref="RoutedCommand.IsPlain"/>.</summary>
-    public bool MayReadDefinitions { get; set; }
+    /// <summary>Whether one of the commands is a write or runs a script.</summary>
+    public bool HasWrites { get; set; }
 
-    /// <summary>Whether an attempt that made no writes may have put its definitions into the catalog.</summary>
-    public bool MayHaveDefined { get; set; }
+    /// <summary>Whether one of the commands makes a change of the catalog that cannot travel in the replication stream.</summary>
+    public bool HasUnrecordedCatalogChange { get; set; }
+
+    /// <summary>Whether the sentinels may get its changes before the master runs it; see <c>PendingWriteCollector.RunsFirst</c>.</summary>
+    public bool ChangesCatalogFirst => ChangesCatalog && (HasUnrecordedCatalogChange || !HasWrites);
+
+    /// <summary>Whether a stored reply can stand in for it, and the lack of one shows that it has had no effect.</summary>
+    public bool IsRecorded => !HasUnrecordedEffects && !(HasDefinitions && ChangesCatalogFirst);
 
     /// <summary>Whether one of the commands is <see cref="RoutedCommand.Unknown"/>.</summary>
     public bool HasUnknownCommand { get; set; }

@@ -40,17 +40,18 @@ public sealed class DefinitionInTransactionTests(ITestOutputHelper output) : Exa
             Assert.Equal("1 0", Send(client, $"GET counter{delayMs} | FT.SEARCH index{delayMs} *"));
         }
 
-        Assert.Equal(["1 OK", "UNKNOWNOUTCOME"], replies);
+        Assert.Equal(["1 OK"], replies);
     }
 
     [Fact]
-    public void A_repetition_that_a_watched_key_stops_does_not_say_that_nothing_has_changed()
+    public void A_repetition_that_a_watched_key_stops_has_changed_nothing()
     {
         StartWithPatientRouter(OneShard);
         var (client, master, reply) = (Connect(Router), MasterOf("shard1"), (RespValue?)null);
         Assert.Equal("OK OK QUEUED QUEUED", Send(client, "WATCH watched | MULTI | INCR counter | ACL SETUSER app on >secret"));
+        World.Fabric.Add([.. World.SentinelHosts.SelectMany(sentinel => Cut(master, sentinel))]);
         client.Call(["EXEC"], 2 * PatienceMs, answer => reply = answer);
-        World.Run(2);
+        World.Run(20);
 
         CutRouterFrom([.. World.DataHosts]);
         Kill(master);
@@ -58,18 +59,32 @@ public sealed class DefinitionInTransactionTests(ITestOutputHelper output) : Exa
         ReconnectRouter();
 
         Await("the reply", () => reply is not null);
-        Assert.Matches("^UNKNOWNOUTCOME .* indexes may have been made without its writes$", reply!.Text);
-        Assert.Equal("0", Send(client, "EXISTS counter"));
+        Assert.True(reply!.IsNull, $"{reply}");
+        Assert.Equal("0 WRONGPASS", Send(client, "EXISTS counter | AUTH app secret"));
     }
 
     [Fact]
-    public void A_transaction_that_reads_a_setting_before_it_changes_it_is_not_repeated()
+    public void A_transaction_that_reads_a_setting_before_it_changes_it_never_sees_its_own_change()
     {
         StartWithPatientRouter(OneShard);
-        var client = Connect(Router);
-        Assert.Equal("OK QUEUED QUEUED QUEUED", Send(client, "MULTI | INCR counter | CONFIG GET lfu-log-factor | CONFIG SET lfu-log-factor 7"));
+        for (var (delayMs, value) = (0, 10); delayMs <= DelayMaxMs; delayMs += 3, value++)
+        {
+            var client = Connect(Router);
+            var commands = $"INCR n{delayMs} | CONFIG GET lfu-log-factor | CONFIG SET lfu-log-factor {value + 1}";
+            Assert.Equal("OK QUEUED QUEUED QUEUED", Send(client, $"MULTI | {commands}"));
 
-        Assert.Equal("UNKNOWNOUTCOME", Execute(client, delayMs: 2, killsMaster: true));
+            Assert.Equal($"1 lfu-log-factor {value} OK", Execute(client, delayMs, killsMaster: true));
+        }
+    }
+
+    [Theory]
+    [InlineData("INCR counter | CONFIG SET masterauth secret")]
+    [InlineData("CONFIG GET lfu-log-factor | CONFIG SET lfu-log-factor 7")]
+    public void A_transaction_whose_change_the_sentinels_get_first_is_not_repeated(string commands)
+    {
+        StartWithPatientRouter(OneShard);
+
+        Assert.Equal("UNKNOWNOUTCOME", Execute(Queue(commands), delayMs: 2, killsMaster: true));
     }
 
     private SimulatedRespClient Queue(string commands)

@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Commands.Handlers.Connection;
 using AkkaKv.Definitions;
+using AkkaKv.Engine.Catalog;
 using AkkaKv.Engine.Clients;
 using AkkaKv.Engine.Cluster;
 using AkkaKv.Engine.CrossShard;
@@ -20,7 +21,7 @@ namespace AkkaKv.Commands.Handlers.Server;
 internal sealed class ReplicationCommands(
     IServerControl server, IReplicationControl replication, ScriptEngine scripts, BlockedSessions blockedSessions, ConnectionAdmission admission,
     DemotedMasterClients demotedClients, SlotMoveWriteTagger moveMarks, RouterResults results, RoundRecords rounds, ShardPlacement placement,
-    FeedOutboxes outboxes)
+    FeedOutboxes outboxes, PendingCatalogWrites catalogWrites)
 {
     public void Role(CommandContext context)
     {
@@ -138,7 +139,7 @@ internal sealed class ReplicationCommands(
             admission.Recognize(context.Session);
         }
 
-        if (!StreamRecordHandler.TryExecute(context, scripts.Shared, results, rounds, placement, moveMarks, outboxes)
+        if (!StreamRecordHandler.TryExecute(context, scripts.Shared, results, rounds, placement, moveMarks, outboxes, catalogWrites)
             && !ScriptsAsCommands.TryTakeMark(scripts.Cache, context.Session, context.Args))
         {
             replication.ReplicaConfiguration(context.Session, context.Args);

@@ -36,6 +36,11 @@ internal static class ShardedIndexDefinitionCommands
             {
                 context.RefuseAcrossShards(refusal);
             }
+            else if (context is { IsInScript: true, Indexes.Agreed: { CollectsChanges: true } agreed }
+                && agreed.Collector.FindRefusal(context.Session, context.Row, context.Args) is { } error)
+            {
+                context.Reply.Error(error);
+            }
             else
             {
                 usual(context);
