@@ -1,6 +1,7 @@
 using AkkaKv.Protocol;
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Engine;
+using AkkaKv.Simulation.Workloads;
 
 namespace AkkaKv.Simulation.Checks;
 
@@ -14,6 +15,10 @@ internal sealed class CatalogChecker
     private const int NamesEach = 4;
     private const long ReplyMaxMs = 20_000;
     private const int TriesMax = 60;
+
+    /// <summary>In the million seeds from here, changes are also made in transactions and scripts.</summary>
+    private const ulong FirstNestingSeed = RosterWorld.FirstSeed + 70_000_000;
+
     private const string Absent = "absent", Shared = "shared", AliasSuffix = "-alias", SharedSetting = "acllog-max-len";
 
     private static readonly string[] OwnSettings = ["slowlog-max-len", "commandlog-large-reply-max-len", "commandlog-large-request-max-len"];
@@ -21,16 +26,18 @@ internal sealed class CatalogChecker
     private readonly ClusterSimulation _world;
     private readonly SimulationRandom _random;
     private readonly SortedDictionary<CatalogKey, List<Change>> _changes = [];
+    private readonly bool _nestsChanges;
     private bool _isPaused;
     private int _running;
     private int _number = 1_000;
 
-    private CatalogChecker(ClusterSimulation world, SimulationRandom random) => (_world, _random) = (world, random);
+    private CatalogChecker(ClusterSimulation world, SimulationRandom random, bool nestsChanges) =>
+        (_world, _random, _nestsChanges) = (world, random, nestsChanges);
 
     /// <summary>Chooses whether a world has administrators. A backup's checks need users and functions that stay as they are.</summary>
     public static CatalogChecker? Draw(ulong seed, ClusterSimulation world, bool hasBackupTool) =>
         new SimulationRandom(seed ^ 0xCA7A106) is var random && random.Chance(0.6) && !hasBackupTool && !world.Options.AreVotersDiscovered
-            ? new CatalogChecker(world, random)
+            ? new CatalogChecker(world, random, nestsChanges: seed is >= FirstNestingSeed and < FirstNestingSeed + 1_000_000)
             : null;
 
     /// <summary>Starts the administrators, whose first changes may have to wait for the catalog.</summary>
@@ -84,7 +91,7 @@ internal sealed class CatalogChecker
 
         var link = _world.Cli.Connect(_random.Pick([.. _world.Hosts.Where(host => host.HasRouter)]), SimulatedClusterTopology.RouterPort);
         _running++;
-        link.Call(command, ReplyMaxMs, reply =>
+        Call(link, command, reply =>
         {
             link.Close();
             _running--;
@@ -95,6 +102,27 @@ internal sealed class CatalogChecker
             Next(administrator);
         });
     });
+
+    /// <summary>Sends a change alone, in a script, or in a transaction with a write that finds no key. Gives the reply to the change.</summary>
+    private void Call(SimulatedRespClient link, string[] command, Action<RespValue?> done)
+    {
+        if (!_nestsChanges || command[1] == "REWRITE" || _random.Chance(0.3))
+        {
+            link.Call(command, ReplyMaxMs, done);
+        }
+        else if (command[0].StartsWith("FT.", StringComparison.Ordinal) && _random.Chance(0.5))
+        {
+            link.Call(["EVAL", "return redis.call(unpack(ARGV))", "0", .. command], ReplyMaxMs, done);
+        }
+        else
+        {
+            link.Send([["MULTI"], ["DEL", "none:"], command, ["EXEC"]], ReplyMaxMs, (replies, _) =>
+            {
+                _world.Count(replies[3] is { Items.Count: 2 } ? "transactions that change the catalog" : "failed transactions for the catalog");
+                done(replies[0] is { IsError: true } ? replies[2] : replies[3] is { Items: [_, var reply] } ? reply : replies[3]);
+            });
+        }
+    }
 
     private (CatalogKey? Key, string Value, string[] Command) DrawChange(int administrator)
     {
