@@ -113,7 +113,9 @@ public sealed class CatalogRequests : CatalogGate
     public IReadOnlyList<CatalogWrite> Plan(BlockedOnCatalog wait)
     {
         CatchUp(_engine.Server.UnixTimeMicroseconds / 1000);
-        return wait.Planned = CatalogChangePlanner.Plan(_engine, wait.Session, wait.Session.LastCommand!, wait.Request.View);
+        List<CatalogWrite> planned = CatalogChangePlanner.Plan(_engine, wait.Session, wait.Session.LastCommand!, wait.Request.View);
+        wait.PlannedKeys = [.. planned.Select(write => write.Key)];
+        return planned;
     }
 
     /// <summary>Runs a waiting request soon, or answers it with an error.</summary>

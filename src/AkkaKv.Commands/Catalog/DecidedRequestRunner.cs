@@ -49,7 +49,7 @@ internal readonly struct DecidedRequestRunner(CommandEngine engine, RequestDispa
             session.Reply.Error(Partial, ErrorKind.UnknownOutcome);
         }
 
-        engine.Catalog.Collector.Merge(agreed.Planned);
+        engine.Catalog.Collector.Merge(agreed.PlannedKeys);
         return result;
     }
 

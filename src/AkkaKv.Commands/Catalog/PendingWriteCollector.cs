@@ -84,11 +84,11 @@ internal sealed class PendingWriteCollector(CommandEngine engine)
     /// Called after an agreed request has run. If a script has changed the same index meanwhile, this master now has both changes. The script's write would
     /// count as overtaken, so it is replaced by one with both.
     /// </summary>
-    public void Merge(IEnumerable<CatalogWrite> agreed)
+    public void Merge(IEnumerable<CatalogKey> agreed)
     {
         List<CatalogWrite> merged =
         [
-            .. agreed.Select(write => write.Key).Where(key => key.Kind == CatalogKind.Index && Pending.IsOpen(key) && !engine.Indexes.IsPartial)
+            .. agreed.Where(key => key.Kind == CatalogKind.Index && Pending.IsOpen(key) && !engine.Indexes.IsPartial)
                 .Select(key => CatalogIndexes.WriteOf(key.Name, engine.Indexes.Read(key.Name))),
         ];
         if (merged.Count > 0)
