@@ -77,12 +77,27 @@ internal sealed class ObservedCluster
     private static string KeyOf(PeerOutlook peer) => peer.Id ?? peer.Address;
 
     /// <summary>
+    /// Gives every report the latest INFO that any sentinel has of each node, so that two old ones cannot outvote the news of a restart. The ages stay,
+    /// because they tell which sentinels hear the node.
+    /// </summary>
+    private static IEnumerable<MasterOutlook> ShareLatestInfo(IEnumerable<MasterOutlook> views)
+    {
+        var answers = views.SelectMany(view => view.Nodes).Where(HasInfo).ToLookup(node => node.Address);
+        return views.Select(view => view with { Nodes = [.. view.Nodes.Select(node => HasInfo(node) ? WithLatestInfo(node) : node)] });
+
+        static bool HasInfo(InstanceOutlook node) => !string.IsNullOrEmpty(node.Info);
+
+        InstanceOutlook WithLatestInfo(InstanceOutlook node) =>
+            node with { Info = answers[node.Address].Prepend(node).MinBy(answer => answer.InfoAgeMs)!.Info };
+    }
+
+    /// <summary>
     /// Chooses which sentinel's report on a shard to show. The reports that name the newest master are sorted by how healthy the shard looks, and the median is
     /// taken (of two reports, the worse). This keeps one isolated sentinel from making the shard look dead.
     /// </summary>
     private ObservedShard Choose(IEnumerable<MasterOutlook> views)
     {
-        var ranked = views.GroupBy(view => view.Epoch).MaxBy(group => group.Key)!.Select(view => new ObservedShard(view))
+        var ranked = ShareLatestInfo(views.GroupBy(view => view.Epoch).MaxBy(group => group.Key)!).Select(view => new ObservedShard(view))
             .OrderByDescending(shard => (shard.Master.State == ProcessState.Ok, shard.Nodes.Count(node => node.State == ProcessState.Ok))).ToList();
         var chosen = ranked[ranked.Count / 2];
         var slots = (Array.Find(Newest!.Masters, master => master.Name == chosen.Name) ?? chosen.Outlook).Slots;

@@ -247,6 +247,17 @@ public sealed class ClusterHealthDiagnosisTests
     }
 
     [Fact]
+    public void The_latest_INFO_of_a_master_counts_although_only_one_sentinel_has_it()
+    {
+        var cluster = new ObservedClusterBuilder().Node(0, node => node with { InfoAgeMs = 1_500 })
+            .Shard(shard => shard with { Nodes = [Restart(shard.Nodes[0]), .. shard.Nodes[1..]] }, at: "s0");
+
+        Assert.Equal(HealthLevel.Down, cluster.Diagnose().Health);
+
+        static InstanceOutlook Restart(InstanceOutlook master) => master with { Info = $"quorum_serving:0\r\n{master.Info}", InfoAgeMs = 100 };
+    }
+
+    [Fact]
     public void Names_in_commands_are_quoted() => Assert.Equal(@"redis-cli -h a -p 1 'it'\''s $x'", HealthFinding.RedisCli("a:1", "it's $x"));
 
     private static string VerdictOf(ClusterStatus status) => string.Join(' ', [status.Health.ToString(), .. status.Problems.Select(problem => problem.Kind)]);
