@@ -21,20 +21,25 @@ public sealed class PendingCatalogWriteTests(ITestOutputHelper output) : Catalog
 
     private SimulatedHost OtherRouter => World.Hosts.Last(host => host.HasRouter);
 
-    [Fact]
-    public void A_transaction_stands_or_falls_whole_when_its_router_dies()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_transaction_stands_or_falls_whole_when_its_router_dies(bool masterDiesToo)
     {
         StartWithCatalog(OneShard);
         SortedSet<bool> outcomes = [];
         for (var delayMs = 0; delayMs <= DelayMaxMs; delayMs++)
         {
+            SimulatedHost[] victims = masterDiesToo ? [Router, ShardMaster] : [Router];
             Execute(Queue(Router, $"n{delayMs}"));
             World.Run(delayMs);
-            Kill(Router);
-            World.Run(1_000);
+            Kill(victims);
+            AwaitReply("OK", OtherRouter, "SET", "probe", "1");
+            Restart(victims);
+            AwaitOrder();
+            World.Run(3_000);
 
             outcomes.Add(AssertWhole($"n{delayMs}"));
-            Restart(Router);
             AwaitReply("OK", Router, "SET", "probe", "1");
         }
 
