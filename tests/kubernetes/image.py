@@ -98,7 +98,7 @@ def main(root, published, path, *tags):
         images.append(add_image(archive, "pause:1", {"Entrypoint": ["/usr/bin/sleep", "infinity"], "User": "65535"}, [files]))
         if released := os.environ.get("RELEASED_PROGRAM"):
             replace_program(root, released)
-            images.append(add_image(archive, "akkakv:released", config, [add_blob(archive, root_layer(root))]))
+            images.append(add_image(archive, "akkakv:released", config, [add_blob(archive, root_layer(root)), add_blob(archive, tag_layer("released"))]))
         add_file(archive, "manifest.json", json.dumps(images).encode())
 
 
