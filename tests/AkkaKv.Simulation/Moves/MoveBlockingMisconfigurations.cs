@@ -98,7 +98,8 @@ internal static class MoveBlockingMisconfigurations
             world.Trace.Note("operator", $"gets from {node} for {string.Join(' ', reversal)}: {reply?.ToString() ?? "no answer"}");
 
             // Another operator's CONFIG REWRITE may have saved the mistake, and every restart would then bring it back.
-            if (change[0] == "ACL" && node.IsWanted && HasSaved(node, change[^1]))
+            // A node that is removed keeps its maxmemory, and may join another shard with it.
+            if ((node.IsWanted || change[0] == "CONFIG") && HasSaved(node, change[^1]))
             {
                 link.Call(["CONFIG", "REWRITE"], TimeoutMs, _ => world.Queue.AfterMs(RetryMs, Reverse));
             }
