@@ -33,7 +33,7 @@ internal sealed class CheckpointCommand(DataNodeContext context, CommandEngine e
         : null;
 
     /// <inheritdoc/>
-    public void Mark(ClientSession session, int holdMs)
+    public void Mark(ClientSession session, int holdMs, Action<ClientSession>? writeCatalog)
     {
         Forget(session);
         var reply = session.Reply;
@@ -53,17 +53,15 @@ internal sealed class CheckpointCommand(DataNodeContext context, CommandEngine e
         }
 
         var rules = engine.Cluster?.Placement.ToString() ?? "";
-        reply.Array(rules.Length > 0 ? 7 : 6);
+        reply.Array(writeCatalog is null ? 7 : 8);
         reply.Bulk(mark.HistoryId);
         reply.Integer(replication.Offset);
         reply.Bulk(mark.Slots);
         reply.Integer(engine.Server.UnixTimeMicroseconds / 1000);
         reply.Bulk(context.ShardName);
         reply.Bulk(ClusterIds.IsId(replication.ClusterId) ? replication.ClusterId : "");
-        if (rules.Length > 0)
-        {
-            reply.Bulk(rules);
-        }
+        reply.Bulk(rules);
+        writeCatalog?.Invoke(session);
     }
 
     /// <inheritdoc/>

@@ -74,8 +74,7 @@ internal sealed class MasterCheckpointClient(BackupRecorderContext run, ServerCo
             return known;
         }
 
-        string[] settings = [.. reply.Items.Chunk(2).Select(pair => string.Join(' ', pair.Select(word => Encoding.UTF8.GetString(word.Bytes))))];
-        return settings.SequenceEqual(known) ? known : settings;
+        return SettingsIn(reply, known);
     }
 
     /// <summary>Reads the master's ACL users. Returns <paramref name="known"/> if they are unchanged or cannot be read.</summary>
@@ -93,13 +92,26 @@ internal sealed class MasterCheckpointClient(BackupRecorderContext run, ServerCo
             return known;
         }
 
-        string[] users = [.. reply.Items.Select(line => Encoding.Latin1.GetString(line.Bytes))];
-        return users.SequenceEqual(known) ? known : users;
+        return UsersIn(reply, known);
     }
 
     public void Dispose() => connection.Dispose();
 
-    /// <summary>The placement rules in a reply to CHECKPOINT MARK, which names them only if there are any.</summary>
+    /// <summary>The settings in a master's reply, or <paramref name="known"/> if they are unchanged.</summary>
+    public static IReadOnlyList<string> SettingsIn(RespValue reply, IReadOnlyList<string> known)
+    {
+        string[] settings = [.. reply.Items.Chunk(2).Select(pair => string.Join(' ', pair.Select(word => Encoding.UTF8.GetString(word.Bytes))))];
+        return settings.SequenceEqual(known) ? known : settings;
+    }
+
+    /// <summary>The users in a master's reply, or <paramref name="known"/> if they are unchanged.</summary>
+    public static IReadOnlyList<string> UsersIn(RespValue reply, IReadOnlyList<string> known)
+    {
+        string[] users = [.. reply.Items.Select(line => Encoding.Latin1.GetString(line.Bytes))];
+        return reply.IsNull || users.SequenceEqual(known) ? known : users;
+    }
+
+    /// <summary>The placement rules in a reply to CHECKPOINT MARK. Earlier releases name them only if there are any.</summary>
     public static KeyPlacement PlacementOf(RespValue mark) => KeyPlacement.Parse(mark.Items is [_, _, _, _, _, _, var rules, ..] ? rules.Text : "");
 
     /// <summary>The value of a field of INFO; empty if there is none.</summary>
@@ -152,6 +164,7 @@ internal sealed class MasterCheckpointClient(BackupRecorderContext run, ServerCo
         {
             ClockSkewMs = clock.Integer - ((askedMs + answeredMs) / 2),
             CanHold = true,
+            Catalog = mark.Items.ElementAtOrDefault(7),
             WasSettled = isSettled,
             WasHeld = hold is { IsComplete: true } && commit.Integer == 1,
         };

@@ -56,7 +56,8 @@ internal static class ServerHandlers
         var hotKeys = new HotKeysCommands(engine.Calls);
         var hotKeysStart = new HotKeysStartCommand(engine.Calls);
         var standby = new StandbyCommands(engine.Catalog, engine.Replication, engine.Indexes);
-        var checkpoint = new CheckpointCommands(engine.Server, engine.Catalog, engine.CrossShard);
+        var checkpoint = new CheckpointCommands(
+            engine.Server, engine.CrossShard, new CheckpointCatalog(engine.Access, engine.Settings, engine.Catalog, engine.PendingWrites));
         var failover = new Server.FailoverCommand(engine.Replication);
         var replication = new ReplicationCommands(
             engine.Server, engine.Replication, engine.Scripts, engine.Waiting, engine.Admission, engine.DemotedMasterClients, engine.MoveMarks, engine.Results,

@@ -76,6 +76,9 @@ internal sealed class AccessControl
     /// <summary>All ACL users, sorted by name.</summary>
     public IEnumerable<AclUser> Users => _users.Values;
 
+    /// <summary>Grows with each change of a user.</summary>
+    public long Version { get; private set; } = 1;
+
     /// <summary>Finds an ACL user by name; null if there is none.</summary>
     public AclUser? Find(string name) => _users.GetValueOrDefault(name);
 
@@ -98,6 +101,7 @@ internal sealed class AccessControl
     /// <summary>Adds the user, or replaces the rules of the existing user with that name.</summary>
     public void Put(AclUser user)
     {
+        Version++;
         Files.ApplyTo(user);
         if (_users.TryGetValue(user.Name, out AclUser? known))
         {
@@ -116,11 +120,16 @@ internal sealed class AccessControl
     }
 
     /// <summary>Removes a user; false if there is none. The default user stays.</summary>
-    public bool Remove(string name) => name != DefaultName && _users.Remove(name);
+    public bool Remove(string name)
+    {
+        Version++;
+        return name != DefaultName && _users.Remove(name);
+    }
 
     /// <summary>Applies requirepass: gives the default user one password, or none if the text is empty.</summary>
     public void SetDefaultPassword(string password)
     {
+        Version++;
         SetPassword(Default, password);
         _defaultChanged?.Invoke(Default);
     }

@@ -28,7 +28,7 @@ internal static class ServerReplicationCommandDefinitions
                 new("mark", 3, "7.4.0", Admin | NoScript | Stale | NoMulti)
                 {
                     Routing = RoutingRules.OneServerOnly,
-                    Summary = "Tells the replication offset and the slots, and holds replies about later writes.",
+                    Summary = "Tells the replication offset, slots, settings and users, and holds replies about later writes.",
                     Syntax = "hold-milliseconds.int",
                     Complexity = "O(1)",
                 },

@@ -53,6 +53,9 @@ public sealed class PendingCatalogWrites
     /// <summary>Whether a key has an open write.</summary>
     public bool IsOpen(CatalogKey key) => _writes.GetValueOrDefault(key) is { IsOpen: true };
 
+    /// <summary>The open write of a key; null if it has none.</summary>
+    public CatalogWrite? FindOpen(CatalogKey key) => IsOpen(key) ? _writes[key].Write : null;
+
     /// <summary>What a write puts into its entry of the catalog, so that the entry tells which write has made it.</summary>
     public long WriterOf(PendingWrite write) => write.IsRecorded ? _series + write.Number : 0;
 

@@ -9,7 +9,10 @@ public interface ICheckpointCommandHost
     /// Records the current replication offset as a backup checkpoint, and delays the replies to later writes for at most <paramref name="holdMs"/>
     /// milliseconds.
     /// </summary>
-    void Mark(ClientSession session, int holdMs);
+    /// <param name="session">The backup's connection.</param>
+    /// <param name="holdMs">The longest delay.</param>
+    /// <param name="writeCatalog">Writes the reply's last element, if it is to have one.</param>
+    void Mark(ClientSession session, int holdMs, Action<ClientSession>? writeCatalog);
 
     /// <summary>Sends the replies to writes that were delayed for the session's backup checkpoint.</summary>
     void Commit(ClientSession session);

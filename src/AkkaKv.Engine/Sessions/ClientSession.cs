@@ -83,6 +83,9 @@ public sealed class ClientSession
     /// <summary>Whether the client is a backup tool: it has sent CHECKPOINT MARK, which needs administrator permissions.</summary>
     internal bool IsBackupTool { get; set; }
 
+    /// <summary>The <see cref="AccessControl.Version"/> of the users that CHECKPOINT MARK has last sent to this client; 0 if it has sent none.</summary>
+    internal long MarkedUsersVersion { get; set; }
+
     /// <summary>STANDBY FOLLOW: the generation of the standby to which this client applies the primary's writes; 0 for any other client.</summary>
     internal long FollowedGeneration { get; set; }
 

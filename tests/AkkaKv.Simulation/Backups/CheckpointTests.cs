@@ -9,6 +9,22 @@ public sealed class CheckpointTests(ITestOutputHelper output) : BackupTestBase(o
 {
     private const long MomentMs = 30;
 
+    [Fact]
+    public void A_mark_has_the_users_only_if_they_have_changed_and_the_client_may_list_them()
+    {
+        Start(SingleServer);
+        var tool = Connect(Master);
+        RespValue MarkNow() => Call(tool, "CHECKPOINT", "MARK", "0");
+
+        Assert.Single(MarkNow()[7][1].Items);
+        Assert.True(MarkNow()[7][1].IsNull);
+        AwaitReply("OK", Master, "ACL", "SETUSER", "backup", "on", ">secret", "+checkpoint");
+        Assert.Equal(2, MarkNow()[7][1].Items.Count);
+
+        Assert.Equal("OK", Ask(tool, "AUTH", "backup", "secret"));
+        Assert.Equal(7, MarkNow().Items.Count);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -100,7 +116,7 @@ public sealed class CheckpointTests(ITestOutputHelper output) : BackupTestBase(o
     private SimulatedRespClient Mark(SimulatedHost master, int holdMs)
     {
         var link = Connect(master);
-        Assert.Equal(6, Assert.Single(Begin(link, "CHECKPOINT", "MARK", $"{holdMs}")).Items.Count);
+        Assert.Equal(8, Assert.Single(Begin(link, "CHECKPOINT", "MARK", $"{holdMs}")).Items.Count);
         return link;
     }
 

@@ -1,5 +1,7 @@
 using AkkaKv.Backup;
+using AkkaKv.Backup.Recording;
 using AkkaKv.Backup.Servers;
+using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Sessions;
 using Xunit.Abstractions;
 
@@ -165,6 +167,34 @@ public sealed class RestorePointRecordingTests(ITestOutputHelper output) : Backu
 
         Assert.All(Archive.Points.Where(point => point.TimeMs < beforeMs), point => Assert.Equal(0, Archive.Count(point, "FLUSHALL")));
         Assert.InRange(Assert.Single(Archive.Chains[0].Facts.Events).TimeMs, beforeMs - 2, beforeMs + 10);
+    }
+
+    [Fact]
+    public void Each_point_has_the_users_and_settings_of_exactly_the_transactions_whose_writes_it_has()
+    {
+        const int Transactions = 40;
+        Start(new ClusterOptions());
+        AwaitFeatureLevel();
+        Follow(new RecorderOptions { PointIntervalMs = 5 });
+        var client = Connect(Router);
+
+        for (var number = 1; number <= Transactions; number++)
+        {
+            Ask(client, "MULTI");
+            Ask(client, "ACL", "DELUSER", $"user{number - 1}");
+            Ask(client, "ACL", "SETUSER", $"user{number}");
+            Ask(client, "CONFIG", "SET", "lfu-log-factor", $"{number}");
+            Ask(client, "INCR", "changes");
+            Assert.Equal(number, Call(client, "EXEC")[3].Integer);
+        }
+
+        Assert.Equal(Transactions, Archive.Count(AwaitPoint(), "changes"));
+        Assert.All(Archive.Points, point =>
+        {
+            var number = Archive.Count(point, "changes");
+            Assert.Equal(number == 0 ? ["default"] : ["default", $"user{number}"], point.Users.Select(line => line.Split(' ')[1]));
+            Assert.Equal(number == 0 ? [] : [$"lfu-log-factor {number}"], point.Settings);
+        });
     }
 
     [Fact]

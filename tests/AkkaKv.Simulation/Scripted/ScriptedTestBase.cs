@@ -93,6 +93,9 @@ public abstract class ScriptedTestBase(ITestOutputHelper output) : IDisposable
     private protected RespValue Call(SimulatedHost host, params string[] command) =>
         TryCall(host, command) ?? throw new TimeoutException($"{host} does not answer {string.Join(' ', command)}");
 
+    private protected RespValue Call(SimulatedRespClient link, params string[] command) =>
+        TryCall(link, command) ?? throw new TimeoutException($"{string.Join(' ', command)} got no answer");
+
     /// <summary>Sends a command on a new connection, and returns the reply's text or <see cref="NoAnswer"/>.</summary>
     private protected string Ask(SimulatedHost host, params string[] command) => TryCall(host, command)?.Text ?? NoAnswer;
 

@@ -1,6 +1,3 @@
-using System.Text;
-using AkkaKv.Definitions.Parameters;
-using AkkaKv.Engine.Catalog;
 using AkkaKv.Engine.CrossShard;
 using AkkaKv.Engine.Host;
 
@@ -8,7 +5,7 @@ namespace AkkaKv.Commands.Handlers.Server;
 
 /// <summary>CHECKPOINT, with which a backup finds mutually consistent offsets in the replication streams of all shards.</summary>
 /// <remarks>SETTLE holds new transactions across shards back for at most 2.5 s, and MARK holds replies about later writes for at most 1 s.</remarks>
-internal sealed class CheckpointCommands(IServerControl server, CatalogGate catalog, CrossShardTransactions crossShard)
+internal sealed class CheckpointCommands(IServerControl server, CrossShardTransactions crossShard, CheckpointCatalog catalog)
 {
     private const int HoldMaxMs = 1000;
 
@@ -32,7 +29,7 @@ internal sealed class CheckpointCommands(IServerControl server, CatalogGate cata
         {
             context.Session.IsBackupTool = true;
             crossShard.LiftBackupFence(context.Session);
-            Find(context)?.Mark(context.Session, (int)holdMs);
+            Find(context)?.Mark(context.Session, (int)holdMs, catalog.MayRead(context.Session) ? catalog.Write : null);
         }
     }
 
@@ -52,21 +49,7 @@ internal sealed class CheckpointCommands(IServerControl server, CatalogGate cata
 
     public void Nodes(CommandContext context) => Find(context)?.ListNodes(context.Session);
 
-    /// <summary>Gives the catalog's values, not this node's, as pairs of name and value.</summary>
-    public void Settings(CommandContext context)
-    {
-        // Protection belongs to the keys, so a backup has it even if it is configured, or there is no catalog.
-        string? ownRules = context.Settings.MaxMemoryProtected is { Count: > 0 } rules ? rules.ToString() : null;
-        List<string> words =
-        [
-            .. ConfigTable.All.Where(parameter => parameter.IsBackedUp).SelectMany(IEnumerable<string> (parameter) =>
-                (catalog.Host?.FindAgreed(CatalogValues.KeyOf(parameter)) ?? (parameter == Setting.MaxMemoryProtected ? ownRules : null)) is { } value
-                    ? [parameter.Name, value]
-                    : []),
-        ];
-        context.Reply.Array(words.Count);
-        words.ForEach(word => context.Reply.Bulk(Encoding.UTF8.GetBytes(word)));
-    }
+    public void Settings(CommandContext context) => catalog.WriteSettings(context.Reply);
 
     private ICheckpointCommandHost? Find(CommandContext context)
     {
