@@ -50,9 +50,10 @@ internal sealed class ElectionSchedule(MasterMonitorState monitor, VoterState vo
     }
 
     /// <summary>The elected peer that has recently reported leading a failover; null if there is none.</summary>
-    public PeerSentinel? ActiveLeader() => monitor.Peers.Find(peer => !peer.IsDown
-        && peer.Hello is { Phase: FailoverPhase.Leading }
-        && monitor.Now - peer.HelloAt <= Math.Max(5 * PeerTracker.LeadingHelloPeriodMs, monitor.HelloPeriodMs));
+    public PeerSentinel? ActiveLeader() => monitor.Peers.Find(IsActiveLeader);
+
+    /// <summary>Whether a peer leads a failover of the present master. One that has promoted it and still reconfigures the replicas does not.</summary>
+    public bool IsMasterBeingReplacedByPeer() => monitor.Peers.Exists(peer => IsActiveLeader(peer) && peer.Hello!.FailoverEpoch > monitor.ConfigEpoch);
 
     /// <summary>Clears the election back-off, because the master is not objectively down or has been replaced.</summary>
     public void Reset()
@@ -102,6 +103,10 @@ internal sealed class ElectionSchedule(MasterMonitorState monitor, VoterState vo
             _replicasNotBefore = monitor.Now + _backOff.CountNoReplica();
         }
     }
+
+    private bool IsActiveLeader(PeerSentinel peer) => !peer.IsDown
+        && peer.Hello is { Phase: FailoverPhase.Leading }
+        && monitor.Now - peer.HelloAt <= Math.Max(5 * PeerTracker.LeadingHelloPeriodMs, monitor.HelloPeriodMs);
 
     /// <summary>
     /// Whether another sentinel has asked for votes within the last half of the election timeout. This sentinel gives such a candidate that long to win.

@@ -271,7 +271,7 @@ internal sealed class LeaseGrantor
         return _replacement is { } replacement
             && (replacement.IsDead || isNewcomer)
             && _monitor.LeaderEpoch > _monitor.ConfigEpoch
-            && (_monitor.Now < replacement.Until || _schedule.ActiveLeader() is not null);
+            && (_monitor.Now < replacement.Until || _schedule.IsMasterBeingReplacedByPeer());
     }
 
     /// <summary>

@@ -175,6 +175,25 @@ public class LeaseGrantorTests
         Assert.Equal("restarted", Grants(probe)[^1].RunId);
     }
 
+    /// <summary>The leader waits for the replicas, and they wait for the new master's lease.</summary>
+    [Fact]
+    public void A_vote_in_a_later_epoch_does_not_keep_the_lease_from_a_new_master_whose_replicas_are_being_reconfigured()
+    {
+        var probe = new MonitorTestDriver(quorum: 2, DeclaredVoters.Of("s1", "s2", "s3"), Remembered());
+        probe.Connect();
+        Ask(probe, "a", MonitorTestDriver.Master);
+        probe.Feed(new LeaseMessageArrived(new LeaseReturned("mymaster", "a", 1)));
+        probe.Feed(new PeerMessageArrived(new VoteRequest("mymaster", "s2", 1, 0)));
+        probe.Feed(new PeerMessageArrived(new VoteRequest("mymaster", "s3", 2, 0)));
+        var promotion = new PeerMessageArrived(Hello("s2", Replica, configEpoch: 1) with { Phase = FailoverPhase.Leading, FailoverEpoch = 1 });
+
+        probe.Feed(promotion).Connect().Pass(300).Pong().Feed(promotion).Pass(300).Pong().Feed(promotion);
+        Ask(probe, "b", Replica);
+
+        Assert.Equal(["s2", "s3"], Votes(probe).Select(vote => vote.Leader));
+        Assert.Equal(["a", "b"], Grants(probe).Select(grant => grant.RunId));
+    }
+
     [Fact]
     public void A_sentinel_that_does_not_know_the_result_of_an_election_assumes_that_the_winner_has_its_lease()
     {
