@@ -33,7 +33,7 @@ public sealed record AofStatusInfo
     /// <summary>The total size of all AOF files in bytes.</summary>
     public long CurrentSize { get; init; }
 
-    /// <summary>The AOF's size in bytes after the last rewrite, or at startup.</summary>
+    /// <summary>The AOF's size in bytes after the last rewrite, or that of its base file at startup.</summary>
     public long BaseSize { get; init; }
 
     /// <summary>The bytes that wait to be written to the AOF.</summary>

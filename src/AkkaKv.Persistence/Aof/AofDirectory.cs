@@ -81,7 +81,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
             }
 
             SyncFiles();
-            SizeWithoutLast = MeasureWithoutLast();
+            Measure();
         }
     }
 
@@ -203,19 +203,23 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
     /// <summary>The total size in bytes of the base and increment files, excluding the last increment. Reading it does not use the disk.</summary>
     public long SizeWithoutLast { get; private set; }
 
-    private long MeasureWithoutLast()
+    /// <summary>The size in bytes of the base file; 0 if there is none. Reading it does not use the disk.</summary>
+    public long BaseSize { get; private set; }
+
+    private void Measure()
     {
         var manifest = Manifest;
-        var last = manifest.Increments.Count > 0 ? manifest.Increments[^1] : null;
         try
         {
-            return manifest.FilesToLoad.Where(file => file != last).Sum(file => disk.GetStatus(PathOf(file.Name))?.Length ?? 0);
+            BaseSize = manifest.Base is { } first ? SizeOf(first) : 0;
+            SizeWithoutLast = BaseSize + manifest.Increments.SkipLast(1).Sum(SizeOf);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The size only schedules rewrites and appears in INFO. It must not fail a change of the manifest that is already durable.
-            return SizeWithoutLast;
+            // The sizes only schedule rewrites and appear in INFO. They must not fail a change of the manifest that is already durable.
         }
+
+        long SizeOf(AofFileInfo file) => disk.GetStatus(PathOf(file.Name))?.Length ?? 0;
     }
 
     private AofFile AddIncrement()
@@ -302,7 +306,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
 
         DurableFiles.Replace(disk, temporary, ManifestPath);
         _manifest = next;
-        SizeWithoutLast = MeasureWithoutLast();
+        Measure();
     }
 
     /// <summary>

@@ -33,7 +33,7 @@ public sealed class RewriteSchedule
     /// <summary>Whether a rewrite should begin now, if nothing else is being saved.</summary>
     /// <param name="nowMs">The current monotonic time in milliseconds.</param>
     /// <param name="currentSize">The current total size of the append-only files, in bytes.</param>
-    /// <param name="baseSize">The size of the append-only files after the last rewrite, or at startup.</param>
+    /// <param name="baseSize">The size of the append-only files after the last rewrite, or that of their base at startup.</param>
     public bool IsDue(long nowMs, long currentSize, long baseSize) =>
         nowMs >= _notBefore && (IsScheduled || HasGrown(currentSize, baseSize));
 

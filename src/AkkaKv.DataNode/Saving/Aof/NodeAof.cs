@@ -87,7 +87,9 @@ internal sealed class NodeAof
     {
         _state = AofState.On;
         _otherFilesSize = _directory.SizeWithoutLast;
-        _baseSize = _otherFilesSize + increment.Length;
+
+        // If growth counted from the present size, each restart would put the next rewrite off, and the files could fill the disk.
+        _baseSize = _directory.BaseSize;
         Open(increment);
     }
 

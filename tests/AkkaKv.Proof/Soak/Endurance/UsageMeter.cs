@@ -70,7 +70,10 @@ internal sealed class UsageMeter(StartedCluster cluster, SoakEventLog timeline)
         List<ConsistencyViolation> violations = [];
         foreach ((ClusterMember member, int port) in Copies(status))
         {
-            long dueBytes = Math.Max(RewriteBytesMin, 2 * await PersistenceFigureAsync(member, port, "aof_base_size"));
+            // A rewritten file is no larger than the data in memory, whatever the node takes for its size.
+            long baseBytes = Math.Min(
+                await PersistenceFigureAsync(member, port, "aof_base_size"), await FigureAsync(member, port, "memory", "used_memory_peak"));
+            long dueBytes = Math.Max(RewriteBytesMin, 2 * baseBytes);
             long bytes = await PersistenceFigureAsync(member, port, "aof_current_size");
             if (bytes > UsageComparison.GrowthMax * dueBytes)
             {
@@ -81,8 +84,10 @@ internal sealed class UsageMeter(StartedCluster cluster, SoakEventLog timeline)
         return violations;
     }
 
-    private static async Task<long> PersistenceFigureAsync(ClusterMember member, int port, string field) =>
-        long.Parse(await member.InfoAsync("persistence", field, port) ?? throw new IOException($"{member} has no {field}"), CultureInfo.InvariantCulture);
+    private static Task<long> PersistenceFigureAsync(ClusterMember member, int port, string field) => FigureAsync(member, port, "persistence", field);
+
+    private static async Task<long> FigureAsync(ClusterMember member, int port, string section, string field) =>
+        long.Parse(await member.InfoAsync(section, field, port) ?? throw new IOException($"{member} has no {field}"), CultureInfo.InvariantCulture);
 
     private static async Task RewriteAsync(ClusterMember member, int port)
     {
