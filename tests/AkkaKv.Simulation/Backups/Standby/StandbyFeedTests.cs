@@ -154,7 +154,9 @@ public sealed class StandbyFeedTests(ITestOutputHelper output) : StandbyTestBase
         StartBoth();
         Do(East, AddFeed);
         Pair();
-        var writer = new CountingWriter(EntryOf(East));
+
+        // The writes follow each other so closely that an entry is on its way whenever the cut comes.
+        var writer = new CountingWriter(EntryOf(East), pauseUs: 100);
         var command = BeginSwitch(West);
         var cut = CutFirstShardOff(East);
         World.Run(8_000);
