@@ -5,6 +5,7 @@ using AkkaKv.Server.Cli;
 using AkkaKv.Server.CommandLine;
 using AkkaKv.Server.Health;
 
+ThreadPoolWarmUp.KeepPoolThreadsAlive();
 TransparentHugePages.Refuse();
 MallocTrimmer.FixMapThreshold();
 SocketTuning.LimitThreads();

@@ -12,8 +12,15 @@ internal static class ThreadPoolWarmUp
     /// </summary>
     private const int ExtraThreads = 6;
 
-    /// <summary>The number of idle threads that the project file tells the runtime to keep alive.</summary>
     private const int CountMax = 32;
+
+    private static int Count => Math.Min(CountMax, Environment.ProcessorCount + ExtraThreads);
+
+    /// <summary>
+    /// Keeps the threads of <see cref="FillPool"/> alive, and lets those end that the pool adds during a stall. By default all end after 20 s without work, and
+    /// the next command that frees memory waits up to 10 ms for a new one. The runtime reads the setting when the pool starts its first thread.
+    /// </summary>
+    public static void KeepPoolThreadsAlive() => AppContext.SetData("System.Threading.ThreadPool.ThreadsToKeepAlive", $"{Count}");
 
     /// <summary>
     /// Sets an environment variable that keeps a child node's background JIT thread from exiting after 4 s without work. The runtime reads that setting only
@@ -24,7 +31,7 @@ internal static class ThreadPoolWarmUp
     /// <summary>Makes the thread pool start its threads, in the background.</summary>
     public static void FillPool()
     {
-        int count = Math.Min(CountMax, Environment.ProcessorCount + ExtraThreads);
+        int count = Count;
         ThreadPool.GetMinThreads(out int min, out int minOfPorts);
         ThreadPool.GetMaxThreads(out int max, out int maxOfPorts);
         if (!ThreadPool.SetMinThreads(Math.Max(min, count), minOfPorts))
