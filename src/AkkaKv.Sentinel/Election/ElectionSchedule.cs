@@ -52,7 +52,10 @@ internal sealed class ElectionSchedule(MasterMonitorState monitor, VoterState vo
     /// <summary>The elected peer that has recently reported leading a failover; null if there is none.</summary>
     public PeerSentinel? ActiveLeader() => monitor.Peers.Find(IsActiveLeader);
 
-    /// <summary>Whether a peer leads a failover of the present master. One that has promoted it and still reconfigures the replicas does not.</summary>
+    /// <summary>
+    /// Whether a peer leads a failover that would replace the current master. The failover that promoted that master does not count, although its leader
+    /// stays active until it has reconfigured the replicas.
+    /// </summary>
     public bool IsMasterBeingReplacedByPeer() => monitor.Peers.Exists(peer => IsActiveLeader(peer) && peer.Hello!.FailoverEpoch > monitor.ConfigEpoch);
 
     /// <summary>Clears the election back-off, because the master is not objectively down or has been replaced.</summary>
