@@ -33,7 +33,7 @@ internal sealed class CheckpointCommand(DataNodeContext context, CommandEngine e
         : null;
 
     /// <inheritdoc/>
-    public void Mark(ClientSession session, int holdMs, Action<ClientSession>? writeCatalog)
+    public void Mark(ClientSession session, int holdMs, Action<ClientSession> writeCatalog)
     {
         Forget(session);
         var reply = session.Reply;
@@ -53,7 +53,7 @@ internal sealed class CheckpointCommand(DataNodeContext context, CommandEngine e
         }
 
         var rules = engine.Cluster?.Placement.ToString() ?? "";
-        reply.Array(writeCatalog is null ? 7 : 8);
+        reply.Array(8);
         reply.Bulk(mark.HistoryId);
         reply.Integer(replication.Offset);
         reply.Bulk(mark.Slots);
@@ -61,7 +61,7 @@ internal sealed class CheckpointCommand(DataNodeContext context, CommandEngine e
         reply.Bulk(context.ShardName);
         reply.Bulk(ClusterIds.IsId(replication.ClusterId) ? replication.ClusterId : "");
         reply.Bulk(rules);
-        writeCatalog?.Invoke(session);
+        writeCatalog(session);
     }
 
     /// <inheritdoc/>

@@ -15,10 +15,14 @@ internal sealed class MasterCheckpointClient(BackupRecorderContext run, ServerCo
     private bool _lacksCheckpoints;
     private long _catalogDueAt = long.MinValue;
 
+    /// <summary>The settings and users in the last reply to CHECKPOINT MARK; null if it had none.</summary>
+    private RespValue? _markedCatalog;
+
     public HostPort Address => connection.Address;
 
     public async Task<MasterOffsetCheckpoint> TakeAsync(CheckpointRound round, bool isOwner, CheckpointBarrier? hold, CancellationToken stop)
     {
+        _markedCatalog = null;
         if (cluster.Layout.HasCheckpoints && !_lacksCheckpoints)
         {
             var isSettled = isOwner && round.Transactions is { } barrier && await SettleAsync(round, barrier, stop);
@@ -41,23 +45,40 @@ internal sealed class MasterCheckpointClient(BackupRecorderContext run, ServerCo
         return await ReadOffsetAsync(round, stop);
     }
 
-    /// <summary>Whether it is time to read the users and settings again. If so, the next interval begins.</summary>
-    public bool IsCatalogDue(bool mustBeFresh)
+    /// <summary>The users and settings that belong to the last checkpoint. Those that are unchanged or cannot be read are returned as they were given.</summary>
+    public async Task<(IReadOnlyList<string> Users, IReadOnlyList<string> Settings)> ReadCatalogAsync(
+        IReadOnlyList<string> users, IReadOnlyList<string> settings, bool mustBeFresh, CancellationToken stop)
     {
-        var isDue = mustBeFresh || run.Loop.NowMs >= _catalogDueAt;
-        _catalogDueAt = isDue ? run.Loop.NowMs + CatalogIntervalMs : _catalogDueAt;
-        return isDue;
-    }
-
-    /// <summary>Reads the settings of the catalog. Returns <paramref name="known"/> if they are unchanged or cannot be read.</summary>
-    public async Task<IReadOnlyList<string>> ReadSettingsAsync(IReadOnlyList<string> known, CancellationToken stop)
-    {
-        if (!cluster.Layout.HasCheckpoints || _lacksCheckpoints)
+        if (_markedCatalog?.Items is [var markedSettings, var markedUsers])
         {
-            return known;
+            return (ParseUsers(markedUsers, users), ParseSettings(markedSettings, settings));
         }
 
-        var reply = await connection.CallAsync(["CHECKPOINT", "SETTINGS"], stop);
+        // Redis, Valkey and earlier releases have to be asked.
+        if (mustBeFresh || run.Loop.NowMs >= _catalogDueAt)
+        {
+            _catalogDueAt = run.Loop.NowMs + CatalogIntervalMs;
+            users = ParseUsers(await connection.CallAsync(["ACL", "LIST"], stop), users);
+            if (cluster.Layout.HasCheckpoints && !_lacksCheckpoints)
+            {
+                settings = ParseSettings(await connection.CallAsync(["CHECKPOINT", "SETTINGS"], stop), settings);
+            }
+        }
+
+        return (users, settings);
+    }
+
+    public void Dispose() => connection.Dispose();
+
+    /// <summary>The placement rules in a reply to CHECKPOINT MARK. Earlier releases name them only if there are any.</summary>
+    public static KeyPlacement PlacementOf(RespValue mark) => KeyPlacement.Parse(mark.Items is [_, _, _, _, _, _, var rules, ..] ? rules.Text : "");
+
+    /// <summary>The value of a field of INFO; empty if there is none.</summary>
+    public static string FindField(string info, string name) =>
+        info.Split("\r\n").FirstOrDefault(line => line.StartsWith($"{name}:", StringComparison.Ordinal))?[(name.Length + 1)..] ?? "";
+
+    private IReadOnlyList<string> ParseSettings(RespValue reply, IReadOnlyList<string> known)
+    {
         if (reply.IsError)
         {
             if (connection.Refusal("CHECKPOINT SETTINGS", reply.Text) is { IsTransient: true } refusal)
@@ -74,13 +95,12 @@ internal sealed class MasterCheckpointClient(BackupRecorderContext run, ServerCo
             return known;
         }
 
-        return SettingsIn(reply, known);
+        string[] settings = [.. reply.Items.Chunk(2).Select(pair => string.Join(' ', pair.Select(word => Encoding.UTF8.GetString(word.Bytes))))];
+        return settings.SequenceEqual(known) ? known : settings;
     }
 
-    /// <summary>Reads the master's ACL users. Returns <paramref name="known"/> if they are unchanged or cannot be read.</summary>
-    public async Task<IReadOnlyList<string>> ReadUsersAsync(IReadOnlyList<string> known, CancellationToken stop)
+    private IReadOnlyList<string> ParseUsers(RespValue reply, IReadOnlyList<string> known)
     {
-        var reply = await connection.CallAsync(["ACL", "LIST"], stop);
         if (reply.IsError)
         {
             if (connection.Refusal("ACL LIST", reply.Text) is { IsTransient: true } refusal)
@@ -92,31 +112,9 @@ internal sealed class MasterCheckpointClient(BackupRecorderContext run, ServerCo
             return known;
         }
 
-        return UsersIn(reply, known);
-    }
-
-    public void Dispose() => connection.Dispose();
-
-    /// <summary>The settings in a master's reply, or <paramref name="known"/> if they are unchanged.</summary>
-    public static IReadOnlyList<string> SettingsIn(RespValue reply, IReadOnlyList<string> known)
-    {
-        string[] settings = [.. reply.Items.Chunk(2).Select(pair => string.Join(' ', pair.Select(word => Encoding.UTF8.GetString(word.Bytes))))];
-        return settings.SequenceEqual(known) ? known : settings;
-    }
-
-    /// <summary>The users in a master's reply, or <paramref name="known"/> if they are unchanged.</summary>
-    public static IReadOnlyList<string> UsersIn(RespValue reply, IReadOnlyList<string> known)
-    {
         string[] users = [.. reply.Items.Select(line => Encoding.Latin1.GetString(line.Bytes))];
         return reply.IsNull || users.SequenceEqual(known) ? known : users;
     }
-
-    /// <summary>The placement rules in a reply to CHECKPOINT MARK. Earlier releases name them only if there are any.</summary>
-    public static KeyPlacement PlacementOf(RespValue mark) => KeyPlacement.Parse(mark.Items is [_, _, _, _, _, _, var rules, ..] ? rules.Text : "");
-
-    /// <summary>The value of a field of INFO; empty if there is none.</summary>
-    public static string FindField(string info, string name) =>
-        info.Split("\r\n").FirstOrDefault(line => line.StartsWith($"{name}:", StringComparison.Ordinal))?[(name.Length + 1)..] ?? "";
 
     private async Task<bool> SettleAsync(CheckpointRound round, TransactionBarrier barrier, CancellationToken stop)
     {
@@ -160,11 +158,11 @@ internal sealed class MasterCheckpointClient(BackupRecorderContext run, ServerCo
         }
 
         cluster.RequireSameCluster(clusterId.Text);
+        _markedCatalog = mark.Items.ElementAtOrDefault(7);
         return new MasterOffsetCheckpoint(Address, id.Text, offset.Integer, slots.In(PlacementOf(mark)), round)
         {
             ClockSkewMs = clock.Integer - ((askedMs + answeredMs) / 2),
             CanHold = true,
-            Catalog = mark.Items.ElementAtOrDefault(7),
             WasSettled = isSettled,
             WasHeld = hold is { IsComplete: true } && commit.Integer == 1,
         };

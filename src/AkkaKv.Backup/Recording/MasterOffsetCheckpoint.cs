@@ -34,9 +34,6 @@ internal sealed class MasterOffsetCheckpoint(HostPort master, string replication
     /// <summary>Whether a slot is moving key by key to or from this master, so that no shard has all of it.</summary>
     public bool HasSplitSlot { get; init; }
 
-    /// <summary>The settings and users at the offset, as CHECKPOINT MARK gives them; null if the master has not told them.</summary>
-    public RespValue? Catalog { get; init; }
-
     public IReadOnlyList<string> Users { get; set; } = [];
 
     /// <inheritdoc cref="Archives.RestorePoint.Settings"/>

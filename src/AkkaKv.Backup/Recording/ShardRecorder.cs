@@ -100,17 +100,7 @@ internal sealed class ShardRecorder(BackupRecorderContext run, ClusterLayoutMoni
         try
         {
             var checkpoint = await probe.TakeAsync(round, isOwner, hold, closed);
-            if (checkpoint.Catalog?.Items is [var settings, var users])
-            {
-                (_users, _settings) = (MasterCheckpointClient.UsersIn(users, _users), MasterCheckpointClient.SettingsIn(settings, _settings));
-            }
-            else if (probe.IsCatalogDue(mustBeFresh: round.SeeksPoint && !run.IsContinuous))
-            {
-                // Redis, Valkey and earlier releases have to be asked, and so has a master that lets this user read only one of the two.
-                _users = await probe.ReadUsersAsync(_users, closed);
-                _settings = await probe.ReadSettingsAsync(_settings, closed);
-            }
-
+            (_users, _settings) = await probe.ReadCatalogAsync(_users, _settings, mustBeFresh: round.SeeksPoint && !run.IsContinuous, closed);
             (checkpoint.Users, checkpoint.Settings) = (_users, _settings);
             return checkpoint;
         }

@@ -11,8 +11,8 @@ public interface ICheckpointCommandHost
     /// </summary>
     /// <param name="session">The backup's connection.</param>
     /// <param name="holdMs">The longest delay.</param>
-    /// <param name="writeCatalog">Writes the reply's last element, if it is to have one.</param>
-    void Mark(ClientSession session, int holdMs, Action<ClientSession>? writeCatalog);
+    /// <param name="writeCatalog">Writes the reply's last element.</param>
+    void Mark(ClientSession session, int holdMs, Action<ClientSession> writeCatalog);
 
     /// <summary>Sends the replies to writes that were delayed for the session's backup checkpoint.</summary>
     void Commit(ClientSession session);

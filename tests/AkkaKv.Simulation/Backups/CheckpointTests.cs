@@ -22,7 +22,13 @@ public sealed class CheckpointTests(ITestOutputHelper output) : BackupTestBase(o
         Assert.Equal(2, MarkNow()[7][1].Items.Count);
 
         Assert.Equal("OK", Ask(tool, "AUTH", "backup", "secret"));
-        Assert.Equal(7, MarkNow().Items.Count);
+        Assert.False(MarkNow()[7][0].IsError);
+        Assert.Matches(@"^NOPERM .* 'acl\|list' command$", MarkNow()[7][1].Text);
+
+        AwaitReply("OK", Master, "ACL", "SETUSER", "backup", "+acl|list", "-checkpoint|settings");
+        var catalog = MarkNow()[7];
+        Assert.Matches(@"^NOPERM .* 'checkpoint\|settings' command$", catalog[0].Text);
+        Assert.Equal(2, catalog[1].Items.Count);
     }
 
     [Theory]

@@ -13,26 +13,22 @@ namespace AkkaKv.Commands.Handlers.Server;
 /// </summary>
 internal sealed class CheckpointCatalog(AccessControl access, ServerSettings settings, CatalogGate catalog, PendingCatalogWrites pending)
 {
-    /// <summary>The commands that tell the same.</summary>
-    private static readonly OwnedRequestArguments[] Equivalents =
-        [new("ACL"u8.ToArray(), "LIST"u8.ToArray()), new("CHECKPOINT"u8.ToArray(), "SETTINGS"u8.ToArray())];
+    private static readonly OwnedRequestArguments ListSettings = new("CHECKPOINT"u8.ToArray(), "SETTINGS"u8.ToArray());
+    private static readonly OwnedRequestArguments ListUsers = new("ACL"u8.ToArray(), "LIST"u8.ToArray());
 
-    public bool MayRead(ClientSession session) => session.Account is not { } user
-        || Equivalents.All(request => access.Check(user, access.Table.FindForCall(request.View)!, request.View, session.DatabaseIndex).IsAllowed);
-
-    /// <summary>Writes the settings and the users. A backup asks ten times a second, so the users are null if the client already has them.</summary>
+    /// <summary>Writes the replies to CHECKPOINT SETTINGS and ACL LIST. Each is an error if the client may not run that command.</summary>
     public void Write(ClientSession session)
     {
         session.Reply.Array(2);
-        WriteSettings(session.Reply);
-        if (session.MarkedUsersVersion == access.Version)
+        if (CheckPermission(session, ListSettings))
         {
-            session.Reply.NullArray();
-            return;
+            WriteSettings(session.Reply);
         }
 
-        session.MarkedUsersVersion = access.Version;
-        AclReplies.List(access, session.Reply);
+        if (CheckPermission(session, ListUsers))
+        {
+            WriteUsers(session);
+        }
     }
 
     /// <summary>Gives the catalog's values, not this node's, as pairs of name and value.</summary>
@@ -45,6 +41,32 @@ internal sealed class CheckpointCatalog(AccessControl access, ServerSettings set
         ];
         reply.Array(words.Count);
         words.ForEach(word => reply.Bulk(Encoding.UTF8.GetBytes(word)));
+    }
+
+    /// <summary>A backup asks ten times a second, so the users are null if the client already has them.</summary>
+    private void WriteUsers(ClientSession session)
+    {
+        if (session.MarkedUsersVersion == access.Version)
+        {
+            session.Reply.NullArray();
+            return;
+        }
+
+        session.MarkedUsersVersion = access.Version;
+        AclReplies.List(access, session.Reply);
+    }
+
+    /// <summary>Writes an error and returns false if the client may not run the request.</summary>
+    private bool CheckPermission(ClientSession session, OwnedRequestArguments request)
+    {
+        var command = access.Table.FindForCall(request.View)!;
+        if (session.Account is { } user && access.Check(user, command, request.View, session.DatabaseIndex) is { IsAllowed: false } denial)
+        {
+            session.Reply.Error(denial.Error(command));
+            return false;
+        }
+
+        return true;
     }
 
     private string? FindValue(ConfigParameter parameter)

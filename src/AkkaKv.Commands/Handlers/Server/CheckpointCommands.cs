@@ -29,7 +29,7 @@ internal sealed class CheckpointCommands(IServerControl server, CrossShardTransa
         {
             context.Session.IsBackupTool = true;
             crossShard.LiftBackupFence(context.Session);
-            Find(context)?.Mark(context.Session, (int)holdMs, catalog.MayRead(context.Session) ? catalog.Write : null);
+            Find(context)?.Mark(context.Session, (int)holdMs, catalog.Write);
         }
     }
 
