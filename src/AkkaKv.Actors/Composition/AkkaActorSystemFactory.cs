@@ -30,7 +30,7 @@ public sealed class AkkaActorSystemFactory(Config akka, ILoggerFactory loggers) 
             _disk = PinnedDirectoryDisk.Pin(SystemDisk.Instance, settings.StateDirectory);
         }
 
-        return ForwardLog(ActorSystem.Create(settings.Cluster.Name, ActorSystemConfiguration.Local(settings, akka)), copy == 0 ? "" : $"Copy {copy}: ");
+        return ForwardLog(ActorSystem.Create(settings.Cluster.Name, ActorSystemConfiguration.Local(settings, akka)), ActorLog.PrefixOf(copy));
     }
 
     /// <inheritdoc/>
