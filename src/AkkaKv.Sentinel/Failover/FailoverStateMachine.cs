@@ -89,7 +89,8 @@ internal sealed class FailoverStateMachine
         var master = _monitor.Master;
         Clock = new FailoverTimestamps
         {
-            LastReplyAt = master.Link.LastOkReplyAt,
+            // A master that cannot serve counts as down although it still answers.
+            LastReplyAt = master.IsDown && master.Link.LastOkReplyAt > master.DownSince ? master.DownSince : master.Link.LastOkReplyAt,
             DetectedAt = master.IsDown ? master.DownSince : null,
             AgreedAt = master.IsObjectivelyDown ? master.ObjectivelyDownSince : null,
             TriedAt = _monitor.Now,

@@ -12,7 +12,7 @@ namespace AkkaKv.Sentinel.Failover;
 /// <param name="To">The promoted replica; null when none was chosen.</param>
 /// <param name="Manual">Whether a user requested the failover.</param>
 /// <param name="Outcome">The failover's outcome: <c>switched</c>, or the name of the event that aborted it.</param>
-/// <param name="LastReplyAt">When the old master last sent a valid reply.</param>
+/// <param name="LastReplyAt">When the old master last sent a valid reply before it counted as down.</param>
 /// <param name="DetectedAt">When this sentinel marked the master subjectively down.</param>
 /// <param name="AgreedAt">When a quorum of sentinels agreed that the master is down (objectively down).</param>
 /// <param name="TriedAt">When this sentinel became a candidate.</param>

@@ -134,6 +134,11 @@ public sealed class MachineContinuityTests(ITestOutputHelper output) : ScriptedT
         World.Run(3_000);
         World.Fabric.Add([Drop(Node(2), Node(1), SimulatedClusterTopology.DataPort), Drop(Node(3), Node(1), SimulatedClusterTopology.DataPort)]);
         AssertServed(client, waitMaxMs: 12_000);
+
+        // The master has answered the sentinels to the end, and still no step of its failover has a negative duration.
+        string[] failovers = [.. World.Trace.Lines.Where(line => line.Contains("; ms: detected ", StringComparison.Ordinal))];
+        Assert.NotEmpty(failovers);
+        Assert.All(failovers, line => Assert.DoesNotContain("detected -", line));
     }
 
     [Fact]
