@@ -113,6 +113,13 @@ public sealed class MasterMonitor
     /// <summary>Whether the master belongs to a cluster of <c>akkakv start</c>.</summary>
     public bool HasRoster { get; init; }
 
+    /// <summary>Whether a save of the monitor's state takes long, or has failed. Most of its effects are held back meanwhile.</summary>
+    public bool IsSaveLate
+    {
+        get => State.IsSaveLate;
+        set => State.IsSaveLate = value;
+    }
+
     /// <summary>The master's current settings.</summary>
     public MasterSettings Settings => State.Settings;
 
@@ -141,6 +148,7 @@ public sealed class MasterMonitor
 
         State.Now = _clock.Read(now);
         State.AheadOfHostMs = _clock.AheadMs;
+        State.SaveLateAt = IsSaveLate ? State.Now : State.SaveLateAt;
         State.Outbox = outbox;
         if (!_isStarted)
         {

@@ -53,6 +53,12 @@ internal sealed class MasterMonitorState
     /// <summary>The time at which the monitor is handling its current input, in monotonic milliseconds.</summary>
     public long Now { get; set; }
 
+    /// <inheritdoc cref="MasterMonitor.IsSaveLate"/>
+    public bool IsSaveLate { get; set; }
+
+    /// <summary>When <see cref="IsSaveLate"/> was last true; null if it never was.</summary>
+    public long? SaveLateAt { get; set; }
+
     /// <summary>By how many milliseconds the monitor's time is ahead of the host's clock; see <see cref="PauseExcludingClock.AheadMs"/>.</summary>
     public long AheadOfHostMs { get; set; }
 

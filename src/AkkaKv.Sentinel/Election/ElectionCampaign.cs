@@ -13,7 +13,7 @@ internal sealed class ElectionCampaign(MasterMonitorState monitor, VoterState vo
     private readonly Dictionary<string, string> _votesForOthers = new(StringComparer.Ordinal);
     private long _askedAt;
 
-    public long NextDeadline => Math.Min(failover.StateSince + schedule.Pacing.TimeoutMs, _askedAt + monitor.Timings.VoteRequestPeriodMs);
+    public long NextDeadline => Math.Min(schedule.Pacing.DeadlineOf(failover.StateSince), _askedAt + monitor.Timings.VoteRequestPeriodMs);
 
     /// <summary>Starts an election: opens a new epoch, votes for this sentinel, and asks the other sentinels for their votes.</summary>
     public long Open()
@@ -76,7 +76,7 @@ internal sealed class ElectionCampaign(MasterMonitorState monitor, VoterState vo
             failover.Enter(FailoverState.SelectReplica);
             monitor.Event(SentinelEventSeverity.Warning, "+failover-state-select-slave", monitor.Master.Details);
         }
-        else if (IsLost(won) || monitor.Now - failover.StateSince >= schedule.Pacing.TimeoutMs)
+        else if (IsLost(won) || monitor.Now >= schedule.Pacing.DeadlineOf(failover.StateSince))
         {
             var durationMs = monitor.Now - failover.StateSince;
             failover.Abort("-failover-abort-not-elected");

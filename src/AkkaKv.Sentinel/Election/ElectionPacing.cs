@@ -21,11 +21,15 @@ internal sealed class ElectionPacing(MasterMonitorState monitor)
     private long _staggerMs;
     private long _lostAt;
 
-    /// <summary>How long a candidate waits for its votes.</summary>
-    public long TimeoutMs => Math.Min(Math.Max(monitor.Timings.ElectionTimeoutMs, _timeoutMs), monitor.Settings.FailoverTimeoutMs);
-
     /// <summary>The delay between the candidacies of consecutive sentinels.</summary>
     public long StaggerMs => Math.Max(monitor.Timings.ElectionStaggerMs, _staggerMs);
+
+    /// <summary>How long a candidate waits for its votes.</summary>
+    private long TimeoutMs => Math.Min(Math.Max(monitor.Timings.ElectionTimeoutMs, _timeoutMs), monitor.Settings.FailoverTimeoutMs);
+
+    /// <summary>When a candidate gives up a wait. The timeout counts from the end of its own late save, because the voters' disks may be as slow.</summary>
+    /// <param name="since">When the wait began.</param>
+    public long DeadlineOf(long since) => Math.Clamp(monitor.SaveLateAt ?? since, since, since + GrownMaxMs) + TimeoutMs;
 
     /// <summary>
     /// Records an election that this sentinel lost and that no other is known to have won. Its duration is a lower bound of the time that votes take.

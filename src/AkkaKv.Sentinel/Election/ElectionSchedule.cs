@@ -39,6 +39,12 @@ internal sealed class ElectionSchedule(MasterMonitorState monitor, VoterState vo
             (_notBefore, _candidateAt) = (monitor.Now + monitor.Timings.ElectionTimeoutMs, null);
         }
 
+        // A vote leaves only when it is saved, and its candidate must have time to use it.
+        if (monitor.IsSaveLate)
+        {
+            (_notBefore, _candidateAt) = (Math.Max(_notBefore, monitor.Now + monitor.Timings.ElectionTimeoutMs), null);
+        }
+
         if (!CanWin() || MayPeersHaveLeaseGrants() || ActiveLeader() is not null || IsAnotherCandidate() || !votes.MayVote || IsWaitingForReplica()
             || MayRedisLeaderBeFailingOver() || IsMasterStarting() || IsScriptBeingKilled())
         {

@@ -2,7 +2,7 @@ using AkkaKv.Sentinel.Messages;
 
 namespace AkkaKv.Sentinel.Election;
 
-/// <summary>The voter's side of an election: epochs only grow, there is one vote per epoch, and a vote is durable before it is sent.</summary>
+/// <summary>The voter's side of an election: epochs only grow, there is one vote per epoch, and a vote is durable before it is used.</summary>
 /// <remarks>
 /// Two rules that Redis lacks keep elections stable. A sentinel does not vote for another candidate while an elected leader is active (Raft's leader
 /// stickiness), nor for a candidate with an older configuration, which would fail over a former master. A sentinel that lost its state waits until it has heard

@@ -120,6 +120,9 @@ internal sealed class FailoverStateMachine
                 case FailoverState.WaitStart:
                     _campaign.Advance();
                     break;
+                case FailoverState.SelectReplica when _monitor.IsSaveLate:
+                    AwaitSave();
+                    break;
                 case FailoverState.SelectReplica:
                     _promotion.Select();
                     break;
@@ -215,6 +218,15 @@ internal sealed class FailoverStateMachine
         FailoverState.ReconfigureReplicas => _reconfigurator.NextDeadline(),
         _ => _monitor.Now,
     };
+
+    /// <summary>An order to a replica would wait for the disk, and could arrive long after another leader has finished the failover.</summary>
+    private void AwaitSave()
+    {
+        if (_monitor.Now >= _schedule.Pacing.DeadlineOf(StateSince))
+        {
+            Abort("-failover-abort-not-elected");
+        }
+    }
 
     private void UpdateConfiguration()
     {

@@ -40,9 +40,12 @@ internal sealed class MasterMonitorDriver(
     /// <summary>How many working connections to data nodes have failed.</summary>
     public long LostLinks { get; private set; }
 
+    private bool IsSaveOverdue => _awaitedTicket != 0 && clock.SentinelMs() - _awaitedSince >= DiskWaitMaxMs;
+
     /// <summary>Passes an input to the master's monitor, and performs the resulting effects.</summary>
     public void Step(SentinelInput input)
     {
+        monitor.IsSaveLate = _isDiskLate || IsSaveOverdue;
         monitor.Step(clock.SentinelMs(), input, _outbox);
         Flush();
     }
@@ -119,7 +122,7 @@ internal sealed class MasterMonitorDriver(
 
     private void TakeOver()
     {
-        if (!_isDiskLate && _awaitedTicket != 0 && clock.SentinelMs() - _awaitedSince >= DiskWaitMaxMs)
+        if (!_isDiskLate && IsSaveOverdue)
         {
             _isDiskLate = true;
             // Process already queued effects before new ones, so that a new PING cannot overtake a queued AUTH and be refused.
@@ -158,6 +161,9 @@ internal sealed class MasterMonitorDriver(
         SendCommand send => send.Tag is SentCommandPurpose.Introduction or SentCommandPurpose.Ping or SentCommandPurpose.Info,
         GrantLease grant => IsRenewal(grant.Grant),
         QueuedCommandReply answer => !answer.IsChange && !answer.IsVote,
+
+        // Otherwise others would stand too, and split the vote. The candidate's own vote counts only in what it does as the leader, which waits for the save.
+        BroadcastToSentinels { Message: VoteRequest } => true,
         _ => false,
     };
 

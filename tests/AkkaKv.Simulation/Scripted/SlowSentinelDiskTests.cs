@@ -8,6 +8,9 @@ public sealed class SlowSentinelDiskTests(ITestOutputHelper output) : ScriptedTe
 {
     private const long WaitMaxMs = 25_000;
 
+    /// <summary>The time after which a dead master's lease has ended, and an election begins.</summary>
+    private const long LeaseEndMs = 1_000;
+
     [Theory]
     [InlineData(false, 100)]
     [InlineData(false, 300)]
@@ -31,6 +34,45 @@ public sealed class SlowSentinelDiskTests(ITestOutputHelper output) : ScriptedTe
 
         Await("a new master", () => Master != master, WaitMaxMs);
         AwaitReply("OK", Master, "SET", "key", "value");
+    }
+
+    [Theory]
+    [InlineData(600, true, true)]
+    [InlineData(600, true, false)]
+    [InlineData(600, false, true)]
+    [InlineData(1_400, true, true)]
+    public void With_one_voter_dead_a_failover_takes_the_time_of_three_saves_at_most(long saveMs, bool isSecondSlow, bool isThirdSlow)
+    {
+        Start(new());
+        var master = Master;
+        SimulatedHost[] voters = [.. World.SentinelHosts];
+        (voters[1].Hardware.PoolWorkMs, voters[2].Hardware.PoolWorkMs) = (isSecondSlow ? saveMs : 0, isThirdSlow ? saveMs : 0);
+        var killedAt = World.Queue.NowMs;
+
+        Kill(master, voters[0]);
+
+        Await("a write", () => Ask(Router, "SET", "key", "value") == "OK", WaitMaxMs);
+        Assert.InRange(World.Queue.NowMs - killedAt, 0, LeaseEndMs + (3 * saveMs));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void A_sentinel_whose_disk_stalls_leaves_the_failover_to_the_others(int stalled)
+    {
+        const long StallMs = 10_000;
+        Start(new());
+        World.SentinelHosts.ElementAt(stalled).Hardware.PoolWorkMs = StallMs;
+        var killedAt = World.Queue.NowMs;
+
+        Kill(Master);
+
+        Await("a write", () => Ask(Router, "SET", "key", "value") == "OK", WaitMaxMs);
+        Assert.InRange(World.Queue.NowMs - killedAt, 0, 2 * LeaseEndMs);
+        SlowDownSentinelDisks(saveMs: 0);
+        World.Run(2 * StallMs);
+        Assert.Single(World.Trace.Lines, line => line.Contains("+selected-slave", StringComparison.Ordinal));
     }
 
     [Theory]
