@@ -124,14 +124,17 @@ public sealed class SlowSentinelDiskTests(ITestOutputHelper output) : ScriptedTe
         Assert.All(clients, client => Assert.True(client is { Count: > 400, LongestWaitMs: < 50 }, $"{client.Count}, {client.LongestWaitMs} ms"));
     }
 
-    [Fact]
-    public void A_repeated_planned_failover_succeeds()
+    [Theory]
+    [InlineData(600, 1)]
+    [InlineData(0, 2)]
+    public void A_planned_failover_succeeds_at_once_or_when_its_leader_has_learned_of_the_slow_disks(long leaderSaveMs, int attemptsMax)
     {
         Start(new());
         var master = Master;
-        SlowDownSentinelDisks(saveMs: 300);
+        SlowDownSentinelDisks(saveMs: 600);
+        Sentinel.Hardware.PoolWorkMs = leaderSaveMs;
 
-        for (var attempt = 0; attempt < 2 && Master == master; attempt++)
+        for (var attempt = 0; attempt < attemptsMax && Master == master; attempt++)
         {
             Assert.Equal("OK", Ask(Sentinel, "SENTINEL", "FAILOVER", SimulatedClusterTopology.SingleMasterName, "COORDINATED"));
             World.Run(5_000);
