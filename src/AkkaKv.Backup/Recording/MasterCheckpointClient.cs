@@ -45,7 +45,7 @@ internal sealed class MasterCheckpointClient(BackupRecorderContext run, ServerCo
         return await ReadOffsetAsync(round, stop);
     }
 
-    /// <summary>The users and settings that belong to the last checkpoint. Those that are unchanged or cannot be read are returned as they were given.</summary>
+    /// <summary>The users and settings that belong to the last checkpoint. The given ones stand for those that are unchanged or unreadable.</summary>
     public async Task<(IReadOnlyList<string> Users, IReadOnlyList<string> Settings)> ReadCatalogAsync(
         IReadOnlyList<string> users, IReadOnlyList<string> settings, bool mustBeFresh, CancellationToken stop)
     {
