@@ -1,3 +1,4 @@
+using AkkaKv.Replication;
 using AkkaKv.Simulation.Backups;
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Engine;
@@ -50,9 +51,9 @@ internal sealed class SurvivorCheck(ClusterSimulation world)
             host.Kill();
         }
 
-        if (machines.Count > 3)
+        if (machines.Count > 3 && world.Random.Pick([.. machines]) is var lost && !IsAloneInItsShard(lost))
         {
-            machines.Remove(world.Random.Pick([.. machines]));
+            machines.Remove(lost);
         }
 
         var recovery = new SurvivorRecovery(world);
@@ -64,6 +65,9 @@ internal sealed class SurvivorCheck(ClusterSimulation world)
             throw new InvariantViolation("recover", $"{wrong.Count} keys are wrong after the recovery, such as {KeyOf(first)}");
         }
     }
+
+    /// <summary>Faults may have kept the machines that have just joined from getting a copy. No majority would then survive without this one.</summary>
+    private static bool IsAloneInItsShard(SimulatedHost host) => new QuorumFile(host.Disk.Mount(), host.Directory).Read() is { Members.Count: 1 };
 
     private static string KeyOf(int number) => $"survivor:{number}";
 
