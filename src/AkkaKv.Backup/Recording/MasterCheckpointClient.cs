@@ -45,7 +45,10 @@ internal sealed class MasterCheckpointClient(BackupRecorderContext run, ServerCo
         return await ReadOffsetAsync(round, stop);
     }
 
-    /// <summary>The users and settings that belong to the last checkpoint. The given ones stand for those that are unchanged or unreadable.</summary>
+    /// <summary>
+    /// Reads the users and settings as of the last checkpoint. Returns <paramref name="users"/> or <paramref name="settings"/> unchanged if the master reports
+    /// no change, refuses to show them, or is not asked this time.
+    /// </summary>
     public async Task<(IReadOnlyList<string> Users, IReadOnlyList<string> Settings)> ReadCatalogAsync(
         IReadOnlyList<string> users, IReadOnlyList<string> settings, bool mustBeFresh, CancellationToken stop)
     {

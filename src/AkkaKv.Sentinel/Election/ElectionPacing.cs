@@ -1,8 +1,8 @@
 namespace AkkaKv.Sentinel.Election;
 
 /// <summary>
-/// Adapts the timing of elections to slow disks and networks. Every vote is fsynced before it is sent. If that takes longer than the configured election
-/// timeout, or than the delay between two candidacies, every election would time out or split the vote, however often it is repeated.
+/// Adapts the timing of elections to slow disks and networks. A vote for another sentinel is fsynced before it is sent. If that takes longer than the
+/// configured election timeout, or than the delay between two candidacies, every election would time out or split the vote, however often it is repeated.
 /// </summary>
 internal sealed class ElectionPacing(MasterMonitorState monitor)
 {

@@ -162,7 +162,8 @@ internal sealed class MasterMonitorDriver(
         GrantLease grant => IsRenewal(grant.Grant),
         QueuedCommandReply answer => !answer.IsChange && !answer.IsVote,
 
-        // Otherwise others would stand too, and split the vote. The candidate's own vote counts only in what it does as the leader, which waits for the save.
+        // If the request waited for the disk, other sentinels would become candidates meanwhile and split the vote. A restart can lose the candidate's vote
+        // for itself, but only the candidate counts that vote, and it gives no order as the leader before the save has ended.
         BroadcastToSentinels { Message: VoteRequest } => true,
         _ => false,
     };
