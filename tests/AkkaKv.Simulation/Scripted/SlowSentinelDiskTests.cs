@@ -55,6 +55,29 @@ public sealed class SlowSentinelDiskTests(ITestOutputHelper output) : ScriptedTe
         Assert.InRange(World.Queue.NowMs - killedAt, 0, LeaseEndMs + (3 * saveMs));
     }
 
+    /// <summary>The simulator's own checks fail this test if an epoch gets two leaders or two masters.</summary>
+    [Fact]
+    public void A_candidate_that_restarts_between_its_request_and_its_save_does_not_prevent_the_failover()
+    {
+        Start(new());
+        var master = Master;
+        Assert.Equal("OK", Ask(Router, "SET", "key", "before"));
+        SimulatedHost[] voters = [.. World.SentinelHosts];
+        var (candidate, voter) = (voters[1], voters[2]);
+        var candidateId = Ask(candidate, "SENTINEL", "MYID");
+        candidate.Hardware.PoolWorkMs = 10_000;
+        Kill(master, voters[0]);
+        AwaitLog(voter, $"+vote-for-leader {candidateId}");
+
+        Kill(candidate);
+        candidate.Hardware.PoolWorkMs = 0;
+        Restart(candidate);
+
+        AwaitReply("before", Router, "GET", "key");
+        AwaitReply("OK", Router, "SET", "key", "after");
+        Assert.Single(World.Trace.Lines, line => line.Contains("+selected-slave", StringComparison.Ordinal));
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
