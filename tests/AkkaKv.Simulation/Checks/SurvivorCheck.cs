@@ -51,9 +51,9 @@ internal sealed class SurvivorCheck(ClusterSimulation world)
             host.Kill();
         }
 
-        if (machines.Count > 3 && world.Random.Pick([.. machines]) is var lost && !IsAloneInItsShard(lost))
+        if (machines.Count > 3)
         {
-            machines.Remove(lost);
+            machines.Remove(world.Random.Pick([.. machines.Where(host => !IsAloneInItsShard(host))]));
         }
 
         var recovery = new SurvivorRecovery(world);
