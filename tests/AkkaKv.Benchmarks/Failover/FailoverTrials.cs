@@ -122,6 +122,10 @@ internal sealed class FailoverTrials : IDisposable
         Await("both replicas", () => ReplicasOnline() == 2);
         Console.WriteLine();
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{writer.Written} writes acknowledged, {writer.Refused} answered with an error"));
+        if (writer.FirstError is { } error)
+        {
+            Console.WriteLine($"The first error came {error}");
+        }
     }
 
     /// <summary>Runs one failover, and waits until the old master returns as a replica.</summary>

@@ -21,6 +21,7 @@ internal sealed class WriteGapMeasuringClient : IDisposable
     private TimeSpan _longestGap;
     private long _written;
     private long _refused;
+    private volatile string? _firstError;
 
     /// <param name="port">The router's port.</param>
     /// <param name="prefix">The prefix of all keys that the client writes.</param>
@@ -37,6 +38,9 @@ internal sealed class WriteGapMeasuringClient : IDisposable
 
     /// <summary>Writes that were answered with an error, or whose connection broke.</summary>
     public long Refused => Interlocked.Read(ref _refused);
+
+    /// <summary>The first error, and how many writes had been acknowledged before it; null if there was none.</summary>
+    public string? FirstError => _firstError;
 
     /// <summary>Returns the longest gap between acknowledged writes since the last call, including the current gap.</summary>
     public TimeSpan TakeLongestGap()
@@ -68,10 +72,16 @@ internal sealed class WriteGapMeasuringClient : IDisposable
             }
             catch (Exception e) when (e is SocketException or IOException)
             {
-                Interlocked.Increment(ref _refused);
+                CountError(e.Message);
                 Thread.Sleep(1);
             }
         }
+    }
+
+    private void CountError(string error)
+    {
+        _firstError ??= $"after {Written} writes: {error}";
+        Interlocked.Increment(ref _refused);
     }
 
     private void WriteOn(NetworkStream stream)
@@ -100,7 +110,7 @@ internal sealed class WriteGapMeasuringClient : IDisposable
             while (reply[length - 1] != '\n');
             if (reply[0] != '+')
             {
-                Interlocked.Increment(ref _refused);
+                CountError(Encoding.UTF8.GetString(reply, 0, length).TrimEnd());
                 continue;
             }
             Interlocked.Increment(ref _written);

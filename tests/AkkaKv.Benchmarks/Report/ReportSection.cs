@@ -41,7 +41,7 @@ internal sealed record ReportSection(string Name, string Mode, string Full, stri
         new("pauses", "pauses --akkakv PATH", "--seconds 10"),
         new("failover", "failover --akkakv PATH --kind kill", "--trials 9", "--trials 1"),
         new("failover-async", "failover --akkakv PATH --kind kill --set akkakv.replication.quorum.nodes=", "--trials 9", "--trials 1"),
-        new("fleet", "fleet --akkakv PATH", "--shards 100 --rounds 3 --seconds 5", "--shards 2 --quick --seconds 1", MinutesMax: 7),
+        new("fleet", "fleet --akkakv PATH", "--shards 100 --rounds 3 --seconds 5", "--shards 2 --quick --seconds 1", MinutesMax: 15),
         new("failover-other", "failover --akkakv PATH --kind stop,coordinated,command --redis 1", "--trials 3", "--trials 1"),
         new("start", "start --akkakv PATH", "--rounds 5"),
         new("rdb", "rdb --akkakv PATH", "--rounds 1"),

@@ -15,7 +15,7 @@ internal sealed record WholeClusterOptions(
           --peers LIST       the ratios are over the first that is installed (redis,valkey)
           --rounds N         the turns that each server gets (9)
           --seconds N        unmeasured load before the turns, in which .NET optimises the code (20)
-          --jobs N           the jobs of one turn (1000)
+          --jobs N           the jobs of one turn; with few, the time of starting hides the differences (10000)
           --clients N        the clients that connect together, after a tenth of them have done so; for kills, the idle ones (9000)
           --base-port N      the first cluster's port (7200)
           --quick            tiny sizes that only show that the benchmark works
@@ -34,7 +34,7 @@ internal sealed record WholeClusterOptions(
                 .Select(peer => peer == "redis" ? ComparedServerExecutables.Redis : ComparedServerExecutables.Valkey)],
             arguments.Number("--rounds", quick ? 1 : 9),
             TimeSpan.FromSeconds(arguments.Number("--seconds", quick ? 1 : 20)),
-            arguments.Number("--jobs", quick ? 50 : 1000),
+            arguments.Number("--jobs", quick ? 50 : 10_000),
             arguments.Number("--clients", quick ? 100 : 9000),
             arguments.Number("--base-port", 7200, max: 60_000));
         arguments.End();
