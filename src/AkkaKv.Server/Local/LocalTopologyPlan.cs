@@ -71,6 +71,9 @@ internal sealed class LocalTopologyPlan
     /// <summary>The number of replicas of each master.</summary>
     public required int Replicas { get; init; }
 
+    /// <summary>Whether each master replicates to a quorum.</summary>
+    public bool HasQuorum => Replicas >= ReplicasForQuorum;
+
     /// <summary>Plans a topology whose state and logs live in <paramref name="directory"/>.</summary>
     public static LocalTopologyPlan Create(LocalClusterOptions options, string directory)
     {

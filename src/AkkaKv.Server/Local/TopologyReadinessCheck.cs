@@ -62,6 +62,12 @@ internal static class TopologyReadinessCheck
             return false;
         }
 
+        // A new cluster needs about three seconds to agree on its feature level. Until then, a failover answers writes in flight with an error.
+        if (plan.HasQuorum && info["feature_level"] == FeatureLevels.Initial.ToString(null, null))
+        {
+            return false;
+        }
+
         // A local topology that restarts from its saved state may have a different master from the one that was initially planned.
         return info["role"] == "master"
             ? info["connected_slaves"] == plan.Replicas.ToString(null, null)

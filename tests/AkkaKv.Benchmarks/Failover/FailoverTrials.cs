@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Net;
 using AkkaKv.Benchmarks.Report;
 using AkkaKv.Benchmarks.SideBySide;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Benchmarks.Failover;
 
@@ -100,7 +101,7 @@ internal sealed class FailoverTrials : IDisposable
 
     private void Run()
     {
-        Await("the topology", () => ReplicasOnline() == 2);
+        Await("the topology", () => ReplicasOnline() == 2 && HasFeatureLevel());
         using var writer = new WriteGapMeasuringClient(_options.BasePort);
         WriteGapTable.WriteHeader();
         foreach (var kind in _options.Kinds)
@@ -198,6 +199,13 @@ internal sealed class FailoverTrials : IDisposable
     }
 
     private int ReplicasOnline() => BestEffortCommandSender.MasterBy(_sentinel) is { } master ? BestEffortCommandSender.ReplicasOnline(master) : 0;
+
+    /// <summary>Whether the new cluster has agreed on its feature level, without which the router cannot hide a failover.</summary>
+    private bool HasFeatureLevel()
+    {
+        using var master = new RespConnection(BestEffortCommandSender.MasterBy(_sentinel)!);
+        return master.InfoNumber("replication", "feature_level") > FeatureLevels.Initial;
+    }
 
     private string? TimelineAfter(int seen) => Timelines().Skip(seen).FirstOrDefault(line => line.Contains(": switched;", StringComparison.Ordinal));
 

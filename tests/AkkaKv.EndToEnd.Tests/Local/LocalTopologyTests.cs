@@ -33,6 +33,22 @@ public sealed class LocalTopologyTests
         await Eventually.TrueAsync("what was written meanwhile", async () => (await RespConnection.OnceAsync(old, "GET", "after")).Text == "kill");
     }
 
+    [Fact]
+    public async Task A_write_in_flight_gets_its_reply_when_the_master_is_killed_as_soon_as_the_cluster_is_ready()
+    {
+        using LocalCluster cluster = await LocalCluster.StartAsync();
+        int master = await LocalCluster.ProcessIdAsync(await cluster.MasterPortAsync());
+        using RespConnection client = await RespConnection.OpenAsync(cluster.RouterPort);
+        Assert.Equal(1, (await client.CallAsync("INCR", "count")).Integer);
+
+        // A frozen master keeps the write in flight.
+        TestProcess.Signal(master, "STOP");
+        await client.SendAsync("INCR", "count");
+        TestProcess.Signal(master, "KILL");
+
+        Assert.Equal("2", (await client.ReceiveAsync()).Text);
+    }
+
     [Theory]
     [InlineData("TERM")]
     [InlineData("INT")]
