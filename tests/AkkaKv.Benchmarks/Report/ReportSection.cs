@@ -19,7 +19,7 @@ internal sealed record ReportSection(string Name, string Mode, string Full, stri
     [
         new("cluster", "cluster --akkakv PATH", "--rounds 6", MinutesMax: 25),
         new("arrivals", "arrivals --akkakv PATH --clusters start", "", MinutesMax: 3),
-        new("handshakes", "handshakes --akkakv PATH", ""),
+        new("handshakes", "handshakes --akkakv PATH", "--seconds 120 --rounds 21", MinutesMax: 6),
         new("fsync", "fsync --akkakv PATH --clusters start --peers redis", "--seconds 10"),
         new("percentiles", "percentiles --akkakv PATH --clusters start --peers redis", "--rounds 4", MinutesMax: 5),
         new("kills", "kills --akkakv PATH --clients 8000", "--rounds 3", MinutesMax: 8),
