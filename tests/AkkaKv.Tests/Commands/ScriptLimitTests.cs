@@ -2,6 +2,7 @@ using System.Text;
 using AkkaKv.Protocol;
 using AkkaKv.Scripting.Native;
 using AkkaKv.Scripting.Runtime;
+using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Commands;
 
@@ -122,15 +123,18 @@ public sealed class ScriptLimitTests : IScriptHost, IDisposable
         const string body = "local t = {} table.insert(t, 'k' .. i .. i / 3) redis.call('get', table.concat(t, ':'):sub(2):upper()) "
             + "t = {string.format('%s %5d %.2f', i, i, i), tostring(i), tonumber('1.5'), string.find('a:b', ':'), string.match('a1', '%d'), "
             + "bit.tohex(math.floor(i)), cmsgpack.unpack(cmsgpack.pack(i)), struct.pack('>I4', i)}";
-        long Allocated(int passes)
-        {
-            long before = GC.GetAllocatedBytesForCurrentThread();
-            Assert.Equal(":1\r\n", Run($"for i = 1, {passes} do {body} end return 1"));
-            return GC.GetAllocatedBytesForCurrentThread() - before;
-        }
+        int reference = _lua.Compile(Encoding.ASCII.GetBytes($"for i = 1, 10000 do {body} end"), "@user_script", out string? error);
+        Assert.Null(error);
+        var request = new RequestBuilder();
+        request.Add("EVAL"u8);
 
-        Allocated(10);
-        Assert.InRange(Allocated(10_000) - Allocated(10), long.MinValue, 10_000);
+        // The reply is not written, because its buffer would come from a pool that other tests empty.
+        long allocated = ManagedAllocationMeter.TakenBy(() =>
+        {
+            Assert.Null(_lua.RunScript(reference, request.Build(), firstKey: 1, keyCount: 0).Error);
+        });
+
+        Assert.InRange(allocated, 0, 1_000);
     }
 
     [Fact]
