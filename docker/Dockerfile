@@ -4,8 +4,8 @@
 #   docker run -p 6379:6379 akkakv redis-server --requirepass secret --appendonly yes
 # It can replace the images of Redis and Valkey: the same commands, files and volume, and redis-cli or valkey-cli for health checks.
 # The base images are build arguments, so that the image can be built without a registry, as docker/try-topology does.
-ARG SDK_IMAGE=mcr.microsoft.com/dotnet/sdk:10.0
-ARG RUNTIME_IMAGE=mcr.microsoft.com/dotnet/runtime:10.0
+ARG SDK_IMAGE=mcr.microsoft.com/dotnet/sdk:11.0
+ARG RUNTIME_IMAGE=mcr.microsoft.com/dotnet/runtime:11.0
 
 FROM ${SDK_IMAGE} AS build
 # A directory in the build context that holds an already published akkakv. Empty: akkakv is compiled in this build.

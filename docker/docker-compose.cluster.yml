@@ -34,8 +34,8 @@ services:
       context: ..
       dockerfile: docker/Dockerfile
       args:
-        SDK_IMAGE: ${SDK_IMAGE:-mcr.microsoft.com/dotnet/sdk:10.0}
-        RUNTIME_IMAGE: ${RUNTIME_IMAGE:-mcr.microsoft.com/dotnet/runtime:10.0}
+        SDK_IMAGE: ${SDK_IMAGE:-mcr.microsoft.com/dotnet/sdk:11.0}
+        RUNTIME_IMAGE: ${RUNTIME_IMAGE:-mcr.microsoft.com/dotnet/runtime:11.0}
         PUBLISHED: ${PUBLISHED:-}
     command: start --data-dir /data --advertise 172.30.72.11 ${MACHINE_1_OPTIONS:-}
     ports: ["127.0.0.1:7001:6379"]

@@ -51,8 +51,8 @@ services:
       context: ..
       dockerfile: docker/Dockerfile
       args:
-        SDK_IMAGE: ${SDK_IMAGE:-mcr.microsoft.com/dotnet/sdk:10.0}
-        RUNTIME_IMAGE: ${RUNTIME_IMAGE:-mcr.microsoft.com/dotnet/runtime:10.0}
+        SDK_IMAGE: ${SDK_IMAGE:-mcr.microsoft.com/dotnet/sdk:11.0}
+        RUNTIME_IMAGE: ${RUNTIME_IMAGE:-mcr.microsoft.com/dotnet/runtime:11.0}
         PUBLISHED: ${PUBLISHED:-}
     environment:
       <<: *secret

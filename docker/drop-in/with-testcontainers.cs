@@ -1,6 +1,6 @@
 // Testcontainers with this image instead of redis, as in an application's tests: dotnet run docker/drop-in/with-testcontainers.cs akkakv
 #:package Testcontainers.Redis@4.17.0
-#:package StackExchange.Redis@3.4.35
+#:package StackExchange.Redis@3.6.0
 #:property ManagePackageVersionsCentrally=false
 #:property PublishAot=false
 using StackExchange.Redis;

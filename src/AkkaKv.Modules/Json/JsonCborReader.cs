@@ -4,10 +4,7 @@ using System.Text.Unicode;
 namespace AkkaKv.Modules.Json;
 
 /// <summary>Reads the CBOR in which Redis 8.8 saves a document. Arrays of one number type are typed arrays (RFC 8746), little-endian.</summary>
-/// <remarks>
-/// System.Formats.Cbor is not used, because it allows only 64 levels of nesting unless a process-wide switch is set, and a node embedded in another application
-/// must not set that switch.
-/// </remarks>
+/// <remarks>System.Formats.Cbor cannot read from a span, so it would need a copy of each document.</remarks>
 internal static class JsonCborReader
 {
     // The low five bits of a CBOR item's first byte are a number if below this value; otherwise they give the size of the number that follows.

@@ -94,7 +94,7 @@ internal sealed record SideBySideBenchmarkOptions
         return options with { Tests = [.. tests.Select(test => connections == 0 ? test : test with { Connections = connections })] };
     }
 
-    // Derives the akkakv path from this program's: tests/AkkaKv.Benchmarks/bin/Release/net10.0/ gives src/AkkaKv.Server/bin/Release/net10.0/akkakv.
+    // Derives the akkakv path from this program's: tests/AkkaKv.Benchmarks/bin/Release/net11.0/ gives src/AkkaKv.Server/bin/Release/net11.0/akkakv.
     private static string FindBuiltProgram()
     {
         var output = new DirectoryInfo(AppContext.BaseDirectory);

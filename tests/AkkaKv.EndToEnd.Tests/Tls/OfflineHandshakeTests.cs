@@ -6,6 +6,7 @@ using System.Security.Cryptography.X509Certificates;
 using AkkaKv.EndToEnd.Tests.Backups;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Network.Tls;
+using TlsContext = AkkaKv.Network.Tls.TlsContext;
 
 namespace AkkaKv.EndToEnd.Tests.Tls;
 

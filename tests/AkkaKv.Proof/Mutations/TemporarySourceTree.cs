@@ -5,7 +5,7 @@ namespace AkkaKv.Proof.Mutations;
 /// <summary>A copy of the sources in a temporary directory, where they may be changed, built and run.</summary>
 internal sealed class TemporarySourceTree : IDisposable
 {
-    private const string Output = "bin/Release/net10.0";
+    private const string Output = "bin/Release/net11.0";
 
     private static readonly string[] NotSources = ["bin", "obj", "node_modules"];
     private static readonly TimeSpan BuildTimeMax = TimeSpan.FromMinutes(20);

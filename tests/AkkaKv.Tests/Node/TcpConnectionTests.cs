@@ -10,6 +10,8 @@ using AkkaKv.Network.Io;
 using AkkaKv.Network.Tls;
 using AkkaKv.Protocol;
 using AkkaKv.Settings;
+using TlsContext = AkkaKv.Network.Tls.TlsContext;
+using TlsSession = AkkaKv.Network.Tls.TlsSession;
 
 namespace AkkaKv.Tests.Node;
 

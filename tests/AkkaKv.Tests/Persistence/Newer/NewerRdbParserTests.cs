@@ -37,6 +37,7 @@ public sealed class NewerRdbParserTests
         { "an unknown form of compression (version 1, codec 3", [.. "VCS"u8, 1, 3, 0, 1] },
         { "an LZ4 frame with a block above its own limit", [.. "VCS"u8, .. Hex("01010001 04224D18 5440AE FFFFFF7F")] },
         { "has a window above 128 MB", [.. "VCS"u8, .. Hex("01020001 28B52FFD 0090 010000")] },
+        { "a Zstandard frame that is damaged", [.. "VCS"u8, .. Hex("01020001 28B52FFD 010007 010000")] },
         { "a command within the snapshot of a forkless synchronisation", FileOf("VALKEY081", [242]) },
         { "the key \"k\" is a count-min sketch in the newer format 1", FileOf("REDIS0017", Key(7, "k", Hex("8108C4A4F9360F1001"))) },
     };
@@ -103,10 +104,10 @@ public sealed class NewerRdbParserTests
     }
 
     [Fact]
-    public void The_bytes_after_the_last_LZ4_frame_are_left_to_the_caller()
+    public void The_bytes_after_the_last_frame_are_left_to_the_caller()
     {
         var random = new Random(Seed);
-        foreach (var file in Enumerable.Range(0, 100).Select(_ => Compressed(random, keysMax: 50).File).Where(file => file is [_, _, _, _, 1, ..]))
+        foreach (var file in Enumerable.Range(0, 100).Select(_ => Compressed(random, keysMax: 50).File))
         {
             using var store = new KeyValueStore(1, hashSeed: 1);
             var reader = new RdbReader(new RdbKeyspaceLoader(store));

@@ -1,10 +1,9 @@
 using System.Globalization;
+using System.IO.Compression;
 using System.IO.Hashing;
 using System.Text;
 using K4os.Compression.LZ4;
 using K4os.Compression.LZ4.Encoders;
-using ZstdSharp;
-using ZstdSharp.Unsafe;
 using static AkkaKv.Tests.Persistence.HandWrittenRdbBuilder;
 
 namespace AkkaKv.Tests.Persistence.Newer;
@@ -134,9 +133,10 @@ internal sealed record RandomNewerRdb(byte[] File, byte[] Plain)
 
     private static byte[] ZstandardFrame(Random random, byte[] content)
     {
-        using var compressor = new Compressor(random.Next(1, 6));
-        compressor.SetParameter(ZSTD_cParameter.ZSTD_c_checksumFlag, random.Next(2));
-        return compressor.Wrap(content).ToArray();
+        using var encoder = new ZstandardEncoder(new ZstandardCompressionOptions { Quality = random.Next(1, 6), AppendChecksum = random.Next(2) == 1 });
+        var frame = new byte[ZstandardEncoder.GetMaxCompressedLength(content.Length)];
+        encoder.Compress(content, frame, out _, out var length, isFinalBlock: true);
+        return frame[..length];
     }
 
     private static byte[] Lz4Frame(Random random, byte[] content)
