@@ -28,7 +28,7 @@ jobs:
       - uses: actions/setup-dotnet@v4
         with:
           global-json-file: global.json
-      # tests/install-peers gets Redis, Valkey and Helm from conda-forge.
+      # tests/install-peers gets Redis, Valkey, Helm and Node.js from conda-forge.
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
