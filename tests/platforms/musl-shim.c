@@ -1,6 +1,7 @@
 /* Debian has musl, but its C++ library, OpenSSL and our bundled Lua are built for glibc. These are the symbols that they miss in musl. For tests only. */
 #define _GNU_SOURCE
 #include <link.h>
+#include <pthread.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -25,7 +26,6 @@ int __snprintf_chk(char *text, size_t length, int flag, size_t capacity, const c
 
 char __libc_single_threaded, __cpu_model[32];
 int __cpu_indicator_init(void) { return 0; }
-int __cxa_thread_atexit_impl(void) { return 0; }
 long __fdelt_chk(long descriptor) { return descriptor / 64; }
 void *__memcpy_chk(void *target, void *source, size_t length) { return memcpy(target, source, length); }
 void *__memset_chk(void *target, int value, size_t length) { return memset(target, value, length); }
@@ -34,6 +34,32 @@ char *__strcat_chk(char *target, char *source) { return strcat(target, source); 
 #define NEVER_CALLED(name) void name(void) { fputs(#name " is missing in musl-shim.c\n", stderr); abort(); }
 NEVER_CALLED(__fprintf_chk) NEVER_CALLED(__syslog_chk) NEVER_CALLED(__vfprintf_chk) NEVER_CALLED(__sprintf_chk) NEVER_CALLED(__strftime_l)
 NEVER_CALLED(getcontext) NEVER_CALLED(makecontext) NEVER_CALLED(setcontext) NEVER_CALLED(arc4random)
+
+struct destructor { void (*run)(void *); void *object; struct destructor *next; };
+
+static pthread_key_t destructors;
+
+static void run_destructors(void *first)
+{
+    for (struct destructor *current = first, *next; current; current = next) {
+        next = current->next;
+        current->run(current->object);
+        free(current);
+    }
+}
+
+__attribute__((constructor)) static void create_destructors_key(void) { pthread_key_create(&destructors, run_destructors); }
+
+/* Runs a destructor when the calling thread ends. .NET learns of the end in this way; otherwise it would go on reading the thread's freed memory. */
+int __cxa_thread_atexit_impl(void (*run)(void *), void *object, void *library)
+{
+    struct destructor *added = malloc(sizeof *added);
+    if (!added) {
+        return -1;
+    }
+    *added = (struct destructor) { run, object, pthread_getspecific(destructors) };
+    return pthread_setspecific(destructors, added);
+}
 
 struct search { size_t address, frames; };
 
