@@ -8,12 +8,15 @@ public sealed class ThreadPoolTests
     /// <summary>What a node with two processors starts in advance.</summary>
     private const int KeptThreads = 8;
 
+    /// <summary>The pool gives work to the threads that ran last. So the two that run an idle node's timers may be added ones, which then stay.</summary>
+    private const int IdleThreadsMax = KeptThreads + 2;
+
     [LinuxFact]
     public async Task The_threads_that_were_started_in_advance_stay()
     {
         using DataNode node = await DataNode.StartAsync(WithShortIdleTime());
         await Task.Delay(TimeSpan.FromSeconds(1));
-        await Eventually.TrueAsync($"{KeptThreads} threads", () => Task.FromResult(CountPoolThreads(node) == KeptThreads));
+        await Eventually.TrueAsync($"{KeptThreads} threads", () => Task.FromResult(HasThreadsOfIdleNode(node)));
     }
 
     [LinuxFact]
@@ -28,15 +31,17 @@ public sealed class ThreadPoolTests
         await Eventually.TrueAsync("more threads", async () =>
         {
             await Task.WhenAll(Enumerable.Range(0, 40).Select(_ => http.GetStringAsync(new Uri($"http://127.0.0.1:{port}/metrics"))));
-            return CountPoolThreads(node) > KeptThreads;
+            return CountPoolThreads(node) > IdleThreadsMax;
         });
 
-        await Eventually.TrueAsync("the end of the added threads", () => Task.FromResult(CountPoolThreads(node) == KeptThreads));
+        await Eventually.TrueAsync("the end of the added threads", () => Task.FromResult(HasThreadsOfIdleNode(node)));
     }
 
     /// <summary>Lets idle threads end after 256 ms instead of 20 s.</summary>
     private static Dictionary<string, string> WithShortIdleTime() =>
         new() { ["DOTNET_PROCESSOR_COUNT"] = "2", ["DOTNET_ThreadPool_ThreadTimeoutMs"] = "0x100" };
+
+    private static bool HasThreadsOfIdleNode(DataNode node) => CountPoolThreads(node) is >= KeptThreads and <= IdleThreadsMax;
 
     private static int CountPoolThreads(DataNode node) => Directory.GetDirectories($"/proc/{node.Process.Id}/task")
         .Count(thread => File.ReadAllText(Path.Combine(thread, "comm")).StartsWith(".NET TP Worker", StringComparison.Ordinal));
