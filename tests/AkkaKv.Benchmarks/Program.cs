@@ -20,7 +20,10 @@ using AkkaKv.Benchmarks.Slots;
 using AkkaKv.Benchmarks.Sweep;
 using AkkaKv.Benchmarks.Vectors;
 using AkkaKv.Benchmarks.WholeCluster;
+using BenchmarkDotNet.Configs;
+using BenchmarkDotNet.Jobs;
 using BenchmarkDotNet.Running;
+using BenchmarkDotNet.Toolchains.InProcess.Emit;
 
 const string usage =
     $"""
@@ -124,6 +127,8 @@ static int Help()
 
 static int RunBenchmarks(string[] args)
 {
-    var summaries = BenchmarkSwitcher.FromAssembly(typeof(PrefilledBenchmarkStore).Assembly).Run(args);
+    // BenchmarkDotNet 0.15 does not know .NET 11, so it cannot build a separate program for each benchmark.
+    var inProcess = DefaultConfig.Instance.AddJob(Job.Default.WithToolchain(InProcessEmitToolchain.Instance).AsMutator());
+    var summaries = BenchmarkSwitcher.FromAssembly(typeof(PrefilledBenchmarkStore).Assembly).Run(args, inProcess);
     return summaries.Any(summary => summary.HasCriticalValidationErrors) ? 1 : 0;
 }
