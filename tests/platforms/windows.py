@@ -131,6 +131,8 @@ def as_a_service():
     check("relative paths start beside the program", os.path.exists(log))
     check("the stop saves the data", until(lambda: any("dump.rdb" in files for _, _, files in os.walk("data")), 30))
 
+    # Wine refuses to start a stopped service while its process is still ending.
+    check("its process ends", until(lambda: not has_process_with(configuration), 60))
     check_contains("it starts again", wine("net", "start", "store"), "started successfully")
     client = connect(port)
     check("with its data", client("GET key"), "value")
