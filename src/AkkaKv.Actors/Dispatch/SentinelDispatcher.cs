@@ -12,17 +12,17 @@ namespace AkkaKv.Actors.Dispatch;
 /// The Akka dispatcher for the sentinel actor and the node actor of a sentinel. Heartbeats only need forwarding, so they are handled on the sender's thread.
 /// Any other message may block on the disk, DNS or a process start, so the actor runs on the thread pool whenever its mailbox may contain such a message.
 /// </summary>
-internal sealed class SentinelDispatcher : MessageDispatcher
+internal sealed class SentinelDispatcher(MessageDispatcherConfigurator configurator) : MessageDispatcher(configurator)
 {
+    /// <summary>
+    /// The most messages in one turn on the thread pool. Each turn waits behind all other work of the pool, so with short turns a sentinel on a busy machine
+    /// would fall ever further behind its heartbeats.
+    /// </summary>
+    private const int PoolTurnLength = 1000;
+
     private readonly ThreadLocal<InlineDispatcher.ThreadMailboxQueue> _trampoline = new(() => new InlineDispatcher.ThreadMailboxQueue());
     private readonly Lock _gate = new();
     private volatile bool _mayWait = true;
-
-    /// <summary>
-    /// Creates a dispatcher that runs one message at a time, so that it can choose the thread for each. It also sets a throughput deadline, because without one
-    /// Akka runs one more message than the throughput setting allows.
-    /// </summary>
-    public SentinelDispatcher(MessageDispatcherConfigurator configurator) : base(configurator) => (Throughput, ThroughputDeadlineTime) = (1, 1);
 
     /// <inheritdoc/>
     public override void Dispatch(ActorCell cell, Envelope envelope)
@@ -58,14 +58,18 @@ internal sealed class SentinelDispatcher : MessageDispatcher
     }
 
     /// <inheritdoc/>
+    /// <remarks>The dispatcher has one mailbox, which is not running now. So the limits that are set here hold for exactly this turn.</remarks>
     protected override void ExecuteTask(IRunnable run)
     {
         if (_mayWait)
         {
+            (Throughput, ThroughputDeadlineTime) = (PoolTurnLength, null);
             ThreadPool.UnsafeQueueUserWorkItem(run, preferLocal: false);
         }
         else
         {
+            // The sender's thread runs one message, because the next may block. Without a deadline, Akka runs one more than the throughput allows.
+            (Throughput, ThroughputDeadlineTime) = (1, 1);
             _trampoline.Value!.Run(run);
         }
     }

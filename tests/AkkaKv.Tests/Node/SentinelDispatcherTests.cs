@@ -31,6 +31,49 @@ public sealed class SentinelDispatcherTests() : TestKit(ActorSystemConfiguration
             TimeSpan.FromMilliseconds(10));
     }
 
+    /// <summary>With one message for each turn, a sentinel on a busy thread pool gets heartbeats faster than it handles them, and never catches up.</summary>
+    [Fact]
+    public async Task Waiting_messages_are_handled_in_one_turn_on_the_thread_pool()
+    {
+        const int heartbeats = 50;
+        var actor = Sys.ActorOf(Props.Create(() => new TurnReporterActor(TestActor)).WithDispatcher(ActorSystemConfiguration.SentinelDispatcher));
+        var allAreSent = new TaskCompletionSource();
+
+        actor.Tell(allAreSent.Task);
+        await ExpectMsgAsync("waits", Deadline);
+        for (var i = 0; i < heartbeats; i++)
+        {
+            actor.Tell(new LeaseReturned("mymaster", "run", i));
+        }
+
+        allAreSent.SetResult();
+
+        for (var i = 0; i < heartbeats; i++)
+        {
+            await ExpectMsgAsync("same turn", Deadline);
+        }
+    }
+
+    /// <summary>Waits for a task, and reports for each later message whether the thread has returned to the pool since.</summary>
+    private sealed class TurnReporterActor(IActorRef test) : UntypedActor
+    {
+        // The thread pool clears such values after each work item.
+        private readonly AsyncLocal<bool> _hasWaited = new();
+
+        protected override void OnReceive(object message)
+        {
+            if (message is Task task)
+            {
+                test.Tell("waits");
+                _hasWaited.Value = task.Wait(Deadline);
+            }
+            else
+            {
+                test.Tell(_hasWaited.Value ? "same turn" : "another turn");
+            }
+        }
+    }
+
     private sealed class ThreadReporterActor(IActorRef test) : UntypedActor
     {
         protected override void OnReceive(object message)
