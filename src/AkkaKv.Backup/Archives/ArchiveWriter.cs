@@ -151,8 +151,9 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
             (change.FirstPointMs, change.LastPointMs) = (change.FirstPointMs ?? point.TimeMs, point.TimeMs);
         }
 
+        var catalogBytes = _lastAdded is null ? 0 : RestorePointsJsonConverter.CountCatalogBytes(_lastAdded, point);
+        _batch.Bytes += (PointBytesPerShard * (point.Shards.Count + 1)) + (sizeof(char) * catalogBytes);
         _batch.Points.Add(_lastAdded = point);
-        _batch.Bytes += PointBytesPerShard * (point.Shards.Count + 1);
     }
 
     public void EndChain(string chainId)

@@ -8,6 +8,9 @@ internal sealed record ManifestListPagingRules<T>(int PageItems, Func<T, (long M
 {
     private const int LevelMax = 16;
 
+    /// <summary>The bytes that the second of two neighbouring items adds to a page, beyond the small size that every item has.</summary>
+    public Func<T, T, long> CountExtraBytes { get; init; } = (_, _) => 0;
+
     public bool IsValid(ManifestPagedList<T> list) =>
         list.Pages.All(page => page.Level is >= 0 and <= LevelMax && page.Min <= page.Max && ManifestListTypes.IsValid(page.File, ManifestJson.BytesMax))
             && list.Items.All(IsValidItem);
@@ -20,7 +23,10 @@ internal static class ManifestListTypes
     private const long OffsetMax = 1L << 60;
 
     public static ManifestListPagingRules<RestorePoint> Points { get; } = new(
-        256, point => (point.TimeMs, point.TimeMs), point => IsTime(point.TimeMs) && point.Shards.All(shard => IsOffset(shard.Offset)));
+        256, point => (point.TimeMs, point.TimeMs), point => IsTime(point.TimeMs) && point.Shards.All(shard => IsOffset(shard.Offset)))
+    {
+        CountExtraBytes = RestorePointsJsonConverter.CountCatalogBytes,
+    };
 
     public static ManifestListPagingRules<RestorableTimeRange> Periods { get; } = new(
         64, period => (period.FromMs, period.ToMs), period => IsTime(period.FromMs) && IsTime(period.ToMs));

@@ -63,6 +63,10 @@ internal sealed class RestorePointsJsonConverter : JsonConverter<RestorePoint[]>
         JsonSerializer.Serialize(writer, groups, ManifestJsonContext.Default.ListRestorePointGroup);
     }
 
+    /// <summary>About how many bytes of users and settings a point adds after another one. Each group stores all of them again.</summary>
+    public static long CountCatalogBytes(RestorePoint previous, RestorePoint point) =>
+        HaveSameGroup(previous, point) ? 0 : point.Users.Concat(point.Settings).Sum(line => (long)line.Length);
+
     private static bool HaveSameGroup(RestorePoint a, RestorePoint b) =>
         a.Users.SequenceEqual(b.Users) && a.Settings.SequenceEqual(b.Settings) && a.Placement.Equals(b.Placement)
         && a.Shards.Select(shard => (shard.ChainId, shard.Slots)).SequenceEqual(b.Shards.Select(shard => (shard.ChainId, shard.Slots)));

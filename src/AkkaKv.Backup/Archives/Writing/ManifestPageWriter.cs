@@ -16,6 +16,12 @@ internal sealed class ManifestPageWriter(ArchiveFiles files, int run, Cancellati
     /// </summary>
     private const int KeptItems = 2;
 
+    /// <summary>
+    /// A page also ends when large items have added this much to it. Until then they are in the manifest, which every commit writes again, and readers refuse a
+    /// file above <see cref="ManifestJson.BytesMax"/>.
+    /// </summary>
+    private const long ExtraPageBytesMax = 256 * 1024;
+
     private long _lastNumber;
 
     public ManifestPageReader Reader { get; } = new(files);
@@ -38,9 +44,8 @@ internal sealed class ManifestPageWriter(ArchiveFiles files, int run, Cancellati
     /// </summary>
     public async Task<ManifestPagedList<T>> BuildAsync<T>(string folder, ManifestListPagingRules<T> kind, ManifestPageLink[] pages, T[] items)
     {
-        var paged = Math.Max(0, items.Length - KeptItems) / kind.PageItems * kind.PageItems;
-        foreach (var link in await ConcurrentStoreCalls.MapAsync(
-            items[..paged].Chunk(kind.PageItems), chunk => WritePageAsync(folder, kind, new ManifestPagedList<T>([], chunk))))
+        var fullPages = FillPages(kind, items);
+        foreach (var link in await ConcurrentStoreCalls.MapAsync(fullPages, page => WritePageAsync(folder, kind, new ManifestPagedList<T>([], page))))
         {
             pages = [.. pages, link];
             while (pages.Length >= LinksPerPage && pages[^LinksPerPage].Level == pages[^1].Level)
@@ -49,7 +54,7 @@ internal sealed class ManifestPageWriter(ArchiveFiles files, int run, Cancellati
             }
         }
 
-        return new ManifestPagedList<T>(pages, items[paged..]);
+        return new ManifestPagedList<T>(pages, items[fullPages.Sum(page => page.Length)..]);
     }
 
     /// <summary>Moves all items of a finished list out of the backup manifest into page files, so that the manifest keeps only one reference to them.</summary>
@@ -108,6 +113,24 @@ internal sealed class ManifestPageWriter(ArchiveFiles files, int run, Cancellati
         }
 
         return Enumerable.SequenceEqual(links, list.Pages) && Enumerable.SequenceEqual(items, list.Items) ? list : new ManifestPagedList<T>(links, items);
+    }
+
+    /// <summary>Divides the oldest items into full pages, and leaves out the rest.</summary>
+    private static List<T[]> FillPages<T>(ManifestListPagingRules<T> kind, T[] items)
+    {
+        var fullPages = new List<T[]>();
+        var (start, extraBytes) = (0, 0L);
+        for (var i = 0; i < items.Length - KeptItems; i++)
+        {
+            extraBytes += i == start ? 0 : kind.CountExtraBytes(items[i - 1], items[i]);
+            if (i + 1 - start == kind.PageItems || extraBytes >= ExtraPageBytesMax)
+            {
+                fullPages.Add(items[start..(i + 1)]);
+                (start, extraBytes) = (i + 1, 0);
+            }
+        }
+
+        return fullPages;
     }
 
     private async Task<ManifestPageLink> WritePageAsync<T>(string folder, ManifestListPagingRules<T> kind, ManifestPagedList<T> page)

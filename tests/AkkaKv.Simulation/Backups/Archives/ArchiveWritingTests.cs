@@ -102,6 +102,42 @@ public sealed class ArchiveWritingTests(ITestOutputHelper output) : ArchiveTestB
     });
 
     [Fact]
+    public void The_manifest_and_its_pages_stay_small_while_many_users_keep_changing()
+    {
+        var points = new List<RestorePoint>();
+        Store(Following, async source =>
+        {
+            for (var step = 0; step < 100; step++)
+            {
+                source.Users = ManyUsers(version: step);
+                points.Add(await source.StepAsync());
+            }
+        });
+
+        Assert.All(Tool.Disk.Files, file => Assert.InRange(file.Length, 0, 1 << 20));
+        points.ForEach(AssertRestorable);
+        AssertTidy();
+    }
+
+    [Fact]
+    public void Changed_users_count_in_the_memory_that_waits_for_an_unreachable_store() => Run(async (loop, stop) =>
+    {
+        var store = StoreOf(loop);
+        var source = await BeginAsync(loop, Following, store);
+        store.FailureRate = 1;
+        for (var step = 0; !source.Writer.IsFull; step++)
+        {
+            Assert.InRange(step, 0, 400);
+            source.Users = ManyUsers(version: step);
+            await source.StepAsync();
+        }
+
+        store.FailureRate = 0;
+        await source.Writer.FlushAsync(stop);
+        Assert.False(source.Writer.IsFull);
+    });
+
+    [Fact]
     public void A_base_whose_fsync_has_failed_is_given_up()
     {
         Store(Following, async source =>
@@ -221,4 +257,8 @@ public sealed class ArchiveWritingTests(ITestOutputHelper output) : ArchiveTestB
         await slow.Writer.CloseAsync();
         Assert.Empty(Files);
     });
+
+    /// <summary>About 100 KB of users, of which one differs between versions.</summary>
+    private static string[] ManyUsers(int version) =>
+        [$"user changed on ~{version}:*", .. Enumerable.Range(0, 1_000).Select(number => $"user tenant{number} on #{new string('0', 64)} ~{number}:* +@all")];
 }
