@@ -4,7 +4,6 @@ using AkkaKv.Backup.Targets;
 using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Table;
 using AkkaKv.Persistence.Rdb;
-using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Copying;
 
@@ -13,7 +12,12 @@ internal sealed class AclUserCopier(JobEventLoop loop, IReplayTarget target)
 {
     private readonly HashSet<string> _warnings = [];
 
-    public async Task ApplyAsync(IReadOnlyList<string> before, IReadOnlyList<string> now, TargetClusterState state, CancellationToken stop)
+    /// <summary>
+    /// Deletes the users of <paramref name="before"/> that <paramref name="now"/> lacks, and sends the users of <paramref name="now"/>. It leaves out the lines
+    /// that the target is known to have, <paramref name="present"/>, because the copy's keys wait meanwhile.
+    /// </summary>
+    public async Task ApplyAsync(
+        IReadOnlyList<string> before, IReadOnlyList<string> now, IReadOnlyList<string> present, TargetClusterState state, CancellationToken stop)
     {
         // Every server has a default user, so an empty user list means that the users could not be read.
         if (now.Count == 0)
@@ -21,17 +25,13 @@ internal sealed class AclUserCopier(JobEventLoop loop, IReplayTarget target)
             return;
         }
 
-        foreach (var name in before.Select(NameOf).Except(now.Select(NameOf)).Except(state.ProtectedUsers))
-        {
-            await target.BroadcastAsync(new OwnedRequestArguments("ACL"u8.ToArray(), "DELUSER"u8.ToArray(), Encoding.Latin1.GetBytes(name)), stop);
-        }
-
         if (before.Count == 0 && state.Users.Except(now.Select(NameOf)).Except(state.ProtectedUsers).ToList() is [_, ..] own)
         {
             loop.Log.Warning("The target keeps users that the source lacks: {0}. Remove those that were deleted at the source.", string.Join(", ", own));
         }
 
-        var users = new AclUserRestorer(now, state, replaces: true);
+        var users = new AclUserRestorer([.. now.Except(present)], state, replaces: true);
+        users.Delete(before.Select(NameOf).Except(now.Select(NameOf)).Except(state.ProtectedUsers));
         await users.ApplyAsync(target, stop);
         foreach (var skipped in users.Skipped.Where(_warnings.Add))
         {

@@ -30,7 +30,7 @@ internal sealed class CopyReloadTarget(ClusterRestoreTarget target, JobProgress 
 
     public ValueTask MakeRoomAsync(CancellationToken stop) => target.MakeRoomAsync(stop);
 
-    public Task BroadcastAsync(OwnedRequestArguments command, CancellationToken stop) => target.BroadcastAsync(command, stop);
+    public Task BroadcastAsync(IReadOnlyList<OwnedRequestArguments> commands, CancellationToken stop) => target.BroadcastAsync(commands, stop);
 
     public Task SetIndexesAsync(IndexDefinitionSet indexes, CancellationToken stop) => target.SetIndexesAsync(indexes, stop);
 

@@ -205,7 +205,7 @@ internal sealed class LiveCopyTargetCluster(JobEventLoop loop, ClusterRestoreTar
     {
         if (own.Any(master => AclUserCopier.Differ(master.Users, primary.Users, State)))
         {
-            await _users.ApplyAsync([.. own.SelectMany(master => master.Users)], primary.Users, State, stop);
+            await _users.ApplyAsync([.. own.SelectMany(master => master.Users)], primary.Users, present: [], State, stop);
         }
 
         if (await target.ProtectAsync(primary.Settings.Except(_sentSettings), stop) is { } warning)
@@ -241,7 +241,7 @@ internal sealed class LiveCopyTargetCluster(JobEventLoop loop, ClusterRestoreTar
         {
             // A new follower does not know which users the primary has deleted, so it removes all that the primary lacks.
             var before = PrimaryLogin is not null && _sentUsers.Count == 0 ? [.. State.Users.Select(name => $"user {name}")] : _sentUsers;
-            await _users.ApplyAsync(before, point.Users, State, stop);
+            await _users.ApplyAsync(before, point.Users, present: _completedClears == Clears ? _sentUsers : [], State, stop);
             LeftOutUsers = [.. AclUserCopier.FindUnsupported(point.Users, State)];
         }
 

@@ -145,7 +145,7 @@ internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader arc
         var libraries = await FindLibrariesAsync(point, stop);
         if (!libraries.IsSameAs(_sentLibraries))
         {
-            await target.BroadcastAsync(libraries.ToCommand(keepsOthers: false), stop);
+            await target.BroadcastAsync([libraries.ToCommand(keepsOthers: false)], stop);
         }
 
         _sentLibraries = libraries;

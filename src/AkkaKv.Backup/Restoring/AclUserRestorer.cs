@@ -7,11 +7,13 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Backup.Restoring;
 
 /// <summary>
-/// Restores a backup's ACL users on the destination cluster. It removes no user, and never changes the users that the cluster itself or the backup tool logs in
-/// with.
+/// Restores a backup's ACL users on the destination cluster. It never changes the users that the cluster itself or the backup tool logs in with.
 /// </summary>
 internal sealed class AclUserRestorer
 {
+    /// <summary>The sentinels agree on each transaction's changes together, which takes several round trips however few they are.</summary>
+    private const int UsersPerTransaction = 100;
+
     private readonly List<OwnedRequestArguments> _commands = [];
 
     /// <summary>Decides which of the backup's ACL users, given as ACL LIST lines, will be restored. Nothing is written to the server yet.</summary>
@@ -47,6 +49,9 @@ internal sealed class AclUserRestorer
     /// <summary>A warning for the operator if the restored server could not save the ACL users to its ACL file; otherwise null.</summary>
     public string? Warning { get; private set; }
 
+    /// <summary>Also deletes these users, before any other changes. Only a copy does that; a restore removes no user.</summary>
+    public void Delete(IEnumerable<string> names) => _commands.InsertRange(0, names.Select(name => Encode(["ACL", "DELUSER", name])));
+
     /// <summary>Creates or updates the backup's ACL users on the server being restored. Safe to repeat.</summary>
     public async Task ApplyAsync(IReplayTarget target, CancellationToken stop)
     {
@@ -55,15 +60,15 @@ internal sealed class AclUserRestorer
             return;
         }
 
-        foreach (var command in _commands)
+        foreach (var commands in _commands.Chunk(UsersPerTransaction))
         {
-            await target.BroadcastAsync(command, stop);
+            await target.BroadcastAsync(commands, stop);
         }
 
         var hasCatalog = target.HasCatalog;
         try
         {
-            await target.BroadcastAsync(Encode(["ACL", "SAVE"]), stop);
+            await target.BroadcastAsync([Encode(["ACL", "SAVE"])], stop);
         }
         catch (BackupException e) when (e.Failure is BackupFailureKind.Other or BackupFailureKind.Denied)
         {

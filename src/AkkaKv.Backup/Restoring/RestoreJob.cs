@@ -197,7 +197,7 @@ internal static class RestoreJob
             await keys.WriteAsync(cluster, slots, progress, stop);
             if (options.IsWhole)
             {
-                await cluster.BroadcastAsync(libraries.ToCommand(keepsOthers: !options.Replaces), stop);
+                await cluster.BroadcastAsync([libraries.ToCommand(keepsOthers: !options.Replaces)], stop);
                 await cluster.SetIndexesAsync(indexes, stop);
                 await users.ApplyAsync(cluster, stop);
             }

@@ -78,8 +78,8 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
     {
         _claim.IsWriting = true;
         return _options.Standby is not null ? _claim.RetryAsync(() => Task.CompletedTask, stop)
-            : _options.ReplaysLog ? _claim.RetryAsync(() => _masters.SendToEmptyShardsAsync(SetImportMode("yes"), stop), stop)
-            : BroadcastAsync(SetImportMode("no"), stop);
+            : _options.ReplaysLog ? _claim.RetryAsync(() => _masters.SendToEmptyShardsAsync([SetImportMode("yes")], stop), stop)
+            : BroadcastAsync([SetImportMode("no")], stop);
     }
 
     /// <summary>Gives a standby's progress what the markers say. If that is enough to resume, <see cref="BeginAsync"/> throws if they have changed.</summary>
@@ -163,19 +163,15 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
         return await new SettingsRestorer(_masters).ProtectAsync(settings, stop);
     }
 
-    /// <summary>Executes a command on every shard of the target. If a shard refuses it, throws immediately; the target can still be used afterwards.</summary>
-    public async Task BroadcastAsync(OwnedRequestArguments command, CancellationToken stop)
+    /// <summary>Executes commands on every shard of the target. If a shard refuses one, throws immediately; the target can still be used afterwards.</summary>
+    public async Task BroadcastAsync(IReadOnlyList<OwnedRequestArguments> commands, CancellationToken stop)
     {
         await DrainAsync(stop);
-
-        // Name only the command in messages: its arguments may be secrets or payloads.
-        var shownWords = ReplicatedSearchCommands.IsCommand(command.View[0]) ? 1 : Math.Min(2, command.View.Count);
-        var name = string.Join(' ', Enumerable.Range(0, shownWords).Select(i => Encoding.Latin1.GetString(command.View[i]).ToUpperInvariant()));
         await _claim.RetryAsync(
             async () =>
             {
                 await _masters.EachAsync(shard => _claim.RunAsync(shard, Transaction(shard), stop));
-                await _masters.SendToEmptyShardsAsync(command, stop);
+                await _masters.SendToEmptyShardsAsync(commands, stop);
                 await _masters.EachAsync(shard => shard.CheckRoleAsync(stop));
             },
             stop);
@@ -184,17 +180,29 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
         {
             var transaction = new ShardTransaction
             {
-                Describe = _ => name,
-                OnError = (_, error) =>
+                Describe = NameAt,
+                OnError = (index, error) =>
                 {
-                    if (name != "FUNCTION DELETE" || error != "ERR Library not found")
+                    if (NameAt(index) != "FUNCTION DELETE" || error != "ERR Library not found")
                     {
-                        throw shard.Refusal(name, error);
+                        throw shard.Refusal(NameAt(index), error);
                     }
                 },
             };
-            RequestWriter.Write(transaction.Next(0), command.View);
+            foreach (var command in commands)
+            {
+                RequestWriter.Write(transaction.Next(0), command.View);
+            }
+
             return transaction;
+        }
+
+        // Name only the command in messages: its arguments may be secrets or payloads. The SET of the marker key counts as part of the last one.
+        string NameAt(int index)
+        {
+            var command = commands[Math.Min(index, commands.Count - 1)];
+            var shownWords = ReplicatedSearchCommands.IsCommand(command.View[0]) ? 1 : Math.Min(2, command.View.Count);
+            return string.Join(' ', Enumerable.Range(0, shownWords).Select(i => Encoding.Latin1.GetString(command.View[i]).ToUpperInvariant()));
         }
     }
 
@@ -206,7 +214,7 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
     {
         if (!indexes.IsEmpty || (!_options.KeepsOtherIndexes && await HasIndexesAsync(stop)))
         {
-            await BroadcastAsync(indexes.ToCommand(_options.KeepsOtherIndexes), stop);
+            await BroadcastAsync([indexes.ToCommand(_options.KeepsOtherIndexes)], stop);
         }
     }
 
@@ -273,7 +281,7 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
         await _claim.CheckAsync(stop);
         RefuseLoss();
         _claim.IsWriting = false;
-        await BroadcastAsync(SetImportMode("no"), stop);
+        await BroadcastAsync([SetImportMode("no")], stop);
         RefuseLoss();
         await _claim.RemoveMarksAsync(stop);
 

@@ -14,8 +14,8 @@ internal interface IReplayTarget : IKeyWriteTarget
     /// <summary>Whether the target keeps its users in a catalog, so that they outlast a restart without being saved.</summary>
     bool HasCatalog => false;
 
-    /// <summary>Executes a command that may be repeated, such as FUNCTION LOAD REPLACE or ACL SETUSER, on every shard.</summary>
-    Task BroadcastAsync(OwnedRequestArguments command, CancellationToken stop);
+    /// <summary>Executes commands that may be repeated, such as FUNCTION LOAD REPLACE or ACL SETUSER, in one transaction on every shard.</summary>
+    Task BroadcastAsync(IReadOnlyList<OwnedRequestArguments> commands, CancellationToken stop);
 
     /// <summary>Sets the search index definitions on every shard of the target cluster.</summary>
     Task SetIndexesAsync(IndexDefinitionSet indexes, CancellationToken stop);

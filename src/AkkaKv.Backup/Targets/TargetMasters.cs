@@ -112,20 +112,23 @@ internal sealed class TargetMasters(JobEventLoop loop, ServerConnectionOptions a
     }
 
     /// <summary>
-    /// Sends a command to the target cluster's shards that own no slots. Such a shard copies users and settings from the cluster only when it starts importing
+    /// Sends commands to the target cluster's shards that own no slots. Such a shard copies users and settings from the cluster only when it starts importing
     /// its first slots, so it would otherwise miss a change made during that import.
     /// </summary>
-    public async Task SendToEmptyShardsAsync(OwnedRequestArguments command, CancellationToken stop)
+    public async Task SendToEmptyShardsAsync(IReadOnlyList<OwnedRequestArguments> commands, CancellationToken stop)
     {
         foreach (var master in (await _finder.FindAsync(stop)).Masters.Where(master => Shards.All(shard => shard.Name != master.Shard)))
         {
             try
             {
                 using var connection = await TargetShard.ConnectAsync(loop, access, master.Address, stop);
-                var request = new OutputBuffer();
-                RequestWriter.Write(request, command.View);
-                connection.Send(request);
-                await connection.ReadAsync(stop);
+                foreach (var command in commands)
+                {
+                    var request = new OutputBuffer();
+                    RequestWriter.Write(request, command.View);
+                    connection.Send(request);
+                    await connection.ReadAsync(stop);
+                }
             }
             catch (BackupException e)
             {

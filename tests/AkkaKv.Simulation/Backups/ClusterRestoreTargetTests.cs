@@ -249,9 +249,9 @@ public sealed class ClusterRestoreTargetTests(ITestOutputHelper output) : Restor
     {
         Start(SingleServer);
         var target = Begin();
-        Assert.Throws<BackupException>(() => Do(() => target.BroadcastAsync(Words("ACL SETUSER ann nonsense"), Never)));
-        Do(() => target.BroadcastAsync(Words("FUNCTION DELETE gone"), Never));
-        Do(() => target.BroadcastAsync(Words("ACL SETUSER ann on"), Never));
+        Assert.Throws<BackupException>(() => Do(() => target.BroadcastAsync([Words("ACL SETUSER ann nonsense")], Never)));
+        Do(() => target.BroadcastAsync([Words("FUNCTION DELETE gone")], Never));
+        Do(() => target.BroadcastAsync([Words("ACL SETUSER ann on")], Never));
 
         Assert.True(Commit(target, "SET a 1").IsEmpty);
         Assert.Equal(["ann", "default"], Inspect(target).Users);

@@ -4,6 +4,7 @@ using AkkaKv.Backup.Archives;
 using AkkaKv.Backup.Recording;
 using AkkaKv.Backup.Restoring;
 using AkkaKv.Backup.Stores;
+using AkkaKv.Protocol;
 using AkkaKv.Simulation.Clusters;
 using Xunit.Abstractions;
 
@@ -227,6 +228,24 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : RestoreJobTestBa
         Assert.Single(Call(EntryOf(target), "FUNCTION", "LIST").Items);
 
         string Rules(ClusterSimulation cluster, string user) => string.Join(' ', Call(EntryOf(cluster), "ACL", "GETUSER", user).Items.Skip(2));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void Many_users_are_restored_without_a_round_of_the_sentinels_for_each(int shards)
+    {
+        Start(SingleServer);
+        var target = StartAnother(Sharded(shards));
+        Do(World, [.. Enumerable.Range(0, 250).Select(number => $"ACL SETUSER tenant{number} on >secret ~{number}:* +@all")]);
+        Create();
+        Await("the catalog", () => target.DataHosts.All(node => Info(node, "replication", "feature_level") == $"{FeatureLevels.Supported}"));
+        var startMs = World.Queue.NowMs;
+
+        Assert.Equal(250, Restore(target, new()).Users.Count);
+
+        Assert.InRange(World.Queue.NowMs - startMs, 0, 300);
+        Await("the users at every node", () => target.DataHosts.All(node => Call(node, "ACL", "USERS").Items.Count == 251));
     }
 
     [Fact]

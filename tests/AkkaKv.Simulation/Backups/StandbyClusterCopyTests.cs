@@ -158,6 +158,21 @@ public sealed class StandbyClusterCopyTests(ITestOutputHelper output) : ClusterC
     }
 
     [Fact]
+    public void A_change_of_one_user_sends_no_other_user_again()
+    {
+        StartBoth();
+        Ask(From, "ACL", "SETUSER", "changed");
+        Ask(From, "ACL", "SETUSER", "unchanged");
+        Follow();
+        Ask(To, "CONFIG", "RESETSTAT");
+
+        Ask(From, "ACL", "SETUSER", "changed", "on", "nopass");
+
+        AwaitReply("OK", To, "AUTH", "changed", "any");
+        Assert.Contains("cmdstat_acl|setuser:calls=1,", Ask(To, "INFO", "commandstats"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_source_that_comes_back_empty_does_not_empty_the_standby()
     {
         StartBoth();

@@ -84,16 +84,19 @@ internal sealed class EngineRestoreTarget : IReplayTarget
         return Task.CompletedTask;
     }
 
-    public Task BroadcastAsync(OwnedRequestArguments command, CancellationToken stop)
+    public Task BroadcastAsync(IReadOnlyList<OwnedRequestArguments> commands, CancellationToken stop)
     {
-        // Execute the broadcast command twice, because a real restore target may also execute it more than once.
-        Write(0, command.View);
-        Write(0, command.View);
+        // Execute the commands twice, because a real restore target may also execute them more than once.
+        foreach (var command in commands.Concat(commands))
+        {
+            Write(0, command.View);
+        }
+
         return Task.CompletedTask;
     }
 
     public Task SetIndexesAsync(IndexDefinitionSet indexes, CancellationToken stop) =>
-        indexes.Count + Node.Engine.Indexes.All.Count > 0 ? BroadcastAsync(indexes.ToCommand(keepsOthers: false), stop) : Task.CompletedTask;
+        indexes.Count + Node.Engine.Indexes.All.Count > 0 ? BroadcastAsync([indexes.ToCommand(keepsOthers: false)], stop) : Task.CompletedTask;
 
     public Task<SlotSet> CommitAsync(CancellationToken stop)
     {
