@@ -76,6 +76,30 @@ internal sealed class CatalogPrecedence(CatalogValues values, IEnumerable<Preced
         _changedLocally.Remove(key);
     }
 
+    /// <summary>Forgets the deletion of a user, unless the node's files may still have that user.</summary>
+    public void ForgetDeletion(CatalogKey key)
+    {
+        var note = _notes.GetValueOrDefault(key);
+        Forget(key);
+        if (note is { Superseded.Count: > 0 })
+        {
+            _notes[key] = new PrecedenceNote(note) { IsForgottenDeletion = true };
+        }
+    }
+
+    /// <summary>The users in the node's files whose deletion the catalog has forgotten. Call it when the files have been read.</summary>
+    public List<CatalogKey> FindDeletedUsers()
+    {
+        var byPresence = _notes.Values.Where(note => note.IsForgottenDeletion)
+            .ToLookup(note => Loaded(KeyOf(note)) is { } own && note.Superseded.Contains(Fingerprint(own)), KeyOf);
+        foreach (var key in byPresence[false])
+        {
+            _notes.Remove(key);
+        }
+
+        return [.. byPresence[true]];
+    }
+
     /// <summary>Records that a client has changed an entry's value on this node alone. That lasts beyond a restart only if it is saved.</summary>
     public void OnChangedLocally(CatalogKey key) => _changedLocally.Add(key);
 
@@ -102,7 +126,9 @@ internal sealed class CatalogPrecedence(CatalogValues values, IEnumerable<Preced
         }
 
         _changedLocally.ExceptWith(own);
-        return own.Count > 0;
+        var createdAgain = present.Keys.Where(key => _notes.GetValueOrDefault(key)?.IsForgottenDeletion == true).ToList();
+        createdAgain.ForEach(Forget);
+        return own.Count + createdAgain.Count > 0;
     }
 
     /// <summary>Records the users of an ACL file that is being loaded.</summary>

@@ -129,6 +129,10 @@ internal sealed class LocalCatalog
             {
                 _pending[key] = new CatalogWrite(key, entry?.Value) { IsRemoval = entry is null, IsImported = entry?.Origin == CatalogOrigin.Imported };
             }
+            else if (entry is null && key.Kind == CatalogKind.User && before!.Entries[new GroupKey(Group, key)].Value is null)
+            {
+                _precedence.ForgetDeletion(key);
+            }
             else if (entry is null)
             {
                 _precedence.Forget(key);
@@ -280,7 +284,7 @@ internal sealed class LocalCatalog
     /// <summary>The entries that take precedence over the values that the node's files have just given.</summary>
     private List<CatalogWrite> FindInForce(Func<CatalogKey, bool> isConcerned)
     {
-        List<CatalogWrite> inForce = [];
+        List<CatalogWrite> inForce = [.. _precedence.FindDeletedUsers().Where(isConcerned).Select(key => new CatalogWrite(key, null))];
         foreach (var (key, entry) in Entries)
         {
             if (!isConcerned(key))

@@ -23,6 +23,31 @@ public sealed class CatalogPrecedenceTests(ITestOutputHelper output) : CatalogTe
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
+    public void A_saved_user_stays_deleted_after_the_catalog_has_forgotten_its_deletion()
+    {
+        StartWithCatalog(new());
+        Order(Router, "ACL SETUSER app on >old", "ACL SETUSER again on >old", "CONFIG REWRITE");
+        World.Run(1_000);
+        Order(Router, "ACL DELUSER app again");
+        foreach (var names in Enumerable.Range(0, 12_000).Select(number => $"temporary{number}").Chunk(1_000))
+        {
+            var link = Connect(Router);
+            Assert.Equal("OK", Ask(link, "MULTI"));
+            link.Send([.. names.Select(name => (string[])["ACL", "SETUSER", name])], PatienceMs, (_, _) => { });
+            Assert.Equal(names.Length, Call(link, "EXEC").Items.Count);
+            Assert.Equal($"{names.Length}", Ask(link, ["ACL", "DELUSER", .. names]));
+        }
+
+        var createdAt = Replicas[0];
+        Order(createdAt, "ACL SETUSER again on >old", "CONFIG REWRITE");
+        RestartAll();
+        RestartAll();
+
+        Assert.All(World.DataHosts, node => Assert.Equal((false, node == createdAt), (Accepts(node, "app", "old"), Accepts(node, "again", "old"))));
+    }
+
+    [Fact]
     public void An_edited_setting_takes_effect_at_the_next_start_and_at_new_nodes_until_a_router_changes_it_again()
     {
         StartWithCatalog(new());
