@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.Text.RegularExpressions;
 using Akka.Configuration;
 using AkkaKv.Configuration.State;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Hocon;
 using AkkaKv.Platform;
 using AkkaKv.Sentinel.Machines;
@@ -30,6 +31,9 @@ internal sealed record LoadedConfiguration
 
     /// <summary>Every setting under <c>akkakv</c> with its value and where it was given.</summary>
     public required SettingsLayer Effective { get; init; }
+
+    /// <summary>The same without what CONFIG REWRITE has saved.</summary>
+    public SettingsLayer Configured { get; init; } = new();
 
     /// <summary>Settings saved by CONFIG REWRITE that have since been changed in the configuration, which takes precedence.</summary>
     public IReadOnlyList<string> Overruled { get; init; } = [];
@@ -97,21 +101,31 @@ internal static partial class ConfigurationLoader
         return Complete(disk, effective, new HoconObject(), problems);
     }
 
-    /// <summary>The settings of a machine's further shard copy: the machine's own, with the copy's assignment and what its CONFIG REWRITE saved.</summary>
-    public static NodeSettings LoadCopy(IDisk disk, LoadedConfiguration machine, int copy, List<string> problems)
+    /// <summary>
+    /// The settings of a machine's further shard copy: the machine's configuration, with the copy's assignment and what its own CONFIG REWRITE saved. Also
+    /// returns the saved settings that the configuration overrules.
+    /// </summary>
+    /// <remarks>
+    /// A copy takes any user in its files that it has neither loaded nor saved for an operator's edit, which would undo a later deletion. So it must not get
+    /// what the first copy has saved, and must load the ACL file, which all copies write, as it is now.
+    /// </remarks>
+    public static (NodeSettings Settings, IReadOnlyList<string> Overruled) LoadCopy(IDisk disk, LoadedConfiguration machine, int copy, List<string> problems)
     {
         NodeSettings settings = machine.Unassigned!;
         var effective = new SettingsLayer();
-        effective.Override(machine.Effective);
-        IReadOnlySet<string> rewritten = ConfigRewriteLayer.Apply(disk, settings.ForCopy(copy).StateDirectory, effective, problems).Standing;
-        if (rewritten.Count > 0)
+        effective.Override(machine.Configured);
+        (IReadOnlySet<string> rewritten, IReadOnlyList<string> overruled) =
+            ConfigRewriteLayer.Apply(disk, settings.ForCopy(copy).StateDirectory, effective, problems);
+        if (rewritten.Count > 0 || settings.Rewritten.Count > 0 || settings.Get(Setting.AclFile).Length > 0)
         {
             NodeSettings read = ReadSettings(disk, effective, problems);
             settings = settings with
             {
                 Gateway = read.Gateway,
                 Replication = read.Replication,
-                Values = read.Values,
+
+                // A machine is in one zone.
+                Values = read.Values.With(Setting.AvailabilityZone, settings.Zone),
                 Parameters = read.Parameters,
                 Log = read.Log,
                 SecretFiles = read.SecretFiles,
@@ -119,7 +133,7 @@ internal static partial class ConfigurationLoader
             };
         }
 
-        return WithShardAssignment(disk, settings.ForCopy(copy) with { Rewritten = rewritten }, problems);
+        return (WithShardAssignment(disk, settings.ForCopy(copy) with { Rewritten = rewritten }, problems), overruled);
     }
 
     private static LoadedConfiguration Complete(IDisk disk, SettingsLayer effective, HoconObject akka, List<string> problems)
@@ -127,6 +141,8 @@ internal static partial class ConfigurationLoader
         (ManualClusterMembership? member, PendingManualClusterMembership? awaited) = ClusterMembershipSettingsLayer.Apply(disk, effective, problems);
         AutoAnnounceAddress.Fill(effective);
         RosterDefaults.Fill(effective);
+        var configured = new SettingsLayer();
+        configured.Override(effective);
         NodeSettings settings = ReadSettings(disk, effective, problems);
         settings = WithMembership(settings, member, awaited);
         IReadOnlyList<string> overruled = [];
@@ -167,6 +183,7 @@ internal static partial class ConfigurationLoader
             Unassigned = unassigned,
             Akka = ForActorSystem(akka),
             Effective = effective,
+            Configured = configured,
             Overruled = overruled,
         };
     }

@@ -29,8 +29,14 @@ internal sealed class MachineCopyDirectories(IDisk disk, LoadedConfiguration con
         DurableFiles.SyncExistingDirectory(disk, Path.GetDirectoryName(PathOf(copy))!);
         DurableFiles.SyncExistingDirectory(disk, PathOf(copy));
         var problems = new List<string>();
-        NodeSettings settings = ConfigurationLoader.LoadCopy(disk, configuration, copy, problems);
-        return problems.Count == 0 ? settings : throw new NodeStartException(string.Join(' ', problems));
+        (NodeSettings settings, IReadOnlyList<string> overruled) = ConfigurationLoader.LoadCopy(disk, configuration, copy, problems);
+        if (problems.Count > 0)
+        {
+            throw new NodeStartException(string.Join(' ', problems));
+        }
+
+        ConfigRewriteLayer.Drop(disk, settings.StateDirectory, overruled, log);
+        return settings;
     }
 
     /// <inheritdoc/>
