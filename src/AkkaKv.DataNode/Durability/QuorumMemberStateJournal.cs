@@ -171,8 +171,7 @@ internal sealed class QuorumMemberStateJournal(
     /// <param name="by">The durability level of the writes that the node confirms from now on.</param>
     public void SetDurable(long? offset, DurabilityLevel by)
     {
-        // Record nothing while a master is still waiting to learn its role: it has no replication stream, acknowledges no writes, and leaves its data files
-        // unchanged.
+        // Record nothing while a master is still waiting to learn its role: it has no replication stream, and acknowledges no writes.
         if (_current is null || !history.Buffer.IsActive)
         {
             return;

@@ -216,11 +216,14 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
         }
     }
 
-    /// <summary>Whether a partial resynchronisation could continue from the present data.</summary>
-    private bool HasPosition => _history.Buffer.IsActive && !MayDiffer;
+    /// <summary>
+    /// Whether a partial resynchronisation could continue from the present data. A node that awaits its role has no stream yet, but the files that it writes
+    /// must keep the position that it has loaded.
+    /// </summary>
+    private bool HasPosition => (_history.Buffer.IsActive || _role.AwaitsRole) && !MayDiffer;
 
     /// <summary>The database that the replication stream has selected.</summary>
-    private int StreamDatabase => IsReplica ? _master.Session.Database : Math.Max(_context.Engine.Propagation.SelectedDatabase, 0);
+    private int StreamDatabase => IsReplica || _role.AwaitsRole ? _master.Session.Database : Math.Max(_context.Engine.Propagation.SelectedDatabase, 0);
 
     /// <summary>
     /// Gives the node its configured replication role, once the command engine exists. A replica does not connect to its master until <see cref="Release"/> is

@@ -17,8 +17,11 @@ internal sealed class ReplicationRole(
     private bool _hasChanged;
     private bool _isReleased;
 
-    /// <summary>Whether the node has restored a replication id and offset from its data files, but does not know yet whether it is the master.</summary>
-    private bool _isRestored;
+    /// <summary>
+    /// Whether the node has restored a replication id and offset from its data files, but does not know yet whether it is the master. Its data do not change
+    /// meanwhile.
+    /// </summary>
+    public bool AwaitsRole { get; private set; }
 
     private bool IsReplica => master.IsFollowing;
 
@@ -58,7 +61,7 @@ internal sealed class ReplicationRole(
             history.Follow();
         }
 
-        _isRestored = !IsReplica;
+        AwaitsRole = !IsReplica;
     }
 
     /// <summary>
@@ -67,19 +70,19 @@ internal sealed class ReplicationRole(
     /// </summary>
     public void ConfirmMaster()
     {
-        if (!_isRestored || IsReplica)
+        if (!AwaitsRole || IsReplica)
         {
             return;
         }
 
-        _isRestored = false;
+        AwaitsRole = false;
         history.Follow();
         history.Promote(context.NewId());
         context.Engine.Propagation.ForgetSelectedDatabase();
     }
 
     /// <summary>Re-evaluates whether this node may currently accept writes as a master.</summary>
-    public void RefreshWritePermission() => right.Refresh(IsReplica, _isReleased && !_isRestored);
+    public void RefreshWritePermission() => right.Refresh(IsReplica, _isReleased && !AwaitsRole);
 
     /// <summary>
     /// Implements REPLICAOF: follows the given address, or becomes a master when the host is null. Does nothing if the node has that role already.
@@ -156,7 +159,7 @@ internal sealed class ReplicationRole(
         var nowMs = context.Engine.Server.UnixTimeMicroseconds / 1000;
         var link = access.BeginLink(host, port, takeover);
         context.Log.Info("REPLICAOF {0} enabled", new HostPort(host, port));
-        _isRestored = false;
+        AwaitsRole = false;
         master.Follow(link, nowMs);
         ChangeRole();
     }

@@ -138,6 +138,9 @@ internal sealed class DataLossBudget
         _members.GetValueOrDefault(node)
             ?? _world.Hosts.Select(peer => _members.GetValueOrDefault(peer, [])).FirstOrDefault(members => members.Contains(node.Plan.DataAddress), []);
 
+    /// <summary>On such a disk, a node reports complete data long before its files have them. A kill in between leaves it with the old ones.</summary>
+    private bool HasSlowDisk(SimulatedHost node) => node.Hardware.IsDiskStalled || node.Hardware.BackgroundDelayMaxUs > _world.Options.BackgroundDelayMaxUs;
+
     private void Suspect(SimulatedHost node, long durationMs)
     {
         MayNeedOperator |= HasSuspectPeer(node);
@@ -197,7 +200,7 @@ internal sealed class DataLossBudget
         }
 
         if (_suspectUntilMs.TryGetValue(node, out var untilMs) && info.AskedAtMs > untilMs && info is { IsAtWork: true, Quorum: { IsWhole: true, Epoch: > 0 } }
-            && info["quorum_problem"] == ""
+            && info["quorum_problem"] == "" && !HasSlowDisk(node)
             && node.Copies.Skip(1).All(copy => _world.Monitoring.InfoAt(copy) is { IsAtWork: true, Quorum.IsWhole: true } other && other.AskedAtMs > untilMs))
         {
             _suspectUntilMs.Remove(node);
