@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace AkkaKv.Persistence.Rdb;
 
 /// <summary>
@@ -21,6 +23,8 @@ public static class Lzf
     /// Decompresses <paramref name="source"/> so that it fills <paramref name="destination"/> exactly. False if the source is
     /// truncated, points before the beginning of the output, or produces another length; the destination is then undefined.
     /// </summary>
+    /// <remarks>The attribute keeps the runtime from profiling this loop for a thousand calls, which would slow down the loading of large values.</remarks>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
     public static bool TryDecompress(ReadOnlySpan<byte> source, Span<byte> destination)
     {
         var read = 0;

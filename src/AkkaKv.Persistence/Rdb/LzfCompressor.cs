@@ -41,6 +41,8 @@ internal sealed class LzfCompressor
         return written;
     }
 
+    // The runtime would profile this loop for a thousand calls, here or inlined in its caller. With large values, that makes a save several times slower.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
     private int CompressFrom(ReadOnlySpan<byte> source, Span<byte> destination)
     {
         var (at, written, literals) = (0, 0, 0);
