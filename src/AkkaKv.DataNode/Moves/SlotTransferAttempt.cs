@@ -30,8 +30,16 @@ internal sealed class SlotTransferAttempt
     private const long OutboxPollMs = 10;
     private const string OutboxProblem = "entries of a change feed have not reached its stream";
 
-    /// <summary>How long a handover waits for the clients that watch keys of its slots. On a busy machine, a short transaction takes long too.</summary>
+    /// <summary>How long a handover waits for the clients that watch keys of its slots. Other clients wait with their WATCH meanwhile.</summary>
     private const long WatchWaitMaxMs = 1_000;
+
+    /// <summary>
+    /// A handover that has waited in vain is postponed by this long, because even a short transaction takes seconds on a busy machine or during a failover.
+    /// </summary>
+    private const long WatchRetryDelayMs = 2_000;
+
+    /// <summary>Keeps a client that never ends its WATCH from stopping the move.</summary>
+    private const int WatchRetriesMax = 3;
 
     private readonly SlotMoveServices _host;
     private readonly SlotMove _move;
@@ -46,6 +54,7 @@ internal sealed class SlotTransferAttempt
     private long _catchUpSince;
     private long? _caughtUpAt;
     private long _resultsOffset;
+    private int _watchRetries;
     private bool _isStartRefused;
     private bool _isClosed;
 
@@ -320,6 +329,12 @@ internal sealed class SlotTransferAttempt
 
         // While writes are forwarded to the target shard, the slot move counts as making progress only if the backlog of writes is shrinking.
         _state.Progress.Reached((int)Following, -_feed.Backlog, Now);
+        if (Now - _caughtUpAt >= WatchWaitMaxMs && _watchRetries < WatchRetriesMax && _host.Engine.Slots.IsWatched(_move))
+        {
+            _watchRetries++;
+            _history.HandOverFrom = Now + WatchRetryDelayMs;
+        }
+
         _caughtUpAt = Now < _history.HandOverFrom ? null : _caughtUpAt ?? (_feed.IsNearlyCaughtUp ? Now : null);
         var awaitsWatches = Now - _caughtUpAt < WatchWaitMaxMs && _host.Engine.Slots.IsWatched(_move);
         _host.Engine.Slots.DelayWatches(Now - _caughtUpAt < HoldMaxMs, _host.NowMs);
@@ -327,15 +342,18 @@ internal sealed class SlotTransferAttempt
         if (Now < _history.HandOverFrom)
         {
             _catchUpSince = Now;
+            _host.HoldRequests(false);
         }
         else if (awaitsWatches)
         {
-            // The target could not tell whether a watched key has changed, so the handover would abort these transactions.
+            // The target could not tell whether a watched key has changed, so the handover would abort these transactions. They cannot end while throttled.
+            _host.HoldRequests(false);
             _pacer.TickAfter(CommitPollMs);
         }
         else if (_feed.IsNearlyCaughtUp && _host.Engine.CrossShard.Uses(_move))
         {
             // Locks do not move with the slots, and what their rounds write must still reach the target.
+            _host.HoldRequests(false);
             _pacer.TickAfter(CommitPollMs);
         }
         else if (_feed.IsNearlyCaughtUp && !_host.Engine.Feeds.Handover.TryBegin(_move))
@@ -360,6 +378,11 @@ internal sealed class SlotTransferAttempt
 
     private void HandOver()
     {
+        if (_host.Engine.Slots.IsWatched(_move))
+        {
+            _host.Log.Info("Slots {0} move although clients still watch their keys. The next EXEC of these clients returns null", _move);
+        }
+
         _host.HoldRequests(true);
         _history.HeldSince = Now;
 

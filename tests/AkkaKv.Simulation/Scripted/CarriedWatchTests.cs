@@ -180,6 +180,53 @@ public sealed class CarriedWatchTests(ITestOutputHelper output) : ExactlyOnceTes
             })));
     }
 
+    /// <summary>While the target lags, the source holds and releases requests in turns of 5 ms. The target catches up in either kind of turn.</summary>
+    [Theory]
+    [InlineData(800)]
+    [InlineData(805)]
+    public void A_slot_move_that_has_throttled_its_clients_lets_them_end_their_transactions(int lagMs)
+    {
+        StartWithPatientRouter(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2 });
+        var (client, hasLagged) = (Connect(Router), false);
+        Assert.Equal("OK OK", Send(client, "SET {a}w 1 | WATCH {a}w"));
+        World.Fabric.Sent += (end, bytes) =>
+        {
+            if (!hasLagged && end.Peer.Host == Node(1).Address && bytes.IndexOf("{a}w"u8) >= 0)
+            {
+                hasLagged = true;
+                end.Peer.Stall(durationUs: 1_000 * lagMs);
+            }
+        };
+        Assert.Equal("OK", Ask(Node(4), "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "15495", "15495", "NODE", Ask(Node(1), "CLUSTER", "MYID")));
+        Await("the copy", () => hasLagged);
+        World.Run(lagMs + 100);
+
+        var startMs = World.Queue.NowMs;
+        Assert.Equal("OK QUEUED 2", Send(client, "MULTI | INCR {a}w | EXEC"));
+        Assert.InRange(World.Queue.NowMs - startMs, 0, 300);
+        AwaitReply("2", Node(1), "GET", "{a}w");
+    }
+
+    [Theory]
+    [InlineData(1_500)]
+    [InlineData(8_000)]
+    public void A_slot_move_waits_for_a_slow_client_without_stopping_the_others(int watchMs)
+    {
+        StartWithPatientRouter(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2 });
+        var (slow, other) = (Connect(Router), Connect(Router));
+        Assert.Equal("OK", Send(slow, "WATCH {a}w"));
+        Assert.Equal("OK", Ask(Node(4), "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "15495", "15495", "NODE", Ask(Node(1), "CLUSTER", "MYID")));
+        for (var endMs = World.Queue.NowMs + watchMs; World.Queue.NowMs < endMs;)
+        {
+            var startMs = World.Queue.NowMs;
+            Assert.Equal("OK OK QUEUED OK", Send(other, "WATCH {a}other | MULTI | SET {a}other 1 | EXEC"));
+            Assert.InRange(World.Queue.NowMs - startMs, 0, 1_200);
+        }
+
+        AssertRuns(slow, runs: true);
+        AwaitReply("1", Node(1), "EXISTS", "{a}other");
+    }
+
     [Fact]
     public void A_slot_move_ends_a_long_watch()
     {
@@ -188,6 +235,7 @@ public sealed class CarriedWatchTests(ITestOutputHelper output) : ExactlyOnceTes
         Assert.Equal("OK", Send(client, "WATCH {a}w"));
         Assert.Equal("OK", Ask(Node(4), "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "15495", "15495", "NODE", Ask(Node(1), "CLUSTER", "MYID")));
         AwaitReply("OK", Node(1), "SET", "{a}w", "1");
+        AwaitLog(Node(4), "although clients still watch their keys");
         AssertRuns(client, runs: false);
     }
 

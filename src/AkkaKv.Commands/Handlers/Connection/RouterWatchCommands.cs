@@ -14,7 +14,7 @@ namespace AkkaKv.Commands.Handlers.Connection;
 /// <para>
 /// The backlog cannot tell after more writes since the WATCH than repl-backlog-size or 4 MB, a second failover, a restart from the files, a full
 /// resynchronisation or an accepted loss. Any write that names a key counts as a change, in any database; so do flushes, SWAPDB, changes of functions or
-/// indexes, and redis.set_repl. A slot move waits 1 s for the transactions that watch its keys, and then ends their WATCH.
+/// indexes, and redis.set_repl. A slot move waits 10 s for the transactions that watch its keys, and then ends their WATCH.
 /// </para>
 /// </remarks>
 internal sealed class RouterWatchCommands(IReplicationControl replication, WatchedKeys watchedKeys)
