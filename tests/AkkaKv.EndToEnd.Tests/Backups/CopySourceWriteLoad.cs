@@ -19,12 +19,15 @@ internal sealed class CopySourceWriteLoad : IDisposable
         "EVAL redis.call('INCR',KEYS[1]);redis.call('DEL',KEYS[2]) 2 #scripted #b",
     ];
 
+    /// <summary>A copy catches up only if its target writes faster than the source, and here six members share the processors with both.</summary>
+    private static readonly TimeSpan RoundInterval = TimeSpan.FromMilliseconds(40);
+
     private readonly PeriodicTimer[] _timers;
     private long _rounds;
 
     public CopySourceWriteLoad(IReadOnlyList<int> ports, bool crossesSlots = false)
     {
-        _timers = [.. ports.Select(_ => new PeriodicTimer(TimeSpan.FromMilliseconds(10)))];
+        _timers = [.. ports.Select(_ => new PeriodicTimer(RoundInterval))];
         for (var index = 0; index < ports.Count; index++)
         {
             _ = WriteAsync(ports[index], _timers[index], new Random(index), crossesSlots);

@@ -129,19 +129,17 @@ public sealed class TestProcess : IDisposable
     }
 
     /// <summary>Waits until the process has written a line that contains the text, and returns the line.</summary>
-    public Task<string> LineAsync(string text, TimeSpan? deadline = null) => Eventually.ResultAsync(
-        $"a line with '{text}' from process {Id}",
-        () =>
+    public async Task<string> LineAsync(string text, TimeSpan? deadline = null)
+    {
+        try
         {
-            string? line = _output.FirstOrDefault(line => line.Contains(text, StringComparison.Ordinal));
-            if (line is null && _process.HasExited && _reading.IsCompleted)
-            {
-                Assert.Fail($"process {Id} ended with {_process.ExitCode} and without '{text}'; it wrote:\n{Output}");
-            }
-
-            return Task.FromResult(line);
-        },
-        deadline);
+            return await Eventually.ResultAsync($"a line with '{text}' from process {Id}", () => Task.FromResult(FindLine(text)), deadline);
+        }
+        catch (TimeoutException e)
+        {
+            throw new TimeoutException($"{e.Message}; it last wrote:\n{string.Join('\n', _output.TakeLast(20))}", e);
+        }
+    }
 
     /// <inheritdoc/>
     public void Dispose()
@@ -158,6 +156,17 @@ public sealed class TestProcess : IDisposable
     {
         await _reading;
         await File.WriteAllTextAsync(path, $"{command}\n{Output}\nended at {DateTime.UtcNow:HH:mm:ss.fff}\n");
+    }
+
+    private string? FindLine(string text)
+    {
+        string? line = _output.FirstOrDefault(line => line.Contains(text, StringComparison.Ordinal));
+        if (line is null && _process.HasExited && _reading.IsCompleted)
+        {
+            Assert.Fail($"process {Id} ended with {_process.ExitCode} and without '{text}'; it wrote:\n{Output}");
+        }
+
+        return line;
     }
 
     private async Task CollectAsync(StreamReader lines)

@@ -12,17 +12,26 @@ public sealed class SleepingSchedulerTests()
     [Fact]
     public async Task Messages_come_in_the_order_in_which_they_are_due_and_never_early()
     {
-        var started = Stopwatch.GetTimestamp();
-        Sys.Scheduler.ScheduleTellOnce(TimeSpan.FromMilliseconds(60), TestActor, "third", TestActor);
-        Sys.Scheduler.ScheduleTellOnce(TimeSpan.FromMilliseconds(30), TestActor, "second", TestActor);
-        Sys.Scheduler.ScheduleTellOnce(TimeSpan.Zero, TestActor, "first", TestActor);
-
-        foreach (var message in new[] { "first", "second", "third" })
+        // A busy machine may pause this thread between two calls, so each due time is known only to lie in a range.
+        var clock = Stopwatch.StartNew();
+        var alignmentMax = TimeSpan.FromMilliseconds(3);
+        var dueTimes = new Dictionary<int, (TimeSpan Earliest, TimeSpan Latest)>();
+        foreach (var delayMs in new[] { 60, 30, 0 })
         {
-            await ExpectMsgAsync(message, TimeSpan.FromSeconds(20));
+            var delay = TimeSpan.FromMilliseconds(delayMs);
+            var earliest = clock.Elapsed + delay;
+            Sys.Scheduler.ScheduleTellOnce(delay, TestActor, delayMs, TestActor);
+            dueTimes[delayMs] = (earliest, clock.Elapsed + delay + alignmentMax);
         }
 
-        Assert.True(Stopwatch.GetElapsedTime(started).TotalMilliseconds >= 60);
+        while (dueTimes.Count > 0)
+        {
+            var delayMs = await ExpectMsgAsync<int>(TimeSpan.FromSeconds(20));
+
+            Assert.True(dueTimes.Remove(delayMs, out var due));
+            Assert.True(clock.Elapsed >= due.Earliest, $"The message for {delayMs} ms came early.");
+            Assert.DoesNotContain(dueTimes.Values, waiting => waiting.Latest < due.Earliest);
+        }
     }
 
     [Fact]
