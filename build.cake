@@ -62,7 +62,7 @@ Task("EndToEnd")
     .Does(() => RunEndToEnd("AkkaKv.EndToEnd.Tests"));
 
 Task("Long")
-    .Description("The slow variations among the tests and the pinned random worlds, of which .ci/run takes one share; and a short run of the long soak.")
+    .Description("The slowest tests and the pinned random worlds, of which .ci/run takes one share; and a short run of the long soak.")
     .IsDependentOn("Build")
     .IsDependentOn("Publish")
     .Does(() =>

@@ -14,6 +14,7 @@ public sealed class AutomaticBackupTests
     private const int HttpPort = 6420;
 
     [RequiresProgram(S3Server.Program)]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task Another_machine_takes_over_from_a_killed_one_and_the_archive_restores_every_write()
     {
         // The server turns the SDK's metadata lookups off for all later processes. The members get no other AWS variable.

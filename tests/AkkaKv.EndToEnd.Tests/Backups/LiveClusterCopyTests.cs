@@ -16,6 +16,7 @@ public sealed class LiveClusterCopyTests : IDisposable
     public void Dispose() => _work.Dispose();
 
     [RequiresProgram(ReferenceServer.Redis88Server, ReferenceServer.Redis88Cli)]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public Task A_redis_cluster_under_load_is_cut_over_with_equal_data() => CopyClusterAsync(ReferenceServer.Redis88);
 
     [RequiresProgram(ReferenceServer.ValkeyServer, ReferenceServer.ValkeyCli)]

@@ -8,6 +8,7 @@ namespace AkkaKv.EndToEnd.Tests.Backups;
 public sealed class RecoverCommandTests
 {
     [LinuxFact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task The_last_of_three_machines_becomes_a_new_cluster_that_others_join()
     {
         using var old = await StartedCluster.StartAsync();

@@ -11,6 +11,7 @@ namespace AkkaKv.EndToEnd.Tests.Clients;
 public sealed class LiveRouterTests
 {
     [ClientsFact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task Sentinel_and_Cluster_clients_go_on_when_their_router_dies_and_a_lone_router_refuses_new_ones()
     {
         using StartedCluster cluster = await StartedCluster.StartAsync();

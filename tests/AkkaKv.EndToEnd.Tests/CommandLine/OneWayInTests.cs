@@ -24,6 +24,7 @@ public sealed class OneWayInTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [LinuxFact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task The_commands_need_one_port_and_a_user_or_a_directory_and_outlive_the_machine_that_they_were_given()
     {
         using StartedCluster cluster = await StartedCluster.StartAsync();

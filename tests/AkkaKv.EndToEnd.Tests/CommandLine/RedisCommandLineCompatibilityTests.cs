@@ -11,6 +11,7 @@ public sealed class RedisCommandLineCompatibilityTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [RequiresProgram("redis-server")]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task An_invalid_line_is_refused_with_the_same_message_as_in_redis_server()
     {
         string[] lines =

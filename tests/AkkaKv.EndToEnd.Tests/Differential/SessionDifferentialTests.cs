@@ -60,6 +60,7 @@ public sealed class SessionDifferentialTests(ITestOutputHelper output)
     }
 
     [RequiresProgram("redis-server")]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task A_router_of_three_shards_does_what_redis_server_does()
     {
         using LocalCluster cluster = await LocalCluster.StartShardsAsync(3, replicas: 0, WithoutFailovers);

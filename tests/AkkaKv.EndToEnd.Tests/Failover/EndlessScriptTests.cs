@@ -12,6 +12,7 @@ public sealed class EndlessScriptTests
     private const string StuckSoon = "akkakv.sentinel.master-defaults.stuck-after=6s";
 
     [LinuxFact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task It_costs_one_member_which_recovers_and_the_requests_around_it_run_once()
     {
         using var cluster = await StartedCluster.StartAsync(options: new() { Settings = [StuckSoon] });

@@ -31,6 +31,7 @@ public sealed class PartitionedMembershipTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task The_side_with_fewer_sentinels_rejoins_after_a_partition_and_its_master_keeps_its_data_and_its_clients()
     {
         await AllAreMembersAsync();

@@ -29,6 +29,7 @@ public sealed class SplitClusterMergeTests : IDisposable
     }
 
     [Fact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task A_node_with_data_joins_too_and_keeps_its_data_in_memory()
     {
         using TestProcess alone = Node("data", 0, seeds: [0, 1]);

@@ -19,6 +19,7 @@ public sealed class StoredResultExportTests
     ];
 
     [RequiresProgram(ReferenceServer.Redis70Server, ReferenceServer.Redis88Server, ReferenceServer.ValkeyServer)]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task Redis_and_Valkey_get_equal_data_from_a_stream_and_from_files_with_results()
     {
         using LocalCluster cluster = await LocalCluster.StartAsync(sentinels: 1, arguments: WithFiles);

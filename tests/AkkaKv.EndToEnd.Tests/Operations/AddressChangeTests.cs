@@ -7,6 +7,7 @@ namespace AkkaKv.EndToEnd.Tests.Operations;
 public sealed class AddressChangeTests
 {
     [LinuxFact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task All_machines_move_together_and_a_new_one_joins_at_a_vacated_address()
     {
         using var cluster = await StartedCluster.StartAsync();

@@ -14,6 +14,7 @@ public sealed class MachineStatusTests
 
     [LinuxFact]
     [Trait(TestSuiteTraits.Name, TestSuiteTraits.Members)]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task The_status_lists_machines_without_their_own_traffic_and_its_commands_work()
     {
         using StartedCluster cluster = await StartedCluster.StartAsync(options: new() { Settings = [$"akkakv.http.port={HttpPort}"] });

@@ -12,6 +12,7 @@ public sealed class SharedMachineTests
     private const int Keys = 300;
 
     [LinuxFact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task Metrics_and_commands_cover_a_further_copy_also_after_its_machine_has_moved()
     {
         using var cluster = await StartedCluster.StartAsync(members: 3, new() { MinShards = 1, Settings = [$"akkakv.http.port={HttpPort}"] });

@@ -13,6 +13,7 @@ public sealed class StatusCommandTests
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
 
     [Fact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task Status_distinguishes_healthy_degraded_and_down_at_every_kind_of_address()
     {
         using var cluster = await LocalCluster.StartAsync();

@@ -30,6 +30,7 @@ public sealed class StatusPageBrowserTests
     }
 
     [BrowserFact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task The_page_sums_up_prefixes_deletes_in_bulk_explains_values_and_completes_commands()
     {
         using LocalCluster cluster = await LocalCluster.StartWithOneSentinelAsync(2, 0, "--set", "akkakv.http.data=on", "--set", "akkakv.sentinel.balance=off");

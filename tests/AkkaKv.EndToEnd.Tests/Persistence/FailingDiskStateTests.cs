@@ -85,6 +85,7 @@ public sealed class FailingDiskStateTests : IDisposable
     }
 
     [FailingDiskFact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task A_node_that_cannot_write_its_address_or_copy_its_backup_does_not_start_and_does_when_the_disk_works()
     {
         using var disk = await FailingDisk.CreateAsync();
@@ -115,6 +116,7 @@ public sealed class FailingDiskStateTests : IDisposable
     }
 
     [FailingDiskFact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task A_node_that_cannot_write_its_shard_assignment_or_its_cluster_file_does_not_start_and_keeps_the_cluster_file()
     {
         using var disk = await FailingDisk.CreateAsync();

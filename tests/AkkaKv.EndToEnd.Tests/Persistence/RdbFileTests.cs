@@ -246,6 +246,7 @@ public sealed class RdbFileTests
     }
 
     [Fact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task A_key_that_expires_while_its_master_is_stopped_is_removed_from_a_replica_that_continues()
     {
         using var master = await DataNode.StartAsync("akkakv.persistence.save=3600 1");

@@ -21,6 +21,7 @@ public sealed class PreviousReleaseClusterDataTests : IDisposable
     [InlineData("ab3639c")]
     [InlineData("f12ec17")]
     [InlineData("e796840")]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task A_cluster_of_a_release_opens_with_its_keys_and_its_slot_map(string release)
     {
         PastReleaseDataFiles.Copy(PastReleaseDataFiles.PathOf(release, "cluster"), _directory.FullName);

@@ -26,6 +26,7 @@ public sealed class EncodingBoundaryTests
     [InlineData(ReferenceServer.Redis70Server, "redis-7.0")]
     [InlineData(ReferenceServer.Redis88Server, "redis-8.8")]
     [InlineData(ReferenceServer.ValkeyServer, "valkey-9")]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task Values_go_both_ways_by_files_snapshots_and_payloads(string server, string format)
     {
         var kind = ReferenceServer.Of(server);

@@ -9,6 +9,7 @@ public sealed class MixedRedisSentinelQuorumTests
     [InlineData(2, 1, false)]
     [InlineData(1, 2, true)]
     [InlineData(0, 3, true)]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task A_killed_master_is_replaced_and_all_sentinels_and_replicas_agree_on_the_new_one(int ours, int redis, bool overOurNodes) =>
         await AssertReplacedAsync(ours, redis, overOurNodes);
 

@@ -10,6 +10,7 @@ public sealed class ShardCopyTests
     private const int Keys = 300;
 
     [LinuxFact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task Three_machines_run_three_shards_through_the_loss_of_one_and_back_them_up()
     {
         using var cluster = await StartedCluster.StartAsync(members: 3, new() { MinShards = 1 });

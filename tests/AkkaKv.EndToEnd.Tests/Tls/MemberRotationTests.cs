@@ -25,6 +25,7 @@ public sealed class MemberRotationTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [LinuxFact]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task The_old_token_and_password_open_nothing_afterwards_and_a_client_sees_no_error()
     {
         using var cluster = await StartedCluster.StartAsync();

@@ -27,6 +27,7 @@ public sealed class CutoverTests(ITestOutputHelper output) : ClusterCopyTestBase
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Suite", "Long")]
     public void No_slot_escapes_the_pause_to_a_shard_that_had_none(bool isMoveRunning)
     {
         StartBoth(Sharded(2));
@@ -72,6 +73,7 @@ public sealed class CutoverTests(ITestOutputHelper output) : ClusterCopyTestBase
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_standby_follows_the_search_indexes_and_the_comparison_finds_one_that_it_has_lost()
     {
         StartBoth(target: Sharded(2));
@@ -95,6 +97,7 @@ public sealed class CutoverTests(ITestOutputHelper output) : ClusterCopyTestBase
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void Masters_of_both_sides_may_die_during_the_comparison()
     {
         StartBoth(Sharded(2), Sharded(2));

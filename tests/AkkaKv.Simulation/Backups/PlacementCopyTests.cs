@@ -8,6 +8,7 @@ namespace AkkaKv.Simulation.Backups;
 public sealed class PlacementCopyTests(ITestOutputHelper output) : ClusterCopyTestBase(output)
 {
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_copy_follows_a_source_whose_rules_change_and_repairs_its_target()
     {
         StartBoth(Sharded(2), Sharded(3));
@@ -30,6 +31,7 @@ public sealed class PlacementCopyTests(ITestOutputHelper output) : ClusterCopyTe
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
+    [Trait("Suite", "Long")]
     public void A_copy_stays_equal_while_a_rule_moves_existing_keys(int shards)
     {
         StartBoth(Sharded(2) with { Shards = shards }, Sharded(3));
@@ -48,6 +50,7 @@ public sealed class PlacementCopyTests(ITestOutputHelper output) : ClusterCopyTe
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_copy_ends_when_the_rules_of_its_target_change()
     {
         StartBoth(target: Sharded(2));

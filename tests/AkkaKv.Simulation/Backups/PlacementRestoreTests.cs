@@ -13,6 +13,7 @@ public sealed class PlacementRestoreTests(ITestOutputHelper output) : RestoreJob
     internal static readonly string[] Writes = [.. Enumerable.Range(0, 10).SelectMany(i => (string[])[$"INCR bull:{i}", $"RPUSH rq:{i} a b", $"INCR key{i}"])];
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_restore_places_keys_by_the_rules_of_the_target()
     {
         Start(Sharded(2));

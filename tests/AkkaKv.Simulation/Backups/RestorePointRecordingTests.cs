@@ -56,6 +56,7 @@ public sealed class RestorePointRecordingTests(ITestOutputHelper output) : Backu
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_single_backup_gives_up_on_a_shard_that_stays_down_and_logs_it_once()
     {
         Start(TwoMasters);

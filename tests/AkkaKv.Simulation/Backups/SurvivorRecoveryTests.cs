@@ -15,6 +15,7 @@ public sealed class SurvivorRecoveryTests(ITestOutputHelper output) : ScriptedTe
     private SurvivorRecovery Recovery => field ??= new SurvivorRecovery(World);
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void One_of_three_machines_gives_back_keys_users_settings_functions_and_indexes()
     {
         Form(3);
@@ -42,6 +43,7 @@ public sealed class SurvivorRecoveryTests(ITestOutputHelper output) : ScriptedTe
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void The_successor_of_a_deposed_master_wins_although_its_log_is_shorter()
     {
         Form(3);
@@ -65,6 +67,7 @@ public sealed class SurvivorRecoveryTests(ITestOutputHelper output) : ScriptedTe
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void Every_shard_is_taken_in_and_a_missing_one_is_a_loss()
     {
         Form(3);
@@ -93,6 +96,7 @@ public sealed class SurvivorRecoveryTests(ITestOutputHelper output) : ScriptedTe
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void The_keys_of_a_move_survive_a_slot_map_that_does_not_have_its_end()
     {
         Form(3);
@@ -145,6 +149,7 @@ public sealed class SurvivorRecoveryTests(ITestOutputHelper output) : ScriptedTe
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_spare_and_directories_of_two_clusters_are_refused()
     {
         Form(4);

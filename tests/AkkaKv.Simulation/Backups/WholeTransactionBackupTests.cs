@@ -12,6 +12,7 @@ public sealed class WholeTransactionBackupTests(ITestOutputHelper output) : Clus
     private const string Archive = "/archive";
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void Every_restore_point_has_whole_transactions_across_shards()
     {
         StartBoth(Sharded(2), Sharded(2));

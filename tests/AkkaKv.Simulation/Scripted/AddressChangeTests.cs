@@ -41,6 +41,7 @@ public sealed class AddressChangeTests(ITestOutputHelper output) : ScriptedTestB
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_replica_does_not_follow_another_shards_master_that_has_taken_its_masters_address()
     {
         Form(6);

@@ -18,6 +18,7 @@ public sealed class BrokenLinkTests(ITestOutputHelper output) : ExactlyOnceTestB
     [Theory]
     [InlineData(3)]
     [InlineData(6)]
+    [Trait("Suite", "Long")]
     public void All_machines_serve_while_one_cannot_reach_a_master(int machines)
     {
         Form(machines);
@@ -113,6 +114,7 @@ public sealed class BrokenLinkTests(ITestOutputHelper output) : ExactlyOnceTestB
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void Large_values_and_slots_travel_through_relays()
     {
         StartWithPatientRouter(TwoShards);

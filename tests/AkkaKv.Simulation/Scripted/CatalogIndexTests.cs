@@ -268,6 +268,7 @@ public sealed class CatalogIndexTests(ITestOutputHelper output) : CatalogTestBas
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void Indexes_are_changed_and_searched_without_an_error_while_masters_hand_over()
     {
         StartWithCatalog(TwoShards);

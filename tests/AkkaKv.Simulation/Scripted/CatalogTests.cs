@@ -31,6 +31,7 @@ public sealed class CatalogTests(ITestOutputHelper output) : CatalogTestBase(out
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void Simultaneous_changes_through_two_routers_end_equal_at_all_nodes()
     {
         StartWithCatalog(TwoShards);
@@ -56,6 +57,7 @@ public sealed class CatalogTests(ITestOutputHelper output) : CatalogTestBase(out
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_user_is_revoked_while_a_shard_is_down_and_that_shard_never_serves_it()
     {
         StartWithCatalog(TwoShards with { DataTuning = DeclaredUser });
@@ -162,6 +164,7 @@ public sealed class CatalogTests(ITestOutputHelper output) : CatalogTestBase(out
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_wiped_node_waits_for_wiped_sentinels_to_recover_the_catalog()
     {
         StartWithCatalog(TwoShards);
@@ -283,6 +286,7 @@ public sealed class CatalogTests(ITestOutputHelper output) : CatalogTestBase(out
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void Libraries_are_loaded_and_deleted_without_an_error_while_masters_hand_over()
     {
         StartWithCatalog(TwoShards);

@@ -50,6 +50,7 @@ public sealed class ChangeFeedTests(ITestOutputHelper output) : CatalogTestBase(
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void Entries_outlast_a_restart_of_their_shard_while_that_of_the_stream_is_down()
     {
         StartWithCatalog(TwoShards);
@@ -104,6 +105,7 @@ public sealed class ChangeFeedTests(ITestOutputHelper output) : CatalogTestBase(
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_shard_delivers_a_large_outbox_while_it_takes_slots_from_that_of_the_stream()
     {
         const int Writes = 40;

@@ -69,6 +69,7 @@ public sealed class ChangedPasswordTests(ITestOutputHelper output) : PasswordCha
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_changed_password_replaces_the_one_that_a_sentinel_remembers()
     {
         Configure(Old);

@@ -50,6 +50,7 @@ public sealed class CoordinatedFailoverTests(ITestOutputHelper output) : Scripte
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void With_a_quorum_a_failover_whose_replica_is_late_ends_without_a_new_master_and_can_be_ordered_again()
     {
         Start(new() { DownAfterMs = 5_000 });
@@ -78,6 +79,7 @@ public sealed class CoordinatedFailoverTests(ITestOutputHelper output) : Scripte
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_failover_waits_until_the_master_and_its_successor_have_learned_the_id_of_a_new_cluster()
     {
         Launch(new() { HasQuorum = false });

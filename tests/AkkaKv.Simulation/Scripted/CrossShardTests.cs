@@ -204,6 +204,7 @@ public sealed class CrossShardTests(ITestOutputHelper output) : ExactlyOnceTestB
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void Transactions_run_once_and_whole_while_masters_die()
     {
         StartWithPatientRouter(TwoShards);

@@ -28,6 +28,7 @@ public sealed class DefinitionInTransactionTests(ITestOutputHelper output) : Exa
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void An_index_and_the_write_are_both_made_once_and_the_client_never_hears_that_the_index_existed()
     {
         StartWithPatientRouter(OneShard);

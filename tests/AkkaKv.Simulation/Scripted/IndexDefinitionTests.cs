@@ -91,6 +91,7 @@ public sealed class IndexDefinitionTests(ITestOutputHelper output) : ScriptedTes
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_shard_that_had_no_slots_has_the_definitions_of_the_source_when_it_serves_again()
     {
         Start(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2, AppendFsync = null, DownAfterMs = 30_000 });

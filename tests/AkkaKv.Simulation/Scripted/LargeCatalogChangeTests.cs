@@ -16,6 +16,7 @@ public sealed class LargeCatalogChangeTests(ITestOutputHelper output) : CatalogT
     private static readonly NetworkConditions SlowLinks = NetworkConditions.Calm with { MessageByteUs = 1 };
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_large_dictionary_on_slow_links_does_not_keep_users_from_being_changed()
     {
         StartWithCatalog(TwoShards with { Sentinels = 5 });
@@ -27,6 +28,7 @@ public sealed class LargeCatalogChangeTests(ITestOutputHelper output) : CatalogT
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void Each_sentinel_and_each_data_node_gets_a_large_change_once()
     {
         StartWithCatalog(TwoShards with { Sentinels = 5 });
@@ -39,6 +41,7 @@ public sealed class LargeCatalogChangeTests(ITestOutputHelper output) : CatalogT
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void New_voters_are_not_sent_a_large_catalog_again_while_it_is_on_its_way()
     {
         Start(RosterWorld.Plain);

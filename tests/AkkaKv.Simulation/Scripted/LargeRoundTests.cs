@@ -11,6 +11,7 @@ public sealed class LargeRoundTests(ITestOutputHelper output) : ExactlyOnceTestB
     private static readonly ClusterOptions TwoShards = new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2, AppendFsync = null };
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_value_that_is_too_large_for_another_shard_is_refused_and_stays()
     {
         StartWithPatientRouter(TwoShards);
@@ -59,6 +60,7 @@ public sealed class LargeRoundTests(ITestOutputHelper output) : ExactlyOnceTestB
     [Theory]
     [InlineData("{a}large", "shard2")]
     [InlineData("{b}large", "shard1")]
+    [Trait("Suite", "Long")]
     public void A_large_reply_reaches_the_client_without_entering_the_replication_stream(string key, string shard)
     {
         StartWithPatientRouter(TwoShards);

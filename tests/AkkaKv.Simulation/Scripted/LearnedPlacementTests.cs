@@ -50,6 +50,7 @@ public sealed class LearnedPlacementTests(ITestOutputHelper output) : LiveRouter
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void Pairs_of_fixed_keys_leave_rules_for_a_queue_and_then_nothing_moves()
     {
         Grow();
@@ -112,6 +113,7 @@ public sealed class LearnedPlacementTests(ITestOutputHelper output) : LiveRouter
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_group_that_outgrows_half_a_shard_is_dissolved_and_its_busy_part_is_gathered_again()
     {
         Grow(megabytes: 16);
@@ -129,6 +131,7 @@ public sealed class LearnedPlacementTests(ITestOutputHelper output) : LiveRouter
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_learned_rule_that_an_operator_removes_is_not_learned_again()
     {
         Grow();
@@ -159,6 +162,7 @@ public sealed class LearnedPlacementTests(ITestOutputHelper output) : LiveRouter
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_cluster_that_does_not_split_on_need_learns_nothing()
     {
         Start(RosterWorld.Plain);

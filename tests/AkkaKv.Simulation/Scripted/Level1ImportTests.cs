@@ -72,6 +72,7 @@ public sealed class Level1ImportTests(ITestOutputHelper output) : CatalogTestBas
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void Shards_serve_their_keys_but_refuse_changes_until_all_voters_have_started()
     {
         Start(TwoShards with { AppendFsync = "always" });

@@ -370,6 +370,7 @@ public sealed class LostRequestKindTests(ITestOutputHelper output) : ExactlyOnce
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void Large_replies_of_many_writes_are_all_kept()
     {
         StartWithPatientRouter(new());

@@ -12,6 +12,7 @@ public sealed class LostShardTests(ITestOutputHelper output) : ScriptedTestBase(
     private static readonly ClusterOptions TwoShards = new() { Layout = DataNodeLayout.FoundShards, Shards = 2 };
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void Wiped_nodes_take_the_slots_of_their_removed_shards_although_the_sentinels_have_restarted()
     {
         Start(TwoShards);
@@ -92,6 +93,7 @@ public sealed class LostShardTests(ITestOutputHelper output) : ScriptedTestBase(
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void After_an_accepted_loss_a_majority_of_the_members_serves_although_one_of_them_was_to_be_replaced()
     {
         Start(new() { Layout = DataNodeLayout.FoundShards, SentinelTuning = ["sentinel.replace-after=2s"] });

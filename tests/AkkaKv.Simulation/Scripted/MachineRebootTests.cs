@@ -31,6 +31,7 @@ public sealed class MachineRebootTests(ITestOutputHelper output) : GrowthTestBas
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void No_slots_move_to_a_machine_while_it_is_away()
     {
         Grow(megabytes: [16, 16, 16, 16]);

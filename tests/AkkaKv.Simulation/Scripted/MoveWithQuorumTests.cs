@@ -34,6 +34,7 @@ public sealed class MoveWithQuorumTests(ITestOutputHelper output) : ScriptedTest
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_move_fails_when_too_many_writes_wait_for_a_slow_target()
     {
         Start(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2, AppendFsync = null, MaxMemoryBytes = 256 << 20 });

@@ -24,6 +24,7 @@ public sealed class PendingCatalogWriteTests(ITestOutputHelper output) : Catalog
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Suite", "Long")]
     public void A_transaction_stands_or_falls_whole_when_its_router_dies(bool masterDiesToo)
     {
         StartWithCatalog(OneShard);
@@ -49,6 +50,7 @@ public sealed class PendingCatalogWriteTests(ITestOutputHelper output) : Catalog
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Suite", "Long")]
     public void A_transaction_stands_or_falls_whole_when_its_master_loses_the_sentinels(bool diesToo)
     {
         StartWithCatalog(OneShard);
@@ -120,6 +122,7 @@ public sealed class PendingCatalogWriteTests(ITestOutputHelper output) : Catalog
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_transaction_that_cannot_be_repeated_stands_or_falls_whole_when_its_master_dies()
     {
         StartWithCatalog(OneShard);
@@ -139,6 +142,7 @@ public sealed class PendingCatalogWriteTests(ITestOutputHelper output) : Catalog
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_transaction_that_the_catalog_has_no_room_for_makes_no_writes_and_a_script_gets_the_error()
     {
         StartWithCatalog(OneShard);
@@ -166,6 +170,7 @@ public sealed class PendingCatalogWriteTests(ITestOutputHelper output) : Catalog
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_change_of_a_script_is_at_every_node_when_it_is_answered_and_no_failover_undoes_it()
     {
         StartWithCatalog(OneShard);

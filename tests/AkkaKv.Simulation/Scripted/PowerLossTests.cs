@@ -215,6 +215,7 @@ public sealed class PowerLossTests(ITestOutputHelper output) : ScriptedTestBase(
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_hole_in_an_older_part_of_a_log_needs_an_operator()
     {
         Form(3);
@@ -251,6 +252,7 @@ public sealed class PowerLossTests(ITestOutputHelper output) : ScriptedTestBase(
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_move_whose_target_cannot_fsync_holds_the_clients_for_two_seconds_at_most()
     {
         Form(3);

@@ -33,6 +33,7 @@ public sealed class RandomScriptTests(ITestOutputHelper output) : ExactlyOnceTes
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
+    [Trait("Suite", "Long")]
     public void Scripts_with_undeclared_keys_answer_as_one_server_through_kills_and_moves(int seed)
     {
         StartWithPatientRouter(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2 });

@@ -31,6 +31,7 @@ public sealed class Redis810CommandTests(ITestOutputHelper output) : ExactlyOnce
     [Theory]
     [InlineData(2)]
     [InlineData(3)]
+    [Trait("Suite", "Long")]
     public void Keys_on_different_shards_give_the_replies_and_data_of_keys_on_one(int protocol)
     {
         StartWithPatientRouter(ThreeShards);

@@ -13,6 +13,7 @@ public sealed class RemoteCallTests(ITestOutputHelper output) : ExactlyOnceTestB
     [InlineData("EVAL redis.call('ZADD',KEYS[2],1,redis.call('RPOP',KEYS[1])) 2 {b}waiting {a}active")]
     [InlineData("EVAL redis.call('RPOPLPUSH',KEYS[2],KEYS[1]) 2 {b}waiting {a}waiting")]
     [InlineData("MULTI | LPUSH {b}waiting new | LPUSH {a}waiting new | RPOPLPUSH {a}waiting {b}waiting | EXEC")]
+    [Trait("Suite", "Long")]
     public void Moving_one_job_sends_no_queue(string move)
     {
         var client = StartAndConnect();
@@ -89,6 +90,7 @@ public sealed class RemoteCallTests(ITestOutputHelper output) : ExactlyOnceTestB
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_script_sums_ten_thousand_undeclared_keys_in_a_few_runs()
     {
         var client = StartAndConnect();
@@ -103,6 +105,7 @@ public sealed class RemoteCallTests(ITestOutputHelper output) : ExactlyOnceTestB
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_script_gets_copies_only_after_many_dependent_calls_for_the_same_keys()
     {
         var client = StartAndConnect();
@@ -117,6 +120,7 @@ public sealed class RemoteCallTests(ITestOutputHelper output) : ExactlyOnceTestB
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_script_gets_copies_when_its_replies_take_too_much_memory()
     {
         var client = StartAndConnect();
@@ -129,6 +133,7 @@ public sealed class RemoteCallTests(ITestOutputHelper output) : ExactlyOnceTestB
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_script_whose_locks_would_take_too_much_memory_has_no_effect()
     {
         var client = StartAndConnect();

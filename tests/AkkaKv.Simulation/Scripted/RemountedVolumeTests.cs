@@ -10,6 +10,7 @@ public sealed class RemountedVolumeTests(ITestOutputHelper output) : ScriptedTes
     private const string Doubt = "its volume may have been mounted again";
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_shard_waits_for_the_only_node_that_is_sure_to_have_the_last_writes()
     {
         Start(new());

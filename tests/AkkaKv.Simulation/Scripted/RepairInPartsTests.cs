@@ -20,6 +20,7 @@ public sealed class RepairInPartsTests(ITestOutputHelper output) : GrowthTestBas
     [InlineData(Departure.Dies)]
     [InlineData(Departure.DiesAndIsRemoved)]
     [InlineData(Departure.IsRemoved)]
+    [Trait("Suite", "Long")]
     public void Five_machines_take_over_from_a_sixth_although_none_has_room_for_its_shard(Departure departure)
     {
         FormTwoShards(megabytes: 13);
@@ -50,6 +51,7 @@ public sealed class RepairInPartsTests(ITestOutputHelper output) : GrowthTestBas
     [InlineData(1)]
     [InlineData(4)]
     [InlineData(1, 2, 3, 4, 5)]
+    [Trait("Suite", "Long")]
     public void A_repair_ends_well_if_machines_restart_while_a_part_moves(params int[] restarted)
     {
         Options = Options with { Workload = new() { Kinds = [WorkloadKind.Queue, WorkloadKind.Scripts], RequestsPerSecond = 5, DirectShare = 0 } };
@@ -91,6 +93,7 @@ public sealed class RepairInPartsTests(ITestOutputHelper output) : GrowthTestBas
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_shard_that_the_other_machines_cannot_hold_stays_as_it_is_and_takes_no_keys_that_have_all_copies()
     {
         FormTwoShards(megabytes: 18);
@@ -111,6 +114,7 @@ public sealed class RepairInPartsTests(ITestOutputHelper output) : GrowthTestBas
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void The_status_says_when_a_removal_would_allow_a_repair_and_promises_no_room_once_nothing_moves()
     {
         FormTwoShards(megabytes: 14.4);

@@ -60,6 +60,7 @@ public sealed class RoundTimeTests(ITestOutputHelper output) : ExactlyOnceTestBa
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_transaction_reads_all_its_keys_at_one_time()
     {
         StartWithPatientRouter(ThreeShards);

@@ -19,6 +19,7 @@ public sealed class RouterSessionTests(ITestOutputHelper output) : SessionCompar
     private const int SessionsDefault = 12;
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void Clients_notice_nothing_of_slots_that_move() =>
         Compare(Shards, ClusterDisturbance.Moves, upheavals => upheavals.Repeat(100, upheavals.MoveSlot));
 
@@ -31,6 +32,7 @@ public sealed class RouterSessionTests(ITestOutputHelper output) : SessionCompar
     });
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void Clients_notice_nothing_of_a_single_master_that_hands_over() =>
         Compare(OneMaster with { HasPassword = true }, ClusterDisturbance.Handovers, upheavals => upheavals.Repeat(400, upheavals.HandOver));
 
@@ -42,6 +44,7 @@ public sealed class RouterSessionTests(ITestOutputHelper output) : SessionCompar
     });
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void Clients_get_only_documented_errors_when_masters_are_killed() =>
         Compare(Shards with { DownAfterMs = 500 }, ClusterDisturbance.Crashes, upheavals => upheavals.Repeat(500, upheavals.KillMaster));
 

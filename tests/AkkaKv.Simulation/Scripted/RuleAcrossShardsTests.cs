@@ -40,6 +40,7 @@ public sealed partial class RuleAcrossShardsTests(ITestOutputHelper output) : Ex
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
+    [Trait("Suite", "Long")]
     public void Random_commands_answer_as_one_server_through_kills_and_moves(int seed)
     {
         StartWithPatientRouter(TwoShards);

@@ -27,6 +27,7 @@ public sealed class SavedClusterSettingsTests(ITestOutputHelper output) : Script
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_shard_that_replaces_a_lost_one_gets_the_saved_values()
     {
         StartWithSavedValues(shards: 2);

@@ -10,6 +10,7 @@ public sealed class ScriptScoutTests(ITestOutputHelper output) : ExactlyOnceTest
     private const string Count = "redis.call('INCR', '{a}count') redis.call('INCR', '{b}count')";
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_chain_of_ten_thousand_keys_takes_few_runs_and_records_although_the_script_writes()
     {
         var client = StartWithChain(10_000);
@@ -94,6 +95,7 @@ public sealed class ScriptScoutTests(ITestOutputHelper output) : ExactlyOnceTest
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_queue_of_requests_outlasts_all_timeouts_behind_a_healthy_script()
     {
         var script = BeginSlowly(StartWithChain(800));
@@ -112,6 +114,7 @@ public sealed class ScriptScoutTests(ITestOutputHelper output) : ExactlyOnceTest
     [Theory]
     [InlineData("shard1")]
     [InlineData("shard2")]
+    [Trait("Suite", "Long")]
     public void A_script_runs_once_if_a_master_dies_during_its_scout(string shard)
     {
         var client = StartWithChain(400);

@@ -33,6 +33,7 @@ public sealed class SerializableTransactionTests(ITestOutputHelper output) : Tra
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_router_that_has_just_started_splits_nothing_and_its_death_leaves_prefixes()
     {
         StartWithTransactions(TwoShards with { Routers = 1 }, clients: 8, meanPauseMs: 5, checksPrefixes: true);
@@ -48,6 +49,7 @@ public sealed class SerializableTransactionTests(ITestOutputHelper output) : Tra
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void Transactions_on_three_shards_survive_the_death_of_each_master_and_of_all_nodes()
     {
         StartWithTransactions(TwoShards with { Shards = 3, AppendFsync = "always" }, clients: 6);

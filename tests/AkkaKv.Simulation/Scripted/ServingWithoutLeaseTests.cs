@@ -249,6 +249,7 @@ public sealed class ServingWithoutLeaseTests(ITestOutputHelper output) : Scripte
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_move_that_is_paused_for_lack_of_a_lease_fails_when_too_many_writes_wait()
     {
         var source = StartSlowMove();

@@ -36,6 +36,7 @@ public sealed class ShardCopyTests(ITestOutputHelper output) : GrowthTestBase(ou
     [Theory]
     [InlineData(EvictionPolicy.NoEviction)]
     [InlineData(EvictionPolicy.AllKeysLru)]
+    [Trait("Suite", "Long")]
     internal void A_bulk_load_that_only_four_machines_can_hold_is_neither_refused_nor_evicted(EvictionPolicy eviction)
     {
         Grow(megabytes: [16, 16, 16, 16], eviction);
@@ -52,6 +53,7 @@ public sealed class ShardCopyTests(ITestOutputHelper output) : GrowthTestBase(ou
     [InlineData(1)]
     [InlineData(10)]
     [InlineData(50)]
+    [Trait("Suite", "Long")]
     public void A_bulk_load_is_not_refused_when_a_fourth_machine_joins_three_that_are_nearly_full(int keysPerCommand)
     {
         Grow(megabytes: [16, 16, 16]);
@@ -65,6 +67,7 @@ public sealed class ShardCopyTests(ITestOutputHelper output) : GrowthTestBase(ou
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_slowed_pipeline_outlasts_the_routers_timeout_and_several_moves()
     {
         Options = Options with { DataTuning = ["router.park-timeout=2s"] };
@@ -93,6 +96,7 @@ public sealed class ShardCopyTests(ITestOutputHelper output) : GrowthTestBase(ou
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_filling_master_that_takes_slots_goes_on_slowing_a_bulk_load()
     {
         Grow(megabytes: [16, 16, 16]);
@@ -107,6 +111,7 @@ public sealed class ShardCopyTests(ITestOutputHelper output) : GrowthTestBase(ou
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_full_cache_grows_with_a_fourth_machine_and_no_machine_exceeds_its_limit()
     {
         Grow(megabytes: [12, 12, 12], EvictionPolicy.AllKeysLru);
@@ -135,6 +140,7 @@ public sealed class ShardCopyTests(ITestOutputHelper output) : GrowthTestBase(ou
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void Copies_and_masters_spread_over_machines_that_join_and_shards_merge_when_they_leave()
     {
         FormShards(3);
@@ -176,6 +182,7 @@ public sealed class ShardCopyTests(ITestOutputHelper output) : GrowthTestBase(ou
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void Unequal_machines_fill_grow_to_seven_lose_one_and_shrink_to_three_while_clients_work()
     {
         Options = Options with
@@ -216,6 +223,7 @@ public sealed class ShardCopyTests(ITestOutputHelper output) : GrowthTestBase(ou
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void Eight_masters_of_one_machine_fail_over_in_less_than_twice_the_time_of_one()
     {
         Grow(megabytes: [200, 200, 200]);
@@ -254,6 +262,7 @@ public sealed class ShardCopyTests(ITestOutputHelper output) : GrowthTestBase(ou
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_dead_machines_copies_are_replaced_on_machines_that_have_others()
     {
         FormShards(3, machines: 4);
@@ -319,6 +328,7 @@ public sealed class ShardCopyTests(ITestOutputHelper output) : GrowthTestBase(ou
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_new_maxmemory_holds_for_all_copies_of_a_machine_and_their_masters_keep_to_it()
     {
         FormShards(3);

@@ -13,6 +13,7 @@ public sealed class SharedMachineOperationTests(ITestOutputHelper output) : Grow
     private HealthProblem? FullMemory => Status.Problems.SingleOrDefault(problem => problem.Kind is "memory_full" or "memory_low");
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void The_status_names_the_full_machine_and_not_those_of_the_masters()
     {
         FormShards(2);
@@ -42,6 +43,7 @@ public sealed class SharedMachineOperationTests(ITestOutputHelper output) : Grow
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void The_status_says_that_room_is_being_made_once_a_machine_has_joined()
     {
         Grow(megabytes: [12, 12, 12]);
@@ -63,6 +65,7 @@ public sealed class SharedMachineOperationTests(ITestOutputHelper output) : Grow
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_copy_that_has_moved_leaves_no_files_but_those_of_earlier_times_stay()
     {
         FormShards(3);
@@ -100,6 +103,7 @@ public sealed class SharedMachineOperationTests(ITestOutputHelper output) : Grow
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void Machines_go_on_sharing_their_shards_when_split_on_need_is_turned_off()
     {
         FormShards(3, machines: 4);

@@ -43,6 +43,7 @@ public sealed class SplitOnNeedTests(ITestOutputHelper output) : GrowthTestBase(
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void Waiting_requests_of_many_clients_neither_fill_the_shard_nor_delay_a_small_write()
     {
         Grow(megabytes: [24, 24, 24, 24, 24, 24]);
@@ -77,6 +78,7 @@ public sealed class SplitOnNeedTests(ITestOutputHelper output) : GrowthTestBase(
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Suite", "Long")]
     public void Smaller_machines_take_what_fits_from_a_full_cluster(bool splitsOnNeed)
     {
         Grow(megabytes: [16, 16, 16], splitsOnNeed: splitsOnNeed);
@@ -91,6 +93,7 @@ public sealed class SplitOnNeedTests(ITestOutputHelper output) : GrowthTestBase(
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_copy_leaves_a_small_machine_for_a_larger_one_instead_of_a_split()
     {
         Grow(megabytes: [40, 40, 8]);
@@ -103,6 +106,7 @@ public sealed class SplitOnNeedTests(ITestOutputHelper output) : GrowthTestBase(
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_machine_is_removed_only_once_the_others_have_room()
     {
         Grow(megabytes: [12, 12, 12, 12, 12, 12]);

@@ -91,6 +91,7 @@ public sealed class UndeclaredKeyTests(ITestOutputHelper output) : ExactlyOnceTe
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_script_names_its_keys_after_random_members()
     {
         const string Take = "for _, id in ipairs(redis.call('SPOP', ARGV[1], 19)) do redis.call('INCR', id) end return 1";
@@ -151,6 +152,7 @@ public sealed class UndeclaredKeyTests(ITestOutputHelper output) : ExactlyOnceTe
     [Theory]
     [InlineData("runs = runs + 1 redis.call('INCR', '{a}' .. runs)")]
     [InlineData("for _ = 1, 20 do runs = runs + 1 redis.call('SET', 'g' .. runs, 1) end")]
+    [Trait("Suite", "Long")]
     public void A_script_that_always_needs_another_key_ends_without_an_effect(string calls)
     {
         StartWithPatientRouter(TwoShards);
@@ -187,6 +189,7 @@ public sealed class UndeclaredKeyTests(ITestOutputHelper output) : ExactlyOnceTe
     [InlineData(1, "")]
     [InlineData(2, "shard1")]
     [InlineData(3, "shard2")]
+    [Trait("Suite", "Long")]
     public void No_request_of_a_pipeline_is_refused_or_overtakes_a_script_that_leaves_its_shard_for_the_first_time(int seed, string victim)
     {
         StartWithPatientRouter(TwoShards);
@@ -239,6 +242,7 @@ public sealed class UndeclaredKeyTests(ITestOutputHelper output) : ExactlyOnceTe
     [Theory]
     [InlineData(40, "")]
     [InlineData(3, "shard1 shard2 shard2 shard1")]
+    [Trait("Suite", "Long")]
     public void Scripts_that_name_keys_after_a_counter_run_once_and_whole(int clients, string victims)
     {
         StartWithPatientRouter(TwoShards);

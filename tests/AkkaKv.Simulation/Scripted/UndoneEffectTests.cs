@@ -18,6 +18,7 @@ public sealed class UndoneEffectTests(ITestOutputHelper output) : ExactlyOnceTes
     private readonly List<string> _heard = [];
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_script_runs_whole_in_the_first_seconds_of_a_cluster()
     {
         const int Clients = 300;

@@ -29,6 +29,7 @@ public sealed class StandbyBacklogTests(ITestOutputHelper output) : StandbyTestB
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void The_writes_are_not_kept_for_a_former_primary_that_stays_away()
     {
         SwitchAndWrite();

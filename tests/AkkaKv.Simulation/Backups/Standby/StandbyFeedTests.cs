@@ -13,6 +13,7 @@ public sealed class StandbyFeedTests(ITestOutputHelper output) : StandbyTestBase
     [Theory]
     [InlineData(false, 2)]
     [InlineData(true, 3)]
+    [Trait("Suite", "Long")]
     public void A_feed_has_each_change_once_across_switches(bool usesTransactions, int westShards)
     {
         StartBoth(east: Sharded(3), west: Sharded(westShards));
@@ -36,6 +37,7 @@ public sealed class StandbyFeedTests(ITestOutputHelper output) : StandbyTestBase
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_switch_waits_for_the_entries_in_outboxes()
     {
         var (command, cut) = DemoteWithWaitingEntries();
@@ -48,6 +50,7 @@ public sealed class StandbyFeedTests(ITestOutputHelper output) : StandbyTestBase
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Suite", "Long")]
     public void A_feed_that_stalls_after_the_demotion_calls_the_switch_off(bool killsFollower)
     {
         var (command, cut) = DemoteWithWaitingEntries();
@@ -77,6 +80,7 @@ public sealed class StandbyFeedTests(ITestOutputHelper output) : StandbyTestBase
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_late_request_of_a_switch_that_was_called_off_changes_no_role()
     {
         var (command, cut) = DemoteWithWaitingEntries();
@@ -92,6 +96,7 @@ public sealed class StandbyFeedTests(ITestOutputHelper output) : StandbyTestBase
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_stalled_feed_stops_a_switch_before_the_demotion()
     {
         StartBoth();
@@ -108,6 +113,7 @@ public sealed class StandbyFeedTests(ITestOutputHelper output) : StandbyTestBase
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_standby_follows_the_rules_and_adds_no_entries()
     {
         StartBoth(west: Sharded(3));
@@ -129,6 +135,7 @@ public sealed class StandbyFeedTests(ITestOutputHelper output) : StandbyTestBase
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_forced_promotion_leaves_a_gap_and_the_old_outboxes_are_never_delivered()
     {
         StartBoth();

@@ -9,6 +9,7 @@ namespace AkkaKv.Simulation.Backups.Standby;
 public sealed class StandbyFollowingTests(ITestOutputHelper output) : StandbyTestBase(output)
 {
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_standby_serves_reads_and_refuses_every_kind_of_write()
     {
         StartBoth();
@@ -29,6 +30,7 @@ public sealed class StandbyFollowingTests(ITestOutputHelper output) : StandbyTes
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void The_role_and_the_position_outlast_a_failover_and_a_restart_of_the_whole_standby()
     {
         StartBoth(west: Sharded(2) with { AppendFsync = "always" });
@@ -53,6 +55,7 @@ public sealed class StandbyFollowingTests(ITestOutputHelper output) : StandbyTes
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_standby_keeps_up_with_a_full_cache_that_has_the_same_limit()
     {
         var cache = Sharded(1) with { MaxMemoryBytes = 8 << 20, Eviction = EvictionPolicy.AllKeysLru, DataTuning = ["replication.backlog-size=1m"] };
@@ -76,6 +79,7 @@ public sealed class StandbyFollowingTests(ITestOutputHelper output) : StandbyTes
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_new_shard_of_the_standby_refuses_writes_and_gets_its_keys()
     {
         Start(Sharded(1));
@@ -99,6 +103,7 @@ public sealed class StandbyFollowingTests(ITestOutputHelper output) : StandbyTes
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_follower_that_is_killed_at_any_moment_is_succeeded_without_a_snapshot()
     {
         StartBoth(west: Sharded(3));
@@ -134,6 +139,7 @@ public sealed class StandbyFollowingTests(ITestOutputHelper output) : StandbyTes
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void Two_followers_at_once_apply_each_write_once()
     {
         StartBoth();
@@ -148,6 +154,7 @@ public sealed class StandbyFollowingTests(ITestOutputHelper output) : StandbyTes
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_resumed_follower_gets_through_a_failover_and_a_slot_move_of_the_primary()
     {
         StartBoth();
@@ -170,6 +177,7 @@ public sealed class StandbyFollowingTests(ITestOutputHelper output) : StandbyTes
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_key_expires_at_the_standby_only_when_it_does_at_the_primary()
     {
         StartBoth();
@@ -187,6 +195,7 @@ public sealed class StandbyFollowingTests(ITestOutputHelper output) : StandbyTes
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_cluster_with_keys_becomes_a_standby_only_with_replace_and_only_of_a_primary_that_has_named_it()
     {
         StartBoth();

@@ -15,6 +15,7 @@ public sealed class StandbyPlacementTests(ITestOutputHelper output) : StandbyTes
     [Theory]
     [InlineData(2)]
     [InlineData(3)]
+    [Trait("Suite", "Long")]
     public void Rules_change_under_writes_while_the_standby_keeps_its_other_keys_and_can_switch(int shards)
     {
         var follower = PairAndWatch(shards);

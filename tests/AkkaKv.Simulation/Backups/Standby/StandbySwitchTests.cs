@@ -63,6 +63,7 @@ public sealed class StandbySwitchTests(ITestOutputHelper output) : StandbyTestBa
 
     [Theory]
     [MemberData(nameof(Kills))]
+    [Trait("Suite", "Long")]
     public void A_kill_at_any_step_leaves_no_two_primaries_and_the_switch_ends(string victim, int moment)
     {
         StartBoth();
@@ -107,6 +108,7 @@ public sealed class StandbySwitchTests(ITestOutputHelper output) : StandbyTestBa
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_master_that_misses_the_demotion_holds_the_switch_up()
     {
         StartBoth();
@@ -191,6 +193,7 @@ public sealed class StandbySwitchTests(ITestOutputHelper output) : StandbyTestBa
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_client_that_waits_at_the_old_primary_pops_nothing()
     {
         StartBoth();
@@ -211,6 +214,7 @@ public sealed class StandbySwitchTests(ITestOutputHelper output) : StandbyTestBa
     [InlineData(100, false)]
     [InlineData(10_000, false)]
     [InlineData(100, true)]
+    [Trait("Suite", "Long")]
     public void With_50_ms_each_way_between_the_regions_writes_pause_for_under_two_seconds(int keys, bool hasFeed)
     {
         StartBoth();
@@ -234,6 +238,7 @@ public sealed class StandbySwitchTests(ITestOutputHelper output) : StandbyTestBa
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void The_request_of_a_killed_command_does_not_take_effect_later()
     {
         StartBoth();
@@ -252,6 +257,7 @@ public sealed class StandbySwitchTests(ITestOutputHelper output) : StandbyTestBa
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_switch_back_waits_until_the_former_primary_follows()
     {
         StartBoth();
@@ -269,6 +275,7 @@ public sealed class StandbySwitchTests(ITestOutputHelper output) : StandbyTestBa
     [Theory]
     [InlineData("STANDBY\r\n$4\r\nROLE")]
     [InlineData("STANDBY\r\n$7\r\nINDEXES")]
+    [Trait("Suite", "Long")]
     public void A_follower_that_was_frozen_just_after_a_switch_repeats_no_write(string lastRequest)
     {
         StartBoth();
@@ -296,6 +303,7 @@ public sealed class StandbySwitchTests(ITestOutputHelper output) : StandbyTestBa
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_switch_that_cannot_begin_is_taken_back()
     {
         StartBoth();
@@ -313,6 +321,7 @@ public sealed class StandbySwitchTests(ITestOutputHelper output) : StandbyTestBa
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Suite", "Long")]
     public void A_forced_promotion_ends_at_a_whole_point_and_the_old_side_archives_its_unsent_writes(bool isFollowerNew)
     {
         StartBoth();
@@ -346,6 +355,7 @@ public sealed class StandbySwitchTests(ITestOutputHelper output) : StandbyTestBa
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_standby_without_a_whole_point_is_promoted_only_on_request()
     {
         StartBoth();

@@ -7,6 +7,7 @@ namespace AkkaKv.Simulation.Backups.Standby;
 public sealed class StandbyUserTests(ITestOutputHelper output) : StandbyTestBase(output)
 {
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_new_follower_catches_up_with_the_users()
     {
         StartBoth();
@@ -23,6 +24,7 @@ public sealed class StandbyUserTests(ITestOutputHelper output) : StandbyTestBase
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_switch_brings_the_last_changes_of_users_and_keeps_the_logins_of_the_pair()
     {
         StartBoth();

@@ -49,6 +49,7 @@ public sealed class DownMachineAdviceTests(ITestOutputHelper output) : MachineAd
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_dead_spare_is_a_warning_and_is_started_or_removed()
     {
         Form(4);
@@ -87,6 +88,7 @@ public sealed class DownMachineAdviceTests(ITestOutputHelper output) : MachineAd
     [InlineData(3, 2, 3)]
     [InlineData(3, 1, 2)]
     [InlineData(6, 4, 5)]
+    [Trait("Suite", "Long")]
     public void A_lost_majority_is_one_problem_and_no_loss_is_accepted_for_it(int machines, int first, int second)
     {
         Form(machines);
@@ -127,6 +129,7 @@ public sealed class DownMachineAdviceTests(ITestOutputHelper output) : MachineAd
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void After_a_loss_of_power_the_loss_is_accepted_without_a_machine_that_is_gone()
     {
         Form(3);
@@ -156,6 +159,7 @@ public sealed class DownMachineAdviceTests(ITestOutputHelper output) : MachineAd
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Suite", "Long")]
     public void A_shard_whose_majority_has_lost_its_disks_goes_on_with_the_last_copy(bool isMasterLeft)
     {
         Form(6);
@@ -176,6 +180,7 @@ public sealed class DownMachineAdviceTests(ITestOutputHelper output) : MachineAd
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_shard_that_has_lost_all_its_disks_is_given_up()
     {
         Form(6);
@@ -200,6 +205,7 @@ public sealed class DownMachineAdviceTests(ITestOutputHelper output) : MachineAd
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_shard_whose_machines_have_lost_a_file_goes_on_when_the_loss_is_accepted()
     {
         Form(3);

@@ -43,6 +43,7 @@ public sealed class NetworkAdviceTests(ITestOutputHelper output) : MachineAdvice
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_machine_that_does_not_reach_the_master()
     {
         Form(3);
@@ -137,6 +138,7 @@ public sealed class NetworkAdviceTests(ITestOutputHelper output) : MachineAdvice
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void Keys_that_wait_for_another_shard()
     {
         Form(6);

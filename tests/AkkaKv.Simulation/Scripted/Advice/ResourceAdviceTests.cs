@@ -38,6 +38,7 @@ public sealed class ResourceAdviceTests(ITestOutputHelper output) : MachineAdvic
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_feed_whose_stream_has_another_type_goes_on_when_that_key_is_deleted()
     {
         Form(3, RosterWorld.Plain);
@@ -53,6 +54,7 @@ public sealed class ResourceAdviceTests(ITestOutputHelper output) : MachineAdvic
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void Memory_that_is_full_of_a_feeds_consumer_groups_gets_room()
     {
         Form(3, RosterWorld.Plain with { MaxMemoryBytes = 8 * Megabyte, DataTuning = ["replication.backlog-size=256K"] });
@@ -103,6 +105,7 @@ public sealed class ResourceAdviceTests(ITestOutputHelper output) : MachineAdvic
     [InlineData("more memory")]
     [InlineData("join more machines")]
     [InlineData("command raises the limit")]
+    [Trait("Suite", "Long")]
     public void Full_memory_gets_room(string advice)
     {
         Form(3, RosterWorld.Plain with { MaxMemoryBytes = 8 * Megabyte, DataTuning = ["replication.backlog-size=256K"] });
@@ -160,6 +163,7 @@ public sealed class ResourceAdviceTests(ITestOutputHelper output) : MachineAdvic
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_stalled_machine_recovers_by_itself_and_dates_a_later_failover_truly()
     {
         Form(3);
@@ -196,6 +200,7 @@ public sealed class ResourceAdviceTests(ITestOutputHelper output) : MachineAdvic
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void The_clusters_own_links_and_requests_are_not_counted()
     {
         // The simulator has one connection to each of the two masters, and asks them twice a second.

@@ -44,6 +44,7 @@ public sealed class SettingAdviceTests(ITestOutputHelper output) : MachineAdvice
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_zone_that_is_down_is_started_again_rather_than_added()
     {
         Form(6, RosterWorld.Plain with { Zones = "abc", SplitsOnNeed = true }, shards: 1);
@@ -114,6 +115,7 @@ public sealed class SettingAdviceTests(ITestOutputHelper output) : MachineAdvice
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void Keys_of_another_shard_are_removed()
     {
         Form(6);
@@ -134,6 +136,7 @@ public sealed class SettingAdviceTests(ITestOutputHelper output) : MachineAdvice
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_shard_that_the_voters_were_told_to_forget_is_started_again()
     {
         Form(6);

@@ -8,6 +8,7 @@ public sealed class WorkloadTests(ITestOutputHelper output)
     private const long RunMs = 60_000;
 
     [Fact]
+    [Trait("Suite", "Long")]
     public void A_correct_server_with_faults_causes_no_violation()
     {
         var runs = Enumerable.Range(1, 12).Select(seed => Run((ulong)seed)).ToList();
