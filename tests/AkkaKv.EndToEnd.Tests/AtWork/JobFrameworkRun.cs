@@ -11,6 +11,12 @@ internal sealed class JobFrameworkRun : IDisposable
 
     private const int LineLength = 9;
 
+    /// <summary>
+    /// Sidekiq logs this after five pings in a row of more than 50 ms. Here that measures how long the balancer and the members wait for a processor, which
+    /// they share with all workers. The benchmarks measure latency.
+    /// </summary>
+    private const string SlowPingWarning = "Your Redis network connection is performing extremely poorly";
+
     private readonly TestDirectory _directory = new();
     private readonly string _log;
     private readonly TestProcess _producer;
@@ -93,7 +99,8 @@ internal sealed class JobFrameworkRun : IDisposable
 
     private static string Line(int job) => $"{job:D8}";
 
-    private static bool IsComplaint(string line) => Regex.IsMatch(line, "(?i:error|exception|traceback|reconnect|retry|failed)|WARN|CRITICAL");
+    private static bool IsComplaint(string line) =>
+        Regex.IsMatch(line, "(?i:error|exception|traceback|reconnect|retry|failed)|WARN|CRITICAL") && !line.Contains(SlowPingWarning, StringComparison.Ordinal);
 
     private void Check(bool condition, string problem)
     {
