@@ -11,7 +11,7 @@ public static class TestSuiteTraits
     /// </summary>
     public const string Core = "Core";
 
-    /// <summary>The suite of slow variants of other tests. <c>.ci/run</c> runs one share; the Cake target of this name runs all.</summary>
+    /// <summary>The suite of the slowest tests. <c>.ci/run</c> runs one share; the Cake target of this name runs all.</summary>
     public const string Long = "Long";
 
     /// <summary>The tests of a <see cref="StartedCluster"/>. <c>.ci/run</c> starts them when its background work has ended.</summary>
