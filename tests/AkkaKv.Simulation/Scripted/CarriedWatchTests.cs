@@ -180,26 +180,14 @@ public sealed class CarriedWatchTests(ITestOutputHelper output) : ExactlyOnceTes
             })));
     }
 
-    /// <summary>While the target lags, the source holds and releases requests in turns of 5 ms. The target catches up in either kind of turn.</summary>
     [Theory]
-    [InlineData(800)]
-    [InlineData(805)]
+    [MemberData(nameof(ThrottlingLagsMs))]
     public void A_slot_move_that_has_throttled_its_clients_lets_them_end_their_transactions(int lagMs)
     {
         StartWithPatientRouter(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2 });
-        var (client, hasLagged) = (Connect(Router), false);
+        var client = Connect(Router);
         Assert.Equal("OK OK", Send(client, "SET {a}w 1 | WATCH {a}w"));
-        World.Fabric.Sent += (end, bytes) =>
-        {
-            if (!hasLagged && end.Peer.Host == Node(1).Address && bytes.IndexOf("{a}w"u8) >= 0)
-            {
-                hasLagged = true;
-                end.Peer.Stall(durationUs: 1_000 * lagMs);
-            }
-        };
-        Assert.Equal("OK", Ask(Node(4), "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "15495", "15495", "NODE", Ask(Node(1), "CLUSTER", "MYID")));
-        Await("the copy", () => hasLagged);
-        World.Run(lagMs + 100);
+        BeginThrottledMove(Node(4), Node(1), "{a}w", lagMs);
 
         var startMs = World.Queue.NowMs;
         Assert.Equal("OK QUEUED 2", Send(client, "MULTI | INCR {a}w | EXEC"));

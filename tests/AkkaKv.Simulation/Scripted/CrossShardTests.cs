@@ -382,6 +382,20 @@ public sealed class CrossShardTests(ITestOutputHelper output) : ExactlyOnceTestB
         AwaitReply("1", target, "GET", "{a}n");
     }
 
+    [Theory]
+    [MemberData(nameof(ThrottlingLagsMs))]
+    public void A_slot_move_that_waits_for_locks_no_longer_throttles_other_keys(int lagMs)
+    {
+        StartWithStalledCommit(TwoShards with { Shards = 3 });
+        var source = MasterOf("shard3");
+        BeginThrottledMove(source, MasterOf("shard2"), "{a}probe", lagMs);
+
+        var startMs = World.Queue.NowMs;
+        Assert.Equal("OK", Ask(source, "SET", "{a}other", "1"));
+        Assert.InRange(World.Queue.NowMs - startMs, 0, 300);
+        AssertCommitsOnce();
+    }
+
     [Fact]
     public void A_locked_key_neither_expires_nor_gets_the_element_of_a_blocked_move()
     {

@@ -1,3 +1,4 @@
+using System.Text;
 using AkkaKv.Protocol;
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Links;
@@ -11,6 +12,9 @@ public abstract class ExactlyOnceTestBase(ITestOutputHelper output) : ScriptedTe
 {
     private FirewallRule[] _cut = [];
     private Func<RespValue?[]?> _lostReplies = () => null;
+
+    /// <summary>While a move's target lags, the source holds and releases requests in turns of 5 ms. These lags end in one kind of turn each.</summary>
+    public static TheoryData<int> ThrottlingLagsMs => [800, 805];
 
     private protected static FirewallRule[] Cut(SimulatedHost one, SimulatedHost other) =>
         [new(one.Address, other.Address, null, PacketDeliveryOutcome.Dropped), new(other.Address, one.Address, null, PacketDeliveryOutcome.Dropped)];
@@ -101,6 +105,23 @@ public abstract class ExactlyOnceTestBase(ITestOutputHelper output) : ScriptedTe
             end.Reset();
             end.Peer.Reset();
         }
+    }
+
+    /// <summary>Begins to move the slot of <c>{a}</c>, lets the target lag when it gets <paramref name="key"/>, and returns once it has caught up.</summary>
+    private protected void BeginThrottledMove(SimulatedHost source, SimulatedHost target, string key, int lagMs)
+    {
+        var hasLagged = false;
+        World.Fabric.Sent += (end, bytes) =>
+        {
+            if (!hasLagged && end.Peer.Host == target.Address && bytes.IndexOf(Encoding.ASCII.GetBytes(key)) >= 0)
+            {
+                hasLagged = true;
+                end.Peer.Stall(durationUs: 1_000 * lagMs);
+            }
+        };
+        Assert.Equal("OK", Ask(source, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "15495", "15495", "NODE", Ask(target, "CLUSTER", "MYID")));
+        Await("the copy", () => hasLagged);
+        World.Run(lagMs + 100);
     }
 
     /// <summary>Restarts nodes, and waits until they count towards their quorum again.</summary>
