@@ -67,7 +67,10 @@ public sealed class StackExchangeRedisAtVersion8Tests
     {
         using TestDirectory directory = new();
         int port = FreePorts.One();
+
+        // The sentinel's default port, 20,000 higher, would be among those that the system gives to outgoing connections.
         using TestProcess node = TestProcess.AkkaKv(
+            new Dictionary<string, string> { ["AKKAKV_SENTINEL_PORT"] = $"{FreePorts.One()}" },
             "redis-server", "--port", $"{port}", "--bind", "127.0.0.1", "--dir", directory.FullName, "--redis-version", "8.8", "--cluster-enabled", "yes",
             "--cluster-port", $"{FreePorts.One()}");
         await Eventually.TrueAsync(
