@@ -110,13 +110,18 @@ public sealed class StoredResultExportTests
     private static string Read(string folder, string pattern) =>
         string.Concat(Directory.GetFiles(folder, pattern, SearchOption.AllDirectories).Select(file => Encoding.Latin1.GetString(File.ReadAllBytes(file))));
 
-    /// <summary>
-    /// The eight bytes of each registration that has a record of results in the files. Such a record is field 7 of <c>records.proto</c> (the byte 0x3A), and
-    /// begins with its length and the registration (0x09).
-    /// </summary>
-    private static string[] RegistrationsWithResults(string folder, string pattern) =>
-    [
-        .. Regex.Matches(Read(folder, pattern), @"(?s)(?:akkakv-record..?|record:)\x3A[\x80-\xFF]*[\x00-\x7F]\x09(.{8})")
-            .Select(match => match.Groups[1].Value).Distinct(),
-    ];
+    /// <summary>The eight bytes of each registration that has a record of results in the files, of either kind in <c>records.proto</c>.</summary>
+    private static string[] RegistrationsWithResults(string folder, string pattern)
+    {
+        const string Length = @"[\x80-\xFF]*[\x00-\x7F]";
+
+        // Field 7, whose own first field is the registration.
+        const string LinkResults = $@"\x3A{Length}\x09";
+
+        // Field 16, whose first flags say that a registration follows.
+        const string PackedResults = $@"\x82\x01{Length}[\x01\x03]";
+
+        MatchCollection records = Regex.Matches(Read(folder, pattern), $"(?s)(?:akkakv-record..?|record:)(?:{LinkResults}|{PackedResults})(.{{8}})");
+        return [.. records.Select(record => record.Groups[1].Value).Distinct()];
+    }
 }
