@@ -84,6 +84,12 @@ public sealed record SentinelTimings
     /// <summary>How long a leader waits for every replica's newest offset before it chooses among those that answered.</summary>
     public long SelectionWaitMs { get; init; } = 250;
 
+    /// <summary>
+    /// How long a leader waits for the final offsets of the replicas that it has disconnected from a running master. A choice without them may need a second
+    /// failover, which takes longer than this wait.
+    /// </summary>
+    public long DetachmentWaitMs { get; init; } = 1_000;
+
     /// <summary>How long the chosen replica may take to become a master.</summary>
     public long PromotionTimeoutMs { get; init; } = 5_000;
 

@@ -258,7 +258,7 @@ internal sealed class ReplicaPromotion(MasterMonitorState monitor, FailoverState
         }
 
         attached.ForEach(replica => PollInfo(replica.Link));
-        return monitor.Now - _detaching?.At < monitor.Timings.SelectionWaitMs;
+        return monitor.Now - _detaching?.At < monitor.Timings.DetachmentWaitMs;
     }
 
     private WatchedReplica Chosen() =>

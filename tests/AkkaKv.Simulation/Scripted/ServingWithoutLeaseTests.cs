@@ -160,6 +160,40 @@ public sealed class ServingWithoutLeaseTests(ITestOutputHelper output) : Scripte
     }
 
     [Theory]
+    [InlineData(2, 3)]
+    [InlineData(3, 2)]
+    public void A_replica_that_leaves_a_busy_master_late_is_promoted_although_its_last_report_is_slow(int prompt, int late)
+    {
+        var master = StartChecked(new());
+        _ = new CountingClient(World.Queue, Connect(master), "busy") { PauseMs = 0 };
+        var links = World.Fabric.OpenEnds.Where(end => end.Peer.Host == Node(late).Address && Sentinels.Any(one => one.Address == end.Host)).ToList();
+        Assert.Equal("OK", Ask(Node(prompt), "CONFIG", "SET", "replica-priority", "1"));
+        string? promoted = null;
+        World.Logged += (host, line) =>
+        {
+            // One replica gets the order to disconnect a little after the other, and its reports then take much longer.
+            if (line.StartsWith("+try-failover", StringComparison.Ordinal))
+            {
+                links.ForEach(link => link.ExtraDelayUs = 30_000);
+                Cut([Node(late)], Sentinels, SimulatedClusterTopology.ClusterPort);
+            }
+            else if (line.EndsWith("CLIENT KILL", StringComparison.Ordinal))
+            {
+                links.ForEach(link => link.Peer.ExtraDelayUs = 300_000);
+            }
+            else if (line.StartsWith("MASTER MODE enabled", StringComparison.Ordinal))
+            {
+                promoted ??= host.Address;
+            }
+        };
+
+        Cut([master], Sentinels, SimulatedClusterTopology.ClusterPort, SimulatedClusterTopology.DataPort);
+        Await("a promotion", () => promoted is not null);
+
+        Assert.Equal(Node(late).Address, promoted);
+    }
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public void A_master_that_is_frozen_or_isolated_executes_nothing_after_its_lease(bool isFrozen)
