@@ -376,9 +376,13 @@ internal static partial class ConfigurationLoader
         var layer = new SettingsLayer();
         foreach ((string path, string? text, string where) in given)
         {
-            if (text is null || !(path.StartsWith("akkakv.", StringComparison.Ordinal) || path.StartsWith("akka.", StringComparison.Ordinal)))
+            if (text is null)
             {
                 problems.Add($"{where} {path}: expected path=value, such as akkakv.gateway.port=7001");
+            }
+            else if (!path.StartsWith("akkakv.", StringComparison.Ordinal) && !path.StartsWith("akka.", StringComparison.Ordinal))
+            {
+                problems.Add($"{where} {path}: the path must begin with akkakv, as in akkakv.gateway.port=7001");
             }
             else
             {

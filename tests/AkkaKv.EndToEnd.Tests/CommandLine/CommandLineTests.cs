@@ -56,6 +56,7 @@ public sealed class CommandLineTests : IDisposable
     [InlineData("--replicas", "10", "--replicas: expected a whole number from 0 to 9, found '10'")]
     [InlineData("--sentinels", "0", "--sentinels: expected a whole number from 1 to 9, found '0'")]
     [InlineData("--set", "akkakv.sentinel.prot=1", "akkakv.sentinel.prot: is not a setting")]
+    [InlineData("--set", "sentinel.port=1", "sentinel.port: the path must begin with akkakv")]
     public async Task Local_refuses_invalid_options(string option, string value, string expected)
     {
         using TestProcess process = TestProcess.AkkaKv("local", "--base-port", $"{FreePorts.Block(60)}", option, value);
