@@ -51,7 +51,7 @@ internal sealed class AofMonitor(ILog log)
         if (isStalled && !_isStalled)
         {
             Delays++;
-            log.Warning("Asynchronous AOF fsync is taking too long (disk is busy?). Replies to writes wait until it is done.");
+            log.Warning("Asynchronous AOF fsync is taking too long (disk is busy?). This node confirms no writes until it is done.");
         }
 
         _isStalled = isStalled;
