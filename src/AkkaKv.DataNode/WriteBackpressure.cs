@@ -1,3 +1,4 @@
+using AkkaKv.Cluster;
 using AkkaKv.DataNode.ReplicaLinks;
 using AkkaKv.DataNode.Saving.Aof;
 using AkkaKv.Engine;
@@ -21,11 +22,14 @@ internal sealed class WriteBackpressure(DataNodeContext context, CommandEngine e
     /// <summary>Every writer of the shard waits for a slowed bulk load, so the ceiling rises in smaller steps than <see cref="Cron"/> would take.</summary>
     private const long PacedWaitMs = 5;
 
+    private const string WritesAreSlowed = "Memory is filling up, so this master slows writes while the cluster moves keys to make room";
+
     private static readonly byte[] MajorityIsBehind = "NOREPLICAS No majority of the data nodes is confirming writes. Nothing was executed."u8.ToArray();
     private static readonly byte[] DiskIsBehind = "MISCONF Too many writes are waiting for the AOF file. Nothing was executed."u8.ToArray();
 
     private readonly UnconfirmedWindow _window = new();
     private readonly GrowthPacer _growth = new();
+    private readonly LogThrottle _logThrottle = new();
     private (long ImportedWrites, long UsedBytes, bool HadMovedKeys) _lastTurn;
     private bool _isPosted;
     private bool _isRaiseDue;
@@ -72,6 +76,11 @@ internal sealed class WriteBackpressure(DataNodeContext context, CommandEngine e
     public void Cron()
     {
         _window.Tick(context.MonotonicMs);
+        if (engine.Throttle.IsOn && _growth.CountRoom(engine.Store.UsedMemory) <= 0 && _logThrottle.IsDue(WritesAreSlowed, context.MonotonicMs))
+        {
+            context.Log.Info(WritesAreSlowed);
+        }
+
         RaiseCeiling();
         engine.Throttle.Refusal = !engine.Throttle.IsOn ? null
             : FileRoom <= 0 && aof.Stream?.Writer.Error is not null ? DiskIsBehind

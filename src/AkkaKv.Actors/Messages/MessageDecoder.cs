@@ -99,6 +99,7 @@ internal static class MessageDecoder
             MaxMemory = m.MaxMemory,
             OverheadBytes = m.OverheadBytes,
             Evicts = m.Evicts,
+            HasEvicted = m.HasEvicted,
             HasMovedKeys = m.HasMovedKeys,
             BusyShare = m.BusyShare,
             WorkAfterSplit = m.WorkAfterSplit,

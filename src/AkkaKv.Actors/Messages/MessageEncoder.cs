@@ -217,6 +217,7 @@ internal static class MessageEncoder
         MaxMemory = m.MaxMemory,
         OverheadBytes = m.OverheadBytes,
         Evicts = m.Evicts,
+        HasEvicted = m.HasEvicted,
         HasMovedKeys = m.HasMovedKeys,
         BusyShare = m.BusyShare,
         WorkAfterSplit = m.WorkAfterSplit,

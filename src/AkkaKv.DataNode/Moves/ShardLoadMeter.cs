@@ -14,11 +14,16 @@ internal sealed class ShardLoadMeter(CommandEngine engine)
 
     private const double GrowthBetweenReportsMax = 0.05;
 
+    /// <summary>A move frees memory, and a large cache may take this long to fill it again.</summary>
+    private const long EvictionRememberedMs = 3_600_000;
+
     private long _reportedBytes = long.MaxValue;
     private long _clientBytes;
     private double _busyShare;
     private double _workAfterSplit;
     private long _sampleAt;
+    private long _evictedKeys;
+    private long? _evictedAt;
 
     /// <summary>Whether the next report should not wait. A bulk load could fill a small machine before the answer that has it slowed.</summary>
     public bool HasGrownMuch => engine.Settings.MaxMemory > 0 && engine.Settings.Get(Setting.SplitOnNeed)
@@ -30,12 +35,16 @@ internal sealed class ShardLoadMeter(CommandEngine engine)
         _busyShare += NewestWeight * ((engine.Statistics.TurnMicroseconds.PerSecond / 1e6) - _busyShare);
         engine.Statistics.IsBusy = _busyShare >= ShardThresholds.Busy;
         _reportedBytes = engine.Store.UsedMemory;
+        _evictedAt = engine.Statistics.EvictedKeys > _evictedKeys ? now : _evictedAt;
+        _evictedKeys = engine.Statistics.EvictedKeys;
+        var evicts = engine.EvictableKeys.CanFreeMostMemory;
         Sample(now);
         return new ShardLoad(shardName, engine.Store.UsedMemory, engine.Statistics.Commands.PerSecond)
         {
             MaxMemory = engine.Settings.MaxMemory,
             OverheadBytes = MeasureOverhead(),
-            Evicts = engine.EvictableKeys.CanFreeMostMemory,
+            Evicts = evicts,
+            HasEvicted = evicts && now - _evictedAt < EvictionRememberedMs,
             HasMovedKeys = engine.Slots.HasMovedKeys,
             BusyShare = _busyShare,
             WorkAfterSplit = _workAfterSplit,

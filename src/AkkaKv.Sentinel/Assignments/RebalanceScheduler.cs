@@ -124,6 +124,12 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
             one => !one.Leaves && !Except.Contains(one.ShardName) && RebalancePlanner.MayTakeSlots(map, one, _withoutShare)));
     }
 
+    /// <summary>
+    /// Whether the cluster is a cache that already evicts. Its writers should not wait for room, because they would fill any amount. One shard decides for all,
+    /// since new shards share the full machines but have evicted nothing yet.
+    /// </summary>
+    public bool IsFullCache(long now) => _loads.Values.Any(told => told.Load.HasEvicted && now - told.At < LoadAgeMaxMs);
+
     /// <summary>Describes the running and planned moves for an operator.</summary>
     public IEnumerable<string> Explain(ClusterView view, long now)
     {

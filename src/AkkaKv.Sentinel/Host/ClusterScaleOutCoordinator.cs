@@ -119,9 +119,9 @@ internal sealed class ClusterScaleOutCoordinator(
         return new RebalanceRequest(share, view.Map.Version);
     }
 
-    /// <summary>The offer for a master whose load was just handled; null if the cluster could make no room for it.</summary>
+    /// <summary>The offer for a master whose load was just handled; null if the cluster could make no room for it, or its writers should not wait.</summary>
     public RoomOffer? FindOffer(ShardLoad load, ClusterView view, long now) =>
-        _rebalancer.MakesRoom && profile.FeatureLevel >= FeatureLevels.RoomOffers
+        _rebalancer.MakesRoom && profile.FeatureLevel >= FeatureLevels.RoomOffers && !_rebalancer.IsFullCache(now)
             && _rebalancer.CanRelieve(load, assignments?.Assigner.CanSplit(view, now) == true, view, now)
             ? new RoomOffer(load.ShardName)
             : null;

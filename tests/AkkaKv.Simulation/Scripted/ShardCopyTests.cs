@@ -129,6 +129,27 @@ public sealed class ShardCopyTests(ITestOutputHelper output) : GrowthTestBase(ou
     }
 
     [Fact]
+    public void A_full_cache_is_not_slowed_while_it_grows()
+    {
+        Grow(megabytes: [12, 12, 12], EvictionPolicy.AllKeysLru);
+        Assert.Null(Load(megabytes: 14));
+
+        Join(megabytes: [12]);
+        List<long> durationsMs = [];
+        for (var round = 0; round < 60; round++)
+        {
+            var startedMs = World.Queue.NowMs;
+            Assert.Null(Load(megabytes: 0.1));
+            durationsMs.Add(World.Queue.NowMs - startedMs);
+            World.Run(500);
+        }
+
+        Assert.InRange(Status.Shards.Count(shard => shard.Slots.Length > 0), 2, 4);
+        Assert.InRange(durationsMs.Max(), 0, 1_000);
+        AssertWithinLimits(megabytes: 12);
+    }
+
+    [Fact]
     public void With_three_zones_a_fourth_machine_causes_no_split_and_the_status_says_why()
     {
         Grow(megabytes: [12, 12, 12, 12], zones: "abc");
