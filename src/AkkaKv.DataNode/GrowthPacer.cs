@@ -48,6 +48,9 @@ internal sealed class GrowthPacer
     /// <summary>Takes a sentinel's offer.</summary>
     public void OnOffer(long now) => _offeredUntil = now + OfferLastsMs;
 
+    /// <summary>Whether the last offer still stands.</summary>
+    public bool HasOffer(long now) => now < _offeredUntil;
+
     /// <summary>Notes keys that a slot move has brought, or with a negative size taken away. They change nothing for the shard's clients.</summary>
     public void OnMoved(long bytes, long now)
     {
@@ -73,7 +76,7 @@ internal sealed class GrowthPacer
     {
         (var elapsedMs, _tickedAt) = (now - _tickedAt, now);
         _limitBytes = limitBytes = now < _movedUntil ? _limitBytes : limitBytes;
-        if (now >= _offeredUntil || usedBytes >= limitBytes)
+        if (!HasOffer(now) || usedBytes >= limitBytes)
         {
             (_ceiling, _hadRoomAt) = (null, now);
             return;

@@ -147,6 +147,7 @@ internal sealed class WriteBackpressure(DataNodeContext context, CommandEngine e
         limitBytes -= Math.Min(context.Settings.MemoryBudget.MaxMemory.BacklogToComeBytes, freeBytes * 3 / 4);
         _growth.Tick(engine.Store.UsedMemory, limitBytes, context.MonotonicMs);
         engine.Throttle.AwaitsRoom = _growth.IsOn && !replication.IsReplica;
+        engine.Throttle.IsRoomOffered = _growth.HasOffer(context.MonotonicMs);
         engine.Throttle.LargeWrites.Update(_growth.CountRoom(engine.Store.UsedMemory), _growth.StepBytes);
     }
 

@@ -23,7 +23,7 @@ public sealed record ShardLoad(string ShardName, long Bytes, long CommandsPerSec
     /// <summary>Whether the shard evicts keys when it is full.</summary>
     public bool Evicts { get; init; }
 
-    /// <summary>Whether the shard <see cref="Evicts"/>, and its master has recently had to.</summary>
+    /// <summary>Whether the shard <see cref="Evicts"/>, and its master has recently had to while no room was offered.</summary>
     public bool HasEvicted { get; init; }
 
     /// <summary>Whether <see cref="Bytes"/> still includes keys that have moved to another shard.</summary>

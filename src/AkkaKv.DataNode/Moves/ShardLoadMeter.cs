@@ -35,7 +35,9 @@ internal sealed class ShardLoadMeter(CommandEngine engine)
         _busyShare += NewestWeight * ((engine.Statistics.TurnMicroseconds.PerSecond / 1e6) - _busyShare);
         engine.Statistics.IsBusy = _busyShare >= ShardThresholds.Busy;
         _reportedBytes = engine.Store.UsedMemory;
-        _evictedAt = engine.Statistics.EvictedKeys > _evictedKeys ? now : _evictedAt;
+
+        // Evictions while the cluster can make room show only that a load has outrun a move. The rest of that load must still be slowed.
+        _evictedAt = engine.Statistics.EvictedKeys > _evictedKeys && !engine.Throttle.IsRoomOffered ? now : _evictedAt;
         _evictedKeys = engine.Statistics.EvictedKeys;
         var evicts = engine.EvictableKeys.CanFreeMostMemory;
         Sample(now);

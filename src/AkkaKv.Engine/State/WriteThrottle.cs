@@ -15,6 +15,9 @@ public sealed class WriteThrottle
     /// <summary>Whether the cluster would make room for more keys, so that writers may be held back instead of being refused.</summary>
     public bool AwaitsRoom { get; set; }
 
+    /// <summary>Whether the sentinels offer to make room. Unlike <see cref="AwaitsRoom"/>, this also holds at the memory limit.</summary>
+    public bool IsRoomOffered { get; set; }
+
     /// <summary>Holds large writes back for longer than small ones. It applies only while <see cref="AwaitsRoom"/>.</summary>
     public LargeWriteGate LargeWrites { get; } = new();
 

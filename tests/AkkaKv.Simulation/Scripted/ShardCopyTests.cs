@@ -150,6 +150,29 @@ public sealed class ShardCopyTests(ITestOutputHelper output) : GrowthTestBase(ou
     }
 
     [Fact]
+    public void A_bulk_load_that_outruns_the_cluster_once_is_slowed_again_and_evicts_no_more()
+    {
+        Grow(megabytes: [12, 12, 12, 12], EvictionPolicy.AllKeysLru);
+        var isLogged = false;
+        World.Logged += (_, line) => isLogged |= line.Contains("this master slows writes", StringComparison.Ordinal);
+        Assert.Null(Load(megabytes: 6));
+        World.Run(2_000);
+        var link = ConnectRouter(Node(1));
+        Assert.Equal($"{5 * Megabyte}", Ask(link, "SETRANGE", "large", $"{(5 * Megabyte) - 1}", "x"));
+        Assert.Null(Load(megabytes: 0.1));
+        Assert.Equal("1", Ask(link, "DEL", "large"));
+        World.Run(10_000);
+        var evicted = Keys - CountKeys();
+        Assert.InRange(evicted, 1, Keys / 4);
+        isLogged = false;
+
+        Assert.Null(Load(megabytes: 6));
+
+        Assert.Equal(evicted, Keys - CountKeys());
+        Assert.True(isLogged);
+    }
+
+    [Fact]
     public void With_three_zones_a_fourth_machine_causes_no_split_and_the_status_says_why()
     {
         Grow(megabytes: [12, 12, 12, 12], zones: "abc");
