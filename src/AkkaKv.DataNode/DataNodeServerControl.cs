@@ -66,6 +66,9 @@ internal sealed class DataNodeServerControl(DataNodeContext context, NodePersist
     public bool CannotWrite => persistence.RefusesWrites || persistence.IsQueueStalled || aof.IsFailingOrStalled;
 
     /// <inheritdoc/>
+    public bool IsDiskStalled => persistence.IsQueueStalled || aof.IsStalled;
+
+    /// <inheritdoc/>
     public bool CanForwardToSuccessor => true;
 
     /// <inheritdoc/>

@@ -68,6 +68,9 @@ public interface IServerControl
     /// <summary>Whether a failed or stalled disk keeps the node from taking writes, or would if it were a master.</summary>
     bool CannotWrite => false;
 
+    /// <summary>Whether the node's disk does not respond, in any role. That includes a background fsync, which holds no write back yet.</summary>
+    bool IsDiskStalled => false;
+
     /// <summary>Why writes are refused because the append-only file cannot be written; null: they are not.</summary>
     string? AofWriteError => null;
 

@@ -133,7 +133,11 @@ public sealed record ShardStatus(
     long? Clients) : SizeAndLoadFigures(Keys, MemoryBytes, MaxMemoryBytes, RequestsPerSecond, LatencyUs, Clients);
 
 /// <summary>A data node, whose role is <c>master</c> or <c>replica</c>.</summary>
-public sealed record NodeSummary(string Address, string Zone, string Role, ProcessState State, long? LagBytes, long? MemoryBytes);
+public sealed record NodeSummary(string Address, string Zone, string Role, ProcessState State, long? LagBytes, long? MemoryBytes)
+{
+    /// <summary>Whether the node's disk fails or does not respond.</summary>
+    public bool DiskError { get; init; }
+}
 
 /// <summary>A machine of <c>akkakv start</c>, whose role is <c>master</c>, <c>replica</c> or <c>spare</c>. Its zone is empty unless it was named.</summary>
 public sealed record MachineStatus(
@@ -142,6 +146,9 @@ public sealed record MachineStatus(
 {
     /// <summary>The shards whose master is on this machine.</summary>
     public string[] Leads { get; init => field = value ?? []; } = [];
+
+    /// <summary>Whether the machine's disk fails or does not respond.</summary>
+    public bool DiskError { get; init; }
 }
 
 /// <summary>A zone, and the shards that its loss would stop.</summary>

@@ -164,8 +164,8 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
             return Describe("rewrite of the append-only file", stopsWrites: false, Cli("bgrewriteaof"));
         }
 
-        // A replica also reports each of the errors above in this field, so only a stall is left here.
-        return Info["slave_cannot_write"] == "1" ? Describe("it does not respond", stopsWrites: false, retry: null) : null;
+        // Without any of the errors above, only a stall is left.
+        return node.CannotWrite ? Describe("it does not respond", stopsWrites: false, retry: null) : null;
 
         HealthFinding Describe(string file, bool stopsWrites, string? retry) =>
             new("disk_error", stopsWrites && node.IsMaster ? ProblemSeverity.Down : ProblemSeverity.Degraded, "A data node cannot write to its disk",

@@ -54,6 +54,8 @@ internal static class MachineAdvice
 
     private static HealthFinding? RewordShard(HealthFinding finding) => finding switch
     {
+        { Kind: "no_failover", Advice: ShardHealthCheck.RepairDiskFirst } => Say(
+            finding, "The loss of one more machine could stop a shard", "First repair the disk of the machine that cannot write, and stop no other."),
         { Advice: ShardHealthCheck.RepairDiskFirst } => Say(finding, "Too few machines of a shard can write to their disks", RepairDisk),
         { Kind: "master_down" } => Say(finding, "The master of a shard does not answer", $"{Wait} To end a script that blocks it, send SCRIPT KILL."),
         { Kind: "loading" } => Say(finding, "The machines of a shard are loading or comparing their data", Wait),

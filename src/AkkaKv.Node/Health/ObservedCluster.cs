@@ -1,4 +1,5 @@
 using AkkaKv.Node.Operations;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Health;
 
@@ -27,6 +28,10 @@ internal sealed class ObservedCluster
         HasRoster = facts.IsMachine || Roster.Count > 0;
         HasRotatedToken = facts.HasRotatedToken;
         Machines = Newest is null ? [] : [.. Roster.Select(machine => new ObservedMachine(machine, this))];
+        if (HasRoster)
+        {
+            ShareDiskStalls();
+        }
     }
 
     /// <summary>
@@ -103,6 +108,14 @@ internal sealed class ObservedCluster
         var slots = (Array.Find(Newest!.Masters, master => master.Name == chosen.Name) ?? chosen.Outlook).Slots;
         chosen.Slots = slots is null ? null : ObservedShard.ParseSlots(slots);
         return chosen;
+    }
+
+    /// <summary>The copies of a machine have one disk, but a copy notices a stall only when its shard writes.</summary>
+    private void ShareDiskStalls()
+    {
+        var copies = Shards.SelectMany(shard => shard.Nodes).Where(node => node.IsResponding).ToList();
+        var stalled = copies.Where(copy => copy.IsDiskStalled).Select(copy => CopyPorts.MachineOf(copy.Address)).ToHashSet();
+        copies.ForEach(copy => copy.IsDiskStalled = stalled.Contains(CopyPorts.MachineOf(copy.Address)));
     }
 
     private List<ObservedSentinel> FindSentinels()

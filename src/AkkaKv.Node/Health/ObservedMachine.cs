@@ -8,6 +8,7 @@ internal sealed class ObservedMachine
 {
     private readonly List<(ObservedShard Shard, ObservedNode Node)> _copies;
     private readonly bool _isSpare;
+    private readonly bool _cannotWriteVotes;
 
     public ObservedMachine(MachineOutlook machine, ObservedCluster cluster)
     {
@@ -17,6 +18,7 @@ internal sealed class ObservedMachine
         _copies = [.. cluster.Shards.SelectMany(shard => shard.Nodes.Where(node => Has(node.Address)).Select(node => (Shard: shard, Node: node)))
             .OrderByDescending(copy => copy.Shard.IsMember(copy.Node)).DistinctBy(copy => copy.Node.Address)];
         _isSpare = cluster.Newest!.Spares.Any(spare => spare.Address == machine.DataAddress);
+        _cannotWriteVotes = cluster.Views.Any(view => view.Self.Name == machine.Name && view.CannotWrite);
 
         // Silence takes seconds to show. A voter that answers neither the status request nor for its data needs no such proof.
         var isHeard = cluster.Views.Any(view => view.Roster.Any(seen => seen.Name == machine.Name && seen.IsHeard)) && !(machine.IsVoter && _copies.Count > 0);
@@ -56,6 +58,7 @@ internal sealed class ObservedMachine
             nodes.Max(node => node.Info.Integer("disk_size_bytes")), nodes.Min(node => node.Info.Integer("disk_free_bytes")))
         {
             Leads = [.. copies.Where(copy => copy.Node.IsMaster).Select(copy => copy.Shard.Name)],
+            DiskError = _cannotWriteVotes || nodes.Exists(node => node.HasDiskError),
         };
     }
 

@@ -29,7 +29,7 @@ internal sealed class ObservedNode
         + "aof_last_bgrewrite_status instantaneous_ops_per_sec instantaneous_eventloop_duration_usec acl_access_denied_auth master_link_status "
         + "master_sync_in_progress master_repl_offset "
         + "min_slaves_good_slaves min_replicas_to_write masterauth_mismatch write_lease errorstat_MISCONF cluster_stray_keys certificate_expires_soon "
-        + "certificate_expires_in_seconds credential_reload_failed cross_shard_stuck_keys cluster_recent_moves "
+        + "certificate_expires_in_seconds credential_reload_failed cross_shard_stuck_keys cluster_recent_moves disk_stalled "
         + "machine_maxmemory copy_memory_limit maxmemory_protected evictable_keys evictable_memory").Split(' ').ToFrozenSet(StringComparer.Ordinal);
 
     private static readonly string[] FieldPrefixes = [IClusterStatusSource.BackupField, "slave", "standby_", "quorum_", "tls_", "db", "feed_"];
@@ -44,6 +44,7 @@ internal sealed class ObservedNode
         Info = IsResponding ? last : EmptyInfo;
         Zone = last["availability_zone"];
         Quorum = QuorumReport.TryRead(last["quorum_standing"]);
+        IsDiskStalled = Info["disk_stalled"] == "1";
     }
 
     public InstanceOutlook Outlook { get; }
@@ -69,6 +70,16 @@ internal sealed class ObservedNode
     public string MemberName => Quorum?.Name ?? Address;
 
     public bool IsLoading => Info["loading"] == "1";
+
+    /// <summary>Whether the node's disk does not respond, as the node or another copy on its machine has noticed.</summary>
+    public bool IsDiskStalled { get; set; }
+
+    /// <summary>Whether its shard cannot rely on the node to store writes.</summary>
+    public bool CannotWrite => IsDiskStalled || Info["slave_cannot_write"] == "1" || Info["aof_last_write_status"] == "err"
+        || Info["quorum_problem"].Contains("quorum.json", StringComparison.Ordinal);
+
+    /// <summary>Whether the node has the problem <c>disk_error</c>.</summary>
+    public bool HasDiskError => CannotWrite || Info["rdb_last_bgsave_status"] == "err" || Info["aof_last_bgrewrite_status"] == "err";
 
     /// <summary>Whether the node is a master that hears from no majority. Frozen replicas stay connected, so its other fields do not show that.</summary>
     public bool IsCutOff => IsResponding && Quorum is { IsCutOff: true };

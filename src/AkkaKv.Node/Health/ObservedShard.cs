@@ -88,8 +88,13 @@ internal sealed class ObservedShard
     public bool Survives(Func<ObservedNode, bool> isLost)
     {
         var left = Nodes.Where(node => node.State == ProcessState.Ok && IsMember(node) && !isLost(node));
-        return HasQuorum ? left.DistinctBy(node => node.MemberName).Count() >= Majority : left.Any(node => node.IsMaster || node.Outlook.IsPromotable);
+        return HasQuorum
+            ? left.Where(node => !node.CannotWrite).DistinctBy(node => node.MemberName).Count() >= Majority
+            : left.Any(node => node.IsMaster || node.Outlook.IsPromotable);
     }
+
+    /// <summary>Whether the shard could lose any one data node. A master that cannot write needs its replicas more than they need it.</summary>
+    public bool SurvivesAnyOne() => Master.CannotWrite ? Nodes.All(lost => Survives(node => node == lost)) : Survives(node => node.IsMaster);
 
     /// <summary>Whether <c>min-replicas-to-write</c> is still met after losing the selected nodes, whichever node is master then.</summary>
     public bool KeepsMinReplicas(Func<ObservedNode, bool> isLost)
@@ -106,7 +111,10 @@ internal sealed class ObservedShard
         var (keys, memory, maxMemory, requests, latency, clients) = ObservedNode.FiguresOf(Master.Info);
         NodeSummary[] nodes =
             [.. Nodes.Select(node => new NodeSummary(
-                node.Address, zones.Of(node), node.IsMaster ? "master" : "replica", node.State, LagOf(node), node.Info.Integer("used_memory")))];
+                node.Address, zones.Of(node), node.IsMaster ? "master" : "replica", node.State, LagOf(node), node.Info.Integer("used_memory"))
+            {
+                DiskError = node.HasDiskError,
+            })];
         return new ShardStatus(
             Name, health, Slots ?? [], HasQuorum ? Members.Count : Outlook.DataNodesCounting, IsWatched ? Outlook.Epoch : null,
             IsWatched ? Outlook.Quorum : null, nodes,

@@ -18,10 +18,7 @@ internal sealed class ShardHealthCheck(ObservedShard shard, ObservedCluster clus
     private string? LossPlan => HealthFinding.RedisCli(cluster.SentinelAddress, "sentinel", "accept-data-loss", shard.Name, "dryrun");
 
     /// <summary>A member that cannot write confirms nothing, which looks to its master like a broken link.</summary>
-    private string? DiskAdvice => shard.Nodes.Any(node => node.IsResponding && shard.IsMember(node)
-        && (node.Info["slave_cannot_write"] == "1" || node.Info["quorum_problem"].Contains("quorum.json", StringComparison.Ordinal)))
-        ? RepairDiskFirst
-        : null;
+    private string? DiskAdvice => shard.Nodes.Any(node => node.CannotWrite && shard.IsMember(node)) ? RepairDiskFirst : null;
 
     public IEnumerable<HealthFinding> Run() =>
         from finding in new[] { FindOutage() ?? FindLowRedundancy(), FindFailedElections(), FindMissingQuorum() }.OfType<HealthFinding>()
@@ -135,7 +132,7 @@ internal sealed class ShardHealthCheck(ObservedShard shard, ObservedCluster clus
             return null;
         }
 
-        if (!shard.Survives(node => node.IsMaster))
+        if (!shard.SurvivesAnyOne())
         {
             return shard.HasQuorum ? DescribeDegradedQuorum() : DescribeMissingReplica();
         }
@@ -165,7 +162,7 @@ internal sealed class ShardHealthCheck(ObservedShard shard, ObservedCluster clus
 
     private HealthFinding DescribeDegradedQuorum() => new(
         "no_failover", ProblemSeverity.Degraded, "The loss of one more data node would stop a shard",
-        shard.Members.Count > shard.Majority ? "Stop no other node there until all are back."
+        shard.Members.Count > shard.Majority ? DiskAdvice ?? "Stop no other node there until all are back."
         : cluster.Newest is { NodesPerShard: > 2 }
             ? "Stop no node there. If akkakv cluster plan SENTINEL shows a repair of the zones, wait for it; otherwise start another data node."
         : "Add nodes to replication.quorum.nodes until there are three.");

@@ -53,7 +53,7 @@ internal sealed class ZoneHealthCheck
         // Do not warn that a zone outage would stop a shard if the failure of a single process would already stop it. Another health finding reports that case.
         foreach (var (shard, zone, byData, bySentinels) in _risks)
         {
-            if (byData && shard.Master.State == ProcessState.Ok && shard.Survives(node => node.IsMaster) && shard.KeepsMinReplicasWithoutAnyOne())
+            if (byData && shard.Master.State == ProcessState.Ok && shard.SurvivesAnyOne() && shard.KeepsMinReplicasWithoutAnyOne())
             {
                 yield return new("zone_risk", ProblemSeverity.Degraded, "The loss of one zone would stop a shard",
                     Advise(shard, zone))

@@ -66,6 +66,8 @@ internal sealed class ClusterStatusFormatter(ClusterStatus status, bool showsAll
 
     private static string Word(Enum value) => value.ToString().ToLowerInvariant();
 
+    private static string Word(ProcessState state, bool hasDiskError) => hasDiskError ? "disk error" : Word(state);
+
     private static string Number(long? number) => number?.ToString("N0", CultureInfo.InvariantCulture) ?? "?";
 
     private static string Count(long? count, string noun) => $"{Number(count)} {noun}{(count == 1 ? "" : "s")}";
@@ -152,7 +154,7 @@ internal sealed class ClusterStatusFormatter(ClusterStatus status, bool showsAll
     private void WriteMachines()
     {
         var room = showsAll ? int.MaxValue : Math.Max(ItemsMax, ScreenLines - _page.LineCount - status.Shards.Length - 4);
-        var machines = status.Machines.Length <= room ? status.Machines : [.. status.Machines.OrderByDescending(machine => machine.State)];
+        var machines = status.Machines.Length <= room ? status.Machines : [.. status.Machines.OrderByDescending(one => (one.State, one.DiskError))];
         List<string[]> rows = [["MACHINE", "STATE", "ROLE", "SHARD", "LEADS", "VOTES", "ZONE", "LAG", "MEMORY", "DISK FREE"]];
 
         // While each machine has one copy, its role says which shard it leads.
@@ -160,8 +162,8 @@ internal sealed class ClusterStatusFormatter(ClusterStatus status, bool showsAll
         foreach (var machine in machines.Take(room))
         {
             var hasData = machine.Shard is not null;
-            rows.Add([Shorten(machine.Address), Word(machine.State) + (machine.Leaving ? ", leaving" : ""), machine.Role, machine.Shard ?? "",
-                showsLeads ? string.Join(',', machine.Leads) : "", machine.Voter ? "yes" : "no", machine.Zone,
+            rows.Add([Shorten(machine.Address), Word(machine.State, machine.DiskError) + (machine.Leaving ? ", leaving" : ""), machine.Role,
+                machine.Shard ?? "", showsLeads ? string.Join(',', machine.Leads) : "", machine.Voter ? "yes" : "no", machine.Zone,
                 machine.Role == "replica" ? Size(machine.LagBytes) : "", hasData ? Size(machine.MemoryBytes) : "", hasData ? Size(machine.DiskFreeBytes) : ""]);
         }
 
@@ -197,8 +199,8 @@ internal sealed class ClusterStatusFormatter(ClusterStatus status, bool showsAll
                 Number(shard.Keys), Number(shard.RequestsPerSecond)]);
             foreach (var node in nodes)
             {
-                rows.Add([$"  {Shorten(node.Address)}", Word(node.State), node.Role, Shorten(node.Zone), node.Role == "master" ? "" : Size(node.LagBytes),
-                    Size(node.MemoryBytes), "", "", ""]);
+                rows.Add([$"  {Shorten(node.Address)}", Word(node.State, node.DiskError), node.Role, Shorten(node.Zone),
+                    node.Role == "master" ? "" : Size(node.LagBytes), Size(node.MemoryBytes), "", "", ""]);
             }
         }
 

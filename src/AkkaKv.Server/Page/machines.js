@@ -1,7 +1,7 @@
 // The machines of a cluster of `akkakv start`. They stand for its zones, sentinels and spare nodes.
 import { make } from './dom.js';
 import { bytes, count } from './format.js';
-import { address, card, healthOfState, mark, quiet, table } from './widgets.js';
+import { address, card, healthOfState, mark, quiet, stateOf, table } from './widgets.js';
 
 const foldedMax = 12;
 
@@ -15,7 +15,7 @@ export function machines(status, view) {
   const list = status.machines;
   const isLong = list.length > foldedMax;
   const isOpen = view.unfolded.has('machines');
-  const shown = isLong && !isOpen ? [...list].sort((a, b) => (a.state === 'ok') - (b.state === 'ok')).slice(0, foldedMax) : list;
+  const shown = isLong && !isOpen ? [...list].sort((a, b) => (stateOf(a) === 'ok') - (stateOf(b) === 'ok')).slice(0, foldedMax) : list;
   const hasZones = list.some(machine => machine.zone);
   const columns = ['Machine', 'State', 'Role', 'Votes', ...hasZones ? ['Zone'] : [], 'Memory', 'Disk free'];
   return card('machines', count(list.length, 'machine'), quiet(`${list.filter(machine => machine.state !== 'down').length} of ${list.length} answer`),
@@ -34,8 +34,8 @@ function roles({ role, shard, leads }) {
 const row = (machine, hasZones) => ({
   key: machine.address,
   cells: [
-    [mark(healthOfState[machine.state]), address(machine.address)],
-    machine.leaving ? `${machine.state}, leaving` : machine.state,
+    [mark(healthOfState[stateOf(machine)]), address(machine.address)],
+    machine.leaving ? `${stateOf(machine)}, leaving` : stateOf(machine),
     roles(machine),
     machine.voter ? 'yes' : 'no',
     ...hasZones ? [machine.zone || '–'] : [],

@@ -3,7 +3,7 @@ import { make } from './dom.js';
 import { bytes, count, number } from './format.js';
 import { hasMachines, nodeName } from './machines.js';
 import { describeSlots, slots } from './slots.js';
-import { address, card, figures, healthOfState, mark, measures, memory, quiet, table } from './widgets.js';
+import { address, card, figures, healthOfState, mark, measures, memory, quiet, stateOf, table } from './widgets.js';
 
 const largeTilesMax = 9;
 const worstFirst = ['down', 'degraded', 'healthy'];
@@ -32,7 +32,7 @@ const tiles = (size, list, view, contentOf) => make('div', { id: 'tiles', class:
 const measured = shard => Object.entries(measures).map(([field, { name, format }]) => [name, format(shard[field])]);
 
 const largeTiles = (list, view, noun) => tiles('large', list, view, shard => [
-  quiet(`${shard.nodes.filter(node => node.state === 'ok').length} of ${count(shard.nodes.length, noun)} ready`),
+  quiet(`${shard.nodes.filter(node => stateOf(node) === 'ok').length} of ${count(shard.nodes.length, noun)} ready`),
   figures(measured(shard)),
 ]);
 
@@ -68,9 +68,9 @@ function details(shard, status) {
 const nodeRow = (node, status) => ({
   key: node.address,
   cells: [
-    [mark(healthOfState[node.state]), address(nodeName(node.address, status))],
+    [mark(healthOfState[stateOf(node)]), address(nodeName(node.address, status))],
     node.role === 'master' ? make('b', {}, node.role) : node.role,
-    node.state,
+    stateOf(node),
     node.zone && node.zone !== nodeName(node.address, status) ? address(node.zone) : '–',
     bytes(node.role === 'master' ? null : node.lag_bytes),
     bytes(node.memory_bytes),

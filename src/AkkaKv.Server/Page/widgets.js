@@ -13,7 +13,10 @@ export const shapes = {
   unknown: [circle, 'M6.2 6.2C6.3 4 9.9 4 9.9 6.2 9.9 7.6 8 7.5 8 9M8 11.5v.1'],
 };
 
-export const healthOfState = { ok: 'healthy', syncing: 'degraded', down: 'down' };
+export const healthOfState = { ok: 'healthy', syncing: 'degraded', 'disk error': 'degraded', down: 'down' };
+
+/** The state of a machine or a data node, as its row shows it. */
+export const stateOf = one => (one.disk_error ? 'disk error' : one.state);
 
 /** The numbers that the cluster and each shard have, by their fields in the status document. */
 export const measures = {

@@ -68,6 +68,20 @@ public sealed class StatusCommandTests
     }
 
     [Fact]
+    public void The_row_of_a_machine_says_that_its_disk_is_the_trouble()
+    {
+        var machine = new MachineStatus("10.0.0.1", "", ProcessState.Ok, "replica", "shard1", true, false, 0, 1, 2, 1);
+        var status = new ClusterStatus(HealthLevel.Degraded, "It serves.", "", "", 0, [], SizeAndLoadFigures.Unknown, [], [], [], [], [], [], [], null)
+        {
+            Machines = [machine, machine with { Address = "10.0.0.2", DiskError = true }],
+        };
+
+        var text = new ClusterStatusFormatter(StatusJson.TryRead(StatusJson.Write(status))!, showsAll: false, width: 120).Write();
+
+        Assert.Matches(@"\n10.0.0.1 +ok +replica .*\n10.0.0.2 +disk error +replica ", text);
+    }
+
+    [Fact]
     public void A_hundred_shards_with_long_host_names_fit_one_screen_with_the_worst_first()
     {
         ShardStatus[] shards = [.. Enumerable.Range(1, 100).Select(number => new ShardStatus(

@@ -108,8 +108,9 @@ public sealed class ClusterHealthDiagnosisTests
         ["a restore is unfinished"] = ("Degraded restore_incomplete", c => c.Info(0, "restore_incomplete:1")),
         ["a cache is full"] = ("Healthy", c => c.Info(0, "maxmemory:1000|maxmemory_policy:allkeys-lru")),
         ["a cache has no volatile keys"] = ("Down memory_full", c => c.Info(0, "maxmemory:1000|maxmemory_policy:volatile-lru")),
-        ["a replica's disk stalls"] = ("Degraded disk_error", c => c.Info(1, "slave_cannot_write:1")),
-        ["the master's disk fails"] = ("Down disk_error", c => c.Info(0, "aof_last_write_status:err")),
+        ["a replica's disk stalls"] = ("Degraded disk_error no_failover", c => c.Info(1, "slave_cannot_write:1")),
+        ["the master's disk stalls"] = ("Degraded disk_error no_failover", c => c.Info(0, "disk_stalled:1")),
+        ["the master's disk fails"] = ("Down disk_error no_failover", c => c.Info(0, "aof_last_write_status:err")),
         ["a replica's save fails"] = ("Degraded disk_error", c => c.Info(1, "rdb_last_bgsave_status:err")),
         ["a replica refuses the sentinels"] = ("Degraded login_refused no_failover", c => c.Node(1, node => node with { RefusesLogin = true })),
         ["the certificate for applications has expired"] = ("Degraded certificate_expired",
@@ -202,7 +203,7 @@ public sealed class ClusterHealthDiagnosisTests
     [InlineData("slave_cannot_write:1", "it does not respond")]
     [InlineData("slave_cannot_write:1|aof_last_bgrewrite_status:err", "rewrite of the append-only file")]
     public void A_disk_that_answers_with_an_error_is_not_called_silent(string info, string text) =>
-        Assert.Contains(text, Assert.Single(new ObservedClusterBuilder().Info(1, info).Diagnose().Problems).Text);
+        Assert.Contains(text, Assert.Single(new ObservedClusterBuilder().Info(1, info).Diagnose().Problems, problem => problem.Kind == "disk_error").Text);
 
     [Theory]
     [InlineData("quorum_nodes_present:2/3")]

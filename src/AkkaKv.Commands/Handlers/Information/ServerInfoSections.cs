@@ -169,6 +169,11 @@ internal sealed class ServerInfoSections(
             text.Field("disk_free_bytes", space.FreeBytes);
         }
 
+        if (server.IsDiskStalled)
+        {
+            text.Flag("disk_stalled", true);
+        }
+
         if (loading is null)
         {
             return;

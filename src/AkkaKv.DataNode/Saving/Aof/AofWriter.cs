@@ -111,6 +111,9 @@ internal sealed class AofWriter
     /// <summary>Whether a write or an fsync is under way.</summary>
     public bool IsIoInProgress => BusySinceMs != 0 || _background.IsRunning;
 
+    /// <summary>Whether an fsync is under way beside the writes.</summary>
+    public bool IsFsyncingInBackground => _background.IsRunning;
+
     /// <summary>The <c>appendfsync</c> setting.</summary>
     public FsyncPolicy Policy
     {

@@ -20,6 +20,7 @@ internal sealed class NodeAof
     private readonly RewriteSchedule _schedule;
     private readonly AofCommitCoordinator _feed;
     private readonly DiskStallDetector _firstBase;
+    private readonly DiskStallDetector _backgroundFsync;
 
     private AofState _state;
     private bool _suspendsFsync;
@@ -41,6 +42,7 @@ internal sealed class NodeAof
         _rewrite = new AofRewrite(context, _directory, _schedule, switched: () => _otherFilesSize = _directory.SizeWithoutLast, OnRewriteFinished);
         _feed = new AofCommitCoordinator(context, settings.Get(Setting.AppendFsync), settings.Get(Setting.AofTimestamps), commits, ScheduleRepair);
         _firstBase = new DiskStallDetector(_log, "the beginning of the append-only file");
+        _backgroundFsync = new DiskStallDetector(_log, "an fsync of the append-only file");
     }
 
     /// <summary>Whether the shard relies on this file to go on by itself after a loss of power.</summary>
@@ -69,6 +71,9 @@ internal sealed class NodeAof
 
     /// <summary>Whether the disk would now make a client's write fail or wait, or keeps the file from being begun.</summary>
     public bool IsFailingOrStalled => Commits.AreWritesRefused || _feed.Stream is { IsStalled: true } || HasFailedToBegin || _firstBase.IsStalled;
+
+    /// <summary>Whether a write, an fsync or the first base snapshot waits for a disk that does not respond.</summary>
+    public bool IsStalled => _feed.Stream is { IsStalled: true } || _backgroundFsync.IsStalled || _firstBase.IsStalled;
 
     /// <summary>Whether the files can be loaded: they are complete and in use, or BGREWRITEAOF wrote them while <c>appendonly</c> is off.</summary>
     public bool IsLoadable => IsComplete || (_state == AofState.Off && !_directory.Manifest.IsEmpty);
@@ -177,6 +182,7 @@ internal sealed class NodeAof
     {
         _feed.Cron(nowMs, isFsyncSuspended: _suspendsFsync && (IsRewriting || IsSaving));
         _firstBase.Observe(FirstBaseProgress, MonotonicMs);
+        _backgroundFsync.Observe(Stream?.Writer is { IsFsyncingInBackground: true, Error: null } writer ? writer.Fsynced : null, MonotonicMs);
         while (_awaitsFlush is [var done, ..] && Stream is not { Writer.Error: null })
         {
             EndFlush(done);

@@ -37,6 +37,37 @@ public sealed class ResourceAdviceTests(ITestOutputHelper output) : MachineAdvic
         AwaitHealthy();
     }
 
+    [Theory]
+    [InlineData(1, false, 2_000)]
+    [InlineData(3, false, 2_000)]
+    [InlineData(1, true, 7_000)]
+    public void A_stalled_disk_shows_in_its_machines_row_and_for_all_its_shards_until_it_is_repaired(int machine, bool isOnlyFsync, long noticedMs)
+    {
+        Form(3, RosterWorld.Plain with { SplitsOnNeed = true });
+        Operator.SetMinShards(2);
+        AwaitStatus("two shards", status => status is { Moves: [], Health: HealthLevel.Healthy, Shards: [{ Slots: not [] }, { Slots: not [] }] });
+        AwaitHealthy();
+        var (hardware, stalledAt) = (Node(machine).Hardware, World.Queue.NowMs);
+        (hardware.IsDiskStalled, hardware.StalledWorker) = (!isOnlyFsync, "aof-fsync");
+
+        // Only one shard writes. Its master is on the first machine, and is replaced after 10 s if its writes wait.
+        Assert.Equal("1", Route("INCR", "counter"));
+        World.Run(noticedMs);
+        for (; World.Queue.NowMs < stalledAt + 15_000; World.Run(500))
+        {
+            AwaitStatus("a status", _ => true, Node(2));
+            Assert.Equal(["shard1", "shard2"], Assert.Single(Status.Problems, problem => problem.Kind == "disk_error").Shards);
+            Assert.Equal(Node(machine).Address, Assert.Single(Status.Machines, one => one.DiskError).Address);
+        }
+
+        Assert.EndsWith("could stop a shard: shard1, shard2.", Expect("no_failover", "First repair the disk").Text, StringComparison.Ordinal);
+        Assert.InRange(World.Queue.NowMs - stalledAt, 0, 17_000);
+
+        (hardware.IsDiskStalled, hardware.StalledWorker) = (false, null);
+        AwaitHealthy();
+        Assert.DoesNotContain(Status.Machines, one => one.DiskError);
+    }
+
     [Fact]
     [Trait("Suite", "Long")]
     public void A_feed_whose_stream_has_another_type_goes_on_when_that_key_is_deleted()
