@@ -165,6 +165,7 @@ internal sealed class ShardQuorum : IWriteQuorumState
         ShardName = _shardName,
         Members = report.Members.Count,
         Present = _leadership?.CountPresent(),
+        CatchingUp = _leadership is { IsServing: true } ? [.. _leadership.MembersCatchingUp] : [],
         IsServing = IsBlocked ? false : _leadership?.IsServing,
         ServesWithoutLease = ServesWithoutLease,
         Problem = Problem,

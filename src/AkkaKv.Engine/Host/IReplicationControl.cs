@@ -209,6 +209,9 @@ public sealed record QuorumStatusInfo(string MemberState)
     /// <summary>On a master: how many quorum members are connected.</summary>
     public int? Present { get; init; }
 
+    /// <summary>On a master: the members that have connected, and do not have yet what they missed.</summary>
+    public IReadOnlyList<string> CatchingUp { get; init; } = [];
+
     /// <summary>On a master with a quorum: whether it serves clients.</summary>
     public bool? IsServing { get; init; }
 

@@ -71,6 +71,9 @@ internal sealed class ObservedNode
 
     public bool IsLoading => Info["loading"] == "1";
 
+    /// <summary>Whether the node's master says that it still lacks writes from before it connected.</summary>
+    public bool IsCatchingUp { get; set; }
+
     /// <summary>Whether the node's disk does not respond, as the node or another copy on its machine has noticed.</summary>
     public bool IsDiskStalled { get; set; }
 
@@ -99,7 +102,7 @@ internal sealed class ObservedNode
     public ProcessState State =>
         !IsResponding || CountsAsDown ? ProcessState.Down
         : Outlook.State != "ok" || IsLoading || Quorum is { IsWhole: false } || Info["master_link_status"] == "down" || (!IsMaster && Info["role"] == "master")
-            ? ProcessState.Syncing
+            || IsCatchingUp ? ProcessState.Syncing
         : ProcessState.Ok;
 
     /// <summary>The latest slot moves that the node has completed as their source.</summary>

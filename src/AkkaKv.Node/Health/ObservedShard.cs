@@ -15,6 +15,8 @@ internal sealed class ObservedShard
         Outlook = seen;
         Master = nodes.Find(node => node.IsMaster) ?? new ObservedNode(new InstanceOutlook(seen.Address, IsMaster: true, "down", 0));
         _attached = [.. ObservedNode.ReplicasIn(Master.Info)];
+        var catchingUp = Master.Info["quorum_catching_up"].Split(' ');
+        nodes.ForEach(node => node.IsCatchingUp = catchingUp.Contains(node.MemberName));
 
         // Prefer the quorum reported by the master, or by a node whose quorum includes the master. A replica that has moved to another shard is briefly still
         // listed under its old shard, but reports its new shard's quorum.

@@ -43,6 +43,9 @@ internal sealed class QuorumFollower(QuorumMemberHello hello, bool needsReadmiss
     /// <summary>Whether a confirmation has arrived since the master's last tick.</summary>
     public bool HasAckedSinceTick { get; set; }
 
+    /// <summary>Whether the replica has got what it missed before this connection. Once true, it stays so, however far a busy master is ahead later.</summary>
+    public bool HasCaughtUp { get; set; }
+
     public void Acknowledge(long offset, long now) => (Acked, AckedAt, HasAckedSinceTick) = (Math.Max(Acked, offset), now, true);
 
     /// <summary>Records the end of the marker that readmits the replica.</summary>

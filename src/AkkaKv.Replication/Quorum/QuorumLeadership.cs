@@ -40,6 +40,9 @@ public sealed class QuorumLeadership(QuorumMemberState self, IReadOnlyList<strin
     /// </summary>
     private const long EpochSkipAfterStateLoss = 1_000;
 
+    /// <summary>A busy master is always a little ahead, so a member has caught up if it has what was committed up to this long ago.</summary>
+    private const long CaughtUpWithinMs = 1_000;
+
     private readonly MemberLastHeardTimes _contact = new();
 
     /// <summary>The nodes whose last report in this epoch had more data than the master. It changes only while electing.</summary>
@@ -70,6 +73,9 @@ public sealed class QuorumLeadership(QuorumMemberState self, IReadOnlyList<strin
 
     /// <summary>When this election first had a majority of votes, counting members that have lost writes. It is set once in an epoch.</summary>
     private long? _majoritySince;
+
+    /// <summary>The committed offset of at most <see cref="CaughtUpWithinMs"/> ago, and when it was noted.</summary>
+    private (long Offset, long AtMs) _recentCommit;
 
     /// <summary>The lists last found to have the same names, which saves comparing them after every request. Lists are replaced, never changed.</summary>
     private (IReadOnlyList<string>? Declared, IReadOnlyList<string>? Members) _equalLists;
@@ -147,6 +153,10 @@ public sealed class QuorumLeadership(QuorumMemberState self, IReadOnlyList<strin
     /// <summary>The number of members that form a majority.</summary>
     public int Majority => (Members.Count / 2) + 1;
 
+    /// <summary>The connected members that still get what they missed. Their confirmations may count, but writes would wait if they were needed.</summary>
+    public IEnumerable<string> MembersCatchingUp =>
+        _followers.Values.Where(follower => !follower.HasCaughtUp && IsMember(follower.Name)).Select(follower => follower.Name);
+
     /// <summary>The number of connected members whose acknowledgements count towards a majority, including this node.</summary>
     /// <param name="heardSince">Leaves out the members whose last acknowledgement came before this time.</param>
     public int CountPresent(long heardSince = long.MinValue)
@@ -188,6 +198,11 @@ public sealed class QuorumLeadership(QuorumMemberState self, IReadOnlyList<strin
             }
 
             follower.HasAckedSinceTick = false;
+        }
+
+        if (now - _recentCommit.AtMs >= CaughtUpWithinMs)
+        {
+            _recentCommit = (CommittedOffset, now);
         }
 
         IsCutOff = Members.Count(name => !_contact.IsSilent(name)) < Majority;
@@ -330,7 +345,14 @@ public sealed class QuorumLeadership(QuorumMemberState self, IReadOnlyList<strin
     public void Detach(long number) => _followers.Remove(number);
 
     /// <summary>Records that a replica has acknowledged the replication stream up to an offset.</summary>
-    public void Acknowledge(long number, long offset, long now = 0) => _followers.GetValueOrDefault(number)?.Acknowledge(offset, now);
+    public void Acknowledge(long number, long offset, long now = 0)
+    {
+        if (_followers.TryGetValue(number, out var follower))
+        {
+            follower.Acknowledge(offset, now);
+            follower.HasCaughtUp |= IsMarked && offset >= Math.Max(_markedAt, _recentCommit.Offset);
+        }
+    }
 
     /// <summary>
     /// Returns the epoch marker to append to the replication stream now, or null if none is due. The marker announces this master's epoch and the quorum's

@@ -108,6 +108,7 @@ public sealed class ClusterHealthDiagnosisTests
         ["a restore is unfinished"] = ("Degraded restore_incomplete", c => c.Info(0, "restore_incomplete:1")),
         ["a cache is full"] = ("Healthy", c => c.Info(0, "maxmemory:1000|maxmemory_policy:allkeys-lru")),
         ["a cache has no volatile keys"] = ("Down memory_full", c => c.Info(0, "maxmemory:1000|maxmemory_policy:volatile-lru")),
+        ["a restarted member still gets what it missed"] = ("Degraded node_syncing no_failover", c => c.Info(0, "quorum_catching_up:n2:6379")),
         ["a replica's disk stalls"] = ("Degraded disk_error no_failover", c => c.Info(1, "slave_cannot_write:1")),
         ["the master's disk stalls"] = ("Degraded disk_error no_failover", c => c.Info(0, "disk_stalled:1")),
         ["the master's disk fails"] = ("Down disk_error no_failover", c => c.Info(0, "aof_last_write_status:err")),

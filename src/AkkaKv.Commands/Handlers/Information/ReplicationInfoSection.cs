@@ -147,6 +147,11 @@ internal sealed class ReplicationInfoSection(
             text.Field("quorum_committed_offset", quorum.CommittedOffset ?? -1);
         }
 
+        if (quorum.CatchingUp.Count > 0)
+        {
+            text.Field("quorum_catching_up", string.Join(' ', quorum.CatchingUp));
+        }
+
         if (quorum.LastPowerLoss is { } loss)
         {
             text.Field("quorum_writes_missing_from", loss.WritesMissingFrom);

@@ -1,6 +1,7 @@
 using System.Globalization;
 using AkkaKv.Node.Health;
 using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Links;
 using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted.Advice;
@@ -228,6 +229,24 @@ public sealed class ResourceAdviceTests(ITestOutputHelper output) : MachineAdvic
         Expect("node_syncing", "ends by itself");
         Node(3).Hardware.BackgroundDelayMaxUs = 500;
         AwaitHealthy();
+    }
+
+    [Fact]
+    public void The_cluster_is_healthy_only_when_a_restarted_machine_has_what_it_missed()
+    {
+        Form(3);
+        Stop(Node(3));
+        Assert.All(Enumerable.Range(0, 120), number => Assert.Equal("OK", Route("SET", $"missed {number}", new string('x', 100_000))));
+        AwaitStatus("a machine that is down", status => status.Machines[2].State == ProcessState.Down);
+        World.Fabric.Weather = new NetworkConditions(10_000, 10_000, 0, 0, 0, WindowBytes: 16 * 1024);
+        Restart(Node(3));
+
+        AwaitStatus("half of the writes", status => status.Machines[2].LagBytes < 6 * Megabyte);
+        Assert.Equal((HealthLevel.Degraded, ProcessState.Syncing), (Status.Health, Status.Machines[2].State));
+        Assert.Equal(["no_failover", "node_syncing"], Status.Problems.Select(problem => problem.Kind).Order(StringComparer.Ordinal));
+
+        AwaitStatus("health", status => status.Health == HealthLevel.Healthy);
+        Assert.InRange(Status.Machines[2].LagBytes!.Value, 0, 100_000);
     }
 
     [Fact]

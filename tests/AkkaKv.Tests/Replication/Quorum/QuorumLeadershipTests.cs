@@ -148,6 +148,38 @@ public class QuorumLeadershipTests
     }
 
     [Fact]
+    public void A_member_catches_up_until_it_has_the_commits_of_a_second_ago_and_may_then_lag()
+    {
+        var (leadership, _) = Create(isWhole: true, epoch: 3);
+        leadership.RecordLease(4, hasPast: true, isEstablished: true);
+        ReplicaHandshake voter = Handshake("b:1", epoch: 3, offset: 100, isWhole: true, heardIn: 4);
+        Mark(leadership, voter, 150);
+        leadership.Attach(1, voter);
+        Commit(1_000, now: 1_000);
+
+        leadership.Attach(2, Handshake("c:1", epoch: 4, offset: 200, isWhole: true, heardIn: 4));
+        Commit(2_000, now: 2_000);
+        leadership.Acknowledge(2, 1_500);
+        Assert.Equal(3, leadership.CountPresent());
+        Assert.Equal(["c:1"], leadership.MembersCatchingUp);
+
+        Commit(2_900, now: 2_900);
+        leadership.Acknowledge(2, 2_000);
+        Assert.Empty(leadership.MembersCatchingUp);
+
+        Commit(9_000, now: 9_000);
+        leadership.Acknowledge(2, 2_100);
+        Assert.Empty(leadership.MembersCatchingUp);
+
+        void Commit(long offset, long now)
+        {
+            leadership.Acknowledge(1, offset);
+            leadership.UpdateCommittedOffset(offset);
+            leadership.Tick(now);
+        }
+    }
+
+    [Fact]
     public void A_quorum_mark_survives_a_round_trip()
     {
         var mark = new QuorumEpochMarker(7, Members, "token");
