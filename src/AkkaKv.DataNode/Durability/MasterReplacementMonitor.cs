@@ -12,7 +12,14 @@ internal sealed class MasterReplacementMonitor(WriteFence? fence, ILog log)
     /// <summary>How long a master may be unable to serve before it logs the reason or asks to be replaced. Also the interval between repetitions.</summary>
     private const long ProblemTimeoutMs = 5_000;
 
+    /// <summary>
+    /// How long a new master waits for the other members' reports when one member has more data. That member is often the former master, whose last writes
+    /// were never acknowledged.
+    /// </summary>
+    private const long OtherReportsWaitMs = 1_000;
+
     private long _replacementRequestedAt;
+    private long? _behindSince;
     private string? _memberAhead;
     private long? _problemSince;
     private string? _loggedProblem;
@@ -52,7 +59,15 @@ internal sealed class MasterReplacementMonitor(WriteFence? fence, ILog log)
     /// </summary>
     public void CheckForMemberAhead(QuorumLeadership? leadership, long nowMs)
     {
-        if (leadership is not { IsMarked: false, MemberAhead: { } superior } || nowMs - _replacementRequestedAt < RequestIntervalMs)
+        if (leadership is not { IsMarked: false, MemberAhead: { } superior })
+        {
+            _behindSince = null;
+            return;
+        }
+
+        _behindSince ??= nowMs;
+        var awaitsReports = leadership.MayStillBeElected && nowMs - _behindSince < OtherReportsWaitMs;
+        if (awaitsReports || nowMs - _replacementRequestedAt < RequestIntervalMs)
         {
             return;
         }

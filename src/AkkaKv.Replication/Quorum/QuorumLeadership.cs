@@ -116,6 +116,10 @@ public sealed class QuorumLeadership(QuorumMemberState self, IReadOnlyList<strin
     /// <summary>A member that has more data than this master and may have to replace it; null if none is known.</summary>
     public string? MemberAhead => _membersAhead.Min;
 
+    /// <summary>Whether the members that have not reported yet could complete this master's majority, without those that have more data.</summary>
+    public bool MayStillBeElected =>
+        _hadQuorum && CountVotes(needsWhole: true) + Members.Count(name => !_votes.ContainsKey(name) && !_membersAhead.Contains(name)) >= Majority;
+
     /// <summary>Whether this node holds any key. That decides which of two nodes has more data when neither has an epoch in its replication history.</summary>
     public bool HasKeys { get; set; }
 

@@ -32,6 +32,33 @@ public sealed class StalledDiskTests(ITestOutputHelper output) : ScriptedTestBas
     }
 
     [Fact]
+    public void The_successor_of_a_stalled_master_stays_although_that_master_reports_first_and_has_more_data()
+    {
+        Start(new());
+        var (master, successor, distant) = (Master, Replicas[0], Replicas[1]);
+        Assert.Equal("OK", Ask(successor, "CONFIG", "SET", "replica-priority", "1"));
+        var (promotions, isAskedToReplace) = (0, false);
+        World.Logged += (_, line) =>
+        {
+            promotions += line.StartsWith("MASTER MODE enabled", StringComparison.Ordinal) ? 1 : 0;
+            isAskedToReplace |= line.Contains("has more data than this master", StringComparison.Ordinal);
+        };
+        World.Fabric.Opened += end => end.ExtraDelayUs = end.Host == distant.Address && end.Peer.Host == successor.Address ? 150_000 : 0;
+        World.Run(1_000);
+        master.Hardware.IsDiskStalled = true;
+        Assert.Equal("OK", Ask(master, "SET", "key", "value"));
+        World.Run(8_000);
+
+        // A write that arrives after the replicas have left puts the master ahead of them.
+        _ = new CountingClient(World.Queue, Connect(master), "busy") { PauseMs = 0 };
+        Await("another master", () => Master != master, timeoutMs: 5_000);
+        World.Run(3_000);
+
+        Assert.Equal((successor, 1, false), (Master, promotions, isAskedToReplace));
+        Assert.Equal("value", Ask(Router, "GET", "key"));
+    }
+
+    [Fact]
     public void Writes_are_refused_once_one_has_waited_in_vain_for_the_replicas_disks()
     {
         Start(new());
