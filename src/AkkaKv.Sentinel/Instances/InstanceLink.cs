@@ -274,7 +274,7 @@ internal sealed class InstanceLink
         }
 
         LastReplyAt = _monitor.Now;
-        _lastError = reply.Kind == InstanceReplyKind.Error ? reply.Text : "";
+        _lastError = reply.Kind == InstanceReplyKind.Error && !IsSignOfLife(reply) ? reply.Text : "";
         if (_isForeign || !IsSignOfLife(reply))
         {
             return;

@@ -52,6 +52,14 @@ public class FailureDetectionTests
     }
 
     [Fact]
+    public void A_link_that_goes_silent_after_a_load_is_reported_as_silent()
+    {
+        var probe = new MonitorTestDriver().Connect().Pass(200).Pong("LOADING Redis is loading the dataset in memory", InstanceReplyKind.Error).Pass(1_000);
+
+        Assert.Contains("it has not answered for", Assert.Single(probe.Effects.OfType<ReportLostLink>()).ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_clock_that_is_set_back_does_not_suspend_monitoring()
     {
         var probe = new MonitorTestDriver().Connect().SetClock(-3_600_000);
