@@ -17,6 +17,9 @@ public sealed class RejoinState
     /// <summary>The addresses of other nodes through which this node can rejoin the cluster if no seed node can be reached.</summary>
     public IReadOnlyList<HostPort> Contacts { get; set; } = [];
 
+    /// <summary>Whether this node has left its cluster for another one that answered, and has not joined that yet.</summary>
+    public bool IsSwitchingClusters { get; set; }
+
     /// <summary>The cluster's feature level, as far as this node knows. The transport reads it on its own threads.</summary>
     public int FeatureLevel { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = FeatureLevels.Initial;
 

@@ -91,6 +91,7 @@ internal sealed class SplitClusterDetectorActor : LightweightReceiveActor, IWith
         }
 
         _round++;
+        _memory.IsSwitchingClusters = false;
         SaveMembers();
         NoteSentinels();
         foreach (var (address, _) in _answers.Where(answer => _round - answer.Value.Round > SilentRoundsMax).ToList())
@@ -194,6 +195,7 @@ internal sealed class SplitClusterDetectorActor : LightweightReceiveActor, IWith
         }
         else if (RejoinPolicy.JoinsOtherCluster(answers, own, rank))
         {
+            _memory.IsSwitchingClusters = true;
             Rejoin(
                 node, $"Node {node} is in another cluster (size {rank.MemberCount}): this node leaves its own (size {own.MemberCount}) and joins the other");
         }

@@ -33,7 +33,8 @@ internal static class ActorSystemConfiguration
     /// <param name="settings">The node's settings.</param>
     /// <param name="akka">The Akka configuration supplied by the user.</param>
     /// <param name="contacts">Nodes to contact in addition to the seed nodes.</param>
-    public static Config Clustered(NodeSettings settings, Config akka, IEnumerable<HostPort> contacts)
+    /// <param name="isSwitchingClusters">Whether the node knows that there is a cluster to join.</param>
+    public static Config Clustered(NodeSettings settings, Config akka, IEnumerable<HostPort> contacts, bool isSwitchingClusters)
     {
         var cluster = settings.Cluster;
         var text = new StringBuilder()
@@ -54,6 +55,11 @@ internal static class ActorSystemConfiguration
         if (cluster.Seeds is [var first, ..] && first != cluster.Reachable)
         {
             text.AppendLine("akka.cluster.seed-node-timeout = 500ms");
+        }
+        else if (isSwitchingClusters)
+        {
+            // Wait as long as a connection may take. Otherwise a node on a busy machine or a slow network would found a cluster and leave it again for ever.
+            text.AppendLine(CultureInfo.InvariantCulture, $"akka.cluster.seed-node-timeout = {30 + (3 * cluster.SeedRank)}s");
         }
         else if (cluster.SeedRank > 0)
         {

@@ -37,7 +37,8 @@ public sealed class AkkaActorSystemFactory(Config akka, ILoggerFactory loggers) 
     public ActorSystem CreateCluster(NodeSettings settings, TlsContext tls, RejoinState memory)
     {
         var cluster = settings.Cluster;
-        var config = ActorSystemConfiguration.Clustered(settings, akka, [.. memory.Contacts, .. FormerMembersOf(settings)?.Read() ?? []]);
+        var config = ActorSystemConfiguration.Clustered(
+            settings, akka, [.. memory.Contacts, .. FormerMembersOf(settings)?.Read() ?? []], memory.IsSwitchingClusters);
         var rotating = settings.SecretFileOf("akkakv.cluster.secret") is not null || cluster.Secret.Value.Accepted.Count > 1 ? cluster.Secret : null;
 
         // When given a Setup object, Akka searches for an app.config even though it has its settings, which takes a tenth of the node's start time.

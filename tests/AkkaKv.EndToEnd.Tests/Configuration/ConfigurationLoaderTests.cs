@@ -264,6 +264,23 @@ public sealed class ConfigurationLoaderTests : IDisposable
     }
 
     [Fact]
+    public void A_first_seed_that_switches_clusters_founds_none_while_a_connection_may_still_open()
+    {
+        NodeSettings settings = Valid(Load(sets:
+        [
+            "akkakv.cluster.host=127.0.0.1", "akkakv.cluster.port=17001", "akkakv.cluster.seeds=127.0.0.1:17001,127.0.0.1:17002",
+            "akkakv.cluster.secret=known-to-all-of-them-and-long-enough",
+        ]));
+        TimeSpan connecting = ActorSystemConfiguration.Defaults.GetTimeSpan("akka.remote.dot-netty.tcp.connection-timeout");
+
+        Assert.True(WaitBeforeFounding(isSwitchingClusters: true) >= connecting);
+        Assert.Equal(TimeSpan.FromSeconds(2), WaitBeforeFounding(isSwitchingClusters: false));
+
+        TimeSpan WaitBeforeFounding(bool isSwitchingClusters) => ActorSystemConfiguration
+            .Clustered(settings, Akka.Configuration.Config.Empty, contacts: [], isSwitchingClusters).GetTimeSpan("akka.cluster.seed-node-timeout");
+    }
+
+    [Fact]
     public void Lists_are_written_with_commas_outside_of_files()
     {
         NodeSettings settings = Valid(Load(environment: new() { ["AKKAKV_ROLES"] = "data,gateway" }, sets: ["akkakv.router.sentinels=a:1, b:2"]));
