@@ -22,7 +22,7 @@ internal sealed class AkkaMembership(ExtendedActorSystem system) : IMembership
 
     private Akka.Cluster.Cluster Cluster => field ??= Akka.Cluster.Cluster.Get(system);
 
-    private HeartbeatLinks Links => field ??= HeartbeatLinks.Of(system);
+    private DirectLinks Links => field ??= DirectLinks.Of(system);
 
     /// <inheritdoc/>
     public IDisposable Subscribe(IActorRef subscriber)
@@ -36,7 +36,7 @@ internal sealed class AkkaMembership(ExtendedActorSystem system) : IMembership
 
     /// <inheritdoc/>
     public ICanTell At(IActorRef sender) =>
-        sender.Path is { Address.HasGlobalScope: true } path && HeartbeatFrames.CanAddress(path) ? Links.To(path.Address).At(sender) : sender;
+        sender.Path is { Address.HasGlobalScope: true } path && DirectFrames.CanAddress(path) ? Links.To(path.Address).At(sender) : sender;
 
     private static ClusterMember Translate(Member member) =>
         new(member.Address, member.UniqueAddress.Uid, [.. member.Roles.Order(StringComparer.Ordinal)], member.Status switch

@@ -27,7 +27,7 @@ internal sealed class SentinelDispatcher(MessageDispatcherConfigurator configura
     /// <inheritdoc/>
     public override void Dispatch(ActorCell cell, Envelope envelope)
     {
-        if (envelope.Message is not (BroadcastToSentinels or SendToPeerSentinel or MachineHello) && !HeartbeatLinks.Carries(envelope.Message))
+        if (envelope.Message is not (BroadcastToSentinels or SendToPeerSentinel or MachineHello) && !Heartbeats.Include(envelope.Message))
         {
             lock (_gate)
             {

@@ -158,7 +158,7 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
         InlineDispatcher.ExcludeThisThread();
         while (TakeDue(waits: true) is { } first)
         {
-            using var batch = HeartbeatBatch.Open();
+            using var batch = DirectFrameBatch.Open();
             Perform(first);
             for (var count = 1; count < BatchLengthMax && TakeDue(waits: false) is { } next; count++)
             {

@@ -29,8 +29,8 @@ internal sealed class NodeAssociation : AssociationHandle
     private const byte AcknowledgementTag = 0x0A;
 
     private readonly Stream _stream;
-    private readonly HeartbeatLink? _link;
-    private readonly HeartbeatFrames? _heartbeats;
+    private readonly DirectLink? _link;
+    private readonly DirectFrames? _directFrames;
     private readonly int _frameLengthMax;
     private readonly Lock _gate = new();
     private readonly ConnectionFailureDetector _liveness;
@@ -42,7 +42,7 @@ internal sealed class NodeAssociation : AssociationHandle
     private bool _isSending;
     private bool _isClosing;
     private bool _hasOffered;
-    private volatile bool _takesHeartbeats;
+    private volatile bool _takesDirectFrames;
     private volatile bool _hasSentMessage;
     private volatile bool _isUnread;
 
@@ -52,12 +52,12 @@ internal sealed class NodeAssociation : AssociationHandle
     /// <param name="frameLengthMax">The maximum frame length.</param>
     /// <param name="patience">How long the other node may take to acknowledge data.</param>
     /// <param name="dropped">Called with the length of a frame that is too long to be sent.</param>
-    /// <param name="link">Sends heartbeats to the other node; null if this connection carries no heartbeats.</param>
-    public NodeAssociation(Address local, Address remote, Stream stream, int frameLengthMax, TimeSpan patience, Action<int> dropped, HeartbeatLink? link = null)
+    /// <param name="link">Sends direct frames to the other node; null if this connection carries none.</param>
+    public NodeAssociation(Address local, Address remote, Stream stream, int frameLengthMax, TimeSpan patience, Action<int> dropped, DirectLink? link = null)
         : base(local, remote)
     {
         _stream = stream;
-        (_link, _heartbeats) = (link, link?.OnOpened());
+        (_link, _directFrames) = (link, link?.OnOpened());
         _dropped = dropped;
         ReceiptTimeout = patience;
         _liveness = new ConnectionFailureDetector(Environment.TickCount64, (long)patience.TotalMilliseconds);
@@ -74,8 +74,8 @@ internal sealed class NodeAssociation : AssociationHandle
     /// <summary>Whether this node opened the connection.</summary>
     public bool IsOutbound { get; init; }
 
-    /// <summary>Whether the other node has announced that it accepts <see cref="HeartbeatFrames"/>.</summary>
-    public bool TakesHeartbeats => _takesHeartbeats;
+    /// <summary>Whether the other node has announced that it accepts <see cref="DirectFrames"/>.</summary>
+    public bool TakesDirectFrames => _takesDirectFrames;
 
     /// <inheritdoc/>
     public override bool Write(ByteString payload)
@@ -92,17 +92,17 @@ internal sealed class NodeAssociation : AssociationHandle
     }
 
     /// <summary>
-    /// Buffers a message as a heartbeat frame, to be sent with the current thread's <see cref="HeartbeatBatch"/>. Returns false if the message could not be
+    /// Buffers a message as a direct frame, to be sent with the current thread's <see cref="DirectFrameBatch"/>. Returns false if the message could not be
     /// encoded or buffered.
     /// </summary>
-    public bool TryWriteHeartbeat(string receiver, long uid, object message, IActorRef? sender)
+    public bool TryWriteDirect(string receiver, long uid, object message, IActorRef? sender)
     {
-        if (_heartbeats?.Encode(receiver, uid, message, sender) is not { } frame || frame.Length > _frameLengthMax || !Append(frame))
+        if (_directFrames?.Encode(receiver, uid, message, sender) is not { } frame || frame.Length > _frameLengthMax || !Append(frame))
         {
             return false;
         }
 
-        HeartbeatBatch.Flush(this);
+        DirectFrameBatch.Flush(this);
         return true;
     }
 
@@ -187,11 +187,11 @@ internal sealed class NodeAssociation : AssociationHandle
             return Volatile.Read(ref _isClosing);
         }
 
-        // Tell the other node, once, that this node accepts heartbeat frames. This must come after Akka.Remote's handshake message, which has to be the first
+        // Tell the other node, once, that this node accepts direct frames. This must come after Akka.Remote's handshake message, which has to be the first
         // frame.
         if (_link is not null && !Interlocked.Exchange(ref _hasOffered, true))
         {
-            Append(HeartbeatFrames.Offer);
+            Append(DirectFrames.Offer);
         }
 
         if (HasMessage(payload))
@@ -342,7 +342,7 @@ internal sealed class NodeAssociation : AssociationHandle
     /// <param name="frameLength">The length of the incomplete frame with its header; 0 if not known yet.</param>
     private int Deliver(IHandleEventListener listener, ReadOnlySpan<byte> bytes, out int frameLength)
     {
-        using var batch = HeartbeatBatch.Open();
+        using var batch = DirectFrameBatch.Open();
         var start = 0;
         while (bytes.Length - start >= LengthPrefixedFrames.HeaderLength)
         {
@@ -353,13 +353,13 @@ internal sealed class NodeAssociation : AssociationHandle
             }
 
             var frame = bytes.Slice(start + LengthPrefixedFrames.HeaderLength, frameLength - LengthPrefixedFrames.HeaderLength);
-            if (_heartbeats is not null && HeartbeatFrames.IsHeartbeat(frame))
+            if (_directFrames is not null && DirectFrames.IsDirect(frame))
             {
-                _heartbeats.Deliver(frame);
+                _directFrames.Deliver(frame);
             }
-            else if (frame.SequenceEqual(HeartbeatFrames.Offer))
+            else if (frame.SequenceEqual(DirectFrames.Offer))
             {
-                _takesHeartbeats = true;
+                _takesDirectFrames = true;
             }
             else if (_isUnread && HasMessage(frame))
             {

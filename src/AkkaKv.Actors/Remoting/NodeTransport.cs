@@ -22,8 +22,8 @@ namespace AkkaKv.Actors.Remoting;
 /// </summary>
 /// <remarks>
 /// Akka creates the transport from the section <c>akka.remote.dot-netty.tcp</c>, with the usual setting names: hostname, port, public-hostname, public-port,
-/// enable-ssl, maximum-frame-size, connection-timeout. The secret is checked only when a connection opens. Open connections stay open when the secret file is
-/// rotated: all of them used the old secret, and closing them all would lose votes and lease renewals.
+/// enable-ssl, maximum-frame-size, connection-timeout, and our own answer-timeout. The secret is checked only when a connection opens. Open connections stay
+/// open when the secret file is rotated: all of them used the old secret, and closing them all would lose votes and lease renewals.
 /// </remarks>
 public sealed class NodeTransport : Transport
 {
@@ -38,6 +38,7 @@ public sealed class NodeTransport : Transport
     private readonly CancellationTokenSource _shutdown = new();
     private readonly ILoggingAdapter _log;
     private readonly TimeSpan _handshakeTimeout;
+    private readonly TimeSpan _answerTimeout;
     private readonly TimeSpan _flushTimeout;
     private readonly RotatingSecret _secret;
     private readonly TlsContext? _tls;
@@ -66,6 +67,7 @@ public sealed class NodeTransport : Transport
         }
 
         _handshakeTimeout = config.GetTimeSpan("connection-timeout");
+        _answerTimeout = config.GetTimeSpan("answer-timeout");
         _flushTimeout = system.Settings.Config.GetTimeSpan("akka.remote.flush-wait-on-shutdown");
         _secret = setup is { HasValue: true, Value.Secret: { } rotating }
             ? rotating
@@ -143,11 +145,13 @@ public sealed class NodeTransport : Transport
     /// <summary>Whether a connection failure is of a kind that unknown peers, the network or other versions can cause.</summary>
     internal static bool IsExpected(Exception e) => e is NodeRefusedException or InvalidDataException or ObjectDisposedException || TcpConnector.IsFailure(e);
 
+    private static string DescribeSilence(TimeSpan timeout) => $"no answer within {timeout.TotalSeconds:0.###} s";
+
     private string Explain(Exception e) => e switch
     {
         NodeRefusedException or InvalidDataException => e.Message,
         AuthenticationException => $"it is not a node of this cluster: {e.Message}",
-        OperationCanceledException => $"no answer within {_handshakeTimeout.TotalSeconds:0.###} s",
+        OperationCanceledException => DescribeSilence(_handshakeTimeout),
         EndOfStreamException or ObjectDisposedException => "the other side closed the connection during the handshake",
         _ => e.GetBaseException().Message,
     };
@@ -172,8 +176,7 @@ public sealed class NodeTransport : Transport
 
     private async Task<Stream> DialAsync(Address remote, string secret, CancellationToken cancellation)
     {
-        var (host, port) = _addresses.Resolve(remote.ToHostPort());
-        Stream stream = new NetworkStream(await TcpConnector.ConnectAsync(host, port, cancellation).ConfigureAwait(false), ownsSocket: true);
+        Stream stream = new NetworkStream(await ConnectAsync(remote, cancellation).ConfigureAwait(false), ownsSocket: true);
         try
         {
             if (_tls is not null)
@@ -191,13 +194,29 @@ public sealed class NodeTransport : Transport
         }
     }
 
+    /// <summary>Gives up early, because TCP repeats its attempts ever more slowly, and would be late to notice a repaired network.</summary>
+    private async Task<Socket> ConnectAsync(Address remote, CancellationToken cancellation)
+    {
+        var (host, port) = _addresses.Resolve(remote.ToHostPort());
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        deadline.CancelAfter(_answerTimeout);
+        try
+        {
+            return await TcpConnector.ConnectAsync(host, port, deadline.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            throw new IOException(DescribeSilence(_answerTimeout));
+        }
+    }
+
     private NodeAssociation Open(Address remote, Stream stream, bool isOutbound)
     {
         var association = new NodeAssociation(
-            _local, remote, stream, (int)MaximumPayloadBytes, _handshakeTimeout,
+            _local, remote, stream, (int)MaximumPayloadBytes, _answerTimeout,
             length => _log.Error(
                 "A message of {0} bytes to node {1} is dropped: akka.remote.dot-netty.tcp.maximum-frame-size is {2}", length, remote, MaximumPayloadBytes),
-            HeartbeatLinks.Of(System).To(remote.WithProtocol($"akka.{SchemeIdentifier}")))
+            DirectLinks.Of(System).To(remote.WithProtocol($"akka.{SchemeIdentifier}")))
         {
             IsOutbound = isOutbound,
         };

@@ -155,7 +155,7 @@ internal sealed class LocalTopologyPlan
     /// </summary>
     private static string SlowPace(LocalProcessRole role, int slowdown) => $$"""
         akkakv { cluster.pulse-interval = {{50 * slowdown}}ms, keyspace.hz = {{Math.Max(2, 10 / slowdown)}} }
-        akka.remote.dot-netty.tcp.connection-timeout = {{5 * slowdown}}s
+        akka.remote.dot-netty.tcp { connection-timeout = {{30 * slowdown}}s, answer-timeout = {{5 * slowdown}}s }
         akka.cluster {
           {{(role == LocalProcessRole.Sentinel ? "gossip-interval = 500ms" : $"gossip-interval = {6 * slowdown}s, seed-node-timeout = 2s")}}
           retry-unsuccessful-join-after = {{slowdown}}s

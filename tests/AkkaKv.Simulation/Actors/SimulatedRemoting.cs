@@ -10,7 +10,7 @@ namespace AkkaKv.Simulation.Actors;
 /// </summary>
 internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMember self)
 {
-    /// <summary>The simulated equivalent of the Akka.Remote transport's <c>connection-timeout</c>, in microseconds.</summary>
+    /// <summary>The simulated equivalent of the Akka.Remote transport's <c>answer-timeout</c>, in microseconds.</summary>
     private const long LinkTimeoutUs = 5_000_000;
 
     private readonly Dictionary<string, SimulatedAssociation> _associations = [];

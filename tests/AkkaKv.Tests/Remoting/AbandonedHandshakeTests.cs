@@ -118,6 +118,25 @@ public sealed class AbandonedHandshakeTests
         await node.ExpectMsgAsync<AssociationErrorEvent>(Deadline);
     }
 
+    [Fact]
+    [Trait("Suite", "Slow")]
+    public async Task A_busy_peer_gets_longer_for_its_handshake_than_for_other_answers()
+    {
+        using var node = new TestNodeActorSystem();
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        var address = node.Address.WithPort(((IPEndPoint)listener.LocalEndpoint).Port);
+        using var deadline = new CancellationTokenSource(Deadline);
+
+        node.Sys.ActorSelection(new RootActorPath(address) / "user" / "echo").Tell("first");
+        using var stream = new NetworkStream(await listener.AcceptSocketAsync(), ownsSocket: true);
+        node.Sys.EventStream.Subscribe(node.TestActor, typeof(AssociationErrorEvent));
+        await node.ExpectNoMsgAsync(node.Sys.Settings.Config.GetTimeSpan("akka.remote.dot-netty.tcp.answer-timeout") + TimeSpan.FromSeconds(1));
+        await new NodeHandshake(TestNodeActorSystem.Secret, address.WithProtocol("tcp").ToString()).RespondAsync(stream, objection: null, deadline.Token);
+
+        Assert.NotEmpty(await LengthPrefixedFrames.ReadAsync(stream, lengthMax: 1000, deadline.Token));
+    }
+
     /// <summary>Opens a connection as the peer's Akka.Remote would, and waits until the node has taken it.</summary>
     private static async Task<NetworkStream> CallAsync(TestNodeActorSystem node, TestNodeActorSystem inTheNameOf)
     {

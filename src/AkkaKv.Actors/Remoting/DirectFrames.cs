@@ -3,18 +3,19 @@ using System.Text;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Serialization;
+using AkkaKv.Actors.Messages;
 
 namespace AkkaKv.Actors.Remoting;
 
 /// <summary>
-/// Encodes and delivers one connection's heartbeat frames, which bypass Akka.Remote. A frame is a zero byte (no Akka.Remote frame begins with one), the line
+/// Encodes and delivers one connection's direct frames, which bypass Akka.Remote. A frame is a zero byte (no Akka.Remote frame begins with one), the line
 /// <c>receiver#uid sender#uid serializer manifest</c>, and the serialised message. Sender and receiver must be directly below <c>/user</c>.
 /// </summary>
 /// <remarks>
-/// A connection uses the same few heartbeat frame headers repeatedly, so each header is built or resolved once and cached. Any thread may encode frames, but
+/// A connection uses the same few direct frame headers repeatedly, so each header is built or resolved once and cached. Any thread may encode frames, but
 /// only one thread at a time may deliver them.
 /// </remarks>
-internal sealed class HeartbeatFrames(ExtendedActorSystem system, Address node)
+internal sealed class DirectFrames(ExtendedActorSystem system, Address node)
 {
     private const int RoutesMax = 128;
     private const int HeaderLengthMax = 256;
@@ -23,23 +24,24 @@ internal sealed class HeartbeatFrames(ExtendedActorSystem system, Address node)
     private InboundFrameHeader[] _inbound = [];
 
     /// <summary>
-    /// The frame by which a node announces that it accepts heartbeat frames. Earlier versions read it as Akka.Remote's own heartbeat; see
+    /// The frame by which a node announces that it accepts direct frames. Earlier versions read it as Akka.Remote's own heartbeat; see
     /// <see cref="ConnectionFailureDetector.Receipt"/>.
     /// </summary>
     public static ReadOnlySpan<byte> Offer => [0x12, 0x02, 0x08, 0x03, 0x78, 0x02];
 
-    /// <summary>Whether a frame is a heartbeat frame.</summary>
-    public static bool IsHeartbeat(ReadOnlySpan<byte> frame) => frame[0] == 0;
+    /// <summary>Whether a frame is a direct frame.</summary>
+    public static bool IsDirect(ReadOnlySpan<byte> frame) => frame[0] == 0;
 
-    /// <summary>Whether a heartbeat frame can address the actor, which requires it to be directly below <c>/user</c>.</summary>
+    /// <summary>Whether a direct frame can address the actor, which requires it to be directly below <c>/user</c>.</summary>
     public static bool CanAddress(ActorPath actor) => actor is { Depth: 2, Parent.Name: "user" };
 
     /// <summary>
-    /// Encodes a message as a heartbeat frame; returns null if a frame cannot address the sender. A uid of 0 means any actor with the receiver's name.
+    /// Encodes a message as a direct frame; returns null if it is not in <c>messages.proto</c>, or a frame cannot address the sender. A uid of 0 means any
+    /// actor with the receiver's name.
     /// </summary>
     public byte[]? Encode(string receiver, long uid, object message, IActorRef? sender)
     {
-        if (system.Serialization.FindSerializerFor(message) is not SerializerWithStringManifest serializer)
+        if (system.Serialization.FindSerializerFor(message) is not MessageSerializer serializer)
         {
             return null;
         }
@@ -72,18 +74,20 @@ internal sealed class HeartbeatFrames(ExtendedActorSystem system, Address node)
     {
         try
         {
-            if (FindRoute(frame) is not { } route)
-            {
-                return;
-            }
-
+            var route = FindRoute(frame);
             var body = frame[route.Header.Length..];
             if (route.Recent.Find(body) is not { } message)
             {
                 var bytes = body.ToArray();
-                route.Recent.Add(bytes, message = system.Serialization.Deserialize(bytes, route.Serializer, route.Manifest));
+                message = system.Serialization.Deserialize(bytes, route.Serializer, route.Manifest);
+                if (Heartbeats.Include(message))
+                {
+                    route.Recent.Add(bytes, message);
+                }
             }
-            route.Receiver.Tell(message, route.Sender);
+
+            // The receiver is looked up for each message, because it may not have started yet, or another actor may have taken over its name.
+            system.Guardian.GetChild(route.ReceiverPath).Tell(message, route.Sender);
         }
         catch (Exception e)
         {
@@ -91,7 +95,7 @@ internal sealed class HeartbeatFrames(ExtendedActorSystem system, Address node)
         }
     }
 
-    private InboundFrameHeader? FindRoute(ReadOnlySpan<byte> frame)
+    private InboundFrameHeader FindRoute(ReadOnlySpan<byte> frame)
     {
         foreach (var known in _inbound)
         {
@@ -107,14 +111,7 @@ internal sealed class HeartbeatFrames(ExtendedActorSystem system, Address node)
             throw new InvalidDataException("its header is malformed");
         }
 
-        // The receiving actor may not have started yet, so a failed lookup is not cached.
-        var receiver = system.Guardian.GetChild([to]);
-        if (receiver.IsNobody())
-        {
-            return null;
-        }
-
-        var route = new InboundFrameHeader(frame[..(end + 1)].ToArray(), receiver, system.Provider.ResolveActorRef($"{node}/user/{from}"),
+        var route = new InboundFrameHeader(frame[..(end + 1)].ToArray(), [to], system.Provider.ResolveActorRef($"{node}/user/{from}"),
             int.Parse(serializer, CultureInfo.InvariantCulture), manifest);
         _inbound = [.. _inbound.TakeLast(RoutesMax), route];
         return route;
@@ -122,7 +119,7 @@ internal sealed class HeartbeatFrames(ExtendedActorSystem system, Address node)
 
     private sealed record OutboundFrameHeader(string Receiver, long Uid, IActorRef Sender, Serializer Serializer, string Manifest, byte[] Header);
 
-    private sealed record InboundFrameHeader(byte[] Header, IActorRef Receiver, IActorRef Sender, int Serializer, string Manifest)
+    private sealed record InboundFrameHeader(byte[] Header, string[] ReceiverPath, IActorRef Sender, int Serializer, string Manifest)
     {
         public RecentMessageCache Recent { get; } = new();
     }

@@ -1,10 +1,10 @@
 namespace AkkaKv.Actors.Remoting;
 
 /// <summary>
-/// While a batch is open, the heartbeat frames that this thread writes are buffered, and then sent in one packet per node: the hellos for a hundred shards wake
+/// While a batch is open, the direct frames that this thread writes are buffered, and then sent in one packet per node: the hellos for a hundred shards wake
 /// a peer only once. Nothing may block while it is open.
 /// </summary>
-internal readonly ref struct HeartbeatBatch
+internal readonly ref struct DirectFrameBatch
 {
     [ThreadStatic]
     private static List<NodeAssociation>? _held;
@@ -14,17 +14,17 @@ internal readonly ref struct HeartbeatBatch
 
     private readonly bool _isOutermost;
 
-    private HeartbeatBatch(bool isOutermost) => _isOutermost = isOutermost;
+    private DirectFrameBatch(bool isOutermost) => _isOutermost = isOutermost;
 
-    /// <summary>Starts buffering the heartbeat frames that the calling thread writes, until the returned batch is disposed.</summary>
-    public static HeartbeatBatch Open()
+    /// <summary>Starts buffering the direct frames that the calling thread writes, until the returned batch is disposed.</summary>
+    public static DirectFrameBatch Open()
     {
-        var batch = new HeartbeatBatch(isOutermost: !_isOpen);
+        var batch = new DirectFrameBatch(isOutermost: !_isOpen);
         _isOpen = true;
         return batch;
     }
 
-    /// <summary>Flushes a connection now or, if this thread is batching heartbeat frames, when the batch ends.</summary>
+    /// <summary>Flushes a connection now or, if this thread is batching direct frames, when the batch ends.</summary>
     public static void Flush(NodeAssociation connection)
     {
         if (_isOpen)
@@ -37,7 +37,7 @@ internal readonly ref struct HeartbeatBatch
         }
     }
 
-    /// <summary>Ends the heartbeat batch and sends its buffered frames.</summary>
+    /// <summary>Ends the batch and sends its buffered frames.</summary>
     public void Dispose()
     {
         if (!_isOutermost)
