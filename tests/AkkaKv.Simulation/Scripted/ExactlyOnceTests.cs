@@ -33,6 +33,28 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output) : ExactlyOnceTest
     }
 
     [Fact]
+    public void A_new_router_sends_no_write_to_a_master_that_cannot_lead_and_does_not_know_the_feature_level()
+    {
+        StartWithPatientRouter(new() { AppendFsync = null });
+        var (master, replicas) = (Master, Replicas);
+        Stop(replicas);
+        Kill(Router, master);
+        master.Wipe();
+        master.Disk.Capacity = master.Disk.Used;
+        Restart(master);
+        AwaitReply("write_lease:held", master, "INFO", "replication");
+        Restart(Router);
+        World.Run(500);
+
+        Assert.Equal("1", Send(Connect(Router), "INCR counter", meanwhile: () =>
+        {
+            World.Run(500);
+            Kill(master);
+            Restart(replicas);
+        }));
+    }
+
+    [Fact]
     public void A_frozen_master_is_hidden()
     {
         StartWithClients(new());

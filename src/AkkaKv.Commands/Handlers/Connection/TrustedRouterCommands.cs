@@ -222,6 +222,7 @@ internal sealed class TrustedRouterCommands(
             quorum.Refusal is not null ? 1 : 0,
             quorum is { Refusal: null, WriteRefusal: null } && server.Loading is null && !replication.IsReplica
                 && context.Cluster is not { ShardName.Length: 0 } && !scripts.Running.IsBusy && throttle.Refusal is null
+                && replication is { QuorumGeneration: null } or { LeadsQuorum: true }
                 && replication.GetFacts() is { Lease: null or { Right: MasterWritePermission.Granted } } or { Quorum.ServesWithoutLease: true } ? 1 : 0,
             access.Find("default") is { IsOpen: true, HasAllPermissions: true } ? 1 : 0,
             results.WantsRegister(context.Session) ? 1 : 0,
