@@ -40,6 +40,9 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
     /// <param name="loop">See <see cref="SocketIo.Over"/>.</param>
     public SocketIoStream(Socket socket, LoopChoice? loop) => _io = SocketIo.Over(socket, this, loop);
 
+    /// <summary>A read leaves this gate while it is in this stream, and fails if it cannot enter again.</summary>
+    public DecryptionGate Gate { get; } = new();
+
     /// <inheritdoc cref="SocketIo.HasPeerEnded"/>
     public bool HasPeerEnded => _io.HasPeerEnded;
 
@@ -114,6 +117,7 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
         Debug.Assert(_readState == Idle);
+        Gate.Leave();
         _read.Reset();
         _target = buffer;
         Volatile.Write(ref _readState, Receiving);
@@ -124,7 +128,7 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
         }
 
         Volatile.Write(ref _readState, Idle);
-        return received == SocketIo.Failed ? ValueTask.FromException<int>(Closed()) : ValueTask.FromResult(received);
+        return received == SocketIo.Failed || !Gate.TryEnter() ? ValueTask.FromException<int>(Closed()) : ValueTask.FromResult(received);
     }
 
     /// <inheritdoc/>
@@ -312,7 +316,7 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
     private void FinishRead(int received)
     {
         Volatile.Write(ref _readState, Idle);
-        if (received == SocketIo.Failed)
+        if (received == SocketIo.Failed || !Gate.TryEnter())
         {
             _read.SetException(Closed());
         }

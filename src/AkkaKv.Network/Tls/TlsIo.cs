@@ -43,6 +43,9 @@ internal sealed class TlsIo : SocketIo
         _onReceived = () => _owner.OnReceived(Result(ref _receiving));
         _onArrived = OnArrived;
         _onSent = () => _owner.OnSent(EndSend());
+
+        // A client's handshake is over, and its last read has entered the gate.
+        Gate.Leave();
     }
 
     /// <inheritdoc/>
@@ -59,6 +62,8 @@ internal sealed class TlsIo : SocketIo
 
     /// <inheritdoc/>
     public override EpollInbox? Inbox => _session.Encrypted.Inbox;
+
+    private DecryptionGate Gate => _session.Encrypted.Gate;
 
     /// <inheritdoc/>
     public override void WatchPeer() => _session.Encrypted.WatchPeer();
@@ -143,7 +148,7 @@ internal sealed class TlsIo : SocketIo
     /// <inheritdoc/>
     public override void SendCloseNotify()
     {
-        if (!_isEstablished)
+        if (!_isEstablished || !Gate.TryClose())
         {
             return;
         }
@@ -173,8 +178,9 @@ internal sealed class TlsIo : SocketIo
     private static bool IsEnd(Exception e) =>
         e is IOException or ObjectDisposedException or InvalidOperationException or AuthenticationException or NotSupportedException;
 
-    private static int Result(ref ConfiguredValueTaskAwaitable<int>.ConfiguredValueTaskAwaiter received)
+    private int Result(ref ConfiguredValueTaskAwaitable<int>.ConfiguredValueTaskAwaiter received)
     {
+        Gate.Leave();
         try
         {
             return received.GetResult();
@@ -193,7 +199,7 @@ internal sealed class TlsIo : SocketIo
     {
         try
         {
-            return _stream.ReadAsync(target);
+            return Gate.TryEnter() ? _stream.ReadAsync(target) : ValueTask.FromException<int>(new IOException("The connection is closed."));
         }
         catch (Exception e) when (IsEnd(e))
         {
@@ -292,6 +298,7 @@ internal sealed class TlsIo : SocketIo
             await timer.DisposeAsync().ConfigureAwait(false);
         }
 
+        Gate.Leave();
         _session.Encrypted.ContinuesInPool = false;
         _isEstablished = true;
         if (Interlocked.Exchange(ref _sendWaits, 0) == 1)
