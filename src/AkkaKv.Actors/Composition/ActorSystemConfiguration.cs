@@ -19,6 +19,8 @@ internal static class ActorSystemConfiguration
     /// <summary>The dispatcher of a sentinel's actor.</summary>
     public const string SentinelDispatcher = "akkakv.sentinel-dispatcher";
 
+    private const string ConnectionTimeout = "akka.remote.dot-netty.tcp.connection-timeout";
+
     /// <summary>The default configuration of every actor system.</summary>
     internal static Config Defaults =>
         ConfigurationFactory.FromResource("AkkaKv.Actors.Composition.actor-system.conf", typeof(ActorSystemConfiguration).Assembly);
@@ -59,7 +61,8 @@ internal static class ActorSystemConfiguration
         else if (isSwitchingClusters)
         {
             // Wait as long as a connection may take. Otherwise a node on a busy machine or a slow network would found a cluster and leave it again for ever.
-            text.AppendLine(CultureInfo.InvariantCulture, $"akka.cluster.seed-node-timeout = {30 + (3 * cluster.SeedRank)}s");
+            var connecting = Math.Ceiling(akka.WithFallback(Defaults).GetTimeSpan(ConnectionTimeout).TotalSeconds);
+            text.AppendLine(CultureInfo.InvariantCulture, $"akka.cluster.seed-node-timeout = {connecting + (3 * cluster.SeedRank)}s");
         }
         else if (cluster.SeedRank > 0)
         {
@@ -72,6 +75,12 @@ internal static class ActorSystemConfiguration
         if (settings.HasShards && !settings.Has(RoleSet.Sentinel))
         {
             text.AppendLine("akka.cluster.gossip-interval = 1s");
+        }
+
+        // In 1.0.0, the connection timeout also limited the wait for answers. Whoever has set it for a slow network still gets both.
+        if (akka.HasPath(ConnectionTimeout))
+        {
+            text.AppendLine(CultureInfo.InvariantCulture, $"akka.remote.dot-netty.tcp.answer-timeout = {Quote(akka.GetString(ConnectionTimeout))}");
         }
 
         return akka.WithFallback(ConfigurationFactory.ParseString(text.ToString()).WithFallback(DefaultsOf(settings)));

@@ -263,6 +263,22 @@ public sealed class ConfigurationLoaderTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData("", 30, 5)]
+    [InlineData("connection-timeout = 45s", 45, 45)]
+    [InlineData("connection-timeout = 2000", 2, 2)]
+    [InlineData("connection-timeout = 1 minute, answer-timeout = 7s", 60, 7)]
+    public void A_connection_timeout_that_the_user_sets_also_covers_answers_as_in_1_0_0(string given, int connectionSeconds, int answerSeconds)
+    {
+        NodeSettings settings = Valid(Load(sets: []));
+        var akka = Akka.Configuration.ConfigurationFactory.ParseString($"akka.remote.dot-netty.tcp {{ {given} }}");
+
+        var transport = ActorSystemConfiguration.Clustered(settings, akka, contacts: [], isSwitchingClusters: false).GetConfig("akka.remote.dot-netty.tcp");
+
+        Assert.Equal(TimeSpan.FromSeconds(connectionSeconds), transport.GetTimeSpan("connection-timeout"));
+        Assert.Equal(TimeSpan.FromSeconds(answerSeconds), transport.GetTimeSpan("answer-timeout"));
+    }
+
     [Fact]
     public void A_first_seed_that_switches_clusters_founds_none_while_a_connection_may_still_open()
     {
