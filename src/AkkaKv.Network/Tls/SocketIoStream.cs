@@ -13,6 +13,7 @@ namespace AkkaKv.Network.Tls;
 /// <remarks>
 /// Any thread may close the connection at any moment. That ends a read that waits for data, but not one that is filling the caller's buffer.
 /// Written bytes are copied first, so a write can always be ended. The thread that sets the state back to idle completes the operation.
+/// A read is outside the <see cref="Gate"/> whenever it is not idle here.
 /// <code>
 /// idle ──ReadAsync──► receiving ◄──► waiting ──End──► idle
 ///   ▲──────────────────────┘

@@ -172,6 +172,8 @@ internal sealed class TlsIo : SocketIo
     public override void Stop()
     {
         _handshakeTimer?.Dispose();
+
+        // This needs no gate: a decryption holds a reference to the OpenSSL session, which is freed only with the last one.
         _session.Dispose();
     }
 

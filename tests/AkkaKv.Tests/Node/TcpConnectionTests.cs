@@ -169,24 +169,21 @@ public sealed class TcpConnectionTests
     {
         for (var round = 0; round < RoundsFor(way); round++)
         {
-            using var pair = await ConnectionPair.ConnectAsync(way);
-            var talking = Task.Run(async () =>
-            {
-                try
-                {
-                    while (true)
-                    {
-                        await pair.Peer.WriteAsync(new byte[10_000]);
-                    }
-                }
-                catch (IOException)
-                {
-                    // The connection was closed, as expected.
-                }
-            });
-            var closing = Task.WhenAll(Task.Run(pair.Connection.Close), Task.Run(pair.Connection.Close));
-            await Task.WhenAll(talking, closing, pair.Connection.Closed.Task).WaitAsync(Deadline);
-            Assert.Equal(1, pair.Connection.TimesClosed);
+            await CloseDuringTrafficAsync(way, afterMs: 0);
+        }
+    }
+
+    /// <summary>A shutdown beside a decryption corrupts the native heap, which ends the test host. It takes hundreds of rounds.</summary>
+    [Theory]
+    [Trait("Suite", "Long")]
+    [InlineData(TransportKind.AcceptedTls)]
+    [InlineData(TransportKind.OutgoingTls)]
+    [InlineData(TransportKind.OutgoingTlsOnOwnThreads)]
+    public async Task Closing_a_TLS_connection_during_a_decryption_does_not_crash_the_process(TransportKind way)
+    {
+        for (var round = 0; round < 1_200; round++)
+        {
+            await CloseDuringTrafficAsync(way, afterMs: round % 3);
         }
     }
 
@@ -326,6 +323,29 @@ public sealed class TcpConnectionTests
         peer.Send("-ERR unknown command\r\n"u8);
 
         Assert.Contains("does not speak TLS", (await Assert.ThrowsAsync<AuthenticationException>(() => connecting)).Message);
+    }
+
+    private static async Task CloseDuringTrafficAsync(TransportKind way, int afterMs)
+    {
+        using var pair = await ConnectionPair.ConnectAsync(way);
+        var talking = Task.Run(async () =>
+        {
+            try
+            {
+                while (true)
+                {
+                    await pair.Peer.WriteAsync(new byte[10_000]);
+                }
+            }
+            catch (IOException)
+            {
+                // The connection was closed, as expected.
+            }
+        });
+        Thread.Sleep(afterMs);
+        var closing = Task.WhenAll(Task.Run(pair.Connection.Close), Task.Run(pair.Connection.Close));
+        await Task.WhenAll(talking, closing, pair.Connection.Closed.Task).WaitAsync(Deadline);
+        Assert.Equal(1, pair.Connection.TimesClosed);
     }
 
     /// <summary>How many times a race test is repeated. TLS gets fewer repetitions, because each opens a new connection and the handshake is slow.</summary>
