@@ -19,6 +19,15 @@ internal sealed class DiskStallDetector(ILog log, string work)
     /// <summary>Whether the work has made no progress for several seconds.</summary>
     public bool IsStalled => _stalledMs >= StallMs;
 
+    /// <summary>Counts new work as stalled until it advances, because it replaces work that was waiting for the same disk.</summary>
+    public void InheritStall(long? progress, long monotonicMs)
+    {
+        if (progress is { } current)
+        {
+            (_last, _stalledMs) = ((current, monotonicMs), StallMs);
+        }
+    }
+
     /// <summary>Checks for progress; call several times a second.</summary>
     /// <param name="progress">A number that changes whenever the work advances; null while there is no work.</param>
     /// <param name="monotonicMs">The current time.</param>

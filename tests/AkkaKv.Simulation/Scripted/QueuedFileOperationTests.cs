@@ -111,6 +111,34 @@ public sealed class QueuedFileOperationTests(ITestOutputHelper output) : Stalled
         Await("the end of the report", () => Info(replica, "replication", "slave_cannot_write") != "1", timeoutMs: 2_000);
     }
 
+    [Fact]
+    public void A_known_stall_is_reported_without_a_gap_through_a_full_resynchronisation()
+    {
+        Start(new() { AppendFsync = "everysec" });
+        var (master, replica) = (Master, Replicas[0]);
+        Assert.Equal("OK", Ask(master, "CONFIG", "SET", "repl-backlog-size", "16384"));
+        replica.Hardware.IsDiskStalled = true;
+        AwaitReply("OK", master, "SET", "key", "value");
+        Await("the report", () => Info(replica, "persistence", "disk_stalled") == "1");
+        var fullCopies = Info(master, "stats", "sync_full");
+
+        Pause(replica);
+        Ask(master, "CLIENT", "KILL", "TYPE", "replica");
+        AwaitReply("OK", master, "SET", "padding", new string('v', 1 << 20));
+        AwaitReply("OK", master, "SET", "padding", "");
+        AwaitLog(master, "The backlog on disk is deleted");
+        Resume(replica);
+
+        for (var endMs = World.Queue.NowMs + 8_000; World.Queue.NowMs < endMs; World.Run(200))
+        {
+            Assert.Equal("1", Info(replica, "persistence", "disk_stalled"));
+        }
+
+        Assert.NotEqual(fullCopies, Info(master, "stats", "sync_full"));
+        Repair(replica);
+        Await("the end of the report", () => Info(replica, "persistence", "disk_stalled") != "1", timeoutMs: 2_000);
+    }
+
     [Theory]
     [InlineData("SAVE")]
     [InlineData("FLUSHALL")]

@@ -361,6 +361,7 @@ internal sealed class NodeAof
     /// <summary>Gives up the present files. Until the new ones are complete, the node has its data only in memory.</summary>
     private void BeginAnew()
     {
+        var wasStalled = IsStalled;
         CancelRewrite();
         _feed.Close();
         _state = AofState.AwaitsBase;
@@ -368,6 +369,11 @@ internal sealed class NodeAof
         if (!IsSaving)
         {
             BeginRewrite();
+        }
+
+        if (wasStalled)
+        {
+            _firstBase.InheritStall(FirstBaseProgress, MonotonicMs);
         }
     }
 
