@@ -14,7 +14,7 @@ internal sealed class CopyMover(
     /// <summary>How long a step must have been due, unless a machine is filling up or a move is under way.</summary>
     private const long StableMs = 5_000;
 
-    /// <summary>Masters move last, and not while machines are being restarted one after the other.</summary>
+    /// <summary>Masters move last, and not while machines are restarted one after the other, a disk stalls, or overload lets leases lapse.</summary>
     private const long StableBeforeHandoverMs = 30_000;
 
     /// <summary>An order that has had no effect is repeated ever more rarely, because a sentinel with another view may keep undoing it.</summary>
@@ -118,7 +118,8 @@ internal sealed class CopyMover(
         if (mayAct && planner.PlanHandover() is var (shard, successor))
         {
             Step = $"{shard.Name}'s master moves to {successor.Address.Host}, to spread the masters";
-            _unevenSince ??= now;
+            var isImpaired = shards[shard.Name].Members.Any(member => roster.ConditionOf(member.Node) is { IsImpaired: true });
+            _unevenSince = isImpaired ? now : _unevenSince ?? now;
             if (now - _unevenSince >= StableBeforeHandoverMs)
             {
                 HandOver(shards[shard.Name], successor, view, now);

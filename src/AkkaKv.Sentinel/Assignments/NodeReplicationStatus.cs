@@ -13,4 +13,7 @@ public sealed record NodeReplicationStatus(string Zone, ShardNode? Source, IRead
 
     /// <summary>The node's socket threads, which are half its processors.</summary>
     public int SocketThreads { get; init; }
+
+    /// <summary>Whether the node cannot write to its disk, or is a master that has lost its lease.</summary>
+    public bool IsImpaired { get; init; }
 }

@@ -75,6 +75,7 @@ internal sealed class ShardAssignerHost(
         {
             MaxMemory = status.MaxMemory,
             SocketThreads = status.SocketThreads,
+            IsImpaired = status.CannotWrite || status.HasLostLease,
         });
         if (quorum is null)
         {

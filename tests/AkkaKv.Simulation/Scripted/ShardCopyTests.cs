@@ -214,6 +214,26 @@ public sealed class ShardCopyTests(ITestOutputHelper output) : GrowthTestBase(ou
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
+    public void A_master_returns_to_a_machine_only_when_its_disk_has_worked_for_half_a_minute()
+    {
+        FormShards(3);
+        Await("a master on each machine", () => Operator.Machines.All(machine => CountMasters(machine) == 1), LongPatienceMs);
+        CountingClient[] clients =
+            [.. Enumerable.Range(0, 12).Select(key => new CountingClient(World.Queue, ConnectRouter(Node(1)), $"{key}") { PauseMs = 500 })];
+        var stalling = Node(2);
+
+        stalling.Hardware.IsDiskStalled = true;
+        World.Run(50_000);
+        stalling.Hardware.IsDiskStalled = false;
+        World.Run(25_000);
+
+        Assert.Equal(0, CountMasters(stalling));
+        Await("the master's return", () => CountMasters(stalling) == 1, timeoutMs: 20_000);
+        Assert.All(clients, client => Assert.InRange(client.Count, 100, long.MaxValue));
+    }
+
+    [Fact]
     public void The_status_stays_healthy_while_a_shard_is_formed_and_merged()
     {
         FormShards(1);
