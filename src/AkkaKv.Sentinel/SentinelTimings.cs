@@ -109,7 +109,7 @@ public sealed record SentinelTimings
     public long NoReplicaPauseMs { get; init; } = 10_000;
 
     /// <summary>
-    /// Shortest lease of a master. Within the limits, a lease is four fifths of down-after-milliseconds, so that no failover waits for it to expire.
+    /// Shortest lease of a master. Within the limits, a lease is four fifths of the down timeout, so that no failover waits for it to expire.
     /// </summary>
     public long LeaseMinMs { get; init; } = 250;
 

@@ -27,6 +27,9 @@ internal sealed class AdaptiveDownTimeout(MasterMonitorState monitor)
     /// <summary>How long an instance may stay silent before it counts as down, in milliseconds; never less than down-after-milliseconds.</summary>
     public long LimitMs => Math.Max(monitor.Settings.DownAfterMs, Math.Min(Factor * UsualMs, monitor.Timings.DownTimeoutMaxMs));
 
+    /// <summary>Whether replies are usually so late that the timeout is longer than down-after-milliseconds.</summary>
+    public bool IsRaised => LimitMs > monitor.Settings.DownAfterMs;
+
     /// <summary>The usual reply delay in milliseconds.</summary>
     public long UsualMs { get; private set; }
 

@@ -139,7 +139,10 @@ internal sealed class UnfitMasterDetector(MasterMonitorState monitor)
         var isWithholding = master.IsBlocked && _missedGrantAt is { } at && monitor.Now - at < LeaseWithheldMaxMs;
         _missedGrantAt = !master.HasLostLease ? null : isGranting ? monitor.Now : _missedGrantAt;
         var mayBeReconnecting = monitor.Now - _unableToGrantAt < ReconnectMs;
-        return master.HasLostLease && !mayBeReconnecting && (!master.PushesStatus || ((isGranting || isWithholding) && HasMostSentinels));
+
+        // Late grants would be late at any master. One with a quorum serves without them, but its successor could not even begin.
+        var areGrantsLate = master.Quorum is not null && monitor.DownTimeout.IsRaised;
+        return master.HasLostLease && !mayBeReconnecting && (!master.PushesStatus || ((isGranting || isWithholding) && HasMostSentinels && !areGrantsLate));
     }
 
     private bool HasSuccessorWithClusterPort(WatchedMaster master) => master.Quorum is { } quorum

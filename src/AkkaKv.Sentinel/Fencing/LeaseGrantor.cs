@@ -35,6 +35,12 @@ internal sealed class LeaseGrantor
     private string _lastHolder = "";
     private (bool IsDead, long Until)? _replacement;
 
+    /// <summary>
+    /// Whether leases follow the adaptive down timeout, because delay has cost a master its lease. They do not always follow it, because the failover of a
+    /// killed master waits for the end of its lease.
+    /// </summary>
+    private bool _isExtended;
+
     public LeaseGrantor(MasterMonitorState monitor, VoterState votes, FailoverStateMachine failover, ElectionSchedule schedule, PersistedMasterState? restored)
     {
         (_monitor, _votes, _failover, _schedule) = (monitor, votes, failover, schedule);
@@ -68,7 +74,8 @@ internal sealed class LeaseGrantor
     /// The lease duration: down-after-milliseconds minus the longest PING interval. The down timer runs from the master's last reply, so it can fire up to one
     /// PING interval early relative to the master's death. The shorter lease has expired by then, and does not delay the failover.
     /// </summary>
-    private long LengthMs => Math.Clamp(_monitor.Settings.DownAfterMs * 4 / 5, _monitor.Timings.LeaseMinMs, _monitor.Timings.LeaseMaxMs);
+    private long LengthMs => Math.Clamp(
+        (_isExtended ? _monitor.DownTimeout.LimitMs : _monitor.Settings.DownAfterMs) * 4 / 5, _monitor.Timings.LeaseMinMs, _monitor.Timings.LeaseMaxMs);
 
     /// <summary>Whether the node that sent a lease message is the one to which this sentinel has granted the master's write lease.</summary>
     public bool IsHolder(LeaseMessage message) => _holder is { } holder && holder.RunId == message.RunId && holder.Term == message.Term;
@@ -150,6 +157,7 @@ internal sealed class LeaseGrantor
     /// </summary>
     public void Grant()
     {
+        _isExtended = _monitor.DownTimeout.IsRaised && (_isExtended || _monitor.Master.HasLostLease);
         for (var index = _waiting.Count - 1; index >= 0; index--)
         {
             var (request, arrivedAt) = _waiting[index];

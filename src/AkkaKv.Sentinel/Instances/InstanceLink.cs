@@ -35,6 +35,7 @@ internal sealed class InstanceLink
     private string? _matchedId;
     private bool _isForeign;
     private readonly Queue<long> _infoAsked = new();
+    private readonly Queue<long> _pingsAsked = new();
 
     public InstanceLink(MasterMonitorState monitor, HostPort address)
     {
@@ -224,6 +225,7 @@ internal sealed class InstanceLink
     {
         LastPingSentAt = _monitor.Now;
         PingPendingSince ??= _monitor.Now;
+        _pingsAsked.Enqueue(_monitor.Now);
         Send(SentCommandPurpose.Ping, "PING");
     }
 
@@ -273,6 +275,7 @@ internal sealed class InstanceLink
             return;
         }
 
+        var roundTripMs = _pingsAsked.TryDequeue(out var sentAt) ? _monitor.Now - sentAt : 0;
         LastReplyAt = _monitor.Now;
         _lastError = reply.Kind == InstanceReplyKind.Error && !IsSignOfLife(reply) ? reply.Text : "";
         if (_isForeign || !IsSignOfLife(reply))
@@ -280,6 +283,8 @@ internal sealed class InstanceLink
             return;
         }
 
+        // If all replies are equally late, they arrive without a gap, and only their round trip shows the delay. A busy instance has explained its own.
+        _monitor.DownTimeout.RecordDelay(_busyNoticeAt < sentAt ? roundTripMs : 0);
         RecordReplyDelay();
         LastOkReplyAt = _monitor.Now;
         PingPendingSince = null;
@@ -373,6 +378,7 @@ internal sealed class InstanceLink
         Number = 0;
         PendingCommands = 0;
         _infoAsked.Clear();
+        _pingsAsked.Clear();
     }
 
     private void Enter(LinkState state)

@@ -117,8 +117,10 @@ public abstract class ScriptedTestBase(ITestOutputHelper output) : IDisposable
     private protected void AwaitReply(string expected, SimulatedHost host, params string[] command) =>
         Await($"'{expected}' from {host} for {string.Join(' ', command)}", () => Ask(host, command).Contains(expected, StringComparison.Ordinal));
 
-    private protected void AwaitLog(SimulatedHost host, string text) =>
-        Await($"'{text}' in the log of {host}", () => _log.Exists(logged => logged.Host == host && logged.Line.Contains(text, StringComparison.Ordinal)));
+    private protected void AwaitLog(SimulatedHost host, string text) => Await($"'{text}' in the log of {host}", () => IsInLog(host, text));
+
+    private protected bool IsInLog(SimulatedHost host, string text) =>
+        _log.Exists(logged => logged.Host == host && logged.Line.Contains(text, StringComparison.Ordinal));
 
     private protected void AwaitOrder(ClusterSimulation? cluster = null) => Assert.Null(new ConvergenceChecker(cluster ?? World).Await(PatienceMs));
 

@@ -57,6 +57,7 @@ public class AdaptiveDownTimeoutTests
         for (var end = probe.Now + (seconds * 1_000); probe.Now < end;)
         {
             // Advance to the next PING and delay its reply. If the sentinel reconnects meanwhile, let the new connection succeed at once.
+            var before = probe.Effects.Count;
             probe.Pass(200);
             var link = probe.LastLink;
             probe.Pass(lateMs);
@@ -65,7 +66,12 @@ public class AdaptiveDownTimeoutTests
                 probe.Feed(new LinkOpened(probe.LastLink));
             }
 
-            probe.Pong();
+            // A server answers every PING of a connection.
+            var pings = probe.Effects.Skip(before).OfType<SendCommand>().Count(sent => sent.Tag == SentCommandPurpose.Ping && sent.Link == probe.LastLink);
+            for (; pings > 0; pings--)
+            {
+                probe.Pong();
+            }
         }
     }
 }
