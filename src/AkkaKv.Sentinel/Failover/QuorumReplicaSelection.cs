@@ -66,6 +66,13 @@ internal static class QuorumReplicaSelection
             return best;
         }
 
+        // A node knows whether it has lost writes only when it has loaded its files. Until then, advice on lost data would be wrong and dangerous.
+        if (heard.Count < needed && monitor.Instances.FirstOrDefault(node => node is { Link.IsUp: true, Quorum.IsLoading: true }) is { } starting)
+        {
+            problem = $"{starting.Address} is still loading its files. Wait until it has finished";
+            return null;
+        }
+
         if (newest is null || heard.Count < needed)
         {
             problem = newest is null

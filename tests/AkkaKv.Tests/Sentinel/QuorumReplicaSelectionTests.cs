@@ -51,6 +51,18 @@ public class QuorumReplicaSelectionTests
     }
 
     [Fact]
+    public void The_log_advises_no_loss_of_data_while_a_replica_is_still_loading()
+    {
+        var world = World(new(Epoch: 1, Offset: 900, Priority: 100), new(Epoch: 1, Offset: 100, Priority: 100));
+        world.Instance(7003)!.Quorum = Report(7003, epoch: 0, isWhole: false) with { IsLoading = true };
+        world.Kill(7001);
+        world.Run(10_000);
+
+        Assert.Contains(world.Trace, line => line.Contains("127.0.0.1:7003 is still loading its files", StringComparison.Ordinal));
+        Assert.DoesNotContain(world.Trace, line => line.Contains("ACCEPT-DATA-LOSS", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void The_member_list_of_the_latest_mark_wins_over_the_masters_older_list_of_the_same_epoch()
     {
         var world = World(new(Epoch: 2, Offset: 900, Priority: 100), new(Epoch: 2, Offset: 900, Priority: 100));
